@@ -29,6 +29,7 @@ import { Health, PoolState } from '../overview/health.tsx'
 import type { Graph, Line, Part } from './graph.ts'
 import { layOut, partHeight, partWidth, type EdgeShape } from './layout.ts'
 import { discoveredBy, memberOf, rateOf, type LiveParts } from './live.ts'
+import '../words/forwarding.ts'
 import { localizeAll } from '../words/localize.ts'
 
 type PartNode = Node<{ readonly part: Part }, 'part'>
@@ -209,6 +210,7 @@ function stateOf(part: Part, live: LiveParts, t: TFunction): ReactNode {
       ) : (
         <Status kind="ok">
           {now.protocol.toUpperCase()} {now.port}
+          {part.modes?.map((mode) => ` · ${t(`short.${mode}`, { ns: 'forwarding' })}`)}
         </Status>
       )
     }

@@ -19,6 +19,8 @@ export interface Part {
   readonly href: string
   /** What a route without a pool does. */
   readonly answers?: 'redirect' | 'respond'
+  /** How a listener forwards, if not as an ordinary proxy. */
+  readonly modes?: readonly ('nat' | 'direct' | 'transparent')[]
   /** Hosts and paths of a route. */
   readonly takes?: string
   /** So many members of the pool in one. */
@@ -61,10 +63,11 @@ export function graphOf(document: ConfigurationDocument, whole = ''): Graph {
 type Join = (from: string, to: string, rest?: Omit<Line, 'id' | 'from' | 'to'>) => void
 
 function addListener(listener: Listener, parts: Part[], join: Join): void {
-  const { name, vip, routes, pool } = listener
+  const { name, vip, routes, pool, forward = 'proxy', transparent } = listener
   const id = `listener/${name}`
   const href = `/listeners/${name}`
-  parts.push({ id, kind: 'listener', name, of: '', href })
+  const modes = [...(forward === 'proxy' ? [] : [forward]), ...(transparent === true ? ['transparent' as const] : [])]
+  parts.push({ id, kind: 'listener', name, of: '', href, ...(modes.length > 0 && { modes }) })
   if (vip !== undefined) join(`vip/${vip}`, id)
   for (const route of routes) {
     const routeId = `route/${name}/${route.name}`

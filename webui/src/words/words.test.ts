@@ -11,6 +11,8 @@ import { edgeKo } from './catalogs/edge/edge-ko.ts'
 import { en } from './catalogs/en.ts'
 import { filterFormsEn } from './catalogs/filter-forms/en.ts'
 import { filterFormsKo } from './catalogs/filter-forms/ko.ts'
+import { forwardingEn } from './catalogs/forwarding/en.ts'
+import { forwardingKo } from './catalogs/forwarding/ko.ts'
 import { chooseParticles } from './particles.ts'
 import { ko } from './catalogs/ko.ts'
 import { quorumEn } from './catalogs/quorum-en.ts'
@@ -60,6 +62,7 @@ test('every text has the same values in both languages', (t) => {
     [discoveryEn, discoveryKo],
     [filterFormsEn, filterFormsKo],
     [edgeEn, edgeKo],
+    [forwardingEn, forwardingKo],
     [requestsEn, requestsKo],
     [setupEn, setupKo],
     [quorumEn, quorumKo],

@@ -7,6 +7,7 @@ import type { discoveryEn } from './catalogs/discovery-en.ts'
 import type { edgeEn } from './catalogs/edge/edge-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
 import type { filterFormsEn } from './catalogs/filter-forms/en.ts'
+import type { forwardingEn } from './catalogs/forwarding/en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
 import type { nodesEn } from './catalogs/nodes-en.ts'
 import type { quorumEn } from './catalogs/quorum-en.ts'
@@ -36,6 +37,7 @@ declare module 'i18next' {
       requests: typeof requestsEn
       quorum: Widen<typeof quorumEn>
       network: typeof networkEn
+      forwarding: typeof forwardingEn
       http2: typeof http2En
       tracing: typeof tracingEn
     }

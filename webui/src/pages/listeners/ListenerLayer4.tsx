@@ -1,4 +1,4 @@
-/** ListenerPart of the editor of a listener: port range, who forwards, UDP sessions, the PROXY protocol, and its end. */
+/** ListenerPart of the editor of a listener: port range, UDP sessions, the PROXY protocol, and its end. */
 import { useTranslation } from 'react-i18next'
 import { SimpleGrid } from '@mantine/core'
 import type { Listener } from '../../../../node/api/contract/types.ts'
@@ -7,12 +7,12 @@ import { DurationField, ListField, SwitchField, TextField } from '../../draft/Fi
 import { FoldingPanel } from '../../draft/Fold.tsx'
 import type { ListenerPart } from './part.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
+import { offers } from '../../draft/model/forwarding.ts'
 import { appliesTo, metadataAt } from '../../draft/model/metadata.ts'
 
 const fields = [
   'portEnd',
   'memberPort',
-  'forward',
   'proxyProtocol',
   'trustedSources',
   'udpTimeout',
@@ -29,7 +29,8 @@ export function ListenerLayer4({ listener, pointer, set }: ListenerPart) {
       const { [field]: _, ...rest } = old
       return (value === undefined ? rest : { ...rest, [field]: value }) as Listener
     })
-  const applies = (field: Optional) => appliesTo(metadataAt(`${pointer}/${field}`), listener.protocol)
+  const applies = (field: Optional) =>
+    appliesTo(metadataAt(`${pointer}/${field}`), listener.protocol) && offers(listener, field)
   const accepts = listener.proxyProtocol === 'accept'
   const trust = (on: boolean) =>
     set('proxyProtocol', (old) => {
@@ -46,7 +47,6 @@ export function ListenerLayer4({ listener, pointer, set }: ListenerPart) {
       holds={[
         listener.portEnd !== undefined && t('layer4.portEnd'),
         listener.drainTimeout !== undefined && t('layer4.drain'),
-        listener.forward === 'nat' && t('layer4.nat'),
         listener.memberPort === 'same' && t('layer4.samePort'),
         listener.udpTimeout !== undefined && t('layer4.udpTimeout'),
         listener.udpResponses !== undefined && t('layer4.udpResponses'),
@@ -62,7 +62,7 @@ export function ListenerLayer4({ listener, pointer, set }: ListenerPart) {
           onChange={(value) => put('portEnd', portOf(value.trim()))}
           testId="listener-port-end"
         />
-        <DurationField {...bind.optional('drainTimeout')} textKey="layer4.drain" />
+        {applies('drainTimeout') && <DurationField {...bind.optional('drainTimeout')} textKey="layer4.drain" />}
         {applies('memberPort') && (
           <SwitchField
             pointer={`${pointer}/memberPort`}
@@ -71,17 +71,8 @@ export function ListenerLayer4({ listener, pointer, set }: ListenerPart) {
             onChange={(on) => put('memberPort', on ? 'same' : undefined)}
           />
         )}
-        {applies('forward') && (
-          <SwitchField
-            pointer={`${pointer}/forward`}
-            textKey="layer4.nat"
-            value={listener.forward === 'nat'}
-            onChange={(on) => put('forward', on ? 'nat' : undefined)}
-            testId="listener-forward"
-          />
-        )}
         <SchemaField {...bind.field('udpTimeout')} textKey="layer4.udpTimeout" testId="listener-udp-timeout" />
-        <SchemaField {...bind.field('udpResponses')} textKey="layer4.udpResponses" />
+        {applies('udpResponses') && <SchemaField {...bind.field('udpResponses')} textKey="layer4.udpResponses" />}
         {applies('proxyProtocol') && (
           <SwitchField
             pointer={`${pointer}/proxyProtocol`}

@@ -21,9 +21,13 @@ import { sharesText } from '../../draft/model/shares.ts'
 import { lostFields, lostRoutes, withProtocol } from '../../draft/model/protocol.ts'
 import { Traffic } from '../../overview/Traffic.tsx'
 import { isFilterName } from '../../draft/model/filters.ts'
+import { offers } from '../../draft/model/forwarding.ts'
 import { EdgeFilters, RouteFilterSummary } from './filters/Filters.tsx'
+import { DirectStatus } from './forwarding/DirectStatus.tsx'
+import { MemberSetup } from './forwarding/MemberSetup.tsx'
 import { GrpcCalls, ListenerHttp2 } from './Http2.tsx'
 import { Http3Status } from './Http3.tsx'
+import { ListenerForwarding } from './ListenerForwarding.tsx'
 import { ListenerLayer4 } from './ListenerLayer4.tsx'
 import { actionOf, ListenerRequests, RouteDetails } from './RouteDetails.tsx'
 import { RouteTest } from './RouteTest.tsx'
@@ -63,11 +67,12 @@ export function ListenerPage({ name }: { readonly name: string }) {
           <>
             <Now name={name} />
             <Http3Status name={name} />
+            <DirectStatus name={name} />
             <Past name={name} />
             <Errors name={name} />
             <GrpcCalls name={name} />
             <Place listener={listener} pointer={pointer} set={set} document={document} />
-            <ListenerTlsPanel listener={listener} pointer={pointer} set={set} />
+            {offers(listener, 'tls') && <ListenerTlsPanel listener={listener} pointer={pointer} set={set} />}
             {hasRoutes(listener) && <Routes listener={listener} pointer={pointer} set={set} document={document} />}
             {hasRoutes(listener) && <RouteTest key={listener.protocol} listener={listener} />}
             {isHttp(listener) && (
@@ -97,12 +102,21 @@ export function ListenerPage({ name }: { readonly name: string }) {
                 <ListenerRequests listener={listener} pointer={pointer} set={set} />
               </FoldingPanel>
             )}
-            <EdgeFilters owner={listener} pointer={pointer} onChange={(field, next) => set(field, () => next)} />
+            {/* `geo` is the only filter of tcp and udp listeners. */}
+            {offers(listener, 'geo') && (
+              <EdgeFilters owner={listener} pointer={pointer} onChange={(field, next) => set(field, () => next)} />
+            )}
             {isHttp(listener) && <ListenerHttp2 listener={listener} pointer={pointer} set={set} />}
+            <ListenerForwarding listener={listener} pointer={pointer} set={set} />
+            {(listener.forward === 'direct' || listener.transparent === true) && (
+              <MemberSetup key={name} listener={name} />
+            )}
             <ListenerLayer4 listener={listener} pointer={pointer} set={set} />
-            <Limits listener={listener} pointer={pointer} set={set} />
+            {(listener.protocol !== 'udp' || offers(listener, 'maxConnections')) && (
+              <Limits listener={listener} pointer={pointer} set={set} />
+            )}
             <ListenerAccess listener={listener} pointer={pointer} set={set} />
-            <ListenerObservation listener={listener} pointer={pointer} set={set} />
+            {offers(listener, 'accessLog') && <ListenerObservation listener={listener} pointer={pointer} set={set} />}
           </>
         )
       }}
@@ -224,7 +238,8 @@ const lostWords = {
   proxyProtocol: 'layer4.accept',
   trustedSources: 'layer4.trusted',
   memberPort: 'layer4.samePort',
-  forward: 'layer4.nat',
+  forward: 'layer4.forward',
+  direct: 'layer4.direct',
   udpTimeout: 'layer4.udpTimeout',
   udpResponses: 'layer4.udpResponses',
   requestHeadTimeout: 'listener.requestHeadTimeout',
@@ -638,7 +653,7 @@ function Limits({ listener, pointer, set }: ListenerPart) {
         {http && duration('clientKeepAlive')}
         {http && duration('clientIdleTimeout')}
         {listener.protocol !== 'udp' && duration('tunnelTimeout')}
-        {number('maxConnections')}
+        {offers(listener, 'maxConnections') && number('maxConnections')}
         {http && number('maxHeadBytes', t('unit.bytes'))}
         {http && number('maxHeaders')}
         {http && (

@@ -6,6 +6,7 @@ import { useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, ListField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel } from '../../draft/Fold.tsx'
+import { offers } from '../../draft/model/forwarding.ts'
 import { editPool, withOptional } from '../../draft/model/operations.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import '../../words/filter-forms.ts'
@@ -125,22 +126,26 @@ export function ListenerAccess({ listener, pointer, set }: ListenerPart) {
       <SimpleGrid cols={cols} spacing="sm" verticalSpacing="sm">
         {names('allow')}
         {names('deny')}
-        <NumberField
-          pointer={`${pointer}/maxConnectionsPerSource`}
-          textKey="limit.perSource"
-          value={listener.maxConnectionsPerSource ?? 0}
-          onChange={(value) => put('maxConnectionsPerSource', given(value))}
-          testId="listener-per-source"
-        />
-        <RateLimitFields
-          limit={listener.rateLimit}
-          pointer={`${pointer}/rateLimit`}
-          requests={listener.protocol === 'http' || listener.protocol === 'https'}
-          onChange={(field, limit) =>
-            set(field === '' ? 'rateLimit' : `rateLimit/${field}`, (old) => withOptional(old, 'rateLimit', limit))
-          }
-          testId="listener-rate-limit"
-        />
+        {offers(listener, 'maxConnectionsPerSource') && (
+          <NumberField
+            pointer={`${pointer}/maxConnectionsPerSource`}
+            textKey="limit.perSource"
+            value={listener.maxConnectionsPerSource ?? 0}
+            onChange={(value) => put('maxConnectionsPerSource', given(value))}
+            testId="listener-per-source"
+          />
+        )}
+        {offers(listener, 'rateLimit') && (
+          <RateLimitFields
+            limit={listener.rateLimit}
+            pointer={`${pointer}/rateLimit`}
+            requests={listener.protocol === 'http' || listener.protocol === 'https'}
+            onChange={(field, limit) =>
+              set(field === '' ? 'rateLimit' : `rateLimit/${field}`, (old) => withOptional(old, 'rateLimit', limit))
+            }
+            testId="listener-rate-limit"
+          />
+        )}
       </SimpleGrid>
     </FoldingPanel>
   )

@@ -1,0 +1,77 @@
+/** The console in a browser: direct server return and transparent mode. */
+import type { Page } from 'playwright-core'
+import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
+import { opened, screenshot, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { newListener, newPool } from '../src/draft/model/operations.ts'
+
+function withFileService(document: ConfigurationDocument): ConfigurationDocument {
+  const members = [1, 2, 3].map((n) => ({
+    name: `files-${n}`,
+    address: `10.20.0.3${n}`,
+    port: 8873,
+    weight: 1,
+    state: 'enabled' as const,
+  }))
+  const listener = { ...newListener('files'), protocol: 'tcp' as const, vip: 'internal', port: 8873, pool: 'files' }
+  return {
+    ...document,
+    pools: [...document.pools, { ...newPool('files'), members }],
+    listeners: [...document.listeners, listener],
+  }
+}
+
+async function choose(page: Page, testId: string, option: RegExp): Promise<void> {
+  await page.getByTestId(testId).click()
+  await page.getByRole('option', { name: option }).click()
+}
+
+for (const [language, direct, expected] of [
+  ['en', /Direct server return/, /XDP.*No available member: 12.*loopback interface/s],
+  ['ko', /DSR/, /XDP.*사용 가능한 멤버 없음: 12.*루프백 인터페이스/s],
+] as const) {
+  withBrowser(`${language}: a listener is switched to direct, with its member set-up and counters`, async (t) => {
+    await opened({ language, scene: 'busy' }, async ({ page, fixture, errors }) => {
+      fixture.otherApplies(withFileService, 'files')
+      await page.goto('/listeners/files')
+      await page.getByTestId('listener-forwarding').getByRole('button').first().click()
+      const setup = page.getByTestId('member-setup')
+      await page.getByTestId('listener-transparent').press('Space')
+      await setup.getByText(/ip route replace default via 10\.20\.0\.100/).waitFor()
+
+      await choose(page, 'listener-forward', direct)
+      await setup.getByText(/10\.20\.0\.100\/32 dev lo/).waitFor()
+      for (const hidden of ['listener-transparent', 'listener-tls', 'listener-observation'])
+        t.is(await page.getByTestId(hidden).count(), 0, hidden)
+      await setup.getByText('Windows', { exact: true }).click()
+      await setup.getByText(/WeakHostReceive/).waitFor()
+      await screenshot(setup, `member-setup-windows-${language}`)
+      await choose(page, 'listener-encapsulation', /IP-in-IP/)
+      await setup.getByText(/Windows.*IP-in-IP/).waitFor()
+
+      await page.getByTestId('draft-review').click()
+      await page.getByTestId('changes').waitFor()
+      await page.getByTestId('apply').click()
+      await page.getByTestId('applied').waitFor()
+      const { document } = (await (await page.request.get('/api/v1/config')).json()) as {
+        document: ConfigurationDocument
+      }
+      t.like(document.listeners.at(-1), {
+        forward: 'direct',
+        direct: { encapsulation: 'ipip' },
+        transparent: undefined,
+      })
+
+      await page.goto('/listeners/files')
+      t.regex(await page.getByTestId('listener-direct').innerText(), expected)
+      await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+      await setup.locator('.h-commands button').click()
+      t.regex(await page.evaluate(() => navigator.clipboard.readText()), /\nmodprobe ipip\n/)
+      if (language === 'en') t.deepEqual(await seriousFaults(page), [])
+      await wholePage(page, `listener-direct-${language}`)
+      await page.goto('/topology')
+      await page.getByText(/TCP 8873 · DSR/).waitFor()
+      await screenshot(page, `topology-direct-${language}`)
+      t.deepEqual(errors, [])
+    })
+  })
+}

@@ -1,0 +1,26 @@
+/** What a listener's forwarding mode means for its form. Pure. */
+import type { Listener } from '../../../../node/api/contract/types.ts'
+import { sameValue } from './difference.ts'
+import { newListener, withOptional } from './operations.ts'
+
+export type ForwardMode = NonNullable<Listener['forward']>
+
+const proxyOnly = ['tls', 'proxyProtocol', 'rateLimit', 'accessLog', 'udpResponses', 'geo'] as const
+const unsupported: Readonly<Record<ForwardMode, readonly (keyof Listener)[]>> = {
+  proxy: [],
+  nat: proxyOnly,
+  direct: [...proxyOnly, 'maxConnections', 'maxConnectionsPerSource', 'drainTimeout', 'transparent'],
+}
+const defaults = newListener('')
+
+/** An unsupported field is still shown while it is set, so that the user sees its error and can remove it. */
+export function offers(listener: Listener, field: keyof Listener): boolean {
+  if (!unsupported[listener.forward ?? 'proxy'].includes(field)) return true
+  return listener[field] !== 'off' && !sameValue(listener[field], defaults[field])
+}
+
+/** Removes the options of the previous mode. Other settings stay, because their loss would go unnoticed. */
+export function withForwardMode(listener: Listener, mode: ForwardMode): Listener {
+  const next = withOptional(listener, 'forward', mode === 'proxy' ? undefined : mode)
+  return withOptional(next, mode === 'direct' ? 'transparent' : 'direct', undefined)
+}

@@ -1,0 +1,73 @@
+/** The part of a listener's form that chooses the forwarding mode and its options. */
+import { useTranslation } from 'react-i18next'
+import { SimpleGrid } from '@mantine/core'
+import { bindFields } from '../../draft/bind.ts'
+import { FoldingPanel } from '../../draft/Fold.tsx'
+import { SchemaField } from '../../draft/SchemaField.tsx'
+import { offers, withForwardMode } from '../../draft/model/forwarding.ts'
+import { withDefaults } from '../../draft/model/metadata.ts'
+import { withOptional } from '../../draft/model/operations.ts'
+import '../../words/forwarding.ts'
+import type { ListenerPart } from './part.ts'
+
+export function ListenerForwarding({ listener, pointer, set }: ListenerPart) {
+  const { t } = useTranslation('forwarding')
+  const { t: main } = useTranslation()
+  const mode = listener.forward ?? 'proxy'
+  const direct = listener.direct ?? withDefaults('/listeners/[]/direct')
+  const bind = bindFields(`${pointer}/direct`, direct, (key, value) =>
+    set(`direct/${key}`, (old) => ({ ...old, direct: { ...direct, [key]: value } })),
+  )
+  return (
+    <FoldingPanel
+      title={t('title')}
+      note={t('note')}
+      testId="listener-forwarding"
+      pointers={['forward', 'direct', 'transparent'].map((field) => `${pointer}/${field}`)}
+      holds={[
+        mode !== 'proxy' && t(`mode.${mode}`),
+        direct.encapsulation === 'ipip' && t('encapsulation.ipip'),
+        listener.transparent === true && t('transparent'),
+      ]}
+    >
+      <SimpleGrid cols={{ base: 1, xs: 2, lg: 4 }} spacing="sm" verticalSpacing="sm">
+        <SchemaField
+          pointer={`${pointer}/forward`}
+          label={main('layer4.forward')}
+          hint={t(`mode.${mode}Hint`)}
+          value={listener.forward}
+          labelOf={(choice) => t(`mode.${choice}`)}
+          onChange={(choice) => set('forward', (old) => withForwardMode(old, choice ?? 'proxy'))}
+          testId="listener-forward"
+        />
+        {mode === 'direct' && (
+          <>
+            <SchemaField
+              {...bind.field('encapsulation')}
+              label={t('encapsulation.label')}
+              hint={t(`encapsulation.${direct.encapsulation}Hint`)}
+              labelOf={(choice) => t(`encapsulation.${choice}`)}
+              testId="listener-encapsulation"
+            />
+            <SchemaField
+              {...bind.field('attach')}
+              label={t('attach.label')}
+              hint={t('attach.hint')}
+              labelOf={(choice) => t(`attach.${choice}`)}
+            />
+          </>
+        )}
+        {offers(listener, 'transparent') && (
+          <SchemaField
+            pointer={`${pointer}/transparent`}
+            label={t('transparent')}
+            hint={t('transparentHint')}
+            value={listener.transparent}
+            onChange={(on) => set('transparent', (old) => withOptional(old, 'transparent', on))}
+            testId="listener-transparent"
+          />
+        )}
+      </SimpleGrid>
+    </FoldingPanel>
+  )
+}
