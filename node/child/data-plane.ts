@@ -20,6 +20,7 @@ import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { VipChecks } from '../health/vip/checks.ts'
 import { PacketProber } from '../health/vip/prober.ts'
+import { DirectForwarding } from '../forward/direct/forwarding.ts'
 import { Forwarding } from '../forward/nat/forwarding.ts'
 import { commit } from '../forward/nat/kernel.ts'
 import { createProxy } from '../proxy/control/manager.ts'
@@ -105,6 +106,7 @@ export function createDataPlane(options: Options) {
     onChange: (pool, member, health) => {
       proxy.setMemberHealth(pool, member, health)
       forwarding.setMemberHealth(pool, member, health)
+      direct.onHealthChanged(pool)
       if (members.hasOverlap) options.refreshMembers()
       changed()
     },
@@ -147,6 +149,14 @@ export function createDataPlane(options: Options) {
     },
   })
   const forwarding = new Forwarding({ log, gossip: peerLink.broadcast, changed })
+  const direct: DirectForwarding = new DirectForwarding({
+    ...peerLink,
+    log,
+    secret,
+    changed,
+    leaseMapFd: options.leaseMap?.descriptor,
+    healthOf: (pool, member) => health.healthOf(pool, member) ?? 'checking',
+  })
   let keyPairs: TlsMaterial['keyPairs'] = []
   const certificates = new CertificateFeed({
     sealer,
@@ -175,5 +185,15 @@ export function createDataPlane(options: Options) {
   })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
-  return { ...parts, vipChecks, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
+  return {
+    ...parts,
+    direct,
+    vipChecks,
+    edge,
+    peers,
+    peerLink,
+    sourceWatcher,
+    keyPair,
+    memberQuestion: memberQuestion(secret),
+  }
 }
