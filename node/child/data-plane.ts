@@ -97,7 +97,14 @@ export function createDataPlane(options: Options) {
       submit: (submission) => proposals.submit(submission),
     },
   })
-  const vipChecks = new VipChecks({ prober: new PacketProber(), log, onChange: changed })
+  const vipChecks = new VipChecks({
+    prober: new PacketProber(),
+    log,
+    onChange: (pool) => {
+      direct.onHealthChanged(pool)
+      changed()
+    },
+  })
   const health = createHealthMonitor({
     afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
@@ -150,6 +157,7 @@ export function createDataPlane(options: Options) {
   })
   const forwarding = new Forwarding({ log, gossip: peerLink.broadcast, changed })
   const direct: DirectForwarding = new DirectForwarding({
+    vipFaultOf: (listener, member) => vipChecks.faultOf(listener, member),
     ...peerLink,
     log,
     secret,

@@ -119,8 +119,8 @@ export class Reconciler {
     const report = await plane.proxy.apply(revision, forProxy(expanded))
     await plane.forwarding.apply(document)
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
-    plane.vipChecks.configure(expanded)
     plane.health.configure(expanded.pools)
+    plane.vipChecks.configure(expanded)
     await plane.direct.apply(expanded)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
@@ -139,8 +139,8 @@ export class Reconciler {
     if (revision !== this.appliedRevision || isStopping()) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
-    plane.vipChecks.configure(expanded)
     plane.health.configure(expanded.pools)
+    plane.vipChecks.configure(expanded)
     await plane.direct.apply(expanded)
   }
 

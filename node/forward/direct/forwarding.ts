@@ -23,6 +23,8 @@ export interface DirectOptions {
   /** Undefined where the heart could not create the lease map. */
   readonly leaseMapFd: number | undefined
   readonly healthOf: HealthOf
+  /** Why a member does not serve a listener's VIP. For that listener it is then down. */
+  readonly vipFaultOf?: (listener: string, member: string) => Message | undefined
   otherNodes(): readonly string[]
   /** To all other nodes: authenticated, in order, may be lost. */
   broadcast(data: Uint8Array): void
@@ -203,7 +205,9 @@ export class DirectForwarding {
       .values()
     const wanted = this.#services.map((service) => {
       const hops = service.members.map(({ error }) => (error ? { path: undefined, error } : resolved.next().value!))
-      const health = healthOfMembers(service.pool, this.#options.healthOf)
+      const health = healthOfMembers(service.pool, (pool, member) =>
+        this.#options.vipFaultOf?.(service.name, member) === undefined ? this.#options.healthOf(pool, member) : 'down',
+      )
       const reachable = hops.map(({ path, error }) => path !== undefined && error === undefined)
       return { service, hops, health, states: statesOf(service, health, reachable) }
     })
@@ -286,7 +290,7 @@ export class DirectForwarding {
           flowsTotal: counters?.flows ?? 0,
           packetsTotal: counters?.packets ?? 0,
           bytesTotal: counters?.bytes ?? 0,
-          ...coded('error', applied?.hops[index]?.error),
+          ...coded('error', applied?.hops[index]?.error ?? this.#options.vipFaultOf?.(service.name, name)),
         }
       })
       const id = tables?.serviceId(service)

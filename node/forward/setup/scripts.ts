@@ -116,7 +116,7 @@ export function directScripts(listener: string, vip: string, tunneled: boolean):
 export function gatewayScripts(listener: string, gateway: string): Scripts {
   assertLiteral(listener, gateway)
   const { everything } = windowsTerms(gateway)
-  const comment = `Use the VIP ${gateway} as the default gateway. It must be on a network of this member.`
+  const comment = `Use the VIP ${gateway} as the default gateway. It must be on a network of this member.\n# The nodes route only the listener's traffic: first add routes for other networks, such as that of your own session.`
   // The lowest metric of each family: it goes before routes from DHCP and router advertisements.
   const route = gateway.includes(':')
     ? `ip -6 route replace default via ${gateway} metric 1`
@@ -125,7 +125,7 @@ export function gatewayScripts(listener: string, gateway: string): Scripts {
     address: gateway,
     ...linuxScripts(listener, [{ comment, commands: [route] }]),
     windows: powerShell(
-      `# ${comment}`,
+      ...`# ${comment}`.split('\n'),
       `$index = (Find-NetRoute -RemoteIPAddress '${gateway}')[0].InterfaceIndex`,
       `New-NetRoute -DestinationPrefix '${everything}' -InterfaceIndex $index -NextHop '${gateway}' -RouteMetric 1`,
       `Get-NetRoute -DestinationPrefix '${everything}' | Where-Object NextHop -NE '${gateway}' | Remove-NetRoute -Confirm:$false`,

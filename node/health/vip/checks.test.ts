@@ -10,7 +10,7 @@ const direct = (name: string, port: number) => ({ name, protocol: 'tcp', vip: 'v
 
 function setUp(listeners: readonly object[], outcomes: Record<string, VipOutcome | Error>) {
   const changes: string[] = []
-  const checks = new VipChecks({
+  const checks: VipChecks = new VipChecks({
     prober: {
       configure: () => undefined,
       probe: ({ listener }) => {
@@ -18,7 +18,7 @@ function setUp(listeners: readonly object[], outcomes: Record<string, VipOutcome
         return outcome instanceof Error ? Promise.reject(outcome) : Promise.resolve(outcome)
       },
     },
-    onChange: (listener, member, fault) => changes.push(`${listener}/${member} ${fault?.code ?? 'usable'}`),
+    onChange: () => changes.push(['a', 'b'].map((name) => checks.faultOf(name, 'm')?.code ?? 'usable').join()),
     log: () => undefined,
   })
   const configure = (given: readonly object[]) => {
@@ -34,7 +34,7 @@ function setUp(listeners: readonly object[], outcomes: Record<string, VipOutcome
   const subject = { pool: 'p', member: pool.members[0]!, check: pool.healthCheck }
   const probe = () =>
     checks.afterSuccess(subject, { success: true, detail: 'ok', durationMs: 1 }, new AbortController().signal)
-  return { changes, probe, configure }
+  return { checks, changes, probe, configure }
 }
 
 test('a member without the VIP fails its check, with the remedy', async (t) => {
@@ -50,7 +50,7 @@ for (const [title, other] of Object.entries({
   test(`a missing VIP does not take the member away from ${title}`, async (t) => {
     const { probe, changes } = setUp([direct('a', 80), other], { a: missing })
     t.like(await probe(), { success: true, detail: `ok; not used by listener a: ${missing.text}` })
-    t.deepEqual(changes, ['a/m vipCheck.missing'])
+    t.deepEqual(changes, ['vipCheck.missing,usable'])
   })
 }
 
@@ -67,12 +67,12 @@ test('after the first verdict, rise and fall apply', async (t) => {
 })
 
 test('a fault outlasts an unrelated change, but not a change of the port', async (t) => {
-  const { probe, changes, configure } = setUp([direct('a', 80)], { a: missing })
+  const { probe, checks, configure } = setUp([direct('a', 80)], { a: missing })
   await probe()
   configure([direct('a', 80), direct('b', 81)])
-  t.is(changes.length, 1)
+  t.is(checks.faultOf('a', 'm'), missing)
   configure([direct('a', 82)])
-  t.is(changes[1], 'a/m usable')
+  t.is(checks.faultOf('a', 'm'), undefined)
 })
 
 test('a node that cannot send the probe does not blame the member', async (t) => {

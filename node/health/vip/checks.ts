@@ -14,25 +14,25 @@ import { vipsByPool, type PoolVips, type VipOutcome, type VipProber, type VipReq
 
 export interface VipChecksOptions {
   readonly prober: VipProber
-  /** `fault` is why the listener must not use the member; undefined when it may again. */
-  readonly onChange: (listener: string, member: string, fault: Message | undefined) => void
+  /** `faultOf` has changed for a member of this pool. */
+  readonly onChange: (pool: string) => void
   readonly log: (level: 'info' | 'warn', message: string, fields?: Record<string, unknown>) => void
 }
 
 interface Verdict {
-  readonly listener: string
-  readonly member: string
+  /** The verdict holds as long as this stays the same. */
+  readonly subject: string
   transitions: Transitions
   fault: Message | undefined
 }
 
-/** A verdict holds as long as all of this stays the same. */
-const keyOf = ({ listener, vip, protocol, port, tunneled }: VipTarget, { name, address }: Member): string =>
-  `${listener} ${vip} ${protocol} ${port} ${tunneled} ${name} ${address}`
+const subjectOf = ({ vip, protocol, port, tunneled }: VipTarget, { address }: Member): string =>
+  `${vip} ${protocol} ${port} ${tunneled} ${address}`
 
 export class VipChecks {
   readonly #options: VipChecksOptions
   #pools = new Map<string, PoolVips>()
+  /** By `listener/member`. */
   #verdicts = new Map<string, Verdict>()
   #lastError = ''
 
@@ -40,7 +40,10 @@ export class VipChecks {
     this.#options = options
   }
 
-  /** @param document with its discovered members */
+  /**
+   * Does not call `onChange` for the faults that it forgets.
+   * @param document with its discovered members
+   */
   configure(document: ConfigurationDocument): void {
     this.#pools = vipsByPool(document)
     const before = this.#verdicts
@@ -49,10 +52,12 @@ export class VipChecks {
       if (healthCheck.type === 'none') this.#pools.delete(name)
       for (const target of this.#pools.get(name)?.targets ?? []) {
         for (const member of members) {
-          const key = keyOf(target, member)
-          const fresh = { listener: target.listener, member: member.name, transitions: unchecked, fault: undefined }
-          this.#verdicts.set(key, before.get(key) ?? fresh)
-          before.delete(key)
+          const [key, subject] = [`${target.listener}/${member.name}`, subjectOf(target, member)]
+          const known = before.get(key)
+          this.#verdicts.set(
+            key,
+            known?.subject === subject ? known : { subject, transitions: unchecked, fault: undefined },
+          )
         }
       }
     }
@@ -61,8 +66,11 @@ export class VipChecks {
       [...new Set(probed)],
       document.vips.map(({ address }) => address),
     )
-    for (const { listener, member, fault } of before.values())
-      if (fault !== undefined) this.#options.onChange(listener, member, undefined)
+  }
+
+  /** Why the listener must not use the member; undefined if it may. */
+  faultOf(listener: string, member: string): Message | undefined {
+    return this.#verdicts.get(`${listener}/${member}`)?.fault
   }
 
   /** Probes the VIPs on a member that has passed its pool's check, and returns the combined result. */
@@ -79,7 +87,7 @@ export class VipChecks {
     if (signal.aborted) return result
     const faults = vips.targets.flatMap((target, index) => {
       const outcome = outcomes[index]!
-      this.#record(keyOf(target, member), outcome, check)
+      if (this.#record(target, member, outcome, check)) this.#options.onChange(pool)
       return typeof outcome === 'string' ? [] : { listener: target.listener, reason: outcome }
     })
     const [first] = faults
@@ -104,18 +112,19 @@ export class VipChecks {
     }
   }
 
-  /** The first probe decides at once. Later ones follow `rise` and `fall`. */
-  #record(key: string, outcome: VipOutcome, check: HealthCheck): void {
-    const verdict = this.#verdicts.get(key)
-    if (verdict === undefined || outcome === 'unknown') return
-    const { listener, member, transitions, fault: before } = verdict
+  /** The first probe decides at once. Later ones follow `rise` and `fall`. Returns whether the fault changed. */
+  #record(target: VipTarget, member: Member, outcome: VipOutcome, check: HealthCheck): boolean {
+    const verdict = this.#verdicts.get(`${target.listener}/${member.name}`)
+    if (verdict?.subject !== subjectOf(target, member) || outcome === 'unknown') return false
+    const { transitions, fault: before } = verdict
     verdict.transitions =
       outcome === 'passed' ? afterProbe(transitions, true, check) : afterWrongRole(transitions, check)
     const fault = verdict.transitions.verdict !== 'down' ? undefined : outcome === 'passed' ? before : outcome
-    if (fault?.text === before?.text) return
+    if (fault?.text === before?.text) return false
+    const who = `listener ${target.listener}: member ${member.name}`
     verdict.fault = fault
-    if (fault === undefined) this.#options.log('info', `listener ${listener}: member ${member} passes the VIP check`)
-    else this.#options.log('warn', `listener ${listener}: member ${member} fails the VIP check`, { detail: fault.text })
-    this.#options.onChange(listener, member, fault)
+    if (fault === undefined) this.#options.log('info', `${who} passes the VIP check`)
+    else this.#options.log('warn', `${who} fails the VIP check`, { detail: fault.text })
+    return true
   }
 }

@@ -7,6 +7,7 @@ import { DataTable, type Column } from '../../../display/DataTable.tsx'
 import { useFormat } from '../../../display/format.ts'
 import { Panel } from '../../../display/Panel.tsx'
 import { Status } from '../../../display/Status.tsx'
+import { Unit } from '../../../display/Values.tsx'
 import '../../../words/forwarding.ts'
 import { localizeAll } from '../../../words/localize.ts'
 
@@ -28,7 +29,12 @@ export function DirectStatus({ name }: { readonly name: string }) {
     { key: 'flows', title: t('status.flows'), numeric: true, cell: (row) => format.count(row.flows) },
     { key: 'total', title: t('status.flowsTotal'), numeric: true, cell: (row) => format.count(row.flowsTotal) },
     { key: 'packets', title: t('status.packets'), numeric: true, cell: (row) => format.count(row.packetsTotal) },
-    { key: 'bytes', title: t('status.bytes'), numeric: true, cell: (row) => format.memory(row.bytesTotal) },
+    {
+      key: 'bytes',
+      title: t('status.bytes'),
+      numeric: true,
+      cell: (row) => <Unit {...format.memory(row.bytesTotal)} />,
+    },
   ]
   return (
     <Panel title={t('mode.direct')} note={t('status.note')} flush testId="listener-direct">

@@ -57,7 +57,8 @@ export const forwardingEn = {
     windows: 'Windows',
     windowsHint: 'Run in PowerShell as administrator. The settings survive a reboot.',
     direct: 'Members need the VIP {{address}}, and their server must listen on it and on their own address.',
-    transparent: 'Members on the network of {{address}} need that VIP as their gateway.',
+    transparent:
+      'Members on the network of {{address}} need that VIP as their gateway. The nodes route only the listener’s traffic, so other traffic needs routes of its own.',
     copy: 'Copy the commands',
     noWindows: 'Windows does not support IP-in-IP.',
     noGateway: 'No VIP can be the gateway of the members. Add a VIP on their network.',

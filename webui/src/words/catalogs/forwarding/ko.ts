@@ -59,7 +59,8 @@ export const forwardingKo: typeof forwardingEn = {
     windows: 'Windows',
     windowsHint: '관리자 권한 PowerShell에서 실행하세요. 재부팅 후에도 유지됩니다.',
     direct: '멤버에 VIP {{address}} 주소가 있어야 하며, 서버는 VIP와 멤버 자신의 주소에서 모두 수신해야 합니다.',
-    transparent: '{{address}} 주소와 같은 네트워크의 멤버는 이 VIP를 게이트웨이로 사용해야 합니다.',
+    transparent:
+      '{{address}} 주소와 같은 네트워크의 멤버는 이 VIP를 게이트웨이로 사용해야 합니다. 노드는 리스너의 트래픽만 라우팅하므로 다른 트래픽에는 별도 경로가 필요합니다.',
     copy: '명령 복사',
     noWindows: 'Windows는 IP-in-IP를 지원하지 않습니다.',
     noGateway: '멤버의 게이트웨이로 쓸 VIP가 없습니다. 멤버 네트워크에 VIP를 추가하세요.',
