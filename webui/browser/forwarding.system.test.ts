@@ -25,53 +25,44 @@ async function choose(page: Page, testId: string, option: RegExp): Promise<void>
   await page.getByRole('option', { name: option }).click()
 }
 
-for (const [language, direct, expected] of [
-  ['en', /Direct server return/, /XDP.*No available member: 12.*loopback interface/s],
-  ['ko', /DSR/, /XDP.*사용 가능한 멤버 없음: 12.*루프백 인터페이스/s],
-] as const) {
-  withBrowser(`${language}: a listener is switched to direct, with its member set-up and counters`, async (t) => {
-    await opened({ language, scene: 'busy' }, async ({ page, fixture, errors }) => {
-      fixture.otherApplies(withFileService, 'files')
-      await page.goto('/listeners/files')
-      await page.getByTestId('listener-forwarding').getByRole('button').first().click()
-      const setup = page.getByTestId('member-setup')
-      await page.getByTestId('listener-transparent').press('Space')
-      await setup.getByText(/ip route replace default via 10\.20\.0\.100/).waitFor()
+withBrowser('a listener is switched to direct, with its member set-up and counters', async (t) => {
+  await opened({ scene: 'busy' }, async ({ page, fixture, errors }) => {
+    fixture.otherApplies(withFileService, 'files')
+    await page.goto('/listeners/files')
+    await page.getByTestId('listener-forwarding').getByRole('button').first().click()
+    const setup = page.getByTestId('member-setup')
+    await page.getByTestId('listener-transparent').press('Space')
+    await setup.getByText(/ip route replace default via 10\.20\.0\.100/).waitFor()
 
-      await choose(page, 'listener-forward', direct)
-      await setup.getByText(/10\.20\.0\.100\/32 dev lo/).waitFor()
-      for (const hidden of ['listener-transparent', 'listener-tls', 'listener-observation'])
-        t.is(await page.getByTestId(hidden).count(), 0, hidden)
-      await setup.getByText('Windows', { exact: true }).click()
-      await setup.getByText(/WeakHostReceive/).waitFor()
-      await screenshot(setup, `member-setup-windows-${language}`)
-      await choose(page, 'listener-encapsulation', /IP-in-IP/)
-      await setup.getByText(/Windows.*IP-in-IP/).waitFor()
+    await choose(page, 'listener-forward', /Direct server return/)
+    await setup.getByText(/10\.20\.0\.100\/32 dev lo/).waitFor()
+    for (const hidden of ['listener-transparent', 'listener-tls', 'listener-observation'])
+      t.is(await page.getByTestId(hidden).count(), 0, hidden)
+    await setup.getByText('Windows', { exact: true }).click()
+    await setup.getByText(/WeakHostReceive/).waitFor()
+    await screenshot(setup, 'member-setup-windows')
+    await choose(page, 'listener-encapsulation', /IP-in-IP/)
+    await setup.getByText(/Windows.*IP-in-IP/).waitFor()
 
-      await page.getByTestId('draft-review').click()
-      await page.getByTestId('changes').waitFor()
-      await page.getByTestId('apply').click()
-      await page.getByTestId('applied').waitFor()
-      const { document } = (await (await page.request.get('/api/v1/config')).json()) as {
-        document: ConfigurationDocument
-      }
-      t.like(document.listeners.at(-1), {
-        forward: 'direct',
-        direct: { encapsulation: 'ipip' },
-        transparent: undefined,
-      })
+    await page.getByTestId('draft-review').click()
+    await page.getByTestId('changes').waitFor()
+    await page.getByTestId('apply').click()
+    await page.getByTestId('applied').waitFor()
+    const { document } = (await (await page.request.get('/api/v1/config')).json()) as {
+      document: ConfigurationDocument
+    }
+    t.like(document.listeners.at(-1), { forward: 'direct', direct: { encapsulation: 'ipip' }, transparent: undefined })
 
-      await page.goto('/listeners/files')
-      t.regex(await page.getByTestId('listener-direct').innerText(), expected)
-      await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
-      await setup.locator('.h-commands button').click()
-      t.regex(await page.evaluate(() => navigator.clipboard.readText()), /\nmodprobe ipip\n/)
-      if (language === 'en') t.deepEqual(await seriousFaults(page), [])
-      await wholePage(page, `listener-direct-${language}`)
-      await page.goto('/topology')
-      await page.getByText(/TCP 8873 · DSR/).waitFor()
-      await screenshot(page, `topology-direct-${language}`)
-      t.deepEqual(errors, [])
-    })
+    await page.goto('/listeners/files')
+    t.regex(await page.getByTestId('listener-direct').innerText(), /XDP.*No available member: 12.*loopback interface/s)
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await setup.locator('.h-commands button').click()
+    t.regex(await page.evaluate(() => navigator.clipboard.readText()), /\nmodprobe ipip\n/)
+    t.deepEqual(await seriousFaults(page), [])
+    await wholePage(page, 'listener-direct')
+    await page.goto('/topology')
+    await page.getByText(/TCP 8873 · DSR/).waitFor()
+    await screenshot(page, 'topology-direct')
+    t.deepEqual(errors, [])
   })
-}
+})

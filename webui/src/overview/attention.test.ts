@@ -84,3 +84,15 @@ test('bug: the cluster was healthy while a disk was nearly full: alarms of what 
     ],
   )
 })
+
+test('a missing return path and an excluded member are not reported as a port in use', (t) => {
+  const codes = (fields: object) => {
+    const listeners = [{ name: 'web', problems: [], members: { up: 1, total: 1 }, ...fields }]
+    return attentionOf({ ...overview([]), listeners } as unknown as ClusterOverview, []).map(({ code }) => code)
+  }
+  const message = { code: 'transparent.returnPathMissing', params: {}, text: 'missing' }
+  const problemsCoded = [{ code: 'common.about', params: { subject: 'n1', message }, text: 'n1: missing' }]
+  t.deepEqual(codes({ problems: ['n1: missing'], problemsCoded }), ['forwardingProblem'])
+  t.deepEqual(codes({ problems: ['n1: in use'] }), ['listenerProblem'])
+  t.deepEqual(codes({ direct: { members: [{ member: 'm', problems: ['n1: no VIP'] }] } }), ['memberExcluded'])
+})

@@ -20,6 +20,8 @@ export type AttentionCode =
   | 'memberDown'
   | 'membersDown'
   | 'listenerProblem'
+  | 'forwardingProblem'
+  | 'memberExcluded'
   | 'http3Problem'
   | 'loopGap'
   | 'noRedundancy'
@@ -126,12 +128,20 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
       add('warn', 'membersDown', { pool: pool.name, count: down.length, all: pool.members.length }, href)
   }
   for (const listener of overview.listeners) {
-    for (const problem of localizeAll(listener.problems, listener.problemsCoded).slice(0, 3))
-      add('bad', 'listenerProblem', { name: listener.name, detail: problem }, `/listeners/${listener.name}`)
+    const href = `/listeners/${listener.name}`
+    for (const [index, problem] of localizeAll(listener.problems, listener.problemsCoded).slice(0, 3).entries()) {
+      const isForwarding = listener.direct !== undefined || isAboutTransparentMode(listener, index)
+      add('bad', isForwarding ? 'forwardingProblem' : 'listenerProblem', { name: listener.name, detail: problem }, href)
+    }
+    // A member that is down has its own item. One of a shared pool stays up, although this listener cannot use it.
+    const excluded = listener.direct?.members.find(({ problems }) => problems.length > 0)
+    if (excluded !== undefined && listener.members?.up === listener.members?.total) {
+      const [reason = ''] = localizeAll(excluded.problems, excluded.problemsCoded)
+      add('warn', 'memberExcluded', { name: listener.name, member: excluded.member, detail: reason }, href)
+    }
     // The nodes usually share the cause, so one item is enough.
     const [detail] = localizeAll(listener.http3?.problems ?? [], listener.http3?.problemsCoded)
-    if (detail !== undefined)
-      add('warn', 'http3Problem', { name: listener.name, detail }, `/listeners/${listener.name}`)
+    if (detail !== undefined) add('warn', 'http3Problem', { name: listener.name, detail }, href)
   }
   for (const node of overview.nodes) {
     if (!node.reachable && !node.self) {
@@ -208,4 +218,10 @@ export function logLag(overview: Pick<ClusterOverview, 'nodes'>, id: string): nu
   const own = overview.nodes.find((node) => node.id === id)
   const at = own === undefined ? null : position(own)
   return at === null ? null : Math.max(0, newest - at)
+}
+
+/** A listener's problem is `node: message`. */
+function isAboutTransparentMode({ problemsCoded }: ClusterOverview['listeners'][number], index: number): boolean {
+  const message = problemsCoded?.[index]?.params['message']
+  return typeof message === 'object' && 'code' in message && message.code.startsWith('transparent.')
 }

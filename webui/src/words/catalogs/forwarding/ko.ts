@@ -18,7 +18,7 @@ export const forwardingKo: typeof forwardingEn = {
     none: '없음',
     noneHint: '멤버가 VIP와 같은 네트워크에 있어야 합니다.',
     ipip: 'IP-in-IP',
-    ipipHint: '멤버가 라우터 너머에 있어도 됩니다. Windows는 지원하지 않습니다.',
+    ipipHint: '멤버가 라우터 너머에 있어도 됩니다 (Windows 제외).',
   },
   attach: {
     label: 'eBPF 연결 지점',
