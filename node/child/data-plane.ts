@@ -18,6 +18,8 @@ import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
 import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
+import { VipChecks } from '../health/vip/checks.ts'
+import { PacketProber } from '../health/vip/prober.ts'
 import { DirectForwarding } from '../forward/direct/forwarding.ts'
 import { Forwarding } from '../forward/nat/forwarding.ts'
 import { commit } from '../forward/nat/kernel.ts'
@@ -95,7 +97,16 @@ export function createDataPlane(options: Options) {
       submit: (submission) => proposals.submit(submission),
     },
   })
+  const vipChecks = new VipChecks({
+    prober: new PacketProber(),
+    log,
+    onChange: (pool) => {
+      direct.onHealthChanged(pool)
+      changed()
+    },
+  })
   const health = createHealthMonitor({
+    afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
     log,
     checksDirectory: join(directory, 'checks'),
@@ -146,6 +157,7 @@ export function createDataPlane(options: Options) {
   })
   const forwarding = new Forwarding({ log, gossip: peerLink.broadcast, changed })
   const direct: DirectForwarding = new DirectForwarding({
+    vipFaultOf: (listener, member) => vipChecks.faultOf(listener, member),
     ...peerLink,
     log,
     secret,
@@ -181,5 +193,15 @@ export function createDataPlane(options: Options) {
   })
   const keyPair = (name: string | undefined) => keyPairs.find((pair) => pair.name === name)
   const parts = { proxy, sessions, health, members, dns, dnsWatcher, forwarding, certificates, activeActive }
-  return { ...parts, direct, edge, peers, peerLink, sourceWatcher, keyPair, memberQuestion: memberQuestion(secret) }
+  return {
+    ...parts,
+    direct,
+    vipChecks,
+    edge,
+    peers,
+    peerLink,
+    sourceWatcher,
+    keyPair,
+    memberQuestion: memberQuestion(secret),
+  }
 }

@@ -120,6 +120,7 @@ export class Reconciler {
     await plane.forwarding.apply(document)
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
     plane.health.configure(expanded.pools)
+    plane.vipChecks.configure(expanded)
     await plane.direct.apply(expanded)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
@@ -139,6 +140,7 @@ export class Reconciler {
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
     plane.health.configure(expanded.pools)
+    plane.vipChecks.configure(expanded)
     await plane.direct.apply(expanded)
   }
 
