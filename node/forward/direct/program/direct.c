@@ -38,15 +38,17 @@ INLINE int find_service(struct packet *p) {
     p->service = p->datagram.service;
     return 1;
   }
-  p->port_key.block = p->fragment == LATER_FRAGMENT ? EARLY_FRAGMENTS : p->ports >> 8 & 0xff;
-  struct port_block *block = bpf_map_lookup_elem(&ports, &p->port_key);
+  __u32 index = p->fragment == LATER_FRAGMENT ? EARLY_FRAGMENTS : p->ports >> 8 & 0xff;
+  // One store for both fields: the CPU stalls when the kernel's hash reads a word that was written in parts.
+  *(__u32 *)&p->port_key.protocol = p->port_key.protocol | index << 16;
+  struct port_block *block = LOOKUP(ports, p, port_key);
   if (!block) return 0;
   p->service = block->service[p->ports & 0xff] - 1;
   return p->service < MAX_SERVICES;
 }
 
 INLINE int has_lease(struct packet *p) {
-  __u64 *deadline = bpf_map_lookup_elem(&leases, &p->port_key.vip);
+  __u64 *deadline = LOOKUP(leases, p, port_key.vip);
   if (!deadline) return 0;
   __u64 now = bpf_ktime_get_ns();
   p->now = now / 1000000000;
@@ -56,28 +58,46 @@ INLINE int has_lease(struct packet *p) {
 INLINE int is_admitted(struct packet *p) {
   if (p->access_key.list == 0) return 1;
   p->access_key.prefix_bits = 32 + 128;
-  __u32 *admits = bpf_map_lookup_elem(&access_rules, &p->access_key);
+  __u32 *admits = LOOKUP(access_rules, p, access_key);
   return !admits || *admits;
 }
 
-INLINE int forward(void *context, enum hook hook, struct packet *p) {
-  struct member *member = bpf_map_lookup_elem(&members, &p->slot);
+INLINE void count_packet(void *context, enum hook hook, struct packet *p) {
+  struct member_counters *counters = LOOKUP(member_counters, p, slot);
+  if (!counters) return;
+  __u32 segments = hook == TC ? ((struct __sk_buff *)context)->gso_segs : 1;
+  counters->packets += segments ? segments : 1;
+  counters->bytes += p->ip_length;
+}
+
+INLINE int forward_in_tunnel(void *context, enum hook hook, struct packet *p) {
+  if (load_headers(context, hook, p)) return drop(hook, p, DROP_MALFORMED);
+  struct member *member = LOOKUP(members, p, slot);
   if (!member) return drop(hook, p, DROP_NO_MEMBER);
-  if (!member->tunnel) {
-    if (store_ethernet(context, hook, member->macs, sizeof(member->macs))) return drop(hook, p, DROP_MALFORMED);
-  } else if (wire_length(context, hook, p) + tunnel_overhead(member) > member->mtu) {
+  if (wire_length(context, hook, p) + tunnel_overhead(member) > member->mtu) {
     count_drop(p, DROP_TOO_BIG);
     if (reply_too_big(context, hook, p, member->mtu - tunnel_overhead(member))) return DROP(hook);
     return send(context, hook, ingress_ifindex(context, hook));
-  } else if (encapsulate(context, hook, p, member)) {
-    return drop(hook, p, DROP_ENCAPSULATION);
   }
-  struct member_counters *counters = bpf_map_lookup_elem(&member_counters, &p->slot);
-  if (counters) {
-    __u32 segments = hook == TC ? ((struct __sk_buff *)context)->gso_segs : 1;
-    counters->packets += segments ? segments : 1;
-    counters->bytes += p->ip_length;
-  }
+  if (encapsulate(context, hook, p, member)) return drop(hook, p, DROP_ENCAPSULATION);
+  count_packet(context, hook, p);
+  return send(context, hook, member->ifindex);
+}
+OUTLINE_FOR_HOOKS(forward_in_tunnel)
+
+INLINE long rewrite_macs(void *context, enum hook hook, struct member *member) {
+  __u32 *macs = frame_start(context, hook);
+  if ((void *)(macs + 3) > frame_end(context, hook)) return -1;
+  __builtin_memcpy(macs, member->macs, sizeof(member->macs));
+  return 0;
+}
+
+INLINE int forward(void *context, enum hook hook, struct packet *p) {
+  struct member *member = LOOKUP(members, p, slot);
+  if (!member) return drop(hook, p, DROP_NO_MEMBER);
+  if (member->tunnel) return CALL_FOR_HOOK(forward_in_tunnel, context, hook, p);
+  if (rewrite_macs(context, hook, member)) return drop(hook, p, DROP_MALFORMED);
+  count_packet(context, hook, p);
   return send(context, hook, member->ifindex);
 }
 
@@ -95,7 +115,8 @@ INLINE int balance(void *context, enum hook hook) {
     if (p->fragment == FIRST_FRAGMENT && p->datagram.expires) bpf_map_delete_elem(&datagrams, &p->datagram_id);
     return PASS(hook);
   }
-  struct service *service = bpf_map_lookup_elem(&services, &p->service);
+  identify_flow(p, shared);
+  struct service *service = LOOKUP(services, p, service);
   if (!service) return PASS(hook);
   p->idle_seconds = service->idle_seconds;
   p->access_key.list = service->access_list;

@@ -14,6 +14,18 @@
 #define OPAQUE(value) asm volatile("" : "+r"(value))
 // Makes the compiler read the packet's state again instead of keeping copies on the stack.
 #define RELOAD() asm volatile("" ::: "memory")
+// Looks up a field of the packet's state. The compiler would otherwise keep the field's address on the stack.
+#define LOOKUP(map, p, field)                \
+  ({                                         \
+    struct packet *state = p;                \
+    OPAQUE(state);                           \
+    bpf_map_lookup_elem(&map, &state->field); \
+  })
+// Moves a rare path out of line, once for each hook, so that it takes no registers from the common path.
+#define OUTLINE_FOR_HOOKS(name)                                                          \
+  OUTLINE int name##_xdp(void *context, struct packet *p) { return name(context, XDP, p); } \
+  OUTLINE int name##_tc(void *context, struct packet *p) { return name(context, TC, p); }
+#define CALL_FOR_HOOK(name, context, hook, p) ((hook) == XDP ? name##_xdp(context, p) : name##_tc(context, p))
 
 #define ETHERNET 14
 #define TYPE_IPV4 bpf_htons(0x0800)
@@ -71,8 +83,8 @@ struct packet {
   struct headers in;
   __u64 id;  // of the flow
   __u64 datagram_id;
-  struct port_key port_key;
   struct access_key access_key;
+  struct port_key port_key;
   union transport transport;
   __u32 frame_length;
   __u32 ip_length;
@@ -108,6 +120,23 @@ INLINE long load(void *context, enum hook hook, __u32 offset, void *to, __u64 le
   return hook == XDP ? bpf_xdp_load_bytes(context, offset, to, length) : bpf_skb_load_bytes(context, offset, to, length);
 }
 
+// Copies the start of the frame into `in`.
+INLINE long load_headers(void *context, enum hook hook, struct packet *p) {
+  __u64 length = p->frame_length;
+  OPAQUE(length);
+  if (length > sizeof(p->in) - 2) length = sizeof(p->in) - 2;
+  return length < ETHERNET + sizeof(struct iphdr) || load(context, hook, 0, p->in.ethernet.destination, length);
+}
+
+INLINE void *frame_start(void *context, enum hook hook) {
+  return (void *)(long)(hook == XDP ? ((struct xdp_md *)context)->data : ((struct __sk_buff *)context)->data);
+}
+
+// The end of the frame's linear part.
+INLINE void *frame_end(void *context, enum hook hook) {
+  return (void *)(long)(hook == XDP ? ((struct xdp_md *)context)->data_end : ((struct __sk_buff *)context)->data_end);
+}
+
 // Writes behind the Ethernet header.
 INLINE long store(void *context, enum hook hook, __u32 offset, void *from, __u64 length) {
   return hook == XDP ? bpf_xdp_store_bytes(context, offset, from, length)
@@ -119,6 +148,6 @@ INLINE long store_ethernet(void *context, enum hook hook, void *from, __u64 leng
 }
 
 INLINE void count_drop(struct packet *p, enum drop_reason reason) {
-  struct service_counters *counters = bpf_map_lookup_elem(&service_counters, &p->service);
+  struct service_counters *counters = LOOKUP(service_counters, p, service);
   if (counters) counters->drops[reason]++;
 }

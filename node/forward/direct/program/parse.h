@@ -6,7 +6,8 @@
 #define MAX_EXTENSION_HEADERS 8
 
 INLINE void set_ipv4(struct address *to, __u32 address) {
-  *to = (struct address){{0, 0, bpf_htonl(0xffff), address}};
+  ((__u64 *)to)[0] = 0;
+  ((__u64 *)to)[1] = (__u64)address << 32 | bpf_htonl(0xffff);
 }
 
 INLINE int is_extension(__u32 protocol) {
@@ -101,20 +102,15 @@ INLINE int parse_transport(void *context, enum hook hook, struct packet *p) {
     p->transport = p->in.after_v6;
   } else {
     if (load(context, hook, p->transport_offset, &p->transport, 4)) return 0;
-    // A TCP header that is too short for this is dropped as malformed.
-    if (p->port_key.protocol == IPPROTO_TCP) load(context, hook, p->transport_offset, &p->transport, sizeof(p->transport));
+    // A TCP header that is too short for its flags is dropped as malformed.
+    if (p->port_key.protocol == IPPROTO_TCP) load(context, hook, p->transport_offset + 12, &p->transport.word[3], 4);
   }
   p->ports = bpf_ntohl(p->transport.word[0]);
   return 1;
 }
 
-INLINE int parse(void *context, enum hook hook, struct packet *p) {
-  __u64 length = hook == XDP ? bpf_xdp_get_buff_len(context) : ((struct __sk_buff *)context)->len;
-  p->frame_length = length;
-  OPAQUE(length);
-  if (length > sizeof(p->in) - 2) length = sizeof(p->in) - 2;
-  if (length < ETHERNET + sizeof(struct iphdr) || load(context, hook, 0, p->in.ethernet.destination, length)) return 0;
-
+INLINE int parse_any(void *context, enum hook hook, struct packet *p) {
+  if (load_headers(context, hook, p)) return 0;
   if (p->in.ethernet.type == TYPE_IPV4) {
     p->is_ipv6 = 0;
     p->ip_length = bpf_ntohs(p->in.v4.tot_len);
@@ -126,7 +122,6 @@ INLINE int parse(void *context, enum hook hook, struct packet *p) {
   }
   // The length field of a GRO packet above 64 KiB is zero.
   if (hook == TC && p->frame_length > ETHERNET + 0xffff) p->ip_length = p->frame_length - ETHERNET;
-  p->is_icmp = 0;
   RELOAD();
   if (!parse_ip(context, hook, p, &p->in, ETHERNET)) return 0;
   RELOAD();
@@ -136,6 +131,48 @@ INLINE int parse(void *context, enum hook hook, struct packet *p) {
   }
   if (is_tcp_or_udp(p)) return parse_transport(context, hook, p);
   return p->port_key.protocol == (p->is_ipv6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP) && parse_icmp_error(context, hook, p);
+}
+
+OUTLINE_FOR_HOOKS(parse_any)
+
+// The common packet, read in place: TCP or UDP without options, extension headers or fragmentation.
+INLINE int parse_plain(void *data, void *end, struct packet *p) {
+  if (data + ETHERNET + sizeof(struct iphdr) + sizeof(union transport) > end) return 0;
+  union transport *transport;
+  if (*(__u16 *)(data + 12) == TYPE_IPV4) {
+    struct iphdr *ip = data + ETHERNET;
+    if (*(__u8 *)ip != 0x45 || ip->frag_off & bpf_htons(0x3fff)) return 0;
+    p->is_ipv6 = 0;
+    set_ipv4(&p->access_key.client, ip->saddr);
+    set_ipv4(&p->port_key.vip, ip->daddr);
+    p->port_key.protocol = ip->protocol;
+    p->ip_length = bpf_ntohs(ip->tot_len);
+    p->transport_offset = ETHERNET + sizeof(*ip);
+    transport = (void *)(ip + 1);
+  } else {
+    struct ipv6hdr *ip = data + ETHERNET;
+    transport = (void *)(ip + 1);
+    if (*(__u16 *)(data + 12) != TYPE_IPV6 || (void *)(transport + 1) > end) return 0;
+    if (ip->version != 6 || ip->daddr.in6_u.u6_addr32[0] == 0) return 0;
+    p->is_ipv6 = 1;
+    __builtin_memcpy((__u64 *)&p->access_key.client, (__u64 *)&ip->saddr, 16);
+    __builtin_memcpy((__u64 *)&p->port_key.vip, (__u64 *)&ip->daddr, 16);
+    p->port_key.protocol = ip->nexthdr;
+    p->ip_length = sizeof(*ip) + bpf_ntohs(ip->payload_len);
+    p->transport_offset = ETHERNET + sizeof(*ip);
+  }
+  *(__u64 *)&p->in.ethernet = *(__u64 *)data << 16;
+  p->ports = bpf_ntohl(transport->word[0]);
+  p->transport.word[3] = transport->word[3];
+  p->fragment = WHOLE;
+  return is_tcp_or_udp(p) && p->transport_offset + 4 <= ETHERNET + p->ip_length;
+}
+
+INLINE int parse(void *context, enum hook hook, struct packet *p) {
+  p->frame_length = hook == XDP ? bpf_xdp_get_buff_len(context) : ((struct __sk_buff *)context)->len;
+  p->is_icmp = 0;
+  if (parse_plain(frame_start(context, hook), frame_end(context, hook), p)) return 1;
+  return CALL_FOR_HOOK(parse_any, context, hook, p);
 }
 
 INLINE int is_malformed(struct packet *p) {

@@ -27,24 +27,34 @@ INLINE __u64 hash(struct packet *p, struct settings *settings, __u32 first, __u3
   return sum ^ sum >> 32;
 }
 
+// Also touches both cache lines of the flow's first bucket, so that they load while the lease is looked up.
+INLINE void identify_flow(struct packet *p, struct settings *settings) {
+  p->id = hash(p, settings, p->ports, p->port_key.protocol);
+  p->bucket = p->id >> 32 & settings->bucket_mask;
+  volatile struct bucket *bucket = LOOKUP(flows, p, bucket);
+  if (!bucket) return;
+  (void)bucket->way[0].member;
+  (void)bucket->way[FLOW_WAYS - 1].member;
+}
+
 // Whether `reference` still names a member that may keep its flows.
 INLINE int keep_member(struct packet *p, __u32 reference) {
   p->reference = reference & REFERENCE_MASK;
   p->slot = reference & 0xffff;
-  struct member *member = bpf_map_lookup_elem(&members, &p->slot);
+  struct member *member = LOOKUP(members, p, slot);
   if (!member) return 0;
   return member->reference == p->reference && member->service == p->service && member->state != MEMBER_DOWN;
 }
 
 OUTLINE int choose_from_table(struct packet *p) {
-  struct table *table = bpf_map_lookup_elem(&tables, &p->service);
+  struct table *table = LOOKUP(tables, p, service);
   if (!table) return 0;
   p->key = (__u32)(p->id >> 16) % table->size;
   p->chunk_key = (struct chunk_key){table->id, p->key / TABLE_CHUNK};
-  struct chunk *chunk = bpf_map_lookup_elem(&chunks, &p->chunk_key);
+  struct chunk *chunk = LOOKUP(chunks, p, chunk_key);
   if (!chunk) return 0;
   p->slot = chunk->slot[p->key % TABLE_CHUNK];
-  struct member *member = bpf_map_lookup_elem(&members, &p->slot);
+  struct member *member = LOOKUP(members, p, slot);
   if (!member) return 0;
   p->reference = member->reference;
   return member->state == MEMBER_ACTIVE && member->service == p->service;
@@ -52,7 +62,7 @@ OUTLINE int choose_from_table(struct packet *p) {
 
 // Sets `way`, and `previous` unless the entry has expired, if the flow is in `bucket`.
 INLINE void search_bucket(struct packet *p) {
-  struct bucket *bucket = bpf_map_lookup_elem(&flows, &p->bucket);
+  struct bucket *bucket = LOOKUP(flows, p, bucket);
   if (!bucket) return;
   __u64 id = p->id;
 #pragma unroll
@@ -71,7 +81,7 @@ INLINE void search_bucket(struct packet *p) {
 // SYN flood cannot displace them.
 OUTLINE int find_victim(struct packet *p, __u32 index) {
   p->key = index;
-  struct bucket *bucket = bpf_map_lookup_elem(&flows, &p->key);
+  struct bucket *bucket = LOOKUP(flows, p, key);
   if (!bucket) return 0;
 #pragma unroll
   for (int i = 0; i < FLOW_WAYS; i++) {
@@ -91,7 +101,7 @@ OUTLINE int find_victim(struct packet *p, __u32 index) {
 OUTLINE int report_flow(struct packet *p) {
   p->event.id = p->id;
   if (bpf_ringbuf_output(&flow_events, &p->event, sizeof(p->event), BPF_RB_NO_WAKEUP) == 0) return 0;
-  struct service_counters *counters = bpf_map_lookup_elem(&service_counters, &p->service);
+  struct service_counters *counters = LOOKUP(service_counters, p, service);
   if (counters) counters->lost_events++;
   return 0;
 }
@@ -113,7 +123,7 @@ INLINE void update_flow(struct packet *p) {
   if (phase != FLOW_ESTABLISHED && p->idle_seconds > TRANSIENT_SECONDS) p->idle_seconds = TRANSIENT_SECONDS;
   p->event.member = p->reference | phase << PHASE_SHIFT;
   p->event.expires = p->now + p->idle_seconds;
-  struct bucket *bucket = bpf_map_lookup_elem(&flows, &p->bucket);
+  struct bucket *bucket = LOOKUP(flows, p, bucket);
   if (!bucket) return;
   struct flow *flow = &bucket->way[p->way % FLOW_WAYS];
   __u32 expired = flow->expires;
@@ -138,14 +148,14 @@ OUTLINE int start_flow(struct packet *p, struct settings *settings) {
     if (p->victim_rank != 0) find_victim(p, p->id & settings->bucket_mask);
   }
   if (p->way == NO_WAY) {
-    struct service_counters *counters = bpf_map_lookup_elem(&service_counters, &p->service);
+    struct service_counters *counters = LOOKUP(service_counters, p, service);
     if (counters) counters->untracked_flows++;
     RELOAD();
     if (!is_syn(p)) return 1;
   }
   // A retransmitted SYN is not another flow.
   if (p->previous == (p->reference | FLOW_OPENING << PHASE_SHIFT)) return 1;
-  struct member_counters *counters = bpf_map_lookup_elem(&member_counters, &p->slot);
+  struct member_counters *counters = LOOKUP(member_counters, p, slot);
   if (counters) counters->flows++;
   return 1;
 }
@@ -153,7 +163,6 @@ OUTLINE int start_flow(struct packet *p, struct settings *settings) {
 INLINE int select_by_flow(struct packet *p, struct settings *settings) {
   p->way = NO_WAY;
   p->previous = 0;
-  p->bucket = p->id >> 32 & settings->bucket_mask;
   search_bucket(p);
   RELOAD();
   if (p->way == NO_WAY) {
@@ -173,7 +182,7 @@ OUTLINE int find_datagram(struct packet *p, struct settings *settings) {
   p->datagram_id = hash(p, settings, p->fragment_id, 0xffff);
   p->datagram.expires = 0;
   p->now = bpf_ktime_get_ns() / 1000000000;
-  struct datagram *datagram = bpf_map_lookup_elem(&datagrams, &p->datagram_id);
+  struct datagram *datagram = LOOKUP(datagrams, p, datagram_id);
   if (!datagram) return 0;
   if (datagram->expires >= p->now) p->datagram = *datagram;
   return 0;
@@ -188,8 +197,6 @@ OUTLINE int record_datagram(struct packet *p) {
 // The first fragment chooses like a whole packet and the others follow it. If another one comes first, it chooses by the
 // addresses alone and the first one follows.
 INLINE int select_member(struct packet *p, struct settings *settings) {
-  p->id = hash(p, settings, p->ports, p->port_key.protocol);
-  RELOAD();
   if (p->fragment == LATER_FRAGMENT) {
     if (p->datagram.expires) return keep_member(p, p->datagram.member);
     if (!choose_from_table(p)) return 0;
