@@ -21,7 +21,7 @@ import { unknownFiles } from '../edge/files/references.ts'
 import type { FileDescription } from '../state/files.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
-import { forProxy } from '../forward/nat/plan.ts'
+import { forProxy } from '../forward/shared/listeners.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import { readCertificates, withoutStale, type CertificatesRead } from './commands/config/certificate-directory.ts'
@@ -209,10 +209,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     const served = forProxy(document)
     const report = await proxy.apply(++revision, served)
     health.configure(document.pools)
-    for (const { name } of document.listeners.filter((listener) => !served.listeners.includes(listener))) {
+    for (const { name, forward } of document.listeners.filter((listener) => !served.listeners.includes(listener))) {
       log(
         'error',
-        `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: nat\`; leave that out here`,
+        `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: ${forward}\`; leave that out here`,
       )
     }
     for (const { listener, error } of report.failures) log('error', `listener ${listener} does not listen: ${error}`)
