@@ -80,6 +80,14 @@ test('every unit runs as the docs say, and nothing as root without a reason ther
     )
 })
 
+test('the node has the capabilities that the docs list, and may call bpf', (t) => {
+  const unit = read('usr/lib/systemd/system/haechi.service')
+  const [, , documented = ''] = rowsOf('unit').find(([name]) => name === '`haechi`') ?? []
+  for (const setting of ['AmbientCapabilities', 'CapabilityBoundingSet'])
+    t.is(new RegExp(`^${setting}=(.*)$`, 'm').exec(unit)?.[1], documented.replaceAll(/[`,]/g, ''))
+  t.regex(unit, /^SystemCallFilter=.* bpf$/m)
+})
+
 test('bug: whoever had broken into the node became root through the menu, which ran as the same user', (t) => {
   const userOf = (file: string): string => /^User=(.*)$/m.exec(readFileSync(file, 'utf8'))?.[1] ?? 'root'
   const opensConsole = services.filter((file) =>

@@ -28,6 +28,7 @@ export const wantedPackages: readonly string[] = [
   'iproute2',
   'nftables',
   'bird2',
+  'libbpf1',
   'iputils-arping',
   'iputils-ping',
   'libnss-systemd',

@@ -18,6 +18,8 @@ if [ ! -e "$directory/identity.json" ]; then
 fi
 
 capabilities=+net_admin,+net_raw,+net_bind_service
+# Optional: only `forward: direct` needs it.
+if $as --inh-caps=+bpf --ambient-caps=+bpf true 2>/dev/null; then capabilities=$capabilities,+bpf; fi
 if $as --inh-caps="$capabilities" --ambient-caps="$capabilities" true 2>/dev/null; then
   as="$as --inh-caps=$capabilities --ambient-caps=$capabilities"
 elif ! grep -q '"role": *"witness"' "$directory/identity.json"; then
