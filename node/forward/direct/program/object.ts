@@ -1,13 +1,13 @@
 /** Loads the object file into the kernel, or finds out why that is not possible. */
 import koffi from 'koffi'
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { errnoName } from '../../../../vip/kernel/syscalls.ts'
 import type { Programs } from './attach.ts'
 import { BpfMap, native, type Pointer } from './libbpf.ts'
 import type { Unavailable } from './types.ts'
 
-const objectFile = join(import.meta.dirname, 'direct.o')
+const objectFile = fileURLToPath(new URL('direct.o', import.meta.url))
 const programNames = { xdp: 'haechi_xdp', tc: 'haechi_tc', tcEntry: 'haechi_tc_entry' } as const
 
 export interface LoadedObject {
