@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { chmod, copyFile, cp, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
+import { buildDirectProgram } from './direct-program.ts'
 import { repository } from './places.ts'
 import { BuildFailure, run } from './programs.ts'
 import type { Release } from './release.ts'
@@ -49,7 +50,7 @@ const sourceFolders = ['messages', 'consensus', 'vip', 'node', 'appliance-image'
 
 /** Sources that only a developer's machine needs. */
 const unwantedSource =
-  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/proxy\/transport\/(uring|quic)\/.*\.(cjs|cc?|h)$/
+  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/(proxy\/transport\/(uring|quic)|forward\/direct\/program)\/.*\.(cjs|cc?|h)$/
 
 /** The native addons. Each folder has a `build.cjs`. */
 export const addons = [
@@ -116,6 +117,9 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
     if (fault !== '')
       throw new BuildFailure(`The addon for ${purpose} could not be built: ${fault}. It needs ${needs}.`)
   }
+
+  const programFault = buildDirectProgram(product)
+  if (programFault !== '') throw new BuildFailure(programFault)
 
   const node = join(product, 'bin/node')
   await run('strip', ['--strip-all', '-o', node, join(repository, pinnedNode, 'bin/node')])

@@ -1,12 +1,13 @@
 /**
- * Builds dist/, the contents of the npm package: bundled JavaScript, the built console, and the sources of the native
- * addons. dist/ has the layout of the repository, so every module finds its files at the same relative path.
+ * Builds dist/, the contents of the npm package: bundled JavaScript, the built console, the eBPF program, and the
+ * sources of the native addons. dist/ has the layout of the repository, so every module finds its files at the same relative path.
  * An argument names an installation that needs its dependencies restored (see prepare.cjs).
  */
 import { cp, readFile, rm, writeFile } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { join, relative } from 'node:path'
 import { bundle, nodePrograms } from '../build/bundle.ts'
+import { buildDirectProgram } from '../build/direct-program.ts'
 import { repository } from '../build/places.ts'
 import { addons, productionModules } from '../build/product.ts'
 
@@ -21,6 +22,10 @@ await bundle(repository, nodePrograms, output)
 for (const path of [join(repository, 'webui/dist'), ...addonSources]) {
   await cp(path, join(output, relative(repository, path)), { recursive: true })
 }
+// An installation from a git URL runs this too, and must work without clang.
+const programFault = buildDirectProgram(output)
+if (programFault !== '' && process.env['npm_command'] === 'publish') throw new Error(programFault)
+if (programFault !== '') console.error(`${programFault} Everything else works without it.`)
 const { version } = JSON.parse(await readFile(join(repository, 'package.json'), 'utf8')) as { version: string }
 await writeFile(join(output, 'package.json'), `${JSON.stringify({ version, type: 'module' }, null, 2)}\n`)
 

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
+import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { scratchDirectory } from '../interop/programs.ts'
 import { addonLoads, assertServes, hasAddon, npm, onPath, root, withTools } from './installation.ts'
 
@@ -26,6 +27,10 @@ test.serial('the tarball has bundled JavaScript and the console, and no tests, f
     paths.filter((path) => /\.tsx?$|\.test\.|fixture|^cluster-tests|\.node$/.test(path)),
     [],
   )
+})
+
+skipIf(test.serial, whyNoPrograms('clang'))('the tarball has the compiled eBPF program', async (t) => {
+  t.true((await pack()).files.some(({ path }) => path === 'dist/node/forward/direct/program/direct.o'))
 })
 
 withTools('a global installation from the tarball serves, and has the io_uring addon', async (t) => {

@@ -86,7 +86,16 @@ const quicBuild = createRequire(import.meta.url)('../../node/proxy/transport/qui
 
 function imageNeeds(more: readonly string[] = []): string {
   if (process.getuid?.() !== 0) return 'root'
-  const programs = ['mmdebstrap', 'qemu-system-x86_64', 'grub-mkimage', 'veritysetup', 'genisoimage', 'c++', ...more]
+  const programs = [
+    'mmdebstrap',
+    'qemu-system-x86_64',
+    'grub-mkimage',
+    'veritysetup',
+    'genisoimage',
+    'c++',
+    'clang',
+    ...more,
+  ]
   const missing = programs.filter((name) => findProgram(name) === undefined)
   if (faketimeLibrary() === undefined) missing.push('libfaketime')
   if (quicBuild.missingHeaders() !== '') missing.push('libngtcp2-dev 1.11, libnghttp3-dev 1.8')
