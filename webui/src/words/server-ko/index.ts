@@ -16,6 +16,7 @@ import { abuse } from './filters/abuse.ts'
 import { auth } from './filters/auth.ts'
 import { cache } from './filters/cache.ts'
 import { compression } from './filters/compression.ts'
+import { direct } from './forwarding/direct.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
 import { http3 } from './protocols/http3.ts'
@@ -34,6 +35,7 @@ import { proxy } from './proxy.ts'
 import { rules } from './rules.ts'
 import { updates } from './updates.ts'
 import { users } from './users.ts'
+import { vipCheck } from './forwarding/vipCheck.ts'
 
 export const serverKo = {
   acme,
@@ -60,10 +62,12 @@ export const serverKo = {
   rules,
   updates,
   users,
+  vipCheck,
   abuse,
   auth,
   cache,
   compression,
+  direct,
   files,
   geo,
   http3,
