@@ -58,9 +58,11 @@ INLINE void search_bucket(struct packet *p) {
 #pragma unroll
   for (int i = 0; i < FLOW_WAYS; i++) {
     __u32 member = *(volatile __u32 *)&bucket->way[i].member;
+    // Read here, or the compiler adds each way's offset in one shared instruction, which Linux 6.12 refuses without CAP_PERFMON.
+    __u32 expires = *(volatile __u32 *)&bucket->way[i].expires;
     if ((bucket->way[i].check ^ member) == id) {
       p->way = i;
-      if (bucket->way[i].expires >= p->now) p->previous = member;
+      if (expires >= p->now) p->previous = member;
       RELOAD();
       return;
     }

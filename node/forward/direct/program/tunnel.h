@@ -99,7 +99,8 @@ INLINE long reply_too_big(void *context, enum hook hook, struct packet *p, __u32
   __builtin_memset(p->quote, 0, sizeof(p->quote));
   __u64 quoted = p->transport_offset - ETHERNET + QUOTED_TRANSPORT;
   OPAQUE(quoted);
-  if (quoted < 1 || quoted > MAX_QUOTE || load(context, hook, ETHERNET, p->quote, quoted)) return -1;
+  // Linux 6.1 learns no lower bound from a comparison with zero.
+  if (quoted < QUOTED_TRANSPORT || quoted > MAX_QUOTE || load(context, hook, ETHERNET, p->quote, quoted)) return -1;
   if (hook == XDP ? bpf_xdp_adjust_tail(context, ETHERNET + quoted - p->frame_length)
                   : bpf_skb_change_tail(context, ETHERNET + quoted, 0))
     return -1;
