@@ -47,7 +47,10 @@ export function loadObject(buckets: number, leaseMapFd: number | undefined): Loa
     if (pointer === null) throw new Error(`${objectFile} has no ${name}`)
     return pointer
   }
-  const findMap = (name: string): Pointer => found(bpf.bpf_object__find_map_by_name(object, name), name)
+  // A map that reuses a descriptor takes the name that the kernel has for it.
+  const leases = bpf.bpf_object__find_map_by_name(object, 'leases')
+  const findMap = (name: string): Pointer =>
+    found(name === 'leases' ? leases : bpf.bpf_object__find_map_by_name(object, name), name)
   const findProgram = (name: string): Pointer => found(bpf.bpf_object__find_program_by_name(object, name), name)
 
   // libbpf asks for the verifier's log only after a failure.
