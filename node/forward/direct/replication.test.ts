@@ -31,11 +31,12 @@ class Network {
     const node = {
       replication,
       open(id: number, member: number): void {
-        const flow = { id: BigInt(id) << 40n, slot: member + stream, idleSeconds: id % 7 }
+        const flow = { id: BigInt(id) << 40n, slot: member + stream, idleSeconds: id % 7, isClosing: id % 3 === 1 }
         flows.set(flow.id, flow)
         events.push(flow)
       },
-      table: (): string[] => [...flows.values()].map((f) => `${f.id} ${f.slot - stream} ${f.idleSeconds}`).sort(),
+      table: (): string[] =>
+        [...flows.values()].map((f) => `${f.id} ${f.slot - stream} ${f.idleSeconds} ${f.isClosing}`).sort(),
     }
     this.nodes.set(name, node)
     replication.requestCopies()
@@ -81,7 +82,7 @@ test('a restarted node gets all flows back, also its own, in bounded messages', 
   t.true(restarted.replication.isComplete)
   t.is(b.table().length, 3000)
   t.deepEqual(restarted.table(), a.table())
-  t.true(Math.max(...network.sizes) <= 13 + 18 * flowsPerMessage)
+  t.true(Math.max(...network.sizes) <= 13 + 19 * flowsPerMessage)
 })
 
 test('the loss of the last message is repaired, and then only heartbeats are sent', (t) => {

@@ -6,20 +6,20 @@
  * added or renewed; they end by their idle timeout.
  *
  *   message  "HDF1", kind (1 byte), stream (4), number (4), flows
- *   flow     flow id (8), member id (6), idle seconds (4)
+ *   flow     flow id (8), member id (6), idle seconds (4), 1 if it is closing (1)
  */
 import type { DirectProgram, Flow } from './program/types.ts'
 import type { Tables } from './tables.ts'
 
 const magic = Buffer.from('HDF1')
 const headBytes = 13
-const flowBytes = 18
+const flowBytes = 19
 /** `request` names the stream that is asked for a copy. `begin` to `end` enclose a copy. */
 const kinds = { flows: 0, begin: 1, end: 2, request: 3 } as const
 /** In a request: every node. */
 const everyStream = 0
 
-/** The hearts relay each message, so one turn sends at most three of about 14 KiB. */
+/** The hearts relay each message, so one turn sends at most three of about 15 KiB. */
 export const flowsPerMessage = 800
 const eventMessagesPerTurn = 2
 /** A copy reads the table in steps of this many entries, until it has a message's worth or has done `stepsPerTurn`. */
@@ -136,12 +136,13 @@ export class Replication {
     this.#number = (this.#number + 1) >>> 0
     const message = encodeHead(kind, this.#stream, this.#number, flows.length)
     let at = headBytes
-    for (const { id, slot, idleSeconds } of flows) {
+    for (const { id, slot, idleSeconds, isClosing } of flows) {
       const member = this.#members.memberIdOf(slot)
       if (member === undefined) continue
       message.writeBigUInt64LE(id, at)
       message.writeUIntLE(member, at + 8, 6)
       message.writeUInt32LE(Math.max(0, idleSeconds), at + 14)
+      message[at + 18] = isClosing === true ? 1 : 0
       at += flowBytes
     }
     this.#sentMs = nowMs
@@ -167,7 +168,12 @@ export class Replication {
       const member = message.readUIntLE(at + 8, 6)
       const slot = this.#members.slotOf(member)
       if (slot !== undefined)
-        this.#table.putFlow({ id: message.readBigUInt64LE(at), slot, idleSeconds: message.readUInt32LE(at + 14) })
+        this.#table.putFlow({
+          id: message.readBigUInt64LE(at),
+          slot,
+          idleSeconds: message.readUInt32LE(at + 14),
+          isClosing: message[at + 18] === 1,
+        })
       else if (this.#unknown.size < maxUnknownMembers) this.#unknown.add(member)
     }
     if (peer.state === 'incomplete' && nowMs - peer.requestedMs >= requestEveryMs) {

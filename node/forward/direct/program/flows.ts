@@ -9,6 +9,7 @@ const entryWords = 4
 const replicaBit = 1 << 29
 const phaseShift = 30
 const opening = 1
+const closing = 2
 const established = 3
 const eventBufferBytes = 1 << 22
 /** With the ring buffer's header. */
@@ -89,7 +90,7 @@ export class Flows {
     return end === size ? 0 : end
   }
 
-  put({ id, slot, idleSeconds }: Flow): boolean {
+  put({ id, slot, idleSeconds, isClosing }: Flow): boolean {
     const reference = this.#members.referenceOf(slot)
     const timeout = this.#timeoutOf(reference)
     if (timeout === undefined || (reference & 0xffff) !== slot || idleSeconds > timeout) return false
@@ -99,7 +100,7 @@ export class Flows {
     const high = Number(id >> 32n)
     const at = this.#entryFor(low, high, expires, now)
     if (at === undefined) return false
-    const member = reference | replicaBit | (established << phaseShift)
+    const member = reference | replicaBit | ((isClosing === true ? closing : established) << phaseShift)
     this.#table[at + 3] = expires
     this.#table[at + 2] = member
     this.#table[at + 1] = high
@@ -142,6 +143,11 @@ export class Flows {
     const timeout = remaining < 0 ? undefined : this.#timeoutOf(member)
     if (timeout === undefined) return undefined
     const id = (BigInt(from[at + 1]!) << 32n) | BigInt((from[at]! ^ mask) >>> 0)
-    return { id, slot: member & 0xffff, idleSeconds: Math.max(timeout - remaining, 0) }
+    return {
+      id,
+      slot: member & 0xffff,
+      idleSeconds: Math.max(timeout - remaining, 0),
+      isClosing: member >>> phaseShift === closing,
+    }
   }
 }

@@ -74,6 +74,8 @@ export interface Flow {
   slot: number
   /** Seconds since its last packet. */
   idleSeconds: number
+  /** The client has sent FIN or RST, so a new flow may take the entry. */
+  isClosing?: boolean
 }
 
 export interface MemberCounters {
