@@ -24,13 +24,38 @@ test.after.always(async () => {
   if (unavailable === '') await openLab({ name }).destroy()
 })
 
-labTest('idle flows keep their member when the children of both nodes restart in turn', async (t) => {
+labTest('the overview, the metrics and haechi status count the flows of each member', async (t) => {
   t.timeout(180_000)
   const { lab, agent } = direct
   const opened = await agent.call('open', { group: 'idle', host: lab.plan.vip, port: directPort, count: 100 })
   t.deepEqual(opened, { backend1: 100 })
   await direct.apply(directDocument(lab))
   await direct.waitForOutcomes(allMembers)
+  const holder = await direct.holder()
+  const overview = await waitFor(
+    'the count of the open flows',
+    async () => {
+      const status = await holder.get<ClusterOverview>('/status')
+      const flows = status.listeners[0]!.direct!.members.map((member) => member.flows).join()
+      return flows === '100,0,0' ? status : flows
+    },
+    { ...patience, timeoutMs: 20_000 },
+  )
+  const { connections, direct: view } = overview.listeners[0]!
+  t.is(connections, 100)
+  t.is(overview.pools[0]!.members[0]!.active, 100)
+  t.like(view!.nodes[0], { attach: 'tc', interface: 'eth0' })
+  t.true(view!.members.every(({ packetsTotal, bytesTotal }) => packetsTotal > 0 && bytesTotal > packetsTotal))
+  const metrics = String((await holder.api('GET', '/metrics')).body)
+  t.regex(metrics, /^haechi_direct_member_flows\{listener="tcp-four",member="backend1"\} 100$/m)
+  t.regex(metrics, /^haechi_direct_dropped_packets_total\{listener="tcp-four",reason="denied"\} 0$/m)
+  const { stdout } = await holder.host.exec(holder.command('status', '--dir', holder.directory))
+  t.regex(stdout, /^tcp-four +backend1 +100 .* ok$/m)
+})
+
+labTest('idle flows keep their member when the children of both nodes restart in turn', async (t) => {
+  t.timeout(180_000)
+  const { lab, agent } = direct
   for (const node of lab.cluster.serving()) {
     const before = node.childPid()
     const killedEpochMs = Date.now()
@@ -46,31 +71,7 @@ labTest('idle flows keep their member when the children of both nodes restart in
     )
   }
   await direct.waitForOutcomes(allMembers)
-  t.deepEqual(await agent.call('check', { group: 'idle' }), opened)
-})
-
-labTest('the overview, the metrics and haechi status count the flows of each member', async (t) => {
-  t.timeout(180_000)
-  const holder = await direct.holder()
-  const overview = await waitFor(
-    'the count of the open flows',
-    async () => {
-      const status = await holder.get<ClusterOverview>('/status')
-      const flows = status.listeners[0]!.direct!.members.map((member) => member.flows).join()
-      return flows === '100,0,0' ? status : flows
-    },
-    patience,
-  )
-  const { connections, direct: view } = overview.listeners[0]!
-  t.is(connections, 100)
-  t.is(overview.pools[0]!.members[0]!.active, 100)
-  t.like(view!.nodes[0], { attach: 'tc', interface: 'eth0' })
-  t.true(view!.members.every(({ packetsTotal, bytesTotal }) => packetsTotal > 0 && bytesTotal > packetsTotal))
-  const metrics = String((await holder.api('GET', '/metrics')).body)
-  t.regex(metrics, /^haechi_direct_member_flows\{listener="tcp-four",member="backend1"\} 100$/m)
-  t.regex(metrics, /^haechi_direct_dropped_packets_total\{listener="tcp-four",reason="denied"\} 0$/m)
-  const { stdout } = await holder.host.exec(holder.command('status', '--dir', holder.directory))
-  t.regex(stdout, /^tcp-four +backend1 +100 .* ok$/m)
+  t.deepEqual(await agent.call('check', { group: 'idle' }), { backend1: 100 })
 })
 
 labTest('with balance: hash, all connections of a client reach one member', async (t) => {
