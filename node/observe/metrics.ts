@@ -205,7 +205,7 @@ function directMetrics(page: Page, listeners: readonly ListenerCounters[]): void
   )
   page.gauge(
     'haechi_direct_member_reachable',
-    '1 when this node has a next hop for the member of a direct listener, else 0.',
+    '0 when this node has no next hop for the member of a direct listener or its VIP check fails, else 1.',
     each(({ error }) => (error === '' ? 1 : 0)),
   )
   page.gauge(
