@@ -8,6 +8,7 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { powerOff } from '../drills/faults.ts'
 import { openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { Agent } from './direct/agent.ts'
 import { allMembers, directDocument, DirectLab, directPort, healthCheck, whyNoDirectLab } from './direct/direct-lab.ts'
 import { loggedClient, memberPorts, shell } from './direct/members.ts'
 import { captureStream, countNodeBytes, type StreamPacket } from './direct/wire.ts'
@@ -62,6 +63,10 @@ test.before(async (t) => {
     `ip route add default via ${gateway} table 100
     ip rule add to ${direct.client.address} ipproto tcp sport ${memberPorts.transparent} lookup 100`,
   )
+  // The VIP check excludes a member without a UDP server from the UDP listeners.
+  const udpServer = new Agent(direct.lab.host('backend1'))
+  for (const host of [direct.lab.plan.vip, direct.lab.plan.vip6])
+    await udpServer.call('serveDatagrams', { host, port: directPort })
   await direct.lab.cluster.start({ document: documentWith(allMembers) })
   await direct.waitForOutcomes(allMembers)
   await direct.waitForOutcomes(allMembers, direct.lab.plan.vip6)

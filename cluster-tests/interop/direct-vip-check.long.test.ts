@@ -42,7 +42,9 @@ labTest('a member without the VIP gets no direct traffic until it is set up', as
   t.deepEqual(new Set(status.vips.map(({ error }) => error)), new Set(['']))
 
   for (const listener of ['tcp-four', 'tcp-six']) {
-    const { code, stdout, stderr } = await holder.host.exec(holder.command('member', 'setup', listener))
+    const { code, stdout, stderr } = await holder.host.exec(
+      holder.command('member', 'setup', listener, '--data', holder.directory),
+    )
     t.is(code, 0, stderr)
     await shell(member, stdout)
   }

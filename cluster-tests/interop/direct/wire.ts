@@ -84,7 +84,9 @@ export async function captureStream(lab: Lab, port: number): Promise<Capture> {
   const links = JSON.parse(await onBridge(lab, ['ip', '-j', 'link'])) as { ifindex: number; ifname: string }[]
   const names = new Map(links.map(({ ifindex, ifname }) => [ifindex, ifname]))
   const options = '-i any -y LINUX_SLL2 -s 128 -B 16384 -n -U --immediate-mode -Z root -w -'.split(' ')
-  const [file, ...args] = inside(lab.plan.bridge, ['tcpdump', ...options, `udp dst port ${port}`])
+  // The stream's datagrams have 8 bytes of data; those of the VIP check are empty.
+  const filter = `udp dst port ${port} and (ip[2:2] = 36 or ip6[4:2] = 16)`
+  const [file, ...args] = inside(lab.plan.bridge, ['tcpdump', ...options, filter])
   const tcpdump = spawn(file!, args, { env: serviceEnvironment() })
   const closed = new Promise((resolve) => tcpdump.on('close', resolve))
   const packets: StreamPacket[] = []
