@@ -1,13 +1,13 @@
 /** Loads the object file into the kernel, or finds out why that is not possible. */
 import koffi from 'koffi'
 import { existsSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { errnoName } from '../../../../vip/kernel/syscalls.ts'
 import type { Programs } from './attach.ts'
 import { BpfMap, native, type Pointer } from './libbpf.ts'
 import type { Unavailable } from './types.ts'
 
-const objectFile = join(import.meta.dirname, 'direct.o')
+const objectFile = fileURLToPath(new URL('direct.o', import.meta.url))
 const programNames = { xdp: 'haechi_xdp', tc: 'haechi_tc', tcEntry: 'haechi_tc_entry' } as const
 
 export interface LoadedObject {
@@ -47,7 +47,10 @@ export function loadObject(buckets: number, leaseMapFd: number | undefined): Loa
     if (pointer === null) throw new Error(`${objectFile} has no ${name}`)
     return pointer
   }
-  const findMap = (name: string): Pointer => found(bpf.bpf_object__find_map_by_name(object, name), name)
+  // A map that reuses a descriptor takes the name that the kernel has for it.
+  const leases = bpf.bpf_object__find_map_by_name(object, 'leases')
+  const findMap = (name: string): Pointer =>
+    found(name === 'leases' ? leases : bpf.bpf_object__find_map_by_name(object, name), name)
   const findProgram = (name: string): Pointer => found(bpf.bpf_object__find_program_by_name(object, name), name)
 
   // libbpf asks for the verifier's log only after a failure.
