@@ -43,7 +43,7 @@ labTest('a member without the VIP gets no direct traffic until it is set up', as
 
   for (const listener of ['tcp-four', 'tcp-six']) {
     const { code, stdout, stderr } = await holder.host.exec(
-      holder.command('member', 'setup', listener, '--data', holder.directory),
+      holder.command('member', 'setup', listener, '--dir', holder.directory),
     )
     t.is(code, 0, stderr)
     await shell(member, stdout)
