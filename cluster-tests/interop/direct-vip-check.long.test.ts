@@ -17,7 +17,6 @@ labTest('a member without the VIP gets no direct traffic until it is set up', as
   const { lab } = direct
   const { vip, vip6 } = lab.plan
   const member = lab.host('backend3')
-  await shell(member, `ip address del ${vip}/32 dev lo\nip address del ${vip6}/128 dev lo`)
   const document = directDocument(lab)
   for (const pool of document.pools) pool['healthCheck'] = { ...healthCheck, fall: 2 }
   // The IPv6 pool is shared with a proxied listener.
@@ -26,6 +25,7 @@ labTest('a member without the VIP gets no direct traffic until it is set up', as
   await lab.cluster.start({ document })
 
   const holder = await direct.holder()
+  await shell(member, `ip address del ${vip}/32 dev lo\nip address del ${vip6}/128 dev lo`)
   for (const host of [vip, vip6]) await direct.waitForOutcomes(['backend1', 'backend2'], host)
   const status = await waitFor(
     'the verdicts of both nodes',

@@ -993,6 +993,33 @@ test('route-test: by the cluster, and by a file that is not applied', async (t) 
   t.like(await haechi('route-test -l none http://a.example/'), { code: 1 })
 })
 
+test('member setup: prints only commands, for a file that is not applied', async (t) => {
+  const { haechi, file } = t.context
+  const members = ['10.1.0.5', '10.2.0.5'].map((address, index) => ({ name: `m${index}`, address, port: 80 }))
+  const listener = { protocol: 'tcp', port: 80, pool: 'p' }
+  file(
+    'direct.json',
+    JSON.stringify({
+      vips: [
+        { name: 'a', address: '10.1.0.1' },
+        { name: 'b', address: '10.2.0.1' },
+      ],
+      pools: [{ name: 'p', members }],
+      listeners: [
+        { ...listener, name: 'direct', vip: 'a', forward: 'direct' },
+        { ...listener, name: 'routed', vip: 'b', transparent: true },
+      ],
+    }),
+  )
+  const setup = (words: string) => haechi(`member setup -f direct.json ${words}`, { env: {} })
+  t.regex((await setup('direct')).out, /^ip address replace 10\.1\.0\.1\/32 dev lo$/m)
+  t.regex((await setup('direct --persistent')).out, /^systemctl enable haechi-member-direct\.service$/m)
+  t.regex((await setup('direct --os windows')).out, /New-NetIPAddress/)
+  t.like(await setup('routed'), { code: 2, out: '' })
+  t.regex((await setup('routed --gateway 10.2.0.1')).out, /^ip route replace default via 10\.2\.0\.1$/m)
+  t.like(await setup('unknown'), { code: 1, out: '' })
+})
+
 test('drills: why none can begin, none without an answer, and a report that is checked without a node', async (t) => {
   const { directory, haechi, file } = t.context
   const list = await haechi('drill list')

@@ -75,11 +75,14 @@ export function ethernetFrame(to: Buffer, from: Buffer, type: number, packet: Bu
   return Buffer.concat([to, from, Buffer.of(type >> 8, type & 0xff), packet])
 }
 
-/** An ARP request (RFC 826) or a neighbour solicitation (RFC 4861 §4.3). Its target learns the sender's MAC address. */
-export function neighbourRequest({ source, destination }: Endpoints, mac: Buffer): Buffer {
+/**
+ * An ARP request (RFC 826) or a neighbour solicitation (RFC 4861 §4.3). Its target learns the sender's MAC address.
+ * @param knownMac of the target: an ARP request goes there instead of to every host (RFC 1122 §2.3.2.1)
+ */
+export function neighbourRequest({ source, destination }: Endpoints, mac: Buffer, knownMac?: Buffer): Buffer {
   if (source.length === 4) {
     const request = Buffer.concat([Buffer.of(0, 1, 8, 0, 6, 4, 0, 1), mac, source, Buffer.alloc(6), destination])
-    return ethernetFrame(Buffer.alloc(6, 0xff), mac, etherType.arp, request)
+    return ethernetFrame(knownMac ?? Buffer.alloc(6, 0xff), mac, etherType.arp, request)
   }
   const group = Buffer.concat([Buffer.from('ff0200000000000000000001ff', 'hex'), destination.subarray(13)])
   const message = Buffer.concat([Buffer.of(135, 0, 0, 0, 0, 0, 0, 0), destination, Buffer.of(1, 1), mac])

@@ -20,6 +20,8 @@ const attempts = 3
 /** Time for an ICMP error or a response to a datagram after the echo reply from the VIP. */
 const udpGraceMs = 100
 const sourcesMaxAgeMs = 1000
+/** Remembered MAC addresses. Beyond this, all are forgotten. */
+const maxKnownMacs = 16_384
 
 /** The way to one member. `send` takes a TCP, UDP or ICMP message for the VIP. */
 interface Path {
@@ -37,6 +39,8 @@ interface Exchange<Result> {
 /** Opens its sockets with the first probe. */
 export class PacketProber implements VipProber {
   readonly #capture = new Capture()
+  /** By the address of the member. Without them, every probe would begin with a broadcast. */
+  readonly #knownMacs = new Map<string, Buffer>()
   #sender: PacketSocket | undefined
   #probedVips: readonly string[] = []
   #allVips: readonly string[] = []
@@ -91,9 +95,19 @@ export class PacketProber implements VipProber {
       exchange.on(packets.neighbourKey(toMember.destination), (response) => {
         if (response.kind === 'neighbour') exchange.end(response.mac)
       })
-      return { transmit: () => transmit(packets.neighbourRequest(toMember, link.mac)), onTimeout: () => undefined }
+      let knownMac = this.#knownMacs.get(request.member)
+      return {
+        transmit: () => {
+          transmit(packets.neighbourRequest(toMember, link.mac, knownMac))
+          // The address may have moved, so a retry is a broadcast.
+          knownMac = undefined
+        },
+        onTimeout: () => undefined,
+      }
     })
     if (mac === undefined) return undefined
+    if (this.#knownMacs.size >= maxKnownMacs) this.#knownMacs.clear()
+    this.#knownMacs.set(request.member, Buffer.from(mac))
     const toVip = endpoints(source, request.vip)
     const type = toVip.source.length === 4 ? etherType.ipv4 : etherType.ipv6
     const send: Path['send'] = (protocol, message) =>
