@@ -88,7 +88,7 @@ function keyOf(address: string): Buffer {
 }
 
 /** A time namespace shifts CLOCK_MONOTONIC for this process, but not for eBPF programs (time_namespaces(7)). */
-function timeNamespaceOffsetNs(): bigint {
+export function timeNamespaceOffsetNs(): bigint {
   try {
     const found = /^monotonic\s+(-?\d+)\s+(\d+)/m.exec(readFileSync('/proc/self/timens_offsets', 'latin1'))
     return found === null ? 0n : BigInt(found[1]!) * 1_000_000_000n + BigInt(found[2]!)

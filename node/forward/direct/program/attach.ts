@@ -3,7 +3,7 @@ import koffi from 'koffi'
 import { constants } from 'node:os'
 import { AF_INET, errnoName, interfaceIndex } from '../../../../vip/kernel/syscalls.ts'
 import { native, words } from './libbpf.ts'
-import type { Attachment } from './types.ts'
+import type { Attachment, AttachOptions } from './types.ts'
 
 /** Descriptors of the programs in direct.c. */
 export interface Programs {
@@ -57,7 +57,7 @@ function link(mode: Attachment['mode'], program: number, ifindex: number, type: 
 }
 
 /** A classic tc filter, for kernels without tcx. The clsact qdisc stays, since other filters may use it. */
-export function attachFilter(tcEntry: number, ifindex: number): Result {
+function attachFilter(tcEntry: number, ifindex: number): Result {
   const hook = words(24, 0, ifindex, BPF_TC_INGRESS, 0, 0)
   const options = (fd: number, flags: number): Buffer => words(32, 0, fd, flags, 0, filterHandle, filterPriority, 0)
   let result = native().bpf_tc_hook_create(hook)
@@ -69,15 +69,16 @@ export function attachFilter(tcEntry: number, ifindex: number): Result {
 }
 
 /** See `DirectProgram.attach`. */
-export function attach(programs: Programs, name: string, mode: 'auto' | 'xdp' | 'tc', redirects: boolean): Result {
+export function attach(programs: Programs, name: string, mode: 'auto' | 'xdp' | 'tc', options: AttachOptions): Result {
   const ifindex = interfaceIndex(name)
   if (ifindex === 0) return { error: 'ENODEV' }
   // Native XDP on veth loses the frames that it sends unless the peer has a program too. Generic XDP does not.
   const isVeth = driverOf(name) === 'veth'
-  if (mode === 'xdp' || (mode === 'auto' && !isVeth && !redirects)) {
+  if (mode === 'xdp' || (mode === 'auto' && !isVeth && options.redirects !== true)) {
     const result = link('xdp', programs.xdp, ifindex, BPF_XDP, isVeth ? XDP_FLAGS_SKB_MODE : XDP_FLAGS_DRV_MODE)
     if (mode === 'xdp' || !('error' in result)) return result
   }
+  if (options.asOnOldKernels === true) return attachFilter(programs.tcEntry, ifindex)
   const result = link('tc', programs.tc, ifindex, BPF_TCX_INGRESS, 0)
   return 'error' in result ? attachFilter(programs.tcEntry, ifindex) : result
 }

@@ -62,10 +62,13 @@ INLINE int is_admitted(struct packet *p) {
   return !admits || *admits;
 }
 
-INLINE void count_packet(void *context, enum hook hook, struct packet *p) {
+INLINE __u32 gro_segments(void *context, enum hook hook) {
+  return hook == TC ? ((struct __sk_buff *)context)->gso_segs : 1;
+}
+
+INLINE void count_packet(struct packet *p, __u32 segments) {
   struct member_counters *counters = LOOKUP(member_counters, p, slot);
   if (!counters) return;
-  __u32 segments = hook == TC ? ((struct __sk_buff *)context)->gso_segs : 1;
   counters->packets += segments ? segments : 1;
   counters->bytes += p->ip_length;
 }
@@ -79,8 +82,10 @@ INLINE int forward_in_tunnel(void *context, enum hook hook, struct packet *p) {
     if (reply_too_big(context, hook, p, member->mtu - tunnel_overhead(member))) return DROP(hook);
     return send(context, hook, ingress_ifindex(context, hook));
   }
+  // Encapsulation resets the count.
+  __u32 segments = gro_segments(context, hook);
   if (encapsulate(context, hook, p, member)) return drop(hook, p, DROP_ENCAPSULATION);
-  count_packet(context, hook, p);
+  count_packet(p, segments);
   return send(context, hook, member->ifindex);
 }
 OUTLINE_FOR_HOOKS(forward_in_tunnel)
@@ -97,7 +102,7 @@ INLINE int forward(void *context, enum hook hook, struct packet *p) {
   if (!member) return drop(hook, p, DROP_NO_MEMBER);
   if (member->tunnel) return CALL_FOR_HOOK(forward_in_tunnel, context, hook, p);
   if (rewrite_macs(context, hook, member)) return drop(hook, p, DROP_MALFORMED);
-  count_packet(context, hook, p);
+  count_packet(p, gro_segments(context, hook));
   return send(context, hook, member->ifindex);
 }
 

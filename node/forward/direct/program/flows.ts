@@ -1,4 +1,5 @@
 /** The flow table and its events, read and written through shared memory. See `struct flow` in maps.h. */
+import { timeNamespaceOffsetNs } from '../../../../vip/fence/lease-map.ts'
 import { native, type BpfMap } from './libbpf.ts'
 import type { Members } from './members.ts'
 import type { Flow } from './types.ts'
@@ -15,7 +16,9 @@ const eventBufferBytes = 1 << 22
 const eventBytes = 24
 const BPF_RINGBUF_BUSY_BIT = 1 << 31
 
-const nowSeconds = (): number => Number(process.hrtime.bigint() / 1_000_000_000n)
+const clockOffsetNs = timeNamespaceOffsetNs()
+/** On the program's clock. */
+const nowSeconds = (): number => Number((process.hrtime.bigint() - clockOffsetNs) / 1_000_000_000n)
 
 export class Flows {
   readonly #members: Members

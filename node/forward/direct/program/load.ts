@@ -25,7 +25,7 @@ const serviceCounterCount = dropReasons.length + 2
 /** Keeps expiry times within 32 bits. */
 const maxIdleSeconds = 1 << 30
 
-/** Loads the program without attaching it. */
+/** Loads the program without attaching it, or returns why this process cannot. */
 export function loadProgram(options: LoadOptions): DirectProgram | Unavailable {
   const buckets = 2 ** Math.ceil(Math.log2(Math.max((options.flowEntries ?? defaultFlowEntries) / flowWays, 1)))
   const object = loadObject(buckets, options.leaseMapFd)
@@ -36,14 +36,6 @@ export function loadProgram(options: LoadOptions): DirectProgram | Unavailable {
     object.close()
     return { reason: 'kernel', detail: (error as Error).message }
   }
-}
-
-/** Why this process cannot run the program, found by loading it once. */
-export function probeProgram(): Unavailable | undefined {
-  const program = loadProgram({ hashKey: '', flowEntries: flowWays })
-  if ('reason' in program) return program
-  program.close()
-  return undefined
 }
 
 /** After `close` the shared memory is gone and the descriptors may name other files, so a late call must not reach them. */
@@ -128,7 +120,7 @@ function programOf(object: LoadedObject, buckets: number, hashKey: LoadOptions['
       return { drops: drops as Record<DropReason, number>, untrackedFlows, lostEvents }
     },
     attach(name, mode, options) {
-      const result = attach(object.programs, name, mode, options?.redirects === true)
+      const result = attach(object.programs, name, mode, options ?? {})
       if (!('error' in result)) attachments.push(result)
       return result
     },

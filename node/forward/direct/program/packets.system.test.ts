@@ -404,3 +404,33 @@ test('an idle flow expires, and an active one is reported again', async (t) => {
   rig.table(2)
   t.is(rig.tcp(5000), 2)
 })
+
+testEach('with hashSource, all flows of a client go to one member', (t, rig) => {
+  rig.table(1, 2, 3, 4)
+  const members = (): number => new Set(range(40).map((port) => rig.tcp(port, syn))).size
+  t.is(members(), 4)
+  rig.configure({ hashSource: true })
+  t.is(members(), 1)
+})
+
+test('a full event buffer counts its losses, and loses nothing when it wraps', (t) => {
+  const rig = new Rig(loaded('node'), variants[0]!)
+  const input = rig.frame(17, udp(0, 1000))
+  const send = (first: number, count: number): void => {
+    for (let flow = first; flow < first + count; flow++) {
+      input.writeUInt32BE(flow % 1000, 26)
+      // Each change of member makes the same flows new again.
+      if (flow % 1000 === 0) {
+        rig.program.removeMember(1)
+        rig.program.setMember(1, memberAt(1))
+      }
+      rig.run(input)
+    }
+  }
+  const capacity = Math.floor(2 ** 22 / 24)
+  send(0, 175_000)
+  t.is(rig.program.serviceCounters(0).lostEvents, 175_000 - capacity)
+  t.is(rig.program.takeFlowEvents(Infinity).length, capacity % 1000, 'only those of the present member')
+  send(0, 1000)
+  t.is(new Set(rig.program.takeFlowEvents(Infinity).map(({ id }) => id)).size, 1000)
+})

@@ -95,6 +95,13 @@ export interface ServiceCounters {
   lostEvents: number
 }
 
+export interface AttachOptions {
+  /** Some member is behind another interface. */
+  redirects?: boolean
+  /** Does without tcx, which Linux 6.6 brought. For tests. */
+  asOnOldKernels?: boolean
+}
+
 export interface Attachment {
   mode: 'xdp' | 'tc'
   detach(): void
@@ -142,7 +149,7 @@ export interface DirectProgram {
    * Attaches to an interface's ingress until `detach`, `close` or the end of the process. `auto` takes native XDP if the
    * driver has it, except on veth and with `redirects` (some member is behind another interface); else tc.
    */
-  attach(name: string, mode: 'auto' | 'xdp' | 'tc', options?: { redirects?: boolean }): Attachment | { error: string }
+  attach(name: string, mode: 'auto' | 'xdp' | 'tc', options?: AttachOptions): Attachment | { error: string }
   /** Runs a frame through the program without sending it (BPF_PROG_TEST_RUN). */
   testRun(type: 'xdp' | 'tc', frame: Buffer, options?: TestRunOptions): TestRun
   close(): void
