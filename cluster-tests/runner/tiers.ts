@@ -15,6 +15,7 @@ const leaseFiles: readonly string[] = [
   'cluster-tests/e2e/{drain,drills,giving-up,networks,pair,live-drill,preferred,persistence,resumption}.test.ts',
   'cluster-tests/e2e/{overview,stalled-storage}.test.ts',
   'cluster-tests/examples/{active-active,l4-nat,pair,cluster,dynamic-quorum}.test.ts',
+  'cluster-tests/examples/transparent.test.ts',
   'cluster-tests/interop/acme.test.ts',
   'cluster-tests/{lab/*,drills/measure/probe}.test.ts',
   'cluster-tests/interop/kubernetes.test.ts',

@@ -20,6 +20,7 @@ import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { Forwarding } from '../forward/nat/forwarding.ts'
 import { commit } from '../forward/nat/kernel.ts'
+import { KernelInterception } from '../forward/transparent/interception.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import { ClusterSessions } from '../sessions/cluster.ts'
@@ -48,7 +49,10 @@ export function createDataPlane(options: Options) {
   const { directory, identity, sentinel, log, heart, replica, proposals, onChange: changed } = options
   const nodeId = identity.id
   const secret = persistenceSecret(readFileSync(join(directory, 'ca.key'), 'utf8'), identity.clusterId)
+  const interception = new KernelInterception(log)
+  void interception.removeLeftovers()
   const proxy = createProxy({
+    interception,
     workers: options.workers,
     ...(sentinel === undefined ? {} : { sentinelDescriptor: sentinel }),
     nodeId,

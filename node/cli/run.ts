@@ -22,6 +22,7 @@ import type { FileDescription } from '../state/files.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../forward/nat/plan.ts'
+import { KernelInterception } from '../forward/transparent/interception.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import { readCertificates, withoutStale, type CertificatesRead } from './commands/config/certificate-directory.ts'
@@ -139,6 +140,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
       .replace(/[^a-z0-9-]/g, '-') || 'haechi'
   const sharedSecret = persistenceSecret(secret ?? randomBytes(minSecretBytes), '')
   const proxy = createProxy({
+    interception: new KernelInterception(log),
     persistenceSecret: sharedSecret,
     onDocument: (document) => edge.configure(document),
     ...(options.workers === undefined ? {} : { workers: options.workers }),

@@ -40,6 +40,20 @@ export const DirectCounters = Type.Object({
 })
 export type DirectCounters = Shape<typeof DirectCounters>
 
+/** State and totals of a listener with `transparent: true` on one node. The totals are absent with `forward: nat`. */
+export const TransparentCounters = Type.Object({
+  /** Members that pass their health check but do not respond to client addresses through this node. */
+  membersWithoutReturnPath: Type.Number(),
+  /** Names those members and the remedy; else empty. The listener stays open. */
+  problem: Type.String(),
+  problemCoded: CodedMessage,
+  /** Connections from a client address to a healthy member that got no response. */
+  timeoutsTotal: Type.Optional(Type.Number()),
+  /** Requests, connections and sessions refused because no member can be reached from the client's address. */
+  unusableSourcesTotal: Type.Optional(Type.Number()),
+})
+export type TransparentCounters = Shape<typeof TransparentCounters>
+
 /** Totals of one listener on one node since the child process started. */
 export const ListenerCounters = Type.Object({
   name: Type.String(),
@@ -63,6 +77,7 @@ export const ListenerCounters = Type.Object({
   ),
   /** The part of the connections and requests that used HTTP/2. Absent until there is one, and from older versions. */
   http2: Type.Optional(Type.Object({ connectionsTotal: Type.Number(), requestsTotal: Type.Number() })),
+  transparent: Type.Optional(TransparentCounters),
   /** Only of a listener with `http3: true`. */
   http3: Type.Optional(
     Type.Object({

@@ -143,6 +143,29 @@ function discoveryMetrics(page: Page, discovery: NonNullable<MetricsInput['disco
   )
 }
 
+function transparentMetrics(page: Page, listeners: readonly ListenerCounters[]): void {
+  const each = (field: 'membersWithoutReturnPath' | 'timeoutsTotal' | 'unusableSourcesTotal'): Sample[] =>
+    listeners.flatMap(({ name, transparent }): Sample[] => {
+      const value = transparent?.[field]
+      return value === undefined ? [] : [[{ listener: name }, value]]
+    })
+  page.gauge(
+    'haechi_listener_return_path_missing',
+    'Members of a transparent listener that pass their health check but do not respond to client addresses through this node.',
+    each('membersWithoutReturnPath'),
+  )
+  page.counter(
+    'haechi_listener_transparent_timeouts_total',
+    'Proxied connections from a client address to a healthy member that got no response.',
+    each('timeoutsTotal'),
+  )
+  page.counter(
+    'haechi_listener_transparent_unusable_sources_total',
+    'Requests, connections and sessions refused because no member can be reached from the client address.',
+    each('unusableSourcesTotal'),
+  )
+}
+
 function http3Metrics(page: Page, listeners: readonly ListenerCounters[]): void {
   const all = listeners.flatMap(({ name, http3 }) => (http3 === undefined ? [] : [{ listener: name, ...http3 }]))
   const each = (value: (http3: (typeof all)[number]) => number): Sample[] =>
@@ -262,6 +285,7 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
       http2 === undefined ? [] : [[{ listener: name }, http2.requestsTotal]],
     ),
   )
+  transparentMetrics(page, listeners)
   http3Metrics(page, listeners)
   directMetrics(page, listeners)
   page.counter(

@@ -201,6 +201,8 @@ function listenerViews(
     const problems = counters
       .filter(({ item }) => item.error !== '')
       .map(({ report, item }) => about(report.id, messageAt(item, 'error')))
+    for (const { report, item } of counters)
+      if (item.transparent?.problem) problems.push(about(report.id, messageAt(item.transparent, 'problem')))
     return {
       name: listener.name,
       address: listener.address ?? addresses.get(listener.vip ?? '') ?? '',

@@ -386,7 +386,7 @@ export function takeAsOwn(): Buffer[] {
     expression('meta', attribute(2, u32(metaKeys.packetType)), attribute(3, register)),
   ]
 }
-const metaKeys = { etherType: 1, networkFamily: 15, transportProtocol: 16, packetType: 19 } as const
+const metaKeys = { etherType: 1, mark: 3, networkFamily: 15, transportProtocol: 16, packetType: 19 } as const
 /** Goes on only if a property of the packet has this value. */
 export function ifMeta(key: Exclude<keyof typeof metaKeys, 'packetType'>, value: Buffer): Buffer[] {
   return [expression('meta', attribute(1, register), attribute(2, u32(metaKeys[key]))), ifEqual(value)]

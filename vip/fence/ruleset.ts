@@ -14,6 +14,8 @@
  *       tcp flags syn / fin,syn,rst,ack ip daddr @leaving4 drop, and the same for IPv6 }
  *     chain output { type filter hook output priority -500
  *       the same for saddr, and for the target of nd-neighbor-advert }
+ *     chain postrouting { type filter hook postrouting priority 200
+ *       meta mark `forwardedMark`: the same for saddr }
  *   }
  *   table arp haechi { guarded4, lease4
  *     chain input { hook input: arp saddr ip != @guarded4 arp daddr ip @guarded4 arp daddr ip != @lease4 drop }
@@ -30,6 +32,8 @@
  *
  * At prerouting, and not at input, so that nothing is forwarded for a guarded address either (`forward: nat` of listeners): clients
  * send to it, and so do members, which see it as the client. Both end with the lease, before connection tracking sees a packet.
+ * Members of a transparent NAT listener send to the client instead, and their packets get the VIP as their source only at
+ * postrouting. The NAT table marks them, so that the fence leaves other routed traffic alone.
  *
  * The input rule of arp lets pass what is *sent by* a guarded address: that is the present holder's announcement, from which
  * this host's own neighbour table must learn. Packets from a packet socket pass neither arp nor inet output; the egress hook
@@ -61,10 +65,16 @@ import { jump, newFieldSet, newRegularChain, rawField } from './nftables.ts'
 /** The nftables table of a node. */
 export const defaultTable = 'haechi'
 
+/** The packet mark of forwarded responses whose source is to be checked against the lease. */
+export const forwardedMark = 0x6800_0001
+
 /** Before connection tracking and every usual filter. */
 const priority = -500
 const NF_INET_PRE_ROUTING = 0
 const NF_INET_LOCAL_OUT = 3
+const NF_INET_POST_ROUTING = 4
+/** After source NAT (100). */
+const postroutingPriority = 200
 const NF_ARP_IN = 0
 const NF_ARP_OUT = 1
 const NF_NETDEV_EGRESS = 1
@@ -173,6 +183,10 @@ export function tables(
   rule('inet', 'output', ...ipv4Only, load('network', 12, 4), ...guardedNotLeased(4))
   rule('inet', 'output', ...ipv6Only, load('network', 8, 16), ...guardedNotLeased(6))
   rule('inet', 'output', ...ipv6Only, ...ndTarget(neighborAdvertisement))
+  messages.push(newChain('inet', name, 'postrouting', { number: NF_INET_POST_ROUTING, priority: postroutingPriority }))
+  const isForwarded = ifMeta('mark', Buffer.from(Uint32Array.of(forwardedMark).buffer))
+  rule('inet', 'postrouting', ...isForwarded, ...ipv4Only, load('network', 12, 4), ...guardedNotLeased(4))
+  rule('inet', 'postrouting', ...isForwarded, ...ipv6Only, load('network', 8, 16), ...guardedNotLeased(6))
   messages.push(newChain('arp', name, 'input', { number: NF_ARP_IN, priority }))
   rule('arp', 'input', arpSender, ifInSet('guarded4', false), arpTarget, ...guardedNotLeased(4))
   messages.push(newChain('arp', name, 'output', { number: NF_ARP_OUT, priority }))

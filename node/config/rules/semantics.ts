@@ -13,6 +13,7 @@ import { checkBgp } from './bgp.ts'
 import { checkHashedInput, checkPoolBalance } from './balance.ts'
 import { checkDiscovery } from './discovery.ts'
 import { checkDns } from './dns.ts'
+import { checkTransparent } from './forwarding/transparent.ts'
 import { checkTracing } from './tracing.ts'
 import { isHostName, isServiceName } from '../values/host-name.ts'
 import { checkForwarding } from './forward.ts'
@@ -52,6 +53,7 @@ export function checkSemantics(document: ConfigurationDocument, text: string, ou
   checkForwarding(document, out)
   checkDirect(document, out)
   checkLimits(document, out)
+  checkTransparent(document, out)
   checkAcme(document, out)
   checkBgp(document, out)
   checkTracing(document, out)

@@ -4,7 +4,7 @@
  *
  *   key    protocol, port and address of the VIP; port and address of the client
  *   state  port of the member, port by which the member sees the client; address of the member; for TCP what both ends have agreed
- *          on in the handshake: window scales and flags
+ *          on in the handshake: window scales and flags; one more byte if the member sees the client's address (no SNAT)
  *
  * Both are strings of one byte a character: as keys of a map they take a third of what buffers would.
  */
@@ -100,7 +100,8 @@ export function readFlow(body: Buffer): (Flow & { readonly over: boolean }) | un
   }
   if (mark !== connectionMark || (status & ASSURED) === 0) return undefined
   const { protocol, source, sourcePort, destination, destinationPort } = readTuple(original)
-  const { source: member, sourcePort: memberPort, destinationPort: natPort } = readTuple(reply)
+  const { source: member, sourcePort: memberPort, destination: seen, destinationPort: natPort } = readTuple(reply)
+  const transparent = seen.equals(destination) ? none : u8(1)
   const agreed = Buffer.alloc(4)
   let tcpState = ESTABLISHED
   for (const [, tcp] of attributesOf(information)) {
@@ -112,7 +113,9 @@ export function readFlow(body: Buffer): (Flow & { readonly over: boolean }) | un
   }
   return {
     key: Buffer.concat([u8(protocol), destinationPort, destination, sourcePort, source]).toString('latin1'),
-    state: Buffer.concat([memberPort, natPort, member, ...(protocol === TCP ? [agreed] : [])]).toString('latin1'),
+    state: Buffer.concat([memberPort, natPort, member, ...(protocol === TCP ? [agreed] : []), transparent]).toString(
+      'latin1',
+    ),
     over: protocol === TCP && (tcpState === TIME_WAIT || tcpState === CLOSE),
   }
 }
@@ -142,8 +145,11 @@ export function isKey(key: string): boolean {
 }
 /** The same of a whole connection. */
 export function isFlow({ key, state }: Flow): boolean {
-  return isKey(key) && state.length === 4 + addressBytes(key) + (key.charCodeAt(0) === TCP ? 4 : 0)
+  return isKey(key) && (state.length === stateBytes(key) || isTransparent({ key, state }))
 }
+
+const stateBytes = (key: string): number => 4 + addressBytes(key) + (key.charCodeAt(0) === TCP ? 4 : 0)
+const isTransparent = ({ key, state }: Flow): boolean => state.length === stateBytes(key) + 1
 
 function tuple(
   type: number,
@@ -210,7 +216,7 @@ export function insertion({ key, state }: Flow, timeoutS: number): Buffer {
     attribute(TIMEOUT, u32(timeoutS)),
     attribute(MARK, u32(connectionMark)),
     translation(NAT_DESTINATION, member, data.subarray(0, 2)),
-    translation(NAT_SOURCE, vip, data.subarray(2, 4)),
+    translation(NAT_SOURCE, isTransparent({ key, state }) ? client : vip, data.subarray(2, 4)),
     ...(protocol !== TCP
       ? []
       : [

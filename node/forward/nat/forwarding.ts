@@ -10,6 +10,7 @@ import type { NodeId } from '../../../consensus/core/types.ts'
 import { SyscallError } from '../../../vip/kernel/syscalls.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { ReturnPathReport } from '../../health/return-path-report.ts'
 import type { ListenerCounters, MemberHealth } from '../../observe/counters.ts'
 import type { Log } from '../../observe/log.ts'
 import { Conntrack } from './conntrack.ts'
@@ -18,6 +19,7 @@ import { FlowTable } from './flow-table.ts'
 import { closedBefore, commit, counters, forwards, setForwarding, tableExists, tableUse } from './kernel.ts'
 import { servicesOf, type Service } from './plan.ts'
 import { decode, Receiver, Sender, vipOf } from './replication.ts'
+import { isWatched, samplesOf } from './return-path.ts'
 import { isSame, rulesetOf, transaction, type IpVersion, type Ruleset } from './ruleset.ts'
 
 export interface ForwardingOptions {
@@ -77,6 +79,9 @@ export class Forwarding {
   /** VIPs that this node holds, as in keys; and until when the last changes of others that it held count. */
   #held: readonly string[] = []
   readonly #lateUntilMs = new Map<string, number>()
+  readonly #returnPaths: ReturnPathReport
+  /** It stays set while the table exists: connections outlive the setting that made them. */
+  #marksResponses = false
   #toldAllMs = 0
   #lookedMs = 0
   #working: Promise<void> = Promise.resolve()
@@ -87,6 +92,7 @@ export class Forwarding {
 
   constructor(options: ForwardingOptions) {
     this.#options = options
+    this.#returnPaths = new ReturnPathReport(options.log)
   }
 
   /** The document that is in force from now on. Resolves when the kernel goes by it, or has refused. */
@@ -150,7 +156,8 @@ export class Forwarding {
     this.#closed ??= await closedBefore()
     const opening = versions.filter((version) => !forwards(version))
     const closed = [...new Set([...this.#closed, ...opening])]
-    const next = rulesetOf(services, { closed, full: this.#full })
+    this.#marksResponses ||= services.some(({ transparent }) => transparent)
+    const next = rulesetOf(services, { closed, full: this.#full, marksResponses: this.#marksResponses })
     // What another program has flushed is made anew.
     const before = tableExists() ? this.#ruleset : undefined
     if (before === undefined || !isSame(before, next)) {
@@ -172,6 +179,7 @@ export class Forwarding {
     for (const version of this.#closed ?? (await closedBefore())) setForwarding(version, false)
     this.#closed = undefined
     this.#ruleset = undefined
+    this.#marksResponses = false
     return commit(transaction(undefined, undefined))
   }
 
@@ -238,6 +246,7 @@ export class Forwarding {
     }
     if (now - this.#lookedMs > lookEveryMs) {
       this.#lookedMs = now
+      this.#watchReturnPaths(now)
       if (this.#ruleset !== undefined && !tableExists()) {
         this.#options.log(
           'error',
@@ -251,6 +260,16 @@ export class Forwarding {
     for (const message of this.#sender.next(now)) this.#options.gossip(message)
     if (changes.length > 0) this.#watchLimits()
     if (this.#draining.size > 0) this.#endDrained(now)
+  }
+
+  #watchReturnPaths(nowMs: number): void {
+    const watched = this.#services.filter(isWatched)
+    const bytes = watched.length === 0 ? new Map<string, number>() : counters()
+    const health = (member: string): MemberHealth | undefined => this.#health.get(member)
+    this.#returnPaths.update(
+      new Map(watched.map((service) => [service.name, samplesOf(service, bytes, health)])),
+      nowMs,
+    )
   }
 
   #changed(flow: Flow, ended: boolean): void {
@@ -370,6 +389,7 @@ export class Forwarding {
         bytesInTotal: bytes.get(`in-${name}`) ?? 0,
         bytesOutTotal: bytes.get(`out-${name}`) ?? 0,
         errorsTotal: {},
+        ...(service.transparent ? { transparent: this.#returnPaths.statusOf(name) } : {}),
         ...coded('error', this.#error),
       }
     })

@@ -9,6 +9,7 @@ import { defaultListenerDrain, defaultUdpTimeout } from '../../config/schema/lay
 import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
 import { checksRole } from '../../config/rules/protocol-check.ts'
 import { eligibleMembers } from '../../health/eligible.ts'
+import { returnPathGraceMs } from '../../health/return-path.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { inForce } from '../../proxy/pool/balance/groups.ts'
 import { maglevTable, nobody, resolve, tableSize } from '../../proxy/pool/balance/maglev.ts'
@@ -33,6 +34,9 @@ export interface Service {
   readonly targets: readonly Target[]
   /** Targets are reached at the port that the client asked for. */
   readonly samePort: boolean
+  /** No SNAT: members see the client's address. */
+  readonly transparent: boolean
+  readonly returnPathGraceMs: number
   /** By a hash of the client's address, else in turn. */
   readonly hashed: boolean
   /** The target of each place; empty when nobody can serve. */
@@ -90,6 +94,8 @@ export function servicesOf(
       pool: pool.name,
       targets: pool.members.map(({ name, address, port }) => ({ name, address, port })),
       samePort: listener.memberPort === 'same',
+      transparent: listener.transparent === true,
+      returnPathGraceMs: returnPathGraceMs(pool),
       hashed: pool.balance === 'hash',
       places: placesOf(
         pool,

@@ -5,11 +5,13 @@
  *   arrive    counts; connections of the proxy, which are tracked now as well, cost as little as can be
  *   choose    a new connection to a service gets its member; `local`: the same for this node's own
  *   forward   lets the connections pass; all others are dropped where forwarding is on for their sake alone
- *   source    members see the VIP as the client, so that they answer to whoever holds it
+ *   source    members see the VIP as the client, so that they answer to whoever holds it; not so for a transparent service
  *   leave     counts what goes back
  *   input     what was to be forwarded and was not never reaches the node's own TCP, whose reset would end it
  */
+import { forwardedMark } from '../../../vip/fence/ruleset.ts'
 import type { Service } from './plan.ts'
+import { isWatched, watchCounters, watchRules } from './return-path.ts'
 
 /** The nftables table. */
 export const natTable = 'haechi-nat'
@@ -31,6 +33,8 @@ export interface RulesetOptions {
   readonly closed: readonly IpVersion[]
   /** Names of services that have as many connections as they may. */
   readonly full: ReadonlySet<string>
+  /** Connections without SNAT may exist. Their responses are not addressed to the VIP, so the fence needs a mark on them. */
+  readonly marksResponses?: boolean
 }
 
 const versions = [
@@ -43,6 +47,10 @@ const versionOf = (address: string): Version => versions[address.includes(':') ?
 const list = (items: readonly string[]): string => `{ ${items.join(', ')} }`
 const portsOf = ({ port, portEnd }: Service): string => (port === portEnd ? String(port) : `${port}-${portEnd}`)
 const endOf = (service: Service): string => `${service.vip} . ${service.protocol} . ${portsOf(service)}`
+
+/** Matches the forwarded packets of a service, in both directions. */
+const connectionsOf = (service: Service): string =>
+  `ct mark ${connectionMark} meta l4proto ${service.protocol} ct original ${versionOf(service.vip).ip} daddr ${service.vip} ct original proto-dst ${portsOf(service)}`
 
 /** The rule that drops what else would be forwarded. */
 export const closes = (version: IpVersion): string => `meta nfproto ipv${version} drop`
@@ -107,6 +115,10 @@ function objectsOf(service: Service): [string, string][] {
   return [
     [`counter in-${name}`, '{ }'],
     [`counter out-${name}`, '{ }'],
+    ...(isWatched(service) ? watchCounters(service) : []).map((counter): [string, string] => [
+      `counter ${counter}`,
+      '{ }',
+    ]),
     [`ct timeout idle-${protocol}${version}-${idleS}`, timeout(protocol, ip, policy)],
     ...(deny.length === 0 ? [] : [[`set deny-${name}`, prefixes(deny)] as [string, string]]),
     ...(allow === undefined ? [] : [[`set allow-${name}`, prefixes(allow)] as [string, string]]),
@@ -146,13 +158,20 @@ export function rulesetOf(services: readonly Service[], options: RulesetOptions)
   ])
   chains.set('choose', ['type nat hook prerouting priority -100', ...choose])
   chains.set('local', ['type nat hook output priority -100', ...choose.map((rule) => `fib daddr type local ${rule}`)])
+  const watched = services.filter(isWatched)
+  for (const service of watched) chains.set(`watch-${service.name}`, watchRules(service, versionOf(service.vip).ip))
   chains.set('forward', [
     'type filter hook forward priority 0',
+    ...(options.marksResponses === true
+      ? [`ct mark ${connectionMark} ct direction reply meta mark set ${forwardedMark}`]
+      : []),
+    ...watched.map((service) => `${connectionsOf(service)} jump watch-${service.name}`),
     `ct mark ${connectionMark} accept`,
     ...options.closed.map(closes),
   ])
   chains.set('source', [
     'type nat hook postrouting priority 100',
+    ...services.filter(({ transparent }) => transparent).map((service) => `${connectionsOf(service)} accept`),
     ...perVersion((own, { ip }) => {
       const vips = [...new Set(own.map(({ vip }) => vip))]
       return [

@@ -32,6 +32,7 @@ import type { SessionKeeper } from '../../sessions/keeper.ts'
 import { WorkerRequestFeed } from './request-feed.ts'
 import { KeptSessions } from './session-table.ts'
 import type { ApplyReport, Proxy, ProxyOptions } from './proxy.ts'
+import { TransparentListeners } from './transparent-listeners.ts'
 import { TraceExport } from './trace-export.ts'
 import { warmUpTable } from './warm-up-table.ts'
 import { WorkerTransports } from './worker-transports.ts'
@@ -127,6 +128,7 @@ class Manager implements Proxy {
   #working: Promise<unknown> = Promise.resolve()
   #newest = 0
   #stopping = false
+  readonly #transparent: TransparentListeners
   #watch: NodeJS.Timeout | undefined
   #look: NodeJS.Timeout | undefined
 
@@ -153,6 +155,7 @@ class Manager implements Proxy {
     this.#descriptorAlarm = new DescriptorAlarm(this.#buffers.descriptorLimits)
     this.#absent = new AbsentWorkers(this.#buffers.workers)
     this.#transports = new WorkerTransports(this.#buffers.workers)
+    this.#transparent = new TransparentListeners(shared, options)
     this.#http3 = new Http3Statuses(options.log)
     const memberWatch = new MemberWatch(shared, options.log)
     this.#memberWatch = memberWatch
@@ -180,6 +183,7 @@ class Manager implements Proxy {
     this.#watch = setInterval(() => {
       this.#watchWorkers()
       this.#retryListeners()
+      this.#transparent.update(this.#table, performance.now())
       this.#dynamicWeights.update(this.#table)
       const before = this.#descriptorAlarm.problem
       this.#descriptorAlarm.look(
@@ -311,7 +315,8 @@ class Manager implements Proxy {
 
   /** Sends the table in force; resolves when the worker has it, or has died (its successor gets it anew). */
   #tell(thread: Thread): Promise<Failures> {
-    return this.#send(thread, { type: 'apply', id: this.#nextId++, table: this.#table, held: this.#held })
+    const table = this.#transparent.served(this.#table)
+    return this.#send(thread, { type: 'apply', id: this.#nextId++, table, held: this.#held })
   }
 
   #send(thread: Thread, message: Extract<ToWorker, { type: 'apply' | 'members' }>): Promise<Failures> {
@@ -324,9 +329,11 @@ class Manager implements Proxy {
 
   async #tellAll(): Promise<ApplyReport> {
     const { revision } = this.#table
+    const prepared = this.#transparent.prepare(this.#table)
+    if (prepared !== undefined) await prepared
     const all = await Promise.all(this.#threads.map((thread) => this.#tell(thread)))
     const byListener = new Map(all.flat().map((failure) => [failure.listener, failure]))
-    this.#failures = [...byListener.values()]
+    this.#failures = [...byListener.values(), ...this.#transparent.failures(this.#table)]
     return { revision, failures: this.#failures }
   }
 
@@ -442,7 +449,7 @@ class Manager implements Proxy {
   listeners(): readonly ListenerCounters[] {
     const errors = new Map(this.#failures.map((failure) => [failure.listener, messageAt(failure, 'error')]))
     let routesTold = 0
-    return this.#table.listeners.map(({ name, slot, routes, http3 }) => {
+    return this.#table.listeners.map(({ name, slot, routes, http3, layer4 }) => {
       const taken = routes.length === 0 || routesTold >= maxRoutesTold ? undefined : this.#routesTaken(routes)
       routesTold += taken?.length ?? 0
       const total = (field: number): number => this.#shared.listenerTotal(slot, field)
@@ -474,6 +481,7 @@ class Manager implements Proxy {
         },
         ...(http2.connectionsTotal + http2.requestsTotal === 0 ? {} : { http2 }),
         ...(http3 ? { http3: this.#http3.countersOf(name, total) } : {}),
+        ...(layer4.transparent ? { transparent: this.#transparent.countersOf(name, total) } : {}),
         ...(grpcResponsesTotal === undefined ? {} : { grpcResponsesTotal }),
         ...(taken === undefined ? {} : { routes: taken }),
         ...coded('error', errors.get(name)),
@@ -620,6 +628,6 @@ class Manager implements Proxy {
           }),
       ),
     )
-    await Promise.all([this.#accessLog.stop(), this.#traceExport.stop()])
+    await Promise.all([this.#accessLog.stop(), this.#traceExport.stop(), this.#options.interception?.disable()])
   }
 }

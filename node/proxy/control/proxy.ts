@@ -19,7 +19,16 @@ import type { ServiceChannels } from './channels.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import type { SessionKeeper, SessionUpdate } from '../../sessions/keeper.ts'
 
+/** Makes the kernel deliver members' responses to transparent sockets (`node/forward/transparent`). */
+export interface Interception {
+  /** @returns why transparent listeners cannot be served; undefined: they can */
+  enable(hasUdp: boolean): Promise<Message | undefined>
+  disable(): Promise<void>
+}
+
 export interface ProxyOptions {
+  /** For transparent listeners; default: the kernel is not prepared for them. */
+  readonly interception?: Interception
   /** Worker threads; default: one per core. */
   readonly workers?: number
   /** Pseudonym in `Via` (RFC 9110 §7.6.3) and in error answers. */

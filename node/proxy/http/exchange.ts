@@ -271,6 +271,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     if (pool === undefined) return this.fail('no-route')
     const upstream = (this.#upstream = this.#upstreamFor(pool, head))
     attempts.begin(pool, action)
+    const { layer4, slot } = this.#listener.plan
+    if (layer4.transparent) attempts.useSource(client.connection.remoteAddress, slot)
     const refusal = attempts.admit()
     if (refusal !== '') return this.fail(refusal)
     attempts.identifyRequest(head, client.address)
@@ -414,6 +416,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
 
   onConnected(): void {
     this.attempts.connected()
+    this.attempts.reached()
     this.attempts.startClock()
     this.connectedMs = this.phase === Phase.connecting ? performance.now() : this.chosenMs
     this.phase = Phase.awaited
@@ -457,7 +460,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #connectFailed(code: ErrorCode, cause: string): void {
     this.trace?.onFailure(code)
     this.#upstream.reset(code)
-    this.attempts.connectFailed()
+    this.attempts.connectFailed(code)
     if (!this.attempts.reconnect()) {
       this.#logFailure(code, cause)
       return this.fail(code)

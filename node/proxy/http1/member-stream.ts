@@ -37,7 +37,7 @@ export class MemberStream implements Upstream, MemberUser {
   readonly #client: Peer
   readonly #anonymous: boolean
   #member: MemberConnection | undefined
-  /** Between requests: the connection whose PROXY header names this client. */
+  /** Between requests: the connection whose PROXY header or source address names this client. */
   #own: MemberConnection | undefined
   #private: PrivateConnections | undefined
   #paused = false
@@ -143,16 +143,21 @@ export class MemberStream implements Upstream, MemberUser {
   }
 
   #takeIdle(reuse: boolean): MemberConnection | undefined {
-    const { member, pool } = this.#attempts
+    const { member, pool, source } = this.#attempts
     let own = this.#private?.take(member.slot)
     if (own === undefined) {
       if (!reuse) return undefined
-      if (pool!.plan.proxyVersion === 0) return this.#members.take(member, this.#client.port, this)
+      if (pool!.plan.proxyVersion === 0 && source === '') return this.#members.take(member, this.#client.port, this)
       own = this.#own
       this.#own = undefined
       if (own === undefined) return undefined
     }
-    if (!own.usable || !sameMember(own.plan, member) || own.tls !== this.#runtime.memberTls(member)) {
+    if (
+      !own.usable ||
+      own.source !== source ||
+      !sameMember(own.plan, member) ||
+      own.tls !== this.#runtime.memberTls(member)
+    ) {
       own.discard()
       return undefined
     }
@@ -198,7 +203,8 @@ export class MemberStream implements Upstream, MemberUser {
     if (this.#paused) this.resume()
     const member = this.#detach()!
     const pool = this.#attempts.pool!
-    if (!member.signedIn && (pool.plan.proxyVersion === 0 || pool.plan.connectionReuse === 'never'))
+    const isShared = pool.plan.proxyVersion === 0 && member.source === ''
+    if (!member.signedIn && (isShared || pool.plan.connectionReuse === 'never'))
       return this.#members.give(member, pool.plan, this.#idleSeconds)
     member.user = undefined
     if (member.signedIn) {

@@ -22,6 +22,8 @@ export class MemberConnection implements ConnectionOwner {
   readonly connection: Connection
   /** The TLS settings that it was made with; it is not reused after they have changed. */
   readonly tls: ClientTls | undefined
+  /** As `Attempts.source`. */
+  readonly source: string
   readonly #pool: Http1Pool
   user: MemberUser | undefined
   established = false
@@ -45,6 +47,7 @@ export class MemberConnection implements ConnectionOwner {
     this.#pool = pool
     this.user = user
     this.tls = tls
+    this.source = attempts.source
     this.connection = attempts.connect(this, port, client)
   }
 
@@ -143,8 +146,8 @@ export class Http1Pool implements Timed {
     const key = connectionKey(connection.plan, connection.port)
     let list = this.#idle.get(key)
     if (list === undefined) this.#idle.set(key, (list = []))
-    if (!connection.usable || connection.signedIn || idleMs <= 0 || list.length >= pool.maxIdle)
-      return connection.discard()
+    const isPrivate = connection.signedIn || connection.source !== ''
+    if (!connection.usable || isPrivate || idleMs <= 0 || list.length >= pool.maxIdle) return connection.discard()
     connection.idleUntilMs = this.#runtime.nowMs + Math.min(pool.keepAliveMs, idleMs)
     list.push(connection)
   }

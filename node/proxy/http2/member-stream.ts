@@ -165,7 +165,7 @@ export class Http2MemberStream implements Upstream, StreamHandler, SessionWaiter
 
   #acquire(): boolean {
     const { port, connection } = this.#client
-    const isNamed = this.#attempts.pool!.plan.proxyVersion !== 0 && !this.#anonymous
+    const isNamed = (this.#attempts.pool!.plan.proxyVersion !== 0 || this.#attempts.source !== '') && !this.#anonymous
     const member = this.#pool.acquire(this.#attempts, port, isNamed ? connection : undefined, this.#isLarge)
     if (this.#upgradeFields !== '' && member.session?.peer.extendedConnect === false) {
       this.onHttp1()

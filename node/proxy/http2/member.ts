@@ -50,6 +50,8 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
   readonly plan: MemberPlan
   /** The TLS settings that it was made with; it gets no streams after they have changed. */
   readonly tls: ClientTls | undefined
+  /** As `Attempts.source`. */
+  readonly source: string
   /** Defined once the member's settings are known. */
   session: Session | undefined
   readonly waiters: SessionWaiter[] = []
@@ -85,6 +87,7 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
     this.#group = group
     this.#poolPlan = attempts.pool!.plan
     this.plan = attempts.member
+    this.source = attempts.source
     this.tls = runtime.memberTls(this.plan)
     this.#activeMs = runtime.nowMs
     const alpn = this.#poolPlan.protocol === MemberProtocol.auto ? either : onlyHttp2
@@ -226,7 +229,7 @@ export class Http2Pool implements Timed {
   readonly sessions = new LinkedList<MemberSession>()
   readonly #runtime: Runtime
   readonly #shared = new Map<number, Group>()
-  /** A connection whose PROXY header names a client carries only that client's requests. */
+  /** A connection whose PROXY header or source address names a client carries only that client's requests. */
   readonly #byClient = new WeakMap<ConnectionFacts, Map<number, Group>>()
   /** By member slot. */
   readonly #http1UntilMs = new Map<number, number>()
@@ -239,7 +242,7 @@ export class Http2Pool implements Timed {
 
   /**
    * A connection with room for a request to the member that the attempts have picked. It may still be connecting.
-   * @param client whom a PROXY header names, if anybody
+   * @param client whom a PROXY header or the source address names, if anybody
    * @param exclusive no other request may use the connection at the same time
    */
   acquire(
@@ -254,6 +257,7 @@ export class Http2Pool implements Timed {
     for (let i = 0; i < group.sessions.length; i++) {
       const session = group.sessions[i]!
       session.follow(attempts.pool!.plan)
+      if (session.source !== attempts.source) continue
       if (session.hasRoom && session.tls === tls && (session.plan === member || sameMember(session.plan, member)))
         return session
     }

@@ -9,6 +9,7 @@ import type { MemberPlan } from '../route/table.ts'
 import { ListenerField, maxMembers, MemberField, type ErrorCode, type Shared } from '../shared/memory.ts'
 import { proxyHeader } from '../transport/proxy-protocol.ts'
 import type { ClientTls, Connection, ConnectionFacts, ConnectionOwner, Transport } from '../transport/transport.ts'
+import { canReach, isUsableSource } from './client-source.ts'
 import { Stick } from './persistence.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { Queues, Waiter } from './queue.ts'
@@ -60,6 +61,11 @@ export class Attempts implements Waiter {
   preferred: { pinnedMember(pool: PoolRuntime): number } | undefined = undefined
   /** The client's persistence state; only where the pool has persistence. */
   stick: Stick | undefined = undefined
+  /** The client's address where connections are made from it (transparent mode); else empty. */
+  source = ''
+  #sourceListenerSlot = 0
+  /** How many of `#tried` were passed over because `source` cannot reach them. */
+  #skipped = 0
   readonly #host: AttemptsHost
   readonly #tried: number[] = []
   #policy: RetryPolicy | undefined
@@ -77,7 +83,7 @@ export class Attempts implements Waiter {
 
   /** How many members have been picked. */
   get count(): number {
-    return this.#tried.length
+    return this.#tried.length - this.#skipped
   }
   /** The member at `index`. */
   get member(): MemberPlan {
@@ -91,6 +97,13 @@ export class Attempts implements Waiter {
     this.pool = pool
     this.#policy = policy
     this.#persistent = false
+    this.source = ''
+  }
+
+  /** After `begin`, on a transparent listener: connections are made from the client's address. */
+  useSource(address: string, listenerSlot: number): void {
+    this.source = address
+    this.#sourceListenerSlot = listenerSlot
   }
 
   /** Asks maintenance and the circuit breaker, which counts the call while it is half-open. @returns why not, or empty */
@@ -116,6 +129,33 @@ export class Attempts implements Waiter {
 
   /** Takes a connection slot at a member that has not been tried. @returns false: there is none; `index` is unchanged */
   pick(): boolean {
+    return this.source === '' ? this.#pickAny() : this.#pickReachable()
+  }
+
+  /** Never falls back to the node's own address, which members may trust. */
+  #pickReachable(): boolean {
+    const { source, index } = this
+    if (!this.#hasReachableMember()) {
+      this.#host.shared.addListener(this.#sourceListenerSlot, ListenerField.unusableSources, 1)
+      return false
+    }
+    while (this.#pickAny()) {
+      if (canReach(source, this.member.address)) return true
+      this.pool!.release(this.index)
+      this.index = index
+      this.#skipped++
+    }
+    return false
+  }
+
+  #hasReachableMember(): boolean {
+    const { members } = this.pool!.plan
+    if (!isUsableSource(this.source)) return false
+    for (let i = 0; i < members.length; i++) if (canReach(this.source, members[i]!.address)) return true
+    return members.length === 0
+  }
+
+  #pickAny(): boolean {
     const pool = this.pool!
     let index = this.preferred?.pinnedMember(pool) ?? -1
     if (index < 0 || this.#tried.length > 0 || !pool.take(index))
@@ -153,7 +193,7 @@ export class Attempts implements Waiter {
 
   /** After `acquire` has failed: whether waiting can help. */
   get mayQueue(): boolean {
-    return this.pool!.queue !== undefined && this.pool!.full
+    return this.pool!.queue !== undefined && this.pool!.full && (this.source === '' || this.#hasReachableMember())
   }
 
   /** Joins the queue. @param priority of the route. @param head of a request, for the priority header */
@@ -191,12 +231,31 @@ export class Attempts implements Waiter {
     const { member } = this
     const { proxyVersion } = this.pool!.plan
     const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, client?.endpoints)
-    return this.#host.transport.connect(member.address, port, owner, tls, header)
+    return this.#host.transport.connect(member.address, port, owner, tls, header, this.source)
   }
 
   /** The member has got the request, connection or session. */
   connected(): void {
     this.#host.shared.addMember(this.member.slot, MemberField.requests, 1)
+  }
+
+  /** A packet of the member has arrived, so its return path works. */
+  reached(): void {
+    if (this.source !== '') this.#host.shared.addMember(this.member.slot, MemberField.transparentResponses, 1)
+  }
+
+  /**
+   * The member has not responded in time.
+   * @returns whether a missing return path may be the cause: the client's address was used, and health checks pass
+   */
+  suspectReturnPath(): boolean {
+    if (this.source === '') return false
+    const { shared } = this.#host
+    const { slot } = this.member
+    if (this.pool!.plan.health.returnPathGraceMs === 0 || shared.health(slot) !== 'up') return false
+    shared.addMember(slot, MemberField.transparentTimeouts, 1)
+    shared.addListener(this.#sourceListenerSlot, ListenerField.transparentTimeouts, 1)
+    return true
   }
 
   /** The member's latency counts from now. */
@@ -241,8 +300,9 @@ export class Attempts implements Waiter {
   }
 
   /** No connection could be made. Releases the slot. */
-  connectFailed(): void {
-    this.#countFailure(this.member.slot, MemberField.connectFailures, true)
+  connectFailed(code?: ErrorCode): void {
+    const isExcused = code === 'member-connect-timeout' && this.suspectReturnPath()
+    this.#countFailure(this.member.slot, MemberField.connectFailures, !isExcused)
     this.release()
   }
 
@@ -298,6 +358,7 @@ export class Attempts implements Waiter {
   rest(): void {
     this.pool = undefined
     this.#policy = undefined
+    this.#skipped = 0
     // Setting the length would free the array's memory, and the next request would allocate it again.
     while (this.#tried.length > 0) this.#tried.pop()
   }

@@ -5,6 +5,7 @@ import { checksRole } from '../../config/rules/protocol-check.ts'
 import type { Maintenance, Pool } from '../../config/schema/document.ts'
 import type { CircuitLimits } from '../../health/circuit.ts'
 import type { EjectionPolicy, ErrorRate } from '../../health/ejection.ts'
+import { returnPathGraceMs } from '../../health/return-path.ts'
 
 export interface HealthPlan {
   /** undefined: live traffic ejects nobody. */
@@ -21,6 +22,8 @@ export interface HealthPlan {
   readonly closeOnDown: boolean
   /** The check asks for a replication role: members that are still `checking` get no traffic. */
   readonly checksRole: boolean
+  /** For transparent listeners; 0: the pool has no health check. */
+  readonly returnPathGraceMs: number
   readonly circuit: CircuitLimits | undefined
   readonly maintenance: Maintenance | undefined
 }
@@ -53,6 +56,7 @@ export function healthPlan(pool: Pool): HealthPlan {
     drainMs: optionalMs(drainTimeout),
     closeOnDown: closeOnDown ?? false,
     checksRole: checksRole(pool.healthCheck),
+    returnPathGraceMs: returnPathGraceMs(pool),
     circuit:
       circuitBreaker === undefined
         ? undefined

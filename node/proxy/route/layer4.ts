@@ -7,6 +7,8 @@ import { buildAddressSet, type AddressSetData } from '../shared/address-set.ts'
 export interface Layer4Plan {
   /** Members are reached at the port that the client connected to. */
   readonly samePort: boolean
+  /** Connections to members come from the client's address. */
+  readonly transparent: boolean
   /** Connections begin with a PROXY header… */
   readonly proxyProtocol: boolean
   /** …if they come from here; undefined: from everywhere. */
@@ -23,6 +25,7 @@ export function layer4Of(listener: Listener): Layer4Plan {
   const drainMs = durationMs(listener.drainTimeout ?? defaultListenerDrain)
   return {
     samePort: listener.memberPort === 'same',
+    transparent: listener.transparent === true,
     proxyProtocol: listener.proxyProtocol === 'accept',
     trusted: trusted.length === 0 ? undefined : buildAddressSet(trusted),
     udpTimeoutMs: durationMs(listener.udpTimeout ?? defaultUdpTimeout),

@@ -45,12 +45,22 @@ export const ListenerField = {
   http2Requests: 14,
   http3Connections: 15,
   http3Requests: 16,
+  transparentTimeouts: 17,
+  unusableSources: 18,
   /** The first of `quicFields`. */
-  quic: 17,
-  errors: 17 + quicFields.length,
+  quic: 19,
+  errors: 19 + quicFields.length,
 } as const
 /** `answers`, `latencyUs`: only where the pool's balancing asks for them (`PoolRuntime.measures`). */
-export const MemberField = { requests: 0, connectFailures: 1, errors: 2, answers: 3, latencyUs: 4 } as const
+export const MemberField = {
+  requests: 0,
+  connectFailures: 1,
+  errors: 2,
+  answers: 3,
+  latencyUs: 4,
+  transparentTimeouts: 5,
+  transparentResponses: 6,
+} as const
 
 /** Stable codes of answers that Haechi itself made and of connections that it ended. Appended to, never reordered. */
 export const errorCodes = [
@@ -126,7 +136,7 @@ const fullTrafficSizes: TrafficSizes = {
 }
 
 const listenerStride = ListenerField.errors + errorCodes.length
-const memberStride = 5
+const memberStride = Object.keys(MemberField).length
 
 export const healthValues: readonly MemberHealth[] = ['checking', 'up', 'down', 'draining', 'disabled', 'ejected']
 

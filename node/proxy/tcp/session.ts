@@ -77,6 +77,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     if (pool === undefined) this.#fail('no-member-available')
     else {
       attempts.begin(pool)
+      if (listener.plan.layer4.transparent) attempts.useSource(client.remoteAddress, listener.plan.slot)
       attempts.identifyAddress(this.#address)
       const refusal = attempts.admit()
       if (refusal !== '') this.#fail(refusal)
@@ -118,6 +119,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     const attempts = this.#attempts
     this.#facts.connectedMs = performance.now()
     attempts.connected()
+    attempts.reached()
     attempts.recordLatency()
     this.#deadlineMs = this.#runtime.nowMs + (this.#answerMs > 0 ? this.#answerMs : provenMs)
     // The member is judged at the end in any case; only passive health needs the verdict sooner.
@@ -210,7 +212,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
 
   #failed(code: ErrorCode): void {
     this.#member = undefined
-    this.#attempts.connectFailed()
+    this.#attempts.connectFailed(code)
     if (this.#attempts.reconnect()) this.#connect()
     else this.#fail(code)
   }

@@ -3,6 +3,7 @@
  * happens at once. What the kernel does not take is dropped when too much waits: that is what a network does.
  */
 import { createSocket, type Socket } from 'node:dgram'
+import { datagramsFrom } from './transparent-socket.ts'
 
 /** Whom a datagram is from. The object can be kept, to answer. */
 export interface DatagramPeer {
@@ -35,8 +36,8 @@ export interface DatagramSocket {
 export interface DatagramTransport {
   /** Listens; several sockets may have the same place, and the kernel gives each client's datagrams to one. Rejects with the system's error. */
   bind(host: string, port: number, owner: DatagramOwner): Promise<DatagramSocket>
-  /** A socket of its own port that hears only of this peer. Throws the system's error. */
-  connect(host: string, port: number, owner: DatagramOwner): DatagramSocket
+  /** A socket of its own port that hears only of this peer. Throws the system's error. @param source as in `Transport.connect` */
+  connect(host: string, port: number, owner: DatagramOwner, source?: string): DatagramSocket
 }
 
 /** A burst waits in the kernel (which may allow less). Bytes. */
@@ -131,11 +132,13 @@ export function createNodeDatagrams(): DatagramTransport {
       })
     },
 
-    connect(host, port, owner) {
+    connect(host, port, owner, source = '') {
+      const fd = source === '' ? undefined : datagramsFrom(source)
       const socket = socketFor(host, false)
       let failure: Error | undefined
       const failed = (error: Error): void => void (failure = error)
       socket.once('error', failed)
+      if (fd !== undefined) socket.bind({ fd, exclusive: true })
       socket.connect(port, host)
       socket.off('error', failed)
       if (failure !== undefined) {

@@ -1,11 +1,12 @@
 /** The transport on `node:net`: runs anywhere, needs no compiler. The default. */
-import { connect, createServer, Socket } from 'node:net'
+import { createServer, Socket } from 'node:net'
 import { getSystemErrorName } from 'node:util'
 import { AcceptedConnection, acceptFrom, nobody } from './accepted.ts'
 import { announce, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { native, writeTo, type Handle, type Writer } from './handle.ts'
 import { readInto } from './reading.ts'
 import { connectSecurely, secureServer } from './tls.ts'
+import { connectFrom } from './transparent-socket.ts'
 import type {
   Acceptor,
   ClientTls,
@@ -208,21 +209,22 @@ export function createNetTransport(descriptors?: DescriptorCount, reads: 'direct
       return secureServer(connection.release(), tls, first, handshake, directBuffer)
     },
 
-    connect(host: string, port: number, owner: ConnectionOwner, tls?: ClientTls, first?: Buffer): Connection {
+    connect(
+      host: string,
+      port: number,
+      owner: ConnectionOwner,
+      tls?: ClientTls,
+      first?: Buffer,
+      source = '',
+    ): Connection {
       if (descriptors?.mayConnect() === false) return refused(owner)
-      if (tls !== undefined) return connectSecurely(host, port, owner, tls, first, count, directBuffer)
+      if (tls !== undefined) return connectSecurely(host, port, owner, tls, first, count, directBuffer, source)
       const connection = new NetConnection(owner, true, native && reads === 'direct')
-      const socket: Socket = connect({
-        host,
-        port,
-        allowHalfOpen: true,
-        noDelay: true,
-        onread: {
-          buffer: readBuffer,
-          callback: (length: number) => {
-            connection.owner.received(connection, readBuffer, 0, length)
-            return !socket.isPaused()
-          },
+      const socket: Socket = connectFrom(source, host, port, {
+        buffer: readBuffer,
+        callback: (length: number) => {
+          connection.owner.received(connection, readBuffer, 0, length)
+          return !socket.isPaused()
         },
       })
       connection.attach(socket)

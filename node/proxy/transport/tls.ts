@@ -2,11 +2,12 @@
  * TLS on `node:tls` beneath the seam: the socket's handle is wrapped in native code, so that encrypted bytes never come to
  * JavaScript. Contexts come prepared; here is only what a connection does.
  */
-import { connect, type Socket } from 'node:net'
+import type { Socket } from 'node:net'
 import { connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
 import { announce, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { limitKeyUpdates } from './key-updates.ts'
 import { readInto } from './reading.ts'
+import { connectFrom } from './transparent-socket.ts'
 import type { ClientTls, Connection, ConnectionOwner, Endpoints, Handshake, ServerTls, TlsFacts } from './transport.ts'
 
 /** What Node's own writing passes for bytes; its type does not name it. */
@@ -402,8 +403,9 @@ export function connectSecurely(
   first: Buffer | undefined,
   opened: (raw: Socket) => void,
   readBuffer: Buffer | undefined,
+  source = '',
 ): Connection {
-  const raw = connect({ host, port, allowHalfOpen: true, noDelay: true })
+  const raw = connectFrom(source, host, port)
   opened(raw)
   const connection = new TlsConnection(raw, owner, true)
   let error = ''

@@ -152,8 +152,16 @@ export interface Transport {
    * Starts connecting; `connected` or `closed` follows. With `tls`, it is connected when the handshake is done, and an error of
    * the handshake begins with `tls `.
    * @param first sent before everything else, in front of a handshake too (a PROXY header)
+   * @param source a client's address to connect from (transparent mode); empty or absent: this host's own
    */
-  connect(host: string, port: number, owner: ConnectionOwner, tls?: ClientTls, first?: Buffer): Connection
+  connect(
+    host: string,
+    port: number,
+    owner: ConnectionOwner,
+    tls?: ClientTls,
+    first?: Buffer,
+    source?: string,
+  ): Connection
   /**
    * Makes a TLS connection of an accepted one, which belongs to the handshake from here on: its owner hears nothing more.
    * @param first bytes that were received already and belong to the handshake

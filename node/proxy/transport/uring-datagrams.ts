@@ -2,6 +2,7 @@
 import { getSystemErrorName } from 'node:util'
 import { bindWildcard, isWildcard, maxQueuedBytes } from './datagrams.ts'
 import type { DatagramOwner, DatagramPeer, DatagramSocket, DatagramTransport } from './datagrams.ts'
+import { datagramsFrom } from './transparent-socket.ts'
 import { hasMore, Op, threadRing, type Ring, type RingUser } from './uring/ring.ts'
 
 /** What the kernel writes in front of a datagram: four numbers (`struct io_uring_recvmsg_out`), then who it is from (`struct sockaddr_in6`, or `_in` and nothing). */
@@ -139,6 +140,9 @@ export function createRingDatagrams(): DatagramTransport {
   return {
     bind: async (host, port, owner) =>
       isWildcard(host) ? bindWildcard(host, port, owner) : socketFor(host, port, 1, owner),
-    connect: (host, port, owner) => socketFor(host, port, 0, owner),
+    connect: (host, port, owner, source = '') =>
+      source === ''
+        ? socketFor(host, port, 0, owner)
+        : new RingDatagrams(ring, peers, datagramsFrom(source, { host, port }), owner),
   }
 }

@@ -8,6 +8,7 @@ import { lookup as lookupFirst } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { getSystemErrorName } from 'node:util'
 import { nobody } from './accepted.ts'
+import { bindToSource } from './transparent-socket.ts'
 import type {
   Acceptor,
   ClientTls,
@@ -187,23 +188,28 @@ class RingConnection implements Connection, RingUser {
   begin(): void {
     if (!this.#over && !this.#paused) this.#read(1)
   }
-  /** Connects; `connected` or `closed` follows. `handshake`: inside TLS. */
-  open(host: string, port: number, handshake: ClientHandshake | undefined): void {
+  /** Connects; `connected` or `closed` follows. `handshake`: inside TLS. `source`: as in `Transport.connect`. */
+  open(host: string, port: number, handshake: ClientHandshake | undefined, source: string): void {
     this.#connecting = true
     this.#port = port
     this.#handshake = handshake
-    if (isIP(host) !== 0) return this.#openAt(host)
+    if (isIP(host) !== 0) return this.#openAt(host, source)
     lookup(host, { all: true }, (error, found) => {
       if (this.#over) return
       const [first, ...others] = found ?? []
       if (first === undefined) return this.refuse(error?.code ?? 'ENOTFOUND')
-      this.#addresses = others.map(({ address }) => address)
-      this.#openAt(first.address)
+      if (source === '') this.#addresses = others.map(({ address }) => address)
+      this.#openAt(first.address, source)
     })
   }
-  #openAt(address: string): void {
+  #openAt(address: string, source = ''): void {
     const descriptor = this.#ring.native.open(address, this.#port, this.slot)
     if (descriptor < 0) return this.refuse(getSystemErrorName(descriptor))
+    const bound = source === '' ? 0 : bindToSource(descriptor, source, 'tcp')
+    if (bound < 0) {
+      this.#ring.native.close(descriptor)
+      return this.refuse(getSystemErrorName(bound))
+    }
     this.#descriptor = descriptor
     this.#ring.own(this.slot, descriptor)
     this.#command(Op.connect)
@@ -870,7 +876,14 @@ export function createRingTransport(descriptors?: DescriptorCount): Transport {
       return () => connection.giveUp(handshake)
     },
 
-    connect(host: string, port: number, owner: ConnectionOwner, tls?: ClientTls, first?: Buffer): Connection {
+    connect(
+      host: string,
+      port: number,
+      owner: ConnectionOwner,
+      tls?: ClientTls,
+      first?: Buffer,
+      source = '',
+    ): Connection {
       const connection = new RingConnection(ring, -1, true, gone)
       connection.owner = owner
       connection.slot = ring.take(connection)
@@ -880,7 +893,7 @@ export function createRingTransport(descriptors?: DescriptorCount): Transport {
         return connection
       }
       if (descriptors?.mayConnect() === false) connection.refuse('EMFILE')
-      else connection.open(host, port, tls === undefined ? undefined : { tls, host, first })
+      else connection.open(host, port, tls === undefined ? undefined : { tls, host, first }, source)
       if (tls === undefined && first !== undefined) connection.write(first)
       return connection
     },

@@ -45,6 +45,7 @@ export class UdpSession implements DatagramOwner {
     this.#attempts = new Attempts(runtime)
     if (pool === undefined) return
     this.#attempts.begin(pool)
+    if (listener.plan.layer4.transparent) this.#attempts.useSource(plain, listener.plan.slot)
     this.#attempts.identifyAddress(this.#address)
   }
 
@@ -78,6 +79,7 @@ export class UdpSession implements DatagramOwner {
           member.address,
           listener.plan.layer4.samePort || member.port === 0 ? port : member.port,
           this,
+          attempts.source,
         )
       } catch (error) {
         if (connectErrorCode((error as NodeJS.ErrnoException).code ?? '') === 'descriptor-limit') {
@@ -112,7 +114,10 @@ export class UdpSession implements DatagramOwner {
     const { runtime, listener } = this.#owner
     this.activeMs = runtime.nowMs
     if (!this.#proven) this.#prove()
-    if (this.#answers === 0) this.#attempts.recordLatency()
+    if (this.#answers === 0) {
+      this.#attempts.recordLatency()
+      this.#attempts.reached()
+    }
     this.#answers++
     this.#facts.bytesOut += data.length
     this.#owner.answer(data, this.#client)
@@ -152,6 +157,8 @@ export class UdpSession implements DatagramOwner {
     // One that was taken away from it is not judged.
     if (!this.#proven && this.member !== undefined && this.#owner.runtime.shared.keepsClients(this.member.slot))
       this.#judgeSilence()
+    if (this.#socket !== undefined && this.#answers === 0 && this.#owner.listener.plan.layer4.udpResponses > 0)
+      this.#attempts.suspectReturnPath()
     this.#closeSocket()
     this.#attempts.release()
     this.#facts.finish(undefined, this.#address)

@@ -23,6 +23,7 @@ import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quicAddon.ts'
 import { quicSteering } from './protocols/quicSteering.ts'
 import { login } from './filters/login.ts'
+import { transparent } from './forwarding/transparent.ts'
 import { waf } from './filters/waf.ts'
 import { haproxy } from './haproxy.ts'
 import { health } from './health.ts'
@@ -61,6 +62,7 @@ export const serverKo = {
   rules,
   updates,
   users,
+  transparent,
   abuse,
   auth,
   cache,

@@ -1,0 +1,100 @@
+/**
+ * Sockets whose source is a client's address (IP_TRANSPARENT, ip(7)). Node cannot set the option, so the system calls are made
+ * through koffi, which a thread loads with its first transparent connection.
+ */
+import { createRequire } from 'node:module'
+import { connect, Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net'
+import { getSystemErrorName } from 'node:util'
+import type Koffi from 'koffi'
+import ipaddr from 'ipaddr.js'
+
+const AF_INET = 2
+const AF_INET6 = 10
+const SOCK_STREAM = 1
+const SOCK_DGRAM = 2
+const SOCK_CLOEXEC = 0o2000000
+const SOL_IP = 0
+const SOL_IPV6 = 41
+const IP_TRANSPARENT = 19
+const IP_BIND_ADDRESS_NO_PORT = 24
+const IPV6_TRANSPARENT = 75
+
+const on = Buffer.of(1, 0, 0, 0)
+
+function loadCalls() {
+  const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi
+  const libc = koffi.load(null)
+  const declare = (signature: string) => libc.func(signature) as (...parameters: (number | Buffer)[]) => number
+  return {
+    errno: (): number => koffi.errno(),
+    socket: declare('int socket(int domain, int type, int protocol)'),
+    setOption: declare('int setsockopt(int fd, int level, int name, void *value, uint32_t length)'),
+    bind: declare('int bind(int fd, void *address, uint32_t length)'),
+    connect: declare('int connect(int fd, void *address, uint32_t length)'),
+    close: declare('int close(int fd)'),
+  }
+}
+let loaded: ReturnType<typeof loadCalls> | undefined
+const calls = (): ReturnType<typeof loadCalls> => (loaded ??= loadCalls())
+
+/** `struct sockaddr_in` or `struct sockaddr_in6`. */
+function socketAddress(address: string, port: number): Buffer {
+  const bytes = ipaddr.parse(address).toByteArray()
+  const isFour = bytes.length === 4
+  const out = Buffer.alloc(isFour ? 16 : 28)
+  out.writeUInt16LE(isFour ? AF_INET : AF_INET6, 0)
+  out.writeUInt16BE(port, 2)
+  out.set(bytes, isFour ? 4 : 8)
+  return out
+}
+
+/** Binds a new socket to an address that is not this host's. @returns 0, or the negative number of an error */
+export function bindToSource(descriptor: number, source: string, protocol: 'tcp' | 'udp'): number {
+  const { setOption, bind, errno } = calls()
+  const address = socketAddress(source, 0)
+  const [level, option] = source.includes(':') ? [SOL_IPV6, IPV6_TRANSPARENT] : [SOL_IP, IP_TRANSPARENT]
+  const failed =
+    setOption(descriptor, level, option, on, on.length) < 0 ||
+    // `connect` then chooses the port, so it must be unique only for this member.
+    (protocol === 'tcp' && setOption(descriptor, SOL_IP, IP_BIND_ADDRESS_NO_PORT, on, on.length) < 0) ||
+    bind(descriptor, address, address.length) < 0
+  return failed ? -errno() : 0
+}
+
+/** @returns the descriptor of a new socket that is bound to `source`, or the negative number of an error */
+function openSocket(source: string, protocol: 'tcp' | 'udp'): number {
+  const { socket, close, errno } = calls()
+  const type = protocol === 'tcp' ? SOCK_STREAM : SOCK_DGRAM
+  const descriptor = socket(source.includes(':') ? AF_INET6 : AF_INET, type | SOCK_CLOEXEC, 0)
+  if (descriptor < 0) return -errno()
+  const result = bindToSource(descriptor, source, protocol)
+  if (result < 0) close(descriptor)
+  return result < 0 ? result : descriptor
+}
+
+function systemError(result: number): Error {
+  const code = getSystemErrorName(result)
+  return Object.assign(new Error(`transparent socket: ${code}`), { code })
+}
+
+/** Connects a `node:net` socket to a member. @param source the client's address; empty: this host's own */
+export function connectFrom(source: string, host: string, port: number, onread?: OnReadOpts): Socket {
+  if (source === '') return connect({ host, port, allowHalfOpen: true, noDelay: true, onread })
+  const fd = openSocket(source, 'tcp')
+  if (fd < 0) return new Socket().destroy(systemError(fd))
+  // Without `manualStart`, Node would read before the socket is connected.
+  const options = { fd, allowHalfOpen: true, noDelay: true, manualStart: true, onread }
+  return new Socket(options as SocketConstructorOpts).connect({ host, port })
+}
+
+/** The descriptor of a UDP socket that is bound to `source`, and connected to `peer` if there is one. Throws the system's error. */
+export function datagramsFrom(source: string, peer?: { readonly host: string; readonly port: number }): number {
+  const descriptor = openSocket(source, 'udp')
+  if (descriptor < 0) throw systemError(descriptor)
+  if (peer === undefined) return descriptor
+  const address = socketAddress(peer.host, peer.port)
+  if (calls().connect(descriptor, address, address.length) === 0) return descriptor
+  const error = systemError(-calls().errno())
+  calls().close(descriptor)
+  throw error
+}
