@@ -8,6 +8,7 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { addClients, addressIn, clients, curl, ip, startMember } from '../interop/transparent/hosts.ts'
 import { createLab, openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { findProgram } from '../runner/find-program.ts'
 
 const name = `gateway${process.pid}`
 const rootTest = skipIf(test, await whyNoHosts('nft', 'ss', 'nginx', 'curl', 'openssl'))
@@ -15,7 +16,7 @@ const gateway = '10.77.0.101'
 const members = ['backend1', 'backend2']
 
 const until = (what: string, isMet: () => boolean | Promise<boolean>): Promise<boolean> =>
-  waitFor(what, async () => (await isMet()) || undefined, { timeoutMs: 60_000, everyMs: 100 })
+  waitFor(what, async () => (await isMet()) || undefined, { timeoutMs: 40_000, everyMs: 100 })
 
 rootTest('transparent.yaml: members log the client, and a NAT download outlives a frozen holder', async (t) => {
   t.timeout(180_000)
@@ -67,7 +68,7 @@ rootTest('transparent.yaml: members log the client, and a NAT download outlives 
     await ip(lab.host(member), `neighbour replace ${gateway} lladdr ${lab.host(holder).mac} dev eth0`)
   lab.node(holder).freezeTree()
   await until('the fence to drop a response', async () => {
-    const { stdout } = await lab.host(holder).exec(['nft', 'list', 'ruleset'])
+    const { stdout } = await lab.host(holder).exec([findProgram('nft')!, 'list', 'ruleset'])
     return /meta mark 0x68000001 ip saddr .* counter packets [1-9]/.test(stdout)
   })
   for (const member of members) await ip(lab.host(member), `neighbour del ${gateway} dev eth0`)

@@ -8,6 +8,7 @@ import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { createLab, openLab, repository, type Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { findProgram } from '../runner/find-program.ts'
 import { addClients, addressIn, clients, curl, ip, memberPorts, startMember } from './transparent/hosts.ts'
 
 const impossible = await whyNoHosts('nft', 'ss', 'nginx', 'curl', 'openssl', 'setpriv')
@@ -97,7 +98,7 @@ function exchange(protocol: 'tcp' | 'udp', source: string, port: number, text: s
 }
 
 async function kernelState(): Promise<string> {
-  const commands = ['nft list tables', 'ip -4 rule', 'ip -6 rule', 'ip route show table all type local']
+  const commands = [`${findProgram('nft')} list tables`, 'ip -4 rule', 'ip -6 rule', 'ip route show table all type local']
   const lines = (await on('node1', 'sh', '-c', commands.join(';'))).split('\n')
   return lines.filter((line) => /haechi|26721/.test(line)).join('\n')
 }
@@ -164,6 +165,7 @@ for (const transport of ['net', 'io_uring'] as const) {
     t.regex(await haechi.metrics(), /^haechi_listener_transparent_unusable_sources_total\{.*listener="four".*\} 1$/m)
     t.deepEqual(loggedAddresses(), [node, clients.first, clients.second, clients.six, '203.0.113.7'].sort())
 
+    t.is((await kernelState()).split('\n').length, 5)
     await haechi.stop()
     t.is(await kernelState(), '')
   })
@@ -195,7 +197,7 @@ rootTest('a missing return path is reported, ejects no member, and the report en
   t.regex(metrics, /^haechi_listener_up\{.*\} 1$/m)
 
   // Meanwhile, another program removes the rules.
-  await on('node1', 'sh', '-c', 'nft flush ruleset; ip rule del priority 100')
+  await on('node1', 'sh', '-c', `${findProgram('nft')} flush ruleset; ip rule del priority 100`)
   await ip(lab.host('backend2'), `route add default via ${node}`)
   await haechi.logs('have been restored')
   await until('the end of the report', async () => {

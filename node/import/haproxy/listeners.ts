@@ -3,6 +3,7 @@ import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { errorStatuses } from '../../config/schema/http.ts'
 import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
+import { transparentOf } from '../draft/transparent.ts'
 import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
 import { banOf } from './bans.ts'
 import { bindsWithHttp3, withoutTwins, type Bind } from './bind.ts'
@@ -128,6 +129,10 @@ function listenerOf(scope: Scope): Part {
     tunnelTimeout,
     maxConnections: limits.length === 0 ? undefined : Math.min(...limits),
     proxyProtocol: bind.acceptProxy ? 'accept' : undefined,
+    ...transparentOf(
+      [...pools].flatMap(({ pool }) => pool.clientSources),
+      draft,
+    ),
     accessLog: frontend.accessLog ? {} : undefined,
     ...accessFields(refusesAll ? denyAll : access, bind, section.name, draft),
     maxConnectionsPerSource: scope.listener.maxConnectionsPerSource,

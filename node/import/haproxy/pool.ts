@@ -10,7 +10,7 @@ import type { Line } from './lines.ts'
 import { block, bounded, boundedTime, noteHarmless, noteUnsupported, type Context, type Proxy } from './model.ts'
 import { persistenceOf } from './persistence.ts'
 import { fits, maxReplyBytes } from './replies.ts'
-import { readServer, type Server } from './server.ts'
+import { isClientSource, readServer, type Server } from './server.ts'
 
 const balances: ReadonlyMap<string, string> = new Map([
   ['', 'round-robin'],
@@ -46,6 +46,14 @@ export class PoolDraft {
     return this.#servers[0]?.protocol !== undefined
   }
 
+  /** For each server, the line that makes it see the client's address, if there is one. */
+  get clientSources(): (Line | undefined)[] {
+    const shared = this.#settings.get('source')
+    return this.#servers.map(({ line, usesClientAddress }) =>
+      usesClientAddress === undefined ? shared : usesClientAddress ? line : undefined,
+    )
+  }
+
   /** Takes a line. @returns false: it is not about servers */
   take(line: Line, context: Context): boolean {
     const [keyword = '', first = ''] = line.words
@@ -60,6 +68,11 @@ export class PoolDraft {
     else if (keyword === 'option' && first === 'allbackups') this.#settings.set(first, line)
     else if (['balance', 'hash-type', 'hash-balance-factor', 'retries', 'http-reuse'].includes(keyword)) {
       this.#settings.set(keyword, line)
+    } else if (keyword === 'source') {
+      const isClient = line.words.length === 4 && isClientSource(line.words[2], line.words[3])
+      if (isClient) this.#settings.set(keyword, line)
+      else this.#settings.delete(keyword)
+      return isClient
     } else return false
     return true
   }

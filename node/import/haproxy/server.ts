@@ -29,6 +29,8 @@ export interface Server {
   checkSni?: string
   /** `check-proto` and `check-alpn`. */
   readonly checkVersion: CheckVersion
+  /** Whether its own `source` option uses the client's address; undefined: it has none. */
+  usesClientAddress?: boolean
   /** Why it must not get traffic: something is lost that decides whether it may. */
   lost?: Message
 }
@@ -39,10 +41,15 @@ const harmlessValues =
   wordSet(`id guid cookie resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
   max-reuse tcp-ut npn agent-port agent-inter agent-addr agent-send`)
 const lostFlags = wordSet('non-stick check-via-socks4')
-const lostValues = wordSet(`resolve-net on-marked-up on-error minconn source usesrc interface namespace
+const lostValues = wordSet(`resolve-net on-marked-up on-error minconn usesrc interface namespace
   proxy-v2-options ws hash-key shard log-proto`)
 /** They decide whether a server is trusted or up, or keep traffic away from it. */
 const guards = wordSet('track redir crl-file socks4')
+
+/** Whether the two words after the address of `source` ask for the client's address. */
+export function isClientSource(option: string | undefined, value: string | undefined): boolean {
+  return option === 'usesrc' && (value === 'clientip' || value === 'client')
+}
 
 function placeOf(place: string, line: Line, { draft }: Context): { address: string; port: number } | undefined {
   const text = place.replace(/^(ipv[46]|tcp[46]?)@/, '').replace(/:$/, '')
@@ -71,7 +78,7 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
   }
   const flags = new Set<string>()
   const [member, probe, pool, tls]: [Part, Part, Part, Part] = [{ ...place }, {}, {}, { verify: true }]
-  const more: Pick<Server, 'checkPort' | 'checkSni' | 'lost'> = {}
+  const more: Pick<Server, 'checkPort' | 'checkSni' | 'lost' | 'usesClientAddress'> = {}
   const texts = new Map<string, string>()
   const checkVersion: CheckVersion = {}
   let proto: Proto | undefined
@@ -135,6 +142,12 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
         break
       case 'check-alpn':
         checkVersion.alpn = value()
+        break
+      case 'source':
+        value()
+        more.usesClientAddress = isClientSource(options[i + 1]?.text, options[i + 2]?.text)
+        if (more.usesClientAddress) i += 2
+        else invalid()
         break
       case 'slowstart':
         pool['slowStart'] = time(0)

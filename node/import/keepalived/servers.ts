@@ -3,6 +3,7 @@ import { keepalivedMessages } from '../../../messages/en/keepalived.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { familyOf, kindOf } from '../../config/values/address.ts'
 import { addressOf, duration, given, Names, type Draft, type Part } from '../draft/draft.ts'
+import { transparentOf } from '../draft/transparent.ts'
 import { Block, numberOf, skipArguments } from './block.ts'
 import { checkDefaults, readCheckDefaults, readChecker, type CheckDefaults, type Checker } from './checks.ts'
 import type { Statement } from './lines.ts'
@@ -126,7 +127,7 @@ function readVirtualServer(
     servers.push({ ...sorry, weight: 1, maxConnections: undefined, checker: undefined, method: own, backup: true })
   }
   const forwarding = forwardingOf(draft, statement, servers, endpoints)
-  const isDirect = forwarding !== undefined
+  const isDirect = forwarding?.['forward'] === 'direct'
   const suffix = protocol === 'udp' ? '-udp' : ''
   const title = statement.args[0] === 'group' ? statement.args[1]! : `vs-${endpoints[0]!.address}-${endpoints[0]!.port}`
   const pool = draft.fresh('pool', `${title}${suffix}`)
@@ -172,7 +173,7 @@ function readMethod(draft: Draft, block: Block, keyword: string): Method | undef
   return method === 'TUN' && options[0] === 'type' ? 'other-tunnel' : method
 }
 
-/** The listener fields for direct server return; undefined when the traffic is proxied. */
+/** The listener fields that let members see the client's address; undefined when they see the node's. */
 function forwardingOf(
   draft: Draft,
   statement: Statement,
@@ -181,10 +182,11 @@ function forwardingOf(
 ): Part | undefined {
   const methods = new Set(servers.map(({ method }) => method))
   const addresses = [...servers, ...listeners].map(({ address }) => address)
-  const isPossible =
+  const isUniform =
     methods.size === 1 &&
-    listeners.every(({ address }) => isVip(draft, address)) &&
     addresses.every((address) => familyOf(address) === familyOf(addresses[0]!) && kindOf(address) !== 'loopback')
+  if (isUniform && methods.has('NAT')) return transparentOf([statement], draft)
+  const isPossible = isUniform && listeners.every(({ address }) => isVip(draft, address))
   if (isPossible && methods.has('DR')) return { forward: 'direct' }
   if (isPossible && methods.has('TUN')) return { forward: 'direct', direct: { encapsulation: 'ipip' } }
   draft.note('differs', statement, keepalivedMessages.proxied())

@@ -45,8 +45,8 @@ const harmlessLoss = anyOf(
   'stub_status|status_zone|vhost_traffic_status\\w*|mirror\\w*|limit_rate\\w*|proxy_(limit|upload|download)_rate',
   'http[23]_\\w+|quic_\\w+|geoip\\w*|health_check\\w*|match|otel_\\w+|more_(set|clear)_headers',
   'ssl_(stapling\\w*|ecdh_curve|early_data|conf_command|password_file|handshake_timeout|alpn)',
-  'proxy_(bind|method|set_body|pass_header|force_ranges|ignore_client_abort|next_upstream_timeout|half_close|requests)',
-  'grpc_(bind|pass_header|next_upstream_timeout)',
+  'proxy_(method|set_body|pass_header|force_ranges|ignore_client_abort|next_upstream_timeout|half_close|requests)',
+  'grpc_(pass_header|next_upstream_timeout)',
   '(proxy|grpc)_ssl_(protocols|ciphers|verify_depth)|limit_(req|conn)_dry_run|limit_conn_status',
   '(content|log|init|init_worker|body_filter|header_filter)_by_lua\\w*|lua_\\w+|js_(import|path|content|set)',
 )

@@ -17,6 +17,7 @@ import { serverEntries } from './locations.ts'
 import { portable, widened } from './patterns.ts'
 import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
+import { transparentFor } from './transparent.ts'
 import { Upstreams } from './upstreams.ts'
 import { wafDirectives } from './waf.ts'
 import { fieldsOf, literal, type Entry, type RouteMatch } from '../draft/route-match.ts'
@@ -24,6 +25,7 @@ import { fieldsOf, literal, type Entry, type RouteMatch } from '../draft/route-m
 /** They exist as `proxy_NAME` and as `grpc_NAME`. */
 const passSettings = [
   'pass',
+  'bind',
   'set_header',
   'hide_header',
   'connect_timeout',
@@ -387,6 +389,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     routes,
     ...settings,
     ...requestIdFor(routes),
+    ...transparentFor(sites, draft),
     ...(context.secure
       ? {
           tls: {

@@ -8,6 +8,7 @@ import type { Directive } from './lines.ts'
 import { isWildcard, readListens, type Listen } from './listen.ts'
 import { addressFault, countOf, lock, lockGuards, proxyProtocolOf, Scope } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
+import { transparentFor } from './transparent.ts'
 import { Upstreams } from './upstreams.ts'
 import { networkOf } from '../draft/route-match.ts'
 
@@ -25,6 +26,7 @@ const translated = new Set([
   'access_log',
   'ssl_preread',
   'proxy_pass',
+  'proxy_bind',
   'proxy_timeout',
   'proxy_connect_timeout',
   'proxy_responses',
@@ -138,6 +140,7 @@ function readServer(
         udpResponses:
           listen.udp && responses !== undefined ? countOf(responses.args[0], responses, draft, 0, 1000) : undefined,
         ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
+        ...transparentFor([{ server, scope }], draft),
         tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
       }),
     )
