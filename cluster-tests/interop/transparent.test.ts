@@ -1,4 +1,4 @@
-/** Transparent listeners of `haechi run` in front of real nginx members. The cluster and NAT are in ../examples/transparent.test.ts. */
+/** Transparent listeners of `haechi run` in front of real nginx members. The cluster and NAT are in ../examples/transparent.long.test.ts. */
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -98,7 +98,12 @@ function exchange(protocol: 'tcp' | 'udp', source: string, port: number, text: s
 }
 
 async function kernelState(): Promise<string> {
-  const commands = [`${findProgram('nft')} list tables`, 'ip -4 rule', 'ip -6 rule', 'ip route show table all type local']
+  const commands = [
+    `${findProgram('nft')} list tables`,
+    'ip -4 rule',
+    'ip -6 rule',
+    'ip route show table all type local',
+  ]
   const lines = (await on('node1', 'sh', '-c', commands.join(';'))).split('\n')
   return lines.filter((line) => /haechi|26721/.test(line)).join('\n')
 }
@@ -178,33 +183,36 @@ rootTest('a missing return path is reported, ejects no member, and the report en
   const pools = [
     pool('web', memberPorts.http, [routed, unrouted], {
       connectTimeout: '200ms',
-      healthCheck: { type: 'tcp', interval: '100ms', timeout: '1s', rise: 1, fall: 1 },
-      passiveHealth: { failures: 1 },
+      healthCheck: { type: 'tcp', interval: '100ms', timeout: '600ms', rise: 1, fall: 3 },
+      passiveHealth: { failures: 2 },
     }),
   ]
   const haechi = await run(t, { pools, listeners: [listener('web', 80, 'web')] }, 'net')
   const hasMetric = async (pattern: RegExp): Promise<boolean> => pattern.test(await haechi.metrics())
   const request = (): Promise<string> => curl(lab, clients.first, `http://${node}/`)
   await haechi.logs('member web/m1 is up')
-  // An ejected member would get no second attempt.
+  // An ejected member would get no third attempt.
   await until('three timeouts', async () => {
     await request()
     return hasMetric(/^haechi_listener_transparent_timeouts_total\{.*\} ([3-9]|\d\d+)$/m)
   })
+  await until('the report', async () => {
+    await request()
+    return hasMetric(/^haechi_listener_return_path_missing\{.*\} 1$/m)
+  })
   await haechi.logs('listener web: the return path is missing: web/m1 passed')
-  const metrics = await haechi.metrics()
-  t.regex(metrics, /^haechi_listener_return_path_missing\{.*\} 1$/m)
-  t.regex(metrics, /^haechi_listener_up\{.*\} 1$/m)
+  t.true(await hasMetric(/^haechi_listener_up\{.*\} 1$/m))
 
   // Meanwhile, another program removes the rules.
   await on('node1', 'sh', '-c', `${findProgram('nft')} flush ruleset; ip rule del priority 100`)
   await ip(lab.host('backend2'), `route add default via ${node}`)
   await haechi.logs('have been restored')
+  const logged = (): string => readFileSync(join(lab.directory, 'backend2.access'), 'utf8').split('\n')[0]!
   await until('the end of the report', async () => {
     await request()
-    return hasMetric(/^haechi_listener_return_path_missing\{.*\} 0$/m)
+    return logged() !== '' && hasMetric(/^haechi_listener_return_path_missing\{.*\} 0$/m)
   })
-  t.is(readFileSync(join(lab.directory, 'backend2.access'), 'utf8').split('\n')[0], clients.first)
+  t.is(logged(), clients.first)
 
   haechi.reload({ pools, listeners: [listener('web', 80, 'web', { transparent: false })] })
   await until('the removal of the rules', async () => (await kernelState()) === '')

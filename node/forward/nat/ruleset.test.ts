@@ -99,3 +99,11 @@ test('bug: with a role check, nothing is forwarded to members that are checking'
   t.deepEqual(places({ type: 'redis', role: 'primary' }), [])
   t.deepEqual(places({ type: 'redis' }), [1])
 })
+
+test('a transparent service skips SNAT, and only its TCP members are watched', (t) => {
+  const source = (listener: object): string => rules({ listener }).chains.get('source')!.join('\n')
+  t.regex(source({ transparent: true }), /daddr 10\.0\.0\.100 ct original proto-dst 81 accept\n.* snat /)
+  t.notRegex(source({}), /accept/)
+  t.true(rules({ listener: { transparent: true } }).chains.has('watch-l'))
+  t.false(rules({ listener: { transparent: true, protocol: 'udp' } }).chains.has('watch-l'))
+})

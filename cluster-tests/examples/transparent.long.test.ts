@@ -31,7 +31,7 @@ rootTest('transparent.yaml: members log the client, and a NAT download outlives 
   const [proxied, translated] = [`http://${lab.plan.vip}/`, `http://${lab.plan.vip}:9000/`]
 
   const problems = async (): Promise<string> => {
-    const { listeners } = await lab.node(holder).get<{ listeners: { name: string; problems: string[] }[] }>('/overview')
+    const { listeners } = await lab.node(holder).get<{ listeners: { name: string; problems: string[] }[] }>('/status')
     return listeners.find((listener) => listener.name === 'kernel')!.problems.join()
   }
   await until('the report', async () => {
