@@ -7,6 +7,7 @@
 import { durationMs } from '../../config/values/duration.ts'
 import { defaultListenerDrain } from '../../config/schema/layer4.ts'
 import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import { returnPathGraceMs } from '../../health/return-path.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { maglevTable, nobody, resolve, tableSize } from '../../proxy/pool/balance/maglev.ts'
 import { schedule } from '../../proxy/pool/balance/schedule.ts'
@@ -31,6 +32,9 @@ export interface Service {
   readonly targets: readonly Target[]
   /** Targets are reached at the port that the client asked for. */
   readonly samePort: boolean
+  /** No SNAT: members see the client's address. */
+  readonly transparent: boolean
+  readonly returnPathGraceMs: number
   /** By a hash of the client's address, else in turn. */
   readonly hashed: boolean
   /** The target of each place; empty when nobody can serve. */
@@ -71,6 +75,8 @@ export function servicesOf(document: ConfigurationDocument, health: HealthOf): S
       pool: pool.name,
       targets: pool.members.map(({ name, address, port }) => ({ name, address, port })),
       samePort: listener.memberPort === 'same',
+      transparent: listener.transparent === true,
+      returnPathGraceMs: returnPathGraceMs(pool),
       hashed: pool.balance === 'hash',
       places: placesOf(pool, healthOfMembers(pool, health)),
       idleS: idleSecondsOf(listener),

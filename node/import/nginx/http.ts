@@ -15,7 +15,7 @@ import { descendants, type Directive } from './lines.ts'
 import { isWildcard, readListens } from './listen.ts'
 import { serverEntries } from './locations.ts'
 import { portable, widened } from './patterns.ts'
-import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope } from './scope.ts'
+import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
 import { wafDirectives } from './waf.ts'
@@ -24,6 +24,7 @@ import { fieldsOf, literal, type Entry, type RouteMatch } from '../draft/route-m
 /** They exist as `proxy_NAME` and as `grpc_NAME`. */
 const passSettings = [
   'pass',
+  'bind',
   'set_header',
   'hide_header',
   'connect_timeout',
@@ -387,6 +388,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     routes,
     ...settings,
     ...requestIdFor(routes),
+    ...transparentFor(sites, draft),
     ...(context.secure
       ? {
           tls: {
