@@ -3,6 +3,7 @@ import test, { type ExecutionContext } from 'ava'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { handOver } from '../drills/faults.ts'
+import type { LabNode } from '../lab/cluster.ts'
 import { openLab } from '../lab/lab.ts'
 import { inside, runCommand } from '../lab/network.ts'
 import { waitFor } from '../lab/wait.ts'
@@ -19,7 +20,7 @@ import { shell } from './direct/members.ts'
 
 const fileBytes = 2 ** 24
 const name = `dsrl${process.pid}`
-const unavailable = await whyNoDirectLab('ethtool')
+const unavailable = await whyNoDirectLab('ethtool', 'bpftool')
 const labTest = skipIf(test.serial, unavailable)
 let direct: DirectLab
 
@@ -116,42 +117,61 @@ labTest('balance: hash keeps all connections of a client on one member', async (
 
 labTest('access lists drop the packets of some clients and pass those of others', async (t) => {
   const { lab, client } = direct
-  const addresses = [client.address, client.plan.address6]
+  const accessLists = [{ name: 'client', prefixes: [client.address, client.plan.address6] }]
+  const restrict = async (listenerFields: Record<string, string[]>, outcome: string): Promise<void> => {
+    await direct.apply({ ...directDocument(lab, { members: ['backend1'], listenerFields }), accessLists })
+    for (const vip of vips()) await direct.waitForOutcomes([outcome], vip)
+  }
   const otherClient = new Agent(lab.host('witness'))
   const servesOther = async (host: string): Promise<boolean> =>
     'backend1' in (await otherClient.call('sample', { host, port: directPort, count: 3 }))
 
-  await configure({ members: ['backend1'], listenerFields: { deny: addresses } }, ['timeout'])
+  await restrict({ deny: ['client'] }, 'timeout')
   for (const vip of vips()) t.true(await servesOther(vip))
-  await configure({ members: ['backend1'], listenerFields: { allow: addresses } })
+  await restrict({ allow: ['client'] }, 'backend1')
   for (const vip of vips()) t.false(await servesOther(vip))
 })
 
-labTest('native XDP forwards downloads and fragments, and keeps the flows that tc began', async (t) => {
+/** Sets `direct.attach`, and waits until the holder reports it. */
+async function attachAs(attach: 'xdp' | 'tc'): Promise<LabNode> {
+  await configure({ listenerFields: { direct: { attach } } })
+  const holder = await direct.holder()
+  await waitFor(
+    `${attach} in the status`,
+    async () => {
+      const nodes = (await holder.get<ClusterOverview>('/status')).listeners[0]?.direct?.nodes ?? []
+      return nodes.find(({ id }) => id === holder.name)?.attach === attach || JSON.stringify(nodes)
+    },
+    { timeoutMs: 20_000 },
+  )
+  return holder
+}
+
+labTest('generic and native XDP forward downloads and fragments, and keep the flows that tc began', async (t) => {
   const { lab, client, agent } = direct
-  // veth delivers XDP_TX frames only to a peer with GRO on, and cannot finish an offloaded checksum afterwards.
+  const assertForwards = async (): Promise<void> => {
+    for (const host of vips()) {
+      t.is(await direct.download(host, directPort), fileBytes)
+      const responses = await agent.call('sendDatagrams', { host, port: directPort, bytes: 5000, count: 10 })
+      t.regex(Object.keys(responses).join(), /^5000 from [^,]+$/)
+    }
+  }
+  // veth delivers native XDP_TX frames only to a peer with GRO on, and cannot finish an offloaded checksum afterwards.
   for (const node of lab.cluster.serving())
     t.is((await runCommand(inside(lab.plan.bridge, ['ethtool', '-K', node.name, 'gro', 'on']))).code, 0)
   await shell(client, 'ethtool -K eth0 tx off')
+
   await assertFlowsSurvive(t, async () => {
-    await configure({ listenerFields: { direct: { attach: 'xdp' } } })
-    const holder = await direct.holder()
-    await waitFor(
-      'XDP in the status',
-      async () => {
-        const { listeners } = await holder.get<ClusterOverview>('/status')
-        const nodes = listeners[0]?.direct?.nodes ?? []
-        return nodes.find(({ id }) => id === holder.name)?.attach === 'xdp' || JSON.stringify(nodes)
-      },
-      { timeoutMs: 20_000 },
-    )
-    t.regex(await shell(holder.host, 'ip link show eth0'), / xdp /)
+    const { host } = await attachAs('xdp')
+    await assertForwards()
+    // That is why Haechi uses generic XDP on veth. So the test itself attaches the node's program to the driver.
+    const [, id] = /xdpgeneric[^]*prog\/xdp id (\d+)/.exec(await shell(host, 'ip link show eth0'))!
+    await attachAs('tc')
+    await shell(host, `bpftool net attach xdpdrv id ${id} dev eth0`)
+    t.teardown(async () => void (await shell(host, 'bpftool net detach xdpdrv dev eth0')))
+    await assertForwards()
+    t.regex(await shell(host, 'ethtool -S eth0'), /rx_queue_\d+_xdp_tx: [1-9]/)
   })
-  for (const host of vips()) {
-    t.is(await direct.download(host, directPort), fileBytes)
-    const responses = await agent.call('sendDatagrams', { host, port: directPort, bytes: 5000, count: 10 })
-    t.regex(Object.keys(responses).join(), /^5000 from [^,]+$/)
-  }
 })
 
 labTest('a VIP with a virtual MAC address is forwarded', async (t) => {

@@ -6,7 +6,9 @@ import test from 'ava'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { powerOff } from '../drills/faults.ts'
+import type { LabNode } from '../lab/cluster.ts'
 import { openLab } from '../lab/lab.ts'
+import { processTree, signal } from '../lab/processes.ts'
 import { waitFor } from '../lab/wait.ts'
 import { Agent } from './direct/agent.ts'
 import { allMembers, directDocument, DirectLab, directPort, healthCheck, whyNoDirectLab } from './direct/direct-lab.ts'
@@ -51,6 +53,18 @@ function documentWith(members: readonly string[]): unknown {
 async function useMembers(members: readonly string[]): Promise<void> {
   await direct.apply(documentWith(members))
   await direct.waitForOutcomes(members)
+}
+
+async function waitForCountedFlows(node: LabNode, count: number): Promise<void> {
+  await waitFor(
+    `${count} flows in the status of ${node.name}`,
+    async () => {
+      const { listeners } = await node.get<ClusterOverview>('/status')
+      const members = listeners.find((listener) => listener.name === 'tcp-four')?.direct?.members ?? []
+      return members.reduce((sum, { flows }) => sum + flows, 0) >= count || JSON.stringify(members)
+    },
+    { timeoutMs: 30_000, everyMs: 250 },
+  )
 }
 
 test.before(async (t) => {
@@ -133,7 +147,8 @@ labTest('a frozen holder forwards no packet after its lease', async (t) => {
   // Control: the capture sees what the holder forwards.
   await waitForPackets('from host', 0, 20)
 
-  holder.freezeTree()
+  // `freezeTree` goes on searching for processes after its signals, which would loosen the bound below.
+  for (const pid of processTree(holder.heartPid()!)) signal(pid, 'SIGSTOP')
   // The last renewal came before the freeze, so the lease ends no later than this.
   const frozenMs = Date.now()
   const leaseEndMs = frozenMs + leaseMs
@@ -171,6 +186,8 @@ labTest(`${flowCount} flows survive a power-off and the addition of a member, in
     const poweredOffFirst = await open('powered off first')
     t.deepEqual(Object.keys(poweredOffFirst).sort(), ['backend1', 'backend2'])
     const holder = await direct.holder()
+    // The loop that counts flows also replicates them. On a stalling machine it may not have run yet.
+    if (!isFull) await waitForCountedFlows(holder, 2 * flowCount)
 
     await powerOff.begin(holder, context, {})
     await direct.waitForOutcomes(['backend1', 'backend2'])

@@ -89,7 +89,7 @@ export class DirectLab {
 
   /** The holder, once the cluster is healthy. */
   async holder(): Promise<LabNode> {
-    return this.lab.node((await this.lab.waitHealthy(60_000, true)).holder)
+    return this.lab.node((await this.lab.cluster.waitHealthy(60_000, true)).holder)
   }
 
   /** Applies a document through any running node. */
