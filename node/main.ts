@@ -216,7 +216,7 @@ async function stop(): Promise<void> {
   reconciler.watchNames()
   await plane.activeActive.withdraw()
   await Promise.all([api.close?.(), plane.proxy.stop(drainMs), plane.forwarding.stop(), monitoring.history.close()])
-  plane.direct.stop()
+  await plane.direct.stop()
   await Promise.all([plane.activeActive.stop(), plane.edge.stop()])
   plane.health.stop()
   plane.sessions.stop()

@@ -14,6 +14,7 @@ import { NextHops } from './next-hops.ts'
 import { servicesOf, statesOf, type PlannedService } from './plan.ts'
 import type { DirectProgram, Unavailable } from './program/types.ts'
 import { isReplicationMessage, Replication } from './replication.ts'
+import { ResetGuard } from './reset-guard.ts'
 import { Tables, type Wanted } from './tables.ts'
 
 export interface DirectOptions {
@@ -72,6 +73,7 @@ interface Applied extends Wanted {
 
 export class DirectForwarding {
   readonly #options: DirectOptions
+  readonly #resetGuard: ResetGuard
   #services: readonly PlannedService[] = []
   #bgp: ConfigurationDocument['bgp']
   #loaded: Loaded | undefined
@@ -90,6 +92,7 @@ export class DirectForwarding {
 
   constructor(options: DirectOptions) {
     this.#options = options
+    this.#resetGuard = new ResetGuard(options.log)
   }
 
   /**
@@ -134,9 +137,10 @@ export class DirectForwarding {
     return true
   }
 
-  stop(): void {
+  async stop(): Promise<void> {
     this.#isStopped = true
     this.#unload()
+    await this.#resetGuard.update([])
   }
 
   async #loadAndRefresh(): Promise<void> {
@@ -148,7 +152,10 @@ export class DirectForwarding {
         this.#use(loadProgram({ hashKey, ...(leaseMapFd === undefined ? {} : { leaseMapFd }) }))
       }
     }
-    if (!this.#isStopped) this.#refresh()
+    if (this.#isStopped) return
+    this.#refresh()
+    const forwarded = this.#loaded === undefined ? [] : this.#services
+    await this.#resetGuard.update(forwarded.flatMap(({ settings }) => settings.endpoints))
   }
 
   #use(program: DirectProgram | Unavailable): void {
