@@ -4612,6 +4612,84 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/member-setup": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Commands that prepare the members of a direct or transparent listener; nothing is changed
+         * @description Role: viewer.
+         */
+        post: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody: {
+                content: {
+                    "application/json": {
+                        listener: string;
+                        /** @description A document to use instead of the active configuration. */
+                        document?: unknown;
+                    };
+                };
+            };
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            listener: string;
+                            mode: "direct" | "transparent" | "none";
+                            setups: {
+                                /** @description direct: the VIP to add. transparent: the VIP to use as the gateway. */
+                                address: string;
+                                /** @description Shell commands for root. They last until the next reboot. */
+                                linux: string;
+                                /** @description Shell commands for root that install a systemd unit. */
+                                linuxPersistent: string;
+                                /** @description PowerShell commands. Empty for IP-in-IP, which Windows does not support. */
+                                windows: string;
+                            }[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/waf": {
         parameters: {
             query?: never;
@@ -10550,8 +10628,21 @@ export interface components {
              * @default replace
              */
             forwardedHeaders: "replace" | "append";
-            /** @description tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. Left out: proxy. */
-            forward?: "proxy" | "nat";
+            /** @description tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. direct: direct server return; the kernel passes the client’s packets to a member that has the VIP on its loopback interface and responds straight to the client. Left out: proxy. */
+            forward?: "proxy" | "nat" | "direct";
+            /** @description tcp, udp: options of `forward: direct`. Left out: no encapsulation, automatic attachment. */
+            direct?: {
+                /**
+                 * @description How packets reach a member. none: only the MAC address is rewritten, so members must be on the VIP’s network. ipip: packets are tunneled to the member’s address (IP-in-IP), so members may be behind routers.
+                 * @default none
+                 */
+                encapsulation: "none" | "ipip";
+                /**
+                 * @description Where the eBPF program runs. xdp: in the network driver. tc: at traffic control ingress, which works with every driver. auto: XDP if the driver supports it, else tc. All direct listeners share one program, so they must not mix xdp and tc.
+                 * @default auto
+                 */
+                attach: "auto" | "xdp" | "tc";
+            };
             /** @description Last port of a range that begins at `port`; at most 1000 ports. Left out: `port` alone. */
             portEnd?: number;
             /** @description tcp, tls-passthrough, udp: destination port on the server. member: the member’s port. same: the port that the client connected to; the member’s port is then used for health checks. Left out: member. */
@@ -10560,6 +10651,8 @@ export interface components {
             proxyProtocol?: "off" | "accept";
             /** @description Addresses and prefixes of trusted proxies that send a PROXY protocol header. Connections from other sources are served without one, using their own address. Left out or empty: every connection must have one. */
             trustedSources?: string[];
+            /** @description Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. Needs CAP_NET_ADMIN. Left out: false. */
+            transparent?: boolean;
             /** @description udp: idle timeout. A session (one client address and port) ends after this long without a datagram in either direction. Left out: 30s. */
             udpTimeout?: string;
             /** @description udp: number of responses expected per client datagram (1 for DNS). The session ends when all have arrived. Left out or 0: only `udpTimeout` ends the session. */
@@ -12237,6 +12330,30 @@ export interface components {
                     /** @description The texts of the list before it, for translation. */
                     problemsCoded?: components["schemas"]["Message"][];
                 };
+                /** @description Only with `forward: direct`. Counts client packets, because responses do not pass a node. Totals count from the start of each node. */
+                direct?: {
+                    nodes: {
+                        id: string;
+                        attach: "xdp" | "tc" | "none";
+                        interface: string;
+                    }[];
+                    packetsTotal: number;
+                    /** @description Dropped packets by reason. */
+                    dropsTotal: {
+                        [key: string]: number;
+                    };
+                    members: {
+                        member: string;
+                        flows: number;
+                        flowsTotal: number;
+                        packetsTotal: number;
+                        bytesTotal: number;
+                        /** @description `node: reason` for every node that cannot send packets to the member. */
+                        problems: string[];
+                        /** @description The texts of the list before it, for translation. */
+                        problemsCoded?: components["schemas"]["Message"][];
+                    }[];
+                };
                 /** @description gRPC calls by status, such as `ok` or `unavailable`, since the start of each node. Absent: none. */
                 grpcResponsesTotal?: {
                     [key: string]: number;
@@ -12493,6 +12610,13 @@ export interface components {
                         connectionsTotal: number;
                         requestsTotal: number;
                     };
+                    transparent?: {
+                        membersWithoutReturnPath: number;
+                        problem: string;
+                        problemCoded?: components["schemas"]["Message"];
+                        timeoutsTotal?: number;
+                        unusableSourcesTotal?: number;
+                    };
                     http3?: {
                         serving: boolean;
                         connectionsTotal: number;
@@ -12502,6 +12626,24 @@ export interface components {
                         };
                         error: string;
                         errorCoded?: components["schemas"]["Message"];
+                    };
+                    direct?: {
+                        attach: "xdp" | "tc" | "none";
+                        interface: string;
+                        packetsTotal: number;
+                        dropsTotal: {
+                            [key: string]: number;
+                        };
+                        untrackedFlowsTotal: number;
+                        members: {
+                            member: string;
+                            flows: number;
+                            flowsTotal: number;
+                            packetsTotal: number;
+                            bytesTotal: number;
+                            error: string;
+                            errorCoded?: components["schemas"]["Message"];
+                        }[];
                     };
                     grpcResponsesTotal?: {
                         [key: string]: number;
@@ -14824,8 +14966,21 @@ export interface components {
              * @default replace
              */
             forwardedHeaders?: "replace" | "append";
-            /** @description tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. Left out: proxy. */
-            forward?: "proxy" | "nat";
+            /** @description tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. direct: direct server return; the kernel passes the client’s packets to a member that has the VIP on its loopback interface and responds straight to the client. Left out: proxy. */
+            forward?: "proxy" | "nat" | "direct";
+            /** @description tcp, udp: options of `forward: direct`. Left out: no encapsulation, automatic attachment. */
+            direct?: {
+                /**
+                 * @description How packets reach a member. none: only the MAC address is rewritten, so members must be on the VIP’s network. ipip: packets are tunneled to the member’s address (IP-in-IP), so members may be behind routers.
+                 * @default none
+                 */
+                encapsulation?: "none" | "ipip";
+                /**
+                 * @description Where the eBPF program runs. xdp: in the network driver. tc: at traffic control ingress, which works with every driver. auto: XDP if the driver supports it, else tc. All direct listeners share one program, so they must not mix xdp and tc.
+                 * @default auto
+                 */
+                attach?: "auto" | "xdp" | "tc";
+            };
             /** @description Last port of a range that begins at `port`; at most 1000 ports. Left out: `port` alone. */
             portEnd?: number;
             /** @description tcp, tls-passthrough, udp: destination port on the server. member: the member’s port. same: the port that the client connected to; the member’s port is then used for health checks. Left out: member. */
@@ -14834,6 +14989,8 @@ export interface components {
             proxyProtocol?: "off" | "accept";
             /** @description Addresses and prefixes of trusted proxies that send a PROXY protocol header. Connections from other sources are served without one, using their own address. Left out or empty: every connection must have one. */
             trustedSources?: string[];
+            /** @description Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. Needs CAP_NET_ADMIN. Left out: false. */
+            transparent?: boolean;
             /** @description udp: idle timeout. A session (one client address and port) ends after this long without a datagram in either direction. Left out: 30s. */
             udpTimeout?: string;
             /** @description udp: number of responses expected per client datagram (1 for DNS). The session ends when all have arrived. Left out or 0: only `udpTimeout` ends the session. */
