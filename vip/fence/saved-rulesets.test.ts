@@ -18,3 +18,14 @@ test("Haechi's tables are found in a boot file and in its includes, and reported
   const warning = await new Promise<string>((resolve) => t.teardown(watchSavedRulesets(resolve, [main])))
   t.true(warning.startsWith(`${join(folder, 'saved.nft')} contains nftables tables of Haechi.`))
 })
+
+test('saved tables of forwarding and bans are found too', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'haechi-rulesets-'))
+  t.teardown(() => rm(folder, { recursive: true }))
+  const files = []
+  for (const table of ['haechi-nat', 'haechi-direct', 'haechi-transparent', 'haechi-bans']) {
+    files.push(join(folder, table))
+    await writeFile(join(folder, table), `table inet ${table} {\n}\n`)
+  }
+  t.deepEqual(await filesWithOwnTables(files), files)
+})
