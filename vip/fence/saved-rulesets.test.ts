@@ -18,3 +18,13 @@ test("Haechi's tables are found in a boot file and in its includes, and reported
   const warning = await new Promise<string>((resolve) => t.teardown(watchSavedRulesets(resolve, [main])))
   t.true(warning.startsWith(`${join(folder, 'saved.nft')} contains nftables tables of Haechi.`))
 })
+
+test('the tables of forwarding modes and bans are found too', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'haechi-rulesets-'))
+  t.teardown(() => rm(folder, { recursive: true }))
+  for (const table of ['haechi-nat', 'haechi-direct', 'haechi-transparent', 'haechi-bans']) {
+    const file = join(folder, table)
+    await writeFile(file, `table inet ${table} {\n}\n`)
+    t.deepEqual(await filesWithOwnTables([file]), [file])
+  }
+})
