@@ -15,11 +15,20 @@ const syscall = koffi.load(null).func('long syscall(long number, long first, lon
 const [SYS_pidfd_open, SYS_pidfd_getfd] = [434, 438]
 const address = '10.77.0.100'
 
+/** Empty if the process has ended, like the `ip` that runs before the heart starts. */
+function commandLineOf(pid: number): string {
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
 /** The heart's child and a copy of the map that it has inherited, once there is one other than `previous`. */
 function childOf(heart: number, previous?: number): { pid: number; map: LeaseMap } | undefined {
   const pid = Number.parseInt(readFileSync(`/proc/${heart}/task/${heart}/children`, 'utf8'))
   if (Number.isNaN(pid) || pid === previous) return undefined
-  const [, descriptor] = /--lease-map\0(\d+)/.exec(readFileSync(`/proc/${pid}/cmdline`, 'utf8')) ?? []
+  const [, descriptor] = /--lease-map\0(\d+)/.exec(commandLineOf(pid)) ?? []
   if (descriptor === undefined) return undefined
   const handle = Number(syscall(SYS_pidfd_open, pid, 0, 0))
   const map = new LeaseMap(Number(syscall(SYS_pidfd_getfd, handle, Number(descriptor), 0)))
