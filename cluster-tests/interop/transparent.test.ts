@@ -1,6 +1,6 @@
 /** Transparent listeners of `haechi run` in front of real nginx members. The cluster and NAT are in ../examples/transparent.long.test.ts. */
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
@@ -19,6 +19,7 @@ const udpPort = 8003
 /** It needs three fragments. */
 const datagramBytes = 4000
 let lab: Lab
+let certificates: string
 let loggedAddresses: () => string[]
 
 test.before(async () => {
@@ -30,6 +31,10 @@ test.before(async () => {
     socket.send(from.address.replace('::ffff:', '').padEnd(${datagramBytes}), from.port, from.address)).bind(${udpPort})`
   lab.host('backend1').spawn([process.execPath, '-e', echo])
   ;[loggedAddresses] = await Promise.all([startMember(lab, 'backend1'), startMember(lab, 'backend2')])
+  certificates = join(lab.directory, 'listener-certificates')
+  mkdirSync(certificates)
+  for (const ending of ['crt', 'key'])
+    copyFileSync(join(lab.directory, `backend1.${ending}`), join(certificates, `www.${ending}`))
   await until('the UDP member', async () => (await on('backend1', 'ss', '-Hlun')).includes(`:${udpPort}`))
 })
 test.after.always(async () => {
@@ -60,6 +65,7 @@ async function run(t: ExecutionContext, document: object, transport: string, pre
   const write = (next: object): void => writeFileSync(file, JSON.stringify({ haechi: 1, ...next }))
   write(document)
   const options = ['--config', file, '--workers', '1', '--transport', transport, '--metrics', '127.0.0.1:9100']
+  options.push('--certificates', certificates)
   const child = lab
     .host('node1')
     .spawn([...prefix, process.execPath, join(repository, 'node/cli/main.ts'), 'run', ...options])
@@ -134,6 +140,8 @@ const everyProtocol = {
     listener('header', 87, 'dual', { proxyProtocol: 'accept' }),
     listener('retried', 88, 'retried'),
     listener('udp', 89, 'udp', { protocol: 'udp', udpResponses: 1 }),
+    listener('https', 90, 'four', { protocol: 'https', tls: { certificates: ['www'] } }),
+    listener('https-http2', 91, 'http2', { protocol: 'https', tls: { certificates: ['www'] } }),
   ],
 }
 
@@ -149,6 +157,12 @@ for (const transport of ['net', 'io_uring'] as const) {
     }
     for (const port of [80, 86])
       t.is(addressIn(await curl(lab, clients.six, `http://[${node6}]:${port}/`)), clients.six)
+    for (const port of [90, 91]) {
+      for (const version of ['--http1.1', '--http2']) {
+        for (const source of [clients.first, clients.second])
+          t.is(addressIn(await curl(lab, source, version, `https://${node}:${port}/`)), source, `${port} ${version}`)
+      }
+    }
 
     // A client keeps its member connection, and no other client gets it.
     t.is(addressIn(await curl(lab, clients.first, url(82))), node)
