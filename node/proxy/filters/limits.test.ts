@@ -94,13 +94,17 @@ test('rate limit by address: 429 with Retry-After, others are not concerned, ove
   t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
   await proxy.apply(proxy.document([backend.port], { listener: { rateLimit: { requests: 5, per: '10m' } } }))
   const statuses: number[] = []
+  const start = performance.now()
   for (let i = 0; i < 8; i++) {
     const client = from('127.17.0.7', proxy.port)
     client.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n')
     await until('answered', () => client.over)
     statuses.push(Number(client.text.slice(9, 12)))
-    // One of five comes every two minutes.
-    if (i >= 5) t.regex(client.text, /Retry-After: (1[12]\d)\r\n/)
+    if (i < 5) continue
+    // The next token comes two minutes after the first request.
+    const retryAfter = Number(/Retry-After: (\d+)\r\n/.exec(client.text)?.[1])
+    const elapsed = Math.ceil((performance.now() - start) / 1000)
+    t.true(retryAfter >= 120 - elapsed && retryAfter <= 121, client.text)
   }
   t.deepEqual(statuses, [200, 200, 200, 200, 200, 429, 429, 429])
   const client = from('127.17.0.8', proxy.port)
