@@ -26,7 +26,9 @@ const report = {
   appliedIndex: 1,
   vips: [],
   listeners: [{ ...totals, name, errorsTotal: { [name]: 1 }, routing: {}, http2: {}, http3: { quicTotal: {} } }],
-  members: [{ pool: name, member: name, ejectionsTotal: 1, weightFactor: 1 }],
+  members: [
+    { pool: name, member: name, ejectionsTotal: 1, weightFactor: 1, latencyEstimateSeconds: 1, reportedUtilization: 1 },
+  ],
   circuits: [{ pool: name }],
   bgp: { routers: [{ name }], announced: [] },
 } as unknown as NodeReport

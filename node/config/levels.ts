@@ -60,6 +60,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/pools/[]/members/[]/address', when: (address) => isHostName(address as string), level: 5 },
   { field: '/pools/[]/members/[]/overrides', level: 5 },
   { field: '/pools/[]/members/[]/port', when: (port) => port === 0, level: 5 },
+  { field: '/pools/[]/balance', value: 'adaptive', level: 5 },
   { field: '/pools/[]/connectionReuse', level: 5 },
   { field: '/listeners/[]/routes/[]/hosts/[]', when: hasUnderscoreOrBracket, level: 5 },
   { field: '/listeners/[]/routes/[]/redirect/host', when: hasUnderscoreOrBracket, level: 5 },

@@ -152,6 +152,9 @@ export const MemberCounters = Type.Unsafe<MemberCounters>(memberCounters)
 export type MemberCounters = Shape<typeof memberCounters> & {
   /** Share of its weight that the member has now, 0 to 1. Gossiped, but not part of the API schema. */
   readonly weightFactor?: number
+  /** With `balance: adaptive`, where known. Not part of the API schema either. */
+  readonly latencyEstimateSeconds?: number
+  readonly reportedUtilization?: number
 }
 
 export const circuitStates = ['closed', 'open', 'half-open'] as const

@@ -36,6 +36,8 @@ const report: NodeReport = {
       healthSinceEpochMs: 0,
       ejectionsTotal: 6,
       weightFactor: 0.125,
+      latencyEstimateSeconds: 0.25,
+      reportedUtilization: 0.5,
       lastProbe: '',
     },
   ],
@@ -107,6 +109,8 @@ test('values and labels are what they should be', (t) => {
     'haechi_member_health{pool="p",member="a\\"b\\\\c\\nd",state="up"} 0',
     'haechi_member_ejections_total{pool="p",member="a\\"b\\\\c\\nd"} 6',
     'haechi_member_weight_factor{pool="p",member="a\\"b\\\\c\\nd"} 0.125',
+    'haechi_member_latency_estimate_seconds{pool="p",member="a\\"b\\\\c\\nd"} 0.25',
+    'haechi_member_reported_utilization{pool="p",member="a\\"b\\\\c\\nd"} 0.5',
     'haechi_pool_circuit{pool="p",state="half-open"} 1',
     'haechi_pool_circuit{pool="p",state="open"} 0',
   ])

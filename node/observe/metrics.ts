@@ -384,6 +384,20 @@ function memberMetrics(page: Page, members: readonly MemberCounters[]): void {
     ),
   )
   page.gauge(
+    'haechi_member_latency_estimate_seconds',
+    'Recent latency of the member, as adaptive balancing estimates it.',
+    members.flatMap(({ pool, member, latencyEstimateSeconds }): Sample[] =>
+      latencyEstimateSeconds === undefined ? [] : [[{ pool, member }, latencyEstimateSeconds]],
+    ),
+  )
+  page.gauge(
+    'haechi_member_reported_utilization',
+    'Utilization in the latest ORCA load report of the member; 1 is fully used.',
+    members.flatMap(({ pool, member, reportedUtilization }): Sample[] =>
+      reportedUtilization === undefined ? [] : [[{ pool, member }, reportedUtilization]],
+    ),
+  )
+  page.gauge(
     'haechi_member_health',
     '1 for the state that the member is in, 0 for the others.',
     members.flatMap((member) =>

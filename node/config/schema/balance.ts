@@ -23,11 +23,12 @@ export const Balance = Type.Union(
     Type.Literal('least-response-time'),
     Type.Literal('hash'),
     Type.Literal('first-available'),
+    Type.Literal('adaptive'),
   ],
   {
     default: 'round-robin',
     description:
-      'Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`.',
+      'Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`. adaptive: by active requests, recent latency at that load, failures and the ORCA load reports of members.',
   },
 )
 

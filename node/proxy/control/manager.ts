@@ -51,6 +51,7 @@ import {
   MemberField,
   Shared,
   type SharedBuffers,
+  sharedNowMs,
 } from '../shared/memory.ts'
 import { NamedSlots } from '../shared/slots.ts'
 import { transportWanted } from '../transport/choose.ts'
@@ -562,6 +563,7 @@ class Manager implements Proxy {
         weightFactor:
           (this.#shared.factor(slot, Factor.slowStart) * this.#shared.factor(slot, Factor.dynamic)) /
           (sixteenths * sixteenths),
+        ...(pool.balance === 'adaptive' ? this.#shared.estimates.summary(slot, sharedNowMs()) : {}),
         lastProbe: '',
       })),
     )

@@ -6,6 +6,7 @@ import { performance } from 'node:perf_hooks'
 import type { RequestNote } from '../../observe/access-line.ts'
 import { statusClass } from '../../observe/traffic.ts'
 import { Attempts, type QueueOwner } from '../pool/attempts.ts'
+import { takeReportFromHead, takeReportFromTrailers } from '../pool/load-report-fields.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { refusedPath } from '../route/matcher.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
@@ -514,6 +515,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     const { status } = head
     const { action, attempts, client } = this
     if (this.#listener.plan.via || this.#namesMember) head.via = this.#runtime.viaFor(head)
+    if (this.pool?.isAdaptive === true) takeReportFromHead(this.#runtime.shared, attempts.member.slot, head)
     if (status < 200 && status !== 101) {
       if (status === 100) this.#expectsContinue = false
       return client.head(head, false)
@@ -616,6 +618,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
       this.attempts.responded(outcome)
       if (outcome >= 500) this.attempts.failed(false)
     }
+    if (this.pool?.isAdaptive === true)
+      fields = takeReportFromTrailers(this.#runtime.shared, this.attempts.member.slot, fields)
     next.trailers(fields)
     if (this.phase === Phase.body) this.#responseEnded()
   }

@@ -3,6 +3,7 @@
  * circuit breaker and passive health apply. It never waits in the pool's queue, and may outlive the client's exchange.
  */
 import { Attempts } from '../pool/attempts.ts'
+import { takeReportFromHead } from '../pool/load-report-fields.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
 import { noEntry } from '../shared/linked-list.ts'
@@ -127,6 +128,7 @@ export class Subrequest implements UpstreamOwner, Timed {
   head(head: Head, last: boolean): void {
     if (head.status === 101) return this.#fail('bad-member-response')
     if (head.status < 200) return
+    if (this.#attempts.pool!.isAdaptive) takeReportFromHead(this.#runtime.shared, this.#attempts.member.slot, head)
     this.#attempts.responded(head.status)
     this.#attempts.accepted(head.status)
     const discards = this.#handler.onData === undefined

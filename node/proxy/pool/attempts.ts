@@ -76,6 +76,8 @@ export class Attempts implements Waiter {
   #owner: QueueOwner | undefined
   /** Where the member's latency counts from; only where the pool measures. */
   #startedMs = 0
+  /** The member's requests in flight at that time. */
+  #load = 1
 
   constructor(host: AttemptsHost) {
     this.#host = host
@@ -260,12 +262,23 @@ export class Attempts implements Waiter {
 
   /** The member's latency counts from now. */
   startClock(): void {
-    if (this.pool!.measures) this.#startedMs = performance.now()
+    if (!this.pool!.measures) return
+    this.#startedMs = performance.now()
+    if (this.index >= 0) this.#load = Math.max(1, this.#host.shared.active(this.member.slot))
   }
 
-  recordLatency(): void {
-    if (this.pool!.measures)
-      this.#host.shared.recordLatency(this.member.slot, Math.round((performance.now() - this.#startedMs) * 1000))
+  /** @param status of an HTTP response below 500 */
+  recordLatency(status = 200): void {
+    if (!this.pool!.measures) return
+    const { shared } = this.#host
+    const { slot } = this.member
+    const latencyUs = Math.round((performance.now() - this.#startedMs) * 1000)
+    shared.recordLatency(slot, latencyUs)
+    if (!this.pool!.isAdaptive) return
+    // A member that rejects requests at once must not look fast.
+    if (status === 429) shared.estimates.recordFailure(slot, shared.nowMs)
+    else if (status >= 400) shared.estimates.recordSuccess(slot, shared.nowMs)
+    else shared.estimates.recordLatency(slot, latencyUs, this.#load, shared.nowMs)
   }
 
   /** Passive health: the member works. */
@@ -283,7 +296,7 @@ export class Attempts implements Waiter {
   /** The response is not retried: counts it for the member's errors or latency. */
   accepted(status: number): void {
     if (status >= 500) this.failed(false)
-    else this.recordLatency()
+    else this.recordLatency(status)
   }
 
   /** The member has failed after it was connected. @param unhealthy it counts for passive health, too */
@@ -296,6 +309,7 @@ export class Attempts implements Waiter {
     const { health, measures } = this.pool!
     shared.addMember(slot, field, 1)
     if (measures) shared.recordFailure(slot)
+    if (this.pool!.isAdaptive) shared.estimates.recordFailure(slot, shared.nowMs)
     if (unhealthy && health.counts) health.failed(slot)
   }
 

@@ -45,6 +45,7 @@ const balances = [
   'least-response-time',
   'hash',
   'first-available',
+  'adaptive',
 ] as const
 
 for (const balance of balances) {

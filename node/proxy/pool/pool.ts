@@ -1,4 +1,5 @@
 /** A pool in force: which of its members are eligible and how much weight each has now, and the choice among them. */
+import { AdaptivePicker } from './balance/adaptive.ts'
 import { hasCapacity } from './balance/bounded-load.ts'
 import { firstAvailable } from './balance/first-available.ts'
 import { inForce } from './balance/groups.ts'
@@ -41,6 +42,8 @@ export class PoolRuntime {
   readonly plan: PoolPlan
   /** The balancing wants to know how long members take: `shared.recordLatency` and `recordFailure`. */
   readonly measures: boolean
+  /** The balancing reads `shared.estimates`, and members' load reports are removed from responses. */
+  readonly isAdaptive: boolean
   readonly health: PoolHealth
   /** What keeps a client on one member; set when the table comes into force. */
   persistence: PoolPersistence | undefined = undefined
@@ -71,6 +74,7 @@ export class PoolRuntime {
   readonly #latency: (member: number) => number
   readonly #take: (member: number) => boolean
   readonly #takeBounded: (member: number) => boolean
+  readonly #adaptive: AdaptivePicker | undefined
 
   /** `before`: the runtime of this pool in the table before; what has not changed is taken over. */
   constructor(plan: PoolPlan, shared: Shared, before?: PoolRuntime) {
@@ -79,7 +83,8 @@ export class PoolRuntime {
     this.#shared = shared
     this.queue = plan.queue === undefined ? undefined : new PoolQueue(plan.queue, plan.slot, shared)
     this.health = new PoolHealth(plan, shared)
-    this.measures = plan.balance === 'least-response-time' || plan.dynamicWeights
+    this.isAdaptive = plan.balance === 'adaptive'
+    this.measures = this.isAdaptive || plan.balance === 'least-response-time' || plan.dynamicWeights
     this.#hashName = ascii(plan.hashName)
     this.#seen = new Int32Array(members.length)
     this.#look = (member) => {
@@ -94,6 +99,14 @@ export class PoolRuntime {
       shared.addActive(slot, 1)
       return true
     }
+    this.#adaptive = this.isAdaptive
+      ? new AdaptivePicker({
+          estimates: shared.estimates,
+          slots: members.map(({ slot }) => slot),
+          active: this.#look,
+          take: this.#take,
+        })
+      : undefined
     this.#takeBounded = (member) => {
       const active = shared.active(members[member]!.slot)
       return (
@@ -140,6 +153,7 @@ export class PoolRuntime {
     this.#version = -1
     this.#nextRefreshMs = 0
     this.#weights = []
+    this.#adaptive?.setWeights(this.#weights)
     this.#totalWeight = 0
     this.#spares = []
     this.#order = new Uint32Array(0)
@@ -224,6 +238,10 @@ export class PoolRuntime {
           excluded,
           this.#take,
         )
+      case 'adaptive': {
+        const draw = excluded.length > 0 ? this.#again++ : this.#shared.nextCursor(slot)
+        return this.#adaptive!.pick(draw, excluded, this.#shared.nowMs)
+      }
       case 'hash':
         return this.#byHash(excluded, key)
       case 'first-available':
@@ -314,6 +332,7 @@ export class PoolRuntime {
     const before = this.#weights
     if (before.length === weights.length && weights.every((weight, member) => weight === before[member])) return
     this.#weights = weights
+    this.#adaptive?.setWeights(weights)
     this.#totalWeight = weights.reduce((sum, weight) => sum + weight, 0)
     this.#resolved = nothing
     if (balance !== 'round-robin' && balance !== 'random-two-choices') return

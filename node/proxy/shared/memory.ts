@@ -10,6 +10,7 @@ import { allocateTraffic, Traffic, type TrafficSizes } from '../../observe/traff
 import { KeyHash } from './rate-table.ts'
 import { allocateSourceConnections, SourceConnections } from './source-connections.ts'
 import { circuitCells } from '../../health/circuit.ts'
+import { estimateBytesPerMember, Estimates } from '../pool/balance/estimates.ts'
 import { failureUs, faded, peakEwma } from '../pool/balance/least-response-time.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 
@@ -172,6 +173,8 @@ export interface SharedBuffers {
   readonly hashSeeds: readonly [number, number]
   /** Per member: peak EWMA of its latency in microseconds, and when it was written. */
   readonly latencies: SharedArrayBuffer
+  /** Per member: what adaptive balancing knows of it. */
+  readonly estimates: SharedArrayBuffer
   /** Per member and `Factor`: what its weight is reduced by, sixteenths. */
   readonly reductions: SharedArrayBuffer
   /** Per member: failures in a row, of all workers; and behind all of them, per member: failures in all. */
@@ -187,7 +190,7 @@ export const Factor = { slowStart: 0, dynamic: 1 } as const
 
 /** From this thread's clock to one that all threads share: milliseconds since the machine started. */
 const sharedClockOffsetMs = Number(process.hrtime.bigint() / 1000n) / 1000 - performance.now()
-function sharedNowMs(): number {
+export function sharedNowMs(): number {
   // In 32 bits it goes round after 49 days: only differences of it are looked at.
   return (performance.now() + sharedClockOffsetMs) | 0
 }
@@ -230,6 +233,7 @@ export function allocate(
     logToStdout: Array.from({ length: workers }, allocateRing),
     hashSeeds: [randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()],
     latencies: new SharedArrayBuffer(2 * 4 * maxMembers),
+    estimates: new SharedArrayBuffer(estimateBytesPerMember * maxMembers),
     reductions: new SharedArrayBuffer(2 * maxMembers),
     failures: new SharedArrayBuffer(2 * 4 * maxMembers),
     cuts: new SharedArrayBuffer(maxMembers),
@@ -242,6 +246,7 @@ export class Shared {
   readonly traffic: Traffic
   readonly sources: SourceConnections
   readonly keyHash: KeyHash
+  readonly estimates: Estimates
   /** Of this worker, to the main thread. */
   readonly logRings: { readonly file: SharedArrayBuffer; readonly stdout: SharedArrayBuffer }
   readonly #listeners: Float64Array
@@ -299,6 +304,7 @@ export class Shared {
     this.#descriptors = new Int32Array(buffers.descriptors)
     this.#descriptorLimits = buffers.descriptorLimits
     this.#latencies = new Int32Array(buffers.latencies)
+    this.estimates = new Estimates(buffers.estimates)
     this.#reductions = new Uint8Array(buffers.reductions)
     this.failures = new Int32Array(buffers.failures, 0, maxMembers)
     this.failuresTotal = new Int32Array(buffers.failures, 4 * maxMembers)
@@ -354,6 +360,7 @@ export class Shared {
       Array.from({ length: memberStride }, (_, field) => this.memberTotal(slot, field) + (base?.[field] ?? 0)),
     )
     this.#latencies[2 * slot] = 0
+    this.estimates.clear(slot)
     this.setFactor(slot, Factor.slowStart, sixteenths)
     this.setFactor(slot, Factor.dynamic, sixteenths)
     this.setHealth(slot, 'checking')
@@ -482,6 +489,10 @@ export class Shared {
   turn(): void {
     Atomics.add(this.#turns, this.#worker, 1)
     this.#nowMs = sharedNowMs()
+  }
+  /** `sharedNowMs` at the last turn. */
+  get nowMs(): number {
+    return this.#nowMs
   }
   turns(worker: number): number {
     return Atomics.load(this.#turns, worker)

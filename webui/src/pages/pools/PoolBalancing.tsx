@@ -17,6 +17,7 @@ const balances = [
   'least-connections',
   'random-two-choices',
   'least-response-time',
+  'adaptive',
   'hash',
   'first-available',
 ] as const
