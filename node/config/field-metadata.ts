@@ -40,7 +40,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools': {"type":"list","default":[]},
   '/pools/[]': {"type":"object"},
   '/pools/[]/name': {"type":"name"},
-  '/pools/[]/balance': {"type":"choice","choices":["round-robin","least-connections","random-two-choices","least-response-time","hash","first-available"],"default":"round-robin"},
+  '/pools/[]/balance': {"type":"choice","choices":["round-robin","least-connections","random-two-choices","least-response-time","hash","first-available","adaptive"],"default":"round-robin"},
   '/pools/[]/members': {"type":"list","default":[]},
   '/pools/[]/members/[]': {"type":"object"},
   '/pools/[]/members/[]/name': {"type":"name"},
