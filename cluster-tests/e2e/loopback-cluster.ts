@@ -40,8 +40,8 @@ export class LoopbackCluster {
     return id === 'witness' ? '' : `${this.#host}:${17_901 + this.#ids.indexOf(id)}`
   }
 
-  /** Creates and starts all members, and waits until they vote. */
-  async create(): Promise<void> {
+  /** Creates and starts all members, and waits until they vote. `beforeStart` may add files to the first member's directory. */
+  async create(beforeStart?: () => void): Promise<void> {
     const [first = '', ...others] = this.#ids
     const optionsOf = (id: string) => ({
       id,
@@ -50,6 +50,7 @@ export class LoopbackCluster {
       address: `${this.#host}:${17_911 + this.#ids.indexOf(id)}`,
     })
     this.password = (await initNode(optionsOf(first))).password
+    beforeStart?.()
     this.start(first)
     for (const id of others) {
       const role = id === 'witness' ? 'witness' : 'node'

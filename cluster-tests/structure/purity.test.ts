@@ -30,6 +30,7 @@ const pure = [
   'node/observe/{rates,overview,counters,histogram,latency,traffic-metrics,history-series}.ts',
   'node/{observe/services,status/{state,events}}.ts',
   'node/observe/requests/top-lists.ts',
+  'node/forecast/{series,model,backtest,forecaster,recommend,view,metrics}.ts',
   'node/proxy/pool/{hash-key,wait-queue}.ts',
   'node/alarms/{catalogue,findings,tracker,record,notices,traffic,history,*-formats}.ts',
   'node/drills/{plan,record,trace,page,neighbour-frames}.ts',

@@ -259,6 +259,7 @@ test('the routes and their roles are these', async (t) => {
     'GET /api/v1/nodes/secret viewer',
     'GET /api/v1/pools viewer',
     'GET /api/v1/pools/:name viewer',
+    'GET /api/v1/pools/:pool/forecast viewer',
     'GET /api/v1/pools/:pool/registrations viewer',
     'GET /api/v1/provider administrator',
     'GET /api/v1/requests/live operator',

@@ -47,6 +47,7 @@ import { drillRoutes } from './routes/cluster/drills.ts'
 import { type EventLimits, eventLimits, eventRoutes } from './live/events.ts'
 import { addDiskGate } from './core/disk-gate.ts'
 import { actorName, addGuard } from './auth/guard.ts'
+import { forecastRoutes } from './routes/cluster/forecast.ts'
 import { handOverRoutes } from './routes/cluster/hand-over.ts'
 import { historyRoutes } from './routes/cluster/history.ts'
 import { addIdempotency } from './core/idempotency.ts'
@@ -262,6 +263,7 @@ export async function build(
       alarmRoutes,
       metricsRoute,
       historyRoutes,
+      forecastRoutes,
       userRoutes,
       apiTokenRoutes,
       certificateRoutes,

@@ -32,7 +32,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
     DataPlane,
     'proxy' | 'health' | 'dns' | 'members' | 'sessions' | 'memberQuestion' | 'edge' | 'peerLink'
   >
-  readonly monitoring: Pick<Monitoring, 'overview' | 'history' | 'alarms'>
+  readonly monitoring: Pick<Monitoring, 'overview' | 'history' | 'forecasts' | 'alarms'>
   readonly acme: Pick<Acme, 'metrics'>
   readonly recentLog: RecentLog
   ownReport(): NodeReport
@@ -55,6 +55,7 @@ export function createContext(options: Options): NodeContext {
     heart: () => heart.status,
     overview: (history) => monitoring.overview(history),
     history: monitoring.history,
+    forecasts: monitoring.forecasts,
     onChange: (listener) => reports.subscribe(listener),
     people: new People(),
     witnesses: new Witnesses(),
@@ -106,6 +107,7 @@ export function createContext(options: Options): NodeContext {
       }) +
       plane.edge.metrics() +
       options.acme.metrics() +
+      monitoring.forecasts.metrics() +
       kubernetesMetrics(replica.state),
   }
 }

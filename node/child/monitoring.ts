@@ -1,9 +1,10 @@
-/** What this node derives from the status reports: the cluster overview, traffic rates, history and alarms. */
+/** What this node derives from the status reports: the cluster overview, traffic rates, history, forecasts and alarms. */
 import { join } from 'node:path'
 import { Alarms } from '../alarms/alarms.ts'
 import { DiskWatch } from '../alarms/disk.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 import { sealerOf } from '../certificates/seal.ts'
+import { Forecasts } from '../forecast/service.ts'
 import { History, type HistoryRange } from '../observe/history.ts'
 import { samplesOf } from '../observe/history-series.ts'
 import { PoolLatencies } from '../observe/latency.ts'
@@ -25,6 +26,7 @@ interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart'
 export class Monitoring {
   readonly disk: DiskWatch
   readonly alarms: Alarms
+  readonly forecasts: Forecasts
   readonly latencies = new PoolLatencies()
   readonly services = new ServiceReporter()
   readonly #options: Options
@@ -42,6 +44,12 @@ export class Monitoring {
     this.#options = options
     this.#history = new History({ directory: join(directory, 'history'), log })
     this.#eventFile = new EventFile(join(directory, 'history', 'events.json'), this.#events)
+    this.forecasts = new Forecasts({
+      nodeId: identity.id,
+      history: this.#history,
+      pools: () => replica.state.document.pools,
+      log,
+    })
     this.disk = new DiskWatch(directory)
     this.alarms = new Alarms({
       nodeId: identity.id,

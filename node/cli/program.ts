@@ -15,6 +15,7 @@ import { addGeoCommands } from './commands/edge/geo.ts'
 import { addWafCommands } from './commands/edge/waf.ts'
 import { addImportCommand } from './commands/config/import.ts'
 import { addKubernetesCommands } from './commands/cluster/kubernetes.ts'
+import { addForecastCommand } from './commands/cluster/forecast.ts'
 import { addLoginCommands } from './commands/cluster/login.ts'
 import { addLogsCommand } from './commands/cluster/logs.ts'
 import { addRequestCommands } from './commands/cluster/requests.ts'
@@ -52,6 +53,7 @@ export function makeProgram(terminal: Terminal): Command {
   addAuditCommand(program, context)
   addLogsCommand(program, context)
   addRequestCommands(program, context)
+  addForecastCommand(program, context)
   addAlarmCommands(program, context)
   addConfigCommands(program, context)
   addScheduleCommands(program, context)

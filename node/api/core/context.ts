@@ -4,6 +4,7 @@ import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
 import type { Member, Pool } from '../../config/schema/document.ts'
 import type { EdgeServices } from '../../edge/edge.ts'
+import type { Forecasts } from '../../forecast/service.ts'
 import type { ProbeResult } from '../../health/probes.ts'
 import type { HeartStatus } from '../../ipc/link.ts'
 import type { History } from '../../observe/history.ts'
@@ -43,6 +44,7 @@ export interface NodeContext {
   overview(history: boolean): ClusterOverview
   /** What this node has recorded on its disk. */
   readonly history: Pick<History, 'has' | 'read'>
+  readonly forecasts: Pick<Forecasts, 'view'>
   /** Planned switchover, of everything or of one group of VIPs. Empty `to`: the best other node. */
   handOver(to: NodeId, group?: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   removeNode(id: NodeId): Promise<ProposeResult>

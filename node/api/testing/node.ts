@@ -11,6 +11,7 @@ import { defaultVersions, type Versions } from '../../../consensus/contract/vers
 import { Alarms } from '../../alarms/alarms.ts'
 import { sealerOf } from '../../certificates/seal.ts'
 import type { ConfigurationDocument, Member, Pool } from '../../config/schema/document.ts'
+import { Forecasts } from '../../forecast/service.ts'
 import type { HeartStatus } from '../../ipc/link.ts'
 import { History } from '../../observe/history.ts'
 import { metricsText } from '../../observe/metrics.ts'
@@ -110,6 +111,7 @@ export class TestNode implements NodeContext {
   keeper: ReturnType<NodeContext['sessionTable']>
   readonly #rates = new Rates()
   readonly history: History
+  readonly forecasts: Forecasts
   #alarms: Alarms | undefined
   readonly #peers: readonly Peer[]
   #index = 0
@@ -121,6 +123,12 @@ export class TestNode implements NodeContext {
     this.versions = Object.fromEntries(peers.map(({ id }) => [id, defaultVersions]))
     this.directory = directory
     this.history = new History({ directory: join(directory, 'history'), log: () => undefined, reserveBytes: 0 })
+    this.forecasts = new Forecasts({
+      nodeId: this.selfId,
+      history: this.history,
+      pools: () => this.#state.document.pools,
+      log: () => undefined,
+    })
   }
 
   /** A node whose cluster has one user of each role. */

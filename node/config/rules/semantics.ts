@@ -22,6 +22,7 @@ import { checkGroups } from './group.ts'
 import { checkTaking } from './failover.ts'
 import { checkPair } from './pair.ts'
 import { patternsOfCheck } from './protocol-check.ts'
+import { checkPoolForecast } from './balancing/forecast.ts'
 import { checkPoolHealth } from './health.ts'
 import { checkHttp } from './http.ts'
 import { checkListenerHttp2, checkPoolHttp2 } from './http2.ts'
@@ -171,6 +172,7 @@ function checkPools(document: ConfigurationDocument, out: ProblemList): void {
     checkPoolBalance(pool, `/pools/${index}`, out)
     checkPoolTls(pool, `/pools/${index}`, out)
     checkPoolHttp2(pool, `/pools/${index}`, out)
+    checkPoolForecast(pool, `/pools/${index}`, out)
   }
 }
 

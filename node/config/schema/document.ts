@@ -25,6 +25,7 @@ import { failoverGroupFields, vipGroupFields } from './group.ts'
 import { failoverFields, vipFields, failoverPairFields } from './failover.ts'
 import { documentFilterFields, filterDurationLimits, filterPatternText, listenerFilterFields } from './filters/index.ts'
 import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields } from './health.ts'
+import { forecastDurationLimits, poolForecastFields } from './balancing/forecast.ts'
 import { listenerHttpFields, poolHttpFields } from './http.ts'
 import { listenerHttp2Fields, poolHttp2Fields } from './http2.ts'
 import { listenerHttp3Fields } from './protocols/http3.ts'
@@ -110,6 +111,7 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   ...persistenceDurationLimits,
   ...limitsDurationLimits,
   ...tlsDurationLimits,
+  ...forecastDurationLimits,
   ...acmeDurationLimits,
   ...bgpDurationLimits,
   ...discoveryDurationLimits,
@@ -229,6 +231,7 @@ export const Pool = Type.Object(
     ...poolPersistenceFields,
     ...poolLimitFields,
     ...poolTlsFields,
+    ...poolForecastFields,
     ...alarmThresholdFields,
     ...managedFields,
   },

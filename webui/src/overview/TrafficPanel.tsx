@@ -1,5 +1,5 @@
 /** The plots of a series: requests, errors, and throughput or latency; of this node what it held and used. The cluster's last five minutes are live, everything else is from the history of this node. */
-import { useMemo } from 'react'
+import { lazy, Suspense, useMemo } from 'react'
 import { useTranslation } from 'react-i18next'
 import { ActionIcon, Anchor, Button, Text, TextInput } from '@mantine/core'
 import { IconChevronLeft, IconChevronRight } from '@tabler/icons-react'
@@ -11,6 +11,8 @@ import { FailureNote, Panel, Waiting } from '../display/Panel.tsx'
 import { around, endingAt, moved, rangeIn, ranges, searchWith, zoomed, type PlotRange } from '../api/range.ts'
 import { ChartEvents } from './ChartEvents.tsx'
 import TrafficPlot, { type Line, type PlotData } from './TrafficPlot.tsx'
+
+const ForecastPlot = lazy(() => import('./ForecastPlot.tsx'))
 
 /** Without an overview for this long there is a gap in the live plots, milliseconds. */
 const gapMs = 3500
@@ -131,6 +133,11 @@ export default function TrafficPanel({ series, live }: { readonly series: string
           range={named === undefined ? format.span(range.ms) : t(`traffic.ranges.${named}`)}
           zoom={(from, until) => show(zoomed(from, until))}
         />
+      )}
+      {series.startsWith('pool/') && (
+        <Suspense>
+          <ForecastPlot pool={series.slice('pool/'.length)} zoom={(from, until) => show(zoomed(from, until))} />
+        </Suspense>
       )}
     </Panel>
   )

@@ -29,6 +29,8 @@ export interface PlotData {
 export interface TrafficPlotProps {
   readonly title: string
   readonly lines: readonly Line[]
+  /** The lines are the recorded values, the forecast, and the lower and upper edge of its band. */
+  readonly isForecast?: boolean
   readonly data: PlotData
   /** The range in words. */
   readonly range: string
@@ -112,7 +114,7 @@ export default function TrafficPlot(props: TrafficPlotProps) {
   const place = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot>(undefined)
   const [at, setAt] = useState<number | null>(null)
-  const { lines, data: given, leastTop } = props
+  const { lines, data: given, leastTop, isForecast = false } = props
   const data = useMemo<uPlot.AlignedData>(
     () => [
       given.atEpochMs.map((epochMs) => epochMs / 1000),
@@ -203,6 +205,7 @@ export default function TrafficPlot(props: TrafficPlotProps) {
               }),
           },
         ],
+        bands: isForecast ? [{ series: [4, 3], fill: `${color(colors.split(',')[1]!)}33` }] : [],
         series: [
           {},
           ...colors
@@ -212,6 +215,8 @@ export default function TrafficPlot(props: TrafficPlotProps) {
               width: 1.5,
               points: { show: false, size: 4, filter: (self: uPlot, series: number) => alone(self.data[series] ?? []) },
               ...(index === 0 ? { fill: `${color(name)}1f` } : {}),
+              ...(isForecast && index === 1 ? { dash: [6, 4] } : {}),
+              ...(isForecast && index > 1 ? { stroke: `${color(name)}33` } : {}),
             })),
         ],
       },
@@ -228,12 +233,15 @@ export default function TrafficPlot(props: TrafficPlotProps) {
       made.destroy()
       plot.current = undefined
     }
-  }, [scheme, colors, leastTop])
+  }, [scheme, colors, leastTop, isForecast])
 
   useEffect(() => plot.current?.setData(data), [data])
 
   const first = given.values[lines[0]?.quantity ?? ''] ?? []
-  const newest = first.findLastIndex((value) => value !== null)
+  // Without a cursor, a forecast shows its first step.
+  const newest = isForecast
+    ? given.values[lines[1]!.quantity]!.findIndex((value) => value !== null)
+    : first.findLastIndex((value) => value !== null)
   const shownAt = at === null || at >= given.atEpochMs.length ? newest : at
   const isNow = given.isLive && at === null && newest === first.length - 1
   const instant = format.instant(given.atEpochMs[shownAt] ?? given.untilEpochMs)
@@ -242,8 +250,9 @@ export default function TrafficPlot(props: TrafficPlotProps) {
     : given.untilEpochMs - given.fromEpochMs > 2 * 3600_000
       ? instant.slice(5, 16)
       : instant.slice(11)
-  const shown = lines.map((line) => {
+  const shown = lines.flatMap((line) => {
     const value = given.values[line.quantity]?.[shownAt] ?? null
+    if (isForecast && value === null) return []
     return { line, ...(value === null ? { value: '–', unit: '' } : props.format(value)) }
   })
   const spoken = shown.map(({ line, value, unit }) => `${line.label} ${value} ${unit}`).join(', ')
@@ -251,10 +260,12 @@ export default function TrafficPlot(props: TrafficPlotProps) {
     <div className="h-plot">
       <div className="h-plot-head">
         <span className="h-plot-title">{props.title}</span>
-        <span className="h-plot-values">
+        <span className="h-plot-values" style={isForecast ? { flexWrap: 'wrap' } : undefined}>
           {shown.map(({ line, value, unit }) => (
             <span key={line.label}>
-              <i style={{ background: `var(${line.color})` }} aria-hidden />
+              {!(isForecast && lines.indexOf(line) > 1) && (
+                <i style={{ background: `var(${line.color})` }} aria-hidden />
+              )}
               {lines.length > 1 ? `${line.label} ` : ''}
               <strong>{value}</strong> <span className="h-unit">{unit}</span>
             </span>

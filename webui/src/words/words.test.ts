@@ -19,6 +19,8 @@ import { quorumEn } from './catalogs/quorum-en.ts'
 import { quorumKo } from './catalogs/quorum-ko.ts'
 import { networkEn } from './catalogs/network-en.ts'
 import { networkKo } from './catalogs/network-ko.ts'
+import { forecastEn } from './catalogs/balancing/forecast-en.ts'
+import { forecastKo } from './catalogs/balancing/forecast-ko.ts'
 import { requestsEn } from './catalogs/requests-en.ts'
 import { requestsKo } from './catalogs/requests-ko.ts'
 import { setupEn } from './catalogs/setup-en.ts'
@@ -58,6 +60,7 @@ test('every text has the same values in both languages', (t) => {
   for (const [one, other] of [
     [acmeEn, acmeKo],
     [alarmsEn, alarmsKo],
+    [forecastEn, forecastKo],
     [en, ko],
     [discoveryEn, discoveryKo],
     [filterFormsEn, filterFormsKo],

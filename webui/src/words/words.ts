@@ -13,6 +13,7 @@ import type { nodesEn } from './catalogs/nodes-en.ts'
 import type { quorumEn } from './catalogs/quorum-en.ts'
 import type { networkEn } from './catalogs/network-en.ts'
 import type { requestsEn } from './catalogs/requests-en.ts'
+import type { forecastEn } from './catalogs/balancing/forecast-en.ts'
 import type { setupEn } from './catalogs/setup-en.ts'
 import type { tracingEn } from './catalogs/tracing-en.ts'
 import { chooseParticles } from './particles.ts'
@@ -32,6 +33,7 @@ declare module 'i18next' {
       discovery: typeof discoveryEn
       filterForms: typeof filterFormsEn
       edge: typeof edgeEn
+      forecast: typeof forecastEn
       setup: Widen<typeof setupEn>
       nodes: typeof nodesEn
       requests: typeof requestsEn

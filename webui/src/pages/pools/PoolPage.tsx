@@ -32,6 +32,7 @@ import { BalanceFields, MemberShares } from './PoolBalancing.tsx'
 import { PoolCheck, PoolMaintenance, PoolTraffic } from './PoolHealth.tsx'
 import { PoolProtocolField } from '../listeners/Http2.tsx'
 import { PoolQueue } from '../listeners/TrafficLimits.tsx'
+import { PoolForecast } from './PoolForecast.tsx'
 import { PoolPersistence } from './PoolPersistence.tsx'
 import { NoStaticMembers, PoolSources } from './PoolSources.tsx'
 import { PoolTlsPanel } from '../listeners/Tls.tsx'
@@ -85,6 +86,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
           <PoolCheck pool={pool} pointer={pointer} />
           <PoolTraffic pool={pool} pointer={pointer} />
           <PoolMaintenance pool={pool} pointer={pointer} />
+          <PoolForecast pool={pool} pointer={pointer} />
         </div>
         <div>
           <Panel title={t('pool.connections')}>

@@ -18,6 +18,7 @@ import { cache } from './filters/cache.ts'
 import { compression } from './filters/compression.ts'
 import { direct } from './forwarding/direct.ts'
 import { files } from './filters/files.ts'
+import { forecast } from './balancing/forecast.ts'
 import { geo } from './filters/geo.ts'
 import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quicAddon.ts'
@@ -71,6 +72,7 @@ export const serverKo = {
   compression,
   direct,
   files,
+  forecast,
   geo,
   http3,
   quicAddon,
