@@ -45,6 +45,7 @@ export type { ApiProblem } from './schemas/common.ts'
 // These types belong to modules without schemas. schemas/checks.ts compares them with the API's schemas.
 export type { Change, ChangeKind } from '../../config/change/diff.ts'
 export type { Plan } from '../../config/change/plan.ts'
+export type { ForecastView } from '../../forecast/schemas.ts'
 export type {
   ConfigurationDocument,
   Problem,

@@ -17,8 +17,8 @@ export const forecastEn = {
   headroomPercentHint: 'Spare capacity on top of the peak load.',
   leadTime: 'Lead time',
   leadTimeHint: 'At least the time that a new member needs to start.',
-  minMembers: 'Minimum members',
-  minMembersHint: 'The recommendation is never lower.',
-  maxMembers: 'Maximum members',
-  maxMembersHint: 'Empty: no limit.',
+  minMembers: 'Lowest recommendation',
+  minMembersHint: 'Members, however low the load is.',
+  maxMembers: 'Highest recommendation',
+  maxMembersHint: 'Members. Empty: no limit.',
 }

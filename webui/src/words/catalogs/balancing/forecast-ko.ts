@@ -19,8 +19,8 @@ export const forecastKo: typeof forecastEn = {
   headroomPercentHint: '최대 부하에 더할 여유분입니다.',
   leadTime: '선행 시간',
   leadTimeHint: '새 멤버가 시작하는 데 걸리는 시간 이상으로 설정하세요.',
-  minMembers: '최소 멤버 수',
+  minMembers: '권장 수 하한',
   minMembersHint: '이보다 적게 권장하지 않습니다.',
-  maxMembers: '최대 멤버 수',
+  maxMembers: '권장 수 상한',
   maxMembersHint: '비워 두면 제한이 없습니다.',
 }
