@@ -8,7 +8,7 @@ export const stepsPerHour = 4
 export const stepsPerDay = 24 * stepsPerHour
 export const stepsPerWeek = 7 * stepsPerDay
 /** How far a forecast reaches. */
-export const horizonSteps = stepsPerDay
+export const horizonSteps = 24 * stepsPerHour
 
 /** The number of steps that are not gaps. */
 export function knownSteps(series: Series): number {
