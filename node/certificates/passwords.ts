@@ -17,6 +17,7 @@ type Purpose =
   | 'webhook-path'
   | 'check-password'
   | 'discovery-token'
+  | 'gslb-secret'
   | 'trace-header'
 
 /**
@@ -119,7 +120,7 @@ function withSecrets(
   document: ConfigurationDocument,
   change: (secret: string, purpose: Purpose) => string,
 ): ConfigurationDocument {
-  const { acme, authProviders, bgp, alarms, discovery, tracing } = document
+  const { acme, authProviders, bgp, alarms, discovery, gslb, tracing } = document
   const of = <K extends string, T extends { readonly [Key in K]?: string }>(item: T, key: K, purpose: Purpose): T => {
     const secret = item[key]
     return secret === undefined ? item : { ...item, [key]: change(secret, purpose) }
@@ -146,6 +147,20 @@ function withSecrets(
     ...(authProviders === undefined
       ? {}
       : { authProviders: withAuthSecrets(authProviders, (secret) => change(secret, 'auth-secret')) }),
+    ...(gslb === undefined
+      ? {}
+      : {
+          gslb: {
+            ...of(gslb, 'secret', 'gslb-secret'),
+            zones: gslb.zones.map((zone) => ({
+              ...zone,
+              names: zone.names.map((name) => ({
+                ...name,
+                healthCheck: of(name.healthCheck, 'password', 'check-password'),
+              })),
+            })),
+          },
+        }),
     ...(discovery === undefined
       ? {}
       : {

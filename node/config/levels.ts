@@ -66,6 +66,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners/[]/routes/[]/rewrite/host', when: hasUnderscoreOrBracket, level: 5 },
   { field: '/listeners/[]/routes/[]/retries/grpcStatuses', level: 5 },
   { field: '/listeners/[]/forward', value: 'direct', level: 5 },
+  { field: '/listeners/[]/protocol', value: 'dns', level: 5 },
   { field: '/listeners/[]/via', level: 5 },
   { field: '/listeners/[]/errorPages', level: 5 },
   ...['/listeners/[]', '/listeners/[]/routes/[]'].flatMap((owner) => [

@@ -24,6 +24,7 @@ import { dnsDurationLimits, dnsPatternText, documentDnsFields, MemberAddress, me
 import { failoverGroupFields, vipGroupFields } from './group.ts'
 import { failoverFields, vipFields, failoverPairFields } from './failover.ts'
 import { documentFilterFields, filterDurationLimits, filterPatternText, listenerFilterFields } from './filters/index.ts'
+import { documentGslbFields, gslbDurationLimits, gslbPatternText, listenerGslbFields } from './gslb/gslb.ts'
 import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields } from './health.ts'
 import { listenerHttpFields, poolHttpFields } from './http.ts'
 import { listenerHttp2Fields, poolHttp2Fields } from './http2.ts'
@@ -85,6 +86,7 @@ export const patternText: Readonly<Record<string, Message>> = {
   ...dnsPatternText,
   ...alarmPatternText,
   ...filterPatternText,
+  ...gslbPatternText,
 }
 
 /** Bounds of the duration fields by field name, milliseconds, both inclusive. */
@@ -114,6 +116,7 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   ...bgpDurationLimits,
   ...discoveryDurationLimits,
   ...dnsDurationLimits,
+  ...gslbDurationLimits,
 }
 
 /** Limits of a whole document, beside those of its lists. */
@@ -257,11 +260,12 @@ export const Listener = Type.Object(
         Type.Literal('tcp'),
         Type.Literal('tls-passthrough'),
         Type.Literal('udp'),
+        Type.Literal('dns'),
       ],
       {
         default: 'http',
         description:
-          'http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port.',
+          'http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port. dns: an authoritative DNS server for the zones of `gslb`, on UDP and TCP.',
       },
     ),
     routes: Type.Array(Route, {
@@ -329,6 +333,7 @@ export const Listener = Type.Object(
     ...listenerHttpFields,
     ...listenerHttp2Fields,
     ...listenerHttp3Fields,
+    ...listenerGslbFields,
     ...listenerLimitFields,
     ...listenerFilterFields,
     ...listenerObservationFields,
@@ -410,6 +415,7 @@ export const ConfigurationDocument = Type.Object(
     ...documentDnsFields,
     ...documentTracingFields,
     ...documentFilterFields,
+    ...documentGslbFields,
     console: Type.Optional(ConsoleSettings),
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },

@@ -10,7 +10,8 @@ const Asn = Type.Integer({ minimum: 1, maximum: 2 ** 32 - 1 })
 const maxCountries = 256
 const maxAsns = 4096
 
-const Countries = (description: string) => Type.Array(Country, { maxItems: maxCountries, default: [], description })
+export const Countries = (description: string) =>
+  Type.Array(Country, { maxItems: maxCountries, default: [], description })
 const Asns = (description: string) => Type.Array(Asn, { maxItems: maxAsns, default: [], description })
 const Database = (description: string) =>
   Type.Optional(Type.String({ pattern: namePattern, minLength: 1, maxLength: 63, description }))
