@@ -18,7 +18,7 @@ export const GslbTargetView = Type.Object({
   listener: Nullable(Type.String()),
   state: OneOf(['up', 'overloaded', 'drained', 'down']),
   reason: Type.String({ description: 'Why the target is not up; can be empty.' }),
-  reasonCoded: Type.Optional(CodedMessage),
+  reasonCoded: CodedMessage,
 })
 export type GslbTargetView = Shape<typeof GslbTargetView>
 
@@ -67,7 +67,7 @@ export const GslbResolveView = Type.Object({
   ),
   scope: Type.Integer({ description: 'Prefix length of the client network that gets the same response.' }),
   reason: Type.String(),
-  reasonCoded: Type.Optional(CodedMessage),
+  reasonCoded: CodedMessage,
   targets: Type.Array(
     Type.Object({
       ...GslbTargetView.properties,
