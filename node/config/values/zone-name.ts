@@ -8,7 +8,7 @@ export function canonicalName(name: string): string {
 }
 
 /** Both names are canonical. */
-export function isInZone(name: string, zone: string): boolean {
+function isInZone(name: string, zone: string): boolean {
   return name === zone || name.endsWith(`.${zone}`)
 }
 
@@ -22,4 +22,16 @@ export function ownerName(name: string, zoneName: string): string {
 /** The name that a CNAME or NS record points to. It is absolute if it contains a dot. */
 export function targetName(name: string, zoneName: string): string {
   return name.includes('.') ? canonicalName(name) : ownerName(name, zoneName)
+}
+
+/** The name without its first label; empty for a top-level name. */
+export function parentName(name: string): string {
+  const dot = name.indexOf('.')
+  return dot < 0 ? '' : name.slice(dot + 1)
+}
+
+/** The closest of `zones` that contains a name. All names are canonical. */
+export function zoneOf(name: string, zones: { has(name: string): boolean }): string | undefined {
+  for (let at = name; at !== ''; at = parentName(at)) if (zones.has(at)) return at
+  return undefined
 }

@@ -15,7 +15,7 @@ export const gslbPatternText = { [zoneNamePattern]: gslbMessages.expectedName() 
 export const gslbDurationLimits = { negativeTtl: { minimumMs: 1000, maximumMs: 24 * 3600_000 } } as const
 
 /** Limits of all zones together, and of one set of records. */
-export const gslbLimits = { records: 20_000, targets: 4096, networks: 20_000, recordSetBytes: 16_384 } as const
+export const gslbLimits = { records: 20_000, targets: 4096, networks: 20_000, recordSetBytes: 16_384, aliasChain: 8 } as const
 
 export const continentCodes = ['AF', 'AN', 'AS', 'EU', 'NA', 'OC', 'SA'] as const
 
@@ -49,14 +49,14 @@ export const GslbTarget = Type.Object(
     address: Address,
     site: Type.Optional(SiteName('The site that has this address. Left out: a plain address.')),
     listener: Type.Optional(
-      SiteName('Listener of `site` whose health decides whether the target is up. Left out: the site as a whole.'),
+      SiteName('Listener of `site` whose health decides whether the target is up. Required with `site`.'),
     ),
     port: Type.Optional(Port('Plain address: port to probe. Left out: `port` of the health check.')),
     weight: Type.Integer({
       minimum: 0,
       maximum: 256,
       default: 1,
-      description: 'weighted: relative share of the responses. 0: used only when no other target is up.',
+      description: 'weighted, geo, networks: relative share among the targets that match a client. With every policy, 0: used only when no other target is up.',
     }),
     countries: Countries('geo: countries whose clients get this target, as ISO 3166-1 codes such as `KR`.'),
     continents: Type.Array(
@@ -114,7 +114,7 @@ export const GslbName = Type.Object(
     healthCheck: Type.Object(HealthCheck.properties, {
       ...closed,
       default: {},
-      description: 'Health check of the targets without `site`. It has the fields of the health check of a pool.',
+      description: 'Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.',
     }),
   },
   { ...closed, description: 'A name whose address depends on the client and on the health of the targets.' },
