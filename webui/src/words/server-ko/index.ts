@@ -34,6 +34,7 @@ import { nginx } from './nginx.ts'
 import { node } from './node.ts'
 import { proxy } from './proxy.ts'
 import { rules } from './rules.ts'
+import { sites } from './gslb/sites.ts'
 import { updates } from './updates.ts'
 import { users } from './users.ts'
 import { vipCheck } from './forwarding/vipCheck.ts'
@@ -61,6 +62,7 @@ export const serverKo = {
   node,
   proxy,
   rules,
+  sites,
   updates,
   users,
   vipCheck,
