@@ -39,7 +39,10 @@ export class RemoteSite {
       name: this.#name,
       status,
       ...(status !== 'reporting' && this.#failure && { error: this.#failure.error }),
-      ...(this.#last && { report: this.#last.report, lastReportAgoMs: Math.round(performance.now() - this.#last.atMs) }),
+      ...(this.#last && {
+        report: this.#last.report,
+        lastReportAgoMs: Math.round(performance.now() - this.#last.atMs),
+      }),
     }
   }
 

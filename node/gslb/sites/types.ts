@@ -33,6 +33,8 @@ export interface SitesSettings {
   /** In clear. Requests use each in turn until one is accepted, and all are accepted. */
   readonly secrets: readonly string[]
   readonly targets: readonly TargetSettings[]
+  /** This cluster's VIPs. The node can listen on those of its site's addresses that are among them. */
+  readonly vips?: readonly string[]
   /** Between two requests to a site. Default 1000. */
   readonly intervalMs?: number
   /** Without a report for so long, a site is unreachable. Default three intervals. */
@@ -88,6 +90,6 @@ export interface TargetState {
 
 /**
  * Client round-trip times in milliseconds: by client prefix (`prefixOf` in client-prefix.ts), then by site.
- * Plain data, so that it can be posted to a thread. `rankSites` in latency-choice.ts reads it.
+ * Plain data, so that it can be posted to a thread. The lowest time wins; 0 marks a trial (latency-choice.ts).
  */
 export type RoundTripTimes = ReadonlyMap<string, Readonly<Record<string, number>>>
