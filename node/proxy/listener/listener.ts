@@ -2,8 +2,7 @@
  * One listener as a worker has it: its sockets (one for each port), who is admitted, its clients, and its end. It outlives its
  * place in the document until its clients have finished or their time is over.
  */
-import { about, clauses } from '../../../messages/en/common.ts'
-import { proxyMessages } from '../../../messages/en/proxy.ts'
+import { clauses } from '../../../messages/en/common.ts'
 import type { Message } from '../../../messages/message.ts'
 import { inAddressSet } from '../shared/address-set.ts'
 import { parseAddress } from '../shared/address.ts'
@@ -25,11 +24,10 @@ import { Passthrough } from '../tcp/passthrough.ts'
 import type { DatagramTransport } from '../transport/datagrams.ts'
 import type { Acceptor, Connection } from '../transport/transport.ts'
 import { UdpPort } from '../udp/port.ts'
+import { explainBindFailure } from './bind-failure.ts'
 import type { MemberPool } from './upstreams.ts'
 
 const backlog = 4096
-/** Ports named in a message. */
-const maxNamedPorts = 8
 /** Of `admit`: the client is not admitted. */
 export const refused = -3
 
@@ -330,22 +328,4 @@ export function overlaps(plan: ListenerPlan, address: string, port: number): boo
     port <= plan.portEnd &&
     (plan.address === address || isWildcard(plan.address) || isWildcard(address))
   )
-}
-
-/** @param why the code of the system call's error */
-export function explainBindFailure(plan: ListenerPlan, ports: readonly number[], why: string): Message {
-  const host = plan.address.includes(':') ? `[${plan.address}]` : plan.address
-  const named = `${host}:${ports.slice(0, maxNamedPorts).join(', ')}`
-  const more = ports.length - maxNamedPorts
-  const where = more > 0 ? proxyMessages.morePorts({ ports: named, more }) : named
-  switch (why) {
-    case 'EADDRINUSE':
-      return proxyMessages.portInUse({ where, count: ports.length })
-    case 'EACCES':
-      return proxyMessages.portNotPermitted({ where })
-    case 'EADDRNOTAVAIL':
-      return proxyMessages.addressNotLocal({ address: plan.address })
-    default:
-      return about(where, why)
-  }
 }

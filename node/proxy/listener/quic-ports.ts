@@ -3,7 +3,8 @@ import { http3Messages } from '../../../messages/en/protocols/http3.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import type { OpenEndpoint, QuicSettings } from '../transport/quic/quic.ts'
-import { explainBindFailure, overlaps, type Listening } from './listener.ts'
+import { explainBindFailure } from './bind-failure.ts'
+import { overlaps, type Listening } from './listener.ts'
 import { QuicPort } from './quic-port.ts'
 
 /** HTTP/3 of one listener on one worker. */

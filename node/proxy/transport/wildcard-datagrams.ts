@@ -9,6 +9,7 @@ import { getSystemErrorName } from 'node:util'
 import ipaddr from 'ipaddr.js'
 import koffi from 'koffi'
 import type { DatagramOwner, DatagramPeer, DatagramSocket } from './datagrams.ts'
+import { systemError, watchReadable, type StreamHandle } from './readable.ts'
 
 const libc = koffi.load(null)
 const socket = libc.func('int socket(int domain, int type, int protocol)')
@@ -123,41 +124,6 @@ function replySource(controlEnd: number): { readonly local: string; readonly con
   return source
 }
 
-/** The part of Node's stream handle that is used here. */
-interface StreamHandle {
-  onread: () => void
-  open(descriptor: number): number
-  useUserBuffer(buffer: Buffer): void
-  readStart(): number
-  close(): void
-}
-
-interface TcpBinding {
-  readonly TCP: new (type: number) => StreamHandle
-  readonly constants: { readonly SOCKET: number }
-}
-
-/**
- * Gives a descriptor to the event loop, which calls `readable` while there is something to read, and closes it with
- * the handle or the thread. A stream handle with an empty buffer does that: libuv reports ENOBUFS and reads nothing
- * (see uv_alloc_cb). `koffi.node.poll` is not usable: it aborts the process when a busy worker is terminated.
- */
-function watch(descriptor: number, readable: () => void): StreamHandle {
-  const { TCP, constants } = (process as unknown as { binding(name: string): TcpBinding }).binding('tcp_wrap')
-  const handle = new TCP(constants.SOCKET)
-  handle.onread = readable
-  handle.useUserBuffer(Buffer.alloc(0))
-  const status = handle.open(descriptor) || handle.readStart()
-  if (status === 0) return handle
-  handle.close()
-  throw systemError('watch', status)
-}
-
-function systemError(call: string, status = -koffi.errno(), place = ''): Error {
-  const code = getSystemErrorName(status)
-  return Object.assign(new Error(`${call} ${code} ${place}`.trimEnd()), { code })
-}
-
 export interface WildcardOptions {
   /** `0.0.0.0`, or `::`, which takes IPv4 too. */
   readonly host: string
@@ -177,7 +143,7 @@ export class WildcardDatagrams implements DatagramSocket {
     this.#owner = owner
     this.#descriptor = socket(family, SOCK_DGRAM | SOCK_CLOEXEC, 0) as number
     if (this.#descriptor < 0) throw systemError('socket')
-    this.#handle = watch(this.#descriptor, this.#read)
+    this.#handle = watchReadable(this.#descriptor, this.#read)
     try {
       this.#bind(family, options)
     } catch (error) {
