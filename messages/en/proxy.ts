@@ -6,6 +6,7 @@ export const proxyMessages = defineMessages('proxy', {
   portInUse: { one: '{{where}} is in use by another program', other: '{{where}} are in use by another program' },
   portNotPermitted: 'no permission to listen on {{where}} (ports below 1024 need CAP_NET_BIND_SERVICE)',
   addressNotLocal: 'this machine has no address {{address}}',
+  dnsThreadStopped: 'the DNS server has stopped ({{cause}}) and is being restarted',
   certificateUnusable: 'certificate {{name}} cannot be used: {{cause}}',
   noCertificates: '`tls.certificates` is empty',
   revocationListsUnreadable: 'the revocation lists of {{name}} cannot be read',

@@ -7,6 +7,7 @@ export const proxy: Translation<typeof proxyMessages> = {
   portInUse: '다른 프로그램이 {{where}}을(를) 사용하고 있습니다.',
   portNotPermitted: '{{where}}에서 수신할 권한이 없습니다(1024보다 작은 포트에는 CAP_NET_BIND_SERVICE가 필요합니다).',
   addressNotLocal: '이 장비에 {{address}} 주소가 없습니다.',
+  dnsThreadStopped: 'DNS 서버가 중지되어({{cause}}) 다시 시작하는 중입니다.',
   certificateUnusable: '인증서 {{name}}을(를) 사용할 수 없습니다: {{cause}}',
   noCertificates: '지정한 인증서가 없습니다.',
   revocationListsUnreadable: '{{name}}의 폐기 목록을 읽을 수 없습니다.',
