@@ -1,4 +1,4 @@
-/** A small authority for the server's tests and benchmark, and the same zone as a file for other servers. */
+/** A small authority for the server's tests, and the same records for other servers. */
 import type { Answer } from 'dns-packet'
 import type { Authority, DnsClient, Resolution } from '../types.ts'
 
@@ -32,16 +32,14 @@ function staticRecords(www: string): Answer[] {
   ]
 }
 
-/** The static records. */
-export function zoneFile(www: string): string {
-  const lines = staticRecords(www).map((record) => {
+/** The static records as lines of a zone file, without those of the apex and the name server. */
+export function zoneLines(www: string): string[] {
+  const records = staticRecords(www).filter(({ name }) => name !== zone && name !== `ns.${zone}`)
+  return records.map((record) => {
     const head = `${record.name}. ${ttl} IN ${record.type}`
-    if (record.type === 'SOA') return `${head} ${soa.mname}. ${soa.rname}. 1 60 60 600 ${ttl}`
     if (record.type === 'TXT') return `${head} "${(record.data as string[]).join('" "')}"`
-    const data = (record as { data: string }).data
-    return `${head} ${data}${record.type === 'NS' || record.type === 'CNAME' ? '.' : ''}`
+    return `${head} ${(record as { data: string }).data}${record.type === 'CNAME' ? '.' : ''}`
   })
-  return `${lines.join('\n')}\n`
 }
 
 /** Besides the static records: `weighted` (3 to 1), `near` (the client's own network, /24 or /48) and `broken`. */
