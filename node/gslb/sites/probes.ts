@@ -34,6 +34,7 @@ export class Probes {
   readonly #monitor: HealthMonitor
   /** By target key. Each probe is a pool of one member. */
   #pools = new Map<string, Pool>()
+  /** The last failure, by pool. */
   readonly #details = new Map<string, Message | string>()
 
   /** `onChange` is not called from within `configure`. */
@@ -41,7 +42,12 @@ export class Probes {
     this.#monitor = createHealthMonitor({
       ...options,
       onChange: (_pool, _member, health) => health !== 'checking' && onChange(),
-      onProbe: (pool, _member, result) => result.success || this.#details.set(pool, messageAt(result, 'detail')),
+      onProbe: (pool, _member, result) => {
+        if (result.success) return
+        const isFirst = !this.#details.has(pool)
+        this.#details.set(pool, messageAt(result, 'detail'))
+        if (isFirst) onChange()
+      },
     })
   }
 
@@ -53,13 +59,14 @@ export class Probes {
     this.#monitor.configure([...distinct.values()])
   }
 
-  /** Undefined: the target is not probed. */
+  /** Undefined: the target is not probed. `checking` has a `detail` once a probe has failed. */
   stateOf(key: string): TargetState | undefined {
     const name = this.#pools.get(key)?.name
     if (name === undefined) return undefined
     const health = this.#monitor.healthOf(name, 'target')
-    if (health === 'down') return { health, source: 'probe', detail: this.#details.get(name) ?? '' }
-    return { health: health === 'up' ? 'up' : 'checking', source: 'probe' }
+    if (health === 'up') return { health, source: 'probe' }
+    const detail = this.#details.get(name)
+    return { health: health === 'down' ? 'down' : 'checking', source: 'probe', ...(detail && { detail }) }
   }
 
   stop(): void {

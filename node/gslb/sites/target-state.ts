@@ -25,7 +25,8 @@ export function siteTargetState(target: TargetSettings, site: SiteState, probed:
   if (status === 'local' || status === 'reporting' || status === 'connecting')
     return reported ?? { health: 'checking', source: 'none' }
   if (probed === undefined) return { health: 'down', source: 'none', detail: sitesMessages.noReport({ site: name }) }
-  if (probed.health === 'checking') return reported ?? probed
+  // The site has already been silent for the whole timeout, so the first probe decides.
+  if (probed.health === 'checking') return probed.detail ? { ...probed, health: 'down' } : (reported ?? probed)
   if (probed.health === 'down' || reported === undefined || reported.health === 'up') return probed
   // A listener without members still accepts connections, so only a check above TCP overrules the last report.
   const provesMembers = !['tcp', 'tls'].includes(target.healthCheck?.type ?? 'tcp')
