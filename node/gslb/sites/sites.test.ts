@@ -5,6 +5,7 @@ import { connect, createServer, type AddressInfo, type Server } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Peers } from '../../edge/core/peers.ts'
 import { connectCheck } from './probes.ts'
+import { maxConnections } from './report-server.ts'
 import { Sites } from './sites.ts'
 import type { ListenerReport, LocalState, SitesSettings, TargetSettings } from './types.ts'
 
@@ -121,6 +122,21 @@ test('a report port that is in use is a problem until it is free', async (t) => 
   await until(t, () => a.node.problems().map(({ code }) => code), ['sites.cannotListen'])
   server.close()
   await until(t, () => a.node.problems(), [])
+})
+
+test('idle connections to the report port are limited, and keep no site out', async (t) => {
+  const { address, start } = createNetwork(t)
+  const b = start('b')
+  await until(t, () => b.other().error?.code, 'sites.connectionFailed')
+  const idle = Array.from({ length: maxConnections + 10 }, () =>
+    connect(reportPort, address.b)
+      .on('error', () => undefined)
+      .resume(),
+  )
+  t.teardown(() => idle.forEach((socket) => socket.destroy()))
+  await until(t, () => idle.filter(({ closed }) => closed).length >= 10, true)
+  const a = start('a')
+  await until(t, () => a.other().status, 'reporting')
 })
 
 test('the round-trip time of a live connection reaches the other site, and a node that starts later', async (t) => {
