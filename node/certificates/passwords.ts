@@ -151,7 +151,7 @@ function withSecrets(
       ? {}
       : {
           gslb: {
-            ...of(gslb, 'secret', 'gslb-secret'),
+            ...of(of(gslb, 'secret', 'gslb-secret'), 'previousSecret', 'gslb-secret'),
             zones: gslb.zones.map((zone) => ({
               ...zone,
               names: zone.names.map((name) => ({

@@ -16,6 +16,7 @@ const secretFields: ReadonlySet<string> = new Set([
   'hmacKey',
   'password',
   'passwordHash',
+  'previousSecret',
   'secret',
   'routingKey',
   'token',

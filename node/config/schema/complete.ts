@@ -158,6 +158,7 @@ function mayBeSecret(field: string, found: unknown): boolean {
   if (/^\/authProviders\/.*(\/(passwordHash|clientSecret)|\/(users|keys)(\/\d+)?|\/users\/\d+\/name)$/.test(field))
     return true
   if (/^\/authProviders\/.*(url|issuer)$/i.test(field)) return typeof found === 'string' && /[@?]/.test(found)
+  if (field === '/gslb/previousSecret') return true
   if (field === '/tracing/endpoint') return typeof found === 'string' && /[@?]/.test(found)
   if (/^\/acme\/.*\/(url|directory)$/.test(field)) return typeof found === 'string' && /[@?]/.test(found)
   if (/\/externalAccount(\/hmacKey)?$/.test(field)) return true

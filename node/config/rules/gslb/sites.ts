@@ -16,13 +16,18 @@ export function checkHostAddress(address: string, field: string, out: ProblemLis
     out.add(field, rulesMessages.notOneHost({ address, kind: addressKinds[kind] }))
 }
 
-export function checkSites({ site, secret, sites }: Gslb, document: ConfigurationDocument, out: ProblemList): void {
+export function checkSites(
+  { site, secret, previousSecret, sites }: Gslb,
+  document: ConfigurationDocument,
+  out: ProblemList,
+): void {
   const names = sites.map(({ name }) => name)
   if (site === undefined && sites.length > 0) out.add('/gslb/site', gslbMessages.siteMissing({ names }))
   if (site !== undefined && !names.includes(site)) out.add('/gslb/site', unknownName(gslbMessages.site(), site, names))
   if (secret === undefined && sites.length > 1) out.add('/gslb/secret', gslbMessages.requiredWithSites())
-  if (secret !== undefined && new TextEncoder().encode(secret).length < minSecretBytes)
-    out.add('/gslb/secret', gslbMessages.secretTooShort({ min: minSecretBytes }))
+  for (const [field, value] of Object.entries({ secret, previousSecret }))
+    if (value !== undefined && new TextEncoder().encode(value).length < minSecretBytes)
+      out.add(`/gslb/${field}`, gslbMessages.secretTooShort({ min: minSecretBytes }))
   for (const [index, { name, addresses, port }] of sites.entries()) {
     const field = `/gslb/sites/${index}`
     const first = names.indexOf(name)
@@ -33,7 +38,8 @@ export function checkSites({ site, secret, sites }: Gslb, document: Configuratio
     if (name !== site) continue
     const taken = document.listeners.find((listener) => {
       const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)?.address ?? ''
-      const hasPort = listener.protocol !== 'udp' && port >= listener.port && port <= (listener.portEnd ?? listener.port)
+      const hasPort =
+        listener.protocol !== 'udp' && port >= listener.port && port <= (listener.portEnd ?? listener.port)
       return hasPort && ['0.0.0.0', '::', ...addresses].includes(address)
     })
     if (taken !== undefined) out.add(`${field}/port`, gslbMessages.reportPortTaken({ port, name: taken.name }))

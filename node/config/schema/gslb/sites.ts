@@ -40,5 +40,6 @@ export const gslbSiteFields = {
       'Key that authenticates reports: at least 32 bytes, the same on all sites. Required with several sites.',
     ),
   ),
+  previousSecret: Type.Optional(AuthSecret('A second key that is accepted and tried while `secret` is rotated.')),
   sites: Type.Array(GslbSite, { maxItems: 32, default: [], description: 'All sites, including this one.' }),
 }
