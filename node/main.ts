@@ -178,6 +178,8 @@ function receive(message: ToChild): void {
   }
 }
 
+plane.edge.services.gslb.useReports(() => [...reports.fresh().values()])
+
 function everySecond(): void {
   const own = reports.publish()
   const others = reports.others()

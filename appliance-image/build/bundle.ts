@@ -23,6 +23,7 @@ export const nodePrograms: readonly string[] = [
   'node/drills/claims.ts',
   'node/edge/auth/hash-thread.ts',
   'node/edge/waf/engine/main.ts',
+  'node/gslb/service/dns-thread.ts',
   'node/tracing/export-thread.ts',
 ]
 

@@ -1,19 +1,19 @@
-/** Gives the pending challenges of the replicated records to this node's proxy. Runs on every node. */
-import { noChallenges, type Challenges } from '../proxy/runtime/challenges.ts'
+/** Gives the pending challenges of the replicated records to this node's proxy and DNS server. Runs on every node. */
+import { noChallenges } from '../proxy/runtime/challenges.ts'
 import type { Records } from '../state/records.ts'
-import type { AcmeRecords } from './records.ts'
+import type { AcmeRecords, NodeChallenges } from './records.ts'
 
 export class ChallengeFeed {
   /** The proxy has the challenges as of this log index; undefined while there are none. For the node's report. */
   index: number | undefined
   readonly #records: AcmeRecords
-  readonly #use: (challenges: Challenges) => Promise<void>
+  readonly #use: (challenges: NodeChallenges) => Promise<void>
   readonly #onConfirmed: () => void
   #seen: { readonly table: Records; readonly changes: number } | undefined
   #fed = JSON.stringify(noChallenges)
   #feeding = Promise.resolve()
 
-  constructor(records: AcmeRecords, use: (challenges: Challenges) => Promise<void>, onConfirmed: () => void) {
+  constructor(records: AcmeRecords, use: (challenges: NodeChallenges) => Promise<void>, onConfirmed: () => void) {
     this.#records = records
     this.#use = use
     this.#onConfirmed = onConfirmed
@@ -32,12 +32,13 @@ export class ChallengeFeed {
     this.#fed = text
     this.#feeding = this.#feeding.then(async () => {
       if (hasChanged) await this.#use(challenges)
-      this.index = challenges.http.length + challenges.alpn.length === 0 ? undefined : appliedIndex
+      const { http, alpn, dns = [] } = challenges
+      this.index = http.length + alpn.length + dns.length === 0 ? undefined : appliedIndex
       if (this.index !== undefined) this.#onConfirmed()
     })
   }
 
-  #pending(): Challenges {
+  #pending(): NodeChallenges {
     const all = this.#records
       .names('certificate')
       .map((name) => this.#records.read('certificate', name))
@@ -45,6 +46,7 @@ export class ChallengeFeed {
       .flatMap(({ value }) => value?.order?.challenges ?? [])
     // A host can have only one TLS-ALPN-01 certificate: that of the order that was worked on last.
     const alpn = new Map(all.flatMap((one) => one.alpn.map((challenge) => [challenge.host, challenge] as const)))
-    return { http: all.flatMap(({ http }) => http), alpn: [...alpn.values()] }
+    const dns = all.flatMap((one) => one.dns ?? [])
+    return { http: all.flatMap(({ http }) => http), alpn: [...alpn.values()], ...(dns.length > 0 && { dns }) }
   }
 }

@@ -1,13 +1,13 @@
 /** Each managed certificate with its account, challenge and DNS provider resolved. Pure. */
 import { createHash } from 'node:crypto'
-import { challengeOf, chosen } from '../config/rules/acme.ts'
+import { challengeOf, chosen, usesOwnZones } from '../config/rules/acme.ts'
 import type { AcmeAccount, AcmeCertificate, AcmeChallengeType, AcmeDnsProvider } from '../config/schema/acme.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 
 export interface Plan extends Pick<AcmeCertificate, 'name' | 'hosts' | 'keyType'> {
   readonly account: AcmeAccount
   readonly challenge: AcmeChallengeType
-  /** Only for DNS-01. */
+  /** Only for DNS-01 outside the zones of `gslb`. */
   readonly provider: AcmeDnsProvider | undefined
   /** A certificate that was issued with another digest is replaced. */
   readonly certificateDigest: string
@@ -37,7 +37,8 @@ export function plansOf(document: ConfigurationDocument): ReadonlyMap<string, Pl
     const { name, hosts, keyType } = certificate
     const account = chosen(accounts, certificate.account)!
     const challenge = challengeOf(certificate, document.listeners)!
-    const provider = challenge === 'dns-01' ? chosen(dnsProviders, certificate.dnsProvider) : undefined
+    const needsProvider = challenge === 'dns-01' && !usesOwnZones(certificate, document)
+    const provider = needsProvider ? chosen(dnsProviders, certificate.dnsProvider) : undefined
     const certificateDigest = digest(account.directory, hosts.toSorted(), keyType)
     const orderDigest = digest(certificateDigest, accountIdOf(account), challenge)
     const digests = { certificateDigest, orderDigest, settingsDigest: digest(orderDigest, account, provider) }

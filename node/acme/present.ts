@@ -1,6 +1,7 @@
 /** Makes the responses to challenges available, waits until the CA can see them, and removes TXT records afterwards. */
 import { acmeMessages } from '../../messages/en/acme.ts'
 import { causeOf, textOf } from '../../messages/message.ts'
+import { challengeName, challengeProtocols } from '../config/rules/acme.ts'
 import type { AcmeDnsProvider } from '../config/schema/acme.ts'
 import { durationMs } from '../config/values/duration.ts'
 import type { AlpnChallenge } from '../proxy/runtime/challenges.ts'
@@ -41,17 +42,18 @@ async function presentOnNodes(session: Session, plan: Plan, proofs: readonly Pro
   if (order.challenges === undefined) {
     const http = isHttp ? proofs.map(({ token, keyAuthorization }) => ({ token, keyAuthorization })) : []
     const alpn: AlpnChallenge[] = []
-    for (const { host, keyAuthorization } of isHttp ? [] : proofs) {
+    for (const { host, keyAuthorization } of plan.challenge === 'tls-alpn-01' ? proofs : []) {
       const { certificatePem, keyPem } = await alpnCertificate(host, keyAuthorization)
       alpn.push({ host, certificate: certificatePem, key: keyPem })
     }
-    await session.save({ order: { ...order, challenges: { http, alpn } } })
+    const dns = proofs.map((proof) => ({ name: challengeName(proof.host), value: dnsValue(proof.keyAuthorization) }))
+    await session.save({ order: { ...order, challenges: { http, alpn, ...(plan.challenge === 'dns-01' && { dns }) } } })
   }
   const { revision, document } = environment.records.state()
   for (let waitedMs = 0; ; waitedMs += reportPollMs) {
     const reports = environment.reports()
     const behind = nodesBehind(reports, { index: session.version, revision })
-    if (behind.length === 0 && areVipsHeld(reports, document, isHttp ? 'http' : 'https')) return undefined
+    if (behind.length === 0 && areVipsHeld(reports, document, challengeProtocols[plan.challenge])) return undefined
     if (waitedMs >= allNodesMs && !behind.some(holdsVip)) return undefined
     if (waitedMs >= holdersMs)
       return failure('temporary', acmeMessages.nodesBehind({ nodes: behind.map(({ id }) => id) }))

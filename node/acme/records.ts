@@ -21,13 +21,18 @@ export interface AccountRecord {
   readonly unusedSinceEpochMs?: number | undefined
 }
 
+export interface NodeChallenges extends Challenges {
+  /** DNS-01 records for the `dns` listeners. */
+  readonly dns?: readonly TxtRecord[]
+}
+
 export interface OrderRecord {
   readonly orderDigest: string
   readonly url: string
   /** The key of the new certificate. */
   readonly keyPem: string
-  /** What every node's proxy responds to. */
-  readonly challenges?: Challenges | undefined
+  /** What every node responds to. */
+  readonly challenges?: NodeChallenges | undefined
 }
 
 /** The provider is copied, so that the record can be removed after the provider has left the configuration. */

@@ -25,7 +25,7 @@ export const holdsVip = ({ vips }: ServingReport): boolean => vips.some(({ state
 export function areVipsHeld(
   reports: readonly ServingReport[],
   { listeners }: ConfigurationDocument,
-  protocol: 'http' | 'https',
+  protocol: 'http' | 'https' | 'dns',
 ): boolean {
   const held = new Set(
     reports.flatMap(({ vips }) => vips.filter(({ state }) => state === 'held').map(({ name }) => name)),

@@ -36,6 +36,7 @@ import { backupRoutes } from './routes/config/backup.ts'
 import { fileRoutes } from './routes/edge/files.ts'
 import { memberSetupRoutes } from './routes/config/member-setup.ts'
 import { geoRoutes } from './routes/edge/geo.ts'
+import { gslbRoutes } from './routes/edge/gslb.ts'
 import { wafRoutes } from './routes/edge/waf.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
 import { clusterRoutes, metricsRoute } from './routes/cluster/cluster.ts'
@@ -267,6 +268,7 @@ export async function build(
       certificateRoutes,
       fileRoutes,
       geoRoutes,
+      gslbRoutes,
       memberSetupRoutes,
       wafRoutes,
       acmeRoutes,

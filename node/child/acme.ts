@@ -9,7 +9,7 @@ import type { DataPlane } from './data-plane.ts'
 import type { Parts } from './parts.ts'
 
 interface Options extends Pick<Parts, 'directory' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'> {
-  readonly plane: Pick<DataPlane, 'proxy'>
+  readonly plane: Pick<DataPlane, 'proxy' | 'edge'>
 }
 
 export type Acme = Readonly<ReturnType<typeof createAcme>>
@@ -19,7 +19,10 @@ export function createAcme({ directory, log, heart, replica, proposals, reports,
   const records = new AcmeRecords(() => replica.state, sealerOf(directory)!)
   const challenges = new ChallengeFeed(
     records,
-    (pending) => plane.proxy.setChallenges(pending),
+    async ({ dns = [], ...pending }) => {
+      await plane.proxy.setChallenges(pending)
+      await plane.edge.services.gslb.setChallenges(dns)
+    },
     () => reports.publishChangeSoon(),
   )
   const manager = new AcmeManager({

@@ -40,7 +40,12 @@ interface Sources extends Pick<Parts, 'identity' | 'replica'> {
 export function buildReport(sources: Sources): NodeReport {
   const { identity, heart, replica, plane, readiness, reconciler, monitoring, api, updates } = sources
   const { proxy, forwarding, direct } = plane
-  const listeners = [...proxy.listeners(), ...forwarding.listeners(), ...direct.listeners()]
+  const listeners = [
+    ...proxy.listeners(),
+    ...forwarding.listeners(),
+    ...direct.listeners(),
+    ...plane.edge.services.gslb.listeners(),
+  ]
   const activeActive = plane.activeActive.report()
   const vips = heart?.vips ?? []
   const workers = proxy.absence() ?? ''

@@ -118,6 +118,7 @@ export class Reconciler {
     const expanded = plane.members.update(document, discovery)
     const report = await plane.proxy.apply(revision, forProxy(expanded))
     await plane.forwarding.apply(document)
+    await plane.edge.services.gslb.listen(document)
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
     plane.health.configure(expanded.pools)
     plane.vipChecks.configure(expanded)

@@ -12,6 +12,7 @@ import { addAcmeCommands } from './commands/config/acme.ts'
 import { addDrillCommands } from './commands/cluster/drills.ts'
 import { addFileCommands } from './commands/edge/files.ts'
 import { addGeoCommands } from './commands/edge/geo.ts'
+import { addGslbCommands } from './commands/edge/gslb.ts'
 import { addWafCommands } from './commands/edge/waf.ts'
 import { addImportCommand } from './commands/config/import.ts'
 import { addKubernetesCommands } from './commands/cluster/kubernetes.ts'
@@ -62,6 +63,7 @@ export function makeProgram(terminal: Terminal): Command {
   addAcmeCommands(program, context)
   addFileCommands(program, context)
   addGeoCommands(program, context)
+  addGslbCommands(program, context)
   addWafCommands(program, context)
   addAccessListCommands(program, context)
   addNodeCommands(program, context)

@@ -23,7 +23,7 @@ export interface MetricsServerOptions {
   readonly address: HostPort
   readonly nodeId: string
   readonly proxy: Proxy
-  readonly edge: Pick<Edge, 'metrics'>
+  readonly edge: Pick<Edge, 'metrics' | 'services'>
   readonly state: () => StandaloneState
   readonly log: Log
 }
@@ -63,13 +63,13 @@ function respond(request: IncomingMessage, response: ServerResponse, options: Me
 }
 
 /** Members that are down are not listed: restarting or replacing this proxy would not help them. */
-function problemsOf({ proxy, state }: MetricsServerOptions): string[] {
+function problemsOf({ proxy, edge, state }: MetricsServerOptions): string[] {
   if (state().draining) return ['draining']
-  const failed = proxy.listeners().filter(({ error }) => error !== '')
+  const failed = [...proxy.listeners(), ...edge.services.gslb.listeners()].filter(({ error }) => error !== '')
   return [...failed.map(({ name, error }) => `listener ${name}: ${error}`), ...proxy.problems().map(({ text }) => text)]
 }
 
-function metricsOf({ nodeId, proxy, state }: MetricsServerOptions, problems: readonly string[]): string {
+function metricsOf({ nodeId, proxy, edge, state }: MetricsServerOptions, problems: readonly string[]): string {
   const { revision, certificates, discovery } = state()
   const sessions = proxy.sessions?.counters
   return metricsText({
@@ -81,7 +81,7 @@ function metricsOf({ nodeId, proxy, state }: MetricsServerOptions, problems: rea
       residentBytes: process.memoryUsage.rss(),
       degraded: problems.join('; '),
       revisionInForce: revision,
-      listeners: proxy.listeners(),
+      listeners: [...proxy.listeners(), ...edge.services.gslb.listeners()],
       members: proxy.members(),
       circuits: proxy.circuits(),
       ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),

@@ -164,6 +164,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   })
   let { files } = first
   edge.services.files.use(files)
+  const { gslb } = edge.services
+  gslb.useReports(() => [
+    { id: nodeId, listeners: [...proxy.listeners(), ...gslb.listeners()], members: proxy.members() },
+  ])
   setInterval(() => edge.everySecond(), 1000).unref()
   const health = createHealthMonitor({
     log,
@@ -208,18 +212,22 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   let revision = 0
   const apply = (document: ConfigurationDocument): Promise<Applied> => discovery.configure(document, applyExpanded)
   const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
-    const served = forProxy(document)
-    const report = await proxy.apply(++revision, served)
+    const proxied = forProxy(document)
+    const report = await proxy.apply(++revision, proxied)
+    await gslb.listen(document)
+    const served = [...proxied.listeners, ...document.listeners.filter(({ protocol }) => protocol === 'dns')]
+    const dnsFailures = gslb.listeners().flatMap(({ name, error }) => (error === '' ? [] : [{ listener: name, error }]))
+    const failures = [...report.failures, ...dnsFailures]
     health.configure(document.pools)
-    for (const { name, forward } of document.listeners.filter((listener) => !served.listeners.includes(listener))) {
+    for (const { name, forward } of document.listeners.filter((listener) => !served.includes(listener))) {
       log(
         'error',
         `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: ${forward}\`; leave that out here`,
       )
     }
-    for (const { listener, error } of report.failures) log('error', `listener ${listener} does not listen: ${error}`)
-    const failed = new Set(report.failures.map((failure) => failure.listener))
-    const listening = served.listeners.filter((listener) => !failed.has(listener.name))
+    for (const { listener, error } of failures) log('error', `listener ${listener} does not listen: ${error}`)
+    const failed = new Set(failures.map((failure) => failure.listener))
+    const listening = served.filter((listener) => !failed.has(listener.name))
     for (const listener of listening) {
       const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)?.address ?? ''
       log(

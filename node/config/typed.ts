@@ -5,6 +5,7 @@
  */
 import { configMessages } from '../../messages/en/config.ts'
 import { pointerToken, ProblemList, type SchemaNode } from './schema/complete.ts'
+import { zoneNamePattern } from './schema/gslb/gslb.ts'
 import { HealthCheck } from './schema/health.ts'
 import { limitsOfLimits } from './schema/limits.ts'
 import { durationPattern, statusPattern } from './schema/base/parts.ts'
@@ -216,6 +217,7 @@ function typedText(typed: string, schema: SchemaNode, name: string): string | Re
 
 function respelled(text: string, { pattern }: SchemaNode, name: string): string | Refusal {
   if (pattern === statusPattern) return typedStatuses(text)
+  if (pattern === zoneNamePattern) return asciiHostName(text)
   if (name === 'hosts') return typedRouteHost(text)
   if (name === 'method' || name === 'methods') return text.toUpperCase()
   // Clients ignore the leading dot of a cookie domain (RFC 6265 §5.2.3).

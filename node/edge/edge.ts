@@ -2,6 +2,7 @@
 import { hkdfSync } from 'node:crypto'
 import type { Message } from '../../messages/message.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { GslbService } from '../gslb/service/service.ts'
 import { Page } from '../observe/metrics.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import { AuthService } from './auth/service.ts'
@@ -24,6 +25,7 @@ export interface EdgeOptions extends Omit<EdgeContext, 'key'> {
 
 function createServices(context: EdgeContext) {
   const files = new FileService(context)
+  const geo = new GeoService(context, files)
   return {
     files,
     cache: new CacheService(context),
@@ -31,7 +33,8 @@ function createServices(context: EdgeContext) {
     auth: new AuthService(context),
     login: new LoginService(context),
     waf: new WafService(context, files),
-    geo: new GeoService(context, files),
+    geo,
+    gslb: new GslbService(context, () => geo.countryDatabase),
     bans: new BanService(context),
     challenge: new ChallengeService(context),
     rates: new RateService(context),

@@ -4,6 +4,7 @@
  */
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { about, commonMessages } from '../../../messages/en/common.ts'
+import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
 import type { Message } from '../../../messages/message.ts'
 import { pointerToken } from '../schema/complete.ts'
 import { type Fields, isFields } from '../values/fields.ts'
@@ -44,6 +45,8 @@ const singular: Readonly<Record<string, (params: { readonly name: string }) => M
   webhooks: changesMessages.webhook,
   mail: changesMessages.mail,
   syslog: changesMessages.syslog,
+  sites: gslbMessages.namedSite,
+  zones: gslbMessages.namedZone,
 }
 const plural: Readonly<Record<string, string>> = { vips: 'VIPs' }
 /** Other fields are called by their keys. */

@@ -6,10 +6,14 @@ import type { AcmeCertificate, AcmeChallengeType, AcmeDnsProvider, AcmeSettings 
 import type { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Listener } from '../schema/document.ts'
 import { readHost } from '../values/host-name.ts'
+import { canonicalName, zoneOf } from '../values/zone-name.ts'
 import { unknownName } from './wording.ts'
 
 type Named = { readonly name: string }
 type Endpoint = Pick<Listener, 'protocol' | 'port'>
+
+/** The listeners that respond to a challenge. */
+export const challengeProtocols = { 'http-01': 'http', 'tls-alpn-01': 'https', 'dns-01': 'dns' } as const
 
 const isWildcard = (host: string): boolean => host.startsWith('*.')
 
@@ -35,8 +39,22 @@ export function challengeOf(
   return listeners.some(({ protocol }) => protocol === 'https') ? 'tls-alpn-01' : undefined
 }
 
+/** Whether the `dns` listeners publish the DNS-01 records: no provider is named, and all hosts are in the zones of `gslb`. */
+export function usesOwnZones(
+  { dnsProvider, hosts }: Pick<AcmeCertificate, 'dnsProvider' | 'hosts'>,
+  { gslb }: Pick<ConfigurationDocument, 'gslb'>,
+): boolean {
+  if (dnsProvider !== undefined || gslb === undefined) return false
+  const zones = new Set(gslb.zones.map(({ name }) => canonicalName(name)))
+  return hosts.every((host) => zoneOf(challengeName(host), zones) !== undefined)
+}
+
+/** The name of a host's DNS-01 record (RFC 8555 §8.4). */
+export const challengeName = (host: string): string => `_acme-challenge.${baseOf(host)}`
+
 /** Adds a problem for every rule that the document breaks. */
-export function checkAcme({ acme, listeners }: ConfigurationDocument, out: ProblemList): void {
+export function checkAcme(document: ConfigurationDocument, out: ProblemList): void {
+  const { acme } = document
   if (acme === undefined) return
   for (const list of ['accounts', 'dnsProviders', 'certificates'] as const) {
     const seen = new Map<string, string>()
@@ -55,7 +73,7 @@ export function checkAcme({ acme, listeners }: ConfigurationDocument, out: Probl
   for (const [index, provider] of acme.dnsProviders.entries())
     checkProvider(provider, `/acme/dnsProviders/${index}`, out)
   for (const [index, certificate] of acme.certificates.entries())
-    checkCertificate(certificate, acme, listeners, `/acme/certificates/${index}`, out)
+    checkCertificate(certificate, acme, document, `/acme/certificates/${index}`, out)
 }
 
 function checkUrl(text: string, field: string, out: ProblemList): void {
@@ -91,11 +109,13 @@ function checkProvider(provider: AcmeDnsProvider, field: string, out: ProblemLis
 function checkCertificate(
   certificate: AcmeCertificate,
   { accounts, dnsProviders }: AcmeSettings,
-  listeners: readonly Endpoint[],
+  document: ConfigurationDocument,
   field: string,
   out: ProblemList,
 ): void {
   const { hosts, account, dnsProvider } = certificate
+  const { listeners } = document
+  const isOwn = usesOwnZones(certificate, document)
   const refer = (items: readonly Named[], name: string | undefined, key: string, kind: Message, list: string): void => {
     if (chosen(items, name) !== undefined) return
     const names = items.map((item) => item.name)
@@ -106,7 +126,7 @@ function checkCertificate(
   refer(accounts, account, 'account', acmeMessages.account(), 'acme.accounts')
   if (hosts.length === 0) out.add(`${field}/hosts`, acmeMessages.noHosts())
   const challenge = challengeOf(certificate, listeners)
-  const zone = chosen(dnsProviders, dnsProvider)?.zone?.toLowerCase().replace(/\.$/, '')
+  const zone = isOwn ? undefined : chosen(dnsProviders, dnsProvider)?.zone?.toLowerCase().replace(/\.$/, '')
   for (const [index, host] of hosts.entries()) {
     const at = `${field}/hosts/${index}`
     if (hosts.indexOf(host) < index) out.add(at, acmeMessages.hostTwice({ host }))
@@ -115,10 +135,10 @@ function checkCertificate(
       out.add(at, acmeMessages.outsideZone({ host, zone }))
   }
   if (challenge === undefined) return void out.add(`${field}/challenge`, acmeMessages.noChallenge())
-  if (challenge === 'dns-01')
+  if (challenge === 'dns-01' && !isOwn)
     return refer(dnsProviders, dnsProvider, 'dnsProvider', acmeMessages.dnsProvider(), 'acme.dnsProviders')
   if (dnsProvider !== undefined) out.add(`${field}/dnsProvider`, acmeMessages.providerUnused({ challenge }))
-  const protocol = challenge === 'http-01' ? 'http' : 'https'
+  const protocol = challengeProtocols[challenge]
   if (!listeners.some((listener) => listener.protocol === protocol))
     out.add(`${field}/challenge`, acmeMessages.needsListener({ challenge, protocol }))
 }

@@ -15,7 +15,7 @@ export function lastPortOf(listener: Listener): number {
   return listener.portEnd ?? listener.port
 }
 
-/** UDP and TCP have ports of their own. */
+/** UDP and TCP have ports of their own. A `dns` listener also takes its port on UDP. */
 export function transportOf(listener: Listener): 'udp' | 'tcp' {
   return listener.protocol === 'udp' ? 'udp' : 'tcp'
 }
@@ -130,9 +130,10 @@ export function checkPorts(
       reported = true
     }
     for (let port = first; port <= last; port++) {
-      const name = take(`${transportOf(listener)} ${port}`, address, listener.name)
+      const onUdp = listener.protocol === 'dns' ? take(`udp ${port}`, address, listener.name) : undefined
+      const name = take(`${transportOf(listener)} ${port}`, address, listener.name) ?? onUdp
       if (name === undefined) continue
-      const isHttp3 = listener.protocol === 'udp' && withHttp3.has(name)
+      const isHttp3 = (listener.protocol === 'udp' || name === onUdp) && withHttp3.has(name)
       report('port', (isHttp3 ? http3Messages.portTakenByHttp3 : rulesMessages.portTaken)({ port, address, name }))
     }
     if (!hasHttp3(listener)) continue

@@ -131,7 +131,9 @@ export const AcmeCertificate = Type.Object(
     ),
     account: Reference('Name of the account. Required if there are several.'),
     challenge: Type.Optional(Challenge),
-    dnsProvider: Reference('dns-01: name of the DNS provider. Required if there are several.'),
+    dnsProvider: Reference(
+      'dns-01: name of the DNS provider. Required if there are several. Left out with all hosts in `gslb.zones`: the `dns` listeners publish the records.',
+    ),
     keyType: Type.Union(
       [Type.Literal('ec-p256'), Type.Literal('ec-p384'), Type.Literal('rsa-2048'), Type.Literal('rsa-4096')],
       { default: 'ec-p256', description: 'Type of the private key. Every order gets a new key.' },

@@ -29,6 +29,10 @@ export class GeoService implements EdgeService {
     files.onChange(() => this.#update())
   }
 
+  get countryDatabase(): SharedArrayBuffer | undefined {
+    return this.#loaded.country?.memory
+  }
+
   configure({ geoDatabases = {} }: ConfigurationDocument): void {
     this.#names = geoDatabases
     this.#update()

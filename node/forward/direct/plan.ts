@@ -104,7 +104,7 @@ function idOf(text: string): number {
 function settingsOf(document: ConfigurationDocument, listener: Listener, vip: Vip, pool: Pool): Service {
   const isUdp = listener.protocol === 'udp'
   const sharesProtocol = (other: Listener): boolean =>
-    isUdp ? other.protocol === 'udp' || other.http3 === true : other.protocol !== 'udp'
+    isUdp ? other.protocol === 'udp' || other.protocol === 'dns' || other.http3 === true : other.protocol !== 'udp'
   const sharesAddress = (other: Listener): boolean =>
     other.vip === vip.name || [vip.address, '0.0.0.0', '::'].includes(other.address ?? '')
   const exclusive = !document.listeners.some(

@@ -10,9 +10,10 @@ import { inForce } from '../../proxy/pool/balance/groups.ts'
 /** The health check's result for an enabled member, by pool and name. */
 export type HealthOf = (pool: string, member: string) => MemberHealth
 
-const isProxied = ({ forward }: Listener): boolean => forward !== 'nat' && forward !== 'direct'
+const isProxied = ({ forward, protocol }: Listener): boolean =>
+  forward !== 'nat' && forward !== 'direct' && protocol !== 'dns'
 
-/** The document without the listeners that the kernel forwards. */
+/** The document without the listeners that the kernel forwards, and without those of the DNS server. */
 export function forProxy(document: ConfigurationDocument): ConfigurationDocument {
   return document.listeners.every(isProxied)
     ? document

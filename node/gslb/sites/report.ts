@@ -19,20 +19,23 @@ export function encodeReport(report: Report): string {
     ...report,
     listeners: listeners.slice(0, maxListeners),
     challenges: challenges.slice(0, maxChallenges),
+    knownChallenges: report.knownChallenges?.slice(0, maxChallenges),
   })
 }
 
 /** @returns undefined for text that is not a report */
 export function decodeReport(text: string): Report | undefined {
   try {
-    const { site, drained, listeners, challenges, samples } = JSON.parse(text) as Report
+    const { site, drained, listeners, challenges, samples, drains, knownChallenges } = JSON.parse(text) as Report
     const isValid =
       isText(site, 63) &&
       typeof drained === 'boolean' &&
       isList(listeners, maxListeners, isListener) &&
       isList(challenges, maxChallenges, isChallenge) &&
+      [drains, knownChallenges].every((list = []) => isList(list, maxChallenges, (item) => isText(item, 63))) &&
       isRttSamples(samples)
-    return isValid ? { site, drained, listeners, challenges, samples } : undefined
+    const optional = { ...(drains && { drains }), ...(knownChallenges && { knownChallenges }) }
+    return isValid ? { site, drained, listeners, challenges, samples, ...optional } : undefined
   } catch {
     // Not JSON, or null in place of an object.
     return undefined

@@ -62,6 +62,10 @@ export interface TxtRecord {
 /** What a site tells the others about itself. */
 export interface LocalState {
   readonly drained: boolean
+  /** The sites that its configuration drains. */
+  readonly drains?: readonly string[]
+  /** The values of all challenges that it serves, including those of other sites. */
+  readonly knownChallenges?: readonly string[]
   readonly listeners: readonly ListenerReport[]
   /** Pending ACME DNS-01 records. */
   readonly challenges: readonly TxtRecord[]

@@ -182,7 +182,7 @@ export function compileTable(
       port: listener.port,
       portEnd: listener.portEnd ?? listener.port,
       vip: listener.vip !== undefined,
-      protocol: listener.protocol === 'https' ? 'http' : listener.protocol,
+      protocol: listener.protocol === 'https' ? 'http' : listener.protocol === 'dns' ? 'tcp' : listener.protocol,
       tls: listenerTlsOf(listener, document),
       routes: listener.routes.map((route) => routePlanOf(route, slots.route(listener.name, route.name), poolIndex)),
       normalizePath: listener.normalizePath ?? 'match',

@@ -9,6 +9,8 @@ export const GslbSiteView = Type.Object({
   drainedBy: Type.Array(Type.String(), { description: 'The sites whose configuration drains this site.' }),
   lastReportEpochMs: Nullable(EpochMs),
   connections: Nullable(Type.Integer({ description: 'Client connections in the last report.' })),
+  error: Type.Optional(Type.String({ description: 'Why the site does not report; else empty.' })),
+  errorCoded: CodedMessage,
 })
 export type GslbSiteView = Shape<typeof GslbSiteView>
 

@@ -2,6 +2,7 @@
 import { acmeMessages } from '../../../../messages/en/acme.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { authMessages } from '../../../../messages/en/filters/auth.ts'
+import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 
@@ -29,6 +30,14 @@ const sections: readonly Section[] = [
     of: ({ authProviders }) => authProviders,
     forbidden: authMessages.forbidden(),
     skipped: authMessages.scheduleForbidden(),
+  },
+  {
+    of: ({ gslb }) => [
+      gslb?.secret,
+      (gslb?.sites ?? []).flatMap(({ addresses, port }) => addresses.map((address) => [address, port])),
+    ],
+    forbidden: gslbMessages.forbidden(),
+    skipped: gslbMessages.forbidden(),
   },
   { of: ({ tracing }) => tracing, forbidden: apiMessages.tracingForbidden(), skipped: apiMessages.scheduleTracing() },
 ]

@@ -178,9 +178,9 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       const address = listener === undefined ? undefined : addressOf(document, listener)
       if (listener === undefined || address === undefined)
         return problem(reply, 'not-found', apiMessages.noListener({ name: JSON.stringify(name) }))
-      if (listener.protocol === 'udp') {
+      if (listener.protocol === 'udp' || listener.protocol === 'dns') {
         return problem(reply, 'invalid-request', apiMessages.udpNotTestable(), {
-          problems: [fieldProblem('/listener', apiMessages.hasProtocol({ protocol: 'udp' }))],
+          problems: [fieldProblem('/listener', apiMessages.hasProtocol({ protocol: listener.protocol }))],
         })
       }
       const result = await inTurn(request, reply, `a request through listener ${name}`, () =>

@@ -50,7 +50,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
         const result = await readFiles(file, terminal)
         if (!result.ok) throw new Failure(`${file} is not valid; \`haechi config check\` says why`)
         const { document } = result
-        const routed = document.listeners.filter(({ protocol }) => protocol !== 'tcp' && protocol !== 'udp')
+        const routed = document.listeners.filter(({ protocol }) => !['tcp', 'udp', 'dns'].includes(protocol))
         const found =
           listener === undefined
             ? routed.length === 1

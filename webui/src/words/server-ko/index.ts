@@ -19,6 +19,7 @@ import { compression } from './filters/compression.ts'
 import { direct } from './forwarding/direct.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
+import { gslb } from './gslb/gslb.ts'
 import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quicAddon.ts'
 import { quicSteering } from './protocols/quicSteering.ts'
@@ -74,6 +75,7 @@ export const serverKo = {
   direct,
   files,
   geo,
+  gslb,
   http3,
   quicAddon,
   quicSteering,

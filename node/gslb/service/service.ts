@@ -1,0 +1,229 @@
+/** The edge service of global load balancing: passes the state of sites and targets to the zones and the DNS server. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
+import { coded, type Message } from '../../../messages/message.ts'
+import { openPassword } from '../../certificates/passwords.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { Gslb } from '../../config/schema/gslb/gslb.ts'
+import { same } from '../../config/values/same.ts'
+import type { EdgeContext, EdgeService } from '../../edge/core/context.ts'
+import type { ListenerCounters } from '../../observe/counters.ts'
+import type { Page } from '../../observe/metrics.ts'
+import { DnsServer } from '../server/server.ts'
+import type { DnsListenerStatus } from '../server/types.ts'
+import { Sites } from '../sites/sites.ts'
+import type { LocalState, TxtRecord } from '../sites/types.ts'
+import type { ZoneState } from '../zones/zones.ts'
+import { LocalListeners, type NodeTraffic } from './local-listeners.ts'
+import { dnsMetrics, siteMetrics, targetMetrics } from './metrics.ts'
+import { dnsListenersOf, targetsOf, type NamedTarget } from './settings.ts'
+import { drainsOf, siteViewsOf, targetViewOf, type SiteView, type TargetView } from './site-views.ts'
+
+/** How long a new ACME challenge waits for the other sites. */
+const challengeWaitMs = 20_000
+/** The other nodes of a site ask for reports on their own, once a second. */
+const challengeSpreadMs = 1500
+
+export class GslbService implements EdgeService {
+  readonly #context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>
+  readonly #countryDatabase: () => SharedArrayBuffer | undefined
+  readonly #local: LocalListeners
+  #nodes: () => readonly NodeTraffic[] = () => []
+  #gslb: Gslb | undefined
+  #vips: ConfigurationDocument['vips'] = []
+  /** With the listeners that the proxy does not get. */
+  #document: ConfigurationDocument | undefined
+  #sites: Sites | undefined
+  #server: DnsServer<ZoneState> | undefined
+  #targets: readonly NamedTarget[] = []
+  #siteViews: ReadonlyMap<string, SiteView> = new Map()
+  #ownChallenges: readonly TxtRecord[] = []
+  #problem: Message | undefined
+  #state: ZoneState = {
+    zones: [],
+    targets: new Map(),
+    roundTrips: new Map(),
+    challenges: [],
+    countryDatabase: undefined,
+    counters: new Map(),
+  }
+
+  constructor(
+    context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>,
+    countryDatabase: () => SharedArrayBuffer | undefined,
+  ) {
+    this.#context = context
+    this.#countryDatabase = countryDatabase
+    this.#local = new LocalListeners(context.nodeId)
+  }
+
+  /** What this node's responses are based on. */
+  get state(): ZoneState {
+    return this.#state
+  }
+
+  /** @param nodes the current reports of all nodes of this site, including this one */
+  useReports(nodes: () => readonly NodeTraffic[]): void {
+    this.#nodes = nodes
+  }
+
+  configure({ gslb, vips }: ConfigurationDocument): void {
+    if (same(gslb, this.#gslb) && (gslb === undefined || same(vips, this.#vips))) return
+    const { log, peers, sealer } = this.#context
+    this.#gslb = gslb
+    this.#vips = vips
+    this.#targets = gslb === undefined ? [] : targetsOf(gslb)
+    const secret = gslb?.secret && openPassword(gslb.secret, sealer, 'gslb-secret')
+    this.#problem = gslb?.secret !== undefined && secret === undefined ? gslbMessages.secretUnusable() : undefined
+    this.#sites ??= new Sites({
+      log,
+      peers,
+      openPassword: (password) => openPassword(password, sealer, 'check-password'),
+      localState: () => this.#localState(),
+      onChange: () => this.#publish(),
+    })
+    this.#sites.configure(
+      gslb && {
+        site: gslb.site ?? '',
+        sites: gslb.sites,
+        secrets: secret === undefined ? [] : [secret],
+        targets: this.#targets,
+        vips: vips.map(({ address }) => address),
+      },
+    )
+    const counterOf = (key: string): Float64Array =>
+      this.#state.counters.get(key) ?? new Float64Array(new SharedArrayBuffer(8))
+    const counters = new Map(this.#targets.map(({ key }) => [key, counterOf(key)]))
+    this.#publish({ zones: gslb?.zones ?? [], counters })
+  }
+
+  /** Opens and closes the `dns` listeners. Call it after `configure`, with all listeners of the document. */
+  async listen(document: ConfigurationDocument): Promise<void> {
+    this.#document = document
+    this.#sites?.refresh()
+    const listeners = dnsListenersOf(document)
+    if (this.#server === undefined && listeners.length > 0) {
+      const script = new URL('./dns-thread.ts', import.meta.url)
+      this.#server = new DnsServer<ZoneState>({ script, log: this.#context.log })
+      this.#server.update(this.#state)
+    }
+    await this.#server?.listen(listeners)
+  }
+
+  /** Publishes this site's ACME challenges. Resolves when the reachable sites serve them too, or after a timeout. */
+  async setChallenges(challenges: readonly TxtRecord[]): Promise<void> {
+    const added = challenges.filter(({ value }) => !this.#ownChallenges.some((known) => known.value === value))
+    this.#ownChallenges = challenges
+    this.#sites?.refresh()
+    this.#publish()
+    const others = () => this.#sites?.sites().filter(({ status }) => status === 'reporting') ?? []
+    if (added.length === 0 || others().length === 0) return
+    const isKnown = (): boolean =>
+      others().every(({ report }) => added.every(({ value }) => report?.knownChallenges?.includes(value)))
+    for (let waitedMs = 0; !isKnown() && waitedMs < challengeWaitMs; waitedMs += 100) await sleep(100)
+    await sleep(challengeSpreadMs)
+  }
+
+  everySecond(): void {
+    if (this.#gslb !== undefined) this.#publish()
+  }
+
+  sites(): SiteView[] {
+    return [...this.#siteViews.values()]
+  }
+
+  targets(): (NamedTarget & TargetView)[] {
+    return this.#targets.map((target) => ({ ...target, ...this.#viewOf(target) }))
+  }
+
+  dnsListeners(): readonly DnsListenerStatus[] {
+    return this.#server?.status() ?? []
+  }
+
+  /** For the node's report. A query counts as a request. */
+  listeners(): ListenerCounters[] {
+    return this.dnsListeners().map(({ name, problem, counters }) => ({
+      name,
+      connections: counters.openConnections,
+      connectionsTotal: counters.connections,
+      requestsTotal: counters.udpQueries + counters.tcpQueries,
+      responsesTotal: [0, 0, 0, 0, 0],
+      bytesInTotal: 0,
+      bytesOutTotal: 0,
+      errorsTotal: {},
+      ...coded('error', problem ?? ''),
+    }))
+  }
+
+  problems(): Message[] {
+    return [...(this.#problem === undefined ? [] : [this.#problem]), ...(this.#sites?.problems() ?? [])]
+  }
+
+  metrics(page: Page): void {
+    dnsMetrics(page, this.dnsListeners())
+    siteMetrics(page, this.sites())
+    const { counters } = this.#state
+    targetMetrics(
+      page,
+      this.targets().map((target) => ({ ...target, responses: counters.get(target.key)?.[0] ?? 0 })),
+    )
+  }
+
+  async stop(): Promise<void> {
+    this.#sites?.stop()
+    await this.#server?.stop()
+  }
+
+  #viewOf({ key, site = '' }: NamedTarget): TargetView {
+    return targetViewOf(this.#sites!.stateOf(key), this.#siteViews.get(site))
+  }
+
+  #localState(): LocalState {
+    const drains = this.#gslb === undefined ? [] : drainsOf(this.#gslb)
+    const site = this.#gslb?.site
+    const used = new Set(this.#targets.filter((target) => target.site === site).map(({ listener }) => listener))
+    const listeners = this.#document && this.#local.report(this.#document, this.#nodes(), performance.now())
+    return {
+      drained: drains.includes(site ?? ''),
+      drains,
+      // A report has room for a limited number of listeners.
+      listeners: listeners?.toSorted((a, b) => Number(used.has(b.name)) - Number(used.has(a.name))) ?? [],
+      challenges: this.#ownChallenges,
+      knownChallenges: this.#state.challenges.map(({ value }) => value),
+    }
+  }
+
+  /** Sends the server only what has changed, because every update empties its cache. */
+  #publish(configured: Partial<ZoneState> = {}): void {
+    if (this.#sites === undefined) return
+    const before = this.#state
+    const states = this.#sites.sites()
+    this.#siteViews = this.#gslb === undefined ? new Map() : siteViewsOf(this.#gslb, states, this.#siteViews)
+    const views = this.targets()
+    const changed = views.filter(({ key, status }) => before.targets.get(key) !== status)
+    this.#logChanges(changed.filter(({ key }) => before.targets.has(key)))
+    const ofOthers = states.flatMap(({ status, report }) => (status === 'reporting' ? (report?.challenges ?? []) : []))
+    const challenges = [...this.#ownChallenges, ...ofOthers]
+    const roundTrips = this.#sites.roundTripTimes()
+    const countryDatabase = this.#countryDatabase()
+    const update: Partial<ZoneState> = {
+      ...configured,
+      ...(changed.length > 0 && { targets: new Map(views.map(({ key, status }) => [key, status])) }),
+      ...(!same(challenges, before.challenges) && { challenges }),
+      ...(roundTrips !== before.roundTrips && { roundTrips }),
+      ...(countryDatabase !== before.countryDatabase && { countryDatabase }),
+    }
+    if (Object.keys(update).length === 0) return
+    this.#state = { ...before, ...update }
+    this.#server?.update(update)
+  }
+
+  #logChanges(targets: readonly (NamedTarget & TargetView)[]): void {
+    for (const { name, address, status, reason } of targets) {
+      const detail = typeof reason === 'string' ? reason : reason.text
+      this.#context.log(status === 'down' ? 'warn' : 'info', `GSLB target ${address} of ${name} is ${status}`, {
+        detail,
+      })
+    }
+  }
+}
