@@ -13,6 +13,5 @@ export const sitesMessages = defineMessages('sites', {
   cannotMeasure: 'cannot measure client round-trip times: {{cause}}',
   unknownListener: 'site "{{site}}" has no listener named "{{listener}}"',
   unavailable: 'listener "{{listener}}" of site "{{site}}" is closed or has no available member',
-  noneAvailable: 'no listener of site "{{site}}" is available',
   noReport: 'site "{{site}}" does not report, and the target cannot be probed',
 })

@@ -114,7 +114,7 @@ export class Sites {
     this.refresh()
     const { site, targets } = this.#settings
     const own = targets.filter((target) => target.site === site && target.measuresLatency === true)
-    const isMeasured = (name: string): boolean => own.some(({ listener = name }) => listener === name)
+    const isMeasured = (name: string): boolean => own.some(({ listener }) => listener === name)
     const ports = this.#local.listeners.filter(({ name, tcp }) => tcp && isMeasured(name)).map(({ port }) => port)
     this.#roundTrips.runRound([...new Set(ports)])
   }
@@ -184,13 +184,13 @@ export class Sites {
     const probes = new Map<string, ProbeSettings>()
     for (const target of this.#targets.values()) {
       const { key: targetKey, address, site, healthCheck } = target
-      const given = healthCheck?.type === 'none' ? undefined : healthCheck
       if (site === undefined) {
+        const given = healthCheck?.type === 'none' ? undefined : healthCheck
         const port = target.port ?? given?.port
         if (given !== undefined && port !== undefined) probes.set(targetKey, { address, port, check: given })
       } else if (overdue.has(site)) {
         const port = probePortOf(target, overdue.get(site)!.state.report ?? this.#local)
-        const check = given ?? connectCheck(Math.ceil(this.#settings.timeoutMs / 3))
+        const check = connectCheck(Math.ceil(this.#settings.timeoutMs / 3))
         if (port !== undefined) probes.set(targetKey, { address, port, check })
       }
     }

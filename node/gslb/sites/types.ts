@@ -17,9 +17,9 @@ export interface TargetSettings {
   readonly address: string
   readonly site?: string
   readonly listener?: string
-  /** Port to probe. A site's target needs none: its site reports the listener's port. */
+  /** Of a plain address: the port to probe. Left out: the check's. */
   readonly port?: number
-  /** A plain address without one is always up. A site's target is probed only while its site does not report. */
+  /** Of a plain address. Without one it is always up. */
   readonly healthCheck?: HealthCheck
   /** A name with the latency policy uses it, so the clients of its listener are measured. */
   readonly measuresLatency?: boolean

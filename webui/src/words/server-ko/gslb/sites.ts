@@ -14,6 +14,5 @@ export const sites: Translation<typeof sitesMessages> = {
   cannotMeasure: '클라이언트 왕복 시간을 측정할 수 없습니다: {{cause}}',
   unknownListener: '"{{site}}" 사이트에 이름이 "{{listener}}"인 리스너가 없습니다',
   unavailable: '"{{site}}" 사이트의 "{{listener}}" 리스너가 닫혀 있거나 사용 가능한 멤버가 없습니다',
-  noneAvailable: '"{{site}}" 사이트에 사용 가능한 리스너가 없습니다',
   noReport: '"{{site}}" 사이트의 보고가 없고 대상을 검사할 수도 없습니다',
 }
