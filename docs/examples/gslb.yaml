@@ -18,6 +18,7 @@ listeners:
 gslb:
   site: seoul
   secret: replace-with-32-or-more-random-bytes
+  previousSecret: only-while-the-secret-is-being-rotated
   sites:
     - {name: seoul, addresses: [127.32.1.1], port: 7953, maxConnections: 50000}
     - {name: oslo, addresses: [127.32.2.1], state: enabled} # `drain` takes it out of the responses

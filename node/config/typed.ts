@@ -5,7 +5,7 @@
  */
 import { configMessages } from '../../messages/en/config.ts'
 import { pointerToken, ProblemList, type SchemaNode } from './schema/complete.ts'
-import { zoneNamePattern } from './schema/gslb/gslb.ts'
+import { zoneNamePattern } from './schema/gslb.ts'
 import { HealthCheck } from './schema/health.ts'
 import { limitsOfLimits } from './schema/limits.ts'
 import { durationPattern, statusPattern } from './schema/base/parts.ts'

@@ -7,6 +7,7 @@ import { ConfigurationDocument, type Problem } from './schema/document.ts'
 import { canonicalText } from './schema/canonical.ts'
 import { same } from './values/same.ts'
 import { checkFilters } from './rules/filters/index.ts'
+import { checkGslb } from './rules/gslb/gslb.ts'
 import { checkSemantics } from './rules/semantics.ts'
 
 const reader = compile(ConfigurationDocument as unknown as SchemaNode)
@@ -40,6 +41,7 @@ export function checkDocument(value: unknown, known?: ConfigurationDocument): Ch
   const text = canonicalText(document)
   checkSemantics(document, text, out)
   checkFilters(document, out)
+  checkGslb(document, out)
   return out.problems.length === 0 ? { ok: true, document, text } : { ok: false, problems: out.problems }
 }
 

@@ -18,7 +18,6 @@ import { checkTracing } from './tracing.ts'
 import { isHostName, isServiceName } from '../values/host-name.ts'
 import { checkForwarding } from './forward.ts'
 import { checkDirect } from './forwarding/direct.ts'
-import { checkGslb } from './gslb/gslb.ts'
 import { checkGroups } from './group.ts'
 import { checkTaking } from './failover.ts'
 import { checkPair } from './pair.ts'
@@ -60,7 +59,6 @@ export function checkSemantics(document: ConfigurationDocument, text: string, ou
   checkTracing(document, out)
   checkDiscovery(document, out)
   checkDns(document, out)
-  checkGslb(document, out)
   checkAlarms(document, out)
 }
 

@@ -9,7 +9,7 @@ import { bodyPattern, linePattern } from './health.ts'
 import { geoMatchFields } from './filters/geo.ts'
 import { filterFields } from './filters/index.ts'
 import { routeHttpFields } from './http.ts'
-import { retryGrpcFields } from './http2.ts'
+import { retryGrpcFields } from './protocols/http2.ts'
 import { routeLimitFields } from './limits.ts'
 import {
   annotated,

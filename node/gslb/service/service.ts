@@ -4,7 +4,7 @@ import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { openPassword } from '../../certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Gslb } from '../../config/schema/gslb/gslb.ts'
+import type { Gslb } from '../../config/schema/gslb.ts'
 import { same } from '../../config/values/same.ts'
 import type { EdgeContext, EdgeService } from '../../edge/core/context.ts'
 import type { ListenerCounters } from '../../observe/counters.ts'
@@ -73,8 +73,9 @@ export class GslbService implements EdgeService {
     this.#gslb = gslb
     this.#vips = vips
     this.#targets = gslb === undefined ? [] : targetsOf(gslb)
-    const secret = gslb?.secret && openPassword(gslb.secret, sealer, 'gslb-secret')
-    this.#problem = gslb?.secret !== undefined && secret === undefined ? gslbMessages.secretUnusable() : undefined
+    const sealed = [gslb?.secret, gslb?.previousSecret].filter((secret) => secret !== undefined)
+    const secrets = sealed.flatMap((secret) => openPassword(secret, sealer, 'gslb-secret') ?? [])
+    this.#problem = secrets.length < sealed.length ? gslbMessages.secretUnusable() : undefined
     this.#sites ??= new Sites({
       log,
       peers,
@@ -86,7 +87,7 @@ export class GslbService implements EdgeService {
       gslb && {
         site: gslb.site ?? '',
         sites: gslb.sites,
-        secrets: secret === undefined ? [] : [secret],
+        secrets,
         targets: this.#targets,
         vips: vips.map(({ address }) => address),
       },

@@ -1,6 +1,6 @@
 /** Maps the document to the settings of the DNS server and of the exchange between sites. Pure. */
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { defaultResponsesPerSecond, type Gslb } from '../../config/schema/gslb/gslb.ts'
+import { defaultResponsesPerSecond, type Gslb } from '../../config/schema/gslb.ts'
 import { ownerName } from '../../config/values/zone-name.ts'
 import { buildAddressSet, type AddressSetData } from '../../proxy/shared/address-set.ts'
 import type { DnsListenerSettings } from '../server/types.ts'

@@ -1,7 +1,7 @@
 /** Adds drains and overload to what the sites report. Pure. */
 import type { Message } from '../../../messages/message.ts'
 import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
-import type { Gslb } from '../../config/schema/gslb/gslb.ts'
+import type { Gslb } from '../../config/schema/gslb.ts'
 import type { SiteState, TargetState } from '../sites/types.ts'
 import type { TargetStatus } from '../zones/policy.ts'
 

@@ -1,7 +1,7 @@
 /** Turns the zones of a valid document into tables of records by name and type. */
 import { crc32 } from 'node:zlib'
 import type { Answer } from 'dns-packet'
-import type { GslbName, GslbRecord, GslbTarget, GslbZone } from '../../config/schema/gslb/gslb.ts'
+import type { GslbName, GslbRecord, GslbTarget, GslbZone } from '../../config/schema/gslb.ts'
 import { familyOf, readAddress } from '../../config/values/address.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { canonicalName, ownerName, parentName, targetName, zoneOf } from '../../config/values/zone-name.ts'

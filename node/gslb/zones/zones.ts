@@ -2,7 +2,7 @@
 import type { Answer } from 'dns-packet'
 import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
 import type { Message } from '../../../messages/message.ts'
-import { gslbLimits, type GslbZone } from '../../config/schema/gslb/gslb.ts'
+import { gslbLimits, type GslbZone } from '../../config/schema/gslb.ts'
 import { parentName, zoneOf } from '../../config/values/zone-name.ts'
 import { Locator } from '../../proxy/geo/locator.ts'
 import type { Authority, Choice, DnsClient, Resolution } from '../server/types.ts'

@@ -34,6 +34,7 @@ const sections: readonly Section[] = [
   {
     of: ({ gslb }) => [
       gslb?.secret,
+      gslb?.previousSecret,
       (gslb?.sites ?? []).flatMap(({ addresses, port }) => addresses.map((address) => [address, port])),
     ],
     forbidden: gslbMessages.forbidden(),

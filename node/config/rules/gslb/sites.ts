@@ -3,7 +3,7 @@ import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
 import { rulesMessages } from '../../../../messages/en/rules.ts'
 import type { ProblemList } from '../../schema/complete.ts'
 import type { ConfigurationDocument } from '../../schema/document.ts'
-import type { Gslb } from '../../schema/gslb/gslb.ts'
+import type { Gslb } from '../../schema/gslb.ts'
 import { kindOf } from '../../values/address.ts'
 import { addressKinds, unknownName } from '../wording.ts'
 

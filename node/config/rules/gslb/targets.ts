@@ -4,7 +4,7 @@ import { geoMessages } from '../../../../messages/en/filters/geo.ts'
 import { rulesMessages } from '../../../../messages/en/rules.ts'
 import type { ProblemList } from '../../schema/complete.ts'
 import type { ConfigurationDocument, Pool } from '../../schema/document.ts'
-import type { GslbName, GslbTarget } from '../../schema/gslb/gslb.ts'
+import type { GslbName, GslbTarget } from '../../schema/gslb.ts'
 import { checkNetwork } from '../../values/cidr.ts'
 import { countryCodes } from '../../values/countries.ts'
 import { checkPoolHealth } from '../health.ts'
@@ -17,6 +17,7 @@ export function checkTargets(name: GslbName, field: string, document: Configurat
   const { policy, targets, healthCheck } = name
   if (policy === 'geo' && document.geoDatabases?.country === undefined)
     out.add(`${field}/policy`, geoMessages.needsDatabase({ database: 'country' }))
+  if (targets.length === 0) out.add(`${field}/targets`, gslbMessages.emptyList())
   checkPoolHealth({ healthCheck, members: [] } as Partial<Pool> as Pool, field, out)
   if (healthCheck.type === 'script') out.add(`${field}/healthCheck/type`, gslbMessages.noScripts())
   if (healthCheck.address !== undefined) checkHostAddress(healthCheck.address, `${field}/healthCheck/address`, out)

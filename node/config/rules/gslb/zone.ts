@@ -2,7 +2,7 @@
 import { configMessages } from '../../../../messages/en/config.ts'
 import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
 import type { ProblemList } from '../../schema/complete.ts'
-import { gslbLimits, zoneNamePattern, type GslbRecord, type GslbZone } from '../../schema/gslb/gslb.ts'
+import { gslbLimits, zoneNamePattern, type GslbRecord, type GslbZone } from '../../schema/gslb.ts'
 import { readAddress } from '../../values/address.ts'
 import { durationMs } from '../../values/duration.ts'
 import { canonicalName, maxNameLength, ownerName, targetName, zoneOf } from '../../values/zone-name.ts'
@@ -70,7 +70,9 @@ export class ZoneCheck {
     if (zone === this.#apex) return name
     this.#out.add(
       field,
-      zone === undefined ? gslbMessages.outsideZone({ name, zone: this.#apex }) : gslbMessages.otherZone({ name, zone }),
+      zone === undefined
+        ? gslbMessages.outsideZone({ name, zone: this.#apex })
+        : gslbMessages.otherZone({ name, zone }),
     )
     return undefined
   }
@@ -114,7 +116,8 @@ export class ZoneCheck {
     }
     const read = readAddress(value)
     const found = JSON.stringify(value.slice(0, 60))
-    if (!read.ok) return void this.#out.add(field, configMessages.expectedFound({ expected: read.expectedCoded, found }))
+    if (!read.ok)
+      return void this.#out.add(field, configMessages.expectedFound({ expected: read.expectedCoded, found }))
     const needed = read.family === 4 ? 'A' : 'AAAA'
     return needed === type ? read.address : void this.#out.add(field, gslbMessages.wrongFamily({ type: needed }))
   }
@@ -149,6 +152,7 @@ export class ZoneCheck {
   }
 
   #checkNameServers(): void {
+    if (this.#zone.nameServers.length === 0) this.#out.add(`${this.#field}/nameServers`, gslbMessages.emptyList())
     const seen = new Set<string>()
     for (const [index, written] of this.#zone.nameServers.entries()) {
       const field = `${this.#field}/nameServers/${index}`
@@ -157,7 +161,8 @@ export class ZoneCheck {
       const sets = this.#sets.get(name)
       const hasAddress = sets?.has('A') === true || sets?.has('AAAA') === true
       if (seen.has(name)) this.#out.add(field, gslbMessages.recordTwice())
-      else if (!hasAddress && zoneOf(name, this.#apexes) === this.#apex) this.#out.add(field, gslbMessages.glueMissing({ name }))
+      else if (!hasAddress && zoneOf(name, this.#apexes) === this.#apex)
+        this.#out.add(field, gslbMessages.glueMissing({ name }))
       seen.add(name)
     }
   }

@@ -1,23 +1,27 @@
 /** Global load balancing: DNS zones with static records and balanced names, and the settings of `dns` listeners. */
 import Type, { type Static } from 'typebox'
-import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
-import { Address, annotated, closed, Duration, durationPattern, Port, prefixPattern } from '../base/parts.ts'
-import { Countries } from '../filters/geo.ts'
-import { HealthCheck } from '../health.ts'
-import { gslbSiteFields, SiteName } from './sites.ts'
+import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
+import { Address, annotated, closed, Duration, durationPattern, Port, prefixPattern } from './base/parts.ts'
+import { Countries } from './filters/geo.ts'
+import { HealthCheck } from './health.ts'
+import { gslbSiteFields, SiteName } from './gslb/sites.ts'
 
-export type { GslbSite } from './sites.ts'
-
-/** `../../values/zone-name.ts` resolves such a name and checks its length. */
+/** `../values/zone-name.ts` resolves such a name and checks its length. */
 export const zoneNamePattern = '^(@|\\*|(\\*\\.)?[A-Za-z0-9_-]{1,63}(\\.[A-Za-z0-9_-]{1,63})*\\.?)$'
 
 export const gslbPatternText = { [zoneNamePattern]: gslbMessages.expectedName() }
 export const gslbDurationLimits = { negativeTtl: { minimumMs: 1000, maximumMs: 24 * 3600_000 } } as const
 
 /** Limits of all zones together, and of one set of records. */
-export const gslbLimits = { records: 20_000, targets: 4096, networks: 20_000, recordSetBytes: 16_384, aliasChain: 8 } as const
+export const gslbLimits = {
+  records: 20_000,
+  targets: 4096,
+  networks: 20_000,
+  recordSetBytes: 16_384,
+  aliasChain: 8,
+} as const
 
-export const continentCodes = ['AF', 'AN', 'AS', 'EU', 'NA', 'OC', 'SA'] as const
+const continentCodes = ['AF', 'AN', 'AS', 'EU', 'NA', 'OC', 'SA'] as const
 
 const ZoneName = (description: string) => Type.String({ pattern: zoneNamePattern, maxLength: 254, description })
 const OwnerName = ZoneName(
@@ -56,7 +60,8 @@ export const GslbTarget = Type.Object(
       minimum: 0,
       maximum: 256,
       default: 1,
-      description: 'weighted, geo, networks: relative share among the targets that match a client. With every policy, 0: used only when no other target is up.',
+      description:
+        'weighted, geo, networks: relative share among the targets that match a client. With every policy, 0: used only when no other target is up.',
     }),
     countries: Countries('geo: countries whose clients get this target, as ISO 3166-1 codes such as `KR`.'),
     continents: Type.Array(
@@ -107,14 +112,14 @@ export const GslbName = Type.Object(
     policy: GslbPolicy,
     ttl: Duration('30s', 'Time to live of the responses. Clients can use a failed target for this long.'),
     targets: Type.Array(GslbTarget, {
-      minItems: 1,
       maxItems: 32,
       description: 'In failover order. A queries choose among the IPv4 targets, AAAA queries among the IPv6 targets.',
     }),
     healthCheck: Type.Object(HealthCheck.properties, {
       ...closed,
       default: {},
-      description: 'Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.',
+      description:
+        'Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.',
     }),
   },
   { ...closed, description: 'A name whose address depends on the client and on the health of the targets.' },
@@ -125,7 +130,6 @@ export const GslbZone = Type.Object(
   {
     name: ZoneName('Name of the zone, such as `gslb.example.com`.'),
     nameServers: Type.Array(Type.String({ pattern: zoneNamePattern, maxLength: 254 }), {
-      minItems: 1,
       maxItems: 13,
       description:
         'The NS records, as in the delegation. A name without a dot is relative to the zone. A name inside the zone needs an A or AAAA record.',

@@ -1,6 +1,6 @@
 /** The part of the configuration document about HTTP/2 and gRPC. */
 import Type from 'typebox'
-import { annotated, closed, httpProtocols } from './base/parts.ts'
+import { annotated, closed, httpProtocols } from '../base/parts.ts'
 
 export const listenerHttp2Fields = {
   http2: annotated(
