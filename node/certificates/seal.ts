@@ -25,6 +25,7 @@ export type SealedFor =
   | 'alarm-secret'
   | 'check-password'
   | 'discovery-token'
+  | 'gslb-secret'
   | 'trace-header'
   | 'webhook-path'
   | 'provider-secret'

@@ -90,6 +90,7 @@ export class Reconciler {
     this.#boundVips = addresses
     try {
       const report = await plane.proxy.setHeld(this.#heldAddresses(replica.state.document))
+      await plane.edge.services.gslb.setHeld(this.#heldAddresses(replica.state.document))
       this.#logFailures(report.failures, report.revision)
       // One unavailable port degrades this node; it does not take the VIP from the other listeners.
       heart.send({ type: 'listening', id, error: '' })
@@ -118,7 +119,7 @@ export class Reconciler {
     const expanded = plane.members.update(document, discovery)
     const report = await plane.proxy.apply(revision, forProxy(expanded))
     await plane.forwarding.apply(document)
-    await plane.edge.services.gslb.listen(document)
+    await plane.edge.services.gslb.listen(document, this.#heldAddresses(document))
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
     plane.health.configure(expanded.pools)
     plane.vipChecks.configure(expanded)

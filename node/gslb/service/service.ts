@@ -98,17 +98,25 @@ export class GslbService implements EdgeService {
     this.#publish({ zones: gslb?.zones ?? [], counters })
   }
 
-  /** Opens and closes the `dns` listeners. Call it after `configure`, with all listeners of the document. */
-  async listen(document: ConfigurationDocument): Promise<void> {
+  /**
+   * Opens and closes the `dns` listeners. Call it after `configure`, with all listeners of the document.
+   * @param held the VIP addresses to listen on; undefined: all
+   */
+  async listen(document: ConfigurationDocument, held?: readonly string[]): Promise<void> {
     this.#document = document
     this.#sites?.refresh()
-    const listeners = dnsListenersOf(document)
+    const unheld = new Set(document.vips.map(({ address }) => address)).difference(new Set(held))
+    const listeners = dnsListenersOf(document).filter(({ address }) => held === undefined || !unheld.has(address))
     if (this.#server === undefined && listeners.length > 0) {
       const script = new URL('./dns-thread.ts', import.meta.url)
       this.#server = new DnsServer<ZoneState>({ script, log: this.#context.log })
       this.#server.update(this.#state)
     }
     await this.#server?.listen(listeners)
+  }
+
+  async setHeld(held: readonly string[]): Promise<void> {
+    if (this.#document !== undefined) await this.listen(this.#document, held)
   }
 
   /** Publishes this site's ACME challenges. Resolves when the reachable sites serve them too, or after a timeout. */
