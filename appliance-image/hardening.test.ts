@@ -157,7 +157,7 @@ test('bug: a power cut while the host key of ssh was new left an empty one, and 
 
 test('the ports in the docs are those that the product opens', (t) => {
   const ports = rowsOf('port').map(([port = '']) => port)
-  t.deepEqual(ports, [String(nodePort), String(apiPort), 'those of the listeners', '179', '3784', '22'])
+  t.deepEqual(ports, [String(nodePort), String(apiPort), 'those of the listeners', '7953', '179', '3784', '22'])
   // No port of the product is in the rules: they ask for its sockets. What they name are other programs' answers.
   const firewall = read('usr/share/haechi/firewall.nft').replaceAll(/#.*/g, '')
   t.deepEqual(
