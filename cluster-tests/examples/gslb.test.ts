@@ -83,6 +83,11 @@ test('the zone follows the client, a drain at the other site, its challenges, an
   await other.setChallenges([challenge])
   const resolver = new Resolver()
   resolver.setServers([`${seoul}:5300`])
+  // A site that stalls counts as unreachable, and `setChallenges` does not wait for it.
+  await until(
+    'seoul has the challenge',
+    async () => (await resolver.resolveTxt(challenge.name).catch(() => [])).length > 0,
+  )
   t.deepEqual(await resolver.resolveTxt(challenge.name), [['proof']])
 
   health = 'down'

@@ -56,8 +56,8 @@ export class RemoteSite {
     this.#client = new ReportClient({
       ...settings,
       responseTimeoutMs: Math.round(timeoutMs / 2),
-      onReport: ({ drained, listeners, challenges, samples }) => {
-        this.#last = { report: { drained, listeners, challenges }, atMs: performance.now() }
+      onReport: ({ site: _site, samples, ...report }) => {
+        this.#last = { report, atMs: performance.now() }
         this.#failure = undefined
         this.#expectReport(intervalMs, timeoutMs)
         this.#events.onSamples(samples)
