@@ -24,10 +24,11 @@ import { dnsDurationLimits, dnsPatternText, documentDnsFields, MemberAddress, me
 import { failoverGroupFields, vipGroupFields } from './group.ts'
 import { failoverFields, vipFields, failoverPairFields } from './failover.ts'
 import { documentFilterFields, filterDurationLimits, filterPatternText, listenerFilterFields } from './filters/index.ts'
+import { documentGslbFields, gslbDurationLimits, gslbPatternText, listenerGslbFields } from './gslb.ts'
 import { HealthCheck, healthDurationLimits, healthPatternText, poolHealthFields } from './health.ts'
 import { forecastDurationLimits, poolForecastFields } from './balancing/forecast.ts'
 import { listenerHttpFields, poolHttpFields } from './http.ts'
-import { listenerHttp2Fields, poolHttp2Fields } from './http2.ts'
+import { listenerHttp2Fields, poolHttp2Fields } from './protocols/http2.ts'
 import { listenerHttp3Fields } from './protocols/http3.ts'
 import { persistenceDurationLimits, persistencePatternText, poolPersistenceFields } from './persistence.ts'
 import { layer4DurationLimits, layer4PatternText, listenerLayer4Fields, poolLayer4Fields } from './layer4.ts'
@@ -86,6 +87,7 @@ export const patternText: Readonly<Record<string, Message>> = {
   ...dnsPatternText,
   ...alarmPatternText,
   ...filterPatternText,
+  ...gslbPatternText,
 }
 
 /** Bounds of the duration fields by field name, milliseconds, both inclusive. */
@@ -116,6 +118,7 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   ...bgpDurationLimits,
   ...discoveryDurationLimits,
   ...dnsDurationLimits,
+  ...gslbDurationLimits,
 }
 
 /** Limits of a whole document, beside those of its lists. */
@@ -260,11 +263,12 @@ export const Listener = Type.Object(
         Type.Literal('tcp'),
         Type.Literal('tls-passthrough'),
         Type.Literal('udp'),
+        Type.Literal('dns'),
       ],
       {
         default: 'http',
         description:
-          'http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port.',
+          'http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port. dns: an authoritative DNS server for the zones of `gslb`, on UDP and TCP.',
       },
     ),
     routes: Type.Array(Route, {
@@ -332,6 +336,7 @@ export const Listener = Type.Object(
     ...listenerHttpFields,
     ...listenerHttp2Fields,
     ...listenerHttp3Fields,
+    ...listenerGslbFields,
     ...listenerLimitFields,
     ...listenerFilterFields,
     ...listenerObservationFields,
@@ -413,6 +418,7 @@ export const ConfigurationDocument = Type.Object(
     ...documentDnsFields,
     ...documentTracingFields,
     ...documentFilterFields,
+    ...documentGslbFields,
     console: Type.Optional(ConsoleSettings),
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },

@@ -20,6 +20,7 @@ import { direct } from './forwarding/direct.ts'
 import { files } from './filters/files.ts'
 import { forecast } from './balancing/forecast.ts'
 import { geo } from './filters/geo.ts'
+import { gslb } from './gslb/gslb.ts'
 import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quicAddon.ts'
 import { quicSteering } from './protocols/quicSteering.ts'
@@ -35,6 +36,7 @@ import { nginx } from './nginx.ts'
 import { node } from './node.ts'
 import { proxy } from './proxy.ts'
 import { rules } from './rules.ts'
+import { sites } from './gslb/sites.ts'
 import { updates } from './updates.ts'
 import { users } from './users.ts'
 import { vipCheck } from './forwarding/vipCheck.ts'
@@ -62,6 +64,7 @@ export const serverKo = {
   node,
   proxy,
   rules,
+  sites,
   updates,
   users,
   vipCheck,
@@ -74,6 +77,7 @@ export const serverKo = {
   files,
   forecast,
   geo,
+  gslb,
   http3,
   quicAddon,
   quicSteering,
