@@ -5,6 +5,7 @@ export const gslbMessages = defineMessages('gslb', {
   expectedName: 'a DNS name such as www, www.example.com, *.example.com or @',
   expectedFullName: 'a full DNS name such as www.example.com',
   invalidParameter: 'The parameter `{{field}}` is not valid.',
+  notTestable: 'A dns listener takes no test request. Use `haechi gslb resolve`.',
   site: 'site',
   namedSite: 'site {{name}}',
   namedZone: 'zone {{name}}',

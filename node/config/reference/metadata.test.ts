@@ -32,6 +32,7 @@ test('appliesTo names listener protocols or health check types', (t) => {
   const selectors: Readonly<Record<string, string>> = {
     '/listeners/[]': '/listeners/[]/protocol',
     '/pools/[]/healthCheck': '/pools/[]/healthCheck/type',
+    '/gslb/zones/[]/names/[]/healthCheck': '/gslb/zones/[]/names/[]/healthCheck/type',
   }
   for (const { path, schema } of fields) {
     const selector = fields.find((field) => field.path === selectors[path.slice(0, path.lastIndexOf('/'))])

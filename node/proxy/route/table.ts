@@ -182,6 +182,7 @@ export function compileTable(
       port: listener.port,
       portEnd: listener.portEnd ?? listener.port,
       vip: listener.vip !== undefined,
+      // Workers never get a `dns` listener. For a route test it has no routes, like a tcp listener.
       protocol: listener.protocol === 'https' ? 'http' : listener.protocol === 'dns' ? 'tcp' : listener.protocol,
       tls: listenerTlsOf(listener, document),
       routes: listener.routes.map((route) => routePlanOf(route, slots.route(listener.name, route.name), poolIndex)),

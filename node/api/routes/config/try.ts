@@ -9,6 +9,7 @@ import { networkInterfaces } from 'node:os'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
 import { coded, messageAt } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { parseHostPort } from '../../../../consensus/transport/address.ts'
@@ -179,7 +180,8 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       if (listener === undefined || address === undefined)
         return problem(reply, 'not-found', apiMessages.noListener({ name: JSON.stringify(name) }))
       if (listener.protocol === 'udp' || listener.protocol === 'dns') {
-        return problem(reply, 'invalid-request', apiMessages.udpNotTestable(), {
+        const detail = listener.protocol === 'udp' ? apiMessages.udpNotTestable() : gslbMessages.notTestable()
+        return problem(reply, 'invalid-request', detail, {
           problems: [fieldProblem('/listener', apiMessages.hasProtocol({ protocol: listener.protocol }))],
         })
       }

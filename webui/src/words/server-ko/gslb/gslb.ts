@@ -6,6 +6,7 @@ export const gslb: Translation<typeof gslbMessages> = {
   expectedName: 'www, www.example.com, *.example.com, @ 같은 DNS 이름',
   expectedFullName: 'www.example.com 같은 전체 DNS 이름',
   invalidParameter: '`{{field}}` 매개변수가 올바르지 않습니다.',
+  notTestable: 'dns 리스너에는 테스트 요청을 보낼 수 없습니다. `haechi gslb resolve`를 사용하세요.',
   site: '사이트',
   namedSite: '사이트 {{name}}',
   namedZone: '영역 {{name}}',
