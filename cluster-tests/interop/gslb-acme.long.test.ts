@@ -62,7 +62,7 @@ testWith('pebble')('DNS-01 uses the zones of the cluster, and the CLI drains its
     ),
   )
   await gets(dns.address)
-  const [listener] = (await read<ClusterOverview>('/cluster')).listeners
+  const [listener] = (await read<ClusterOverview>('/status')).listeners
   t.like(listener, { name: 'dns', protocol: 'dns' })
   t.deepEqual(listener!.problems, [])
 
