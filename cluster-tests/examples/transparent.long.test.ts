@@ -25,7 +25,9 @@ rootTest('transparent.yaml: members log the client, and a NAT download outlives 
   await addClients(lab)
   const logs = await Promise.all(members.map((member) => startMember(lab, member)))
   await lab.cluster.start({
-    document: parse(readFileSync(join(import.meta.dirname, '../../docs/examples/transparent.yaml'), 'utf8')) as unknown,
+    document: parse(
+      readFileSync(join(import.meta.dirname, '../../docs/examples', 'transparent.yaml'), 'utf8'),
+    ) as unknown,
   })
   const { holder } = await lab.waitHealthy(60_000)
   const [proxied, translated] = [`http://${lab.plan.vip}/`, `http://${lab.plan.vip}:9000/`]
