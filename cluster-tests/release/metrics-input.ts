@@ -28,6 +28,7 @@ const report = {
   listeners: [{ ...totals, name, errorsTotal: { [name]: 1 }, routing: {}, http2: {}, http3: { quicTotal: {} } }],
   members: [{ pool: name, member: name, ejectionsTotal: 1, weightFactor: 1 }],
   circuits: [{ pool: name }],
+  concurrencyLimits: [{ pool: name, shedTotal: { high: 1, normal: 1, low: 1 } }],
   bgp: { routers: [{ name }], announced: [] },
 } as unknown as NodeReport
 const heart = {

@@ -18,7 +18,7 @@ const probe = { code: 'test.probe', params: {}, text: 'probed' }
 function received({ vips = [], listeners = [], health = [], edgeProblems = [] }) {
   const members = health.map((one, at) => ({ pool: 'web', member: `m${at}`, active: 0, health: one }))
   const noProblems = { problems: none }
-  const proxy = { ...noProblems, absence: () => undefined, circuits: none }
+  const proxy = { ...noProblems, absence: () => undefined, circuits: none, concurrencyLimits: none }
   const report = buildReport({
     identity: { id: 'n1' },
     heart: { vips, consensus: { role: 'follower', peers: [] } },

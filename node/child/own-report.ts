@@ -111,6 +111,7 @@ export function buildReport(sources: Sources): NodeReport {
     listeners,
     members: withProbeResults(members, plane.health.snapshot()),
     circuits: proxy.circuits(),
+    concurrencyLimits: proxy.concurrencyLimits(),
     ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),
     latencies: monitoring.latencies.take(pools, performance.now()),
     services: monitoring.services.take(proxy.listenerTraffic(), pools, performance.now()),

@@ -342,6 +342,18 @@ test('status says what members have of their weights, and which circuits are ope
   t.regex(out, /^The circuit of pool web is open: its requests get 503\.$/m)
 })
 
+test('status shows the concurrency limit of a pool', async (t) => {
+  const { haechi, file, node } = t.context
+  file('c.yaml', good)
+  await haechi('config apply -f c.yaml --yes')
+  const shedTotal = { high: 0, normal: 2, low: 70 }
+  node.concurrencyLimits = [{ pool: 'web', limiting: true, limit: 40, inFlight: 39, baselineMs: 12, shedTotal }]
+  t.regex(
+    (await haechi('status')).out,
+    /^Concurrency limit of pool web: 40, 39 in flight; shed 0 high, 2 normal, 70 low\.$/m,
+  )
+})
+
 test('status lists gRPC calls by status, once there are any', async (t) => {
   const { haechi, file, node } = t.context
   file('c.yaml', good)

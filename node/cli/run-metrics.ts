@@ -84,6 +84,7 @@ function metricsOf({ nodeId, proxy, state }: MetricsServerOptions, problems: rea
       listeners: proxy.listeners(),
       members: proxy.members(),
       circuits: proxy.circuits(),
+      concurrencyLimits: proxy.concurrencyLimits(),
       ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),
       vips: [],
     },

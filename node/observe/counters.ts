@@ -161,6 +161,21 @@ export interface PoolCircuit {
   readonly state: (typeof circuitStates)[number]
 }
 
+export const concurrencyFields = {
+  /** The pool is or was lately overloaded. Otherwise `limit` is the configured maximum. */
+  limiting: Type.Boolean(),
+  limit: Type.Number(),
+  /** Requests that wait for a response head now. */
+  inFlight: Type.Number(),
+  /** The estimated latency without queueing; 0: not known yet. */
+  baselineMs: Type.Number(),
+  /** Requests that got `concurrency-limit`, by route priority. */
+  shedTotal: Type.Object({ high: Type.Number(), normal: Type.Number(), low: Type.Number() }),
+}
+/** The adaptive concurrency limit of a pool on one node. */
+export const ConcurrencyCounters = Type.Object({ pool: Type.String(), ...concurrencyFields })
+export type ConcurrencyCounters = Shape<typeof ConcurrencyCounters>
+
 /** How the proxy's workers do their network I/O. */
 export const TransportReport = Type.Object({
   /** `mixed`: only some workers fell back to `net`. */

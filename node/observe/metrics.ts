@@ -8,7 +8,7 @@ import type { HeartStatus } from '../ipc/link.ts'
 import type { ClusterSessionCounters } from '../sessions/cluster.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import type { TrafficReport } from './traffic.ts'
-import type { ListenerCounters, MemberCounters, PoolCircuit } from './counters.ts'
+import type { ConcurrencyCounters, ListenerCounters, MemberCounters, PoolCircuit } from './counters.ts'
 
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8'
 
@@ -94,6 +94,7 @@ export function metricsText(input: MetricsInput): string {
   listenerMetrics(page, report.listeners)
   memberMetrics(page, report.members)
   circuitMetrics(page, report.circuits ?? [])
+  concurrencyMetrics(page, report.concurrencyLimits ?? [])
   if (discovery !== undefined) discoveryMetrics(page, discovery)
   if (traffic !== undefined) trafficMetrics(page, traffic)
   page.gauge(
@@ -423,6 +424,33 @@ function circuitMetrics(page: Page, circuits: readonly PoolCircuit[]): void {
     '1 for the state that the circuit breaker of the pool is in, 0 for the others.',
     circuits.flatMap(({ pool, state: now }) =>
       circuitStates.map((state): Sample => [{ pool, state }, now === state ? 1 : 0]),
+    ),
+  )
+}
+
+function concurrencyMetrics(page: Page, limits: readonly ConcurrencyCounters[]): void {
+  const each = (value: (limit: ConcurrencyCounters) => number): Sample[] =>
+    limits.map((limit) => [{ pool: limit.pool }, value(limit)])
+  page.gauge(
+    'haechi_pool_concurrency_limit',
+    'The adaptive concurrency limit of the pool.',
+    each(({ limit }) => limit),
+  )
+  page.gauge(
+    'haechi_pool_concurrency_in_flight',
+    'Requests that count against the concurrency limit of the pool.',
+    each(({ inFlight }) => inFlight),
+  )
+  page.gauge(
+    'haechi_pool_concurrency_baseline_seconds',
+    'Estimated latency of the pool without queueing.',
+    each(({ baselineMs }) => baselineMs / 1000),
+  )
+  page.counter(
+    'haechi_pool_shed_requests_total',
+    'Requests that the concurrency limit of the pool rejected, by route priority.',
+    limits.flatMap(({ pool, shedTotal }) =>
+      Object.entries(shedTotal).map(([priority, count]): Sample => [{ pool, priority }, count]),
     ),
   )
 }

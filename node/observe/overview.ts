@@ -23,7 +23,7 @@ import type {
 import { maxCodedLength, type NodeReport } from './report.ts'
 import type { ConfigurationDocument, Listener, Member, Pool } from '../config/schema/document.ts'
 import type { HeartStatus } from '../ipc/link.ts'
-import type { ListenerCounters, MemberCounters, MemberHealth } from './counters.ts'
+import type { ConcurrencyCounters, ListenerCounters, MemberCounters, MemberHealth } from './counters.ts'
 import { Rates } from './rates.ts'
 import { mergedLatencies, serviceKey, serviceView, type ServiceKind } from './services.ts'
 
@@ -308,6 +308,11 @@ function poolViews(pools: readonly Pool[], reports: readonly NodeReport[], rates
     (report) => report.circuits ?? [],
     (circuit) => circuit.pool,
   )
+  const limits = index(
+    reports,
+    (report) => report.concurrencyLimits ?? [],
+    (limit) => limit.pool,
+  )
   const latencies = index(
     reports,
     (report) => report.latencies ?? [],
@@ -325,10 +330,17 @@ function poolViews(pools: readonly Pool[], reports: readonly NodeReport[], rates
       active: members.reduce((sum, member) => sum + member.active, 0),
       up: members.filter((member) => member.health === 'up').length,
       circuit: circuits.get(pool.name)?.[0]?.item.state ?? 'none',
+      ...limitView(limits.get(pool.name)?.[0]?.item),
       latency: latency === undefined ? null : { p50Ms: latency.p50Ms, p90Ms: latency.p90Ms, p99Ms: latency.p99Ms },
       members,
     }
   })
+}
+
+function limitView(counters: ConcurrencyCounters | undefined): Pick<PoolView, 'concurrencyLimit'> {
+  if (counters === undefined) return {}
+  const { pool: _pool, ...concurrencyLimit } = counters
+  return { concurrencyLimit }
 }
 
 function memberView(pool: Pool, member: Member, counters: readonly Found<MemberCounters>[], rates: Rates): MemberView {

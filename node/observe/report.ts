@@ -1,7 +1,14 @@
 /** The status report that each node gossips to the others. Features fill in their parts of it. */
 import { Type } from 'typebox'
 import { conditions, severities } from './conditions.ts'
-import { circuitStates, ListenerCounters, MemberCounters, ServiceCounters, TransportReport } from './counters.ts'
+import {
+  circuitStates,
+  ConcurrencyCounters,
+  ListenerCounters,
+  MemberCounters,
+  ServiceCounters,
+  TransportReport,
+} from './counters.ts'
 import { CodedMessage, EpochMs, List, Nullable, OneOf, type Shape } from './schema-kit.ts'
 
 /** Longer lists of problems are reported as English text only. Characters. */
@@ -145,6 +152,8 @@ export const NodeReport = Type.Object({
   services: Type.Optional(List(ServiceCounters)),
   /** For pools that have a circuit breaker. Absent from older versions. */
   circuits: Type.Optional(List(Type.Object({ pool: Type.String(), state: OneOf(circuitStates) }))),
+  /** For pools that have a concurrency limit. Absent from older versions. */
+  concurrencyLimits: Type.Optional(List(ConcurrencyCounters)),
   /** For pools with requests in the last 30 seconds. Absent from older versions. */
   latencies: Type.Optional(List(Type.Object({ pool: Type.String(), ...latencyFields }))),
   /** Absent from witnesses and older versions. */

@@ -1,6 +1,6 @@
 /** Schemas of the cluster overview, the history and log lines. */
 import { Type } from 'typebox'
-import { circuitStates, MemberHealth } from './counters.ts'
+import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 
 import { latencyFields, NodeReport } from './report.ts'
 import { CodedMessage, CodedMessages, EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from './schema-kit.ts'
@@ -242,6 +242,8 @@ export const PoolView = Type.Object({
   up: Type.Integer(),
   /** State on the node that takes the traffic; `none`: no circuit breaker, or unknown. */
   circuit: OneOf([...circuitStates, 'none']),
+  /** On the node that takes the traffic. Absent: the pool has no concurrency limit, or it is unknown. */
+  concurrencyLimit: Type.Optional(Type.Object(concurrencyFields)),
   /** Time to first byte over the last 30 seconds on the node that takes the traffic; null without responses. */
   latency: Nullable(Type.Object(latencyFields)),
   service: Type.Optional(ServiceView),

@@ -14,7 +14,7 @@ import type { ConfigurationDocument, Member, Pool } from '../../config/schema/do
 import type { HeartStatus } from '../../ipc/link.ts'
 import { History } from '../../observe/history.ts'
 import { metricsText } from '../../observe/metrics.ts'
-import type { PoolCircuit } from '../../observe/counters.ts'
+import type { ConcurrencyCounters, PoolCircuit } from '../../observe/counters.ts'
 import { buildOverview, Rates } from '../../observe/overview.ts'
 import { ClusterRequests } from '../../observe/requests/cluster.ts'
 import { Peers } from '../../edge/core/peers.ts'
@@ -79,6 +79,7 @@ export class TestNode implements NodeContext {
   grpcResponsesTotal: Record<string, number> = {}
   http3: NodeReport['listeners'][number]['http3']
   circuits: PoolCircuit[] = []
+  concurrencyLimits: ConcurrencyCounters[] = []
   transport: NonNullable<NodeReport['transport']> = { name: 'io_uring' }
   /** When set, every submission is refused with it. */
   refusal: { readonly code: ProposeErrorCode; readonly retrySafe: boolean } | undefined
@@ -267,6 +268,7 @@ export class TestNode implements NodeContext {
         })),
       ),
       circuits: this.circuits,
+      concurrencyLimits: this.concurrencyLimits,
       transport: this.transport,
       ...(this.appliance === undefined ? {} : { appliance: this.appliance }),
       heartPid: 4242,

@@ -5,6 +5,7 @@ import type { ProblemList } from '../schema/complete.ts'
 import { limitsOfLimits, type RateLimit } from '../schema/limits.ts'
 import type { HeaderEdits } from '../schema/route.ts'
 import type { ConfigurationDocument, Listener } from '../schema/document.ts'
+import { checkConcurrencyLimits } from './balancing/concurrency-limit.ts'
 import { proxyRequestHeaders } from './route.ts'
 import { unknownName } from './wording.ts'
 
@@ -30,6 +31,7 @@ const layer4: ReadonlySet<string> = new Set(['tcp', 'udp', 'tls-passthrough'])
 export function checkLimits(document: ConfigurationDocument, out: ProblemList): void {
   checkAccessLists(document, out)
   checkQueues(document, out)
+  checkConcurrencyLimits(document, out)
   let rateLimits = 0
   for (const [index, listener] of document.listeners.entries()) {
     const field = `/listeners/${index}`

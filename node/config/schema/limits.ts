@@ -4,6 +4,7 @@
  * were stored before stay the same, to the byte.
  */
 import Type, { type Static } from 'typebox'
+import { poolConcurrencyFields } from './balancing/concurrency-limit.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 import { annotated, closed, Duration, managedFields, Name, prefixPattern } from './base/parts.ts'
@@ -134,7 +135,7 @@ export const routeLimitFields = {
   priority: Type.Optional(
     Type.Union([Type.Literal('high'), Type.Literal('normal'), Type.Literal('low')], {
       description:
-        'Priority in the pool’s queue. Requests of equal priority are served in order of arrival. Left out: normal.',
+        'Priority in the pool’s queue and under its `concurrencyLimit`, which sheds the lowest priority first. Queued requests of equal priority are served in order of arrival. Left out: normal.',
     }),
   ),
 }
@@ -148,6 +149,7 @@ export const poolLimitFields = {
     }),
   ),
   queue: Type.Optional(Queue),
+  ...poolConcurrencyFields,
 }
 export const documentLimitFields = {
   accessLists: Type.Optional(

@@ -10,6 +10,7 @@ import { coded, messageAt, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Member } from '../../config/schema/document.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import type {
+  ConcurrencyCounters,
   ListenerCounters,
   MemberCounters,
   MemberHealth,
@@ -19,6 +20,7 @@ import type {
 import { AccessLog } from '../../observe/access-log.ts'
 import { AbsentWorkers } from './absent-workers.ts'
 import { ServiceChannels } from './channels.ts'
+import { ConcurrencyLimits } from './concurrency-limits.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
 import { withHashSeeds } from './hash-seeds.ts'
@@ -108,6 +110,7 @@ class Manager implements Proxy {
   readonly #accessLog: AccessLog
   readonly #sessions: KeptSessions
   readonly #traceExport: TraceExport
+  readonly #concurrencyLimits: ConcurrencyLimits
   readonly #threads: Thread[] = []
   readonly #crashesMs: number[] = []
   readonly #descriptorAlarm: DescriptorAlarm
@@ -151,6 +154,7 @@ class Manager implements Proxy {
     this.#shared = shared
     this.#sessions = new KeptSessions(options, shared, this.#buffers.workers)
     this.#traceExport = new TraceExport(options, workers)
+    this.#concurrencyLimits = new ConcurrencyLimits(workers)
     this.#dynamicWeights = new DynamicWeights(shared)
     this.#descriptorAlarm = new DescriptorAlarm(this.#buffers.descriptorLimits)
     this.#absent = new AbsentWorkers(this.#buffers.workers)
@@ -286,6 +290,7 @@ class Manager implements Proxy {
   #exited(thread: Thread, code: number): void {
     thread.dead = true
     this.#shared.giveBack(thread.index)
+    this.#concurrencyLimits.workerEnded(thread.index)
     this.#http3.record(thread.index, [])
     this.channels.workerEnded(thread.index)
     for (const done of thread.waiting.values()) done([])
@@ -354,6 +359,7 @@ class Manager implements Proxy {
     this.#table = compileTable(revision, document, this.#slots, this.#filterMemory)
     this.#document = document
     this.#table = this.#traceExport.configure(document.tracing, this.#table)
+    this.#table = this.#concurrencyLimits.configure(document, this.#table)
     this.#slots.settle()
     this.#options.onDocument?.(document)
     this.#configureSessions()
@@ -574,6 +580,10 @@ class Manager implements Proxy {
     })
   }
 
+  concurrencyLimits(): readonly ConcurrencyCounters[] {
+    return this.#concurrencyLimits.counters()
+  }
+
   /** Clients and connections to members that there was no descriptor for. */
   #refusedForDescriptors(): number {
     const field = ListenerField.errors + errorCodes.indexOf('descriptor-limit')
@@ -614,6 +624,7 @@ class Manager implements Proxy {
     this.#sessions.stop()
     clearInterval(this.#look)
     await this.#working
+    this.#concurrencyLimits.stop()
     await Promise.all(
       this.#threads.map(
         ({ worker, dead }) =>

@@ -6,6 +6,7 @@ import type { Coded, Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import type {
+  ConcurrencyCounters,
   ListenerCounters,
   MemberCounters,
   MemberHealth,
@@ -109,6 +110,8 @@ export interface Proxy {
   members(): readonly MemberCounters[]
   /** The circuit breakers of the pools that have one. */
   circuits(): readonly PoolCircuit[]
+  /** The adaptive concurrency limits of the pools that have one. */
+  concurrencyLimits(): readonly ConcurrencyCounters[]
   /**
    * The VIPs go to another node in a moment: connections to them on which nothing goes on are closed, the others after the answer that
    * they wait for. Resolves when all have it, or after `limitMs`. Clients that come later are served as ever. `addresses`: those of the VIPs that

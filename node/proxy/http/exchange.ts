@@ -6,7 +6,9 @@ import { performance } from 'node:perf_hooks'
 import type { RequestNote } from '../../observe/access-line.ts'
 import { statusClass } from '../../observe/traffic.ts'
 import { Attempts, type QueueOwner } from '../pool/attempts.ts'
+import { Permit } from '../pool/limit/permit.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
+import { Priority } from '../route/filter-plan.ts'
 import { refusedPath } from '../route/matcher.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import type { SourceKey } from '../runtime/admission.ts'
@@ -114,6 +116,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #responseSink: BodyStream | undefined
   #collected: CollectedBody | undefined
   #serving: Serving | undefined
+  /** Made for the first request to a pool with a concurrency limit. */
+  #permit: Permit | undefined
   /** The body filters have passed the end of the response on. */
   #delivered = false
   #readsAhead = false
@@ -273,6 +277,9 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     attempts.begin(pool, action)
     const { layer4, slot } = this.#listener.plan
     if (layer4.transparent) attempts.useSource(client.connection.remoteAddress, slot)
+    const { limiter } = pool
+    if (limiter !== undefined && !(this.#permit ??= new Permit()).acquire(limiter, action.priority ?? Priority.normal))
+      return this.fail('concurrency-limit')
     const refusal = attempts.admit()
     if (refusal !== '') return this.fail(refusal)
     attempts.identifyRequest(head, client.address)
@@ -535,6 +542,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     )
       return
     attempts.accepted(outcome)
+    this.#permit?.responded(outcome)
     if (status === 401 && client.needsHttp1?.(head) === true) return this.fail('http1-required')
     if (action.filters.replaceResponse.length > 0 && status !== 101 && this.#replaceResponse(head, last)) return
     this.grpcStatus = grpcStatus
@@ -759,6 +767,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   fail(code: ErrorCode): void {
     // The whole response has been written, and must not be lost to a reset.
     if (this.awaitsRequest) return this.#drop(code)
+    this.#permit?.ended(code)
     const reply =
       this.status === 0 ? (this.pool?.health.replyFor(code) ?? this.#listener.errorPages.responseFor(code)) : undefined
     if (reply !== undefined) {
@@ -788,6 +797,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #finish(code: ErrorCode | ''): void {
     if (!this.#open) return
     this.#open = false
+    this.#permit?.ended(code)
     if (this.isGrpc && (this.grpcStatus < 0 || code !== '')) this.grpcStatus = grpcStatusOf(code, this.status)
     this.phase = Phase.none
     this.responsePaused = false
@@ -821,6 +831,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   expire(nowMs: number): boolean {
     const { shared } = this.#runtime
     const { attempts } = this
+    if (this.phase === Phase.awaited) this.#permit?.setUploading(!this.client.requestComplete)
     if (attempts.index >= 0 && shared.isCut(attempts.member.slot)) {
       this.client.lastExchange = true
       this.fail(shared.cutReason(attempts.member.slot))

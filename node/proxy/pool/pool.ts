@@ -17,6 +17,7 @@ import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
 import type { PoolPersistence } from './persistence.ts'
 import { PoolHealth } from './health.ts'
+import { Limiter } from './limit/limiter.ts'
 import { PoolQueue } from './queue.ts'
 import type { PoolPlan, RouteTable } from '../route/table.ts'
 import { Factor, type Shared } from '../shared/memory.ts'
@@ -46,6 +47,8 @@ export class PoolRuntime {
   persistence: PoolPersistence | undefined = undefined
   /** Where requests wait while all members are at their limits; undefined: they do not. */
   readonly queue: PoolQueue | undefined
+  /** The adaptive concurrency limit, for HTTP requests. */
+  readonly limiter: Limiter | undefined
   readonly #shared: Shared
   #version = -1
   /** Only of large pools: before this, changes wait. Monotonic milliseconds. */
@@ -77,6 +80,7 @@ export class PoolRuntime {
     const { members, loadFactor } = plan
     this.plan = plan
     this.#shared = shared
+    this.limiter = plan.limiter === undefined ? undefined : new Limiter(plan.limiter, shared.worker)
     this.queue = plan.queue === undefined ? undefined : new PoolQueue(plan.queue, plan.slot, shared)
     this.health = new PoolHealth(plan, shared)
     this.measures = plan.balance === 'least-response-time' || plan.dynamicWeights

@@ -93,6 +93,8 @@ export interface PoolPlan {
   /** Requests or connections to all members at once; 0: no limit. */
   readonly maxConnections: number
   readonly queue: QueuePlan | undefined
+  /** Memory of the adaptive concurrency limit, set by `../control/concurrency-limits.ts`. */
+  readonly limiter?: SharedArrayBuffer
   /** What keeps a client on one member; undefined: nothing. */
   readonly persistence: PersistencePlan | undefined
   readonly health: HealthPlan

@@ -125,6 +125,7 @@ export const errorCodes = [
   'waf-unavailable',
   'http3-protocol-error',
   'http3-limit',
+  'concurrency-limit',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {

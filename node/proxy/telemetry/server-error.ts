@@ -16,6 +16,7 @@ const serverCodes: ReadonlySet<ErrorCode> = new Set([
   'bad-member-response',
   'queue-full',
   'queue-timeout',
+  'concurrency-limit',
   'circuit-open',
   'maintenance',
   'route-timeout',

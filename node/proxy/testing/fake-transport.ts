@@ -9,6 +9,7 @@ import { Router } from '../http/router.ts'
 import { HttpClient } from '../http1/client.ts'
 import { Http2Client } from '../http2/client.ts'
 import { MemberPool } from '../listener/upstreams.ts'
+import { ConcurrencyLimits } from '../control/concurrency-limits.ts'
 import { KeptFilterMemory } from '../control/filter-memory.ts'
 import { poolsOf } from '../pool/pool.ts'
 import { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
@@ -127,12 +128,16 @@ export class FakeProxy {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
     let next = 0
-    const table = compileTable(
+    const compiled = compileTable(
       1,
       checked.document,
       { listener: () => 0, route: () => 0, pool: () => 0, member: () => next++ },
       new KeptFilterMemory(),
     )
+    const limits = new ConcurrencyLimits(1)
+    const table = limits.configure(checked.document, compiled)
+    // Tests set the limit themselves.
+    limits.stop()
     this.table = table
     // Only the rows that the table uses: the full set takes 100 MB, and randomized tests make thousands of fakes.
     const trafficSizes = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: next }

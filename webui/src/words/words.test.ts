@@ -4,6 +4,8 @@ import { acmeEn } from './catalogs/acme-en.ts'
 import { acmeKo } from './catalogs/acme-ko.ts'
 import { alarmsEn } from './catalogs/alarms-en.ts'
 import { alarmsKo } from './catalogs/alarms-ko.ts'
+import { concurrencyEn } from './catalogs/balancing/concurrency-en.ts'
+import { concurrencyKo } from './catalogs/balancing/concurrency-ko.ts'
 import { discoveryEn } from './catalogs/discovery-en.ts'
 import { discoveryKo } from './catalogs/discovery-ko.ts'
 import { edgeEn } from './catalogs/edge/edge-en.ts'
@@ -58,6 +60,7 @@ test('every text has the same values in both languages', (t) => {
   for (const [one, other] of [
     [acmeEn, acmeKo],
     [alarmsEn, alarmsKo],
+    [concurrencyEn, concurrencyKo],
     [en, ko],
     [discoveryEn, discoveryKo],
     [filterFormsEn, filterFormsKo],

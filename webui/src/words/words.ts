@@ -3,6 +3,7 @@ import i18next, { type PostProcessorModule, type Resource } from 'i18next'
 import { initReactI18next } from 'react-i18next'
 import type { acmeEn } from './catalogs/acme-en.ts'
 import type { alarmsEn } from './catalogs/alarms-en.ts'
+import type { concurrencyEn } from './catalogs/balancing/concurrency-en.ts'
 import type { discoveryEn } from './catalogs/discovery-en.ts'
 import type { edgeEn } from './catalogs/edge/edge-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
@@ -28,6 +29,7 @@ declare module 'i18next' {
     resources: {
       acme: typeof acmeEn
       alarms: typeof alarmsEn
+      concurrency: typeof concurrencyEn
       console: Words
       discovery: typeof discoveryEn
       filterForms: typeof filterFormsEn

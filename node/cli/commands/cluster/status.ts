@@ -207,6 +207,12 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   )
   if (names.length > 0)
     text += `\n${table(terminal, ['POOL', 'MEMBER', 'DNS NAME OR SOURCE', '>MEMBERS', 'STATE'], names)}`
+  for (const { name, concurrencyLimit } of overview.pools) {
+    if (concurrencyLimit === undefined) continue
+    const { limiting, limit, inFlight, shedTotal: shed } = concurrencyLimit
+    const line = `Concurrency limit of pool ${name}: ${limiting ? limit : 'not limiting'}, ${inFlight} in flight; shed ${shed.high} high, ${shed.normal} normal, ${shed.low} low.`
+    text += `\n${limiting ? paint(terminal, 'yellow', line) : line}\n`
+  }
   for (const { name, circuit } of overview.pools) {
     if (circuit === 'open')
       text += `\n${paint(terminal, 'red', `The circuit of pool ${name} is open: its requests get 503.`)}\n`

@@ -39,6 +39,7 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'queue-full': [503, 'Service Unavailable'],
   'descriptor-limit': [503, 'Service Unavailable'],
   'queue-timeout': [503, 'Service Unavailable'],
+  'concurrency-limit': [503, 'Service Unavailable'],
   'member-connect-timeout': [504, 'Gateway Timeout'],
   'member-timeout': [504, 'Gateway Timeout'],
   'route-timeout': [504, 'Gateway Timeout'],
@@ -89,7 +90,10 @@ export class ErrorPages {
   responseFor(code: ErrorCode): LocalReply | undefined {
     if (statuses[code] === undefined) return undefined
     let response = this.#byCode.get(code)
-    if (response === undefined) this.#byCode.set(code, (response = this.#prepare(code, '')))
+    if (response === undefined) {
+      response = this.#prepare(code, code === 'concurrency-limit' ? 'Retry-After: 1\r\n' : '')
+      this.#byCode.set(code, response)
+    }
     return response
   }
 

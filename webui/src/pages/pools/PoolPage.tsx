@@ -26,6 +26,7 @@ import {
 import { MemberActions } from '../../members/MemberActions.tsx'
 import { Health } from '../../overview/health.tsx'
 import { Traffic } from '../../overview/Traffic.tsx'
+import { ConcurrencyLimit } from './ConcurrencyLimit.tsx'
 import { DiscoveredMembers, NameState } from './Dns.tsx'
 import { MemberTry } from './MemberTry.tsx'
 import { BalanceFields, MemberShares } from './PoolBalancing.tsx'
@@ -112,6 +113,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
             </SimpleGrid>
           </Panel>
           <PoolQueue pool={pool} pointer={pointer} />
+          <ConcurrencyLimit pool={pool} pointer={pointer} />
           <PoolTlsPanel pool={pool} pointer={pointer} />
           <PoolPersistence pool={pool} pointer={pointer} />
         </div>

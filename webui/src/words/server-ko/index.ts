@@ -19,6 +19,7 @@ import { compression } from './filters/compression.ts'
 import { direct } from './forwarding/direct.ts'
 import { files } from './filters/files.ts'
 import { geo } from './filters/geo.ts'
+import { concurrency } from './balancing/concurrency.ts'
 import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quicAddon.ts'
 import { quicSteering } from './protocols/quicSteering.ts'
@@ -73,6 +74,7 @@ export const serverKo = {
   files,
   geo,
   http3,
+  concurrency,
   quicAddon,
   quicSteering,
   login,
