@@ -10,6 +10,7 @@ const names = ['http', 'http3', 'proxy', 'consensus', 'snapshot', 'sessions', 'f
 )
 const filterNames = readdirSync(`${folder}filters`).map((file) => file.replace(/\.ts$/, ''))
 names.push('direct-packets', ...filterNames)
+names.push('overload')
 const [name, ...rest] = process.argv.slice(2)
 
 if (name === undefined || !names.includes(name)) {
