@@ -46,6 +46,7 @@ interface Probe {
   bestSuccessesPerMs: number
   wasFailing: boolean
   /** Of the previous step. */
+  failureShare: number
   hadFallen: boolean
   hadCollapsed: boolean
 }
@@ -160,6 +161,7 @@ export class LimitLaw {
     this.#probe = {
       bestSuccessesPerMs: window.successesPerMs,
       wasFailing: this.#isFailing(window),
+      failureShare: window.failureShare,
       hadFallen: false,
       hadCollapsed: false,
     }
@@ -182,7 +184,10 @@ export class LimitLaw {
     const isClear = probe.hadFallen || window.successesPerMs < clearlyFallenThroughput * probe.bestSuccessesPerMs
     const isBelowCapacity = hasFallen && (isClear || window.latencyMs < surprisingRise * this.#baselineMs)
     probe.hadFallen = hasFallen
-    if (!isBelowCapacity && window.hasShed && this.#limit > minimum) {
+    // Throughput that is lost to more and more failures is no sign of an empty queue.
+    const isWorsening = window.failureShare > probe.failureShare + 2 * failureMargin
+    probe.failureShare = window.failureShare
+    if ((isWorsening || !isBelowCapacity) && window.hasShed && this.#limit > minimum) {
       this.#limit = this.#bounded(this.#limit * (hasFallen ? 0.8 : 0.6))
       return
     }
