@@ -1,6 +1,7 @@
 /**
- * `npm run bench -- overload [--seconds 20] [--load 2] [--balance round-robin] [--seed 1]`: goodput of a pool under overload,
- * with and without `concurrencyLimit: {}`. The overload begins with the proxy's first request, and the whole run counts.
+ * `npm run bench -- overload [--seconds 30] [--load 2] [--balance round-robin] [--seed 1] [--warm-up 3]`: goodput of a pool
+ * under overload, with and without `concurrencyLimit: {}`. After a warm-up at half the capacity the load jumps, and everything
+ * from that moment counts. With `--warm-up 0` the overload begins with the proxy's first request.
  */
 import { parseArgs } from 'node:util'
 import { TestProxy } from '../../node/proxy/testing/proxy.ts'
@@ -11,9 +12,10 @@ import { verdict } from './proxy/figures.ts'
 
 const { values } = parseArgs({
   options: {
-    seconds: { type: 'string', default: '20' },
+    seconds: { type: 'string', default: '30' },
     load: { type: 'string', default: '2' },
     balance: { type: 'string', default: 'round-robin' },
+    'warm-up': { type: 'string', default: '3' },
     seed: { type: 'string', default: '1' },
   },
 })
@@ -24,6 +26,13 @@ const deadlineMs = 1000
 const capacity = (pool.count * pool.concurrency * 1000) / meanCostMs
 const perSecond = Number(values.load) * capacity
 const arrivals = poissonArrivals({ seed: Number(values.seed), perSecond, seconds, meanCostMs, costs: similarCosts })
+const warmUp = poissonArrivals({
+  seed: 0,
+  perSecond: capacity / 2,
+  seconds: Number(values['warm-up']),
+  meanCostMs,
+  costs: similarCosts,
+})
 
 /** Of ten requests, one is high, three are normal and six are low. */
 const priorityOf = (index: number): string => (index % 10 < 1 ? 'high' : index % 10 < 4 ? 'normal' : 'low')
@@ -38,19 +47,23 @@ const routes = priorities.map((priority) => ({
 async function run(settings: object): Promise<Outcome[]> {
   const members = await startMembers(pool)
   const proxy = await TestProxy.start(2)
+  const limits: number[] = []
+  const timer = setInterval(() => limits.push(...proxy.proxy.concurrencyLimits().map(({ limit }) => limit)), 500)
   try {
     await proxy.apply(
       proxy.document(members.ports, { pool: { balance: values.balance, ...settings }, listener: { routes } }),
     )
+    const client = { host: '127.0.0.1', port: proxy.port, timeoutMs: deadlineMs }
+    await runOpenLoop({ ...client, arrivals: warmUp, startMs: performance.now() })
     return await runOpenLoop({
-      host: '127.0.0.1',
-      port: proxy.port,
+      ...client,
       arrivals,
       startMs: performance.now(),
-      timeoutMs: deadlineMs,
       headers: (index) => `X-Class: ${priorityOf(index)}\r\n`,
     })
   } finally {
+    clearInterval(timer)
+    if (limits.length > 0) console.log(`limit every 500 ms: ${limits.join(' ')}`)
     await proxy.stop()
     members.close()
   }
