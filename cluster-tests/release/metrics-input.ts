@@ -30,6 +30,7 @@ const report = {
     { pool: name, member: name, ejectionsTotal: 1, weightFactor: 1, latencyEstimateSeconds: 1, reportedUtilization: 1 },
   ],
   circuits: [{ pool: name }],
+  concurrencyLimits: [{ pool: name, shedTotal: { high: 1, normal: 1, low: 1 } }],
   bgp: { routers: [{ name }], announced: [] },
 } as unknown as NodeReport
 const heart = {

@@ -84,6 +84,7 @@ function metricsOf({ nodeId, proxy, edge, state }: MetricsServerOptions, problem
       listeners: [...proxy.listeners(), ...edge.services.gslb.listeners()],
       members: proxy.members(),
       circuits: proxy.circuits(),
+      concurrencyLimits: proxy.concurrencyLimits(),
       ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),
       vips: [],
     },

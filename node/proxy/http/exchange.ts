@@ -7,7 +7,9 @@ import type { RequestNote } from '../../observe/access-line.ts'
 import { statusClass } from '../../observe/traffic.ts'
 import { Attempts, type QueueOwner } from '../pool/attempts.ts'
 import { takeReportFromHead, takeReportFromTrailers } from '../pool/load-report-fields.ts'
+import { Permit } from '../pool/limit/permit.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
+import { Priority } from '../route/filter-plan.ts'
 import { refusedPath } from '../route/matcher.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import type { SourceKey } from '../runtime/admission.ts'
@@ -115,6 +117,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #responseSink: BodyStream | undefined
   #collected: CollectedBody | undefined
   #serving: Serving | undefined
+  /** Made for the first request to a pool with a concurrency limit. */
+  #permit: Permit | undefined
   /** The body filters have passed the end of the response on. */
   #delivered = false
   #readsAhead = false
@@ -274,6 +278,9 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     attempts.begin(pool, action)
     const { layer4, slot } = this.#listener.plan
     if (layer4.transparent) attempts.useSource(client.connection.remoteAddress, slot)
+    const { limiter } = pool
+    if (limiter !== undefined && !(this.#permit ??= new Permit()).acquire(limiter, action.priority ?? Priority.normal))
+      return this.fail('concurrency-limit')
     const refusal = attempts.admit()
     if (refusal !== '') return this.fail(refusal)
     attempts.identifyRequest(head, client.address)
@@ -537,6 +544,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     )
       return
     attempts.accepted(outcome)
+    this.#permit?.responded(outcome)
     if (status === 401 && client.needsHttp1?.(head) === true) return this.fail('http1-required')
     if (action.filters.replaceResponse.length > 0 && status !== 101 && this.#replaceResponse(head, last)) return
     this.grpcStatus = grpcStatus
@@ -763,6 +771,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   fail(code: ErrorCode): void {
     // The whole response has been written, and must not be lost to a reset.
     if (this.awaitsRequest) return this.#drop(code)
+    this.#permit?.ended(code)
     const reply =
       this.status === 0 ? (this.pool?.health.replyFor(code) ?? this.#listener.errorPages.responseFor(code)) : undefined
     if (reply !== undefined) {
@@ -792,6 +801,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #finish(code: ErrorCode | ''): void {
     if (!this.#open) return
     this.#open = false
+    this.#permit?.ended(code)
     if (this.isGrpc && (this.grpcStatus < 0 || code !== '')) this.grpcStatus = grpcStatusOf(code, this.status)
     this.phase = Phase.none
     this.responsePaused = false
@@ -825,6 +835,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   expire(nowMs: number): boolean {
     const { shared } = this.#runtime
     const { attempts } = this
+    if (this.phase === Phase.awaited) this.#permit?.setUploading(!this.client.requestComplete)
     if (attempts.index >= 0 && shared.isCut(attempts.member.slot)) {
       this.client.lastExchange = true
       this.fail(shared.cutReason(attempts.member.slot))

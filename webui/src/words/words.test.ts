@@ -4,6 +4,8 @@ import { acmeEn } from './catalogs/acme-en.ts'
 import { acmeKo } from './catalogs/acme-ko.ts'
 import { alarmsEn } from './catalogs/alarms-en.ts'
 import { alarmsKo } from './catalogs/alarms-ko.ts'
+import { concurrencyEn } from './catalogs/balancing/concurrency-en.ts'
+import { concurrencyKo } from './catalogs/balancing/concurrency-ko.ts'
 import { discoveryEn } from './catalogs/discovery-en.ts'
 import { discoveryKo } from './catalogs/discovery-ko.ts'
 import { edgeEn } from './catalogs/edge/edge-en.ts'
@@ -61,6 +63,7 @@ test('every text has the same values in both languages', (t) => {
     [acmeEn, acmeKo],
     [alarmsEn, alarmsKo],
     [forecastEn, forecastKo],
+    [concurrencyEn, concurrencyKo],
     [en, ko],
     [discoveryEn, discoveryKo],
     [filterFormsEn, filterFormsKo],

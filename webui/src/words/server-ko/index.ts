@@ -21,6 +21,7 @@ import { files } from './filters/files.ts'
 import { forecast } from './balancing/forecast.ts'
 import { geo } from './filters/geo.ts'
 import { gslb } from './gslb/gslb.ts'
+import { concurrency } from './balancing/concurrency.ts'
 import { http3 } from './protocols/http3.ts'
 import { quicAddon } from './protocols/quicAddon.ts'
 import { quicSteering } from './protocols/quicSteering.ts'
@@ -79,6 +80,7 @@ export const serverKo = {
   geo,
   gslb,
   http3,
+  concurrency,
   quicAddon,
   quicSteering,
   login,
