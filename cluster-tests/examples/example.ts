@@ -12,7 +12,7 @@ import {
 } from 'node:http'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { parseYaml } from '../../node/config/yaml/yaml.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
@@ -128,7 +128,7 @@ export async function startText(
 ): Promise<Example> {
   const directory = mkdtempSync(join(tmpdir(), 'haechi-document-'))
   t.teardown(() => rmSync(directory, { recursive: true, force: true }))
-  const file = join(directory, `${name}.yaml`)
+  const file = join(directory, `${basename(name)}.yaml`)
   let text = changed(original, options.changes ?? {})
   writeFileSync(file, text)
   const document = documentOf(name, text)
