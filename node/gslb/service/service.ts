@@ -4,7 +4,7 @@ import { gslbMessages } from '../../../messages/en/gslb/gslb.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import { openPassword } from '../../certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Gslb } from '../../config/schema/gslb/gslb.ts'
+import type { Gslb } from '../../config/schema/gslb.ts'
 import { same } from '../../config/values/same.ts'
 import type { EdgeContext, EdgeService } from '../../edge/core/context.ts'
 import type { ListenerCounters } from '../../observe/counters.ts'
@@ -73,8 +73,9 @@ export class GslbService implements EdgeService {
     this.#gslb = gslb
     this.#vips = vips
     this.#targets = gslb === undefined ? [] : targetsOf(gslb)
-    const secret = gslb?.secret && openPassword(gslb.secret, sealer, 'gslb-secret')
-    this.#problem = gslb?.secret !== undefined && secret === undefined ? gslbMessages.secretUnusable() : undefined
+    const sealed = [gslb?.secret, gslb?.previousSecret].filter((secret) => secret !== undefined)
+    const secrets = sealed.flatMap((secret) => openPassword(secret, sealer, 'gslb-secret') ?? [])
+    this.#problem = secrets.length < sealed.length ? gslbMessages.secretUnusable() : undefined
     this.#sites ??= new Sites({
       log,
       peers,
@@ -86,7 +87,7 @@ export class GslbService implements EdgeService {
       gslb && {
         site: gslb.site ?? '',
         sites: gslb.sites,
-        secrets: secret === undefined ? [] : [secret],
+        secrets,
         targets: this.#targets,
         vips: vips.map(({ address }) => address),
       },
@@ -97,17 +98,25 @@ export class GslbService implements EdgeService {
     this.#publish({ zones: gslb?.zones ?? [], counters })
   }
 
-  /** Opens and closes the `dns` listeners. Call it after `configure`, with all listeners of the document. */
-  async listen(document: ConfigurationDocument): Promise<void> {
+  /**
+   * Opens and closes the `dns` listeners. Call it after `configure`, with all listeners of the document.
+   * @param held the VIP addresses to listen on; undefined: all
+   */
+  async listen(document: ConfigurationDocument, held?: readonly string[]): Promise<void> {
     this.#document = document
     this.#sites?.refresh()
-    const listeners = dnsListenersOf(document)
+    const unheld = new Set(document.vips.map(({ address }) => address)).difference(new Set(held))
+    const listeners = dnsListenersOf(document).filter(({ address }) => held === undefined || !unheld.has(address))
     if (this.#server === undefined && listeners.length > 0) {
       const script = new URL('./dns-thread.ts', import.meta.url)
       this.#server = new DnsServer<ZoneState>({ script, log: this.#context.log })
       this.#server.update(this.#state)
     }
     await this.#server?.listen(listeners)
+  }
+
+  async setHeld(held: readonly string[]): Promise<void> {
+    if (this.#document !== undefined) await this.listen(this.#document, held)
   }
 
   /** Publishes this site's ACME challenges. Resolves when the reachable sites serve them too, or after a timeout. */
