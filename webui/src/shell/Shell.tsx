@@ -44,6 +44,7 @@ const Topology = lazy(async () => ({ default: (await import('../pages/monitoring
 const Drills = lazy(async () => ({ default: (await import('../pages/cluster/Drills.tsx')).Drills }))
 const Requests = lazy(async () => ({ default: (await import('../pages/requests/Requests.tsx')).Requests }))
 const EdgeFilters = lazy(async () => ({ default: (await import('../pages/edge/EdgeFilters.tsx')).EdgeFilters }))
+const GslbPage = lazy(async () => ({ default: (await import('../pages/gslb/GslbPage.tsx')).GslbPage }))
 const Logs = lazy(async () => ({ default: (await import('../pages/monitoring/Logs.tsx')).Logs }))
 const Updates = lazy(async () => ({ default: (await import('../pages/cluster/Updates.tsx')).Updates }))
 const BackupPage = lazy(async () => ({ default: (await import('../pages/configuration/Backup.tsx')).BackupPage }))
@@ -196,6 +197,7 @@ function Frame() {
               <Route path="/audit" component={Audit} />
               <Route path="/requests" component={Requests} />
               <Route path="/edge" component={EdgeFilters} />
+              <Route path="/gslb" component={GslbPage} />
               <Route path="/logs" component={Logs} />
               <Route path="/updates" component={Updates} />
               <Route path="/backup" component={BackupPage} />

@@ -32,6 +32,7 @@ export const pageTerms: Readonly<Record<string, string>> = {
   vips: `${kindTerms.vip} failover preempt bgp 페일오버 절체`,
   listeners: `${kindTerms.listener} ${kindTerms.route} acl redirect rate limit 리다이렉트 접근 제한`,
   pools: `${kindTerms.pool} ${kindTerms.member} drain disable enable maintenance health check weight 드레인 비활성화 활성화 점검 헬스 체크 가중치`,
+  gslb: 'gslb gtm global dns zones records sites 글로벌 존 레코드 사이트',
   certificates: kindTerms.certificate,
   configuration: 'configuration yaml import export haproxy nginx settings 구성 설정 가져오기 내보내기',
   revisions: 'revisions history rollback roll back undo diff 리비전 이력 롤백 되돌리기',

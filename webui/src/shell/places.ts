@@ -20,6 +20,7 @@ import {
   IconStack2,
   IconUsers,
   IconUsersGroup,
+  IconWorld,
 } from '@tabler/icons-react'
 
 export const places = [
@@ -34,6 +35,7 @@ export const places = [
   { href: '/vips', word: 'vips', icon: IconNetwork, group: 'configure' },
   { href: '/listeners', word: 'listeners', icon: IconArrowsSplit2, group: 'configure' },
   { href: '/pools', word: 'pools', icon: IconStack2, group: 'configure' },
+  { href: '/gslb', word: 'gslb', icon: IconWorld, group: 'configure' },
   { href: '/certificates', word: 'certificates', icon: IconCertificate, group: 'configure' },
   { href: '/configuration', word: 'configuration', icon: IconFileCode, group: 'configure' },
   { href: '/revisions', word: 'revisions', icon: IconHistory, group: 'configure' },

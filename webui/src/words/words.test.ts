@@ -13,6 +13,8 @@ import { filterFormsEn } from './catalogs/filter-forms/en.ts'
 import { filterFormsKo } from './catalogs/filter-forms/ko.ts'
 import { forwardingEn } from './catalogs/forwarding/en.ts'
 import { forwardingKo } from './catalogs/forwarding/ko.ts'
+import { gslbEn } from './catalogs/gslb/en.ts'
+import { gslbKo } from './catalogs/gslb/ko.ts'
 import { chooseParticles } from './particles.ts'
 import { ko } from './catalogs/ko.ts'
 import { quorumEn } from './catalogs/quorum-en.ts'
@@ -63,6 +65,7 @@ test('every text has the same values in both languages', (t) => {
     [filterFormsEn, filterFormsKo],
     [edgeEn, edgeKo],
     [forwardingEn, forwardingKo],
+    [gslbEn, gslbKo],
     [requestsEn, requestsKo],
     [setupEn, setupKo],
     [quorumEn, quorumKo],

@@ -8,6 +8,7 @@ import type { edgeEn } from './catalogs/edge/edge-en.ts'
 import type { Widen, Words } from './catalogs/en.ts'
 import type { filterFormsEn } from './catalogs/filter-forms/en.ts'
 import type { forwardingEn } from './catalogs/forwarding/en.ts'
+import type { gslbEn } from './catalogs/gslb/en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
 import type { nodesEn } from './catalogs/nodes-en.ts'
 import type { quorumEn } from './catalogs/quorum-en.ts'
@@ -38,6 +39,7 @@ declare module 'i18next' {
       quorum: Widen<typeof quorumEn>
       network: typeof networkEn
       forwarding: typeof forwardingEn
+      gslb: typeof gslbEn
       http2: typeof http2En
       tracing: typeof tracingEn
     }

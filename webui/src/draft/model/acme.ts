@@ -13,11 +13,18 @@ const referenceTo = { accounts: 'account', dnsProviders: 'dnsProvider' } as cons
 
 export const isWildcard = (host: string): boolean => host.startsWith('*.')
 
+/** Whether all hosts are in GSLB zones. Without a DNS provider, the dns listeners then publish the DNS-01 records. */
+export const areInOwnZones = (hosts: readonly string[], document: ConfigurationDocument | undefined): boolean =>
+  hosts.length > 0 &&
+  hosts.every((host) =>
+    document?.gslb?.zones.some(({ name }) => `.${host}`.endsWith(`.${name.toLowerCase().replace(/\.$/, '')}`)),
+  )
+
 /** The document has no `acme` while all its lists are empty. */
 const editAcme =
-  (change: (acme: Acme) => Acme): Change =>
+  (change: (acme: Acme, document: ConfigurationDocument) => Acme): Change =>
   (document) => {
-    const next = change(document.acme ?? withDefaults('/acme'))
+    const next = change(document.acme ?? withDefaults('/acme'), document)
     return withOptional(document, 'acme', Object.values(next).some((list) => list.length > 0) ? next : undefined)
   }
 
@@ -48,11 +55,13 @@ export const addAccount: Change = editAcme((acme) => {
 })
 
 /** DNS-01 certificates that relied on the only provider now name it. */
-export const addDnsProvider: Change = editAcme((acme) => {
+export const addDnsProvider: Change = editAcme((acme, document) => {
   const { dnsProviders } = acme
   const added = withDefaults('/acme/dnsProviders/[]', { name: freeName('dns', dnsProviders), secret: '' })
   const certificates = acme.certificates.map((one) =>
-    dnsProviders.length === 1 && (one.challenge === 'dns-01' || one.hosts.some(isWildcard))
+    dnsProviders.length === 1 &&
+    !areInOwnZones(one.hosts, document) &&
+    (one.challenge === 'dns-01' || one.hosts.some(isWildcard))
       ? { ...one, dnsProvider: one.dnsProvider ?? dnsProviders[0]!.name }
       : one,
   )

@@ -202,10 +202,13 @@ function checkRelations(document: ConfigurationDocument): Finding[] {
     else if (listener.vip === '') add(`${at}/vip`, 'required')
     else if (!vips.has(listener.vip)) add(`${at}/vip`, 'unknownVip', { value: listener.vip })
     integer(`${at}/portEnd`, listener.portEnd, listener.port, Math.min(65535, listener.port + 999))
-    // UDP and TCP have ports of their own.
-    const place = `${listener.protocol === 'udp' ? 'udp' : 'tcp'} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port}`
-    if (bound.has(place)) add(`${at}/port`, 'addressAndPortTaken')
-    bound.add(place)
+    // UDP and TCP have ports of their own. A dns listener takes both.
+    const transports = listener.protocol === 'dns' ? ['udp', 'tcp'] : [listener.protocol === 'udp' ? 'udp' : 'tcp']
+    for (const transport of transports) {
+      const place = `${transport} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port}`
+      if (bound.has(place)) add(`${at}/port`, 'addressAndPortTaken')
+      bound.add(place)
+    }
     poolReference(`${at}/pool`, listener.pool)
     if ((listener.protocol === 'tcp' || listener.protocol === 'udp') && listener.pool === undefined)
       add(`${at}/pool`, 'tcpNeedsPool')

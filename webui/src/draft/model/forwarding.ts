@@ -15,7 +15,8 @@ const defaults = newListener('')
 
 /** An unsupported field is still shown while it is set, so that the user sees its error and can remove it. */
 export function offers(listener: Listener, field: keyof Listener): boolean {
-  if (!unsupported[listener.forward ?? 'proxy'].includes(field)) return true
+  const hidden = listener.protocol === 'dns' ? proxyOnly : unsupported[listener.forward ?? 'proxy']
+  if (!hidden.some((name) => name === field)) return true
   return listener[field] !== 'off' && !sameValue(listener[field], defaults[field])
 }
 

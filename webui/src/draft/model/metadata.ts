@@ -69,9 +69,10 @@ export const appliesTo = (field: FieldMetadata | undefined, kind: string): boole
 
 /** Whether the listener or health check that contains the field at `pointer` uses it. True for all other fields. */
 export function appliesAt(document: ConfigurationDocument, pointer: string): boolean {
-  const [, list, index] = pointer.split('/')
+  const [, list, index, zone, , name] = pointer.split('/')
   const at = Number(index)
-  const kind = list === 'listeners' ? document.listeners[at]?.protocol : document.pools[at]?.healthCheck.type
+  const checked = list === 'gslb' ? document.gslb?.zones[Number(zone)]?.names[Number(name)] : document.pools[at]
+  const kind = list === 'listeners' ? document.listeners[at]?.protocol : checked?.healthCheck.type
   return appliesTo(metadataAt(pointer), kind ?? '')
 }
 

@@ -120,8 +120,24 @@ export const renameVip =
     vips: replace(d.vips, name, (v) => ({ ...v, name: next })),
     listeners: d.listeners.map((l) => (l.vip === name ? { ...l, vip: next } : l)),
   })
-export const renameListener = (name: string, next: string): Change =>
-  changeListener(name, (l) => ({ ...l, name: next }))
+/** The GSLB targets of this site follow. */
+export const renameListener =
+  (name: string, next: string): Change =>
+  (document) => {
+    const renamed = changeListener(name, (l) => ({ ...l, name: next }))(document)
+    const { gslb } = document
+    if (gslb === undefined) return renamed
+    const zones = gslb.zones.map((zone) => ({
+      ...zone,
+      names: zone.names.map((balanced) => ({
+        ...balanced,
+        targets: balanced.targets.map((one) =>
+          one.site === gslb.site && one.listener === name ? { ...one, listener: next } : one,
+        ),
+      })),
+    }))
+    return { ...renamed, gslb: { ...gslb, zones } }
+  }
 
 /** Names of the listeners that send traffic to the pool. */
 export const usersOfPool = (document: ConfigurationDocument, pool: string): string[] =>

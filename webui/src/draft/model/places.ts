@@ -28,6 +28,7 @@ export function placeOf(pointer: string, document: ConfigurationDocument | undef
   if (part === 'alarms' || keys[2] === 'alarms') return { label: names.join('/'), href: '/alarms' }
   if (part === 'acme') return { label: names.join('/'), href: '/certificates' }
   if (part === 'discovery') return { label: names.join('/'), href: '/pools' }
+  if (part === 'gslb') return { label: names.join('/'), href: '/gslb?view=settings' }
   if (part === 'console') return { label: names.join('/'), href: '/nodes' }
   if (part === 'provider') return { label: names.join('/'), href: '/users' }
   if (part === 'failover') return { label: names.join('/'), href: '/vips' }

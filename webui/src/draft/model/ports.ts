@@ -1,7 +1,7 @@
 /** The port that the console proposes for a listener, and when that port follows a change of the protocol. */
 import type { ConfigurationDocument, Listener } from '../../../../node/api/contract/types.ts'
 
-const usualPorts = { http: [80, 8080, 8081, 8082, 8083, 8090], https: [443, 8443, 8444, 8445] } as const
+const usualPorts = { http: [80, 8080, 8081, 8082, 8083, 8090], https: [443, 8443, 8444, 8445], dns: [53] } as const
 
 /** Where the port of a listener came from, by listener name. It lasts until the page is reloaded. */
 export const portOrigins = new Map<string, PortOrigin>()
@@ -35,7 +35,8 @@ export function portAfter(
   origin: PortOrigin | undefined,
 ): number {
   if (origin === 'typed' || listener.portEnd !== undefined || protocol === listener.protocol) return listener.port
-  if (protocol !== 'http' && protocol !== 'https') return listener.port
-  const moves = origin === 'proposed' || listener.port === (protocol === 'https' ? 80 : 443)
+  if (protocol !== 'http' && protocol !== 'https' && protocol !== 'dns') return listener.port
+  const standardPorts = protocol === 'dns' ? [80, 443] : [protocol === 'https' ? 80 : 443]
+  const moves = origin === 'proposed' || standardPorts.includes(listener.port)
   return moves ? proposedPort(document, listener, protocol) : listener.port
 }

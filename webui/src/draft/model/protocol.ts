@@ -14,6 +14,7 @@ const http: readonly Protocol[] = ['http', 'https']
 const path = '/listeners/[]'
 
 export function withProtocol(listener: Listener, protocol: Protocol): Listener {
+  if (protocol === 'dns') return asDnsListener(listener)
   const routes = routesFor(listener.routes, protocol)
   let next = onlyApplicable<Listener>(path, { ...listener, protocol, routes }, protocol)
   const seesRequests = http.includes(protocol)
@@ -25,6 +26,16 @@ export function withProtocol(listener: Listener, protocol: Protocol): Listener {
   if (next.tls?.clientAuth.forwardHeaders === true)
     return { ...next, tls: { ...next.tls, clientAuth: { ...next.tls.clientAuth, forwardHeaders: false } } }
   return next
+}
+
+/** A dns listener is no proxy, so it has only these fields. */
+const dnsFields = new Set(
+  'name vip address port protocol allow deny maxConnections maxConnectionsPerSource responsesPerSecond'.split(' '),
+)
+
+function asDnsListener(listener: Listener): Listener {
+  const kept = Object.entries(listener).filter(([field]) => dnsFields.has(field))
+  return { ...newListener(listener.name), ...Object.fromEntries(kept), protocol: 'dns' }
 }
 
 type RateLimit = NonNullable<Listener['rateLimit']>
@@ -63,7 +74,8 @@ export function lostFields(before: Listener, after: Listener): (keyof Listener)[
       if (field === 'routes' || field === 'requestHeadTimeout')
         return sameValue(before[field], after[field]) ? [] : field
       // `trustedSources` goes with `proxyProtocol`, and a setting that was off is no loss.
-      if (appliesTo(property, after.protocol) || field === 'trustedSources' || before[field] === 'off') return []
+      const remains = after.protocol === 'dns' ? dnsFields.has(field) : appliesTo(property, after.protocol)
+      if (remains || field === 'trustedSources' || before[field] === 'off') return []
       return sameValue(before[field], after[field]) ? [] : field
     })
 }

@@ -4,7 +4,7 @@ import { useCertificates } from '../../api/queries.ts'
 import { bindFields } from '../../draft/bind.ts'
 import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField, ListField, SwitchField, TextField, type Bound } from '../../draft/Fields.tsx'
-import { hostsIn, putAcmeItem, type Acme, type AcmeItem, type AcmeList } from '../../draft/model/acme.ts'
+import { areInOwnZones, hostsIn, putAcmeItem, type Acme, type AcmeItem, type AcmeList } from '../../draft/model/acme.ts'
 import { withOptional } from '../../draft/model/operations.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import type { acmeEn } from '../../words/catalogs/acme-en.ts'
@@ -133,6 +133,7 @@ const challenges = ['', 'http-01', 'tls-alpn-01', 'dns-01'] as const
 export function CertificateFields(props: ItemProps) {
   const { t, item, pointer, put, bind, texts } = useItem('certificates', props)
   const { accounts, dnsProviders } = props.acme
+  const { document } = useEditing()
   return (
     <>
       <TextField {...bind.trimmed('name')} {...texts('name')} hint={t('certificateNameHint')} />
@@ -153,7 +154,7 @@ export function CertificateFields(props: ItemProps) {
         {...bind.optional('dnsProvider')}
         {...texts('dnsProvider')}
         names={dnsProviders}
-        omitted={t('automatic')}
+        omitted={t(areInOwnZones(item.hosts, document) ? 'ownZones' : 'automatic')}
       />
       <SchemaField
         {...bind.field('keyType')}

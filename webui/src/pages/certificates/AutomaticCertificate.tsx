@@ -7,7 +7,7 @@ import { AddButton } from '../../display/Allowed.tsx'
 import { useMay } from '../../api/session.ts'
 import { Dialog, DialogActions, DialogForm } from '../../display/Dialog.tsx'
 import { useEditing } from '../../draft/document.tsx'
-import { addManagedCertificate, hostsIn, isCertificateHost, isWildcard } from '../../draft/model/acme.ts'
+import { addManagedCertificate, areInOwnZones, hostsIn, isCertificateHost, isWildcard } from '../../draft/model/acme.ts'
 import '../../words/acme.ts'
 
 const termsUrl = 'https://letsencrypt.org/repository/'
@@ -53,7 +53,9 @@ function RequestForm({ listener, close }: { readonly listener: string | undefine
     const bad = hosts.find((host) => !isCertificateHost(host))
     if (hosts.length === 0) return t('noHosts')
     if (bad !== undefined) return t('badHost', { host: bad })
-    return hosts.some(isWildcard) && dnsProviders.length === 0 ? t('wildcard') : undefined
+    return hosts.some(isWildcard) && dnsProviders.length === 0 && !areInOwnZones(hosts, document)
+      ? t('wildcard')
+      : undefined
   }
   const needsAccount = accounts.length === 0
   const errors = {

@@ -25,6 +25,7 @@ import { offers } from '../../draft/model/forwarding.ts'
 import { EdgeFilters, RouteFilterSummary } from './filters/Filters.tsx'
 import { DirectStatus } from './forwarding/DirectStatus.tsx'
 import { MemberSetup } from './forwarding/MemberSetup.tsx'
+import { DnsSettings } from './DnsSettings.tsx'
 import { GrpcCalls, ListenerHttp2 } from './Http2.tsx'
 import { Http3Status } from './Http3.tsx'
 import { ListenerForwarding } from './ListenerForwarding.tsx'
@@ -63,15 +64,27 @@ export function ListenerPage({ name }: { readonly name: string }) {
         const pointer = `/listeners/${index}`
         const set: ListenerPart['set'] = (field, change) =>
           edit(field === '' ? '' : `${pointer}/${field}`, changeListener(name, change))
+        // The key keeps the panel's state and focus when the protocol changes to or from dns.
+        const place = <Place key="place" listener={listener} pointer={pointer} set={set} document={document} />
+        if (listener.protocol === 'dns')
+          return (
+            <>
+              <Now name={name} isProxy={false} />
+              {place}
+              <DnsSettings listener={listener} pointer={pointer} set={set} />
+              <Limits listener={listener} pointer={pointer} set={set} />
+              <ListenerAccess listener={listener} pointer={pointer} set={set} />
+            </>
+          )
         return (
           <>
-            <Now name={name} />
+            <Now name={name} isProxy />
             <Http3Status name={name} />
             <DirectStatus name={name} />
             <Past name={name} />
             <Errors name={name} />
             <GrpcCalls name={name} />
-            <Place listener={listener} pointer={pointer} set={set} document={document} />
+            {place}
             {offers(listener, 'tls') && <ListenerTlsPanel listener={listener} pointer={pointer} set={set} />}
             {hasRoutes(listener) && <Routes listener={listener} pointer={pointer} set={set} document={document} />}
             {hasRoutes(listener) && <RouteTest key={listener.protocol} listener={listener} />}
@@ -124,7 +137,7 @@ export function ListenerPage({ name }: { readonly name: string }) {
   )
 }
 
-function Now({ name }: { readonly name: string }) {
+function Now({ name, isProxy }: { readonly name: string; readonly isProxy: boolean }) {
   const { t } = useTranslation()
   const format = useFormat()
   const live = useOverviewPart((overview) => overview.listeners.find((listener) => listener.name === name))
@@ -143,34 +156,38 @@ function Now({ name }: { readonly name: string }) {
             )}
           </dd>
         </div>
-        <div>
-          <dt>{t('column.connections')}</dt>
-          <dd>{format.count(live?.connections ?? 0)}</dd>
-        </div>
-        <div>
-          <dt>{t('column.requests')}</dt>
-          <dd>
-            <Rate value={live?.requestsPerSecond ?? 0} />
-          </dd>
-        </div>
-        <div>
-          <dt>{t('column.errors')}</dt>
-          <dd>
-            <ServerErrors of={live} />
-          </dd>
-        </div>
-        <div>
-          <dt>{t('column.in')}</dt>
-          <dd>
-            <Speed value={live?.bytesInPerSecond ?? 0} />
-          </dd>
-        </div>
-        <div>
-          <dt>{t('column.out')}</dt>
-          <dd>
-            <Speed value={live?.bytesOutPerSecond ?? 0} />
-          </dd>
-        </div>
+        {isProxy && (
+          <>
+            <div>
+              <dt>{t('column.connections')}</dt>
+              <dd>{format.count(live?.connections ?? 0)}</dd>
+            </div>
+            <div>
+              <dt>{t('column.requests')}</dt>
+              <dd>
+                <Rate value={live?.requestsPerSecond ?? 0} />
+              </dd>
+            </div>
+            <div>
+              <dt>{t('column.errors')}</dt>
+              <dd>
+                <ServerErrors of={live} />
+              </dd>
+            </div>
+            <div>
+              <dt>{t('column.in')}</dt>
+              <dd>
+                <Speed value={live?.bytesInPerSecond ?? 0} />
+              </dd>
+            </div>
+            <div>
+              <dt>{t('column.out')}</dt>
+              <dd>
+                <Speed value={live?.bytesOutPerSecond ?? 0} />
+              </dd>
+            </div>
+          </>
+        )}
       </dl>
     </Panel>
   )
@@ -223,6 +240,7 @@ const noPool = ''
 /** What a change of the protocol may take away, as the panels call it. */
 /** Labels of the fields that a change of protocol can remove. A field without one is shown by its name in the document. */
 const lostWords = {
+  pool: 'word.pool',
   headers: 'route.headerFields',
   normalizePath: 'route.normalizePath',
   redirectToHttps: 'route.toHttps',
@@ -317,7 +335,7 @@ function Place({ listener, pointer, set, document }: ListenerPart & { readonly d
           label={t('column.protocol')}
           hint={t(`protocol.${listener.protocol}Hint`)}
           value={listener.protocol}
-          choices={(['http', 'https', 'tcp', 'tls-passthrough', 'udp'] as const).map((value) => ({
+          choices={(['http', 'https', 'tcp', 'tls-passthrough', 'udp', 'dns'] as const).map((value) => ({
             value,
             label: value.toUpperCase(),
           }))}
@@ -349,27 +367,29 @@ function Place({ listener, pointer, set, document }: ListenerPart & { readonly d
           }}
           testId="listener-protocol"
         />
-        <ChoiceField
-          pointer={`${pointer}/pool`}
-          label={hasRoutes(listener) ? t('listener.defaultPool') : t('word.pool')}
-          hint={
-            isHttp(listener)
-              ? t('listener.defaultPoolHint')
-              : hasRoutes(listener)
-                ? t('listener.passthroughPoolHint')
-                : t('listener.tcpPoolHint')
-          }
-          value={listener.pool ?? noPool}
-          searchable
-          choices={hasRoutes(listener) ? [{ value: noPool, label: t('listener.noPool') }, ...pools] : pools}
-          onChange={(value) =>
-            set('pool', (old) => {
-              const { pool: _, ...rest } = old
-              return value === noPool ? rest : { ...rest, pool: value }
-            })
-          }
-          testId="listener-pool"
-        />
+        {listener.protocol !== 'dns' && (
+          <ChoiceField
+            pointer={`${pointer}/pool`}
+            label={hasRoutes(listener) ? t('listener.defaultPool') : t('word.pool')}
+            hint={
+              isHttp(listener)
+                ? t('listener.defaultPoolHint')
+                : hasRoutes(listener)
+                  ? t('listener.passthroughPoolHint')
+                  : t('listener.tcpPoolHint')
+            }
+            value={listener.pool ?? noPool}
+            searchable
+            choices={hasRoutes(listener) ? [{ value: noPool, label: t('listener.noPool') }, ...pools] : pools}
+            onChange={(value) =>
+              set('pool', (old) => {
+                const { pool: _, ...rest } = old
+                return value === noPool ? rest : { ...rest, pool: value }
+              })
+            }
+            testId="listener-pool"
+          />
+        )}
       </SimpleGrid>
       {hasNoTarget && isHttp(listener) && (
         <Text mt="sm" data-testid="listener-no-pool">
@@ -652,7 +672,7 @@ function Limits({ listener, pointer, set }: ListenerPart) {
         {(http || listener.proxyProtocol === 'accept') && duration('requestHeadTimeout')}
         {http && duration('clientKeepAlive')}
         {http && duration('clientIdleTimeout')}
-        {listener.protocol !== 'udp' && duration('tunnelTimeout')}
+        {listener.protocol !== 'udp' && listener.protocol !== 'dns' && duration('tunnelTimeout')}
         {offers(listener, 'maxConnections') && number('maxConnections')}
         {http && number('maxHeadBytes', t('unit.bytes'))}
         {http && number('maxHeaders')}

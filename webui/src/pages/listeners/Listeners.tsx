@@ -88,7 +88,11 @@ export function Listeners() {
             title: t('listener.target'),
             cell: (listener) => (
               <>
-                {listener.pool === undefined ? (
+                {listener.protocol === 'dns' ? (
+                  <Anchor component={Link} href="/gslb">
+                    {t('nav.gslb')}
+                  </Anchor>
+                ) : listener.pool === undefined ? (
                   <span className="h-dim">{t('listener.noPool')}</span>
                 ) : (
                   pool(listener.pool)
@@ -116,13 +120,14 @@ export function Listeners() {
             key: 'connections',
             title: t('column.connections'),
             numeric: true,
-            cell: (listener) => format.count(live.get(listener.name)?.connections ?? 0),
+            cell: ({ name, protocol }) => (protocol === 'dns' ? '–' : format.count(live.get(name)?.connections ?? 0)),
           },
           {
             key: 'requests',
             title: t('column.requests'),
             numeric: true,
-            cell: (listener) => <Rate value={live.get(listener.name)?.requestsPerSecond ?? 0} />,
+            cell: ({ name, protocol }) =>
+              protocol === 'dns' ? '–' : <Rate value={live.get(name)?.requestsPerSecond ?? 0} />,
           },
         ]
         return (

@@ -34,15 +34,17 @@ export function AlarmThresholds() {
   const { t } = useTranslation('alarms')
   const { document, mayEdit } = useEditing()
   const set = useSetThresholds()
-  const owners = (['pools', 'listeners'] as const).flatMap((kind) =>
-    (document?.[kind] ?? []).map(({ name, alarms }, at): Owner => ({
-      kind,
-      at,
-      label: t(kind, { name }),
-      pointer: `/${kind}/${at}/alarms`,
-      thresholds: alarms,
-    })),
-  )
+  const owners = (['pools', 'listeners'] as const)
+    .flatMap((kind) =>
+      (document?.[kind] ?? []).map(({ name, alarms }, at): Owner => ({
+        kind,
+        at,
+        label: t(kind, { name }),
+        pointer: `/${kind}/${at}/alarms`,
+        thresholds: alarms,
+      })),
+    )
+    .filter(({ kind, at }) => kind === 'pools' || document?.listeners[at]?.protocol !== 'dns')
   const unset = owners.filter(({ thresholds }) => thresholds === undefined)
   const { errorRatePercent, minRequests } = thresholdDefaults
   return (

@@ -1,5 +1,5 @@
 /** When a pool's members get traffic: the active check, what live traffic says, the circuit breaker, and what clients are told when none may. */
-import { useState } from 'react'
+import { useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Group, SimpleGrid } from '@mantine/core'
 import type { HealthCheck, Pool } from '../../../../node/api/contract/types.ts'
@@ -41,29 +41,54 @@ const newPassive = withDefaults('/pools/[]/passiveHealth')
 const newBreaker = withDefaults('/pools/[]/circuitBreaker')
 const newMaintenance = withDefaults('/pools/[]/maintenance')
 
-export function PoolCheck({ pool, pointer: poolPointer }: { readonly pool: Pool; readonly pointer: string }) {
-  const { t } = useTranslation()
+export function PoolCheck({ pool, pointer }: { readonly pool: Pool; readonly pointer: string }) {
   const { edit } = useEditing()
-  const probe = pool.healthCheck
-  const pointer = `${poolPointer}/healthCheck`
+  return (
+    <HealthCheckPanel
+      probe={pool.healthCheck}
+      pointer={`${pointer}/healthCheck`}
+      hasTls={pool.tls?.enabled === true}
+      change={(field, next) =>
+        edit(
+          field,
+          editPool(pool.name, (before) => ({ ...before, healthCheck: next(before.healthCheck) })),
+        )
+      }
+    >
+      <CheckPorts pool={pool} pointer={pointer} />
+    </HealthCheckPanel>
+  )
+}
+
+/** The form of an active health check, of a pool or of a balanced name. */
+export function HealthCheckPanel({
+  probe,
+  pointer,
+  hasTls,
+  note,
+  change,
+  children,
+}: {
+  readonly probe: HealthCheck
+  readonly pointer: string
+  /** Whether traffic to the checked servers uses TLS. */
+  readonly hasTls: boolean
+  readonly note?: string
+  readonly change: (field: string, next: (before: HealthCheck) => HealthCheck) => void
+  /** More fields, shown unless the check is off. */
+  readonly children?: ReactNode
+}) {
+  const { t } = useTranslation()
   const put = <K extends keyof HealthCheck>(field: K, value: HealthCheck[K] | undefined) =>
-    edit(
-      `${pointer}/${field}`,
-      editPool(pool.name, (before) => ({ ...before, healthCheck: withOptional(before.healthCheck, field, value) })),
-    )
-  const change = (field: string, next: (before: HealthCheck) => HealthCheck) =>
-    edit(
-      field,
-      editPool(pool.name, (before) => ({ ...before, healthCheck: next(before.healthCheck) })),
-    )
+    change(`${pointer}/${field}`, (before) => withOptional(before, field, value))
   const http = probe.type === 'http' || probe.type === 'https'
-  const tlsByDefault = probe.type === 'grpc' && pool.tls?.enabled === true
+  const tlsByDefault = probe.type === 'grpc' && hasTls
   const secure =
     probe.type === 'https' || probe.type === 'tls' || (probeUses(probe.type, 'tls') && (probe.tls ?? tlsByDefault))
   const bytes = probe.type === 'tcp' || probe.type === 'tls' || probe.type === 'udp'
   const bind = bindFields(pointer, probe, put)
   return (
-    <Panel title={t('pool.check')} testId="health-check">
+    <Panel title={t('pool.check')} note={note} testId="health-check">
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm" verticalSpacing="sm">
         <ChoiceField
           pointer={`${pointer}/type`}
@@ -72,13 +97,7 @@ export function PoolCheck({ pool, pointer: poolPointer }: { readonly pool: Pool;
           value={probe.type}
           choices={types.map((value) => ({ value, label: t(`probe.${value}`) }))}
           onChange={(value) =>
-            edit(
-              `${pointer}/type`,
-              editPool(pool.name, (before) => ({
-                ...before,
-                healthCheck: withProbeType(before.healthCheck, value as HealthCheck['type']),
-              })),
-            )
+            change(`${pointer}/type`, (before) => withProbeType(before, value as HealthCheck['type']))
           }
         />
         {http ? (
@@ -202,7 +221,7 @@ export function PoolCheck({ pool, pointer: poolPointer }: { readonly pool: Pool;
         </FoldingPart>
       )}
       {probeUses(probe.type, 'steps') && <CheckSteps check={probe} pointer={pointer} change={change} />}
-      {probe.type !== 'none' && <CheckPorts pool={pool} pointer={poolPointer} />}
+      {probe.type !== 'none' && children}
       {probe.type === 'none' && (
         <Group mt="sm">
           <Status kind="warn">{t('probe.noneWarning')}</Status>

@@ -20,7 +20,10 @@ export function AccessLogs() {
   const config = useConfig().data
   const { busy, failure, run } = useAction()
   // The kernel forwards the traffic of a NAT listener, so there is nothing to log.
-  const listeners = config?.document.listeners.filter(({ forward }) => forward !== 'nat' && forward !== 'direct') ?? []
+  const listeners =
+    config?.document.listeners.filter(
+      ({ forward, protocol }) => protocol !== 'dns' && forward !== 'nat' && forward !== 'direct',
+    ) ?? []
   if (config === undefined || listeners.length === 0) return null
   const title = (listener: Listener): string => t(isOn(listener) ? 'turnOffFor' : 'turnOnFor', { name: listener.name })
   const toggle = async (listener: Listener): Promise<void> => {

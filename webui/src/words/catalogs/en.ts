@@ -75,6 +75,7 @@ export const en = {
     topology: 'Topology',
     requests: 'Requests',
     edge: 'Edge filters',
+    gslb: 'GSLB',
     waf: 'WAF',
     cache: 'Cache',
     bans: 'Bans',
@@ -1219,6 +1220,7 @@ export const en = {
     tcpHint: 'Any TCP protocol, passed through.',
     'tls-passthroughHint': 'Routes by SNI without decrypting.',
     udpHint: 'Datagrams, one session per client.',
+    dnsHint: 'Serves the GSLB zones.',
     lost: 'Removed settings that {{protocol}} does not support: {{names}}. Undo restores them.',
   },
   tls: {

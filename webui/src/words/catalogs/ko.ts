@@ -69,6 +69,7 @@ export const ko: Translation = {
     topology: '토폴로지',
     requests: '요청',
     edge: '엣지 필터',
+    gslb: 'GSLB',
     waf: 'WAF',
     cache: '캐시',
     bans: '임시 차단',
@@ -1203,6 +1204,7 @@ export const ko: Translation = {
     tcpHint: '모든 TCP 프로토콜을 그대로 전달합니다.',
     'tls-passthroughHint': 'TLS를 열지 않고 요청된 이름에 따라 전달합니다.',
     udpHint: '데이터그램을 클라이언트별 세션으로 전달합니다.',
+    dnsHint: 'GSLB 존을 서비스합니다.',
     lost: '{{protocol}}에 없는 설정이라 제거했습니다: {{names}}. 실행 취소하면 되돌아옵니다.',
   },
   tls: {
