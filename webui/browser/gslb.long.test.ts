@@ -73,6 +73,7 @@ withBrowser('an administrator sets up a zone, tests what clients get, and drains
 
     await page.goto('/gslb')
     t.is(await resolveFor(page, '10.2.3.4'), 'www.gslb.example.com 30 A 127.32.76.2')
+    t.regex(await page.getByTestId('gslb-resolve').innerText(), /scope\s+\/16/)
     for (const [action, state] of [
       ['drain', 'drain'],
       ['resume', 'enabled'],

@@ -1,6 +1,7 @@
-/** The draft's sites, the name of this one, and their shared secret. */
+/** The draft's sites, the name of this one, and their shared secret. Only administrators change where reports go. */
 import { useTranslation } from 'react-i18next'
-import { SimpleGrid } from '@mantine/core'
+import { Button, SimpleGrid } from '@mantine/core'
+import { EditingFor, useEditing } from '../../draft/document.tsx'
 import { ChoiceField, ListField, NumberField, TextField } from '../../draft/Fields.tsx'
 import { addSite, putSite, removeSite, type Gslb, type Site } from '../../draft/model/gslb.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
@@ -18,13 +19,19 @@ export function SiteEditor(props: Edited<Gslb>) {
     {
       title: t('gslb:site.addresses'),
       cell: ({ bind, cell, value }) => (
-        <ListField {...cell} {...bind.field('addresses')} values={value.addresses} placeholder="192.0.2.11" />
+        <EditingFor role="administrator">
+          <ListField {...cell} {...bind.field('addresses')} values={value.addresses} placeholder="192.0.2.11" />
+        </EditingFor>
       ),
     },
     {
       title: t('gslb:site.port'),
       width: 120,
-      cell: ({ bind, cell }) => <NumberField {...cell} {...bind.field('port')} />,
+      cell: ({ bind, cell }) => (
+        <EditingFor role="administrator">
+          <NumberField {...cell} {...bind.field('port')} />
+        </EditingFor>
+      ),
     },
     {
       title: t('gslb:site.maxConnections'),
@@ -59,8 +66,6 @@ function LocalSite(props: Edited<Gslb>) {
   const { t } = useTranslation('gslb')
   const bind = bindEdited(props)
   const names = new Set(props.value.sites.map(({ name }) => name))
-  // The encrypted value stays out of the input, where typing would append to it.
-  const isStored = props.value.secret?.startsWith('sealed:') === true
   return (
     <SimpleGrid cols={{ base: 1, xs: 2, lg: 3 }} spacing="sm" p="sm">
       <ChoiceField
@@ -69,13 +74,34 @@ function LocalSite(props: Edited<Gslb>) {
         hint={t('site.localHint')}
         choices={[...names].map((value) => ({ value, label: value }))}
       />
+      <EditingFor role="administrator">
+        <Secret {...props} field="secret" />
+        <Secret {...props} field="previousSecret" />
+      </EditingFor>
+    </SimpleGrid>
+  )
+}
+
+function Secret({ field, ...props }: Edited<Gslb> & { readonly field: 'secret' | 'previousSecret' }) {
+  const { t } = useTranslation('gslb')
+  const { mayEdit } = useEditing()
+  const binding = bindEdited(props).optional(field)
+  // The encrypted value stays out of the input, where typing would append to it.
+  const isStored = binding.value.startsWith('sealed:')
+  return (
+    <div>
       <TextField
         secret
-        {...bind.optional('secret')}
+        {...binding}
         {...(isStored && { value: '', placeholder: t('site.secretStored') })}
-        label={t('site.secret')}
-        hint={t('site.secretHint')}
+        label={t(`site.${field}`)}
+        hint={t(`site.${field}Hint`)}
       />
-    </SimpleGrid>
+      {mayEdit && isStored && (
+        <Button variant="default" size="compact-xs" mt={4} onClick={() => binding.onChange('')}>
+          {t('site.removeSecret')}
+        </Button>
+      )}
+    </div>
   )
 }
