@@ -3568,6 +3568,108 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/pools/{pool}/forecast": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The load forecast of a pool, with its error and a recommended member count
+         * @description Covers the next 24 hours in steps of 15 minutes. With too little history, `forecast` is null and `detail` says how much is needed. Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    pool: string;
+                };
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            pool: string;
+                            /** @description The node whose history was used. */
+                            node: string;
+                            status: "ready" | "insufficient-history" | "no-recent-history";
+                            detail: string;
+                            detailCoded?: components["schemas"]["Message"];
+                            /** @description Length of the recorded history, without gaps. */
+                            historyMs: number;
+                            requiredHistoryMs: number;
+                            forecast: {
+                                seasons: ("daily" | "weekly")[];
+                                /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
+                                fromEpochMs: number;
+                                stepMs: number;
+                                /** @description Requests per second in each step of the day before `fromEpochMs`; null is a gap. */
+                                recorded: (number | null)[];
+                                /** @description Mean requests per second in each step of the day after `fromEpochMs`. */
+                                expected: number[];
+                                /** @description Lower bound of the prediction interval. */
+                                lower: number[];
+                                /** @description Upper bound of the prediction interval. */
+                                upper: number[];
+                                intervalPercent: number;
+                                /** @description Mean absolute error of last week’s forecasts, each made from the history before it. */
+                                error: {
+                                    requestsPerSecond: number;
+                                    percent: number | null;
+                                };
+                                /** @description The same for repeating the load of 24 hours earlier. */
+                                sameTimeYesterdayError: {
+                                    requestsPerSecond: number;
+                                    percent: number | null;
+                                };
+                            } | null;
+                            recommendation: {
+                                members: number | null;
+                                neededMembers: number | null;
+                                peakRequestsPerSecond: number | null;
+                                detail: string;
+                                detailCoded?: components["schemas"]["Message"];
+                            };
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/users": {
         parameters: {
             query?: never;
@@ -4606,6 +4708,321 @@ export interface paths {
         };
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/gslb": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Sites, balanced names and their targets, as this node sees them
+         * @description Role: viewer.
+         */
+        get: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            site: string | null;
+                            sites: {
+                                name: string;
+                                isLocal: boolean;
+                                state: "up" | "overloaded" | "drained" | "unreachable";
+                                /** @description The sites whose configuration drains this site. */
+                                drainedBy: string[];
+                                lastReportEpochMs: number | null;
+                                connections: number | null;
+                                /** @description Why the site does not report; else empty. */
+                                error?: string;
+                                errorCoded?: components["schemas"]["Message"];
+                            }[];
+                            names: {
+                                /** @description In full and in lower case, without the final dot. */
+                                name: string;
+                                zone: string;
+                                policy: "failover" | "weighted" | "geo" | "networks" | "latency";
+                                ttlSeconds: number;
+                                targets: {
+                                    address: string;
+                                    site: string | null;
+                                    listener: string | null;
+                                    state: "up" | "overloaded" | "drained" | "down";
+                                    /** @description Why the target is not up; can be empty. */
+                                    reason: string;
+                                    reasonCoded?: components["schemas"]["Message"];
+                                }[];
+                            }[];
+                            listeners: {
+                                name: string;
+                                address: string;
+                                port: number;
+                                /** @description On the node that responds. */
+                                isListening: boolean;
+                                /** @description On the node that responds, since its start. */
+                                queries: number;
+                            }[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/gslb/resolve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The DNS response that a client would get from this node, and why
+         * @description Role: viewer.
+         */
+        get: {
+            parameters: {
+                query: {
+                    /** @description The full name. */
+                    name: string;
+                    type?: "A" | "AAAA" | "CNAME" | "TXT" | "SOA" | "NS";
+                    /** @description Address or network of the client. */
+                    client: string;
+                };
+                header?: never;
+                path?: never;
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            name: string;
+                            type: string;
+                            client: string;
+                            rcode: "NOERROR" | "NXDOMAIN" | "REFUSED";
+                            records: {
+                                name: string;
+                                type: string;
+                                ttlSeconds: number;
+                                value: string;
+                            }[];
+                            /** @description Prefix length of the client network that gets the same response. */
+                            scope: number;
+                            reason: string;
+                            reasonCoded?: components["schemas"]["Message"];
+                            /** @description Of a balanced name: its targets of the requested address family. */
+                            targets: {
+                                address: string;
+                                site: string | null;
+                                listener: string | null;
+                                state: "up" | "overloaded" | "drained" | "down";
+                                /** @description Why the target is not up; can be empty. */
+                                reason: string;
+                                reasonCoded?: components["schemas"]["Message"];
+                                /** @description Share of the responses to this client that contain the target, 0 to 1. */
+                                share: number;
+                                roundTripMs: number | null;
+                            }[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/gslb/sites/{site}/drain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Drain a site: it gets no clients while another target is up
+         * @description Sets `state` of the site in a new revision. The other sites learn of it with their next report. Role: operator.
+         */
+        post: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path: {
+                    site: string;
+                };
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            site: string;
+                            revision: number;
+                            /** @description The sites whose configuration now drains the site. After a resume, it must be resumed there too. */
+                            drainedBy: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/gslb/sites/{site}/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * End the drain of a site
+         * @description Sets `state` of the site in a new revision. The other sites learn of it with their next report. Role: operator.
+         */
+        post: {
+            parameters: {
+                query?: never;
+                header?: never;
+                path: {
+                    site: string;
+                };
+                cookie?: never;
+            };
+            requestBody?: never;
+            responses: {
+                /** @description Default Response */
+                200: {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/json": {
+                            site: string;
+                            revision: number;
+                            /** @description The sites whose configuration now drains the site. After a resume, it must be resumed there too. */
+                            drainedBy: string[];
+                        };
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "4XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+                /** @description Problem (RFC 9457) */
+                "5XX": {
+                    headers: {
+                        [name: string]: unknown;
+                    };
+                    content: {
+                        "application/problem+json": components["schemas"]["ApiProblem"];
+                    };
+                };
+            };
+        };
         delete?: never;
         options?: never;
         head?: never;
@@ -8910,7 +9327,7 @@ export interface components {
                     account?: string;
                     /** @description How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Left out: dns-01 with `dnsProvider` or a wildcard, otherwise chosen from the listeners. */
                     challenge?: "http-01" | "tls-alpn-01" | "dns-01";
-                    /** @description dns-01: name of the DNS provider. Required if there are several. */
+                    /** @description dns-01: name of the DNS provider. Required if there are several. Left out with all hosts in `gslb.zones`: the `dns` listeners publish the records. */
                     dnsProvider?: string;
                     /**
                      * @description Type of the private key. Every order gets a new key.
@@ -9395,6 +9812,236 @@ export interface components {
                 /** @description Name of an uploaded MMDB file with autonomous systems; it can be the same file. */
                 asn?: string;
             };
+            /** @description Global server load balancing by DNS. Apart from `site`, it is the same on all sites. */
+            gslb?: {
+                /** @description Name of this cluster in `sites`. Required with `sites`. */
+                site?: string;
+                /** @description Key that authenticates reports: at least 32 bytes, the same on all sites. Required with several sites. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                secret?: string;
+                /** @description A second key that is accepted and tried while `secret` is rotated. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                previousSecret?: string;
+                /**
+                 * @description All sites, including this one.
+                 * @default []
+                 */
+                sites: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /**
+                     * @description Addresses at which the other sites reach this site for reports. Required with several sites.
+                     * @default []
+                     */
+                    addresses: string[];
+                    /**
+                     * @description Port for reports.
+                     * @default 7953
+                     */
+                    port: number;
+                    /**
+                     * @description drain: the site gets no clients while another target is up. The other sites learn of it through reports.
+                     * @default enabled
+                     */
+                    state: "enabled" | "drain";
+                    /** @description Number of client connections at which the site is overloaded. It then gets no clients while another target is up. Left out: no limit. */
+                    maxConnections?: number;
+                }[];
+                /**
+                 * @description Zones that every `dns` listener serves.
+                 * @default []
+                 */
+                zones: {
+                    /** @description Name of the zone, such as `gslb.example.com`. */
+                    name: string;
+                    /** @description The NS records, as in the delegation. A name without a dot is relative to the zone. A name inside the zone needs an A or AAAA record. */
+                    nameServers: string[];
+                    /** @description Mail address in the SOA record. Left out: `hostmaster@` and the name of the zone. */
+                    hostmaster?: string;
+                    /**
+                     * @description Time to live of the SOA and NS records, and of records without `ttl`.
+                     * @default 5m
+                     */
+                    ttl: string;
+                    /**
+                     * @description How long resolvers cache that a name or a record type does not exist.
+                     * @default 30s
+                     */
+                    negativeTtl: string;
+                    /**
+                     * @description Static records.
+                     * @default []
+                     */
+                    records: {
+                        /** @description Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. */
+                        name: string;
+                        /** @description Record type. The SOA and NS records come from the settings of the zone. */
+                        type: "A" | "AAAA" | "CNAME" | "TXT";
+                        /** @description A, AAAA: an address. CNAME: a name, which is relative to the zone only if it has no dot. TXT: text without quotes; it is split into strings of 255 bytes. */
+                        value: string;
+                        /** @description Time to live. Left out: `ttl` of the zone. */
+                        ttl?: string;
+                    }[];
+                    /**
+                     * @description Balanced names.
+                     * @default []
+                     */
+                    names: {
+                        /** @description Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. */
+                        name: string;
+                        /**
+                         * @description failover: the first target that is up. weighted: a random target, by weight. geo: by the country or continent of the client; needs `geoDatabases.country`. networks: by the address of the client. latency: the site with the lowest measured round-trip time to the network of the client.
+                         * @default failover
+                         */
+                        policy: "failover" | "weighted" | "geo" | "networks" | "latency";
+                        /**
+                         * @description Time to live of the responses. Clients can use a failed target for this long.
+                         * @default 30s
+                         */
+                        ttl: string;
+                        /** @description In failover order. A queries choose among the IPv4 targets, AAAA queries among the IPv6 targets. */
+                        targets: {
+                            /**
+                             * Format: ip-address
+                             * @description IPv4 or IPv6 address.
+                             */
+                            address: string;
+                            /** @description The site that has this address. Left out: a plain address. */
+                            site?: string;
+                            /** @description Listener of `site` whose health decides whether the target is up. Required with `site`. */
+                            listener?: string;
+                            /** @description Plain address: port to probe. Left out: `port` of the health check. */
+                            port?: number;
+                            /**
+                             * @description weighted, geo, networks: relative share among the targets that match a client. With every policy, 0: used only when no other target is up.
+                             * @default 1
+                             */
+                            weight: number;
+                            /**
+                             * @description geo: countries whose clients get this target, as ISO 3166-1 codes such as `KR`.
+                             * @default []
+                             */
+                            countries: string[];
+                            /**
+                             * @description geo: continents whose clients get this target, unless an available target has their country.
+                             * @default []
+                             */
+                            continents: ("AF" | "AN" | "AS" | "EU" | "NA" | "OC" | "SA")[];
+                            /**
+                             * @description networks: client networks that get this target. The longest prefix wins.
+                             * @default []
+                             */
+                            sources: string[];
+                        }[];
+                        /**
+                         * @description Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.
+                         * @default {}
+                         */
+                        healthCheck: {
+                            /**
+                             * @description Type of health check. http, https: an HTTP request. grpc: the standard gRPC health check. tcp, tls: a connection (and TLS handshake). udp: a datagram. script: runs a program from the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. none: members are always considered up.
+                             * @default tcp
+                             */
+                            type: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none" | "postgresql" | "mysql" | "redis" | "smtp" | "ldap" | "grpc";
+                            /**
+                             * @description http, https: request target of the probe.
+                             * @default /
+                             */
+                            path: string;
+                            /**
+                             * @description http, https, grpc: Host header of the probe. Empty: the address and port of the member.
+                             * @default
+                             */
+                            host: string;
+                            /**
+                             * @description http, https: status codes that count as healthy.
+                             * @default 200-399
+                             */
+                            expectStatus: string;
+                            /**
+                             * @description Interval between health checks of a member, with 10% jitter in either direction.
+                             * @default 2s
+                             */
+                            interval: string;
+                            /**
+                             * @description Timeout of one health check; a check that exceeds it fails.
+                             * @default 2s
+                             */
+                            timeout: string;
+                            /**
+                             * @description Number of consecutive successful checks that mark a member up.
+                             * @default 2
+                             */
+                            rise: number;
+                            /**
+                             * @description Number of consecutive failed checks that mark a member down.
+                             * @default 3
+                             */
+                            fall: number;
+                            /** @description http, https: method of the probe. Left out: GET. */
+                            method?: string;
+                            /** @description http, https, grpc: additional request headers. Haechi sets Host, Connection and the framing headers. */
+                            headers?: {
+                                /** @description Header name. */
+                                name: string;
+                                /**
+                                 * @description Header value.
+                                 * @default
+                                 */
+                                value: string;
+                            }[];
+                            /** @description http, https: text that the first 16 KiB of the response body must contain. */
+                            expectBody?: string;
+                            /** @description http, https: regular expression for the first 16 KiB of the response body, instead of `expectBody`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/routing.md. */
+                            expectBodyPattern?: string;
+                            /** @description Maximum response (or connect) time. A slower check fails even if the response is valid. Left out: only `timeout` counts. */
+                            maxLatency?: string;
+                            /** @description https, tls, and other checks that use TLS: whether to verify the member’s certificate. It must be valid for `sni` (otherwise for the member’s address) and be issued by the pool’s `tls.authority` (otherwise by a CA in the system trust store). Left out: false. */
+                            verify?: boolean;
+                            /** @description https, tls, and other checks that use TLS: server name in the handshake. Left out: `tls.serverName` of the pool; otherwise, for https and grpc, `host` if it is a DNS name; otherwise no SNI is sent. */
+                            sni?: string;
+                            /** @description tcp, tls, udp: data to send after connecting, with the escapes \r, \n, \t, \0, \\ and \xHH. Without it, udp sends an empty datagram. */
+                            send?: string;
+                            /** @description tcp, tls, udp: expected start of the response, in the syntax of `send`. Without it, a udp check passes unless the host reports the port unreachable within `timeout` or one second. */
+                            expect?: string;
+                            /** @description script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy. */
+                            script?: string;
+                            /**
+                             * Format: ip-address
+                             * @description Address that is probed. Left out: the address of the member.
+                             */
+                            address?: string;
+                            /** @description Port that is probed, unless the member has a `checkPort`. Left out: the port of the member. */
+                            port?: number;
+                            /** @description Time between two probes of a member that is down. Left out: `interval`. */
+                            downInterval?: string;
+                            /** @description http, https: the HTTP version of the probe. auto (https only): the member chooses by ALPN. Left out: `protocol` of the pool if the probe goes to the traffic port, else http1. */
+                            protocol?: "http1" | "http2" | "auto";
+                            /** @description grpc: the service whose health is requested. Left out: the server as a whole. */
+                            service?: string;
+                            /** @description tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. */
+                            steps?: {
+                                /** @description Bytes to send, with \r, \n, \t, \0, \\ and \xHH. Discards what was received before. */
+                                send?: string;
+                                /** @description Bytes that the response must begin with, in the syntax of `send`. */
+                                expect?: string;
+                                /** @description Bytes that the first 16 KiB of the response must contain, in the syntax of `send`. */
+                                contains?: string;
+                                /** @description Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md. */
+                                pattern?: string;
+                            }[];
+                            /** @description postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN. */
+                            user?: string;
+                            /** @description postgresql, mysql, redis, ldap: password to log in with. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                            password?: string;
+                            /** @description postgresql: database to connect to. Left out: postgres. */
+                            database?: string;
+                            /** @description postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role. */
+                            role?: "primary" | "replica";
+                            /** @description grpc, postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false, except that a grpc check uses TLS if the pool does. */
+                            tls?: boolean;
+                        };
+                    }[];
+                }[];
+            };
             /** @description Settings of the console and API. */
             console?: {
                 /** @description Name of a certificate with its key in the certificate store, served to clients that open the console or API by host name. Left out, or for access by IP address: a certificate from the cluster CA. */
@@ -9436,10 +10083,10 @@ export interface components {
             /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
             name: string;
             /**
-             * @description Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`.
+             * @description Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`. adaptive: by active requests, recent latency at that load, failures and the ORCA load reports of members.
              * @default round-robin
              */
-            balance: "round-robin" | "least-connections" | "random-two-choices" | "least-response-time" | "hash" | "first-available";
+            balance: "round-robin" | "least-connections" | "random-two-choices" | "least-response-time" | "hash" | "first-available" | "adaptive";
             /**
              * @description The backend servers.
              * @default []
@@ -9869,6 +10516,24 @@ export interface components {
                 /** @description Header whose value (`high`, `normal`, `low`) overrides the route’s `priority`. Clients can forge it, so use a header that a trusted proxy sets. */
                 priorityHeader?: string;
             };
+            /** @description http: adaptive limit on concurrent requests, found from the members’ latency and failures. Under overload, requests over the limit get 503 `concurrency-limit`, those of the lowest route `priority` first. Left out: no limit. */
+            concurrencyLimit?: {
+                /**
+                 * @description Lower bound of the limit: concurrent requests per node.
+                 * @default 4
+                 */
+                minimum: number;
+                /**
+                 * @description Upper bound of the limit, and its value while the pool is not overloaded.
+                 * @default 10000
+                 */
+                maximum: number;
+                /**
+                 * @description Accepted mean latency under overload, as a percentage of the latency without queueing. A higher value keeps members busier.
+                 * @default 200
+                 */
+                tolerance: number;
+            };
             /** @description TLS to the members. Left out: none. */
             tls?: {
                 /**
@@ -9906,6 +10571,28 @@ export interface components {
                  */
                 profile: "modern" | "compatible";
             };
+            /** @description Exports the pool’s load forecast and a recommended member count as metrics, for autoscalers. Left out: the forecast is only in the API, the CLI and the console. */
+            forecast?: {
+                /** @description The load that one member can serve. Left out: no member count is recommended. */
+                requestsPerSecondPerMember?: number;
+                /**
+                 * @description Spare capacity on top of the peak load.
+                 * @default 20
+                 */
+                headroomPercent: number;
+                /**
+                 * @description The recommendation covers the peak load from now until this much later. Set it to at least the time that a new member needs to start.
+                 * @default 30m
+                 */
+                leadTime: string;
+                /**
+                 * @description Lowest recommendation.
+                 * @default 1
+                 */
+                minMembers: number;
+                /** @description Highest recommendation. Left out: no limit. */
+                maxMembers?: number;
+            };
             /** @description Thresholds of the error-rate and latency alarms. */
             alarms?: {
                 /** @description Percentage of server errors in the last minute that raises an alarm; 0 disables it. Left out: 5. */
@@ -9934,10 +10621,10 @@ export interface components {
             /** @description Port to listen on. */
             port: number;
             /**
-             * @description http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port.
+             * @description http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port. dns: an authoritative DNS server for the zones of `gslb`, on UDP and TCP.
              * @default http
              */
-            protocol: "http" | "https" | "tcp" | "tls-passthrough" | "udp";
+            protocol: "http" | "https" | "tcp" | "tls-passthrough" | "udp" | "dns";
             /**
              * @description http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts` only.
              * @default []
@@ -10219,7 +10906,7 @@ export interface components {
                     /** @description node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node. */
                     scope?: "node" | "cluster";
                 };
-                /** @description Priority in the pool’s queue. Requests of equal priority are served in order of arrival. Left out: normal. */
+                /** @description Priority in the pool’s queue and under its `concurrencyLimit`, which sheds the lowest priority first. Queued requests of equal priority are served in order of arrival. Left out: normal. */
                 priority?: "high" | "normal" | "low";
                 /** @description Overrides the listener’s `maxRequestBodyBytes`. 0: no limit. */
                 maxRequestBodyBytes?: number;
@@ -10766,6 +11453,8 @@ export interface components {
             };
             /** @description https: also serves HTTP/3 (QUIC) on the same UDP port, and advertises it in the Alt-Svc response header. Certificates, limits, timeouts and `http2.maxConcurrentStreams` apply as over TCP. Cannot be combined with `portEnd` or `proxyProtocol: accept`. Left out: false. */
             http3?: boolean;
+            /** @description dns: response rate limit over UDP, per client network and node. 0: no limit. Left out: 1000. */
+            responsesPerSecond?: number;
             /** @description Names of access lists: only addresses on one of these lists may connect. Left out or empty: all addresses may connect. */
             allow?: string[];
             /** @description Names of access lists: addresses on one of them may not connect, even if `allow` names them. */
@@ -11527,7 +12216,7 @@ export interface components {
                         account?: string;
                         /** @description How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Left out: dns-01 with `dnsProvider` or a wildcard, otherwise chosen from the listeners. */
                         challenge?: "http-01" | "tls-alpn-01" | "dns-01";
-                        /** @description dns-01: name of the DNS provider. Required if there are several. */
+                        /** @description dns-01: name of the DNS provider. Required if there are several. Left out with all hosts in `gslb.zones`: the `dns` listeners publish the records. */
                         dnsProvider?: string;
                         /**
                          * @description Type of the private key. Every order gets a new key.
@@ -12012,6 +12701,236 @@ export interface components {
                     /** @description Name of an uploaded MMDB file with autonomous systems; it can be the same file. */
                     asn?: string;
                 };
+                /** @description Global server load balancing by DNS. Apart from `site`, it is the same on all sites. */
+                gslb?: {
+                    /** @description Name of this cluster in `sites`. Required with `sites`. */
+                    site?: string;
+                    /** @description Key that authenticates reports: at least 32 bytes, the same on all sites. Required with several sites. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                    secret?: string;
+                    /** @description A second key that is accepted and tried while `secret` is rotated. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                    previousSecret?: string;
+                    /**
+                     * @description All sites, including this one.
+                     * @default []
+                     */
+                    sites: {
+                        /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                        name: string;
+                        /**
+                         * @description Addresses at which the other sites reach this site for reports. Required with several sites.
+                         * @default []
+                         */
+                        addresses: string[];
+                        /**
+                         * @description Port for reports.
+                         * @default 7953
+                         */
+                        port: number;
+                        /**
+                         * @description drain: the site gets no clients while another target is up. The other sites learn of it through reports.
+                         * @default enabled
+                         */
+                        state: "enabled" | "drain";
+                        /** @description Number of client connections at which the site is overloaded. It then gets no clients while another target is up. Left out: no limit. */
+                        maxConnections?: number;
+                    }[];
+                    /**
+                     * @description Zones that every `dns` listener serves.
+                     * @default []
+                     */
+                    zones: {
+                        /** @description Name of the zone, such as `gslb.example.com`. */
+                        name: string;
+                        /** @description The NS records, as in the delegation. A name without a dot is relative to the zone. A name inside the zone needs an A or AAAA record. */
+                        nameServers: string[];
+                        /** @description Mail address in the SOA record. Left out: `hostmaster@` and the name of the zone. */
+                        hostmaster?: string;
+                        /**
+                         * @description Time to live of the SOA and NS records, and of records without `ttl`.
+                         * @default 5m
+                         */
+                        ttl: string;
+                        /**
+                         * @description How long resolvers cache that a name or a record type does not exist.
+                         * @default 30s
+                         */
+                        negativeTtl: string;
+                        /**
+                         * @description Static records.
+                         * @default []
+                         */
+                        records: {
+                            /** @description Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. */
+                            name: string;
+                            /** @description Record type. The SOA and NS records come from the settings of the zone. */
+                            type: "A" | "AAAA" | "CNAME" | "TXT";
+                            /** @description A, AAAA: an address. CNAME: a name, which is relative to the zone only if it has no dot. TXT: text without quotes; it is split into strings of 255 bytes. */
+                            value: string;
+                            /** @description Time to live. Left out: `ttl` of the zone. */
+                            ttl?: string;
+                        }[];
+                        /**
+                         * @description Balanced names.
+                         * @default []
+                         */
+                        names: {
+                            /** @description Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. */
+                            name: string;
+                            /**
+                             * @description failover: the first target that is up. weighted: a random target, by weight. geo: by the country or continent of the client; needs `geoDatabases.country`. networks: by the address of the client. latency: the site with the lowest measured round-trip time to the network of the client.
+                             * @default failover
+                             */
+                            policy: "failover" | "weighted" | "geo" | "networks" | "latency";
+                            /**
+                             * @description Time to live of the responses. Clients can use a failed target for this long.
+                             * @default 30s
+                             */
+                            ttl: string;
+                            /** @description In failover order. A queries choose among the IPv4 targets, AAAA queries among the IPv6 targets. */
+                            targets: {
+                                /**
+                                 * Format: ip-address
+                                 * @description IPv4 or IPv6 address.
+                                 */
+                                address: string;
+                                /** @description The site that has this address. Left out: a plain address. */
+                                site?: string;
+                                /** @description Listener of `site` whose health decides whether the target is up. Required with `site`. */
+                                listener?: string;
+                                /** @description Plain address: port to probe. Left out: `port` of the health check. */
+                                port?: number;
+                                /**
+                                 * @description weighted, geo, networks: relative share among the targets that match a client. With every policy, 0: used only when no other target is up.
+                                 * @default 1
+                                 */
+                                weight: number;
+                                /**
+                                 * @description geo: countries whose clients get this target, as ISO 3166-1 codes such as `KR`.
+                                 * @default []
+                                 */
+                                countries: string[];
+                                /**
+                                 * @description geo: continents whose clients get this target, unless an available target has their country.
+                                 * @default []
+                                 */
+                                continents: ("AF" | "AN" | "AS" | "EU" | "NA" | "OC" | "SA")[];
+                                /**
+                                 * @description networks: client networks that get this target. The longest prefix wins.
+                                 * @default []
+                                 */
+                                sources: string[];
+                            }[];
+                            /**
+                             * @description Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.
+                             * @default {}
+                             */
+                            healthCheck: {
+                                /**
+                                 * @description Type of health check. http, https: an HTTP request. grpc: the standard gRPC health check. tcp, tls: a connection (and TLS handshake). udp: a datagram. script: runs a program from the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. none: members are always considered up.
+                                 * @default tcp
+                                 */
+                                type: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none" | "postgresql" | "mysql" | "redis" | "smtp" | "ldap" | "grpc";
+                                /**
+                                 * @description http, https: request target of the probe.
+                                 * @default /
+                                 */
+                                path: string;
+                                /**
+                                 * @description http, https, grpc: Host header of the probe. Empty: the address and port of the member.
+                                 * @default
+                                 */
+                                host: string;
+                                /**
+                                 * @description http, https: status codes that count as healthy.
+                                 * @default 200-399
+                                 */
+                                expectStatus: string;
+                                /**
+                                 * @description Interval between health checks of a member, with 10% jitter in either direction.
+                                 * @default 2s
+                                 */
+                                interval: string;
+                                /**
+                                 * @description Timeout of one health check; a check that exceeds it fails.
+                                 * @default 2s
+                                 */
+                                timeout: string;
+                                /**
+                                 * @description Number of consecutive successful checks that mark a member up.
+                                 * @default 2
+                                 */
+                                rise: number;
+                                /**
+                                 * @description Number of consecutive failed checks that mark a member down.
+                                 * @default 3
+                                 */
+                                fall: number;
+                                /** @description http, https: method of the probe. Left out: GET. */
+                                method?: string;
+                                /** @description http, https, grpc: additional request headers. Haechi sets Host, Connection and the framing headers. */
+                                headers?: {
+                                    /** @description Header name. */
+                                    name: string;
+                                    /**
+                                     * @description Header value.
+                                     * @default
+                                     */
+                                    value: string;
+                                }[];
+                                /** @description http, https: text that the first 16 KiB of the response body must contain. */
+                                expectBody?: string;
+                                /** @description http, https: regular expression for the first 16 KiB of the response body, instead of `expectBody`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/routing.md. */
+                                expectBodyPattern?: string;
+                                /** @description Maximum response (or connect) time. A slower check fails even if the response is valid. Left out: only `timeout` counts. */
+                                maxLatency?: string;
+                                /** @description https, tls, and other checks that use TLS: whether to verify the member’s certificate. It must be valid for `sni` (otherwise for the member’s address) and be issued by the pool’s `tls.authority` (otherwise by a CA in the system trust store). Left out: false. */
+                                verify?: boolean;
+                                /** @description https, tls, and other checks that use TLS: server name in the handshake. Left out: `tls.serverName` of the pool; otherwise, for https and grpc, `host` if it is a DNS name; otherwise no SNI is sent. */
+                                sni?: string;
+                                /** @description tcp, tls, udp: data to send after connecting, with the escapes \r, \n, \t, \0, \\ and \xHH. Without it, udp sends an empty datagram. */
+                                send?: string;
+                                /** @description tcp, tls, udp: expected start of the response, in the syntax of `send`. Without it, a udp check passes unless the host reports the port unreachable within `timeout` or one second. */
+                                expect?: string;
+                                /** @description script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy. */
+                                script?: string;
+                                /**
+                                 * Format: ip-address
+                                 * @description Address that is probed. Left out: the address of the member.
+                                 */
+                                address?: string;
+                                /** @description Port that is probed, unless the member has a `checkPort`. Left out: the port of the member. */
+                                port?: number;
+                                /** @description Time between two probes of a member that is down. Left out: `interval`. */
+                                downInterval?: string;
+                                /** @description http, https: the HTTP version of the probe. auto (https only): the member chooses by ALPN. Left out: `protocol` of the pool if the probe goes to the traffic port, else http1. */
+                                protocol?: "http1" | "http2" | "auto";
+                                /** @description grpc: the service whose health is requested. Left out: the server as a whole. */
+                                service?: string;
+                                /** @description tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. */
+                                steps?: {
+                                    /** @description Bytes to send, with \r, \n, \t, \0, \\ and \xHH. Discards what was received before. */
+                                    send?: string;
+                                    /** @description Bytes that the response must begin with, in the syntax of `send`. */
+                                    expect?: string;
+                                    /** @description Bytes that the first 16 KiB of the response must contain, in the syntax of `send`. */
+                                    contains?: string;
+                                    /** @description Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md. */
+                                    pattern?: string;
+                                }[];
+                                /** @description postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN. */
+                                user?: string;
+                                /** @description postgresql, mysql, redis, ldap: password to log in with. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                                password?: string;
+                                /** @description postgresql: database to connect to. Left out: postgres. */
+                                database?: string;
+                                /** @description postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role. */
+                                role?: "primary" | "replica";
+                                /** @description grpc, postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false, except that a grpc check uses TLS if the pool does. */
+                                tls?: boolean;
+                            };
+                        }[];
+                    }[];
+                };
                 /** @description Settings of the console and API. */
                 console?: {
                     /** @description Name of a certificate with its key in the certificate store, served to clients that open the console or API by host name. Left out, or for access by IP address: a certificate from the cluster CA. */
@@ -12374,6 +13293,17 @@ export interface components {
                 active: number;
                 up: number;
                 circuit: "closed" | "open" | "half-open" | "none";
+                concurrencyLimit?: {
+                    limiting: boolean;
+                    limit: number;
+                    inFlight: number;
+                    baselineMs: number;
+                    shedTotal: {
+                        high: number;
+                        normal: number;
+                        low: number;
+                    };
+                };
                 latency: {
                     p50Ms: number;
                     p90Ms: number;
@@ -12684,6 +13614,18 @@ export interface components {
                 circuits?: {
                     pool: string;
                     state: "closed" | "open" | "half-open";
+                }[];
+                concurrencyLimits?: {
+                    pool: string;
+                    limiting: boolean;
+                    limit: number;
+                    inFlight: number;
+                    baselineMs: number;
+                    shedTotal: {
+                        high: number;
+                        normal: number;
+                        low: number;
+                    };
                 }[];
                 latencies?: {
                     pool: string;
@@ -13248,7 +14190,7 @@ export interface components {
                     account?: string;
                     /** @description How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Left out: dns-01 with `dnsProvider` or a wildcard, otherwise chosen from the listeners. */
                     challenge?: "http-01" | "tls-alpn-01" | "dns-01";
-                    /** @description dns-01: name of the DNS provider. Required if there are several. */
+                    /** @description dns-01: name of the DNS provider. Required if there are several. Left out with all hosts in `gslb.zones`: the `dns` listeners publish the records. */
                     dnsProvider?: string;
                     /**
                      * @description Type of the private key. Every order gets a new key.
@@ -13733,6 +14675,236 @@ export interface components {
                 /** @description Name of an uploaded MMDB file with autonomous systems; it can be the same file. */
                 asn?: string;
             };
+            /** @description Global server load balancing by DNS. Apart from `site`, it is the same on all sites. */
+            gslb?: {
+                /** @description Name of this cluster in `sites`. Required with `sites`. */
+                site?: string;
+                /** @description Key that authenticates reports: at least 32 bytes, the same on all sites. Required with several sites. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                secret?: string;
+                /** @description A second key that is accepted and tried while `secret` is rotated. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                previousSecret?: string;
+                /**
+                 * @description All sites, including this one.
+                 * @default []
+                 */
+                sites?: {
+                    /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
+                    name: string;
+                    /**
+                     * @description Addresses at which the other sites reach this site for reports. Required with several sites.
+                     * @default []
+                     */
+                    addresses?: string[];
+                    /**
+                     * @description Port for reports.
+                     * @default 7953
+                     */
+                    port?: number;
+                    /**
+                     * @description drain: the site gets no clients while another target is up. The other sites learn of it through reports.
+                     * @default enabled
+                     */
+                    state?: "enabled" | "drain";
+                    /** @description Number of client connections at which the site is overloaded. It then gets no clients while another target is up. Left out: no limit. */
+                    maxConnections?: number;
+                }[];
+                /**
+                 * @description Zones that every `dns` listener serves.
+                 * @default []
+                 */
+                zones?: {
+                    /** @description Name of the zone, such as `gslb.example.com`. */
+                    name: string;
+                    /** @description The NS records, as in the delegation. A name without a dot is relative to the zone. A name inside the zone needs an A or AAAA record. */
+                    nameServers: string[];
+                    /** @description Mail address in the SOA record. Left out: `hostmaster@` and the name of the zone. */
+                    hostmaster?: string;
+                    /**
+                     * @description Time to live of the SOA and NS records, and of records without `ttl`.
+                     * @default 5m
+                     */
+                    ttl?: string;
+                    /**
+                     * @description How long resolvers cache that a name or a record type does not exist.
+                     * @default 30s
+                     */
+                    negativeTtl?: string;
+                    /**
+                     * @description Static records.
+                     * @default []
+                     */
+                    records?: {
+                        /** @description Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. */
+                        name: string;
+                        /** @description Record type. The SOA and NS records come from the settings of the zone. */
+                        type: "A" | "AAAA" | "CNAME" | "TXT";
+                        /** @description A, AAAA: an address. CNAME: a name, which is relative to the zone only if it has no dot. TXT: text without quotes; it is split into strings of 255 bytes. */
+                        value: string;
+                        /** @description Time to live. Left out: `ttl` of the zone. */
+                        ttl?: string;
+                    }[];
+                    /**
+                     * @description Balanced names.
+                     * @default []
+                     */
+                    names?: {
+                        /** @description Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. */
+                        name: string;
+                        /**
+                         * @description failover: the first target that is up. weighted: a random target, by weight. geo: by the country or continent of the client; needs `geoDatabases.country`. networks: by the address of the client. latency: the site with the lowest measured round-trip time to the network of the client.
+                         * @default failover
+                         */
+                        policy?: "failover" | "weighted" | "geo" | "networks" | "latency";
+                        /**
+                         * @description Time to live of the responses. Clients can use a failed target for this long.
+                         * @default 30s
+                         */
+                        ttl?: string;
+                        /** @description In failover order. A queries choose among the IPv4 targets, AAAA queries among the IPv6 targets. */
+                        targets: {
+                            /**
+                             * Format: ip-address
+                             * @description IPv4 or IPv6 address.
+                             */
+                            address: string;
+                            /** @description The site that has this address. Left out: a plain address. */
+                            site?: string;
+                            /** @description Listener of `site` whose health decides whether the target is up. Required with `site`. */
+                            listener?: string;
+                            /** @description Plain address: port to probe. Left out: `port` of the health check. */
+                            port?: number;
+                            /**
+                             * @description weighted, geo, networks: relative share among the targets that match a client. With every policy, 0: used only when no other target is up.
+                             * @default 1
+                             */
+                            weight?: number;
+                            /**
+                             * @description geo: countries whose clients get this target, as ISO 3166-1 codes such as `KR`.
+                             * @default []
+                             */
+                            countries?: string[];
+                            /**
+                             * @description geo: continents whose clients get this target, unless an available target has their country.
+                             * @default []
+                             */
+                            continents?: ("AF" | "AN" | "AS" | "EU" | "NA" | "OC" | "SA")[];
+                            /**
+                             * @description networks: client networks that get this target. The longest prefix wins.
+                             * @default []
+                             */
+                            sources?: string[];
+                        }[];
+                        /**
+                         * @description Health check of the targets without `site`. It has the fields of the health check of a pool, without scripts.
+                         * @default {}
+                         */
+                        healthCheck?: {
+                            /**
+                             * @description Type of health check. http, https: an HTTP request. grpc: the standard gRPC health check. tcp, tls: a connection (and TLS handshake). udp: a datagram. script: runs a program from the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. none: members are always considered up.
+                             * @default tcp
+                             */
+                            type?: "http" | "https" | "tcp" | "tls" | "udp" | "script" | "none" | "postgresql" | "mysql" | "redis" | "smtp" | "ldap" | "grpc";
+                            /**
+                             * @description http, https: request target of the probe.
+                             * @default /
+                             */
+                            path?: string;
+                            /**
+                             * @description http, https, grpc: Host header of the probe. Empty: the address and port of the member.
+                             * @default
+                             */
+                            host?: string;
+                            /**
+                             * @description http, https: status codes that count as healthy.
+                             * @default 200-399
+                             */
+                            expectStatus?: string;
+                            /**
+                             * @description Interval between health checks of a member, with 10% jitter in either direction.
+                             * @default 2s
+                             */
+                            interval?: string;
+                            /**
+                             * @description Timeout of one health check; a check that exceeds it fails.
+                             * @default 2s
+                             */
+                            timeout?: string;
+                            /**
+                             * @description Number of consecutive successful checks that mark a member up.
+                             * @default 2
+                             */
+                            rise?: number;
+                            /**
+                             * @description Number of consecutive failed checks that mark a member down.
+                             * @default 3
+                             */
+                            fall?: number;
+                            /** @description http, https: method of the probe. Left out: GET. */
+                            method?: string;
+                            /** @description http, https, grpc: additional request headers. Haechi sets Host, Connection and the framing headers. */
+                            headers?: {
+                                /** @description Header name. */
+                                name: string;
+                                /**
+                                 * @description Header value.
+                                 * @default
+                                 */
+                                value?: string;
+                            }[];
+                            /** @description http, https: text that the first 16 KiB of the response body must contain. */
+                            expectBody?: string;
+                            /** @description http, https: regular expression for the first 16 KiB of the response body, instead of `expectBody`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/routing.md. */
+                            expectBodyPattern?: string;
+                            /** @description Maximum response (or connect) time. A slower check fails even if the response is valid. Left out: only `timeout` counts. */
+                            maxLatency?: string;
+                            /** @description https, tls, and other checks that use TLS: whether to verify the member’s certificate. It must be valid for `sni` (otherwise for the member’s address) and be issued by the pool’s `tls.authority` (otherwise by a CA in the system trust store). Left out: false. */
+                            verify?: boolean;
+                            /** @description https, tls, and other checks that use TLS: server name in the handshake. Left out: `tls.serverName` of the pool; otherwise, for https and grpc, `host` if it is a DNS name; otherwise no SNI is sent. */
+                            sni?: string;
+                            /** @description tcp, tls, udp: data to send after connecting, with the escapes \r, \n, \t, \0, \\ and \xHH. Without it, udp sends an empty datagram. */
+                            send?: string;
+                            /** @description tcp, tls, udp: expected start of the response, in the syntax of `send`. Without it, a udp check passes unless the host reports the port unreachable within `timeout` or one second. */
+                            expect?: string;
+                            /** @description script: name of a program in the checks directory (`checks` in the data directory, or `--checks`). It gets address and port as arguments; exit code 0 is healthy. */
+                            script?: string;
+                            /**
+                             * Format: ip-address
+                             * @description Address that is probed. Left out: the address of the member.
+                             */
+                            address?: string;
+                            /** @description Port that is probed, unless the member has a `checkPort`. Left out: the port of the member. */
+                            port?: number;
+                            /** @description Time between two probes of a member that is down. Left out: `interval`. */
+                            downInterval?: string;
+                            /** @description http, https: the HTTP version of the probe. auto (https only): the member chooses by ALPN. Left out: `protocol` of the pool if the probe goes to the traffic port, else http1. */
+                            protocol?: "http1" | "http2" | "auto";
+                            /** @description grpc: the service whose health is requested. Left out: the server as a whole. */
+                            service?: string;
+                            /** @description tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. */
+                            steps?: {
+                                /** @description Bytes to send, with \r, \n, \t, \0, \\ and \xHH. Discards what was received before. */
+                                send?: string;
+                                /** @description Bytes that the response must begin with, in the syntax of `send`. */
+                                expect?: string;
+                                /** @description Bytes that the first 16 KiB of the response must contain, in the syntax of `send`. */
+                                contains?: string;
+                                /** @description Regular expression that the first 16 KiB of the response must match; syntax in docs/routing.md. */
+                                pattern?: string;
+                            }[];
+                            /** @description postgresql, mysql: user to log in as (required). redis: ACL user. ldap: bind DN. */
+                            user?: string;
+                            /** @description postgresql, mysql, redis, ldap: password to log in with. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                            password?: string;
+                            /** @description postgresql: database to connect to. Left out: postgres. */
+                            database?: string;
+                            /** @description postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role. */
+                            role?: "primary" | "replica";
+                            /** @description grpc, postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false, except that a grpc check uses TLS if the pool does. */
+                            tls?: boolean;
+                        };
+                    }[];
+                }[];
+            };
             /** @description Settings of the console and API. */
             console?: {
                 /** @description Name of a certificate with its key in the certificate store, served to clients that open the console or API by host name. Left out, or for access by IP address: a certificate from the cluster CA. */
@@ -13774,10 +14946,10 @@ export interface components {
             /** @description Lower-case letters, digits and hyphens, 1 to 63 characters. */
             name: string;
             /**
-             * @description Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`.
+             * @description Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`. adaptive: by active requests, recent latency at that load, failures and the ORCA load reports of members.
              * @default round-robin
              */
-            balance?: "round-robin" | "least-connections" | "random-two-choices" | "least-response-time" | "hash" | "first-available";
+            balance?: "round-robin" | "least-connections" | "random-two-choices" | "least-response-time" | "hash" | "first-available" | "adaptive";
             /**
              * @description The backend servers.
              * @default []
@@ -14207,6 +15379,24 @@ export interface components {
                 /** @description Header whose value (`high`, `normal`, `low`) overrides the route’s `priority`. Clients can forge it, so use a header that a trusted proxy sets. */
                 priorityHeader?: string;
             };
+            /** @description http: adaptive limit on concurrent requests, found from the members’ latency and failures. Under overload, requests over the limit get 503 `concurrency-limit`, those of the lowest route `priority` first. Left out: no limit. */
+            concurrencyLimit?: {
+                /**
+                 * @description Lower bound of the limit: concurrent requests per node.
+                 * @default 4
+                 */
+                minimum?: number;
+                /**
+                 * @description Upper bound of the limit, and its value while the pool is not overloaded.
+                 * @default 10000
+                 */
+                maximum?: number;
+                /**
+                 * @description Accepted mean latency under overload, as a percentage of the latency without queueing. A higher value keeps members busier.
+                 * @default 200
+                 */
+                tolerance?: number;
+            };
             /** @description TLS to the members. Left out: none. */
             tls?: {
                 /**
@@ -14244,6 +15434,28 @@ export interface components {
                  */
                 profile?: "modern" | "compatible";
             };
+            /** @description Exports the pool’s load forecast and a recommended member count as metrics, for autoscalers. Left out: the forecast is only in the API, the CLI and the console. */
+            forecast?: {
+                /** @description The load that one member can serve. Left out: no member count is recommended. */
+                requestsPerSecondPerMember?: number;
+                /**
+                 * @description Spare capacity on top of the peak load.
+                 * @default 20
+                 */
+                headroomPercent?: number;
+                /**
+                 * @description The recommendation covers the peak load from now until this much later. Set it to at least the time that a new member needs to start.
+                 * @default 30m
+                 */
+                leadTime?: string;
+                /**
+                 * @description Lowest recommendation.
+                 * @default 1
+                 */
+                minMembers?: number;
+                /** @description Highest recommendation. Left out: no limit. */
+                maxMembers?: number;
+            };
             /** @description Thresholds of the error-rate and latency alarms. */
             alarms?: {
                 /** @description Percentage of server errors in the last minute that raises an alarm; 0 disables it. Left out: 5. */
@@ -14272,10 +15484,10 @@ export interface components {
             /** @description Port to listen on. */
             port: number;
             /**
-             * @description http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port.
+             * @description http: each request is routed separately. https: http with TLS termination. tcp: connections are forwarded unchanged (`tls` adds TLS termination). tls-passthrough: TLS connections are routed by server name (SNI) without decryption. udp: datagrams are forwarded, with one session per client address and port. dns: an authoritative DNS server for the zones of `gslb`, on UDP and TCP.
              * @default http
              */
-            protocol?: "http" | "https" | "tcp" | "tls-passthrough" | "udp";
+            protocol?: "http" | "https" | "tcp" | "tls-passthrough" | "udp" | "dns";
             /**
              * @description http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts` only.
              * @default []
@@ -14557,7 +15769,7 @@ export interface components {
                     /** @description node: each node counts by itself. cluster: the nodes exchange their counts, so that the limit applies to all of them together. Left out: node. */
                     scope?: "node" | "cluster";
                 };
-                /** @description Priority in the pool’s queue. Requests of equal priority are served in order of arrival. Left out: normal. */
+                /** @description Priority in the pool’s queue and under its `concurrencyLimit`, which sheds the lowest priority first. Queued requests of equal priority are served in order of arrival. Left out: normal. */
                 priority?: "high" | "normal" | "low";
                 /** @description Overrides the listener’s `maxRequestBodyBytes`. 0: no limit. */
                 maxRequestBodyBytes?: number;
@@ -15104,6 +16316,8 @@ export interface components {
             };
             /** @description https: also serves HTTP/3 (QUIC) on the same UDP port, and advertises it in the Alt-Svc response header. Certificates, limits, timeouts and `http2.maxConcurrentStreams` apply as over TCP. Cannot be combined with `portEnd` or `proxyProtocol: accept`. Left out: false. */
             http3?: boolean;
+            /** @description dns: response rate limit over UDP, per client network and node. 0: no limit. Left out: 1000. */
+            responsesPerSecond?: number;
             /** @description Names of access lists: only addresses on one of these lists may connect. Left out or empty: all addresses may connect. */
             allow?: string[];
             /** @description Names of access lists: addresses on one of them may not connect, even if `allow` names them. */
