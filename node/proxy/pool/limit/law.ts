@@ -31,7 +31,7 @@ const clearlyFallenThroughput = 0.7
 const surprisingRise = 1.5
 /** Above this share of failures, throughput says nothing: members may be working off abandoned requests. */
 const collapsedShare = 0.9
-const windowsBetweenProbes = 40
+const windowsBetweenProbes = 60
 /** A limit that has fallen to this share of its peak may be following a stale baseline. */
 const suspectFall = 0.5
 /** After failures from overload, the limit grows slowly for so many windows. */
@@ -94,7 +94,7 @@ export class LimitLaw {
     this.#shed = totals.shed
     if (this.#limit !== Infinity && (nowMs - this.#lastShedMs > calmMs || this.#windows.ageMs(nowMs) > maxWindowMs))
       this.#open()
-    const window = this.#windows.next(nowMs, totals)
+    const window = this.#windows.next(nowMs, totals, this.#limit === Infinity && this.#rises > 0)
     if (window === undefined) return
     const wasProbing = this.#probe !== undefined
     if (this.#probe !== undefined) this.#continueProbe(this.#probe, window)
@@ -127,6 +127,9 @@ export class LimitLaw {
       this.#risenInFlight = inFlight
       this.#rises++
       this.#risenToMs = latencyMs
+    } else if (inFlight < this.#risenInFlight * minRise) {
+      // Latency has caught up with slower work. A later rise in load alone must not count.
+      this.#risenToMs = Math.max(this.#risenToMs, latencyMs)
     }
     this.#failingWindows = this.#isFailing(window) ? this.#failingWindows + 1 : 0
     const isOverloaded = this.#rises >= risesToProbe || this.#failingWindows >= failingWindowsToProbe

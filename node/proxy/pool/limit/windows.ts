@@ -62,12 +62,12 @@ export class Windows {
     return nowMs - this.#startMs
   }
 
-  /** @returns the window that ends now, if one does */
-  next(nowMs: number, totals: Totals): Window | undefined {
+  /** @param isUrgent a queue may be growing, so a shorter window is enough. @returns the window that ends now, if one does */
+  next(nowMs: number, totals: Totals, isUrgent: boolean): Window | undefined {
     const durationMs = this.ageMs(nowMs)
     if (durationMs < 0) return undefined
     const window = this.#start === undefined ? undefined : this.#measure(durationMs, this.#start, totals)
-    if (this.#start !== undefined && (window === undefined || !isComplete(window))) return undefined
+    if (this.#start !== undefined && (window === undefined || !isComplete(window, isUrgent))) return undefined
     this.#startMs = nowMs
     this.#start = totals
     if (window !== undefined) this.#expectedVarianceMs2 *= 0.7
@@ -97,6 +97,9 @@ export class Windows {
   }
 }
 
-function isComplete({ durationMs, turnoverMs, requests, error }: Window): boolean {
-  return durationMs >= turnoverMs && (durationMs >= patienceMs || (requests >= minRequests && error <= maxError))
+function isComplete({ durationMs, turnoverMs, requests, error }: Window, isUrgent: boolean): boolean {
+  return (
+    durationMs >= turnoverMs * (isUrgent ? 0.5 : 1) &&
+    (durationMs >= patienceMs || (requests >= minRequests && error <= maxError))
+  )
 }
