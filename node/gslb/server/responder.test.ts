@@ -229,3 +229,9 @@ test('the rate limit counts per network and response, lets every second response
   responder.nowMs = 500
   t.deepEqual([outcome('www', '10.0.0.1'), outcome('www', '10.0.0.1')], ['send', 'drop'])
 })
+
+test('queries of unknown types for a CNAME share one rate limit', (t) => {
+  const { ask } = setUp({ responsesPerSecond: 2, slip: 0 })
+  const responses = Array.from({ length: 50 }, (_, index) => ask(query('alias', `UNKNOWN_${300 + index}`)))
+  t.is(responses.filter((response) => response !== undefined).length, 2)
+})

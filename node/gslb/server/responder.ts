@@ -108,11 +108,11 @@ export class Responder {
     return cache.lookup(data, query, family, source, family === 4 ? 32 : 128)
   }
 
-  /** Varying the name or the type of a query gets a new bucket only if it gets different records. */
+  /** Unknown names share a bucket, and so do unknown types, which all get the record of a name with a CNAME. */
   #rateKey({ rcode, choices }: EncodedResolution): number {
     if (rcode !== 'noError') return rcode === 'nxDomain' ? -1 : -2
-    const type = choices[0]!.answers.count === 0 ? 0 : Math.min(this.#query.type, 511)
-    return (this.#zones.cache!.nameId << 9) | type
+    const { nameId, typeId } = this.#zones.cache!
+    return (nameId << 4) | (choices[0]!.answers.count === 0 ? 0 : typeId)
   }
 
   /** @param maxBytes 0: a truncated response is wanted */

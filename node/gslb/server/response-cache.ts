@@ -54,6 +54,8 @@ function addressText(family: 4 | 6, words: Uint32Array): string {
 export class ResponseCache {
   /** Identifies the name that the last lookup found; the same for all unknown names below one name. */
   nameId = 0
+  /** Identifies the type of the last lookup, from 0 to 15; 0 for all types that no zone can have. */
+  typeId = 0
   readonly #authority: Authority
   readonly #onError: (error: unknown) => void
   readonly #tree: NameTree
@@ -75,6 +77,7 @@ export class ResponseCache {
     const node = this.#tree.closest(data, query)
     const isUnknown = node.depth < query.labelCount
     const typeIndex = query.type < typeIndexes.length ? typeIndexes[query.type]! : 0
+    this.typeId = typeIndex
     this.nameId = 2 * node.index + (isUnknown ? 1 : 0)
     const id = 2 * (this.nameId * types.length + typeIndex) + (family === 4 ? 0 : 1)
     let entry = this.#entries.get(id)
