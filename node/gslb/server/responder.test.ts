@@ -235,3 +235,11 @@ test('queries of unknown types for a CNAME share one rate limit', (t) => {
   const responses = Array.from({ length: 50 }, (_, index) => ask(query('alias', `UNKNOWN_${300 + index}`)))
   t.is(responses.filter((response) => response !== undefined).length, 2)
 })
+
+test('the bytes of queries and of sent responses are counted', (t) => {
+  const { ask, responder } = setUp({ responsesPerSecond: 1, slip: 0 })
+  const message = query('www', 'A')
+  const { bytes } = ask(message)!
+  t.is(ask(message), undefined)
+  t.like(readCounters(responder.counters), { bytesIn: 2 * message.length, bytesOut: bytes })
+})

@@ -75,6 +75,7 @@ export class Responder {
     const { counters } = this
     const query = this.#query
     counters[isUdp ? counter.udpQueries : counter.tcpQueries]!++
+    counters[counter.bytesIn]! += length
     const verdict = query.parse(data, start, start + length)
     if (verdict === 'ignore') {
       counters[counter.ignored]!++
@@ -146,6 +147,7 @@ export class Responder {
     at = authorities.write(data, at, nameEnd)
     at = additionals.write(data, at, nameEnd)
     if (query.hasEdns) at = this.#writeOpt(data, at, rcode, subnetBytes)
+    this.counters[counter.bytesOut]! += at - start
     return at - start
   }
 

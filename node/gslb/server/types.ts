@@ -92,6 +92,9 @@ export const dnsCounterNames = [
   // Messages received from allowed clients, by transport.
   'udpQueries',
   'tcpQueries',
+  // The size of those messages, and of the responses, without the length prefix of TCP.
+  'bytesIn',
+  'bytesOut',
   // Responses by code, before rate limiting.
   'noError',
   'nxDomain',

@@ -157,8 +157,8 @@ export class GslbService implements EdgeService {
       connectionsTotal: counters.connections,
       requestsTotal: counters.udpQueries + counters.tcpQueries,
       responsesTotal: [0, 0, 0, 0, 0],
-      bytesInTotal: 0,
-      bytesOutTotal: 0,
+      bytesInTotal: counters.bytesIn,
+      bytesOutTotal: counters.bytesOut,
       errorsTotal: {},
       ...coded('error', problem ?? ''),
     }))
