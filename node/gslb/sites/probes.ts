@@ -34,6 +34,8 @@ export class Probes {
   readonly #monitor: HealthMonitor
   /** By target key. Each probe is a pool of one member. */
   #pools = new Map<string, Pool>()
+  /** The keys of targets that were up before the last `configure`. They stay up until a changed check has decided. */
+  #wasUp: ReadonlySet<string> = new Set()
   /** The last failure, by pool. */
   readonly #details = new Map<string, Message | string>()
 
@@ -53,6 +55,7 @@ export class Probes {
 
   /** @param probes by target key; no check has the type `none` */
   configure(probes: ReadonlyMap<string, ProbeSettings>): void {
+    this.#wasUp = new Set([...probes.keys()].filter((key) => this.stateOf(key)?.health === 'up'))
     this.#pools = new Map([...probes].map(([key, settings]) => [key, poolOf(settings)]))
     const distinct = new Map([...this.#pools.values()].map((pool) => [pool.name, pool]))
     for (const name of this.#details.keys()) if (!distinct.has(name)) this.#details.delete(name)
@@ -64,7 +67,7 @@ export class Probes {
     const name = this.#pools.get(key)?.name
     if (name === undefined) return undefined
     const health = this.#monitor.healthOf(name, 'target')
-    if (health === 'up') return { health, source: 'probe' }
+    if (health === 'up' || (health !== 'down' && this.#wasUp.has(key))) return { health: 'up', source: 'probe' }
     const detail = this.#details.get(name)
     return { health: health === 'down' ? 'down' : 'checking', source: 'probe', ...(detail && { detail }) }
   }

@@ -115,6 +115,20 @@ test('a plain address follows its health check', async (t) => {
   await until(t, () => [a.target('checked'), a.target('unchecked')], ['down by probe', 'up by none'])
 })
 
+test('a plain address stays up when its health check is changed, until the new check fails', async (t) => {
+  const { address, start } = createNetwork(t)
+  const { server, port } = await listen(t, address.b)
+  const every = (ms: number) => ({
+    targets: [{ key: 'plain', address: address.b, port, healthCheck: connectCheck(ms) }],
+  })
+  const a = start('a', { sites: [], ...every(50) })
+  await until(t, () => a.target('plain'), 'up by probe')
+  a.configure(every(60))
+  t.is(a.target('plain'), 'up by probe')
+  server.close()
+  await until(t, () => a.target('plain'), 'down by probe')
+})
+
 test('a report port that is in use is a problem until it is free', async (t) => {
   const { address, start } = createNetwork(t)
   const { server } = await listen(t, address.a, reportPort)
