@@ -105,8 +105,10 @@ export class GslbService implements EdgeService {
   async listen(document: ConfigurationDocument, held?: readonly string[]): Promise<void> {
     this.#document = document
     this.#sites?.refresh()
-    const unheld = new Set(document.vips.map(({ address }) => address)).difference(new Set(held))
-    const listeners = dnsListenersOf(document).filter(({ address }) => held === undefined || !unheld.has(address))
+    const vips = document.vips.map(({ address }) => address)
+    const unheld = new Set(vips).difference(new Set(held ?? vips))
+    this.#sites?.setUnheld(unheld)
+    const listeners = dnsListenersOf(document).filter(({ address }) => !unheld.has(address))
     if (this.#server === undefined && listeners.length > 0) {
       const script = new URL('./dns-thread.ts', import.meta.url)
       this.#server = new DnsServer<ZoneState>({ script, log: this.#context.log })

@@ -138,6 +138,22 @@ test('a report port that is in use is a problem until it is free', async (t) => 
   await until(t, () => a.node.problems(), [])
 })
 
+test('of two nodes on one machine, the holder of a loopback VIP serves its report port', async (t) => {
+  const { address, start } = createNetwork(t)
+  const [first, second] = [start('b'), start('b')]
+  second.local.drained = true
+  const a = start('a')
+  for (const [holder, standby] of [
+    [first, second],
+    [second, first],
+  ] as const) {
+    standby.node.setUnheld(new Set([address.b]))
+    holder.node.setUnheld(new Set())
+    await until(t, () => a.other().report?.drained, holder.local.drained)
+    await until(t, () => [...holder.node.problems(), ...standby.node.problems()], [])
+  }
+})
+
 test('idle connections to the report port are limited, and keep no site out', async (t) => {
   const { address, start } = createNetwork(t)
   const b = start('b')

@@ -40,6 +40,7 @@ export class Sites {
   #targets = new Map<string, TargetSettings>()
   #local: LocalState = { drained: false, listeners: [], challenges: [] }
   #servers: ReportServer[] = []
+  #unheld: ReadonlySet<string> = new Set()
   #timer: NodeJS.Timeout | undefined
   /** What the servers, the probes and the last `onChange` were based on. */
   readonly #keys = { servers: '', probes: '', state: '' }
@@ -68,6 +69,12 @@ export class Sites {
     this.#configureProbes()
     clearInterval(this.#timer)
     if (given !== undefined) this.#timer = setInterval(() => this.#runRound(), intervalMs).unref()
+  }
+
+  /** Loopback VIPs that this node does not hold. It leaves their report port to the holder, on the same machine. */
+  setUnheld(addresses: ReadonlySet<string>): void {
+    this.#unheld = addresses
+    this.#configureServers()
   }
 
   /** Reads the local state now instead of at the next interval. */
@@ -139,7 +146,8 @@ export class Sites {
   #configureServers(): void {
     const { site, sites, secrets, vips, timeoutMs } = this.#settings
     const own = sites.length > 1 ? sites.find(({ name }) => name === site) : undefined
-    const addresses = own === undefined ? [] : listenAddresses(own.addresses, vips)
+    const all = own === undefined ? [] : listenAddresses(own.addresses, vips)
+    const addresses = all.filter((address) => address === undefined || !this.#unheld.has(address))
     const key = JSON.stringify([own, addresses, secrets, timeoutMs])
     if (key === this.#keys.servers) return
     this.#keys.servers = key
