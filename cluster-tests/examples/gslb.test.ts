@@ -84,11 +84,12 @@ test('the zone follows the client, a drain at the other site, its challenges, an
   const resolver = new Resolver()
   resolver.setServers([`${seoul}:5300`])
   // A site that stalls counts as unreachable, and `setChallenges` does not wait for it.
-  await until(
-    'seoul has the challenge',
-    async () => (await resolver.resolveTxt(challenge.name).catch(() => [])).length > 0,
-  )
-  t.deepEqual(await resolver.resolveTxt(challenge.name), [['proof']])
+  let records: string[][] = []
+  await until('seoul has the challenge', async () => {
+    records = await resolver.resolveTxt(challenge.name).catch(() => [])
+    return records.length > 0
+  })
+  t.deepEqual(records, [['proof']])
 
   health = 'down'
   await example.stopMember('web', 'web1')
