@@ -23,6 +23,8 @@ import { drainsOf, siteViewsOf, targetViewOf, type SiteView, type TargetView } f
 const challengeWaitMs = 20_000
 /** The other nodes of a site ask for reports on their own, once a second. */
 const challengeSpreadMs = 1500
+/** Changes within this time share one update, which goes through all targets and empties the server's cache. */
+const publishDelayMs = 50
 
 export class GslbService implements EdgeService {
   readonly #context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>
@@ -39,6 +41,7 @@ export class GslbService implements EdgeService {
   #siteViews: ReadonlyMap<string, SiteView> = new Map()
   #ownChallenges: readonly TxtRecord[] = []
   #problem: Message | undefined
+  #publishTimer: NodeJS.Timeout | undefined
   #state: ZoneState = {
     zones: [],
     targets: new Map(),
@@ -81,7 +84,7 @@ export class GslbService implements EdgeService {
       peers,
       openPassword: (password) => openPassword(password, sealer, 'check-password'),
       localState: () => this.#localState(),
-      onChange: () => this.#publish(),
+      onChange: () => this.#publishSoon(),
     })
     this.#sites.configure(
       gslb && {
@@ -105,6 +108,7 @@ export class GslbService implements EdgeService {
   async listen(document: ConfigurationDocument, held?: readonly string[]): Promise<void> {
     this.#document = document
     this.#sites?.refresh()
+    this.#publish()
     const vips = document.vips.map(({ address }) => address)
     const unheld = new Set(vips).difference(new Set(held ?? vips))
     this.#sites?.setUnheld(unheld)
@@ -181,6 +185,7 @@ export class GslbService implements EdgeService {
   }
 
   async stop(): Promise<void> {
+    clearTimeout(this.#publishTimer)
     this.#sites?.stop()
     await this.#server?.stop()
   }
@@ -202,6 +207,13 @@ export class GslbService implements EdgeService {
       challenges: this.#ownChallenges,
       knownChallenges: this.#state.challenges.map(({ value }) => value),
     }
+  }
+
+  #publishSoon(): void {
+    this.#publishTimer ??= setTimeout(() => {
+      this.#publishTimer = undefined
+      this.#publish()
+    }, publishDelayMs).unref()
   }
 
   /** Sends the server only what has changed, because every update empties its cache. */
