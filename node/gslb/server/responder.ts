@@ -75,6 +75,7 @@ export class Responder {
     const { counters } = this
     const query = this.#query
     counters[isUdp ? counter.udpQueries : counter.tcpQueries]!++
+    counters[counter.bytesIn]! += length
     const verdict = query.parse(data, start, start + length)
     if (verdict === 'ignore') {
       counters[counter.ignored]!++
@@ -108,11 +109,11 @@ export class Responder {
     return cache.lookup(data, query, family, source, family === 4 ? 32 : 128)
   }
 
-  /** Varying the name or the type of a query gets a new bucket only if it gets different records. */
+  /** Unknown names share a bucket, and so do unknown types, which all get the record of a name with a CNAME. */
   #rateKey({ rcode, choices }: EncodedResolution): number {
     if (rcode !== 'noError') return rcode === 'nxDomain' ? -1 : -2
-    const type = choices[0]!.answers.count === 0 ? 0 : Math.min(this.#query.type, 511)
-    return (this.#zones.cache!.nameId << 9) | type
+    const { nameId, typeId } = this.#zones.cache!
+    return (nameId << 4) | (choices[0]!.answers.count === 0 ? 0 : typeId)
   }
 
   /** @param maxBytes 0: a truncated response is wanted */
@@ -146,6 +147,7 @@ export class Responder {
     at = authorities.write(data, at, nameEnd)
     at = additionals.write(data, at, nameEnd)
     if (query.hasEdns) at = this.#writeOpt(data, at, rcode, subnetBytes)
+    this.counters[counter.bytesOut]! += at - start
     return at - start
   }
 

@@ -23,6 +23,8 @@ import { drainsOf, siteViewsOf, targetViewOf, type SiteView, type TargetView } f
 const challengeWaitMs = 20_000
 /** The other nodes of a site ask for reports on their own, once a second. */
 const challengeSpreadMs = 1500
+/** Changes within this time share one update, which goes through all targets and empties the server's cache. */
+const publishDelayMs = 50
 
 export class GslbService implements EdgeService {
   readonly #context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>
@@ -39,6 +41,7 @@ export class GslbService implements EdgeService {
   #siteViews: ReadonlyMap<string, SiteView> = new Map()
   #ownChallenges: readonly TxtRecord[] = []
   #problem: Message | undefined
+  #publishTimer: NodeJS.Timeout | undefined
   #state: ZoneState = {
     zones: [],
     targets: new Map(),
@@ -81,7 +84,7 @@ export class GslbService implements EdgeService {
       peers,
       openPassword: (password) => openPassword(password, sealer, 'check-password'),
       localState: () => this.#localState(),
-      onChange: () => this.#publish(),
+      onChange: () => this.#publishSoon(),
     })
     this.#sites.configure(
       gslb && {
@@ -105,8 +108,11 @@ export class GslbService implements EdgeService {
   async listen(document: ConfigurationDocument, held?: readonly string[]): Promise<void> {
     this.#document = document
     this.#sites?.refresh()
-    const unheld = new Set(document.vips.map(({ address }) => address)).difference(new Set(held))
-    const listeners = dnsListenersOf(document).filter(({ address }) => held === undefined || !unheld.has(address))
+    this.#publish()
+    const vips = document.vips.map(({ address }) => address)
+    const unheld = new Set(vips).difference(new Set(held ?? vips))
+    this.#sites?.setUnheld(unheld)
+    const listeners = dnsListenersOf(document).filter(({ address }) => !unheld.has(address))
     if (this.#server === undefined && listeners.length > 0) {
       const script = new URL('./dns-thread.ts', import.meta.url)
       this.#server = new DnsServer<ZoneState>({ script, log: this.#context.log })
@@ -157,8 +163,8 @@ export class GslbService implements EdgeService {
       connectionsTotal: counters.connections,
       requestsTotal: counters.udpQueries + counters.tcpQueries,
       responsesTotal: [0, 0, 0, 0, 0],
-      bytesInTotal: 0,
-      bytesOutTotal: 0,
+      bytesInTotal: counters.bytesIn,
+      bytesOutTotal: counters.bytesOut,
       errorsTotal: {},
       ...coded('error', problem ?? ''),
     }))
@@ -179,6 +185,7 @@ export class GslbService implements EdgeService {
   }
 
   async stop(): Promise<void> {
+    clearTimeout(this.#publishTimer)
     this.#sites?.stop()
     await this.#server?.stop()
   }
@@ -200,6 +207,13 @@ export class GslbService implements EdgeService {
       challenges: this.#ownChallenges,
       knownChallenges: this.#state.challenges.map(({ value }) => value),
     }
+  }
+
+  #publishSoon(): void {
+    this.#publishTimer ??= setTimeout(() => {
+      this.#publishTimer = undefined
+      this.#publish()
+    }, publishDelayMs).unref()
   }
 
   /** Sends the server only what has changed, because every update empties its cache. */

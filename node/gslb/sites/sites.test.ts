@@ -115,6 +115,20 @@ test('a plain address follows its health check', async (t) => {
   await until(t, () => [a.target('checked'), a.target('unchecked')], ['down by probe', 'up by none'])
 })
 
+test('a plain address stays up when its health check is changed, until the new check fails', async (t) => {
+  const { address, start } = createNetwork(t)
+  const { server, port } = await listen(t, address.b)
+  const every = (ms: number) => ({
+    targets: [{ key: 'plain', address: address.b, port, healthCheck: connectCheck(ms) }],
+  })
+  const a = start('a', { sites: [], ...every(50) })
+  await until(t, () => a.target('plain'), 'up by probe')
+  a.configure(every(60))
+  t.is(a.target('plain'), 'up by probe')
+  server.close()
+  await until(t, () => a.target('plain'), 'down by probe')
+})
+
 test('a report port that is in use is a problem until it is free', async (t) => {
   const { address, start } = createNetwork(t)
   const { server } = await listen(t, address.a, reportPort)
@@ -122,6 +136,22 @@ test('a report port that is in use is a problem until it is free', async (t) => 
   await until(t, () => a.node.problems().map(({ code }) => code), ['sites.cannotListen'])
   server.close()
   await until(t, () => a.node.problems(), [])
+})
+
+test('of two nodes on one machine, the holder of a loopback VIP serves its report port', async (t) => {
+  const { address, start } = createNetwork(t)
+  const [first, second] = [start('b'), start('b')]
+  second.local.drained = true
+  const a = start('a')
+  for (const [holder, standby] of [
+    [first, second],
+    [second, first],
+  ] as const) {
+    standby.node.setUnheld(new Set([address.b]))
+    holder.node.setUnheld(new Set())
+    await until(t, () => a.other().report?.drained, holder.local.drained)
+    await until(t, () => [...holder.node.problems(), ...standby.node.problems()], [])
+  }
 })
 
 test('idle connections to the report port are limited, and keep no site out', async (t) => {
