@@ -700,6 +700,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     for (let i = 0; i < hooks.length; i++) {
       const response = hooks[i]!(this, code)
       if (response === undefined) continue
+      this.#recordWait()
       this.#upstream.reset(code)
       this.attempts.release()
       this.#deadlineMs = Infinity
@@ -792,9 +793,16 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   /** Ends the exchange without telling the client's codec. The member sees the request break off. */
   abort(code: ErrorCode | ''): void {
     if (code !== '') this.#runtime.error(this.#listener, code)
+    this.#recordWait()
     this.#upstream.reset(code === '' ? 'client-closed' : code)
     this.attempts.release()
     this.#finish(code)
+  }
+
+  /** The time of an unfinished upload is the client's, and says nothing about the member. */
+  #recordWait(): void {
+    if (this.phase === Phase.connecting) this.attempts.recordWait(Math.max(this.chosenMs, this.client.activeMs))
+    else if (this.phase === Phase.awaited && this.client.requestComplete) this.attempts.recordWait()
   }
 
   /** Counts and logs the exchange exactly once, then lets go of its table and buffers. */

@@ -33,6 +33,25 @@ test('only a successful response is a latency sample; 5xx and 429 are failures',
   ])
 })
 
+test('the wait of a cancelled request raises the latency, unless it was short or the client was uploading', (t) => {
+  const cancelled = (method: string, connects: boolean, estimateUs: number, fields = ''): boolean => {
+    const proxy = FakeProxy.with(1, {}, adaptive)
+    const { estimates, nowMs } = proxy.shared
+    estimates.recordLatency(0, estimateUs, 1, nowMs)
+    const client = proxy.client()
+    client.receives(`${method} / HTTP/1.1\r\nHost: a\r\n${fields}\r\n`)
+    if (connects) proxy.last.connects()
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)
+    client.breaks('ECONNRESET')
+    t.deepEqual([proxy.active(), estimates.failures(0)], [0, 0])
+    return estimates.latencyUs(0) !== estimateUs
+  }
+  t.true(cancelled('GET', true, 1))
+  t.true(cancelled('GET', false, 1))
+  t.false(cancelled('GET', true, 2 ** 30))
+  t.false(cancelled('POST', true, 1, 'Content-Length: 2\r\n'))
+})
+
 test('a load report is read and removed, expires, and is forgotten with its member', (t) => {
   const { shared, estimates, nowMs, sent } = exchange(adaptive, 200, report + report)
   t.regex(sent, /^HTTP\/1.1 200/)

@@ -281,6 +281,18 @@ export class Attempts implements Waiter {
     else shared.estimates.recordLatency(slot, latencyUs, this.#load, shared.nowMs)
   }
 
+  /**
+   * The client or a deadline has ended the wait for the member. Without this, a member that hangs would keep its low latency.
+   * @param sinceMs when the wait began, if not at `startClock`
+   */
+  recordWait(sinceMs = this.#startedMs): void {
+    if (this.index < 0 || !this.pool!.isAdaptive) return
+    const { shared } = this.#host
+    const { slot } = this.member
+    const load = Math.max(1, shared.active(slot))
+    shared.estimates.recordWait(slot, (performance.now() - sinceMs) * 1000, load, shared.nowMs)
+  }
+
   /** Passive health: the member works. */
   succeeded(): void {
     const { health } = this.pool!

@@ -49,6 +49,18 @@ export class Estimates {
    * @param load requests in flight at the member when it got the request, including this one
    */
   recordLatency(slot: number, latencyUs: number, load: number, nowMs: number): void {
+    this.#averageLatency(slot, latencyUs, load, nowMs)
+    this.recordSuccess(slot, nowMs)
+  }
+
+  /** A request that was given up. Its latency is at least `waitedUs`, so the estimate can only rise. */
+  recordWait(slot: number, waitedUs: number, load: number, nowMs: number): void {
+    if (waitedUs <= this.latencyUs(slot)) return
+    this.#averageLatency(slot, waitedUs, load, nowMs)
+    this.#markSampled(slot, nowMs)
+  }
+
+  #averageLatency(slot: number, latencyUs: number, load: number, nowMs: number): void {
     const values = this.#values
     const at = slot * cells
     const before = values[at + Cell.latencyUs]!
@@ -57,7 +69,6 @@ export class Estimates {
     const loadBefore = values[at + Cell.load]!
     values[at + Cell.load] = loadBefore === 0 ? load : loadBefore * (load / loadBefore) ** gain
     values[at + Cell.latencyUs] = before === 0 ? sample : before * (sample / before) ** gain
-    this.recordSuccess(slot, nowMs)
   }
 
   /** A response that is no failure of the member, but whose latency says nothing about its speed. */
