@@ -30,7 +30,7 @@ function received({ vips = [], listeners = [], health = [], edgeProblems = [] })
       health: { snapshot: () => members.map((member) => ({ ...member, ...coded('lastProbe', probe) })) },
       activeActive: { report: () => ({ vips: [], problems: [] }) },
       certificates: { problems: [] },
-      edge: { problems: () => edgeProblems },
+      edge: { problems: () => edgeProblems, services: { gslb: { listeners: none } } },
     },
     readiness: { proxyFailure: '', unreachable: new Map() },
     reconciler: { failure: '', appliedRevision: 1 },
