@@ -128,7 +128,7 @@ export function stepsOf(tier: Tier): readonly Step[] {
             needs: ringNeeds(),
           },
         ],
-        [inBackground(sim('seeds 1 to 2000', '--seeds', '1..2000'))],
+        [inBackground(sim('seeds 1 to 1000', '--seeds', '1..1000'))],
       ),
     ]
   }
@@ -148,7 +148,10 @@ export function stepsOf(tier: Tier): readonly Step[] {
       ),
       inParallel(
         [{ name: 'browser tests', files: browser, concurrency: 2 }],
-        [inBackground(image('the Debian package builds', 'deb'))],
+        [
+          inBackground(image('the Debian package builds', 'deb')),
+          inBackground(sim('seeds 1001 to 2000', '--seeds', '1001..2000')),
+        ],
       ),
     ]
   }
