@@ -50,6 +50,11 @@ withBrowser('an administrator sets up a zone, tests what clients get, and drains
     await enter('Target 2: Client networks', '10.2.0.0/16')
     await choose(page, page.getByTestId('health-check').locator('input').first(), 'None')
     await field('Site 1: Name').fill('seoul')
+    await page.getByTestId('add-site').click()
+    await field('Site 2: Name').fill('oslo')
+    await enter('Site 1: Report addresses', address)
+    await enter('Site 2: Report addresses', '127.32.76.3')
+    await field('Shared secret').fill('0123456789abcdef0123456789abcdef')
     await page.getByTestId('gslb-no-listener').waitFor()
     t.deepEqual(await seriousFaults(page), [])
     t.is(await overflow(page), 0)
@@ -72,6 +77,8 @@ withBrowser('an administrator sets up a zone, tests what clients get, and drains
     t.like(gslb?.zones[0]?.names[0]?.targets, [{ site: 'seoul', listener: 'web' }, { sources: ['10.2.0.0/16'] }])
 
     await page.goto('/gslb')
+    // The fixture cannot open sealed secrets, so that is why the other site is unreachable.
+    await page.getByTestId('gslb-sites').getByText('no usable GSLB secret is set').waitFor()
     t.is(await resolveFor(page, '10.2.3.4'), 'www.gslb.example.com 30 A 127.32.76.2')
     t.regex(await page.getByTestId('gslb-resolve').innerText(), /scope\s+\/16/)
     for (const [action, state] of [

@@ -14,6 +14,7 @@ import { Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { Since } from '../../display/Values.tsx'
 import { rebaseDraft } from '../../draft/rebase-draft.ts'
+import { localize } from '../../words/localize.ts'
 import { State } from './StatusTables.tsx'
 
 type SiteView = GslbView['sites'][number]
@@ -58,9 +59,10 @@ export function SiteStatus({ view }: { readonly view: GslbView }) {
     {
       key: 'state',
       title: t('column.state'),
-      cell: ({ state, drainedBy }) => (
+      cell: ({ state, drainedBy, error = '', errorCoded }) => (
         <span className="h-inline">
           <State state={state} />
+          {error !== '' && <span className="h-dim">{localize(error, errorCoded)}</span>}
           {drainedBy.length > 0 && (
             <span className="h-dim">{t('gslb:site.drainedBy', { sites: drainedBy.join(', ') })}</span>
           )}

@@ -9,7 +9,7 @@ export const forecastEn = {
   error: 'Mean error in the last week: {{error}}. “Same time yesterday”: {{baseline}}.',
   recommended: 'Recommended members: {{members}}.',
   settings: 'Forecast and autoscaling',
-  settingsNote: 'Metrics for an autoscaler. Haechi does not add or remove members.',
+  settingsNote: 'metrics for an autoscaler',
   enabled: 'Export the forecast as metrics',
   requestsPerSecondPerMember: 'Requests per second per member',
   requestsPerSecondPerMemberHint: 'What one member can serve. Empty: no recommendation.',

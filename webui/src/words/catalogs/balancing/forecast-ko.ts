@@ -11,7 +11,7 @@ export const forecastKo: typeof forecastEn = {
   error: '최근 1주일 평균 오차: {{error}}. “어제 같은 시각” 기준: {{baseline}}.',
   recommended: '권장 멤버 수: {{members}}개.',
   settings: '예측과 오토스케일링',
-  settingsNote: '오토스케일러용 메트릭입니다. Haechi가 멤버를 추가하거나 제거하지는 않습니다.',
+  settingsNote: '오토스케일러용 메트릭',
   enabled: '예측을 메트릭으로 내보내기',
   requestsPerSecondPerMember: '멤버당 초당 요청 수',
   requestsPerSecondPerMemberHint: '멤버 하나가 처리할 수 있는 양입니다. 비워 두면 멤버 수를 권장하지 않습니다.',
