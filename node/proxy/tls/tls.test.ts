@@ -232,7 +232,7 @@ test('client certificates: optional and required; expired, foreign and revoked o
           text,
           /X-Client-Cert-Verified: SUCCESS\r\nX-Client-Cert-Subject: CN=Ann\\, of %ED%95%B4%EC%B9%98\r\nX-Client-Cert-Fingerprint: [0-9a-f]{64}\r\n/,
         )
-        t.notRegex(text, /CN=root|Fingerprint: 00/)
+        t.notRegex(text, /CN=root|Fingerprint: 00\r\n/)
         for (const bad of [revoked, expired, foreign]) {
           const refused = client(as(bad))
           await until(`closed ${bad.name}`, () => refused.closed || refused.error !== '')
