@@ -511,33 +511,39 @@ test.serial('what goes through a node is in its metrics, its overview and its ac
   }
   const applied = await node.call('PUT', '/config', document, { 'if-match': '"1"' })
   t.is(applied.status, 200, JSON.stringify(applied.body).slice(0, 500))
-  await until('it serves', async () =>
-    (await fetch(`http://127.17.0.4:${port}/api/x`)).status === 200 ? true : undefined,
-  )
+  let requests = 0
+  const request = async () => {
+    const response = await fetch(`http://127.17.0.4:${port}/api/x`)
+    requests++
+    await response.text()
+    return response.status
+  }
+  await until('it serves', async () => ((await request()) === 200 ? true : undefined))
   const metrics = String((await node.call('GET', '/metrics')).body)
   t.regex(metrics, /haechi_route_responses_total\{listener="front",route="api",class="2xx"\} [1-9]/)
   t.regex(metrics, /haechi_pool_first_byte_seconds_bucket\{pool="p",le="\+Inf"\} [1-9]/)
   t.regex(metrics, /haechi_member_duration_seconds_count\{pool="p",member="a"\} [1-9]/)
   // Percentiles come from the difference between two samples, so a request before the first one does not count.
   const latency = await until('the overview has percentiles', async () => {
-    await (await fetch(`http://127.17.0.4:${port}/api/x`)).text()
+    await request()
     return (await node.status()).pools[0]?.latency ?? undefined
   })
   t.true(latency.p50Ms > 0 && latency.p99Ms >= latency.p50Ms)
   const path = join(node.directory, 'access.log')
-  const line = await until('the line is there', () =>
-    readFileSync(path, 'utf8')
-      .split('\n')
-      .find((text) => text !== ''),
-  )
-  t.like(JSON.parse(line), { listener: 'front', route: 'api', pool: 'p', member: 'a', status: 200, target: '/api/x' })
+  // Lines are buffered, so the last one is known only when all are written.
+  const lines = await until('every request is logged', () => {
+    const complete = readFileSync(path, 'utf8').split('\n').slice(0, -1)
+    return complete.length >= requests ? complete : undefined
+  })
+  t.like(JSON.parse(lines[0]!), {
+    listener: 'front',
+    route: 'api',
+    pool: 'p',
+    member: 'a',
+    status: 200,
+    target: '/api/x',
+  })
   t.deepEqual((await node.call('GET', '/logs?source=access&text=/api/x&limit=1')).body, [
-    {
-      atEpochMs: null,
-      level: null,
-      component: 'access',
-      text: readFileSync(path, 'utf8').trimEnd().split('\n').at(-1),
-      fields: '',
-    },
+    { atEpochMs: null, level: null, component: 'access', text: lines.at(-1), fields: '' },
   ])
 })
