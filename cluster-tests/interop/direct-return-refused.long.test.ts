@@ -51,7 +51,7 @@ labTest('the VIP moves off a node whose listener is refused', async (t) => {
   await direct.waitForOutcomes(allMembers)
 })
 
-labTest('haechi run names a direct listener as not in force, and serves the others', async (t) => {
+labTest('haechi run reports a direct listener as inactive, and serves the others', async (t) => {
   t.timeout(180_000)
   const { lab, client } = direct
   const document = directDocument(lab)
@@ -63,7 +63,7 @@ labTest('haechi run names a direct listener as not in force, and serves the othe
   t.teardown(() => child.kill('SIGKILL'))
   let log = ''
   for (const stream of [child.stdout!, child.stderr!]) stream.on('data', (data: Buffer) => (log += data.toString()))
-  await waitFor('the report', () => /listener tcp-four is not in force: .*forward: direct/.test(log) || log, patience)
+  await waitFor('the report', () => /listener tcp-four is inactive: .*forward: direct/.test(log) || log, patience)
   const member = await waitFor(
     'a response',
     () => direct.curl('127.0.0.1', 8080, '/logged/standalone').then((body) => ({ body }), String),

@@ -73,7 +73,7 @@ pools: [{name: db, members: [{name: a, address: 192.0.2.2, port: 5432}], healthC
 listeners: [{name: db, vip: v, port: 5432, protocol: tcp, pool: db, forward: nat}]
 `)
   try {
-    await running.says('listener db is not in force: only the nodes of a cluster forward')
+    await running.says('listener db is inactive: `forward: nat` needs a cluster')
     t.is(await running.exits(), 1)
   } finally {
     running.end()

@@ -220,10 +220,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     const failures = [...report.failures, ...dnsFailures]
     health.configure(document.pools)
     for (const { name, forward } of document.listeners.filter((listener) => !served.includes(listener))) {
-      log(
-        'error',
-        `listener ${name} is not in force: only the nodes of a cluster forward by \`forward: ${forward}\`; leave that out here`,
-      )
+      log('error', `listener ${name} is inactive: \`forward: ${forward}\` needs a cluster; remove it to use the proxy`)
     }
     for (const { listener, error } of failures) log('error', `listener ${listener} does not listen: ${error}`)
     const failed = new Set(failures.map((failure) => failure.listener))

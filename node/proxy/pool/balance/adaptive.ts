@@ -10,7 +10,7 @@ import type { Estimates } from './estimates.ts'
 import { firstAvailable } from './first-available.ts'
 import { mix32 } from './hash.ts'
 
-/** A pool with more members in force compares so many random ones. */
+/** A pool with more available members than this compares a random sample of this size. */
 const maxCandidates = 24
 /** A member is hot above this multiple of its share of the requests in flight. */
 const hotFactor = 1.25
