@@ -1,6 +1,5 @@
 /** One real node (heart and child, as processes of their own) and what may happen to it. */
 import { spawn, type ChildProcess } from 'node:child_process'
-import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer as createHttpServer } from 'node:http'
@@ -19,6 +18,7 @@ import { loadIdentity } from '../consensus/identity/identity.ts'
 import { commandLevel } from './state/level.ts'
 import { encodeCommand } from './state/state.ts'
 import { skipIf, whyNoRoot } from '../vip/testing/prerequisites.ts'
+import { freePort } from '../testing/ports.ts'
 
 const main = fileURLToPath(new URL('./cli/main.ts', import.meta.url))
 
@@ -45,20 +45,6 @@ function listen(port: number, host = '127.0.0.1'): Promise<Server> {
     server.once('error', reject)
     server.listen({ port, host, exclusive: true }, () => resolve(server))
   })
-}
-
-/**
- * A port that was free a moment ago, below those that the kernel gives to outgoing connections: what waits for it would else find it
- * taken now and then by a connection of another test.
- */
-async function freePort(): Promise<number> {
-  for (;;) {
-    const server = await listen(22_000 + randomInt(10_000)).catch(() => undefined)
-    if (server === undefined) continue
-    const { port } = server.address() as AddressInfo
-    await new Promise((resolve) => server.close(resolve))
-    return port
-  }
 }
 
 /** The process `pid` is there and is no zombie. */

@@ -1,6 +1,5 @@
 /** Machines that find each other by their seeds alone: real nodes on loopback. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { randomInt } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { type AddressInfo, createServer } from 'node:net'
@@ -16,24 +15,10 @@ import type { ConfigurationDocument } from '../../node/config/schema/document.ts
 import { commandLevel } from '../../node/state/level.ts'
 import { foundOrJoin } from './cluster.ts'
 import { type Order, readOrder, writeOrder } from './order.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const main = fileURLToPath(new URL('../../node/cli/main.ts', import.meta.url))
 const secret = '9f86d081884c7d659a2feaa0c55ad015'
-
-async function freePort(): Promise<number> {
-  for (;;) {
-    const server = createServer()
-    const port = await new Promise<number>((resolve) => {
-      server.once('error', () => resolve(0))
-      server.listen({ port: 22_000 + randomInt(10_000), host: '127.0.0.1', exclusive: true }, () =>
-        resolve((server.address() as AddressInfo).port),
-      )
-    })
-    if (port === 0) continue
-    await new Promise((resolve) => server.close(resolve))
-    return port
-  }
-}
 
 async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
   const started = performance.now()

@@ -7,7 +7,6 @@
  */
 import { fork, type ChildProcess } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, type AddressInfo } from 'node:net'
 import { cpus, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
@@ -24,6 +23,7 @@ import {
 import { heartEnvironment, heartFlags } from '../../node/heart/settings.ts'
 import { ClusterState, encodeCommand } from '../../node/state/state.ts'
 import type { SnapshotAnswer, SnapshotQuestion } from './snapshot-member.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const { values } = parseArgs({
   options: {
@@ -84,14 +84,6 @@ class Member {
     this.#child.kill('SIGKILL')
     await ended
   }
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer()
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => server.close(resolve))
-  return port
 }
 
 interface Phase {

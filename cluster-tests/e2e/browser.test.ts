@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import test from 'ava'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, newPage, password, screenshot, settled, visitPages, whyNoBrowser } from './browser.ts'
-import { DevCluster, fetchOnce, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
 
 function startBackend(text: string): Promise<{ server: Server; port: number }> {
   const server = createServer((_request, response) => response.end(text))
@@ -19,7 +19,7 @@ function startBackend(text: string): Promise<{ server: Server; port: number }> {
 const run = skipIf(test.serial, whyNoBrowser())
 run('an operator signs in, adds a service, watches it, loses a member, rolls back', async (t) => {
   t.timeout(240_000)
-  const cluster = new DevCluster({ vip: '127.0.0.92:18082', basePort: 17200 })
+  const cluster = new DevCluster({ vip: '127.0.0.92:18082', basePort: await freeBasePort() })
   const backends = await Promise.all([startBackend('from one\n'), startBackend('from two\n')])
   const browser = await launchBrowser()
   const serviceUrl = 'http://127.0.0.92:18083/'

@@ -5,6 +5,7 @@ import { request as httpRequest } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { freePorts } from '../../testing/ports.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -89,6 +90,11 @@ export function processesWith(text: string): number[] {
     .map(Number)
 }
 
+/** A `basePort` whose range no other test uses. */
+export function freeBasePort(): Promise<number> {
+  return freePorts(23)
+}
+
 export class DevCluster {
   readonly directory = mkdtempSync(join(tmpdir(), 'haechi-e2e-'))
   readonly vip: string
@@ -96,7 +102,7 @@ export class DevCluster {
   readonly child: ChildProcess
   output = ''
 
-  /** Uses the ports `basePort + 1` to `basePort + 22` of 127.0.0.1. The ranges of test files must not overlap. */
+  /** Uses the ports `basePort + 1` to `basePort + 22` of 127.0.0.1. */
   constructor(options: { vip: string; basePort: number }) {
     this.vip = options.vip
     this.basePort = options.basePort

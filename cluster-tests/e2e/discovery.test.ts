@@ -3,11 +3,11 @@ import test from 'ava'
 import { join } from 'node:path'
 import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { SliceServer } from '../bench/slice-server.ts'
-import { freePort } from '../interop/programs.ts'
 import { startWebServer } from '../interop/web-server.ts'
 import { apiRequest } from '../lab/api.ts'
 import { fetchOnce, until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
+import { freePort } from '../../testing/ports.ts'
 
 test('members follow their source, and outlast its outage and a sudden empty list', async (t) => {
   t.timeout(180_000)

@@ -2,11 +2,11 @@
 import test from 'ava'
 import type { DrillKind, DrillReport, DrillStarted, DrillsView } from '../../node/api/contract/types.ts'
 import { verifyReport } from '../../node/drills/signature.ts'
-import { DevCluster, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
 
 test.serial('every drill but the long one strikes the holder, and is measured by the other node', async (t) => {
   t.timeout(300_000)
-  const cluster = new DevCluster({ vip: '127.0.0.95:18085', basePort: 17260 })
+  const cluster = new DevCluster({ vip: '127.0.0.95:18085', basePort: await freeBasePort() })
   const view = async (node = 'node1'): Promise<DrillsView> =>
     (await cluster.api<DrillsView>(node, 'GET', '/drills')).body
   try {

@@ -8,7 +8,7 @@ import { startTestProvider, testClient } from '../../node/api/testing/provider.t
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, whyNoBrowser } from './browser.ts'
-import { DevCluster, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
 
 const vip = '127.29.32.1'
 const port = 18_443
@@ -54,7 +54,7 @@ run('a session and a login in progress survive a failover', async (t) => {
   })
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => void member.close().closeAllConnections())
-  const cluster = new DevCluster({ vip: `${vip}:18432`, basePort: 18_320 })
+  const cluster = new DevCluster({ vip: `${vip}:18432`, basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   await cluster.ready()
   await configure(cluster, provider.issuer, (member.address() as AddressInfo).port)

@@ -3,13 +3,13 @@ import test from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, password, visitPages, whyNoBrowser } from './browser.ts'
-import { DevCluster } from './dev-cluster.ts'
+import { DevCluster, freeBasePort } from './dev-cluster.ts'
 
 const withBrowser = skipIf(test.serial, whyNoBrowser())
 
 withBrowser('the pages of a real cluster load without errors in every language and colour scheme', async (t) => {
   t.timeout(240_000)
-  const cluster = new DevCluster({ vip: '127.0.0.96:18086', basePort: 17320 })
+  const cluster = new DevCluster({ vip: '127.0.0.96:18086', basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   const browser = await launchBrowser()
   t.teardown(() => browser.close())

@@ -1,7 +1,7 @@
 /** Persistence over a failover, end to end: clients come back to their members through the other node, also what was purged stays so. */
 import { createServer, type Server } from 'node:http'
 import test from 'ava'
-import { DevCluster, fetchOnce, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
 
 interface Overview {
   readonly vips: readonly { readonly holder: string }[]
@@ -22,7 +22,7 @@ test.serial(
   async (t) => {
     t.timeout(180_000)
     const servers: Server[] = []
-    const cluster = new DevCluster({ vip: '127.16.1.1:18090', basePort: 17160 })
+    const cluster = new DevCluster({ vip: '127.16.1.1:18090', basePort: await freeBasePort() })
     try {
       for (const i of [1, 2, 3]) {
         const server = createServer((_request, response) => response.end(`m${i}`))

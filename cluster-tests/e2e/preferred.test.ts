@@ -1,7 +1,7 @@
 /** The preferred node, end to end: it takes the VIPs back when it returns, but not against an operator's hand-over. */
 import test from 'ava'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DevCluster, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
 
 interface Overview {
   readonly leader: string
@@ -17,7 +17,7 @@ test.serial(
   'the preferred node takes the VIP back after a failure, and not after an operator handed over',
   async (t) => {
     t.timeout(180_000)
-    const cluster = new DevCluster({ vip: '127.0.0.93:18083', basePort: 17130 })
+    const cluster = new DevCluster({ vip: '127.0.0.93:18083', basePort: await freeBasePort() })
     const failover = async (wanted: object | undefined): Promise<void> => {
       const { body } = await cluster.api<Config>('node2', 'GET', '/config')
       const { failover: _, ...document } = body.document

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { connect } from 'node:tls'
 import test from 'ava'
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
-import { DevCluster, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
 
 interface Overview {
   readonly vips: readonly { readonly holder: string }[]
@@ -51,7 +51,7 @@ test.serial('after a failover clients resume on the other node; the witness has 
   t.timeout(180_000)
   const server = createServer((_request, response) => response.end('ok'))
   await new Promise<void>((resolve, reject) => server.once('error', reject).listen(9214, '127.14.1.2', resolve))
-  const cluster = new DevCluster({ vip: `${vip}:18414`, basePort: 17640 })
+  const cluster = new DevCluster({ vip: `${vip}:18414`, basePort: await freeBasePort() })
   try {
     await cluster.ready()
     const root = await makeCertificate('Root', { ca: true })

@@ -8,7 +8,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
-import { createServer as createTcpServer, type AddressInfo } from 'node:net'
+import { type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -17,6 +17,7 @@ import type { Locator, Page } from 'playwright-core'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, screenshot, whyNoBrowser } from './browser.ts'
 import { fetchOnce, processesWith, until } from './dev-cluster.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const root = join(import.meta.dirname, '..', '..')
 const isPaced = process.env.HAECHI_PICTURES === '1'
@@ -29,14 +30,6 @@ const keystrokeMs = 200
 /** Machines of this test; they use the same ports. */
 const machines = { node1: '127.40.0.1', node2: '127.40.0.2', witness: '127.40.0.3' }
 const vip = '127.40.0.100'
-
-async function freePort(): Promise<number> {
-  const server = createTcpServer()
-  await new Promise<void>((resolve) => server.listen(0, '0.0.0.0', resolve))
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => server.close(resolve))
-  return port
-}
 
 function startServer(text: string): Promise<{ readonly server: Server; readonly port: number }> {
   const server = createServer((_request, response) => response.end(text))

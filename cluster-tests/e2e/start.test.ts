@@ -1,6 +1,6 @@
 /** `npm start` as a newcomer sees it: it comes up, alternates, survives the holder's death, and leaves nothing running. */
 import test from 'ava'
-import { DevCluster, fetchOnce, processesWith, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, processesWith, until } from './dev-cluster.ts'
 
 interface Overview {
   readonly leader: string
@@ -16,7 +16,7 @@ test.serial(
   'a cluster on loopback serves, fails over, takes changes on a follower, and ends with Ctrl-C',
   async (t) => {
     t.timeout(180_000)
-    const cluster = new DevCluster({ vip: '127.0.0.91:18081', basePort: 17100 })
+    const cluster = new DevCluster({ vip: '127.0.0.91:18081', basePort: await freeBasePort() })
     try {
       await cluster.ready()
       t.regex(cluster.password, /^\S{12,}$/)

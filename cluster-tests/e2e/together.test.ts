@@ -7,7 +7,7 @@ import type { Browser, Page } from 'playwright-core'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, live, newPage, password, screenshot, signIn, whyNoBrowser } from './browser.ts'
-import { DevCluster, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
 
 async function signedIn(browser: Browser, url: string, name: string): Promise<Page> {
   const page = await newPage(browser)
@@ -19,7 +19,7 @@ async function signedIn(browser: Browser, url: string, name: string): Promise<Pa
 const run = skipIf(test.serial, whyNoBrowser())
 run('two administrators see each other, solve a conflict, undo, and outlive the node of one of them', async (t) => {
   t.timeout(900_000)
-  const cluster = new DevCluster({ vip: '127.0.0.94:18084', basePort: 17230 })
+  const cluster = new DevCluster({ vip: '127.0.0.94:18084', basePort: await freeBasePort() })
   const browser = await launchBrowser()
   const configuration = async (): Promise<ConfigView> => (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   try {

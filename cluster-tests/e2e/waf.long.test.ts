@@ -9,7 +9,7 @@ import { promisify } from 'node:util'
 import type { WafEventsView, WafStatusView } from '../../node/api/contract/schemas/waf.ts'
 import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { wafTest } from '../../node/edge/waf/testing.ts'
-import { DevCluster, fetchOnce, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
 
 const address = '127.61.1.1'
 const port = 18_161
@@ -31,7 +31,7 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   const member = createServer((request, response) => request.resume().on('end', () => response.end('ok')))
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close().closeAllConnections())
-  const cluster = new DevCluster({ vip: `${address}:${port}`, basePort: 17_610 })
+  const cluster = new DevCluster({ vip: `${address}:${port}`, basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   await cluster.ready()
   const read = async <T>(id: string, path: string): Promise<T> => (await cluster.api<T>(id, 'GET', path)).body

@@ -1,14 +1,14 @@
 /** YAML over the limits, sent to the node that holds the VIP. */
 import { join } from 'node:path'
 import test from 'ava'
-import { DevCluster, fetchOnce, until } from './dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
 
 interface Overview {
   readonly vips: readonly { readonly holder: string }[]
 }
 
 test('bug: 6 KB of YAML aliases restarted the proxy of the holder and moved the VIP', async (t) => {
-  const cluster = new DevCluster({ vip: '127.0.0.97:18087', basePort: 17_760 })
+  const cluster = new DevCluster({ vip: '127.0.0.97:18087', basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   await cluster.ready()
   // With the longest lease, a busy machine does not move the VIP by itself.

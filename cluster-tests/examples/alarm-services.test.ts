@@ -15,7 +15,7 @@ import type { ConfigurationDocument } from '../../node/config/schema/document.ts
 import { validateDocument } from '../../node/config/validate.ts'
 import { fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
-import { freePort } from '../interop/programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 function example(): ConfigurationDocument {
   const read = validateDocument(

@@ -7,7 +7,7 @@ import { connect } from 'node:tls'
 import test from 'ava'
 import { parse } from 'yaml'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
-import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { changed } from './example.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 
@@ -18,7 +18,7 @@ const port = 18445
 let cluster: DevCluster
 test.before(async (t) => {
   t.timeout(120_000)
-  cluster = new DevCluster({ vip: `${address}:18415`, basePort: 17660 })
+  cluster = new DevCluster({ vip: `${address}:18415`, basePort: await freeBasePort() })
   await cluster.ready()
 })
 test.after.always(() => cluster.destroy())

@@ -9,7 +9,7 @@ import { generatedLoad } from '../../node/forecast/testing/generated.ts'
 import { writeHistoryFile } from '../../node/forecast/testing/history-file.ts'
 import { until } from '../e2e/dev-cluster.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
-import { freePort } from '../interop/programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const example = () => parse(readFileSync(join(import.meta.dirname, '../../docs/examples', 'forecast.yaml'), 'utf8'))
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import type { RegistrationsView } from '../../node/api/contract/schemas/registrations.ts'
 import type { ApiTokenMade, ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
-import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { startProgram, testWith } from '../interop/programs.ts'
 import { startWebServer } from '../interop/web-server.ts'
 
@@ -13,7 +13,7 @@ const example = (file: string): string => join(root, 'docs/examples', file)
 
 testWith('curl')('registration: servers join, expire, outlast a failover and leave', async (t) => {
   t.timeout(180_000)
-  const cluster = new DevCluster({ vip: '127.19.10.1:8080', basePort: 17_860 })
+  const cluster = new DevCluster({ vip: '127.19.10.1:8080', basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   const [byCli, byCurl, once] = ['127.19.10.11', '127.19.10.12', '127.19.10.13'] as const
   for (const address of [byCli, byCurl, once]) await startWebServer(t, address, 9001)
@@ -40,7 +40,7 @@ testWith('curl')('registration: servers join, expire, outlast a failover and lea
     JSON.stringify((await cluster.api('node2', 'GET', '/tokens')).body).includes(id),
   )
   // Nothing listens on the first one.
-  const urls = ['http://127.19.10.2:17861', cluster.consoleUrl(1), cluster.consoleUrl(2)]
+  const urls = [`http://127.19.10.2:${cluster.basePort + 1}`, cluster.consoleUrl(1), cluster.consoleUrl(2)]
   const env = { PATH: process.env['PATH'], HOME: cluster.directory, HAECHI_TOKEN: token }
   const words = `member register web --id cli --address ${byCli} --port 9001 --ttl 15s --keep-alive`.split(' ')
   const nodes = ['--server', urls[0]!, '--fallback', ...urls.slice(1)]

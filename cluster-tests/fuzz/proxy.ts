@@ -6,12 +6,13 @@ import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { connect as connectTls, createSecureContext } from 'node:tls'
-import { freePort, TestProxy } from '../../node/proxy/testing/proxy.ts'
+import { TestProxy } from '../../node/proxy/testing/proxy.ts'
 import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import type { ChosenTransport } from '../../node/proxy/transport/choose.ts'
 import { readRequest, type Message } from './reference.ts'
 import { one, type Outcome } from './run.ts'
 import { requests } from './inputs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 /** Each has an address of its own; they share the connections to the member. */
 const clients = 16

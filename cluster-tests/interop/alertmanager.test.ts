@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { alarmOf, deliverOnce, destinationOf } from '../../node/alarms/testing/notices.ts'
-import { accepts, freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 interface Alert {
   readonly labels: Readonly<Record<string, string>>

@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
-import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts'
+import { accepts, scratchDirectory, startProgram } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const modules = '/usr/lib/apache2/modules'
 export const apacheNeeds: readonly string[] = [

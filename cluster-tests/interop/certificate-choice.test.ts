@@ -4,8 +4,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Openssl } from '../../node/certificates/testing/openssl.ts'
 import { runHaechi, testOnTransports } from './haechi.ts'
-import { freePort, scratchDirectory } from './programs.ts'
+import { scratchDirectory } from './programs.ts'
 import { startWebServer } from './web-server.ts'
+import { freePort } from '../../testing/ports.ts'
 
 interface Seen {
   readonly clientHellos: number

@@ -11,10 +11,11 @@ import type { DiscoverySource } from '../../node/config/schema/discovery.ts'
 import { watchConsul } from '../../node/discovery/consul/consul.ts'
 import type { SourceEndpoint } from '../../node/discovery/source/source.ts'
 import type { Server } from '../../node/http-client/request.ts'
-import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { consulProgram, powerlessToken, readToken, startConsul } from './consul.ts'
-import { freePort, scratchDirectory, testWith } from './programs.ts'
+import { scratchDirectory, testWith } from './programs.ts'
 import { startWebServer } from './web-server.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const isFull = process.env['HAECHI_FULL_ACCEPTANCE'] === '1'
 const test = testWith(consulProgram)
@@ -83,7 +84,7 @@ test('the source follows tags, health, weights and maintenance, over TLS and wit
 
 test('a cluster follows Consul without a failed request, and keeps its members while Consul is down', async (t) => {
   t.timeout(240_000)
-  const cluster = new DevCluster({ vip: '127.19.8.1:18098', basePort: 17_830 })
+  const cluster = new DevCluster({ vip: '127.19.8.1:18098', basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   let consul = await startConsul(t, '127.19.8.6')
   const port = await freePort()

@@ -3,17 +3,18 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ClusterOverview, ConfigView, TriedMemberView } from '../../node/api/contract/types.ts'
-import { DevCluster, fetchOnce, until } from '../e2e/dev-cluster.ts'
+import { DevCluster, freeBasePort, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { startDnsmasq } from './dnsmasq.ts'
-import { freePort, testWith } from './programs.ts'
+import { testWith } from './programs.ts'
 import { startWebServer } from './web-server.ts'
+import { freePort } from '../../testing/ports.ts'
 
 testWith('dnsmasq')('a standby and a restarted node keep the members and cookies while DNS is down', async (t) => {
   const port = await freePort()
   const addresses = ['127.19.7.11', '127.19.7.12', '127.19.7.13']
   for (const address of addresses) await startWebServer(t, address, port)
   const dnsmasq = await startDnsmasq(t, { 'app.internal': addresses.slice(0, 1) })
-  const cluster = new DevCluster({ vip: '127.19.7.1:18097', basePort: 17_760 })
+  const cluster = new DevCluster({ vip: '127.19.7.1:18097', basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   await cluster.ready()
   const status = async (node: string) => (await cluster.api<ClusterOverview>(node, 'GET', '/status')).body

@@ -8,8 +8,9 @@ import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import { startText, until } from '../examples/example.ts'
 import { certificateDirectory, secureMember } from '../examples/tls.ts'
 import { startDnsmasq } from './dnsmasq.ts'
-import { freePort, scratchDirectory, testWith } from './programs.ts'
+import { scratchDirectory, testWith } from './programs.ts'
 import { startWebServer } from './web-server.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const test = testWith('dnsmasq')
 

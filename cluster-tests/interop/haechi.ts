@@ -3,7 +3,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
-import { accepts, freePort, scratchDirectory, startProgram, testWith, type Program } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, testWith, type Program } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 export type Transport = 'net' | 'io_uring'
 

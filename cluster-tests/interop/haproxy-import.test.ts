@@ -8,7 +8,8 @@ import { text } from 'node:stream/consumers'
 import type { ExecutionContext } from 'ava'
 import { importHaproxy } from '../../node/import/haproxy/haproxy.ts'
 import { testOnTransports } from './haechi.ts'
-import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts'
+import { accepts, scratchDirectory, startProgram } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 /** Of `secret`. */
 const hash = '$5$Example1$HQH3DGUCYctOhlQI.XKTA6TxL.gx7BChSQ0PHCe/1p/'

@@ -5,7 +5,8 @@ import test from 'ava'
 import { probeOnce, selfSigned } from './checks.ts'
 import { startGrpcHealth } from './grpc-health.ts'
 import { startNginx } from './nginx.ts'
-import { freePort, testWith } from './programs.ts'
+import { testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 test('grpc-js: only SERVING passes, and a failure names its status', async (t) => {
   const long = 's'.repeat(256)

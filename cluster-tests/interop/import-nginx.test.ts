@@ -10,7 +10,8 @@ import { convert } from '../../node/import/import.ts'
 import { descendants, readDirectives, type Directive } from '../../node/import/nginx/lines.ts'
 import { headOf } from '../../node/import/nginx/locations.ts'
 import { testOnTransports, type Transport } from './haechi.ts'
-import { accepts, freePort, scratchDirectory, startProgram } from './programs.ts'
+import { accepts, scratchDirectory, startProgram } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 interface Probe {
   readonly path: string

@@ -7,7 +7,8 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { TsigAlgorithm } from '../../node/acme/dns/types.ts'
 import { findProgram } from '../runner/find-program.ts'
-import { freePort, scratchDirectory, startProgram, type Owner, type Program } from './programs.ts'
+import { scratchDirectory, startProgram, type Owner, type Program } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 export interface KnotOptions {
   /** IPv4. */

@@ -12,7 +12,7 @@ import { text } from 'node:stream/consumers'
 import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import type { LabHost } from '../lab/lab.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
-import { freePort } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const directories = [process.env['HAECHI_DISCOVERY_PROGRAMS'] ?? [], process.env['PATH']?.split(delimiter) ?? []].flat()
 const pathOf = (name: string): string => directories.map((directory) => join(directory, name)).find(existsSync) ?? name

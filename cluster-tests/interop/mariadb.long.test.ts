@@ -3,7 +3,8 @@ import { execFile } from 'node:child_process'
 import { userInfo } from 'node:os'
 import { promisify } from 'node:util'
 import { probeOnce, selfSigned } from './checks.ts'
-import { freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { scratchDirectory, startProgram, testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const run = promisify(execFile)
 

@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
-import { accepts, freePort, scratchDirectory, startProgram, type Program } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, type Program } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 export interface Nginx extends Program {
   readonly port: number

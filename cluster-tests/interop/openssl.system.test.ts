@@ -6,7 +6,8 @@ import test from 'ava'
 import { Openssl, serialNumbers, type Issued } from '../../node/certificates/testing/openssl.ts'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
-import { freePort, scratchDirectory, startProgram } from './programs.ts'
+import { scratchDirectory, startProgram } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const main = join(import.meta.dirname, '../../node/cli/main.ts')
 

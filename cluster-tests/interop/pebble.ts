@@ -7,7 +7,8 @@ import { get } from 'node:https'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
-import { accepts, freePort, scratchDirectory, startProgram, type Owner, type Program } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, type Owner, type Program } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 export interface PebbleOptions {
   /** IPv4. */

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { startText, until } from '../examples/example.ts'
 import { probeOnce, selfSigned, untilHealth } from './checks.ts'
 import { holdSession, postgresPrograms, sql, startPostgres, type Endpoint } from './postgresql.ts'
-import { freePort, testWith } from './programs.ts'
+import { testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const test = testWith(...postgresPrograms, 'openssl')
 const endpoint = async (): Promise<Endpoint> => ({ address: '127.0.0.1', port: await freePort() })

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { connect, createServer, type AddressInfo } from 'node:net'
+import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
@@ -29,31 +29,6 @@ export function scratchDirectory(t: Owner): string {
   chmodSync(directory, 0o755)
   t.teardown(() => rmSync(directory, { recursive: true, force: true }))
   return directory
-}
-
-const portsGiven = new Set<number>()
-
-/**
- * A free TCP port for a program that cannot bind port 0. It lies below the kernel's ephemeral range, so no outgoing
- * connection takes it before the program binds it.
- */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const candidate = 22_000 + Math.floor(Math.random() * 10_000)
-    if (portsGiven.has(candidate)) continue
-    portsGiven.add(candidate)
-    const server = createServer().listen(candidate)
-    if (
-      await once(server, 'listening').then(
-        () => false,
-        () => true,
-      )
-    )
-      continue
-    const { port } = server.address() as AddressInfo
-    await new Promise((resolve) => server.close(resolve))
-    return port
-  }
 }
 
 export interface Program {

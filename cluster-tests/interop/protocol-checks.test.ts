@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { probeOnce } from './checks.ts'
-import { accepts, freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 testWith('slapd', '/usr/lib/ldap/back_mdb.so')('OpenLDAP: anonymous and simple binds', async (t) => {
   const directory = scratchDirectory(t)

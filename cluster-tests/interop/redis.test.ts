@@ -4,7 +4,8 @@ import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
 import { startText, until } from '../examples/example.ts'
 import { probeOnce, selfSigned, untilHealth } from './checks.ts'
-import { accepts, freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const test = testWith('redis-server', 'redis-cli', 'openssl')
 const password = 'redis-password'

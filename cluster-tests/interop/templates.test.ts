@@ -21,7 +21,8 @@ import { selfSigned, untilHealth } from './checks.ts'
 import { startDnsmasq } from './dnsmasq.ts'
 import { startGrpcHealth } from './grpc-health.ts'
 import { holdSession, postgresPrograms, sql, startPostgres } from './postgresql.ts'
-import { accepts, freePort, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { accepts, scratchDirectory, startProgram, testWith } from './programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const [front, first, second] = ['127.27.1.1', '127.27.1.11', '127.27.1.12']
 const run = promisify(execFile)

@@ -6,7 +6,8 @@ import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
 import { version } from '../../node/support/version.ts'
 import { startNginx } from '../interop/nginx.ts'
-import { freePort, scratchDirectory, startProgram, testWith } from '../interop/programs.ts'
+import { scratchDirectory, startProgram, testWith } from '../interop/programs.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const execute = promisify(execFile)
 export const root = join(import.meta.dirname, '../..')

@@ -22,7 +22,8 @@ import { request } from '../../node/cli/core/client.ts'
 import { TestAuthority } from '../../node/proxy/testing/certificates.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { checkOut, currentCheckout, unavailableReason, type Checkout } from './checkout.ts'
-import { freePort, loopbackAddress, Machine, until } from './machine.ts'
+import { loopbackAddress, Machine, until } from './machine.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const releaseCommit = 'b65acb7'
 const password = 'correct horse battery staple'
@@ -228,7 +229,7 @@ async function writeWithRelease(): Promise<void> {
   release = checkOut(releaseCommit, join(scratch, 'release'))
   authority = await TestAuthority.create('release')
   const host = loopbackAddress()
-  vip = { host, port: await freePort(host) }
+  vip = { host, port: await freePort() }
   const members = [await startBackend('a'), await startBackend('b'), await startBackend('c')]
   const [first, second, witness] = machines
   await first.create(release)

@@ -2,16 +2,15 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { request, type ApiRequest } from '../../node/cli/core/client.ts'
 import type { Checkout } from './checkout.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const waitLimitMs: number = 120_000
 const stopLimitMs: number = 60_000
-const portsHandedOut = new Set<number>()
 
 /** Repeats `attempt` until it neither throws nor returns false or undefined. */
 export async function until<T>(what: string, attempt: () => Promise<T | false | undefined>): Promise<T> {
@@ -34,19 +33,6 @@ export function loopbackAddress(): string {
   return `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`
 }
 
-/** A free port below the range that the kernel uses for outgoing connections. */
-export async function freePort(host: string): Promise<number> {
-  return until(`a free port on ${host}`, async () => {
-    const port = randomInt(12_000, 22_000)
-    if (portsHandedOut.has(port)) return undefined
-    portsHandedOut.add(port)
-    const server = createServer().listen(port, host)
-    await once(server, 'listening')
-    await once(server.close(), 'close')
-    return port
-  })
-}
-
 /** A node or witness with its data directory. */
 export class Machine {
   readonly id: string
@@ -67,9 +53,9 @@ export class Machine {
   /** Creates the data directory and starts the member: in a new cluster, or in the cluster of `existing`. */
   async create(checkout: Checkout, existing?: Machine): Promise<void> {
     const host = loopbackAddress()
-    const identity = ['--name', this.id, '--address', `${host}:${await freePort(host)}`]
+    const identity = ['--name', this.id, '--address', `${host}:${await freePort()}`]
     if (this.role === 'node') {
-      this.apiAddress = `${host}:${await freePort(host)}`
+      this.apiAddress = `${host}:${await freePort()}`
       identity.push('--api', this.apiAddress)
     }
     if (existing === undefined) await this.cli(checkout, 'init', ...identity)

@@ -6,7 +6,8 @@ import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { ClassicLevel } from 'classic-level'
 import { initCluster } from '../identity/identity.ts'
-import { assertInOrder, Cluster, digest, freePort, Member, text, until } from '../testing/cluster.ts'
+import { assertInOrder, Cluster, digest, Member, text, until } from '../testing/cluster.ts'
+import { freePort } from '../../testing/ports.ts'
 
 /** Called before each batch that LevelDB writes: may delay or refuse it. */
 let beforeBatch: (location: string) => Promise<void> = async () => undefined

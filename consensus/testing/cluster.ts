@@ -1,8 +1,7 @@
 /** For tests: a cluster of real nodes on loopback in one process, with real disks, TLS and datagrams. */
-import { createHash, randomInt } from 'node:crypto'
+import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -21,27 +20,11 @@ import {
 } from '../identity/identity.ts'
 import { realWorld } from '../contract/environment.ts'
 import { openConsensus } from '../open.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const secret = 'secret-secret-secret'
 /** The payload of an entry as text. */
 export const text = (entry: Entry) => Buffer.from(entry.data).toString()
-
-/**
- * A port that was free a moment ago, below those that the kernel gives to outgoing connections: what waits for it would else find it
- * taken now and then by a connection of another test.
- */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = 22_000 + randomInt(10_000)
-    const server = createServer()
-    const free = await new Promise<boolean>((resolve) =>
-      server.once('error', () => resolve(false)).listen(port, '127.0.0.1', () => resolve(true)),
-    )
-    if (!free) continue
-    await new Promise((resolve) => server.close(resolve))
-    return port
-  }
-}
 
 export async function until(what: string, condition: () => boolean, timeoutMs = 60_000): Promise<void> {
   const end = performance.now() + timeoutMs

@@ -2,6 +2,7 @@
 import test, { type ExecutionContext } from 'ava'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { createProbe, type ProbeTarget } from './probes.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const probe = createProbe(undefined)
 
@@ -143,21 +144,13 @@ test('a server that speaks first', async (t) => {
 })
 
 test('nobody listens', async (t) => {
-  const { port } = await freePort()
+  const port = await freePort()
   for (const type of ['http', 'tcp'] as const) {
     const result = await run(target(port, { type }))
     t.false(result.success)
     t.is(result.detail, 'connection refused')
   }
 })
-
-async function freePort(): Promise<{ port: number }> {
-  const listening = createServer()
-  await new Promise<void>((resolve) => listening.listen(0, '127.0.0.1', resolve))
-  const { port } = listening.address() as AddressInfo
-  await new Promise((resolve) => listening.close(resolve))
-  return { port }
-}
 
 test('a TCP probe is content with a connection, and closes it', async (t) => {
   const { port, closed } = await server(t, () => undefined)

@@ -5,7 +5,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -20,6 +19,7 @@ import { initNode } from '../cli/commands/cluster/init.ts'
 import { validateDocument } from '../config/validate.ts'
 import { commandLevel } from '../state/level.ts'
 import { WitnessUpdates } from './witness.ts'
+import { freePort } from '../../testing/ports.ts'
 
 const main = fileURLToPath(new URL('../cli/main.ts', import.meta.url))
 
@@ -43,20 +43,6 @@ async function until<T>(
     if (result !== undefined) return result
     if (performance.now() - started > 200_000) throw new Error(`${what} did not happen: ${circumstances()}`)
     await sleep(100)
-  }
-}
-
-/** Below those that the kernel gives to outgoing connections. */
-async function freePort(): Promise<number> {
-  for (;;) {
-    const server = createServer()
-    const port = await new Promise<number | undefined>((resolve) => {
-      server.once('error', () => resolve(undefined))
-      server.listen(22_000 + randomInt(10_000), '127.0.0.1', () => resolve((server.address() as AddressInfo).port))
-    })
-    if (port === undefined) continue
-    await new Promise((resolve) => server.close(resolve))
-    return port
   }
 }
 

@@ -7,17 +7,7 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createVipManager, type VipManagerOptions } from '../manager.ts'
 import type { VipManager, VipSpec, VipState } from '../kernel/types.ts'
-
-/** A UDP port that nobody has, for the locks of one test. */
-async function freePort(address: string): Promise<number> {
-  const socket = createSocket('udp4')
-  socket.bind(0, address)
-  await once(socket, 'listening')
-  const { port } = socket.address()
-  socket.close()
-  await once(socket, 'close')
-  return port
-}
+import { freePort } from '../../testing/ports.ts'
 
 function spec(address: string): VipSpec {
   return { name: address, address, prefixLength: 32, interface: 'lo', announcer: 'bind' }
@@ -77,7 +67,7 @@ async function lockingProcess(t: ExecutionContext, address: string, port: number
 
 test('holds with a lease: first the lock, then the listeners', async (t) => {
   const address = '127.77.0.1'
-  const bindLockPort = await freePort(address)
+  const bindLockPort = await freePort()
   let lockedWhenTold: boolean | undefined
   const { manager, state } = await node(t, [spec(address)], {
     bindLockPort,
@@ -102,7 +92,7 @@ test('holds with a lease: first the lock, then the listeners', async (t) => {
 
 test('of two nodes with a lease only one holds, and the other gets its turn when the first closes', async (t) => {
   const address = '127.77.0.2'
-  const bindLockPort = await freePort(address)
+  const bindLockPort = await freePort()
   const one = await node(t, [spec(address)], { bindLockPort })
   const two = await node(t, [spec(address)], { bindLockPort })
   lease(one.manager, 1)
@@ -119,7 +109,7 @@ test('of two nodes with a lease only one holds, and the other gets its turn when
 
 test("close() resolves when the listeners' owner has confirmed, and only then is the lock free", async (t) => {
   const address = '127.77.0.3'
-  const bindLockPort = await freePort(address)
+  const bindLockPort = await freePort()
   let confirm: (() => void) | undefined
   const one = await node(t, [spec(address)], {
     bindLockPort,
@@ -144,7 +134,7 @@ test("close() resolves when the listeners' owner has confirmed, and only then is
 
 test('a frozen process keeps the lock, a killed one loses it', async (t) => {
   const address = '127.77.0.4'
-  const bindLockPort = await freePort(address)
+  const bindLockPort = await freePort()
   const child = await lockingProcess(t, address, bindLockPort)
   child.kill('SIGSTOP')
   await until('stopped', () => / T /.test(readFileSync(`/proc/${child.pid}/stat`, 'latin1')))
@@ -159,7 +149,7 @@ test('a frozen process keeps the lock, a killed one loses it', async (t) => {
 
 test('a lease that runs out, or is lost, ends the listening; one of the same term after close() does not begin it', async (t) => {
   const address = '127.77.0.5'
-  const { manager, told, state } = await node(t, [spec(address)], { bindLockPort: await freePort(address) })
+  const { manager, told, state } = await node(t, [spec(address)], { bindLockPort: await freePort() })
   lease(manager, 1, 300)
   await until('held', () => state() === 'held')
   await until('over by time alone', () => state() === 'released' && told.at(-1) === '')
@@ -183,7 +173,7 @@ test('an owner that cannot listen makes the VIP failed, and is asked again', asy
   const address = '127.77.0.6'
   let answer = 'port 8080 is in use'
   const { manager, state } = await node(t, [spec(address)], {
-    bindLockPort: await freePort(address),
+    bindLockPort: await freePort(),
     listenChange: () => Promise.resolve(answer),
   })
   lease(manager, 1)
@@ -196,7 +186,7 @@ test('an owner that cannot listen makes the VIP failed, and is asked again', asy
 
 test('several VIPs: one that is added or removed does not disturb the other', async (t) => {
   const [first, second] = ['127.77.0.7', '127.77.0.8'] as const
-  const { manager, told, state } = await node(t, [spec(first)], { bindLockPort: await freePort(first) })
+  const { manager, told, state } = await node(t, [spec(first)], { bindLockPort: await freePort() })
   lease(manager, 1)
   await until('held', () => state(first) === 'held')
   const changes: string[] = []
@@ -214,7 +204,7 @@ test('several VIPs: one that is added or removed does not disturb the other', as
 
 test('stop() gives everything back and leaves no timer that keeps the process alive', async (t) => {
   const address = '127.77.0.9'
-  const bindLockPort = await freePort(address)
+  const bindLockPort = await freePort()
   const source = `
     import { createVipManager } from ${JSON.stringify(new URL('../manager.ts', import.meta.url).href)}
     const manager = createVipManager({ log: () => {}, listenChange: async () => '', bindLockPort: ${bindLockPort} })
@@ -241,7 +231,7 @@ test('bug: a VIP stayed "acquiring" when its lease went and came back while the 
   const asked = Promise.withResolvers<void>()
   const listening = Promise.withResolvers<string>()
   const { manager, state } = await node(t, [spec('127.0.0.1')], {
-    bindLockPort: await freePort('127.0.0.1'),
+    bindLockPort: await freePort(),
     listenChange: () => {
       asked.resolve()
       return listening.promise

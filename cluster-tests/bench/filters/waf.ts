@@ -10,11 +10,12 @@ import type { AddressInfo } from 'node:net'
 import { setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { freePort, until } from '../../../node/proxy/testing/proxy.ts'
+import { until } from '../../../node/proxy/testing/proxy.ts'
 import { nginxWithModSecurity } from '../../interop/waf/nginx-configuration.ts'
 import { median, verdict } from '../proxy/figures.ts'
 import { cpuUs } from '../proxy/loads.ts'
 import { ready } from '../proxy/processes.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const limit = 1.2
 const connections = 4

@@ -7,10 +7,11 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { apacheNeeds, startApache } from '../apache.ts'
 import { runHaechi, testOnTransports } from '../haechi.ts'
-import { freePort, scratchDirectory } from '../programs.ts'
+import { scratchDirectory } from '../programs.ts'
 import { h2load, openSession } from './clients.ts'
 import { report, sha256, startMember } from './member.ts'
 import { h2c, https, startSites, writeCertificates } from './sites.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 /** Runs curl in a directory that has `root.ca.pem`. */
 function curlIn(cwd: string, env: NodeJS.ProcessEnv = {}): (...args: string[]) => Promise<string> {

@@ -7,10 +7,10 @@ import { Metadata, status, type Client, type ClientUnaryCall } from '@grpc/grpc-
 import type { ExecutionContext } from 'ava'
 import { waitFor } from '../../lab/wait.ts'
 import { testOnTransports } from '../haechi.ts'
-import { freePort } from '../programs.ts'
 import { openSession, send } from './clients.ts'
 import { grpcClient, GrpcMember, same, unary } from './grpc.ts'
 import { h2c, https, memberTls, startSites } from './sites.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const pool = { protocol: 'http2' }
 

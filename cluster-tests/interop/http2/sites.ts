@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { TestAuthority } from '../../../node/proxy/testing/certificates.ts'
 import { runHaechi, type Transport } from '../haechi.ts'
-import { freePort, scratchDirectory } from '../programs.ts'
+import { scratchDirectory } from '../programs.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 export const authority = await TestAuthority.create('root')
 export const pairs = {

@@ -5,7 +5,8 @@ import { loadQuicAddon } from '../../../node/proxy/transport/quic/load.ts'
 import { runHaechi, type Transport } from '../haechi.ts'
 import { startMember } from '../http2/member.ts'
 import { https, writeCertificates } from '../http2/sites.ts'
-import { freePort, type Program } from '../programs.ts'
+import { type Program } from '../programs.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 /** No other test uses this address, so a port that is free for TCP is free for UDP too. */
 export const address = '127.83.0.1'

@@ -4,13 +4,14 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import type { Worker } from 'node:worker_threads'
 import test, { type ExecutionContext } from 'ava'
-import { Backend, freePort, TestProxy, until } from '../../../node/proxy/testing/proxy.ts'
+import { Backend, TestProxy, until } from '../../../node/proxy/testing/proxy.ts'
 import { loadQuicAddon } from '../../../node/proxy/transport/quic/load.ts'
 import { Steering, type NativeSteering } from '../../../node/proxy/transport/quic/steering.ts'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { https, pairs } from '../http2/sites.ts'
 import { gtlsclient } from './gtlsclient.ts'
 import { whyNoHttp3 } from './prerequisites.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 // Serial, because steering belongs to the process.
 const withAddon = skipIf(test.serial, whyNoHttp3())
@@ -28,7 +29,7 @@ async function start(t: ExecutionContext, workers: number) {
     steering.stop()
     await Promise.all([proxy.stop(), backend.close()])
   })
-  const port = await freePort(address)
+  const port = await freePort()
   await proxy.proxy.setTlsMaterial({ keyPairs: [pairs.local], authorities: [], ticketKeys: undefined })
   await proxy.apply(proxy.document([backend.port], { listener: { address, port, ...https, http3: true } }))
   return { steering, port }

@@ -4,9 +4,10 @@ import { createServer } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { startHaechi } from '../haechi.ts'
-import { accepts, freePort, scratchDirectory, startProgram, testWith } from '../programs.ts'
+import { accepts, scratchDirectory, startProgram, testWith } from '../programs.ts'
 import { modsecurityModule, nginxWithModSecurity } from './nginx-configuration.ts'
 import { malicious, ordinary } from './requests.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 /** nginx refuses a body that it cannot parse with 400. */
 const verdicts: Readonly<Record<string, string>> = { 200: 'passed', 400: 'blocked', 403: 'blocked' }

@@ -1,5 +1,6 @@
 import ava from 'ava'
-import { Backend, Client, freePort, TestProxy, until } from '../testing/proxy.ts'
+import { Backend, Client, TestProxy, until } from '../testing/proxy.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 // One after the other: each has its own proxy with its own threads.
 const test = ava.serial
@@ -571,7 +572,7 @@ test('a listener is removed and added live; one that stays keeps its connections
 test('held addresses: a VIP is listened on only while held', async (t) => {
   await withProxy(async (proxy, started) => {
     const backend = await started(Backend.answering('x'))
-    const port = await freePort('127.0.0.77')
+    const port = await freePort()
     await proxy.proxy.setHeld([])
     await proxy.apply({
       haechi: 1,

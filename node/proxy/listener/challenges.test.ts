@@ -8,8 +8,9 @@ import type { ConnectionOptions } from 'node:tls'
 import type { Worker } from 'node:worker_threads'
 import ava from 'ava'
 import { noChallenges, type Challenges } from '../runtime/challenges.ts'
-import { Backend, Client, freePort, TestProxy, until } from '../testing/proxy.ts'
+import { Backend, Client, TestProxy, until } from '../testing/proxy.ts'
 import { authority, materialOf, pairs, TlsClient } from '../testing/tls.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const test = ava.serial
 

@@ -10,8 +10,9 @@ import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
 import { Listening } from '../listener/listener.ts'
 import { MemberField } from './memory.ts'
 import { TcpSession } from '../tcp/session.ts'
-import { Backend, Client, freePort, until } from '../testing/proxy.ts'
+import { Backend, Client, until } from '../testing/proxy.ts'
 import type { Connection } from '../transport/transport.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 test('some are left for everything else, and some for members of clients that are there', (t) => {
   for (const [soft, workers] of [
@@ -54,7 +55,7 @@ test('the alarm stands while clients are refused, and for a minute after', (t) =
 test('at the limit new clients are refused and counted, requests on connections that stand go on, and it recovers', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'haechi-descriptors-'))
   const backend = await Backend.answering('ok')
-  const [port, other] = [await freePort('127.15.3.1'), await freePort('127.15.3.1')]
+  const [port, other] = [await freePort(), await freePort()]
   const file = join(folder, 'limits.yaml')
   await writeFile(
     file,

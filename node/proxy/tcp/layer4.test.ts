@@ -3,6 +3,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import ava from 'ava'
 import { Backend, Client, TestProxy, until } from '../testing/proxy.ts'
 import { proxyHeader, readProxyHeader, scanProxyHeader } from '../transport/proxy-protocol.ts'
+import { freePorts } from '../../../testing/ports.ts'
 
 const test = ava.serial
 const front = '127.15.2.1'
@@ -27,26 +28,6 @@ async function withProxy(
   }
 }
 const errors = (proxy: TestProxy): Readonly<Record<string, number>> => proxy.proxy.listeners()[0]!.errorsTotal
-
-/** So many free ports in a row; those that look free may be taken a moment later, so it is tried from another place then. */
-async function freePorts(count: number): Promise<number> {
-  for (;;) {
-    const start = 20_000 + Math.floor(Math.random() * 20_000)
-    const servers: Server[] = []
-    try {
-      for (let i = 0; i < count; i++) {
-        const server = createServer()
-        await new Promise<void>((resolve, reject) => server.once('error', reject).listen(start + i, front, resolve))
-        servers.push(server)
-      }
-      return start
-    } catch {
-      // Another place.
-    } finally {
-      for (const server of servers) await new Promise((resolve) => server.close(resolve))
-    }
-  }
-}
 
 test('http: the address of a PROXY header is the client’s, in both versions and split anywhere', async (t) => {
   await withProxy(async (proxy, started) => {

@@ -13,7 +13,8 @@ import {
 } from 'node:http2'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import test, { type ExecutionContext } from 'ava'
-import { freePort, TestProxy } from './proxy.ts'
+import { TestProxy } from './proxy.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 type Handler = (request: Http2ServerRequest, response: Http2ServerResponse) => void
 

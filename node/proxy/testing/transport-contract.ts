@@ -3,8 +3,9 @@ import { randomBytes } from 'node:crypto'
 import { connect as connectPlain, createServer, Socket, type AddressInfo, type Server } from 'node:net'
 import test from 'ava'
 import koffi from 'koffi'
-import { freePort, isOpen, until } from './proxy.ts'
+import { isOpen, until } from './proxy.ts'
 import type { Acceptor, ClientTls, Connection, ConnectionOwner, Transport } from '../transport/transport.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 /** Records what an owner hears. */
 export class Recorder implements ConnectionOwner {

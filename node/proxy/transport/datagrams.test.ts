@@ -1,6 +1,6 @@
 /** What every implementation of the seam for datagrams does. */
 import test from 'ava'
-import { freePort, isOpen, until } from '../testing/proxy.ts'
+import { isOpen, until } from '../testing/proxy.ts'
 import {
   createNodeDatagrams,
   type DatagramOwner,
@@ -10,6 +10,7 @@ import {
 } from './datagrams.ts'
 import { createRingDatagrams } from './uring-datagrams.ts'
 import { skipIf, whyNoIpv6 } from '../testing/prerequisites.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 class Recorder implements DatagramOwner {
   readonly got: Buffer[] = []

@@ -5,13 +5,14 @@ import { connect as connectPlain } from 'node:net'
 import { Duplex } from 'node:stream'
 import { connect as connectTls, createSecureContext } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
-import { freePort, until } from '../testing/proxy.ts'
+import { until } from '../testing/proxy.ts'
 import { TestAuthority } from '../testing/certificates.ts'
 import { chooseTransport } from './choose.ts'
 import { Recorder } from '../testing/transport-contract.ts'
 import { offendersInTurn } from './key-updates.ts'
 import type { Transport } from './transport.ts'
 import { skipIf } from '../testing/prerequisites.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const authority = await TestAuthority.create('key updates')
 const pair = await authority.issue('server', ['server.test'])

@@ -3,8 +3,9 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
-import { freePort, isOpen, until } from '../testing/proxy.ts'
+import { isOpen, until } from '../testing/proxy.ts'
 import { bindWildcard } from './datagrams.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const echo = `
 const { parentPort, workerData: { url, port } } = require('node:worker_threads')

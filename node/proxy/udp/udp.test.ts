@@ -3,6 +3,7 @@ import { createSocket, type Socket } from 'node:dgram'
 import ava from 'ava'
 import { TestProxy, until } from '../testing/proxy.ts'
 import { skipIf, whyNoIpv6 } from '../testing/prerequisites.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const test = ava.serial
 const front = '127.15.1.1'
@@ -17,13 +18,6 @@ function bound(address: string, port = 0): Promise<Socket> {
       resolve(socket)
     })
   })
-}
-
-async function freeUdpPort(): Promise<number> {
-  const socket = await bound(front)
-  const { port } = socket.address()
-  await new Promise<void>((resolve) => socket.close(() => resolve()))
-  return port
 }
 
 /** Answers `NAME:text` as often as it is told, and knows who asked. */
@@ -99,7 +93,7 @@ interface Bench {
 async function withUdp(names: readonly string[], use: (bench: Bench) => Promise<void>, workers = 1): Promise<void> {
   const proxy = await TestProxy.start(workers)
   const members = await Promise.all(names.map((name) => Member.start(name)))
-  const port = await freeUdpPort()
+  const port = await freePort()
   const senders: Sender[] = []
   try {
     await use({
@@ -383,7 +377,7 @@ test('a range of ports; members at the same port as the client has sent to', asy
 
 test('bug: a listener that had left a port still took new clients’ datagrams there from the next one', async (t) => {
   await withUdp(['a', 'b'], async ({ proxy, members, port, sender }) => {
-    const other = await freeUdpPort()
+    const other = await freePort()
     const document = (first: number, second?: number): unknown => ({
       haechi: 1,
       pools: members.map((member, i) => ({

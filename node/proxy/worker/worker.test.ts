@@ -1,7 +1,8 @@
 /** Workers as a whole: their death, listeners that move, their end. */
 import type { Worker } from 'node:worker_threads'
 import ava from 'ava'
-import { Backend, Client, freePort, TestProxy, until } from '../testing/proxy.ts'
+import { Backend, Client, TestProxy, until } from '../testing/proxy.ts'
+import { freePort } from '../../../testing/ports.ts'
 
 const test = ava.serial
 const get = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'
@@ -126,7 +127,7 @@ test('a listener that moves off a VIP that is lost does not stay there, even if 
   const backend = await Backend.answering('ok')
   const taken = await Backend.answering('not a proxy')
   try {
-    const port = await freePort('127.0.0.78')
+    const port = await freePort()
     const document = (listener: object): unknown => ({
       ...(proxy.document([backend.port]) as object),
       vips: [{ name: 'v', address: '127.0.0.78' }],
