@@ -29,6 +29,7 @@ for (const name of [
   'consensus',
   'vip',
   'cluster-tests',
+  'testing',
 ])
   cpSync(join(root, name), join(folder, name), { recursive: true })
 symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'))
