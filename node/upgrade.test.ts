@@ -6,7 +6,8 @@ import type { Versions } from '../consensus/contract/versions.ts'
 import type { HeartStatus } from './ipc/link.ts'
 import { upgradeView } from './api/routes/cluster/upgrade.ts'
 import { LevelError } from './state/level.ts'
-import { ClusterState, encodeCommand } from './state/state.ts'
+import { encodeCommand } from './state/command.ts'
+import { ClusterState } from './state/machine/state.ts'
 import type { Command, Outcome } from './state/types.ts'
 
 const older: Versions = { protocol: { min: 1, max: 1 }, commandLevel: 1, product: '0.1.0' }

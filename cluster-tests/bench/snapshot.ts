@@ -21,7 +21,8 @@ import {
   loadIdentity,
 } from '../../consensus/identity/identity.ts'
 import { heartEnvironment, heartFlags } from '../../node/heart/settings.ts'
-import { ClusterState, encodeCommand } from '../../node/state/state.ts'
+import { encodeCommand } from '../../node/state/command.ts'
+import { ClusterState } from '../../node/state/machine/state.ts'
 import type { SnapshotAnswer, SnapshotQuestion } from './snapshot-member.ts'
 import { freePort } from '../../testing/ports.ts'
 

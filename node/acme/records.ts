@@ -4,7 +4,7 @@ import type { Sealer } from '../certificates/seal.ts'
 import type { AcmeDnsProvider } from '../config/schema/acme.ts'
 import type { Challenges } from '../proxy/runtime/challenges.ts'
 import type { RecordWrite, StoredRecord } from '../state/records.ts'
-import type { ClusterState } from '../state/state.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 import type { TxtRecord } from './dns/types.ts'
 import type { RenewalWindow } from './protocol/types.ts'
 

@@ -15,7 +15,7 @@ import { Fields } from '../state/codec/fields.ts'
 import { commandLevel } from '../state/level.ts'
 import { FormatError } from '../state/codec/msgpack.ts'
 import { readSecondFactor } from '../state/second-factors.ts'
-import type { ClusterState } from '../state/state.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 import type { CertificateContent, StoredProvider, StoredSecondFactor, StoredUser } from '../state/types.ts'
 
 export interface BackupContent {

@@ -9,7 +9,7 @@ import { wantsDynamicQuorum } from '../failover/dynamic-quorum.ts'
 import { defaultGroup } from '../failover/placement.ts'
 import { VipHomes } from '../failover/vip-interfaces.ts'
 import type { ToHeart } from '../ipc/link.ts'
-import type { ClusterState } from '../state/state.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 
 export class FailoverSettings {
   readonly #send: (message: ToHeart) => void

@@ -6,7 +6,7 @@ import { coded } from '../../messages/message.ts'
 import { findingsOf } from '../alarms/findings.ts'
 import { ReportReader, ReportWriter } from '../observe/gossip.ts'
 import { buildOverview, Rates } from '../observe/overview.ts'
-import { ClusterState } from '../state/state.ts'
+import { ClusterState } from '../state/machine/state.ts'
 import { buildReport } from './own-report.ts'
 import { maxCodedProbes } from './probe-results.ts'
 

@@ -7,7 +7,7 @@ import type { ToChild, ToHeart } from '../ipc/link.ts'
 import { SnapshotFeed } from '../ipc/snapshot-transfer.ts'
 import type { Log } from '../observe/log.ts'
 import { LevelError } from '../state/level.ts'
-import { ClusterState } from '../state/state.ts'
+import { ClusterState } from '../state/machine/state.ts'
 import type { Outcome } from '../state/types.ts'
 import { version } from '../support/version.ts'
 

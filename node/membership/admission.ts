@@ -6,7 +6,7 @@ import { signCsr, type Identity } from '../../consensus/identity/identity.ts'
 import { readHeld } from '../../consensus/storage/held-files.ts'
 import type { Log } from '../observe/log.ts'
 import { hasVoted } from '../state/membership.ts'
-import type { ClusterState } from '../state/state.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 import type { Command, Outcome } from '../state/types.ts'
 import type { IncompleteJoins } from './incomplete-joins.ts'
 

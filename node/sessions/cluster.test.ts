@@ -1,5 +1,6 @@
 import test from 'ava'
-import { ClusterState, encodeCommand } from '../state/state.ts'
+import { encodeCommand } from '../state/command.ts'
+import { ClusterState } from '../state/machine/state.ts'
 import type { SessionUpdate } from '../state/types.ts'
 import { ClusterSessions } from './cluster.ts'
 import { SessionKeeper } from './keeper.ts'

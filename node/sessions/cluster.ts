@@ -2,7 +2,7 @@
  * The session table of a node of a cluster: what the cluster has agreed on goes into the shared table, what this node has decided goes to
  * the cluster, and the leader's node takes what has expired out of the replicated state, which has no clock of its own.
  */
-import type { ClusterState } from '../state/state.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 import type { SessionKeeper, SessionTableCounters, SessionUpdate } from './keeper.ts'
 import { parseEntryKey } from './keys.ts'
 import { SessionReplication, type SessionReplicationOptions } from './replication.ts'

@@ -1,8 +1,8 @@
 /** API tokens in the state machine: never more than their owner, gone with the owner, bounded, and carried by snapshots. */
 import test from 'ava'
 import { stateLimits } from './bounded.ts'
-import { encode } from './command.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encode, encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome, StoredUser, UserRole } from './types.ts'
 
 const actor = { name: 'anna', from: '192.0.2.7', node: 'n1' }

@@ -2,8 +2,8 @@
 import test from 'ava'
 import { createHash } from 'node:crypto'
 import { stateLimits } from './bounded.ts'
-import { encode } from './command.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encode, encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { CertificateContent, Command, Outcome } from './types.ts'
 
 const actor = { name: 'kim', from: '192.0.2.7', node: 'n1' }

@@ -1,7 +1,8 @@
 /** Discovery results in the replicated state. */
 import test from 'ava'
 import type { DiscoveryUpdate } from './discovery.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
 
 const key = 'dns:app.internal'

@@ -4,7 +4,8 @@ import test from 'ava'
 import * as fc from 'fast-check'
 import { arbitraryDocument, randomness } from '../config/fixture/documents.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
 
 const base = { actor: { name: 'kim', from: '', node: 'n1' }, atEpochMs: 5 }

@@ -1,7 +1,8 @@
 /** Users of the identity provider in the state machine: known by their subject, and never the last way in. */
 import test from 'ava'
 import { providerVersion } from './provider.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome, StoredUser, UserRole } from './types.ts'
 
 const peer = { id: 'n1', role: 'node', address: 'n1:1', apiAddress: '' } as const

@@ -1,9 +1,9 @@
 /** The level of commands: who refuses what, and that nothing is ever passed over. */
 import test from 'ava'
 import type { Entry } from '../../consensus/core/types.ts'
-import { encode } from './command.ts'
+import { encode, encodeCommand } from './command.ts'
 import { commandLevel, LevelError, type Support } from './level.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
 
 const actor = { name: 'kim', from: '192.0.2.7', node: 'n1' }

@@ -1,8 +1,8 @@
 /** Messages beside stored English text: they change no hash, and are stored only from level 5. */
 import test from 'ava'
 import { createHash } from 'node:crypto'
-import { atLevel } from './command.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { atLevel, encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command } from './types.ts'
 
 const actor = { name: 'kim', from: '192.0.2.7', node: 'n1' }

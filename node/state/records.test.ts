@@ -1,6 +1,7 @@
 import test from 'ava'
 import { recordLimits, RecordStore } from './records.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 
 function run(state: ClusterState, body: object) {
   const index = state.appliedIndex + 1

@@ -1,8 +1,8 @@
 /** Changes that wait for their time: what each command does and refuses. */
 import test from 'ava'
 import { stateLimits } from './bounded.ts'
-import { encode } from './command.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encode, encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
 
 const actor = { name: 'kim', from: '192.0.2.7', node: 'n1' }

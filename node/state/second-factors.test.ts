@@ -1,6 +1,7 @@
 /** Second factors in the state machine: a code is good once, whichever node it came to. */
 import test from 'ava'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome, StoredSecondFactor } from './types.ts'
 
 const actor = { name: 'kim', from: '192.0.2.7', node: 'n1' }

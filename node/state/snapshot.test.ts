@@ -3,10 +3,10 @@ import test from 'ava'
 import * as fc from 'fast-check'
 import type { Entry } from '../../consensus/core/types.ts'
 import { arbitraryDocument, randomness } from '../config/fixture/documents.ts'
-import { encode } from './command.ts'
+import { encode, encodeCommand } from './command.ts'
 import { decodeMsgpack } from './codec/msgpack.ts'
 import { maxChunkBytes } from './snapshot.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command } from './types.ts'
 
 const name = fc.constantFrom('kim', 'lee', 'park', '최')

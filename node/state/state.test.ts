@@ -3,9 +3,9 @@ import test from 'ava'
 import { createHash } from 'node:crypto'
 import type { Entry, Membership, Peer } from '../../consensus/core/types.ts'
 import { AuditLog, stateLimits } from './bounded.ts'
-import { commandLimits, encode } from './command.ts'
+import { commandLimits, encode, encodeCommand } from './command.ts'
 import { hasVoted } from './membership.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome, StoredUser } from './types.ts'
 
 const actor = { name: 'kim', from: '192.0.2.7', node: 'n1' }

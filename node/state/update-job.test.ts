@@ -1,7 +1,8 @@
 /** The rolling update in the replicated state: who may begin, and that one machine at a time has its turn. */
 import test from 'ava'
 import type { Command, Outcome } from './types.ts'
-import { ClusterState, encodeCommand } from './state.ts'
+import { encodeCommand } from './command.ts'
+import { ClusterState } from './machine/state.ts'
 import { updateLevel, type UpdateStep } from './update-job.ts'
 
 const actor = { name: 'olga', from: '', node: 'n1' }

@@ -1,6 +1,6 @@
 /** What authentication uses of the node. */
 import type { HeartStatus } from '../../ipc/link.ts'
-import type { ClusterState } from '../../state/state.ts'
+import type { ClusterState } from '../../state/machine/state.ts'
 import type { Submission, SubmitResult } from '../../state/types.ts'
 
 export interface AuthContext {

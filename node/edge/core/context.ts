@@ -6,7 +6,7 @@ import type { Page } from '../../observe/metrics.ts'
 import type { ServiceChannels } from '../../proxy/control/channels.ts'
 import type { TlsMaterial } from '../../proxy/tls/material.ts'
 import type { Sealer } from '../../certificates/seal.ts'
-import type { ClusterState } from '../../state/state.ts'
+import type { ClusterState } from '../../state/machine/state.ts'
 import type { Actor, Submission, SubmitResult } from '../../state/types.ts'
 import type { Peers } from './peers.ts'
 

@@ -7,7 +7,7 @@ import { controllersOf } from '../../config/change/managed.ts'
 import { Page } from '../../observe/metrics.ts'
 import { CodedMessage, List, OneOf, type Shape } from '../../observe/schema-kit.ts'
 import { recordLimits } from '../../state/records.ts'
-import type { ClusterState } from '../../state/state.ts'
+import type { ClusterState } from '../../state/machine/state.ts'
 import type { Outcome } from './plan.ts'
 
 const maxProblems = 100

@@ -15,7 +15,7 @@ import type { ConfigurationDocument, Problem } from '../../../config/schema/docu
 import { prependProblems } from '../../../config/rules/bgp.ts'
 import { pathProblems } from '../../../config/rules/route-paths.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
-import type { ClusterState } from '../../../state/state.ts'
+import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Revision } from '../../../state/types.ts'
 import { withSealedPasswords } from '../../../certificates/passwords.ts'
 import { forbiddenSection } from './administrator-sections.ts'

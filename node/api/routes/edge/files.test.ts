@@ -8,7 +8,7 @@ import { abandonedAfterSeconds } from '../../../edge/files/service.ts'
 import { asnDatabase, builtEpochMs, countryDatabase, makeDatabase } from '../../../proxy/testing/mmdb.ts'
 import { fileLimits, filesLevel } from '../../../state/files.ts'
 import { commandLevel } from '../../../state/level.ts'
-import { ClusterState } from '../../../state/state.ts'
+import { ClusterState } from '../../../state/machine/state.ts'
 import type { UserRole } from '../../../state/types.ts'
 import { call, document, listener, problemOf, putConfig, test, type World } from '../../testing/api.ts'
 

@@ -2,37 +2,37 @@
  * The replicated state machine. Entries of the log go in, one by one; what the cluster has agreed on comes out. Pure, total
  * and deterministic: the same entries give the same state on every node, byte for byte, whatever is in them.
  */
-import { auditMessages, lines, roleName } from '../../messages/en/audit.ts'
-import { clusterMessages } from '../../messages/en/cluster.ts'
-import { about, clauses, verbatim } from '../../messages/en/common.ts'
-import { filesMessages } from '../../messages/en/filters/files.ts'
-import { coded, messageAt, textOf, type Message, type Parameter } from '../../messages/message.ts'
-import { canonicalText } from '../config/schema/canonical.ts'
-import { diffDocuments } from '../config/change/diff.ts'
-import { keepManaged } from '../config/change/managed.ts'
-import { discoveryKeysOf } from '../config/rules/discovery.ts'
-import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { sha256Hex } from '../config/values/sha256.ts'
-import { checkDocument, validateDocument, type CheckResult, type ValidationResult } from '../config/validate.ts'
-import type { Entry, Membership } from '../../consensus/core/types.ts'
-import { applyApiTokenCommand } from './api-tokens.ts'
-import { storedAt, verdict } from './audit-content.ts'
-import { stateLimits, type Fate } from './bounded.ts'
-import { applyCertificateCommand, certificateLevel } from './certificates.ts'
-import { decodeCommand, type DecodeResult, type ReadCommand, atLevel } from './command.ts'
-import { withUpdates, type DiscoveryResults } from './discovery.ts'
-import type { Records, RecordTable } from './records.ts'
-import { edited, editLevel, editOf } from './edit.ts'
-import type { FileStore } from './files.ts'
-import type { Splice } from './history.ts'
-import { commandLevel, lacking, LevelError, messageLevel, supportText } from './level.ts'
-import { membershipChange, readMembership } from './membership.ts'
-import { providerVersion } from './provider.ts'
-import { frozen, StoredRevision } from './revision.ts'
-import { applySecondFactorCommand } from './second-factors.ts'
-import { instantText } from './schedules.ts'
-import type { SessionEntry } from './session-entries.ts'
+import { auditMessages, lines, roleName } from '../../../messages/en/audit.ts'
+import { clusterMessages } from '../../../messages/en/cluster.ts'
+import { about, clauses, verbatim } from '../../../messages/en/common.ts'
+import { filesMessages } from '../../../messages/en/filters/files.ts'
+import { coded, messageAt, textOf, type Message, type Parameter } from '../../../messages/message.ts'
+import { canonicalText } from '../../config/schema/canonical.ts'
+import { diffDocuments } from '../../config/change/diff.ts'
+import { keepManaged } from '../../config/change/managed.ts'
+import { discoveryKeysOf } from '../../config/rules/discovery.ts'
+import { fieldLevels, newerFields, type FieldLevel } from '../../config/levels.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { sha256Hex } from '../../config/values/sha256.ts'
+import { checkDocument, validateDocument, type CheckResult, type ValidationResult } from '../../config/validate.ts'
+import type { Entry, Membership } from '../../../consensus/core/types.ts'
+import { applyApiTokenCommand } from '../api-tokens.ts'
+import { storedAt, verdict } from '../audit-content.ts'
+import { stateLimits, type Fate } from '../bounded.ts'
+import { applyCertificateCommand, certificateLevel } from '../certificates.ts'
+import { decodeCommand, type DecodeResult, type ReadCommand, atLevel } from '../command.ts'
+import { withUpdates, type DiscoveryResults } from '../discovery.ts'
+import type { Records, RecordTable } from '../records.ts'
+import { edited, editLevel, editOf } from '../edit.ts'
+import type { FileStore } from '../files.ts'
+import type { Splice } from '../history.ts'
+import { commandLevel, lacking, LevelError, messageLevel, supportText } from '../level.ts'
+import { membershipChange, readMembership } from '../membership.ts'
+import { providerVersion } from '../provider.ts'
+import { frozen, StoredRevision } from '../revision.ts'
+import { applySecondFactorCommand } from '../second-factors.ts'
+import { instantText } from '../schedules.ts'
+import type { SessionEntry } from '../session-entries.ts'
 import {
   emptyParts,
   SnapshotReader,
@@ -40,8 +40,8 @@ import {
   type Parts,
   type RevisionMeta,
   type StoredToken,
-} from './snapshot.ts'
-import { applyUpdateCommand, type UpdateJob } from './update-job.ts'
+} from '../snapshot.ts'
+import { applyUpdateCommand, type UpdateJob } from '../update-job.ts'
 import type {
   Actor,
   Applied,
@@ -58,9 +58,7 @@ import type {
   StoredTicketKeys,
   StoredUser,
   Verdict,
-} from './types.ts'
-
-export { encodeCommand } from './command.ts'
+} from '../types.ts'
 
 /** Lines of a diff that go into the audit log. */
 const maxDetailLines = 20
