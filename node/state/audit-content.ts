@@ -1,6 +1,6 @@
 /** Entries of the audit log that programs read, too: words for people in the first line, JSON in the last. Pure. */
 import { coded, messageAt, type Coded, type Message } from '../../messages/message.ts'
-import type { AuditEntry, Applied, OutcomeCode, Verdict } from './types.ts'
+import type { AuditAttribution, AuditEntry, Applied, OutcomeCode, Verdict } from './types.ts'
 
 /** `words`: one line. */
 export const entryDetail = (words: string, content: object): string => `${words}\n${JSON.stringify(content)}`
@@ -24,9 +24,12 @@ export const inWords = (entry: AuditEntry): AuditEntry =>
   /^(drill|alarm|session)\./.test(entry.action) ? { ...entry, detail: entry.detail.split('\n', 1)[0]! } : entry
 
 /** Success, with an entry for the audit log. */
-export function done(action: string, detail: Message): Applied {
-  return { code: 'ok', detail: '', audit: { action, ...coded('detail', detail) } }
+export function done(action: string, detail: Message | string, attribution: AuditAttribution = {}): Applied {
+  return { code: 'ok', detail: '', audit: { action, ...coded('detail', detail), ...attribution } }
 }
+
+/** A user's comment as a line of an audit entry; empty if there is none. */
+export const quotedComment = (comment: string): string => (comment === '' ? '' : `“${comment}”`)
 
 /** A result without an entry for the audit log. */
 export function verdict(code: OutcomeCode, detail: Message | string): Verdict {

@@ -100,6 +100,8 @@ type Unvalidated<C> = C extends { readonly document: unknown }
   ? Omit<C, 'document'> & { readonly document: unknown }
   : C
 
+export type CommandOf<Kind extends ReadCommand['kind']> = Extract<ReadCommand, { kind: Kind }>
+
 export type DecodeResult =
   | { readonly ok: true; readonly command: ReadCommand }
   /** `level`: it is of that level, which is above what is understood here, and says nothing to this version. */

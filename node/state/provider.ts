@@ -1,6 +1,10 @@
-/** Which settings of the identity provider are in force, so that nobody replaces what he has not seen. Pure. */
+/** The identity provider's settings. They have a version, so that nobody overwrites a change without having seen it. Pure. */
+import { auditMessages } from '../../messages/en/audit.ts'
+import { clusterMessages } from '../../messages/en/cluster.ts'
 import { sha256Hex } from '../config/values/sha256.ts'
-import type { StoredProvider } from './types.ts'
+import { done, storedAt, verdict } from './audit-content.ts'
+import type { CommandOf } from './command.ts'
+import type { Applied, StoredProvider } from './types.ts'
 
 /** Of what they are and not of when they were set: it is the same on a node that has them from an older snapshot. 32 hexadecimal digits, or `none`. */
 export function providerVersion(provider: StoredProvider | undefined): string {
@@ -10,4 +14,17 @@ export function providerVersion(provider: StoredProvider | undefined): string {
   bytes.set(settings)
   bytes.set(provider.sealedSecret, settings.length)
   return sha256Hex(bytes).slice(0, 32)
+}
+
+/** Sets or removes the provider, unless the command expects another version. */
+export function putProvider(
+  parts: { provider: StoredProvider | undefined },
+  command: CommandOf<'provider-put'>,
+): Applied {
+  const { provider, expect, summary } = command
+  if (expect !== undefined && expect !== providerVersion(parts.provider))
+    return verdict('provider-changed', clusterMessages.providerChanged())
+  parts.provider = provider ?? undefined
+  const fallback = provider === null ? auditMessages.providerRemoved() : auditMessages.providerSet()
+  return done('provider.put', summary === undefined ? fallback : storedAt({ ...command, summary }, 'summary'))
 }

@@ -410,5 +410,12 @@ export type SubmitResult =
 /** The result of a command that one part of the state has applied. */
 export interface Applied extends Verdict {
   /** What goes into the audit log; absent: nothing. */
-  readonly audit?: { readonly action: string } & Coded<'detail'>
+  readonly audit?: { readonly action: string } & Coded<'detail'> & AuditAttribution
+}
+
+export interface AuditAttribution {
+  /** The revision that the command created; absent: none. */
+  readonly revision?: number
+  /** Absent: the actor of the command. */
+  readonly actor?: Actor
 }

@@ -1,0 +1,84 @@
+/** The command that restores a backup: its document, certificates, files, missing users and identity provider. Pure. */
+import { auditMessages, lines } from '../../../messages/en/audit.ts'
+import { clusterMessages } from '../../../messages/en/cluster.ts'
+import { filesMessages } from '../../../messages/en/filters/files.ts'
+import type { Message, Parameter } from '../../../messages/message.ts'
+import { done, quotedComment, storedAt, verdict } from '../audit-content.ts'
+import { stateLimits } from '../bounded.ts'
+import type { CommandOf } from '../command.ts'
+import type { Parts } from '../snapshot.ts'
+import type { Applied } from '../types.ts'
+import { changesOf, maxDetailLines, type Configuration } from './configuration.ts'
+import { lowestGenerationOfNewUser } from './users.ts'
+
+type RestoredParts = Pick<
+  Parts,
+  'certificates' | 'files' | 'users' | 'secondFactors' | 'provider' | 'retiredGeneration' | 'level'
+>
+
+/**
+ * Restores everything, or nothing if any part is rejected. Existing users are left as they are.
+ * @param index of the log entry; it becomes the version of the restored certificates
+ */
+export function restoreBackup(
+  parts: RestoredParts,
+  configuration: Configuration,
+  command: CommandOf<'restore'>,
+  index: number,
+): Applied {
+  const candidate = configuration.candidate(command)
+  if (!candidate.ok) return candidate.rejection
+  const certificates = parts.certificates.copy()
+  for (const { expect, ...certificate } of command.certificates) {
+    const { name } = certificate
+    if (expect !== (certificates.get(name)?.index ?? 0))
+      return verdict('certificate-changed', clusterMessages.certificateChanged({ name }))
+    const refusal = certificates.refusal(certificate)
+    if (refusal !== undefined) return verdict('invalid', clusterMessages.aboutCertificate({ name, reason: refusal }))
+    certificates.replace({ ...certificate, index, atEpochMs: command.atEpochMs }, parts.level)
+  }
+  const users = command.users.filter(
+    ({ name }, at, all) => !parts.users.has(name) && all.findIndex((other) => other.name === name) === at,
+  )
+  if (parts.users.size + users.length > stateLimits.users)
+    return verdict('invalid', clusterMessages.userLimit({ max: stateLimits.users }))
+  const { files = [] } = command
+  const fileRefusal = parts.files.refusalOfUploads(files)
+  if (fileRefusal !== undefined) return verdict('invalid', fileRefusal)
+  const changes = changesOf(configuration.document, candidate.document)
+  if (changes.length + files.length + users.length + command.certificates.length === 0 && command.provider === null)
+    return verdict('ok', clusterMessages.restoreIdentical())
+  // All checks have passed. Nothing below may reject the command.
+  parts.certificates = certificates
+  for (const upload of files) parts.files.finish(upload, command.atEpochMs)
+  for (const user of users)
+    parts.users.set(user.name, { ...user, generation: Math.max(user.generation, lowestGenerationOfNewUser(parts)) })
+  for (const factor of command.secondFactors)
+    if (users.some(({ name }) => name === factor.user)) parts.secondFactors.set(factor.user, factor)
+  if (command.provider !== null) parts.provider = command.provider
+  if (changes.length > 0) configuration.addRevision(candidate.document, command)
+  const detail = [
+    storedAt(command, 'summary'),
+    quotedComment(command.comment),
+    ...namesLine(auditMessages.certificates, command.certificates),
+    ...namesLine(
+      filesMessages.restored,
+      files.map(({ file }) => file),
+    ),
+    ...namesLine(auditMessages.users, users),
+    command.provider === null ? '' : auditMessages.provider(),
+    ...changes,
+  ]
+  return done('cluster.restore', lines(detail), changes.length === 0 ? {} : { revision: configuration.revision })
+}
+
+/** An audit line with the names of the items, or no line if there are none. */
+function namesLine(
+  line: (params: { readonly names: Parameter }) => Message,
+  items: readonly { readonly name: string }[],
+): Message[] {
+  if (items.length === 0) return []
+  const names = items.slice(0, maxDetailLines).map(({ name }) => name)
+  const count = items.length - names.length
+  return [line({ names: count === 0 ? names : auditMessages.andMore({ names, count }) })]
+}

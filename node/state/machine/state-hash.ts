@@ -1,0 +1,57 @@
+/** The hash by which nodes compare their replicated state. Pure. Nodes of different versions must compute the same value. */
+import { certificateLevel } from '../certificates.ts'
+import type { Parts } from '../snapshot.ts'
+
+/**
+ * Covers what nodes must agree on: the cluster, revision and document, members, users, unused join tokens, certificates,
+ * and the whole audit log from its first entry. Omits sessions, and the applied index and command ids, which change with
+ * every entry.
+ * @param sha256 returns hex
+ */
+export function stateHash(parts: Parts, sha256: (data: Uint8Array) => string): string {
+  const {
+    clusterId,
+    revisions,
+    membership,
+    users,
+    tokens,
+    audit,
+    certificates,
+    ticketKeys,
+    apiTokens,
+    secondFactors,
+    provider,
+    level,
+  } = parts
+  // Below the level of certificates, the hash must equal that of a version without them.
+  const newerParts: unknown[] =
+    level < certificateLevel
+      ? []
+      : [
+          certificates.digest(sha256),
+          ticketKeys?.index ?? 0,
+          apiTokens.agreed(),
+          [...secondFactors.keys()],
+          provider?.settings ?? '',
+        ]
+  const scheduled = parts.schedules.list.flatMap(({ id, hash, refusal }) => [id, hash, refusal])
+  if (scheduled.length > 0) newerParts.push(scheduled)
+  const { update } = parts
+  if (update !== undefined) newerParts.push([update.id, update.state, update.machines.map(({ step }) => step)])
+  return sha256(
+    new TextEncoder().encode(
+      JSON.stringify([
+        'haechi-state-1',
+        clusterId,
+        parts.history.newest,
+        revisions.at(-1)?.hash ?? '',
+        membership,
+        [...users.values()],
+        [...tokens.keys()],
+        audit.total,
+        audit.digest,
+        ...newerParts,
+      ]),
+    ),
+  )
+}
