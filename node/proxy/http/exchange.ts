@@ -1,6 +1,9 @@
 /**
  * One request and its response, whatever the HTTP version: route, request filters, attempts, response filters, finish.
  * A client codec owns it and uses it for one request after the other. As a `Stream` it receives the member's response.
+ *
+ * This is one state machine, and every transition of `phase` is in this file. A failure, retry or timeout in any phase
+ * affects the request, the attempt and the response together. Decisions that need no phase belong in other files.
  */
 import { performance } from 'node:perf_hooks'
 import type { RequestNote } from '../../observe/access-line.ts'
@@ -20,6 +23,7 @@ import { noteRequest, releaseNote } from '../telemetry/request-note.ts'
 import type { Connection } from '../transport/transport.ts'
 import type { Action } from './action.ts'
 import { CollectedBody, sendContinue, type BodyCallback } from './collected-body.ts'
+import { clientRetriesOnClose, mayReuseConnection, proxyRetriesOnClose } from './connection-reuse.ts'
 import { BodyChain, Verdict, type EntryPoint } from './filter.ts'
 import { memberHost } from './forwarding.ts'
 import { grpcStatusInHead, grpcStatusInTrailers, grpcStatusOf, grpcTimeoutMs, httpStatusOfGrpc } from './grpc.ts'
@@ -31,6 +35,7 @@ import type { RequestTrace } from './request-trace.ts'
 import type { Router } from './router.ts'
 import { Serving, type ServedResponse } from './serving.ts'
 import type { BodyStream, Downstream, Upstream, UpstreamOwner } from './stream.ts'
+import { UpstreamSet } from './upstream-set.ts'
 import { RequestVariables } from './variables.ts'
 
 /**
@@ -91,8 +96,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   readonly #router: Router
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
-  /** By `MemberProtocol`; each is made when it is first needed. */
-  readonly #upstreams: (Upstream | undefined)[]
+  readonly #upstreams: UpstreamSet
+  /** The codec of the current or last request. */
   #upstream: Upstream
   #observer: Observer
   /** `#finish` is still due. */
@@ -131,8 +136,8 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.client = client
     this.action = router.actionOf(-1)
     this.attempts = new Attempts(router.runtime)
-    this.#upstream = router.upstreams.create(MemberProtocol.http1, this, this.attempts, client, false)
-    this.#upstreams = [this.#upstream, undefined, undefined]
+    this.#upstreams = new UpstreamSet(router.upstreams, this, this.attempts, client)
+    this.#upstream = this.#upstreams.http1
   }
 
   get pool(): PoolRuntime | undefined {
@@ -274,7 +279,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     if (limit > 0 && head.contentLength > limit) return this.fail('body-too-large')
     const pool = action.choose(client.address, this)
     if (pool === undefined) return this.fail('no-route')
-    const upstream = (this.#upstream = this.#upstreamFor(pool, head))
+    const upstream = (this.#upstream = this.#upstreams.select(pool, head))
     attempts.begin(pool, action)
     const { layer4, slot } = this.#listener.plan
     if (layer4.transparent) attempts.useSource(client.connection.remoteAddress, slot)
@@ -304,24 +309,9 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     attempts.enqueue(this, action.priority, head)
   }
 
-  #upstreamFor(pool: PoolRuntime, head: Head): Upstream {
-    let { protocol } = pool.plan
-    // A signed-in connection needs HTTP/1.1, and so does an upgrade unless the member offers the extended CONNECT.
-    if (protocol === MemberProtocol.http2 && (head.upgrade || head.signsIn || this.pinnedMember(pool) >= 0))
-      protocol = MemberProtocol.auto
-    return (this.#upstreams[protocol] ??= this.#router.upstreams.create(
-      protocol,
-      this,
-      this.attempts,
-      this.client,
-      false,
-    ))
-  }
-
   /** As `Upstream.pinnedMember`, for any pool. */
   pinnedMember(pool: PoolRuntime | undefined): number {
-    const protocol = pool?.plan.protocol === MemberProtocol.http1 ? MemberProtocol.http1 : MemberProtocol.auto
-    return this.#upstreams[protocol]?.pinnedMember(pool) ?? -1
+    return this.#upstreams.pinnedMember(pool)
   }
 
   #beginBody(head: Head): void {
@@ -396,7 +386,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
   #attempt(): void {
     this.member = this.attempts.index
     this.trace?.onAttempt(this.pool!, this.#upstream, this.client.port)
-    if (!this.#upstream.open(this.#mayReuse())) return this.#awaitConnection()
+    if (!this.#upstream.open(mayReuseConnection(this, this.pool!))) return this.#awaitConnection()
     this.phase = Phase.awaited
     this.#upstream.start()
   }
@@ -405,21 +395,6 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     this.phase = Phase.connecting
     this.client.activeMs = this.#runtime.nowMs
     this.client.pauseRequest()
-  }
-
-  /** The request can be sent again if a pooled connection turns out to be closed (RFC 9112 §9.3.1). */
-  get #retryable(): boolean {
-    return !this.hasBody && isIdempotent(this.method)
-  }
-
-  /**
-   * A member may close an idle connection while a request is on its way. A request that cannot be retried here is safe only
-   * on a client connection that was idle itself: its client must be ready for the same race, and retries.
-   */
-  #mayReuse(): boolean {
-    const policy = this.pool!.plan.connectionReuse
-    if (policy === 'safe') return this.client.reused || this.#retryable
-    return policy === 'always' || (policy === 'retryable' && this.#retryable)
   }
 
   onConnected(): void {
@@ -488,15 +463,13 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     const { stale, rejected, cause } = upstream
     const unprocessed = upstream.refused && this.#replayable
     if (unprocessed && !stale) return this.#connectFailed(code, cause)
-    if (stale && (unprocessed || this.#retryable)) {
+    if (stale && (unprocessed || proxyRetriesOnClose(this))) {
       this.#awaitConnection()
       return upstream.reopen()
     }
     if (this.phase === Phase.awaited && this.action.retries?.onReset === true && this.#retry(!rejected)) return
     // A connection that the member was about to close, or an unfinished request, says nothing about the member's health.
-    const clientRetries =
-      this.client.reused && this.client.retriesOnClose && this.pool!.plan.connectionReuse !== 'always'
-    if (!stale || !clientRetries)
+    if (!stale || !clientRetriesOnClose(this, this.pool!))
       return this.#memberFailed(code, cause, !stale && !rejected && this.client.requestComplete)
     this.attempts.failed(false)
     this.#logFailure(code, cause)
@@ -834,7 +807,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
 
   /** No exchange will follow. */
   close(): void {
-    for (const upstream of this.#upstreams) upstream?.close()
+    this.#upstreams.close()
   }
 
   // — deadlines —
