@@ -22,9 +22,6 @@ const timeoutMs = 90_000
 const port = 443
 const file = whyNot === '' ? randomBytes(100_000_000) : Buffer.alloc(0)
 
-/** `waitFor` takes `false` for a result. */
-const until: typeof waitFor = (what, look, options) => waitFor(what, async () => (await look()) || undefined, options)
-
 interface Site {
   readonly lab: Lab
   readonly client: LabHost
@@ -53,8 +50,10 @@ async function startSite(t: ExecutionContext, kind: LabKind, timing = 'wan'): Pr
   const { chain, key } = await (await TestAuthority.create('root')).issue('local', ['local.test'])
   const put = async () =>
     (await lab.node('node1').api('PUT', '/certificates/local', { certificate: chain, key })).status < 300
-  await until('the certificate', put, { timeoutMs })
-  await until('the member', async () => (await member.exec(['curl', '-s', '127.0.0.1:8001'])).code === 0, { timeoutMs })
+  await waitFor('the certificate', put, { timeoutMs })
+  await waitFor('the member', async () => (await member.exec(['curl', '-s', '127.0.0.1:8001'])).code === 0, {
+    timeoutMs,
+  })
   const https = { port, protocol: 'https', tls: { certificates: ['local'] }, http3: true, pool: 'web' }
   const document = {
     ...base,
@@ -70,7 +69,7 @@ async function startSite(t: ExecutionContext, kind: LabKind, timing = 'wan'): Pr
   await apply('5m')
   for (const { host } of lab.cluster.serving()) {
     const isForwarding = async () => (await host.exec(['ss', '-Huln', 'sport = :8443'])).stdout !== ''
-    await until('the forwarding socket', isForwarding, { timeoutMs })
+    await waitFor('the forwarding socket', isForwarding, { timeoutMs })
   }
   return { lab, client: lab.host(kind === 'routed' ? 'outside' : 'client'), apply }
 }
@@ -99,7 +98,9 @@ const untilComplete = ['--quiet', '--exit-on-all-streams-close']
 /** Starts a download that stays in its middle until `release`. */
 async function holdDownload(site: Site, address: string, args = untilComplete) {
   const download = request(site, address, '/held', args)
-  await until('half of the file', () => download.size() >= file.length / 2 || `${download.size()} bytes`, { timeoutMs })
+  await waitFor('half of the file', () => download.size() >= file.length / 2 || `${download.size()} bytes`, {
+    timeoutMs,
+  })
   return download
 }
 
@@ -129,7 +130,7 @@ async function handOver(from: LabNode, to: LabNode): Promise<void> {
     const { status, body } = await from.api('POST', '/hand-over', { to: to.name })
     return status < 300 || describe(body)
   }
-  await until('the hand-over', move, { timeoutMs })
+  await waitFor('the hand-over', move, { timeoutMs })
 }
 
 /** Waits until the node drains this many connections of all VIPs. */
@@ -140,7 +141,7 @@ async function drains(node: LabNode, connections: number): Promise<void> {
     const count = own.reduce((sum, drain) => sum + drain.connections, 0)
     return (connections === 0 ? own.length === 0 : count === connections) || describe(own)
   }
-  await until(`a drain of ${connections} connections`, isSo, { timeoutMs })
+  await waitFor(`a drain of ${connections} connections`, isSo, { timeoutMs })
 }
 
 /**
@@ -155,7 +156,7 @@ async function survivesPowerOff(
 ): Promise<void> {
   const idleMs = 5000
   const old = request(site, site.lab.plan.vip, '/small', ['--exit-on-all-streams-close', `--delay-stream=${idleMs}ms`])
-  await until('the handshake', () => old.log().includes('handshake has been confirmed'), { timeoutMs })
+  await waitFor('the handshake', () => old.log().includes('handshake has been confirmed'), { timeoutMs })
   // The last packets of the handshake are acknowledged. The client then stays stopped until its request is due.
   await delay(300)
   old.child.kill('SIGSTOP')
@@ -189,14 +190,14 @@ onLab('a download of 100 MB is intact with 5 % packet loss, and when the client 
   await run(client, `ip address add ${first}/32 dev eth0; ip address add ${second}/32 dev eth0`)
   await route(first)
   const download = request(site, lab.plan.vip, '/held', [...untilComplete, '--change-local-addr=5s'])
-  await until('the first bytes', () => download.size() > 0, { timeoutMs })
+  await waitFor('the first bytes', () => download.size() > 0, { timeoutMs })
   await route(second)
   // gtlsclient uses its new socket only when it next has a reason to send, which needs one more packet on the old one.
   const hasMoved = async () => {
     const counts = lab.cluster.serving().map((node) => metric(node, 'haechi_listener_quic_migrations_total'))
     return (await Promise.all(counts)).some((count) => count > 0)
   }
-  await until('the migration', hasMoved, { timeoutMs })
+  await waitFor('the migration', hasMoved, { timeoutMs })
   t.true((await client.exec(['ss', '-Huan'])).stdout.includes(`${second}:`))
   await run(client, `ip address del ${first}/32 dev eth0`)
   await release(site)
@@ -227,7 +228,7 @@ onLab('downloads continue through a hand-over, and end with their response or at
   const [holder, other] = await holderAndOther(lab)
   const unfinished = await holdDownload(site, lab.plan.vip)
   await handOver(holder, other)
-  await until('the end of the connection', () => unfinished.child.exitCode !== null, { timeoutMs: 20_000 })
+  await waitFor('the end of the connection', () => unfinished.child.exitCode !== null, { timeoutMs: 20_000 })
   t.true(unfinished.size() < file.length)
   await drains(holder, 0)
 })
@@ -249,7 +250,7 @@ onRoutedLab(
     const download = await holdDownload(site, lab.plan.vip)
     for (const node of ['node2', 'node3']) {
       await routeTo(node)
-      await until(`forwarding by ${node}`, async () => (await steered(lab.node(node), 'to-node')) > 0, { timeoutMs })
+      await waitFor(`forwarding by ${node}`, async () => (await steered(lab.node(node), 'to-node')) > 0, { timeoutMs })
     }
     await release(site)
     await isIntact(t, download)

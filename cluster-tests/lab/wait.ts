@@ -10,15 +10,19 @@ export interface WaitOptions {
   readonly everyMs?: number
 }
 
+/** What a condition returns while it is not met. A string says what is missing. */
+type Pending = string | false | 0 | null | undefined
+
 /**
- * Calls `look` until it returns something else than undefined or a string; a string says what is still missing and is
- * part of the error when the time is over. A `look` that throws counts as missing too: what it asks is often not up yet.
+ * Calls `look` until it returns an object, `true` or a number other than 0, and returns that. Every falsy value and every
+ * string means "not yet"; wrap such a result in an object. A `look` that throws is called again too, because the service
+ * that it queries is often not up yet.
  *
- * @throws Error naming `what` and what was missing last.
+ * @throws Error naming `what` and the last string or error of `look`, when the timeout has passed.
  */
-export async function waitFor<T extends object | number | boolean>(
+export async function waitFor<T extends object | number | true>(
   what: string,
-  look: () => Promise<T | string | undefined> | T | string | undefined,
+  look: () => Promise<T | Pending> | T | Pending,
   options: WaitOptions,
 ): Promise<T> {
   let waitedMs = 0
@@ -27,8 +31,8 @@ export async function waitFor<T extends object | number | boolean>(
   for (;;) {
     try {
       const found = await look()
-      if (found !== undefined && typeof found !== 'string') return found
-      missing = found ?? ''
+      if (found && typeof found !== 'string') return found
+      missing = typeof found === 'string' ? found : ''
     } catch (error) {
       if (error instanceof Hopeless) throw error
       missing = error instanceof Error ? error.message : String(error)
