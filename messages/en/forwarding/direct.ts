@@ -11,6 +11,8 @@ export const directMessages = defineMessages('direct', {
   needsVip: 'expected `vip` with `forward: direct`: members respond from the VIP’s address',
   loopbackVip: 'VIP {{name}} is a loopback address: `forward: direct` needs a VIP on an Ethernet interface',
   mixedAttach: 'conflicts with `attach: {{other}}` of listener {{name}}: all `direct` listeners share one program',
+  sharedWithNat:
+    'listener {{name}} uses VIP {{vip}} with `forward: nat` and the same protocol: its members respond to the VIP on any port, and `forward: direct` would capture those responses; use another VIP, or set `transparent: true` on listener {{name}}',
   memberPort:
     'member {{member}} of pool {{pool}} has port {{port}}, but `forward: direct` cannot change the port: use the listener’s port, or set `memberPort: same` to use port {{port}} only for health checks',
   family:

@@ -8,7 +8,10 @@ const direct = { name: 'l', vip: 'v', port: 80, protocol: 'tcp', pool: 'p', forw
 function validate(listener: object = {}, pool: object = {}, more: readonly object[] = []) {
   return validateDocument({
     haechi: 1,
-    vips: [{ name: 'v', address: '10.0.0.100' }],
+    vips: [
+      { name: 'v', address: '10.0.0.100' },
+      { name: 'w', address: '10.0.0.101' },
+    ],
     pools: [{ name: 'p', members: [member], ...pool }],
     listeners: [{ ...direct, ...listener }, ...more],
   })
@@ -53,6 +56,15 @@ test('listeners cannot mix xdp and tc', (t) => {
   const other = (attach: string) => [{ ...direct, name: 'other', protocol: 'udp', direct: { attach } }]
   t.is(problems({ direct: { attach: 'xdp' } }, {}, other('auto')), '')
   t.regex(problems({ direct: { attach: 'xdp' } }, {}, other('tc')), /^\/listeners\/1\/direct\/attach: .*listener l/)
+})
+
+test('bug: a direct listener cannot share VIP and protocol with SNAT, whose responses it would capture', (t) => {
+  const nat = (changes: object = {}) => [{ ...direct, name: 'db', port: 5432, forward: 'nat', ...changes }]
+  const refusal = /^\/listeners\/0\/vip: listener db uses VIP v with `forward: nat`.*would capture those responses/
+  t.regex(problems({}, {}, nat()), refusal)
+  t.regex(problems({ protocol: 'udp' }, {}, nat({ protocol: 'udp' })), refusal)
+  for (const changes of [{ vip: 'w' }, { protocol: 'udp' }, { transparent: true }, { forward: 'proxy' }])
+    t.is(problems({}, {}, nat(changes)), '', JSON.stringify(changes))
 })
 
 test('direct waits until all nodes have level 5', (t) => {

@@ -23,6 +23,14 @@ export function servesPort(listener: Pick<Listener, 'port' | 'portEnd' | 'member
   return listener.memberPort === 'same' || memberPort === 0 || (memberPort === port && portEnd === port)
 }
 
+/**
+ * With SNAT, members respond to the VIP at the client's source port, which can be any port. The program runs before
+ * conntrack and would take such a response for a client's packet.
+ */
+function capturesResponses(direct: Listener, { forward, transparent, vip, protocol }: Listener): boolean {
+  return forward === 'nat' && transparent !== true && vip === direct.vip && protocol === direct.protocol
+}
+
 export function checkDirect({ listeners, pools, vips }: ConfigurationDocument, out: ProblemList): void {
   let attached: { readonly name: string; readonly other: string } | undefined
   for (const [index, listener] of listeners.entries()) {
@@ -47,6 +55,9 @@ export function checkDirect({ listeners, pools, vips }: ConfigurationDocument, o
     if (listener.address !== undefined) out.add(`${field}/address`, directMessages.needsVip())
     else if (vip !== undefined && kindOf(vip.address) === 'loopback')
       out.add(`${field}/vip`, directMessages.loopbackVip({ name: vip.name }))
+    const nat = listeners.find((other) => capturesResponses(listener, other))
+    if (nat !== undefined && vip !== undefined)
+      out.add(`${field}/vip`, directMessages.sharedWithNat({ vip: vip.name, name: nat.name }))
     const pool = pools.find(({ name }) => name === listener.pool)
     if (pool !== undefined) checkPool(listener, pool, vip, `${field}/pool`, out)
   }
