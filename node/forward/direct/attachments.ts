@@ -17,14 +17,15 @@ export interface Ingress {
 }
 
 type Mode = Parameters<DirectProgram['attach']>[1]
+type Program = Pick<DirectProgram, 'attach' | 'setLocalMacs'>
 
 export class Attachments {
-  readonly #program: DirectProgram
+  readonly #program: Program
   readonly #links: Pick<NextHops, 'link'>
   readonly #attached = new Map<string, { readonly ifindex: number; readonly attachment: Attachment }>()
   #macs = ''
 
-  constructor(program: DirectProgram, links: Pick<NextHops, 'link'>) {
+  constructor(program: Program, links: Pick<NextHops, 'link'>) {
     this.#program = program
     this.#links = links
   }
@@ -64,11 +65,13 @@ export class Attachments {
     const redirects = served.some(({ hops }) => hops.some(({ path }) => path !== undefined && path.ifindex !== ifindex))
     const current = this.#attached.get(device)
     const required = mode === 'auto' && redirects ? 'tc' : mode
-    // Attaching again interrupts traffic, so `auto` keeps what works.
+    // A driver may restart its queues when XDP is attached or detached, so `auto` keeps what works.
     if (current?.ifindex === ifindex && (required === 'auto' || required === current.attachment.mode)) return undefined
+    const isEthernet = ifindex !== 0 && this.#links.link(ifindex) !== undefined
+    // Attach first, so that no packet misses the program. With both hooks, tc never sees what XDP has forwarded.
+    const attachment = isEthernet ? this.#program.attach(device, mode, { redirects }) : undefined
     this.#detach(device)
-    if (ifindex === 0 || this.#links.link(ifindex) === undefined) return directMessages.noEthernetInterface({ device })
-    const attachment = this.#program.attach(device, mode, { redirects })
+    if (attachment === undefined) return directMessages.noEthernetInterface({ device })
     if ('error' in attachment) return directMessages.cannotAttach({ device, cause: attachment.error })
     this.#attached.set(device, { ifindex, attachment })
     return undefined

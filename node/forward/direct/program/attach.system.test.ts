@@ -88,6 +88,21 @@ test('with CAP_BPF and CAP_NET_ADMIN, each kind of attachment forwards on veth u
   })
 })
 
+test('XDP and tc can be attached together, and either goes on forwarding without the other', async (t) => {
+  const source = `${network}${node}
+    seen.modes = []
+    let old = program.attach('far', 'xdp')
+    for (const [mode, asOnOldKernels] of [['tc', false], ['xdp'], ['tc', true], ['xdp']]) {
+      const next = program.attach('far', mode, { asOnOldKernels })
+      seen.modes.push(next.error ?? next.mode)
+      await untilForwarding(true)
+      old.detach()
+      await untilForwarding(true)
+      old = next
+    }`
+  t.deepEqual(await scenario(',+bpf,+net_admin', source), { modes: ['tc', 'xdp', 'tc', 'xdp'] })
+})
+
 test('the tc filter of a dead process forwards nothing, and the next process replaces it', async (t) => {
   const attach = `
     const attachment = program.attach('far', 'tc', { asOnOldKernels: true })
