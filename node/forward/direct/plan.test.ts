@@ -56,8 +56,8 @@ test('a failed member loses only its own entries, and a new member takes little 
 test('priority, backup, panic and reachability decide which members are active', (t) => {
   const tiers = plan([member(1), member(2, { priority: 1 }), member(3, { backup: true })])
   t.deepEqual(states(tiers), ['active', 'draining', 'draining'])
-  t.deepEqual(states(tiers, {}, 'm1'), ['draining', 'active', 'draining'])
-  t.deepEqual(states(tiers, { m1: 'down', m2: 'down' }), ['draining', 'draining', 'active'])
+  t.deepEqual(states(tiers, {}, 'm1'), ['failed', 'active', 'draining'])
+  t.deepEqual(states(tiers, { m1: 'down', m2: 'down' }), ['failed', 'failed', 'active'])
   const panic = plan(three, { panicThreshold: 50 }, { protocol: 'udp' })
   t.deepEqual(states(panic, { m1: 'down', m2: 'down' }), ['active', 'active', 'active'])
 })
@@ -66,7 +66,7 @@ test('flows leave a member that is disabled, or down with UDP or closeOnDown', (
   const members = [member(1), member(2), member(3, { state: 'drain' }), member(4, { state: 'disabled' }), member(5)]
   const health = { m2: 'down', m5: 'checking' } as const
   const moving = ['active', 'down', 'draining', 'down', 'draining']
-  t.deepEqual(states(plan(members), health), ['active', 'draining', 'draining', 'down', 'draining'])
+  t.deepEqual(states(plan(members), health), ['active', 'failed', 'draining', 'down', 'draining'])
   t.deepEqual(states(plan(members, { closeOnDown: true }), health), moving)
   t.deepEqual(states(plan(members, {}, { protocol: 'udp' }), health), moving)
 })

@@ -139,7 +139,8 @@ export function statesOf(
   const movesFlows = pool.closeOnDown === true || settings.endpoints[0]!.protocol === 'udp'
   return health.map((now, member) => {
     if (selected[member] === 1) return 'active'
-    return now === 'disabled' || (now === 'down' && movesFlows) ? 'down' : 'draining'
+    if (now === 'disabled' || (now === 'down' && movesFlows)) return 'down'
+    return now === 'down' || reachable[member] !== true ? 'failed' : 'draining'
   })
 }
 

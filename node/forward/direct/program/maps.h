@@ -78,7 +78,7 @@ struct chunk {
 MAP(tables, HASH, __u32, struct table, MAX_SERVICES, BPF_F_NO_PREALLOC);
 MAP(chunks, HASH, struct chunk_key, struct chunk, 131072, BPF_F_NO_PREALLOC);
 
-enum member_state { MEMBER_DOWN, MEMBER_DRAINING, MEMBER_ACTIVE };
+enum member_state { MEMBER_DOWN, MEMBER_FAILED, MEMBER_DRAINING, MEMBER_ACTIVE };
 struct member {
   __u32 macs[3];  // destination and source, as in the frame
   __u32 ifindex;

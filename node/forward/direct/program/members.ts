@@ -5,7 +5,7 @@ import { limits, type Member, type MemberCounters } from './types.ts'
 
 /** REFERENCE_MASK in maps.h. */
 const referenceMask = 0x1fff_ffff
-const states = { down: 0, draining: 1, active: 2 } as const
+const states = { down: 0, failed: 1, draining: 2, active: 3 } as const
 const memberBytes = 64
 
 export class Members {

@@ -19,7 +19,7 @@ import {
 import type { DirectProgram, Service, TestRun, TestRunOptions } from './types.ts'
 
 const test = skipIf(ava.serial, whyNoProgram())
-const { syn, ack, fin } = tcpFlags
+const { syn, ack, fin, rst } = tcpFlags
 const families = [
   {
     version: 4,
@@ -94,6 +94,12 @@ class Rig {
     return this.send(this.frame(6, tcp(port, 80, flags)))
   }
 
+  /** A TCP handshake. @returns the member's slot */
+  connect(port: number): number | string {
+    this.tcp(port, syn)
+    return this.tcp(port)
+  }
+
   drops(): Record<string, number> {
     return Object.fromEntries(Object.entries(this.program.serviceCounters(0).drops).filter(([, count]) => count > 0))
   }
@@ -153,7 +159,7 @@ testEach('finds the ports behind options and extension headers', (t, rig, { vers
   rig.tcp(5000)
   rig.table(2)
   for (const extensions of [1, 5, 8]) t.is(rig.send(rig.frame(6, tcp(5000, 80), { extensions })), 1)
-  t.is(rig.send(rig.frame(6, tcp(5000, 80, syn), { extensions: 9 })), version === 4 ? 2 : 'pass')
+  t.is(rig.send(rig.frame(6, tcp(5001, 80, syn), { extensions: 9 })), version === 4 ? 2 : 'pass')
 })
 
 testEach('forwards no truncated packet', (t, rig) => {
@@ -198,6 +204,7 @@ testEach('keeps flows through table changes and draining, but not on down or rem
   rig.program.setMember(1, memberAt(1, { state: 'draining' }))
   t.deepEqual([rig.tcp(0), rig.tcp(9, syn)], [1, 'drop'])
   rig.table(2)
+  rig.tcp(1, fin | ack)
   t.deepEqual([rig.tcp(0), rig.tcp(9, syn), rig.tcp(1, syn), rig.tcp(1)], [1, 2, 2, 2])
   rig.program.setMember(1, memberAt(1, { state: 'down' }))
   t.is(rig.tcp(0), 2)
@@ -210,6 +217,37 @@ testEach('keeps flows through table changes and draining, but not on down or rem
   rig.table()
   t.deepEqual([rig.tcp(3), rig.tcp(10, syn)], [2, 'drop'])
   t.deepEqual(rig.drops(), { noMember: 2 })
+})
+
+testEach('bug: a SYN does not move an active flow, unless its member has failed', (t, rig) => {
+  for (const port of range(5)) rig.connect(port)
+  rig.table(2)
+  rig.program.takeFlowEvents(9)
+  t.is(rig.tcp(0, syn), 1)
+  t.is(rig.program.scanFlows(0, Infinity).flows.length, 5, 'the flow is still established')
+  t.is(rig.tcp(0), 1)
+  rig.program.setMember(1, memberAt(1, { state: 'draining' }))
+  t.deepEqual([rig.tcp(0, syn), rig.tcp(0)], [1, 1])
+  t.deepEqual([rig.tcp(0, fin | ack), rig.connect(0)], [1, 2], 'a port that is reused after FIN')
+  t.deepEqual([rig.tcp(1, syn), rig.tcp(1, rst), rig.connect(1)], [1, 1, 2], 'after the reset of a stale connection')
+  rig.program.setMember(1, memberAt(1, { state: 'failed' }))
+  t.deepEqual([rig.tcp(2), rig.connect(2)], [1, 2])
+  rig.program.setMember(1, memberAt(1, { state: 'down' }))
+  t.is(rig.connect(3), 2)
+  rig.program.removeMember(1)
+  rig.program.setMember(1, memberAt(1))
+  t.is(rig.connect(4), 2)
+})
+
+testEach('a SYN moves a flow that has been idle for a minute, and does not count as activity', (t, rig, variant) => {
+  const peer = new Rig(loaded('peer'), variant)
+  peer.table(2)
+  for (const port of range(2)) rig.connect(port)
+  const [recent, idle] = rig.program.takeFlowEvents(2)
+  peer.program.putFlow({ ...recent!, idleSeconds: 20 })
+  peer.program.putFlow({ ...idle!, idleSeconds: 61 })
+  t.deepEqual([peer.tcp(0, syn), peer.tcp(1, syn)], [1, 2])
+  t.true(peer.program.scanFlows(0, Infinity).flows.find(({ id }) => id === recent!.id)!.idleSeconds >= 20)
 })
 
 testEach('reports flows, which another node then follows', (t, rig, variant) => {

@@ -10,6 +10,8 @@
 #define TCP_ACK 0x10
 // The longest idle timeout of a TCP flow before its handshake's end and after the client's FIN or RST.
 #define TRANSIENT_SECONDS 60
+// A SYN does not move an established flow for this long after the flow's last packet.
+#define ACTIVE_SECONDS 60
 #define DATAGRAM_SECONDS 3
 #define NO_WAY 0xffffffffu
 
@@ -162,6 +164,18 @@ OUTLINE int start_flow(struct packet *p, struct settings *settings) {
   return 1;
 }
 
+// Whether the flow is established and in use, on a member that works. A SYN is then probably a late duplicate or forged.
+// If the client has reused the port instead, the same member accepts the connection or makes the client reset the old one.
+OUTLINE int is_active_flow(struct packet *p) {
+  if (p->previous >> PHASE_SHIFT != FLOW_ESTABLISHED || !keep_member(p, p->previous)) return 0;
+  struct member *member = LOOKUP(members, p, slot);
+  if (!member) return 0;
+  if (member->state == MEMBER_FAILED) return 0;
+  struct bucket *bucket = LOOKUP(flows, p, bucket);
+  if (!bucket) return 0;
+  return bucket->way[p->way % FLOW_WAYS].expires + ACTIVE_SECONDS >= p->now + p->idle_seconds;
+}
+
 INLINE int select_by_flow(struct packet *p, struct settings *settings) {
   p->way = NO_WAY;
   p->previous = 0;
@@ -173,7 +187,12 @@ INLINE int select_by_flow(struct packet *p, struct settings *settings) {
   }
   RELOAD();
   if (p->is_icmp) return (p->previous && keep_member(p, p->previous)) || choose_from_table(p);
-  if ((!p->previous || is_syn(p) || !keep_member(p, p->previous)) && !start_flow(p, settings)) return 0;
+  if (!p->previous || is_syn(p) || !keep_member(p, p->previous)) {
+    RELOAD();
+    // The entry stays as it is, so that SYNs neither shorten nor prolong the flow.
+    if (is_syn(p) && is_active_flow(p)) return 1;
+    if (!start_flow(p, settings)) return 0;
+  }
   RELOAD();
   if (p->way != NO_WAY) update_flow(p);
   return 1;

@@ -54,8 +54,11 @@ export interface Service {
 /** A member of one service. A member of two services takes two slots. */
 export interface Member {
   service: number
-  /** `draining` keeps its flows and gets no new ones. The flows of a `down` member choose again with their next packet. */
-  state: 'active' | 'draining' | 'down'
+  /**
+   * `draining` keeps its flows and gets no new ones. So does `failed`, but it loses even an active flow to a SYN. The flows
+   * of a `down` member choose again with their next packet.
+   */
+  state: 'active' | 'draining' | 'failed' | 'down'
   /** The outgoing interface. */
   ifindex: number
   /** The next hop (`aa:bb:…`): the member, or with `tunnel` its router. */
