@@ -45,8 +45,9 @@ const rows = families.flatMap(({ family, vip, client, clientEnd }) => {
     .testRun('xdp', ofFlow(0))
     .frame.toString('hex', 0, 6)
     .replace(/..(?!$)/g, '$&:')
+  // The second packet confirms a flow.
+  for (let run = 0; run < 2 * flowCount; run++) program.testRun('xdp', ofFlow(run >> 1))
   program.setLocalMacs([nodeMac, memberMac])
-  for (let flow = 1; flow < flowCount; flow++) program.testRun('xdp', ofFlow(flow))
   const tracked = program.scanFlows(0, Infinity).flows.length
 
   let nextFlow = 0

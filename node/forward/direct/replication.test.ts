@@ -31,12 +31,15 @@ class Network {
     const node = {
       replication,
       open(id: number, member: number): void {
-        const flow = { id: BigInt(id) << 40n, slot: member + stream, idleSeconds: id % 7, isClosing: id % 3 === 1 }
+        const state = { isClosing: id % 3 === 1, isUnconfirmed: id % 3 === 2 }
+        const flow = { id: BigInt(id) << 40n, slot: member + stream, idleSeconds: id % 7, ...state }
         flows.set(flow.id, flow)
         events.push(flow)
       },
       table: (): string[] =>
-        [...flows.values()].map((f) => `${f.id} ${f.slot - stream} ${f.idleSeconds} ${f.isClosing}`).sort(),
+        [...flows.values()]
+          .map((f) => `${f.id} ${f.slot - stream} ${f.idleSeconds} ${f.isClosing} ${f.isUnconfirmed}`)
+          .sort(),
     }
     this.nodes.set(name, node)
     replication.requestCopies()

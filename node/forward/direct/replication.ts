@@ -6,7 +6,7 @@
  * added or renewed; they end by their idle timeout.
  *
  *   message  "HDF1", kind (1 byte), stream (4), number (4), flows
- *   flow     flow id (8), member id (6), idle seconds (4), 1 if it is closing (1)
+ *   flow     flow id (8), member id (6), idle seconds (4), state (1)
  */
 import type { DirectProgram, Flow } from './program/types.ts'
 import type { Tables } from './tables.ts'
@@ -16,6 +16,7 @@ const headBytes = 13
 const flowBytes = 19
 /** `request` names the stream that is asked for a copy. `begin` to `end` enclose a copy. */
 const kinds = { flows: 0, begin: 1, end: 2, request: 3 } as const
+const states = { established: 0, closing: 1, unconfirmed: 2 } as const
 /** In a request: every node. */
 const everyStream = 0
 
@@ -136,13 +137,14 @@ export class Replication {
     this.#number = (this.#number + 1) >>> 0
     const message = encodeHead(kind, this.#stream, this.#number, flows.length)
     let at = headBytes
-    for (const { id, slot, idleSeconds, isClosing } of flows) {
+    for (const { id, slot, idleSeconds, isClosing, isUnconfirmed } of flows) {
       const member = this.#members.memberIdOf(slot)
       if (member === undefined) continue
       message.writeBigUInt64LE(id, at)
       message.writeUIntLE(member, at + 8, 6)
       message.writeUInt32LE(Math.max(0, idleSeconds), at + 14)
-      message[at + 18] = isClosing === true ? 1 : 0
+      message[at + 18] =
+        isClosing === true ? states.closing : isUnconfirmed === true ? states.unconfirmed : states.established
       at += flowBytes
     }
     this.#sentMs = nowMs
@@ -172,7 +174,8 @@ export class Replication {
           id: message.readBigUInt64LE(at),
           slot,
           idleSeconds: message.readUInt32LE(at + 14),
-          isClosing: message[at + 18] === 1,
+          isClosing: message[at + 18] === states.closing,
+          isUnconfirmed: message[at + 18] === states.unconfirmed,
         })
       else if (this.#unknown.size < maxUnknownMembers) this.#unknown.add(member)
     }

@@ -1,12 +1,13 @@
 /** The flow table and its events, read and written through shared memory. See `struct flow` in maps.h. */
 import { timeNamespaceOffsetNs } from '../../../../vip/fence/lease-map.ts'
 import { native, type BpfMap } from './libbpf.ts'
-import type { Members } from './members.ts'
+import { referenceMask, type Members } from './members.ts'
 import type { Flow } from './types.ts'
 
 export const flowWays = 8
 /** An entry and an event are four words: the low and high half of the check or id, the member and the expiry. */
 const entryWords = 4
+const unconfirmedBit = 1 << 28
 const replicaBit = 1 << 29
 const phaseShift = 30
 const opening = 1
@@ -87,13 +88,13 @@ export class Flows {
       const member = table[at + 2]!
       if (member >>> phaseShift !== established || table[at + 3]! < now) continue
       const slot = member & 0xffff
-      if (this.#members.referenceOf(slot) === (member & (replicaBit - 1)))
+      if (this.#members.referenceOf(slot) === (member & referenceMask))
         counts[2 * slot + (member & replicaBit ? 1 : 0)]!++
     }
     return end === size ? 0 : end
   }
 
-  put({ id, slot, idleSeconds, isClosing }: Flow): boolean {
+  put({ id, slot, idleSeconds, isClosing, isUnconfirmed }: Flow): boolean {
     const reference = this.#members.referenceOf(slot)
     const timeout = this.#timeoutOf(reference)
     if (timeout === undefined || (reference & 0xffff) !== slot || idleSeconds > timeout) return false
@@ -103,7 +104,8 @@ export class Flows {
     const high = Number(id >> 32n)
     const at = this.#entryFor(low, high, expires, now)
     if (at === undefined) return false
-    const member = reference | replicaBit | ((isClosing === true ? closing : established) << phaseShift)
+    const flags = replicaBit | (isUnconfirmed === true ? unconfirmedBit : 0)
+    const member = reference | flags | ((isClosing === true ? closing : established) << phaseShift)
     this.#table[at + 3] = expires
     this.#table[at + 2] = member
     this.#table[at + 1] = high
@@ -126,7 +128,8 @@ export class Flows {
           const isLocal = (member & replicaBit) === 0 && this.#timeoutOf(member) !== undefined
           return isLocal && rank >= expires ? undefined : at
         }
-        if (rank < victimRank && (rank === 0 || member >>> phaseShift !== established)) {
+        const isConfirmed = member >>> phaseShift === established && (member & unconfirmedBit) === 0
+        if (rank < victimRank && (rank === 0 || !isConfirmed)) {
           victim = at
           victimRank = rank
         }
@@ -151,6 +154,7 @@ export class Flows {
       slot: member & 0xffff,
       idleSeconds: Math.max(timeout - remaining, 0),
       isClosing: member >>> phaseShift === closing,
+      isUnconfirmed: (member & unconfirmedBit) !== 0,
     }
   }
 }

@@ -95,12 +95,13 @@ MAP(members, ARRAY, __u32, struct member, MAX_MEMBERS, 0);
 
 // The flow table is set-associative, so that an established flow costs one cache miss. Every flow has two buckets.
 // It has no locks: `check` is the flow's id XOR `member`, so an entry that two writers have torn matches no flow.
-#define REFERENCE_MASK 0x1fffffffu  // bit 29 marks another node's flow until its first packet here
+#define REFERENCE_MASK 0x0fffffffu  // bit 29 marks another node's flow until its first packet here
+#define UNCONFIRMED (1u << 28)      // an established flow that has had only one packet
 #define PHASE_SHIFT 30
 enum flow_phase { FLOW_FREE, FLOW_OPENING, FLOW_CLOSING, FLOW_ESTABLISHED };
 struct flow {
   __u64 check;
-  __u32 member;   // the member's reference | phase << PHASE_SHIFT
+  __u32 member;   // the member's reference | flags | phase << PHASE_SHIFT
   __u32 expires;  // seconds of CLOCK_MONOTONIC
 };
 struct bucket {

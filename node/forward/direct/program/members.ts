@@ -4,7 +4,7 @@ import { words, type BpfMap } from './libbpf.ts'
 import { limits, type Member, type MemberCounters } from './types.ts'
 
 /** REFERENCE_MASK in maps.h. */
-const referenceMask = 0x1fff_ffff
+export const referenceMask = 0x0fff_ffff
 const states = { down: 0, failed: 1, draining: 2, active: 3 } as const
 const memberBytes = 64
 

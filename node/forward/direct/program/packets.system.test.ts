@@ -416,10 +416,10 @@ testEach(
 test('a SYN flood evicts no established flow, and a full table still forwards', (t) => {
   const rig = new Rig(mustLoad({ hashKey: 'cluster', flowEntries: 8 }), variants[0]!)
   t.teardown(() => rig.program.close())
-  for (const port of range(7)) rig.tcp(port)
+  for (const port of range(7)) rig.connect(port)
   rig.table(2)
   for (const port of range(100)) t.is(rig.tcp(1000 + port, syn), 2)
-  t.deepEqual([rig.tcp(7), rig.tcp(8)], [2, 2])
+  t.deepEqual([rig.connect(7), rig.tcp(8)], [2, 2])
   t.is(rig.program.serviceCounters(0).untrackedFlows, 1)
   rig.table(3)
   t.deepEqual(
@@ -428,11 +428,54 @@ test('a SYN flood evicts no established flow, and a full table still forwards', 
   )
 })
 
+test('bug: stray ACKs and single datagrams do not keep new flows out of the table, on any node', (t) => {
+  const small = (): Rig => new Rig(mustLoad({ hashKey: 'cluster', flowEntries: 8 }), variants[0]!)
+  const [rig, peer] = [small(), small()]
+  t.teardown(() => [rig, peer].forEach(({ program }) => program.close()))
+  const datagram = (node: Rig, port: number): number | string => node.send(node.frame(17, udp(port, 1000)))
+  const flood = (first: number): void => {
+    for (const port of range(50)) t.deepEqual([rig.tcp(first + port), datagram(rig, first + port)], [1, 1])
+  }
+  flood(1000)
+  rig.connect(1)
+  // Their second packet confirms a flow whose SYN this node did not see, and a UDP flow.
+  t.deepEqual([rig.tcp(2), rig.tcp(2), datagram(rig, 3), datagram(rig, 3)], [1, 1, 1, 1])
+  flood(2000)
+  t.is(rig.program.serviceCounters(0).untrackedFlows, 0)
+  for (const flow of rig.program.takeFlowEvents(Infinity)) peer.program.putFlow(flow)
+  for (const node of [rig, peer]) {
+    node.table(2)
+    t.deepEqual([node.tcp(1), node.tcp(2), datagram(node, 3)], [1, 1, 1])
+  }
+})
+
+testEach('a flow with one packet is counted, and survives a failover and a member change', (t, rig, variant) => {
+  const peer = new Rig(loaded('peer'), variant)
+  // The tests share their programs, and these flows must have no entry yet.
+  const port = 6000 + variants.indexOf(variant)
+  const datagram = rig.frame(17, udp(port, 1000))
+  t.deepEqual([rig.tcp(port), rig.send(datagram)], [1, 1])
+  const counts = new Uint32Array(4)
+  rig.program.countFlows(0, Infinity, counts)
+  t.deepEqual([...counts], [0, 0, 2, 0])
+  for (const flow of rig.program.takeFlowEvents(9)) {
+    t.true(flow.isUnconfirmed && flow.idleSeconds < 3000, 'it has the whole idle timeout')
+    peer.program.putFlow(flow)
+  }
+  peer.table(2)
+  t.deepEqual([peer.tcp(port), peer.send(datagram)], [1, 1])
+  t.deepEqual(
+    peer.program.takeFlowEvents(9).map(({ isUnconfirmed }) => isUnconfirmed),
+    [false, false],
+  )
+})
+
 test('an idle flow expires, and an active one is reported again', async (t) => {
   const rig = new Rig(loaded('node'), variants[0]!)
   rig.configure({ idleSeconds: 1 })
   rig.tcp(5000)
   const [idle] = rig.program.takeFlowEvents(1)
+  rig.tcp(5001, syn)
   let reports = 0
   while (reports < 2 || rig.program.scanFlows(0, Infinity).flows.some(({ id }) => id === idle?.id)) {
     rig.tcp(5001)

@@ -81,8 +81,12 @@ INLINE void search_bucket(struct packet *p) {
   }
 }
 
-// Prefers a free entry, then the opening or closing flow that expires first. Established flows are never evicted, so a
-// SYN flood cannot displace them.
+INLINE int is_confirmed(__u32 member) {
+  return member >> PHASE_SHIFT == FLOW_ESTABLISHED && !(member & UNCONFIRMED);
+}
+
+// Prefers a free entry, then the opening, closing or unconfirmed flow that expires first. Confirmed flows are never
+// evicted, so a flood cannot displace them.
 OUTLINE int find_victim(struct packet *p, __u32 index) {
   p->key = index;
   struct bucket *bucket = LOOKUP(flows, p, key);
@@ -92,7 +96,7 @@ OUTLINE int find_victim(struct packet *p, __u32 index) {
     RELOAD();
     __u32 rank = bucket->way[i].expires;
     if (rank < p->now) rank = 0;
-    else if (bucket->way[i].member >> PHASE_SHIFT == FLOW_ESTABLISHED) continue;
+    else if (is_confirmed(bucket->way[i].member)) continue;
     OPAQUE(rank);
     if (rank >= p->victim_rank) continue;
     p->victim_rank = rank;
@@ -138,6 +142,9 @@ INLINE void update_flow(struct packet *p) {
     __u32 period = p->idle_seconds / 4 + 1, offset = p->id & 0xffff;
     if ((expired + offset) / period == (p->event.expires + offset) / period) return;
   } else {
+    RELOAD();
+    // A single packet may belong to no connection. The next one finds `member` changed and confirms the flow.
+    if (!p->previous && p->event.member >> PHASE_SHIFT == FLOW_ESTABLISHED) p->event.member |= UNCONFIRMED;
     *flow = (struct flow){p->id ^ p->event.member, p->event.member, p->event.expires};
   }
   RELOAD();
@@ -167,7 +174,7 @@ OUTLINE int start_flow(struct packet *p, struct settings *settings) {
 // Whether the flow is established and in use, on a member that works. A SYN is then probably a late duplicate or forged.
 // If the client has reused the port instead, the same member accepts the connection or makes the client reset the old one.
 OUTLINE int is_active_flow(struct packet *p) {
-  if (p->previous >> PHASE_SHIFT != FLOW_ESTABLISHED || !keep_member(p, p->previous)) return 0;
+  if (!is_confirmed(p->previous) || !keep_member(p, p->previous)) return 0;
   struct member *member = LOOKUP(members, p, slot);
   if (!member) return 0;
   if (member->state == MEMBER_FAILED) return 0;

@@ -79,6 +79,8 @@ export interface Flow {
   idleSeconds: number
   /** The client has sent FIN or RST, so a new flow may take the entry. */
   isClosing?: boolean
+  /** It has had only one packet, which was no SYN, so a new flow may take the entry. */
+  isUnconfirmed?: boolean
 }
 
 export interface MemberCounters {
@@ -133,7 +135,7 @@ export interface DirectProgram {
   setLease(address: string, deadlineNs: bigint): void
 
   /**
-   * Flows to replicate: new ones (TCP: after the SYN), moved ones, and active ones again four times per idle timeout.
+   * Flows to replicate: new ones (TCP: after the SYN), confirmed and moved ones, and active ones again four times per idle timeout.
    * Poll it; the buffer holds about 170,000.
    */
   takeFlowEvents(max: number): Flow[]
