@@ -144,7 +144,9 @@ export class DirectForwarding {
   }
 
   async #loadAndRefresh(): Promise<void> {
-    if (this.#services.length > 0 && this.#loaded === undefined) {
+    // The process gets the lease map only when it starts, so another attempt would fail too.
+    const lacksLeaseMap = this.#error?.code === 'direct.noLeaseMap'
+    if (this.#services.length > 0 && this.#loaded === undefined && !lacksLeaseMap) {
       const { loadProgram } = await import('./program/load.ts')
       if (this.#services.length > 0 && this.#loaded === undefined && !this.#isStopped) {
         const { secret, leaseMapFd } = this.#options

@@ -2,10 +2,18 @@
 import test from 'ava'
 import { Hosts, whyNoHosts } from '../../../vip/testing/hosts.ts'
 import { skipIf } from '../../../vip/testing/prerequisites.ts'
+import { whyNoProgram } from './program/testing/fixture.ts'
 
 const onHosts = skipIf(test.serial, await whyNoHosts())
 const withProgram = skipIf(test.serial, await whyNoHosts('setpriv', 'clang'))
+const withLoadable = skipIf(test.serial, await whyNoHosts(), whyNoProgram())
 const file = (path: string): string => JSON.stringify(new URL(path, import.meta.url).href)
+const document = {
+  haechi: 1,
+  vips: [{ name: 'v', address: '10.77.0.100' }],
+  pools: [{ name: 'p', members: [{ name: 'm', address: '10.77.0.2', port: 80 }] }],
+  listeners: [{ name: 'l', vip: 'v', port: 80, protocol: 'tcp', pool: 'p', forward: 'direct' }],
+}
 
 onHosts('next hops follow routes and neighbours, and say why a member cannot be reached', async (t) => {
   const hosts = await Hosts.make()
@@ -57,11 +65,7 @@ withProgram('without the capabilities, the listener is refused with the reason',
       log: (_level, text) => log.push(text), secret: Buffer.alloc(32), healthOf: () => 'up', otherNodes: () => ['b'],
       broadcast() {}, changed() {},
     })
-    const { document } = validateDocument({
-      haechi: 1, vips: [{ name: 'v', address: '10.77.0.100' }],
-      pools: [{ name: 'p', members: [{ name: 'm', address: '10.77.0.2', port: 80 }] }],
-      listeners: [{ name: 'l', vip: 'v', port: 80, protocol: 'tcp', pool: 'p', forward: 'direct' }],
-    })
+    const { document } = validateDocument(${JSON.stringify(document)})
     await direct.apply(document)
     const [{ errorCoded, direct: { attach } }] = direct.listeners()
     await direct.apply({ ...document, listeners: [] })
@@ -70,4 +74,31 @@ withProgram('without the capabilities, the listener is refused with the reason',
   const seen = JSON.parse((await hosts.in('a', ...unprivileged, script)).output) as { log: string[] }
   t.like(seen, { code: 'direct.noCapabilities', attach: 'none', afterRemoval: [] })
   t.regex(seen.log.join('\n'), /^listener l does not forward: .*CAP_BPF.*$/)
+})
+
+withLoadable('bug: without a lease map, the program is loaded only once', async (t) => {
+  const hosts = await Hosts.make()
+  t.teardown(() => hosts.remove())
+  const output = await hosts.script(
+    'a',
+    `import { mock } from 'node:test'
+    import { validateDocument } from ${file('../../config/validate.ts')}
+    import { DirectForwarding } from ${file('forwarding.ts')}
+    mock.timers.enable({ apis: ['setTimeout'] })
+    let loads = 0
+    const direct = new DirectForwarding({
+      // Each load derives the hash key from the secret.
+      get secret() { loads++; return Buffer.alloc(32) },
+      log() {}, healthOf: () => 'up', otherNodes: () => [], broadcast() {}, changed() {},
+    })
+    const { document } = validateDocument(${JSON.stringify(document)})
+    await direct.apply(document)
+    mock.timers.tick(60_000)
+    await direct.apply(document)
+    console.log(JSON.stringify({ loads, codes: direct.errors().map(({ error }) => error.code) }))`,
+  )
+  t.deepEqual(JSON.parse(output.split('\n').find((line) => line.startsWith('{'))!), {
+    loads: 1,
+    codes: ['direct.noLeaseMap'],
+  })
 })
