@@ -16,7 +16,7 @@ export const trialMs = 60_000
 export interface SettingsView {
   /** Without what lets somebody join the cluster. */
   readonly settings: Settings
-  /** For people: what could not be put in force. */
+  /** Messages for the user about settings that could not be applied. */
   readonly problems: readonly string[]
   /** Milliseconds; null: none are on trial. */
   readonly trialRemainingMs: number | null
@@ -113,7 +113,7 @@ export class MachineSettings {
     })
   }
 
-  /** The old ones are in force again. */
+  /** Restores the previous settings. */
   revert(): Promise<SettingsView> {
     return this.#inTurn(async () => {
       if (this.#trial !== undefined) await this.#back(this.#trial.timer)
@@ -134,7 +134,7 @@ export class MachineSettings {
     const timer = setTimeout(() => {
       log('nobody has confirmed the network settings: the old ones come back')
       void this.#inTurn(() => (this.#trial?.timer === timer ? this.#back(timer) : Promise.resolve())).catch(
-        (error: Error) => log(`the old network settings are not in force: ${error.message}`),
+        (error: Error) => log(`the old network settings could not be restored: ${error.message}`),
       )
     }, lastsMs)
     this.#trial = { settings, untilMs: performance.now() + lastsMs, timer }

@@ -179,7 +179,7 @@ export class Raft {
   get role(): Role {
     return this.#role
   }
-  /** The one in force: as leader the own one, else the leader's. */
+  /** The active timing profile: this node's own while it leads, else the leader's. */
   get timing(): Timing {
     return this.#leading?.pace.wanted ?? this.#election.timing
   }
@@ -210,7 +210,7 @@ export class Raft {
   get snapshotIndex(): number {
     return this.#snapshot?.index ?? 0
   }
-  /** The one in force: of the newest membership entry in the log, committed or not. */
+  /** The active membership: that of the newest membership entry in the log, committed or not. */
   get membership(): Membership {
     return this.#memberships.current
   }
@@ -366,7 +366,7 @@ export class Raft {
     const leading = this.#leading
     if (leading !== undefined && !leading.leaseGivenUp) {
       // This node acknowledged its own heartbeats: like every voter of that quorum it must not help to elect another
-      // leader while the lease that they gave may still be in force.
+      // leader while the lease that they gave may still be valid.
       this.#election.stickUntil(leading.quorumPromisedMs(this.membership, this.#now))
     }
     leading?.failReads(this.#outbox)
@@ -1127,7 +1127,7 @@ export class Raft {
       isVoter(membership, this.id) &&
       membership.leaving !== this.id &&
       (membership.anchor ?? this.id) === this.id
-    // One that has not committed is perhaps not in force: the others may have a leader by the one before, which has (rule 8).
+    // An uncommitted membership may not apply yet: the others may have a leader under the previous, committed one (rule 8).
     const certain = this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
     if (!isNeeded(this.membership) || !isNeeded(certain) || this.#lostMemory || !this.#remembers) return false
     // It was decided before a pause of this process.

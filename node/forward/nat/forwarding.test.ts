@@ -27,7 +27,7 @@ interface Wanted {
   readonly more?: string
 }
 
-/** Puts a document in force on a host. */
+/** Applies a document on a host. */
 const forwarding = ({ listener = {}, port = 8000, version = 4, more = '' }: Wanted = {}): string => `
   import { validateDocument } from ${file('../../config/validate.ts')}
   import { Conntrack } from ${file('conntrack.ts')}
@@ -251,7 +251,7 @@ onHosts('without the capability the listener says so', async (t) => {
     '-all',
     ...program,
   )
-  t.regex(output, /forward: nat is not in force: no permission .*run as root or give CAP_NET_ADMIN/)
+  t.regex(output, /forward: nat could not be applied: no permission .*run as root or give CAP_NET_ADMIN/)
 })
 
 /** For scripts that wait. */

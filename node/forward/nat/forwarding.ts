@@ -95,7 +95,7 @@ export class Forwarding {
     this.#returnPaths = new ReturnPathReport(options.log)
   }
 
-  /** The document that is in force from now on. Resolves when the kernel goes by it, or has refused. */
+  /** Applies a document. Resolves when the kernel has accepted or refused its rules. */
   apply(document: ConfigurationDocument): Promise<void> {
     this.#document = document
     return this.#refresh()
@@ -118,7 +118,8 @@ export class Forwarding {
       const before = this.#error
       this.#error = await this.#carryOut(this.#document)
       if (this.#error?.text === before?.text) return
-      if (this.#error !== undefined) this.#options.log('error', `forward: nat is not in force: ${this.#error.text}`)
+      if (this.#error !== undefined)
+        this.#options.log('error', `forward: nat could not be applied: ${this.#error.text}`)
       this.#options.changed()
     })
     return this.#working

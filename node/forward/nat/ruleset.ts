@@ -219,7 +219,7 @@ export function isSame(a: Ruleset, b: Ruleset): boolean {
 
 /**
  * The text that nft is given.
- * @param before in force until now; undefined: whatever an earlier process has left is replaced
+ * @param before the rules applied until now; undefined: whatever an earlier process has left is replaced
  * @param next undefined: the table goes
  */
 export function transaction(before: Ruleset | undefined, next: Ruleset | undefined): string {

@@ -1,4 +1,4 @@
-/** A pool in force: which of its members are eligible and how much weight each has now, and the choice among them. */
+/** A pool at run time: which of its members are eligible and how much weight each has now, and the choice among them. */
 import { AdaptivePicker } from './balance/adaptive.ts'
 import { hasCapacity } from './balance/bounded-load.ts'
 import { firstAvailable } from './balance/first-available.ts'
@@ -38,7 +38,7 @@ const restPerDiscoveredMemberMs = 0.05
 
 const nothing = new Uint16Array(0)
 
-/** A pool in force, with what depends on the members' health and factors cached until those change. */
+/** A pool at run time, with what depends on the members' health and factors cached until those change. */
 export class PoolRuntime {
   readonly plan: PoolPlan
   /** The balancing wants to know how long members take: `shared.recordLatency` and `recordFailure`. */
@@ -56,10 +56,10 @@ export class PoolRuntime {
   #version = -1
   /** Only of large pools: before this, changes wait. Monotonic milliseconds. */
   #nextRefreshMs = 0
-  /** Of the members in force, in sixteenths of a configured weight; 0: gets nothing. */
+  /** Weights of the active members, in sixteenths of a configured weight; 0: gets nothing. */
   #weights: number[] = []
   #totalWeight = 0
-  /** Eligible, but not in force (later priorities, backups): for requests that all those in force have failed. */
+  /** Eligible, but on standby (later priorities, backups): for requests that failed on all active members. */
   #spares: number[] = []
   #order: Uint32Array = new Uint32Array(0)
   /** Where requests go on that another member has failed. They take nobody's turn: with two members every request would begin at the failing one. */
@@ -71,7 +71,7 @@ export class PoolRuntime {
   readonly #hashName: Uint8Array
   /** Active exchanges per member as they were when the last choice was made. */
   readonly #seen: Int32Array
-  /** Of all members in force, for bounded loads. */
+  /** Current load of all active members, for bounded loads. */
   #total = 0
   readonly #look: (member: number) => number
   readonly #latency: (member: number) => number
@@ -171,14 +171,14 @@ export class PoolRuntime {
     this.#shared.addActive(this.plan.members[member]!.slot, -1)
   }
 
-  /** Whether the member keeps the clients that belong to it: also one that drains (until its deadline), has weight 0, or is not in force. */
+  /** Whether the member keeps the clients that belong to it: also one that drains (until its deadline), has weight 0, or is on standby. */
   keeps(member: number): boolean {
     const { slot } = this.plan.members[member]!
     if (this.plan.health.checksRole && this.#shared.health(slot) === 'checking') return false
     return this.#shared.keepsClients(slot)
   }
 
-  /** Whether there are members in force. After `pick` has found none: all of them are at their limits, so waiting may help. */
+  /** Whether there are active members. After `pick` has found none: all of them are at their limits, so waiting may help. */
   get full(): boolean {
     this.#follow()
     return this.#totalWeight > 0
@@ -347,7 +347,7 @@ export class PoolRuntime {
   }
 }
 
-/** `before`: the pools in force until now. */
+/** `before`: the pools of the previous route table. */
 export function poolsOf(table: RouteTable, shared: Shared, before: readonly PoolRuntime[] = []): PoolRuntime[] {
   const known = new Map(before.map((pool) => [pool.plan.name, pool]))
   return table.pools.map((plan) => new PoolRuntime(plan, shared, known.get(plan.name)))
