@@ -3,6 +3,7 @@ import { servingPools } from '../../config/rules/route.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import type { ListenerCounters, MemberCounters } from '../../observe/counters.ts'
 import type { ListenerReport } from '../sites/types.ts'
+import { maxCheckingMs } from './first-checks.ts'
 
 /** The part of a node's status report that matters here. */
 export interface NodeTraffic {
@@ -20,6 +21,8 @@ export class LocalListeners {
   readonly #nodeId: string
   /** By listener name. */
   #lastOpenMs = new Map<string, number>()
+  /** By listener name: when a new listener stops being `checking`; -Infinity once its state is known. */
+  #checkingUntilMs = new Map<string, number>()
 
   constructor(nodeId: string) {
     this.#nodeId = nodeId
@@ -29,12 +32,17 @@ export class LocalListeners {
   report(document: ConfigurationDocument, nodes: readonly NodeTraffic[], nowMs: number): ListenerReport[] {
     const members = Map.groupBy(nodes.find(({ id }) => id === this.#nodeId)?.members ?? [], ({ pool }) => pool)
     const inMaintenance = new Set(document.pools.filter((pool) => pool.maintenance?.enabled).map(({ name }) => name))
+    const empty = new Set(
+      document.pools.filter((pool) => pool.members.length === 0 && !pool.discover?.length).map(({ name }) => name),
+    )
     const counters = Map.groupBy(
       nodes.flatMap((node) => node.listeners.map((listener) => ({ node, listener }))),
       ({ listener }) => listener.name,
     )
     const before = this.#lastOpenMs
     this.#lastOpenMs = new Map()
+    const checkingBefore = this.#checkingUntilMs
+    this.#checkingUntilMs = new Map()
     return document.listeners.map((listener) => {
       const { name, port, protocol, pool } = listener
       const found = counters.get(name) ?? []
@@ -45,11 +53,20 @@ export class LocalListeners {
       const pools = pool === undefined ? servingPools(listener) : [pool]
       const all = pools.flatMap((one) => members.get(one) ?? [])
       const membersUp = all.filter((one) => one.health === 'up' && !inMaintenance.has(one.pool)).length
+      const available = nowMs - lastOpenMs < failoverGraceMs && (pools.length === 0 || membersUp > 0)
+      const mayOpen = found.length === 0 || found.some((one) => one.listener.error === '')
+      const mayGetMember = (one: string): boolean =>
+        !inMaintenance.has(one) &&
+        (members.get(one)?.some(({ health }) => health === 'up' || health === 'checking') ?? !empty.has(one))
+      const isKnown = available || !mayOpen || (pools.length > 0 && !pools.some(mayGetMember))
+      const checkingUntilMs = isKnown ? -Infinity : (checkingBefore.get(name) ?? nowMs + maxCheckingMs)
+      this.#checkingUntilMs.set(name, checkingUntilMs)
       return {
         name,
         port,
         tcp: protocol !== 'udp',
-        available: nowMs - lastOpenMs < failoverGraceMs && (pools.length === 0 || membersUp > 0),
+        available,
+        ...(nowMs < checkingUntilMs && { checking: true }),
         membersUp,
         members: all.length,
         connections: found.reduce((sum, one) => sum + one.listener.connections, 0),

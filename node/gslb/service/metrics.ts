@@ -58,7 +58,7 @@ export function targetMetrics(
 ): void {
   page.gauge(
     'haechi_gslb_target_up',
-    '1 if the target passes its checks, even if its site is drained or overloaded.',
+    '1 unless the target is down, even if its site is drained or overloaded.',
     targets.map(({ name, address, status }) => [{ name, address }, Number(status !== 'down')]),
   )
   page.counter(

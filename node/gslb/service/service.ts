@@ -14,6 +14,7 @@ import type { DnsListenerStatus } from '../server/types.ts'
 import { Sites } from '../sites/sites.ts'
 import type { LocalState, TxtRecord } from '../sites/types.ts'
 import type { ZoneState } from '../zones/zones.ts'
+import { FirstChecks } from './first-checks.ts'
 import { LocalListeners, type NodeTraffic } from './local-listeners.ts'
 import { dnsMetrics, siteMetrics, targetMetrics } from './metrics.ts'
 import { dnsListenersOf, targetsOf, type NamedTarget } from './settings.ts'
@@ -30,10 +31,11 @@ export class GslbService implements EdgeService {
   readonly #context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>
   readonly #countryDatabase: () => SharedArrayBuffer | undefined
   readonly #local: LocalListeners
+  readonly #firstChecks = new FirstChecks()
   #nodes: () => readonly NodeTraffic[] = () => []
   #gslb: Gslb | undefined
   #vips: ConfigurationDocument['vips'] = []
-  /** With the listeners that the proxy does not get. */
+  /** After the first `listen`, with the listeners that the proxy does not get. */
   #document: ConfigurationDocument | undefined
   #sites: Sites | undefined
   #server: DnsServer<ZoneState> | undefined
@@ -70,12 +72,16 @@ export class GslbService implements EdgeService {
     this.#nodes = nodes
   }
 
-  configure({ gslb, vips }: ConfigurationDocument): void {
+  configure(document: ConfigurationDocument): void {
+    const { gslb, vips } = document
+    // Other sites can ask for a report before `listen`, and take a listener that is missing from it as down.
+    this.#document ??= document
     if (same(gslb, this.#gslb) && (gslb === undefined || same(vips, this.#vips))) return
     const { log, peers, sealer } = this.#context
     this.#gslb = gslb
     this.#vips = vips
     this.#targets = gslb === undefined ? [] : targetsOf(gslb)
+    this.#firstChecks.retain(new Set(this.#targets.map(({ key }) => key)))
     const sealed = [gslb?.secret, gslb?.previousSecret].filter((secret) => secret !== undefined)
     const secrets = sealed.flatMap((secret) => openPassword(secret, sealer, 'gslb-secret') ?? [])
     this.#problem = secrets.length < sealed.length ? gslbMessages.secretUnusable() : undefined
@@ -191,7 +197,8 @@ export class GslbService implements EdgeService {
   }
 
   #viewOf({ key, site = '' }: NamedTarget): TargetView {
-    return targetViewOf(this.#sites!.stateOf(key), this.#siteViews.get(site))
+    const state = this.#firstChecks.limit(key, this.#sites!.stateOf(key), performance.now())
+    return targetViewOf(state, this.#siteViews.get(site))
   }
 
   #localState(): LocalState {

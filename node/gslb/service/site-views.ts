@@ -9,6 +9,8 @@ export interface SiteView {
   readonly name: string
   readonly isLocal: boolean
   readonly isReachable: boolean
+  /** Its first report has not arrived, and has not timed out. */
+  readonly isChecking: boolean
   readonly isOverloaded: boolean
   /** The sites whose configuration drains this one. */
   readonly drainedBy: readonly string[]
@@ -52,6 +54,7 @@ export function siteViewsOf(
         name,
         isLocal: status === 'local',
         isReachable,
+        isChecking: status === 'connecting',
         isOverloaded: isReachable && (connections ?? 0) >= limit,
         drainedBy: states.filter((state) => drains(state, name)).map((state) => state.name),
         connections,
@@ -64,10 +67,10 @@ export function siteViewsOf(
 }
 
 export function targetViewOf({ health, detail = '' }: TargetState, site: SiteView | undefined): TargetView {
-  if (health === 'checking') return { status: 'down', reason: gslbMessages.checking() }
   if (health === 'down') return { status: 'down', reason: detail }
-  if (site === undefined) return { status: 'up', reason: '' }
-  if (site.drainedBy.length > 0) return { status: 'drained', reason: gslbMessages.drainedBy({ sites: site.drainedBy }) }
-  if (site.isOverloaded) return { status: 'overloaded', reason: gslbMessages.overloaded({ site: site.name }) }
+  if (site !== undefined && site.drainedBy.length > 0)
+    return { status: 'drained', reason: gslbMessages.drainedBy({ sites: site.drainedBy }) }
+  if (site?.isOverloaded === true) return { status: 'overloaded', reason: gslbMessages.overloaded({ site: site.name }) }
+  if (health === 'checking') return { status: 'checking', reason: gslbMessages.checking() }
   return { status: 'up', reason: '' }
 }

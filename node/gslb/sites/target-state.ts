@@ -2,8 +2,14 @@
 import { sitesMessages } from '../../../messages/en/gslb/sites.ts'
 import type { LocalState, SiteState, TargetSettings, TargetState } from './types.ts'
 
-function reportedState(site: string, listener: string, report: LocalState): Omit<TargetState, 'source'> {
+function reportedState(
+  { name: site, status }: SiteState,
+  listener: string,
+  report: LocalState,
+): Omit<TargetState, 'source'> {
   const found = report.listeners.find(({ name }) => name === listener)
+  // Validation ensures that this site has the listener, so it is about to be opened.
+  if (found === undefined ? status === 'local' : found.checking === true) return { health: 'checking' }
   if (found === undefined) return { health: 'down', detail: sitesMessages.unknownListener({ site, listener }) }
   if (!found.available) return { health: 'down', detail: sitesMessages.unavailable({ site, listener }) }
   return { health: report.drained ? 'drained' : 'up' }
@@ -13,7 +19,7 @@ function reportedState(site: string, listener: string, report: LocalState): Omit
 export function siteTargetState(target: TargetSettings, site: SiteState, probed: TargetState | undefined): TargetState {
   const { name, status, report } = site
   const reported: TargetState | undefined = report && {
-    ...reportedState(name, target.listener ?? '', report),
+    ...reportedState(site, target.listener ?? '', report),
     source: status === 'local' ? 'local' : 'report',
   }
   if (status === 'local' || status === 'reporting' || status === 'connecting')
@@ -22,7 +28,7 @@ export function siteTargetState(target: TargetSettings, site: SiteState, probed:
   // The site has already been silent for the whole timeout, so the first probe decides.
   if (probed.health === 'checking') return probed.detail ? { ...probed, health: 'down' } : (reported ?? probed)
   // A listener without members still accepts connections, so a passed probe does not overrule the last report.
-  return probed.health === 'down' || reported === undefined || reported.health === 'up' ? probed : reported
+  return probed.health !== 'down' && (reported?.health === 'down' || reported?.health === 'drained') ? reported : probed
 }
 
 /**

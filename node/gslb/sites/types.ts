@@ -48,6 +48,8 @@ export interface ListenerReport {
   readonly tcp: boolean
   /** It is open, and has an available member or needs none. */
   readonly available: boolean
+  /** It is not `available` only because its first check results are missing. */
+  readonly checking?: boolean
   readonly membersUp: number
   readonly members: number
   /** Open client connections. */

@@ -7,7 +7,8 @@ import { prefixBits, prefixOf } from '../sites/client-prefix.ts'
 import type { RoundTripTimes } from '../sites/types.ts'
 import type { Balanced, Target } from './compile.ts'
 
-export type TargetStatus = 'up' | 'overloaded' | 'drained' | 'down'
+/** `checking`: there is no result yet. The policies treat it as `up`. */
+export type TargetStatus = 'up' | 'checking' | 'overloaded' | 'drained' | 'down'
 
 export interface PolicyInputs {
   statusOf(target: Target): TargetStatus
@@ -27,8 +28,11 @@ export interface Selection {
 type Policy = (candidates: readonly Target[], client: string, inputs: PolicyInputs, balanced: Balanced) => Selection
 
 export function select(balanced: Balanced, client: string, inputs: PolicyInputs): Selection {
+  const statuses = balanced.targets
+    .map((target) => inputs.statusOf(target))
+    .map((one) => (one === 'checking' ? 'up' : one))
   for (const status of ['up', 'overloaded', 'drained'] as const) {
-    const found = balanced.targets.filter((target) => inputs.statusOf(target) === status)
+    const found = balanced.targets.filter((_, index) => statuses[index] === status)
     if (found.length === 0) continue
     const weighted = found.filter(({ weight }) => weight > 0)
     const selection = policies[balanced.policy](weighted.length > 0 ? weighted : found, client, inputs, balanced)

@@ -30,6 +30,8 @@ export interface Decision extends Resolution {
 }
 
 const challengeTtl = 1
+/** The longest TTL of a target that is only assumed to be up. */
+const checkingTtl = 1
 const emptyNode: ZoneNode = { records: new Map(), balanced: new Map() }
 const noLocation = new Locator({ state: undefined })
 const locators = new WeakMap<SharedArrayBuffer, Locator>()
@@ -113,7 +115,9 @@ export class Zones implements Authority {
     const balanced = node.balanced.get(type)
     if (balanced !== undefined) {
       const selection = select(balanced, address, this.#inputs)
-      const recordOf = (target: Target): Answer => addressRecord(name, type, balanced.ttlSeconds, target)
+      const ttlOf = (target: Target): number =>
+        Math.min(balanced.ttlSeconds, this.#inputs.statusOf(target) === 'checking' ? checkingTtl : Infinity)
+      const recordOf = (target: Target): Answer => addressRecord(name, type, ttlOf(target), target)
       const groups = selection.isAll === true ? [selection.targets] : selection.targets.map((target) => [target])
       const choices = groups.map((group) => this.#choice([...aliases, ...group.map(recordOf)], group))
       const { scope, reason } = selection

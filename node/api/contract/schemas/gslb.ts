@@ -5,7 +5,7 @@ import { closed, CodedMessage, EpochMs, List, Nullable, OneOf, type Shape } from
 export const GslbSiteView = Type.Object({
   name: Type.String(),
   isLocal: Type.Boolean(),
-  state: OneOf(['up', 'overloaded', 'drained', 'unreachable']),
+  state: OneOf(['up', 'checking', 'overloaded', 'drained', 'unreachable']),
   drainedBy: Type.Array(Type.String(), { description: 'The sites whose configuration drains this site.' }),
   lastReportEpochMs: Nullable(EpochMs),
   connections: Nullable(Type.Integer({ description: 'Client connections in the last report.' })),
@@ -18,7 +18,7 @@ export const GslbTargetView = Type.Object({
   address: Type.String(),
   site: Nullable(Type.String()),
   listener: Nullable(Type.String()),
-  state: OneOf(['up', 'overloaded', 'drained', 'down']),
+  state: OneOf(['up', 'checking', 'overloaded', 'drained', 'down']),
   reason: Type.String({ description: 'Why the target is not up; can be empty.' }),
   reasonCoded: CodedMessage,
 })

@@ -20,7 +20,7 @@ function siteView(site: SiteView): GslbSiteView {
   const { name, isLocal, drainedBy, lastReportAgoMs, connections = null } = site
   let state: GslbSiteView['state'] = site.isOverloaded ? 'overloaded' : 'up'
   if (drainedBy.length > 0) state = 'drained'
-  if (!site.isReachable) state = 'unreachable'
+  if (!site.isReachable) state = site.isChecking ? 'checking' : 'unreachable'
   const lastReportEpochMs = lastReportAgoMs === undefined ? null : Math.round(Date.now() - lastReportAgoMs)
   const error = coded('error', site.error ?? '')
   return { name, isLocal, state, drainedBy: [...drainedBy], lastReportEpochMs, connections, ...error }

@@ -11,7 +11,14 @@ import { localize } from '../../words/localize.ts'
 
 type NameView = GslbView['names'][number]
 
-const kinds = { up: 'ok', overloaded: 'warn', drained: 'off', unreachable: 'bad', down: 'bad' } as const
+const kinds = {
+  up: 'ok',
+  checking: 'busy',
+  overloaded: 'warn',
+  drained: 'off',
+  unreachable: 'bad',
+  down: 'bad',
+} as const
 
 /** The state of a site or of a target. */
 export function State({ state }: { readonly state: keyof typeof kinds }) {
@@ -41,7 +48,9 @@ export function NameStatus({ names }: Pick<GslbView, 'names'>) {
       cell: ({ name, targets }) => (
         <Stack gap={2}>
           <span className="h-mono">{name}</span>
-          {targets.every(({ state }) => state !== 'up') && <Status kind="bad">{t('gslb:name.allDown')}</Status>}
+          {targets.every(({ state }) => state !== 'up' && state !== 'checking') && (
+            <Status kind="bad">{t('gslb:name.allDown')}</Status>
+          )}
         </Stack>
       ),
     },

@@ -12,7 +12,14 @@ export const gslbEn = {
   moveUp: 'Move {{name}} up',
   ttl: 'TTL',
   type: 'Type',
-  states: { up: 'Up', overloaded: 'Overloaded', drained: 'Drained', unreachable: 'Unreachable', down: 'Down' },
+  states: {
+    up: 'Up',
+    checking: 'Checking',
+    overloaded: 'Overloaded',
+    drained: 'Drained',
+    unreachable: 'Unreachable',
+    down: 'Down',
+  },
   site: {
     title: 'Sites',
     one: 'Site',

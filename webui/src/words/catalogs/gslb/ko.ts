@@ -14,7 +14,14 @@ export const gslbKo: typeof gslbEn = {
   moveUp: '{{name}} 위로 이동',
   ttl: 'TTL',
   type: '유형',
-  states: { up: '정상', overloaded: '과부하', drained: '드레인됨', unreachable: '연결 불가', down: '다운' },
+  states: {
+    up: '정상',
+    checking: '확인 중',
+    overloaded: '과부하',
+    drained: '드레인됨',
+    unreachable: '연결 불가',
+    down: '다운',
+  },
   site: {
     title: '사이트',
     one: '사이트',
