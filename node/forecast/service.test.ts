@@ -15,7 +15,7 @@ function setUp() {
     log: (_level, message) => world.errors.push(message),
     pools: () => [...['a', 'b', 'c', 'new'].map((name) => ({ name, forecast })), { name: 'plain' }],
     history: {
-      has: (series) => series !== 'pool/new',
+      has: (series) => series.startsWith('pool/') && series !== 'pool/new',
       read: async (series) => {
         if (world.isBroken) throw new Error('broken')
         world.reads.push(series.slice('pool/'.length))

@@ -104,7 +104,7 @@ export class Forecasts {
 
   async #compute(name: string, entry: Entry, step: number): Promise<Summary> {
     await nextTurn()
-    const history = await this.#read(`pool/${name}`, step)
+    const history = await this.#demand(name, step)
     const work = entry.forecaster.update(history, step)
     let result = work.next()
     while (result.done !== true) {
@@ -113,6 +113,14 @@ export class Forecasts {
     }
     entry.finished = { step, summary: summaryOf(result.value, history, step) }
     return entry.finished.summary
+  }
+
+  /** Served and shed requests. Steps in which the pool had no concurrency limit have only the served ones. */
+  async #demand(pool: string, endStep: number): Promise<Float64Array> {
+    const served = await this.#read(`pool/${pool}`, endStep)
+    const demand = await this.#read(`demand/${pool}`, endStep)
+    if (demand.length === 0) return served
+    return demand.map((value, step) => (Number.isNaN(value) ? (served[step] ?? NaN) : value))
   }
 
   /** The complete steps before `endStep`. The history returns 30 days in steps of `stepMs`. */

@@ -7,7 +7,7 @@ import type { NodeReport } from './report.ts'
 
 /** How several values become one. Rates: the average, so that the total stays true. What has to be enough for the worst moment: the maximum. */
 type Rollup = 'average' | 'maximum' | 'minimum'
-export type SeriesKind = 'cluster' | 'node' | 'listener' | 'pool'
+export type SeriesKind = 'cluster' | 'node' | 'listener' | 'pool' | 'demand'
 
 /** Places for values in a sample. */
 export const sampleValues = 6
@@ -34,6 +34,8 @@ export const quantities: Readonly<Record<SeriesKind, readonly (readonly [name: s
     ['p90Ms', 'maximum'],
     ['p99Ms', 'maximum'],
   ],
+  // Served and shed requests of a pool with a concurrency limit. A series of its own, because a pool's sample is full.
+  demand: [['requestsPerSecond', 'average']],
   node: [
     // The share of the time in which it led.
     ['leader', 'average'],
@@ -84,7 +86,7 @@ export function samplesOf(
   const now = overview.traffic.at(-1)
   if (now !== undefined) samples.set('cluster', trafficOf(now))
   for (const listener of overview.listeners) samples.set(`listener/${listener.name}`, trafficOf(listener))
-  for (const { name, requestsPerSecond, active, latency, members } of overview.pools) {
+  for (const { name, requestsPerSecond, shedPerSecond, active, latency, members } of overview.pools) {
     const errors = members.reduce((sum, member) => sum + member.errorsPerSecond, 0)
     samples.set(`pool/${name}`, [
       requestsPerSecond,
@@ -94,6 +96,7 @@ export function samplesOf(
       latency?.p90Ms ?? NaN,
       latency?.p99Ms ?? NaN,
     ])
+    if (shedPerSecond !== undefined) samples.set(`demand/${name}`, [requestsPerSecond + shedPerSecond])
   }
   return samples
 }

@@ -111,7 +111,9 @@ export class History {
     try {
       await mkdir(directory, { recursive: true, mode: 0o700 })
       for (const file of await readdir(directory)) {
-        const name = /^(cluster|node|(?:listener|pool)-[a-z0-9-]{1,63})\.ring$/.exec(file)?.[1]?.replace('-', '/')
+        const name = /^(cluster|node|(?:listener|pool|demand)-[a-z0-9-]{1,63})\.ring$/
+          .exec(file)?.[1]
+          ?.replace('-', '/')
         if (name === undefined) continue
         // One that cannot be read says nothing of the others.
         const since = await this.#sinceOf(name).catch(() => undefined)

@@ -330,17 +330,20 @@ function poolViews(pools: readonly Pool[], reports: readonly NodeReport[], rates
       active: members.reduce((sum, member) => sum + member.active, 0),
       up: members.filter((member) => member.health === 'up').length,
       circuit: circuits.get(pool.name)?.[0]?.item.state ?? 'none',
-      ...limitView(limits.get(pool.name)?.[0]?.item),
+      ...limitView(limits.get(pool.name)?.[0]?.item, rates),
       latency: latency === undefined ? null : { p50Ms: latency.p50Ms, p90Ms: latency.p90Ms, p99Ms: latency.p99Ms },
       members,
     }
   })
 }
 
-function limitView(counters: ConcurrencyCounters | undefined): Pick<PoolView, 'concurrencyLimit'> {
+function limitView(
+  counters: ConcurrencyCounters | undefined,
+  rates: Rates,
+): Pick<PoolView, 'concurrencyLimit' | 'shedPerSecond'> {
   if (counters === undefined) return {}
-  const { pool: _pool, ...concurrencyLimit } = counters
-  return { concurrencyLimit }
+  const { pool, ...concurrencyLimit } = counters
+  return { concurrencyLimit, shedPerSecond: rates.shed(pool) }
 }
 
 function memberView(pool: Pool, member: Member, counters: readonly Found<MemberCounters>[], rates: Rates): MemberView {

@@ -54,6 +54,8 @@ interface NodeRates {
   members: Map<string, MemberRates>
   /** Of routes that were taken since the report before, by `listener/route`. */
   routes: Map<string, MemberRates>
+  /** Requests per second that the concurrency limit shed, by pool. */
+  shed: Map<string, number>
   /** Last totals of everything seen since that node's start: what was removed and comes back goes on counting there. */
   readonly listenerTotals: Map<string, ListenerCounters>
   readonly routeTotals: Map<string, RouteCounters>
@@ -114,6 +116,13 @@ export class Rates {
     return this.#summed('routes', `${listener}/${route}`)
   }
 
+  /** Requests per second that a pool's concurrency limit sheds, summed over the nodes. */
+  shed(pool: string): number {
+    let sum = 0
+    for (const node of this.#nodes.values()) sum += (node.shed.get(pool) ?? 0) * node.weight
+    return sum
+  }
+
   /** Rates of a listener or pool by `serviceKey`, summed over the nodes and averaged over the last samples. */
   service(key: string): Tally {
     const found = this.#services.flatMap((sample) => (sample.has(key) ? [sample.get(key)!] : []))
@@ -152,6 +161,7 @@ export class Rates {
         listeners: new Map(),
         members: new Map(),
         routes: new Map(),
+        shed: new Map(),
         listenerTotals: new Map(),
         memberTotals: new Map(),
         routeTotals: new Map(),
@@ -226,6 +236,7 @@ export class Rates {
       listeners,
       members,
       routes,
+      shed: shedRates(restarted ? undefined : known.report, report, seconds),
     })
   }
 
@@ -284,6 +295,15 @@ function serviceRates(totals: ReadonlyMap<string, Tally>, report: NodeReport, se
     if (rates.some((rate) => rate > 0)) services.set(key, rates)
   }
   return services
+}
+
+function shedRates(before: NodeReport | undefined, report: NodeReport, seconds: number): Map<string, number> {
+  const totalsOf = (limits: NodeReport['concurrencyLimits'] = []) =>
+    limits.map(({ pool, shedTotal: { high, normal, low } }) => [pool, high + normal + low] as const)
+  const old = new Map(totalsOf(before?.concurrencyLimits))
+  return new Map(
+    totalsOf(report.concurrencyLimits).map(([pool, total]) => [pool, increase(old.get(pool), total) / seconds]),
+  )
 }
 
 /** Older versions report nothing per pool, so the attempts at its members stand in for its requests. */

@@ -244,6 +244,8 @@ export const PoolView = Type.Object({
   circuit: OneOf([...circuitStates, 'none']),
   /** On the node that takes the traffic. Absent: the pool has no concurrency limit, or it is unknown. */
   concurrencyLimit: Type.Optional(Type.Object(concurrencyFields)),
+  /** Requests that the concurrency limit sheds on all nodes. They are not part of `requestsPerSecond`. */
+  shedPerSecond: Type.Optional(Type.Number()),
   /** Time to first byte over the last 30 seconds on the node that takes the traffic; null without responses. */
   latency: Nullable(Type.Object(latencyFields)),
   service: Type.Optional(ServiceView),
