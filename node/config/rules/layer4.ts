@@ -59,7 +59,7 @@ function checkForeign(listener: Listener, field: string, out: ProblemList): void
     )
   }
   if (isHttp(protocol)) return
-  if (protocol !== 'tls-passthrough' && listener.proxyProtocol !== 'accept')
+  if (protocol !== 'tls-passthrough' && protocol !== 'dns' && listener.proxyProtocol !== 'accept')
     refuse('requestHeadTimeout', rulesMessages.headTimeoutUnused({ protocol }))
   if (protocol === 'udp') refuse('tunnelTimeout', rulesMessages.tunnelTimeoutOnUdp())
 }

@@ -102,6 +102,14 @@ test('each mistake gets one problem that names its field', (t) => {
   }
 })
 
+test('a dns listener refuses the settings of the proxy, without advice to enable the PROXY protocol', (t) => {
+  for (const [field, value] of Object.entries({ requestHeadTimeout: '5s', requestId: {}, trace: {} })) {
+    t.deepEqual(problemsOf(listeners({ ...dns, [field]: value })), [
+      `/listeners/0/${field}: has no meaning on a listener of protocol dns; leave it out`,
+    ])
+  }
+})
+
 test('names may be relative, absolute, in capitals or internationalized', (t) => {
   const names = ['@', '*', 'WWW', 'a.example.test', 'b.Example.Test.', '_dmarc', '*.apps', '해치']
   t.deepEqual(problemsOf(records(...names.map((name) => record(name, 'txt', 'x')))), [])

@@ -14,7 +14,10 @@ const unused = [
   'pool',
   'portEnd',
   'rateLimit',
+  'requestHeadTimeout',
+  'requestId',
   'routes',
+  'trace',
   'transparent',
   'tunnelTimeout',
 ] as const
