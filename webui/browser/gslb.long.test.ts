@@ -49,6 +49,7 @@ withBrowser('an administrator sets up a zone, tests what clients get, and drains
     await field('Target 2: Address').fill('127.32.76.2')
     await enter('Target 2: Client networks', '10.2.0.0/16')
     await choose(page, page.getByTestId('health-check').locator('input').first(), 'None')
+    t.regex(await page.getByTestId('health-check').innerText(), /A failed target stays in DNS responses/)
     await field('Site 1: Name').fill('seoul')
     await page.getByTestId('add-site').click()
     await field('Site 2: Name').fill('oslo')

@@ -1,7 +1,11 @@
 import test from 'ava'
 import type { HealthCheck } from '../../../../node/api/contract/types.ts'
+import { en } from '../../words/catalogs/en.ts'
+import { gslbEn } from '../../words/catalogs/gslb/en.ts'
+import { gslbKo } from '../../words/catalogs/gslb/ko.ts'
+import { ko } from '../../words/catalogs/ko.ts'
 import { newHealthCheck } from './operations.ts'
-import { withProbeType } from './probe.ts'
+import { probeTypes, withProbeType } from './probe.ts'
 
 const http: HealthCheck = {
   ...newHealthCheck(),
@@ -30,6 +34,26 @@ test('a check that becomes another one keeps nothing that the new one does not l
     ...newHealthCheck(),
     type: 'http',
   })
+})
+
+test('the check of GSLB targets offers every type except scripts', (t) => {
+  t.deepEqual(
+    probeTypes('member').filter((type) => !probeTypes('target').includes(type)),
+    ['script'],
+  )
+})
+
+test('the check of GSLB targets speaks of no member or pool, in either language', (t) => {
+  for (const [{ probe, protocolCheck }, { check }] of [
+    [en, gslbEn],
+    [ko, gslbKo],
+  ] as const) {
+    const texts = Object.values({ ...probe, roleHint: protocolCheck.roleHint, ...check })
+    t.deepEqual(
+      texts.filter((text) => /member|pool|멤버|풀/i.test(text)),
+      [],
+    )
+  }
 })
 
 test('a check that is switched off and on again is as it was', (t) => {

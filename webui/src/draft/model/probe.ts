@@ -10,6 +10,27 @@ type Type = HealthCheck['type']
 
 const path = '/pools/[]/healthCheck'
 
+const types = [
+  'http',
+  'https',
+  'grpc',
+  'tcp',
+  'tls',
+  'udp',
+  'postgresql',
+  'mysql',
+  'redis',
+  'smtp',
+  'ldap',
+  'script',
+  'none',
+] as const
+
+/** The check types that the form offers. The node runs no scripts for GSLB targets. */
+export function probeTypes(subject: 'member' | 'target'): Type[] {
+  return types.filter((type) => subject === 'member' || type !== 'script')
+}
+
 /** Whether checks of this type use a field. */
 export function probeUses(type: Type, field: keyof HealthCheck): boolean {
   return appliesTo(metadataAt(`${path}/${field}`), type)

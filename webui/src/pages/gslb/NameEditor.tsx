@@ -158,6 +158,7 @@ function Targets({ name, sites }: { readonly name: Edited<BalancedName>; readonl
           pointer={check.pointer}
           hasTls={false}
           note={t('gslb:target.checkNote')}
+          targetTexts={t('gslb:check', { returnObjects: true })}
           change={(field, next) => check.onChange(field, next(check.value))}
         />
       )}

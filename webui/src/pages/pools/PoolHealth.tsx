@@ -11,7 +11,7 @@ import { bindFields, portOf } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, LongTextField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel, FoldingPart } from '../../draft/Fold.tsx'
 import { editPool, withOptional } from '../../draft/model/operations.ts'
-import { probeUses, withProbeType } from '../../draft/model/probe.ts'
+import { probeTypes, probeUses, withProbeType } from '../../draft/model/probe.ts'
 import { CheckPorts, CheckSteps, ProtocolFields } from './ProtocolCheck.tsx'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
@@ -21,21 +21,6 @@ type Breaker = NonNullable<Pool['circuitBreaker']>
 type Maintenance = NonNullable<Pool['maintenance']>
 type Headers = NonNullable<HealthCheck['headers']>
 
-const types = [
-  'http',
-  'https',
-  'grpc',
-  'tcp',
-  'tls',
-  'udp',
-  'postgresql',
-  'mysql',
-  'redis',
-  'smtp',
-  'ldap',
-  'script',
-  'none',
-] as const
 const methods = ['GET', 'HEAD', 'OPTIONS', 'POST'] as const
 const newPassive = withDefaults('/pools/[]/passiveHealth')
 const newBreaker = withDefaults('/pools/[]/circuitBreaker')
@@ -60,12 +45,28 @@ export function PoolCheck({ pool, pointer }: { readonly pool: Pool; readonly poi
   )
 }
 
+/** The texts of the form that speak of members or pools, in their wording for GSLB targets. */
+type TargetTexts = Readonly<
+  Record<
+    | 'versionHint'
+    | 'noneHint'
+    | 'addressHint'
+    | 'portHint'
+    | 'hostDefault'
+    | 'intervalHint'
+    | 'noneWarning'
+    | 'roleHint',
+    string
+  >
+>
+
 /** The form of an active health check, of a pool or of a balanced name. */
 export function HealthCheckPanel({
   probe,
   pointer,
   hasTls,
   note,
+  targetTexts,
   change,
   children,
 }: {
@@ -74,6 +75,8 @@ export function HealthCheckPanel({
   /** Whether traffic to the checked servers uses TLS. */
   readonly hasTls: boolean
   readonly note?: string
+  /** Given for the check of a balanced name. */
+  readonly targetTexts?: TargetTexts
   readonly change: (field: string, next: (before: HealthCheck) => HealthCheck) => void
   /** More fields, shown unless the check is off. */
   readonly children?: ReactNode
@@ -87,13 +90,19 @@ export function HealthCheckPanel({
     probe.type === 'https' || probe.type === 'tls' || (probeUses(probe.type, 'tls') && (probe.tls ?? tlsByDefault))
   const bytes = probe.type === 'tcp' || probe.type === 'tls' || probe.type === 'udp'
   const bind = bindFields(pointer, probe, put)
+  const types = probeTypes(targetTexts === undefined ? 'member' : 'target')
+  const textOf = (key: Exclude<keyof TargetTexts, 'roleHint'>): string => targetTexts?.[key] ?? t(`probe.${key}`)
+  const labelled = (key: 'version' | 'address' | 'port' | 'interval') => ({
+    label: t(`probe.${key}`),
+    hint: textOf(`${key}Hint`),
+  })
   return (
     <Panel title={t('pool.check')} note={note} testId="health-check">
       <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm" verticalSpacing="sm">
         <ChoiceField
           pointer={`${pointer}/type`}
           label={t('probe.type')}
-          hint={t(`probe.${probe.type}Hint`)}
+          hint={probe.type === 'none' ? textOf('noneHint') : t(`probe.${probe.type}Hint`)}
           value={probe.type}
           choices={types.map((value) => ({ value, label: t(`probe.${value}`) }))}
           onChange={(value) =>
@@ -110,10 +119,16 @@ export function HealthCheckPanel({
           <span />
         )}
         {(http || probe.type === 'grpc') && (
-          <TextField mono {...bind.field('host')} textKey="probe.host" placeholder={t('probe.hostDefault')} />
+          <TextField mono {...bind.field('host')} textKey="probe.host" placeholder={textOf('hostDefault')} />
         )}
         {http && <TextField mono {...bind.field('expectStatus')} textKey="probe.status" />}
-        <ProtocolFields tlsByDefault={tlsByDefault} check={probe} pointer={pointer} change={change} />
+        <ProtocolFields
+          roleHint={targetTexts?.roleHint ?? t('protocolCheck.roleHint')}
+          tlsByDefault={tlsByDefault}
+          check={probe}
+          pointer={pointer}
+          change={change}
+        />
         {bytes && (probe.steps ?? []).length === 0 && (
           <>
             <TextField mono {...bind.optional('send')} textKey="probe.send" />
@@ -138,7 +153,7 @@ export function HealthCheckPanel({
         )}
         {probe.type !== 'none' && (
           <>
-            <DurationField {...bind.field('interval')} textKey="probe.interval" />
+            <DurationField {...bind.field('interval')} {...labelled('interval')} />
             <DurationField {...bind.field('timeout')} textKey="probe.timeout" />
             <NumberField {...bind.field('rise')} textKey="probe.rise" />
             <NumberField {...bind.field('fall')} textKey="probe.fall" />
@@ -177,7 +192,7 @@ export function HealthCheckPanel({
               <>
                 <ChoiceField
                   pointer={`${pointer}/protocol`}
-                  textKey="probe.version"
+                  {...labelled('version')}
                   value={probe.protocol ?? 'default'}
                   choices={[
                     { value: 'default', label: t('probe.versionDefault') },
@@ -202,11 +217,11 @@ export function HealthCheckPanel({
             )}
             <DurationField {...bind.optional('downInterval')} textKey="probe.downInterval" />
             <DurationField {...bind.optional('maxLatency')} textKey="probe.latency" />
-            <TextField mono {...bind.optionalTrimmed('address')} textKey="probe.address" />
+            <TextField mono {...bind.optionalTrimmed('address')} {...labelled('address')} />
             <TextField
               mono
               pointer={`${pointer}/port`}
-              textKey="probe.port"
+              {...labelled('port')}
               value={String(probe.port ?? '')}
               onChange={(value) => put('port', portOf(value))}
             />
@@ -224,7 +239,7 @@ export function HealthCheckPanel({
       {probe.type !== 'none' && children}
       {probe.type === 'none' && (
         <Group mt="sm">
-          <Status kind="warn">{t('probe.noneWarning')}</Status>
+          <Status kind="warn">{textOf('noneWarning')}</Status>
         </Group>
       )}
     </Panel>

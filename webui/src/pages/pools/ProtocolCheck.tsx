@@ -32,7 +32,8 @@ export function ProtocolFields({
   pointer,
   change,
   tlsByDefault,
-}: CheckProps & { readonly tlsByDefault: boolean }) {
+  roleHint,
+}: CheckProps & { readonly tlsByDefault: boolean; readonly roleHint: string }) {
   const { t } = useTranslation()
   const put = <K extends keyof HealthCheck>(field: K, value: HealthCheck[K] | undefined) =>
     change(`${pointer}/${field}`, (before) => withOptional(before, field, value))
@@ -54,7 +55,8 @@ export function ProtocolFields({
       {probeUses(check.type, 'role') && (
         <ChoiceField
           pointer={`${pointer}/role`}
-          textKey="protocolCheck.role"
+          label={t('protocolCheck.role')}
+          hint={roleHint}
           value={check.role ?? 'any'}
           choices={roles.map((value) => ({ value, label: t(`protocolCheck.${value}`) }))}
           onChange={(value) => put('role', value === 'primary' || value === 'replica' ? value : undefined)}

@@ -116,6 +116,16 @@ export const gslbEn = {
     sources: 'Client networks',
     checkNote: 'for targets that are plain addresses',
   },
+  check: {
+    versionHint: 'Default: HTTP/1.1.',
+    noneHint: 'Targets are always considered up.',
+    addressHint: 'Empty: the target’s address.',
+    portHint: 'For targets without a check port of their own.',
+    hostDefault: 'target address',
+    intervalHint: 'Time between checks of a target.',
+    noneWarning: 'A failed target stays in DNS responses until you remove it.',
+    roleHint: 'Targets with another role are marked down.',
+  },
   resolve: {
     title: 'What would this client get?',
     note: 'by the applied configuration and the current health',

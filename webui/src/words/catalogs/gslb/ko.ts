@@ -118,6 +118,16 @@ export const gslbKo: typeof gslbEn = {
     sources: '클라이언트 네트워크',
     checkNote: '일반 주소 대상에 적용',
   },
+  check: {
+    versionHint: '기본값은 HTTP/1.1입니다.',
+    noneHint: '대상을 항상 정상으로 봅니다.',
+    addressHint: '비우면 대상의 주소.',
+    portHint: '검사 포트를 따로 지정하지 않은 대상에 적용합니다.',
+    hostDefault: '대상 주소',
+    intervalHint: '한 대상을 점검하는 간격.',
+    noneWarning: '다운된 대상도 직접 제거할 때까지 DNS 응답에 포함됩니다.',
+    roleHint: '역할이 다른 대상은 다운으로 봅니다.',
+  },
   resolve: {
     title: '이 클라이언트는 어떤 응답을 받을까요?',
     note: '적용된 구성과 현재 상태 기준',
