@@ -11,6 +11,7 @@ import type { ListenerCounters } from '../../observe/counters.ts'
 import type { Page } from '../../observe/metrics.ts'
 import { DnsServer } from '../server/server.ts'
 import type { DnsListenerStatus } from '../server/types.ts'
+import type { RttSampler } from '../sites/rtt-sampler.ts'
 import { Sites } from '../sites/sites.ts'
 import type { LocalState, TxtRecord } from '../sites/types.ts'
 import type { ZoneState } from '../zones/zones.ts'
@@ -30,6 +31,7 @@ const publishDelayMs = 50
 export class GslbService implements EdgeService {
   readonly #context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>
   readonly #countryDatabase: () => SharedArrayBuffer | undefined
+  readonly #rttSampler: RttSampler | undefined
   readonly #local: LocalListeners
   readonly #firstChecks = new FirstChecks()
   #nodes: () => readonly NodeTraffic[] = () => []
@@ -56,7 +58,9 @@ export class GslbService implements EdgeService {
   constructor(
     context: Pick<EdgeContext, 'nodeId' | 'log' | 'peers' | 'sealer'>,
     countryDatabase: () => SharedArrayBuffer | undefined,
+    rttSampler?: RttSampler,
   ) {
+    this.#rttSampler = rttSampler
     this.#context = context
     this.#countryDatabase = countryDatabase
     this.#local = new LocalListeners(context.nodeId)
@@ -89,6 +93,7 @@ export class GslbService implements EdgeService {
       log,
       peers,
       openPassword: (password) => openPassword(password, sealer, 'check-password'),
+      rttSampler: this.#rttSampler,
       localState: () => this.#localState(),
       onChange: () => this.#publishSoon(),
     })

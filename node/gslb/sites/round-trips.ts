@@ -3,7 +3,7 @@ import { sitesMessages } from '../../../messages/en/gslb/sites.ts'
 import { causeOf, type Message } from '../../../messages/message.ts'
 import type { Peers } from '../../edge/core/peers.ts'
 import { joinRoundTrips } from './latency-choice.ts'
-import { sampleRoundTrips } from './rtt-sampler.ts'
+import { sampleRoundTrips, type RttSampler } from './rtt-sampler.ts'
 import { isRttSamples, RttTable, type RttSample } from './rtt-table.ts'
 import type { RoundTripTimes } from './types.ts'
 
@@ -16,6 +16,7 @@ const roundsPerJoin = 10
 export class RoundTrips {
   readonly #peers: Peers
   readonly #onChange: () => void
+  readonly #sampler: RttSampler
   /** By site. Only sites that a latency policy uses. */
   #tables = new Map<string, RttTable>()
   #own: RttTable | undefined
@@ -25,7 +26,8 @@ export class RoundTrips {
   #isSampling = false
   #error: Message | undefined
 
-  constructor(peers: Peers, onChange: () => void) {
+  constructor(peers: Peers, onChange: () => void, sampler: RttSampler = sampleRoundTrips) {
+    this.#sampler = sampler
     this.#peers = peers
     this.#onChange = onChange
     peers.listen(topic, (_from, body) => {
@@ -83,7 +85,7 @@ export class RoundTrips {
   async #sample(table: RttTable, port: number): Promise<void> {
     this.#isSampling = true
     try {
-      for (const [prefix, rttMs] of await sampleRoundTrips(port)) table.measure(prefix, rttMs, performance.now())
+      for (const [prefix, rttMs] of await this.#sampler(port)) table.measure(prefix, rttMs, performance.now())
       this.#error = undefined
     } catch (error) {
       this.#error = sitesMessages.cannotMeasure({ cause: causeOf(error) })

@@ -12,6 +12,8 @@ import {
 } from '../../../vip/kernel/syscalls.ts'
 import { prefixOf } from './client-prefix.ts'
 
+export type RttSampler = typeof sampleRoundTrips
+
 const NETLINK_SOCK_DIAG = 4
 const SOCK_DIAG_BY_FAMILY = 20
 const INET_DIAG_INFO = 2

@@ -8,6 +8,7 @@ import { RemoteSite } from './remote-site.ts'
 import { ReportServer } from './report-server.ts'
 import { encodeReport } from './report.ts'
 import { RoundTrips } from './round-trips.ts'
+import type { RttSampler } from './rtt-sampler.ts'
 import { probePortOf, siteTargetState } from './target-state.ts'
 import type { LocalState, RoundTripTimes, SitesSettings, SiteState, TargetSettings, TargetState } from './types.ts'
 
@@ -18,6 +19,8 @@ export interface SitesOptions extends ProbeOptions {
   readonly localState: () => LocalState
   /** A site's status or report, a target's state or the round-trip times have changed. Not called by `configure`. */
   readonly onChange: () => void
+  /** Left out: the kernel's measurements. */
+  readonly rttSampler?: RttSampler | undefined
 }
 
 const defaultIntervalMs = 1000
@@ -48,10 +51,10 @@ export class Sites {
 
   /** Starts nothing before `configure`. */
   constructor(options: SitesOptions) {
-    const { log: _log, peers, localState: _localState, onChange, ...probeOptions } = options
+    const { log: _log, peers, localState: _localState, onChange, rttSampler, ...probeOptions } = options
     this.#options = options
     this.#probes = new Probes(probeOptions, onChange)
-    this.#roundTrips = new RoundTrips(peers, onChange)
+    this.#roundTrips = new RoundTrips(peers, onChange, rttSampler)
   }
 
   /** Keeps what is known about the sites and targets that remain. Undefined: GSLB is not in use. */
