@@ -4745,7 +4745,7 @@ export interface paths {
                             sites: {
                                 name: string;
                                 isLocal: boolean;
-                                state: "up" | "overloaded" | "drained" | "unreachable";
+                                state: "up" | "checking" | "overloaded" | "drained" | "unreachable";
                                 /** @description The sites whose configuration drains this site. */
                                 drainedBy: string[];
                                 lastReportEpochMs: number | null;
@@ -4764,7 +4764,7 @@ export interface paths {
                                     address: string;
                                     site: string | null;
                                     listener: string | null;
-                                    state: "up" | "overloaded" | "drained" | "down";
+                                    state: "up" | "checking" | "overloaded" | "drained" | "down";
                                     /** @description Why the target is not up; can be empty. */
                                     reason: string;
                                     reasonCoded?: components["schemas"]["Message"];
@@ -4862,7 +4862,7 @@ export interface paths {
                                 address: string;
                                 site: string | null;
                                 listener: string | null;
-                                state: "up" | "overloaded" | "drained" | "down";
+                                state: "up" | "checking" | "overloaded" | "drained" | "down";
                                 /** @description Why the target is not up; can be empty. */
                                 reason: string;
                                 reasonCoded?: components["schemas"]["Message"];
@@ -13304,6 +13304,7 @@ export interface components {
                         low: number;
                     };
                 };
+                shedPerSecond?: number;
                 latency: {
                     p50Ms: number;
                     p90Ms: number;
