@@ -247,7 +247,7 @@ export class ClusterState {
     return this.#parts.certificates.get(name)
   }
 
-  /** The version that the certificate in force has replaced; undefined: none is kept. */
+  /** The version that the current certificate has replaced; undefined: none is kept. */
   replacedCertificate(name: string): StoredCertificate | undefined {
     return this.#parts.certificates.replaced(name)
   }
