@@ -48,7 +48,7 @@ export class CertificateStore {
     return copy
   }
 
-  /** The version that the one in force has replaced, as it was. */
+  /** The version that the current one has replaced, as it was. */
   replaced(name: string): StoredCertificate | undefined {
     return this.#replaced.get(name)
   }

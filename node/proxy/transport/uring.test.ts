@@ -698,8 +698,8 @@ withCompiler(
         '--eval',
         `
     import koffi from 'koffi'
-    const [{ insideTls }, { createRingTransport }, { Op, threadRing }, { freePort, until }] =
-      await Promise.all(['../testing/transport-contract-tls.ts', 'uring.ts', 'uring/ring.ts', '../testing/proxy.ts'].map((name) => import(new URL(name, '${import.meta.url}'))))
+    const [{ insideTls }, { createRingTransport }, { Op, threadRing }, { until }, { freePort }] =
+      await Promise.all(['../testing/transport-contract-tls.ts', 'uring.ts', 'uring/ring.ts', '../testing/proxy.ts', '../../../testing/ports.ts'].map((name) => import(new URL(name, '${import.meta.url}'))))
     const refuse = koffi.load('${library}').func('void refuse(int)')
     const variant = insideTls('TLSv1.3')
     const ring = threadRing()
