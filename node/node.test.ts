@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer, type AddressInfo, type Server } from 'node:net'
-import { tmpdir } from 'node:os'
+import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
@@ -208,6 +208,20 @@ test.serial('the heart is small: no command line, no compiler, nothing of its se
   t.true(residentKiB <= 96 * 1024, `${residentKiB} KiB`)
   const child = (await until('the child', () => node.child()))!
   t.notRegex(read(child, 'environ'), /MALLOC_/)
+})
+
+test.serial('bug: SIGUSR1 opened the debugger port of the heart and of the child', async (t) => {
+  const node = await make(t)
+  node.start()
+  await node.ready()
+  for (const pid of [node.process.pid!, (await until('the child', () => node.child()))!]) {
+    process.kill(pid, 'SIGUSR1')
+    // All threads block the signal, so it stays pending.
+    const pending = /^ShdPnd:\s+(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]!
+    t.is((BigInt(`0x${pending}`) >> BigInt(constants.signals.SIGUSR1 - 1)) & 1n, 1n)
+    t.regex(readFileSync(`/proc/${pid}/cmdline`, 'utf8'), /--disable-sigusr1/)
+  }
+  t.is((await node.ready()).quorum, true)
 })
 
 const autogroup = '/proc/self/autogroup'

@@ -127,7 +127,7 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
   const command = join(tree, 'usr/bin/haechi')
   await writeFile(
     command,
-    '#!/bin/sh\nexec /usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/node/cli/main.ts "$@"\n',
+    '#!/bin/sh\nexec /usr/lib/haechi/bin/node --disable-sigusr1 --disable-warning=ExperimentalWarning /usr/lib/haechi/node/cli/main.ts "$@"\n',
   )
   await chmod(command, 0o755)
 }

@@ -54,9 +54,9 @@ ConditionPathExists=|${settingsPath}
 ConditionPathExists=|/var/lib/haechi/join.json
 
 [Service]
-ExecStartPre=+/usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts order
+ExecStartPre=+/usr/lib/haechi/bin/node --disable-sigusr1 --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts order
 ExecStart=
-ExecStart=/usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts
+ExecStart=/usr/lib/haechi/bin/node --disable-sigusr1 --disable-warning=ExperimentalWarning /usr/lib/haechi/appliance-image/deb/join.ts
 `,
   )
   await put(

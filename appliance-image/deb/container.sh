@@ -3,7 +3,7 @@
 # the network's capabilities as far as the container has them.
 set -eu
 directory=/var/lib/haechi
-node="/usr/lib/haechi/bin/node --disable-warning=ExperimentalWarning"
+node="/usr/lib/haechi/bin/node --disable-sigusr1 --disable-warning=ExperimentalWarning"
 join=/usr/lib/haechi/appliance-image/deb/join.ts
 chown haechi:haechi "$directory"
 chmod 0700 "$directory"

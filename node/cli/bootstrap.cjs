@@ -8,6 +8,9 @@ if (major < 18) {
   process.exit(1)
 }
 
+// Without a listener, SIGUSR1 opens Node's debugger port. Node 18 and 20 have no --disable-sigusr1.
+process.on('SIGUSR1', function () {})
+
 var childProcess = require('node:child_process')
 var crypto = require('node:crypto')
 var fs = require('node:fs')
@@ -206,7 +209,7 @@ function run(script, args) {
   var env = Object.assign({}, process.env, { PATH: bin + path.delimiter + (process.env.PATH || '') })
   var child = childProcess.spawn(
     pinnedNode(),
-    ['--disable-warning=ExperimentalWarning', path.join(root, script)].concat(args),
+    ['--disable-sigusr1', '--disable-warning=ExperimentalWarning', path.join(root, script)].concat(args),
     { stdio: 'inherit', env: env },
   )
   ;['SIGINT', 'SIGTERM', 'SIGHUP'].forEach(function (signal) {

@@ -120,6 +120,7 @@ function startNode(node: DevNode): void {
   const child = spawn(
     process.execPath,
     [
+      '--disable-sigusr1',
       '--disable-warning=ExperimentalWarning',
       join(root, 'node/cli/main.ts'),
       'start',

@@ -1,6 +1,8 @@
 /** Entry point of the `haechi` command. */
 import { processTerminal } from './core/process-terminal.ts'
 
+// Without a listener, SIGUSR1 opens Node's debugger port. This covers a start without `--disable-sigusr1`.
+process.on('SIGUSR1', () => undefined)
 // `haechi … | head` is no error.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error

@@ -105,6 +105,20 @@ test('SIGHUP takes a changed file over, and keeps the configuration when the fil
   }
 })
 
+test('bug: SIGUSR1 opened the debugger port; it is ignored, also without --disable-sigusr1', async (t) => {
+  const running = new Running(config(await freePort(), 9))
+  try {
+    await running.says('listener front: http on')
+    running.child.kill('SIGUSR1')
+    running.child.kill('SIGHUP')
+    await running.says('configuration reloaded')
+    t.notRegex(running.output, /debugger|inspector/i)
+    t.is(running.code, undefined)
+  } finally {
+    running.end()
+  }
+})
+
 test('SIGTERM lets a request finish and takes no new ones; a second signal ends at once', async (t) => {
   let release = (): void => undefined
   const backend = await Backend.start((socket) => {

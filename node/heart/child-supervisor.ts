@@ -58,7 +58,7 @@ export class ChildSupervisor {
     if (options.workers !== undefined) args.push('--workers', String(options.workers))
     const inherited = this.leaseMap === undefined ? [] : [this.leaseMap.descriptor]
     if (inherited.length > 0) args.push('--lease-map', String(leaseMapDescriptor))
-    const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ...args], {
+    const child = spawn(process.execPath, ['--disable-sigusr1', '--disable-warning=ExperimentalWarning', ...args], {
       stdio: ['ignore', 'inherit', 'inherit', 'pipe', 'pipe', ...inherited],
       env: environmentOfChild(),
     })

@@ -17,6 +17,7 @@ export interface HeartOptions {
 
 /** For V8. Its defaults suit large heaps: they let garbage grow to a multiple of what is in use before they collect it. */
 const nodeFlags: readonly string[] = [
+  '--disable-sigusr1',
   '--disable-warning=ExperimentalWarning',
   // MiB of one semi-space: the young generation does not grow to tens of MiB under load.
   '--max-semi-space-size=2',

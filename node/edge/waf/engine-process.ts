@@ -57,7 +57,13 @@ export class EngineProcess {
   #run(setup: EngineSetup, events: EngineEvents): Promise<Message> {
     return new Promise((resolve, reject) => {
       const program = fileURLToPath(new URL('./engine/main.ts', import.meta.url))
-      const args = ['--disable-warning=ExperimentalWarning', '--max-semi-space-size=2', program, String(process.pid)]
+      const args = [
+        '--disable-sigusr1',
+        '--disable-warning=ExperimentalWarning',
+        '--max-semi-space-size=2',
+        program,
+        String(process.pid),
+      ]
       // The environment may hold secrets, so the engine gets only where to find libraries and compiled code.
       const { LD_LIBRARY_PATH, NODE_COMPILE_CACHE } = process.env
       const env = { LD_LIBRARY_PATH, NODE_COMPILE_CACHE, GLIBC_TUNABLES: allocatorSettings }
