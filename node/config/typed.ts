@@ -94,6 +94,9 @@ class Normalizer {
   }
 
   #object(value: unknown, schema: SchemaNode, field: string, name: string): unknown {
+    // `waf: true` is short for `waf: { enabled: true }`.
+    const isOn = typeof value === 'string' ? typedBoolean(value.trim()) : value
+    if (typeof isOn === 'boolean' && schema.properties?.enabled?.type === 'boolean') return { enabled: isOn }
     const typed = name === 'members' && typeof value === 'string' ? memberAt(value) : value
     if (!isFields(typed)) return value
     const properties = schema.properties!
