@@ -39,6 +39,8 @@ test('what is wrong or ambiguous is named by its line', (t) => {
     ['10.0.0.0;255.0.0.0', /255.0.0.0/],
     ['0.0.0.0/', /prefix length or a netmask/],
     ['10.0.0.1/8', /10.0.0.0\/8/],
+    ['10.0.0.0,10.0.0.255', /range or two entries; write 10.0.0.0-10.0.0.255/],
+    ['2001:db8::1\t2001:db8::ff', /range or two entries/],
     ['address', /found "address"/],
   ]
   const { problems } = readAccessList(lines.map(([line]) => line).join('\n'))

@@ -1,5 +1,6 @@
 /** Reads a file of addresses, prefixes, ranges and netmasks, as block lists and spreadsheets write them. */
 import { verbatim } from '../../../../messages/en/common.ts'
+import { readAddressRange } from '../../../config/values/address-range.ts'
 import { checkNetwork } from '../../../config/values/cidr.ts'
 import { inWords, ProblemList } from '../../../config/schema/complete.ts'
 import { limitsOfLimits } from '../../../config/schema/limits.ts'
@@ -19,7 +20,12 @@ export function readAccessList(text: string): AccessListFile {
   const problems: Problem[] = []
   for (const [index, line] of text.split('\n').entries()) {
     const out = new ProblemList()
-    for (const entry of entriesOf(line, out)) {
+    const entries = entriesOf(line, out)
+    if (mayBeRange(entries)) {
+      const range = entries.join('-')
+      out.add('', verbatim(`two addresses can be a range or two entries; write ${range}, or give each its own line`))
+    }
+    for (const entry of entries) {
       const networks = typedNetworks(entry)
       if (networks instanceof Refusal) out.add('', networks.message)
       else if (/\/(?!(?:0|[1-9][0-9]*)$)/.test(networks[0]!)) {
@@ -36,6 +42,12 @@ export function readAccessList(text: string): AccessListFile {
     if (isTooLong || problems.length >= ProblemList.limit) break
   }
   return { prefixes, problems: problems.slice(0, ProblemList.limit) }
+}
+
+/** Whether a line is `start,end`, and reading it as two entries would leave out the addresses between them. */
+function mayBeRange(entries: readonly string[]): boolean {
+  const range = entries.length === 2 ? readAddressRange(entries.join('-')) : undefined
+  return range !== undefined && range.last - range.first > 1n
 }
 
 /** A semicolon separates addresses (`a;b`) or starts a comment (`a ; SBL123`); what follows it decides. */
