@@ -47,7 +47,11 @@ export const kubernetesMessages = defineMessages('kubernetes', {
   tooManyPaths: 'an Ingress can have at most {{max}} paths and default backends',
   unsupportedPath:
     'path "{{path}}" is not supported: expected up to 2048 printable ASCII characters without *, ? and #',
-  hostTaken: 'host {{host}} belongs to an older Ingress in namespace {{namespace}}',
+  hostTaken: 'host {{host}} belongs to an Ingress in namespace {{namespace}}',
+  guardNotEnforced:
+    'requests get 403, because these annotations may restrict access and are not supported: {{annotations}}',
+  annotationsIgnored: 'these annotations are not supported and have no effect: {{annotations}}',
+  canaryIgnored: 'this Ingress gets no requests, because {{annotation}} is not supported',
   pathTaken: '{{path}} is already routed by Ingress {{other}}',
   defaultBackendTaken: 'the default backend of Ingress {{other}} is used instead',
   secretMissing: 'there is no Secret {{secret}} of type kubernetes.io/tls',

@@ -84,3 +84,32 @@ export function ingressObjects(
     for (const host of new Set([...rules.map((rule) => rule.host ?? ''), ''])) add(host, defaultBackend)
   return { routes, pools: [...pools.values()], warnings }
 }
+
+/** Routes that respond with 403 to every request for the hosts of an Ingress. */
+export function blockedHostRoutes(ingress: Ingress): Draft[] {
+  const { rules = [] } = ingress.spec ?? {}
+  const prefix = routePrefix(ingress)
+  return [...new Set(rules.length === 0 ? [''] : rules.map(({ host = '' }) => host))].map((host, at) => ({
+    name: `${prefix}${at + 1}`,
+    ...hostMatch(host),
+    paths: ['/'],
+    respond: forbidden,
+  }))
+}
+
+/** The routes of an Ingress with 403 as their action. Undefined if a path may be a regular expression. */
+export function blockedRoutes(ingress: Ingress, managedBy: string, targets: Targets): Draft[] | undefined {
+  const paths = (ingress.spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? [])
+  const isRegex = Object.keys(ingress.metadata.annotations ?? {}).some((key) => /regex|rewrite-target/.test(key))
+  if (isRegex || paths.some(({ path = '' }) => /[$()+[\\^{|]/.test(path))) return undefined
+  // Without Services, every route is a fixed response.
+  return ingressObjects(ingress, managedBy, new Map(), targets).routes.map((route) => ({
+    ...route,
+    respond: forbidden,
+  }))
+}
+
+const forbidden = { status: 403, body: 'Forbidden\n' }
+
+const hostMatch = (host: string): object =>
+  host.startsWith('*.') ? { match: { hostRegex: wildcardRegex(host) } } : { hosts: host === '' ? [] : [host] }

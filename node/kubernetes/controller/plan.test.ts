@@ -202,7 +202,7 @@ test('the oldest Ingress wins a path and a host, and a bad one keeps its last ro
   t.deepEqual(summary(first), [
     'first served 192.0.2.10',
     'second partial 192.0.2.10 shop.example/ is already routed by Ingress shop/first',
-    'third partial 192.0.2.10 host shop.example belongs to an older Ingress in namespace shop',
+    'third partial 192.0.2.10 host shop.example belongs to an Ingress in namespace shop',
   ])
   t.deepEqual(first.document.listeners[1]!.tls!.certificates, [certificateName('prod', 'shop/tls')])
   t.true(isManagedCertificate(certificateName('prod', `shop/${'a.'.repeat(100)}a`)))
@@ -267,4 +267,43 @@ test('an address pool with a bad entry is refused', (t) => {
   for (const entry of ['192.0.2.9-192.0.2.1', '192.0.2.1/24', '192.0.2.1-::1', 'x', '1.1.1.1-1.1.1.2-1.1.1.3'])
     t.throws(() => documentOf({ addressPool: [entry] }), { message: /controller\/addressPool\/0/ })
   t.throws(() => documentOf({ addressPool: [] }), { message: /at least one address/ })
+})
+
+function annotated(one: Ingress, name: string, value: string): Ingress {
+  return { ...one, metadata: { ...one.metadata, annotations: { [`nginx.ingress.kubernetes.io/${name}`]: value } } }
+}
+
+test('a guard annotation blocks its paths or its host, also if they were served before', async (t) => {
+  const open = ingress('shop/open', 1, ['a.example / Prefix web'])
+  const admin = (path: string): Ingress => ingress('shop/admin', 2, [`a.example ${path} Prefix api`])
+  const { document } = await plan({ services: backends, ingresses: [open, admin('/admin')] })
+  const routesWith = async (name: string, value: string, path = '/admin'): Promise<string> =>
+    routesOf(
+      await plan({ document, services: backends, ingresses: [open, annotated(admin(path), name, value)] }),
+    ).join()
+  for (const name of ['auth-url', 'auth-type', 'whitelist-source-range', 'limit-rps', 'configuration-snippet'])
+    t.is(await routesWith(name, 'x'), 'a.example /admin 403,a.example / web', name)
+  t.is(await routesWith('auth-tls-secret', 'shop/ca'), 'a.example / 403')
+  for (const path of ['/', '/admin/*', '/admin(/|$)(.*)'])
+    t.is(await routesWith('auth-url', 'x', path), 'a.example / 403')
+  t.is(await routesWith('whitelist-source-range', '0.0.0.0/0,::/0'), 'a.example /admin api,a.example / web')
+})
+
+test('a canary gets no requests, and an ignored annotation is reported', async (t) => {
+  const ingresses = [
+    annotated(ingress('shop/canary', 1, ['a.example / Prefix api']), 'canary', 'true'),
+    annotated(ingress('shop/main', 2, ['a.example / Prefix web']), 'rewrite-target', '/'),
+  ]
+  const result = await plan({ services: backends, ingresses })
+  t.deepEqual(routesOf(result), ['a.example / web'])
+  t.regex(summary(result).join(), /^canary refused .*,main partial .* no effect: .*rewrite-target$/)
+})
+
+test('an edit of an older Ingress takes no requests from a host of another namespace', async (t) => {
+  const pay = ingress('shop/pay', 2, ['pay.example /api Prefix api'])
+  const { document } = await plan({ services: backends, ingresses: [pay] })
+  const ingresses = [ingress('blog/old', 1, ['pay.example /login Prefix web', '- /login Prefix web']), pay]
+  const result = await plan({ document, services: backends, ingresses })
+  t.deepEqual(routesOf(result), ['pay.example /api api', 'pay.example default 404', '- /login web'])
+  t.deepEqual((await plan({ document: result.document, services: backends, ingresses })).document, result.document)
 })

@@ -12,8 +12,9 @@ import { checkDocument } from '../../config/validate.ts'
 import { familyOf } from '../../config/values/address.ts'
 import { readAddressRange } from '../../config/values/address-range.ts'
 import { assignAddresses, canonicalAddress, type AddressClaim } from './addresses.ts'
+import { reviewAnnotations } from './annotations.ts'
 import { chooseSecrets } from './certificate-choice.ts'
-import { ingressObjects, routePrefix } from './ingress.ts'
+import { blockedHostRoutes, blockedRoutes, ingressObjects, routePrefix } from './ingress.ts'
 import { certificateName, objectName, ownerOf, type Kind } from './names.ts'
 import { isIngressOfClass, isServiceOfClass, keyOf, oldestFirst, publishedAddresses, secretKeysOf } from './objects.ts'
 import type { Ingress, KubernetesNode, Service } from './objects.ts'
@@ -63,6 +64,7 @@ export interface Plan {
 /** What one object adds to the document, validated. */
 interface Form extends ObjectLists {
   readonly routes: readonly Route[]
+  readonly blocksHosts?: boolean
 }
 
 interface Candidate {
@@ -72,6 +74,10 @@ interface Candidate {
   /** Undefined once it is found invalid. */
   wanted: Form | undefined
   lastGood: Form | undefined
+  /** Its routes in the current document. */
+  readonly served: readonly Route[]
+  /** Whether its forms respond with 403, because it has a guard that is not enforced. */
+  isBlocked?: boolean
   reasons: (Message | string)[]
 }
 
@@ -95,6 +101,7 @@ export async function planDocument(input: PlanInput, pause: () => Promise<void>)
     } else {
       const candidate = group[0]!
       if (candidate.wanted === undefined) candidate.lastGood = undefined
+      else if (candidate.isBlocked === true) candidate.wanted = undefined
       else [candidate.wanted, candidate.reasons] = [undefined, [reasonOf(attempt.result.problems)]]
       if (candidate.lastGood !== undefined) await admit(group)
     }
@@ -110,7 +117,7 @@ export async function planDocument(input: PlanInput, pause: () => Promise<void>)
     const reasons = [...candidate.reasons, ...((kind === 'Ingress' && conflicts.get(keyOf(object))) || [])]
     const state = candidate.wanted === undefined ? 'outdated' : reasons.length > 0 ? 'partial' : 'served'
     const addresses = kind === 'Ingress' ? [ingressAddress!] : form.vips.map(({ address }) => address).sort()
-    return { kind, object, state, addresses, reasons }
+    return { kind, object, state: candidate.isBlocked === true ? 'refused' : state, addresses, reasons }
   })
   return { document: result.document, outcomes }
 }
@@ -135,7 +142,8 @@ async function translate(
     ...input.ingresses.filter((one) => isIngressOfClass(one, settings.class)).map((one) => entry('Ingress', one)),
   ]).map(({ kind, object }): Candidate => {
     const owner = ownerOf(connection, kind, keyOf(object))
-    return { kind, object, owner, wanted: undefined, lastGood: lastGood(kind, object, owner), reasons: [] }
+    const form = lastGood(kind, object, owner)
+    return { kind, object, owner, wanted: undefined, lastGood: form, served: form?.routes ?? [], reasons: [] }
   })
   const addressesOf = allocate(input, candidates)
   const shared = ownerOf(connection, 'Ingress')
@@ -168,9 +176,27 @@ async function translate(
         continue
       }
       if (ingressAddress === undefined) continue
+      const { canary, guards, guardsHosts, ignored } = reviewAnnotations(object as Ingress, familyOf(ingressAddress))
+      const ingressForm = (routes: readonly Draft[], pools: readonly Draft[] = []): Form => {
+        const own = validated({ pools, listeners: [{ name: 'http', address: ingressAddress, port: 80, routes }] })
+        return { ...managedObjects(own, () => true), routes: own.listeners[0]!.routes }
+      }
+      // The form in the document may be open to anyone, so it is no fallback for these.
+      if (canary !== undefined || guards.length > 0) candidate.lastGood = undefined
+      if (canary !== undefined) throw new MessageError(kubernetesMessages.canaryIgnored({ annotation: canary }))
+      if (guards.length > 0) {
+        candidate.isBlocked = true
+        candidate.reasons.push(kubernetesMessages.guardNotEnforced({ annotations: listOf(guards) }))
+        // What cannot be blocked by path is blocked by host.
+        candidate.lastGood = { ...ingressForm(blockedHostRoutes(object as Ingress)), blocksHosts: true }
+        const blocked = guardsHosts ? undefined : blockedRoutes(object as Ingress, owner, targets)
+        if (blocked !== undefined) candidate.wanted = ingressForm(blocked)
+        continue
+      }
       const { routes, pools, warnings } = ingressObjects(object as Ingress, owner, services, targets)
-      const own = validated({ pools, listeners: [{ name: 'http', address: ingressAddress, port: 80, routes }] })
-      candidate.wanted = { ...managedObjects(own, () => true), routes: own.listeners[0]!.routes }
+      candidate.wanted = ingressForm(routes, pools)
+      if (ignored.length > 0)
+        candidate.reasons.push(kubernetesMessages.annotationsIgnored({ annotations: listOf(ignored) }))
       const secretProblems = secretKeysOf(object as Ingress).flatMap((key) => input.secrets.get(key)?.problem ?? [])
       candidate.reasons.push(...warnings, ...secretProblems)
       if (secretKeysOf(object as Ingress).length > 0 && isIngressPortTaken(input, 443))
@@ -188,6 +214,8 @@ function isIngressPortTaken({ document, connection, takenPorts }: PlanInput, por
   const shared = ownerOf(connection, 'Ingress')
   return !document.listeners.some((one) => one.managedBy === shared && one.port === port)
 }
+
+const listOf = (keys: readonly string[]): string => keys.join(', ').slice(0, 800)
 
 const entry = (kind: Kind, object: Service | Ingress) => ({ kind, object, metadata: object.metadata })
 
@@ -261,7 +289,12 @@ function assemble(input: PlanInput, candidates: readonly Candidate[], ingressAdd
   const { document, connection, secrets } = input
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
   const { routes, conflicts } = mergeRoutes(
-    ingresses.map((candidate) => ({ key: keyOf(candidate.object), routes: formOf(candidate)!.routes })),
+    ingresses.map((candidate) => ({
+      key: keyOf(candidate.object),
+      routes: formOf(candidate)!.routes,
+      served: candidate.served,
+      blocksHosts: formOf(candidate)!.blocksHosts === true,
+    })),
   )
   const usedPools = new Set(routes.map(({ pool }) => pool))
   const usedRoutes = new Set(routes)

@@ -46,7 +46,11 @@ export const kubernetes: Translation<typeof kubernetesMessages> = {
   tooManyPaths: 'Ingress의 경로와 기본 백엔드는 최대 {{max}}개입니다.',
   unsupportedPath:
     '경로 "{{path}}"은(는) 지원하지 않습니다. *, ?, #을 제외한 출력 가능한 ASCII 문자 2048자 이내여야 합니다.',
-  hostTaken: '호스트 {{host}}은(는) 네임스페이스 {{namespace}}의 더 오래된 Ingress가 사용합니다.',
+  hostTaken: '호스트 {{host}}은(는) 네임스페이스 {{namespace}}의 Ingress가 사용합니다.',
+  guardNotEnforced:
+    '접근을 제한할 수 있는 다음 어노테이션을 지원하지 않으므로 요청에 403으로 응답합니다: {{annotations}}',
+  annotationsIgnored: '다음 어노테이션은 지원하지 않으므로 적용되지 않습니다: {{annotations}}',
+  canaryIgnored: '{{annotation}}을(를) 지원하지 않으므로 이 Ingress는 요청을 받지 않습니다.',
   pathTaken: '{{path}}은(는) 이미 Ingress {{other}}에서 라우팅합니다.',
   defaultBackendTaken: 'Ingress {{other}}의 기본 백엔드를 대신 사용합니다.',
   secretMissing: 'kubernetes.io/tls 유형의 Secret {{secret}}이(가) 없습니다.',

@@ -1,0 +1,69 @@
+/** Classifies the annotations of other ingress controllers, none of which Haechi translates. Pure. */
+import type { Ingress } from './objects.ts'
+
+export interface AnnotationReview {
+  /** The annotation that makes the Ingress a canary. */
+  readonly canary: string | undefined
+  /** Annotations that may refuse requests. */
+  readonly guards: readonly string[]
+  /** Whether a guard covers every path of the Ingress's hosts. */
+  readonly guardsHosts: boolean
+  /** The other annotations that would have an effect. */
+  readonly ignored: readonly string[]
+}
+
+const controllerPrefix = /ingress|nginx|haproxy|traefik|konghq|apisix|projectcontour|appprotect|^zalando\.org$/
+/** These count under any prefix, because ingress-nginx's prefix is configurable. */
+const wellKnownGuard = /^(?:auth-(?:url|secret|tls-secret)|(?:white|allow|deny)list-source-range)$/
+const allowList = /(?:white|allow)-?list(?:-source-range)?$|^inbound-cidrs$/
+const guardWords = [
+  'o?auth|authentication|oidc|jwt|client-ca|tls\\.options',
+  '(?:white|black|allow|deny|block)-?list|allowed|(?:allow|block)-methods|acl|cidrs|security-groups',
+  'waf|wafv2|modsecurity|owasp|app-protect|csrf',
+  'limit-(?:rps|rpm|req|connections)|rate-limit',
+  // These refer to configuration that may contain a guard.
+  'snippets?|middlewares|plugins?|policy|policies|config-backend|skipper-filter',
+]
+const guardName = new RegExp(`(?:^|[-_.])(?:${guardWords.join('|')})(?:$|[-_.])`)
+const hostGuardName = /^(?:auth-tls-|server-snippet|client-ca|mutual-authentication|router\.tls\.options)/
+const harmlessDirective = /^(?:more_set_headers|add_header|proxy_hide_header|expires|gzip\w*|\w+_timeout)\s/
+
+const isOff = (value = ''): boolean => /^(?:false|off|none|0)$/i.test(value.trim())
+
+/** @param family of the VIP, and so of every client */
+export function reviewAnnotations({ metadata }: Ingress, family: 4 | 6): AnnotationReview {
+  const { annotations = {} } = metadata
+  const guards: string[] = []
+  const ignored: string[] = []
+  let canary: string | undefined
+  let guardsHosts = false
+  for (const key of Object.keys(annotations).sort()) {
+    const value = annotations[key]!
+    const name = key.slice(key.indexOf('/') + 1)
+    const prefix = key.slice(0, Math.max(0, key.indexOf('/')))
+    if (!controllerPrefix.test(prefix) && !wellKnownGuard.test(name)) continue
+    if (allowList.test(name) ? allowsEveryone(value, family) : isOff(value)) continue
+    if (name.startsWith('auth-tls-') && isOff(annotations[`${prefix}/auth-tls-verify-client`])) continue
+    if (name === 'backend-protocol' && value.toUpperCase() === 'HTTP') continue
+    if (name === 'canary') canary = key
+    else if (!guardName.test(name) || (name.includes('snippet') && isHarmlessSnippet(value))) ignored.push(key)
+    else {
+      guards.push(key)
+      guardsHosts ||= hostGuardName.test(name)
+    }
+  }
+  return { canary, guards, guardsHosts, ignored }
+}
+
+function allowsEveryone(list: string, family: 4 | 6): boolean {
+  const entries = list.split(/[\s,]+/)
+  // HAProxy Ingress writes exceptions with `!`.
+  return !list.includes('!') && entries.includes(family === 4 ? '0.0.0.0/0' : '::/0')
+}
+
+function isHarmlessSnippet(snippet: string): boolean {
+  return snippet
+    .replaceAll(/(?<=^|\s)(?:"[^"\\\n]*"|'[^'\\\n]*'|#.*)/g, (text) => (text.startsWith('#') ? '' : 'text'))
+    .split(/[;{}\n]/)
+    .every((statement) => statement.trim() === '' || harmlessDirective.test(statement.trim()))
+}
