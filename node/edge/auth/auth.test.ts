@@ -346,7 +346,7 @@ test('a key set has only signature keys that are public and strong', (t) => {
 test('identity headers of clients are removed on all routes, in both spellings and in trailers', async (t) => {
   const routes = [{ name: 'r', paths: ['/open'], pool: 'web', auth: { enabled: false } }]
   const { send, open, proxy } = start(t, hmacProvider, { routes })
-  const forged = 'X-User: root\r\nx_user: root\r\n'
+  const forged = 'X-User: root\r\nx_user: root\r\nX.User: root\r\n'
   t.notRegex((await send(get(forged, '/open'))).member, /root/)
   const { member } = await send(get(`${forged}Connection: X-User\r\n${bearer(await sign({ sub: 'u' }))}`))
   t.deepEqual(member.match(/x.user: .*/gi), ['X-User: u'])

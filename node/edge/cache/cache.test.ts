@@ -232,6 +232,19 @@ test('the key has the host and target before a rewrite, and the chosen parameter
     t.false(site.hits('/a?id=1', ...own, field), field)
 })
 
+test('a header that overrides the URL bypasses the cache in any spelling', (t) => {
+  const site = new Site()
+  site.fill('/a', [fresh])
+  for (const name of ['X_Original_URL', 'X.Original.URL']) t.false(site.hits('/a', `${name}: /b`), name)
+})
+
+test('parameters outside key.query do not reach the member', (t) => {
+  const site = new Site({ cache: { key: { query: ['id'] } } })
+  site.fill('/a?ID=2&id=1&x=3', [fresh])
+  t.regex(site.proxy.last.sent, /^GET \/a\?id=1 HTTP/)
+  t.true(site.hits('/a?id=1'))
+})
+
 test('responses of a pool are not served after its weight has become 0', (t) => {
   const site = new Site()
   const { state } = site.proxy.runtime.channels.get<CacheChannel>('cache')

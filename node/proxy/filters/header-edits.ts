@@ -5,6 +5,7 @@ import { Verdict, type FilterContext, type FilterFactory } from '../http/filter.
 import { ascii, headerNameMatches } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { HeaderTemplate } from './geo/header-template.ts'
+import { removeTrailers } from './trailers.ts'
 
 interface Field {
   readonly name: string
@@ -46,6 +47,7 @@ export const removeHeaders: FilterFactory = (context) => {
   const { remove: ofResponse } = editsOf(context, 'Response')
   return {
     ...(ofRequest.length > 0 && { onRequestHead: (_exchange, head) => removeFields(head, ofRequest) }),
+    ...(ofRequest.length > 0 && { requestBody: removeTrailers(ofRequest) }),
     ...(ofResponse.length > 0 && { onResponseHead: (_exchange, head) => removeFields(head, ofResponse) }),
   }
 }

@@ -12,6 +12,7 @@ import { RequestTrace } from '../http/request-trace.ts'
 import type { FiltersPlan } from '../route/filter-plan.ts'
 import type { RandomWords } from '../telemetry/random-words.ts'
 import { noteRequest } from '../telemetry/request-note.ts'
+import { removeTrailers } from './trailers.ts'
 
 const maxTrustedIdBytes = 128
 
@@ -32,13 +33,15 @@ export const requestId: FilterFactory = ({ runtime, listener }) => {
     else if (notes) exchange.note = noteRequest(undefined, false)
     if (exchange.note !== undefined) ids.note(exchange.note)
   }
-  if (plan.requestId?.respond !== true) return { onArrival }
+  if (plan.requestId === undefined) return { onArrival }
+  const requestBody = removeTrailers([ids.lowerName])
+  if (!plan.requestId.respond) return { onArrival, requestBody }
   // The access-log record keeps the id until the response.
   const addId = ({ note }: Exchange, head: Head): void => {
     head.removeAll(ids.lowerName)
     if (note !== undefined) head.add(ids.name, note.bytes, note.userAgentEnd, note.requestIdEnd)
   }
-  return { onArrival, onResponseHead: addId, onLocalReply: addId }
+  return { onArrival, requestBody, onResponseHead: addId, onLocalReply: addId }
 }
 
 /** The request id and trace id of the latest request. */
@@ -98,7 +101,11 @@ class RequestIds {
 
   /** @returns false: the request has no id that can be kept */
   #readId(head: Head): boolean {
-    const field = head.find(this.lowerName)
+    const first = head.findAnySpelling(this.lowerName)
+    if (first < 0) return false
+    const field = head.find(this.lowerName, first)
+    for (let other = first; other >= 0; other = head.findAnySpelling(this.lowerName, other + 1))
+      if (other !== field) head.remove(other)
     if (field < 0) return false
     const start = head.valueStart(field)
     const end = head.valueEnd(field)

@@ -125,6 +125,19 @@ test('bug: OPTIONS * was rewritten to a path that nobody had asked for', (t) => 
   t.is(location(client.sent), 'http://a.example/new')
 })
 
+test('bug: a client could send its own copy of a header that Haechi sets, in another spelling or as a trailer', (t) => {
+  const headers = { setRequest: [{ name: 'X-Role', value: 'guest' }], removeRequest: ['X_Admin'] }
+  const names = ['X-Role', 'X.Role', 'X-Admin', 'X-Request-Id', 'X_Request.Id']
+  const forged = names.map((name) => `${name}: forged\r\n`).join('')
+  const fields = `${forged}X.Forwarded.For: forged\r\nTransfer-Encoding: chunked\r\n`
+  const { head } = sentFor(
+    proxyWith([], { pool: 'web', headers, requestId: {} }),
+    `${request('/', fields, 'POST')}1\r\na\r\n0\r\n${forged}X-Sum: 1\r\n\r\n`,
+  )
+  t.notRegex(head, /forged/)
+  t.true(head.endsWith('\r\na\r\n0\r\nX-Sum: 1\r\n\r\n'), head)
+})
+
 test('bug: a trailer could tell the member what only Haechi says of a client certificate', (t) => {
   for (const name of [
     'X-Client-Cert-Verified',

@@ -29,6 +29,8 @@ const splitting = {
   'an empty name': requestFields([['', 'a']]),
   'transfer-encoding': requestFields([['transfer-encoding', 'chunked']]),
   connection: requestFields([['connection', 'x-forwarded-for']]),
+  'a value that begins with a space': requestFields([['x-a', ' 1']]),
+  'a value that ends with a tab': requestFields([['x-a', '1\t']]),
   'te other than trailers': requestFields([['te', 'gzip']]),
   'two lengths': requestFields([
     ['content-length', '0'],

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net'
 import { connect as connectTls, TLSSocket, type ConnectionOptions, type TLSSocketOptions } from 'node:tls'
+import { hasExpired } from './certificate-expiry.ts'
 import { announce, endpointsOf, remoteAddressOf } from './endpoints.ts'
 import { limitKeyUpdates } from './key-updates.ts'
 import { readInto } from './reading.ts'
@@ -372,6 +373,7 @@ export function secureServer(
       if (certificate !== undefined) {
         const fault = inner(socket)._handle?.verifyError()
         if (fault !== null && fault !== undefined) return refuse(codeOf(fault), 'certificate')
+        if (socket.isSessionReused() && hasExpired(certificate)) return refuse('CERT_HAS_EXPIRED', 'certificate')
         clientCertificate = {
           subject: certificate.subject ?? '',
           fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),

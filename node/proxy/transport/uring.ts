@@ -7,6 +7,7 @@ import { lookup } from 'node:dns'
 import { lookup as lookupFirst } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import { getSystemErrorName } from 'node:util'
+import { hasExpired } from './certificate-expiry.ts'
 import { nobody } from './accepted.ts'
 import { bindToSource } from './transparent-socket.ts'
 import type {
@@ -348,6 +349,7 @@ class RingConnection implements Connection, RingUser {
     } else {
       if (facts.verdict !== '') return this.#handshakeFailed(facts.verdict, 'certificate')
       const certificate = new X509Certificate(facts.certificate)
+      if (facts.resumed && hasExpired(certificate)) return this.#handshakeFailed('CERT_HAS_EXPIRED', 'certificate')
       clientCertificate = {
         subject: certificate.subject ?? '',
         fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),

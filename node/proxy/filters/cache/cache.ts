@@ -75,7 +75,7 @@ function mayUseCache(exchange: Exchange, head: Head, rules: CacheRules): boolean
   if (!rules.allowAuthenticated && isAuthenticated(exchange, head, rules)) return false
   // After an NTLM handshake, requests are authenticated by their connection alone.
   for (const pool of rules.context.pools) if (exchange.pinnedMember(pool) >= 0) return false
-  for (const name of bypassNames) if (head.find(name) >= 0) return false
+  for (const name of bypassNames) if (head.findAnySpelling(name) >= 0) return false
   return head.question < 0 || !asksForMember(head, rules.context.runtime.memberQuestion)
 }
 
@@ -105,6 +105,7 @@ function onMiss(exchange: Exchange, head: Head, cache: WorkerCache, rules: Cache
   const { store } = cache
   const { stored, pending, passes, entries } = store
   const nowMs = Date.now()
+  rules.query?.removeUnlisted(head)
   let { claim } = store
   if (claim !== 0 && forbidsStoring(head)) {
     store.discard(claim)

@@ -95,17 +95,21 @@ export function equalsIgnoreCase(buffer: Buffer, start: number, end: number, low
 }
 
 /**
- * Like `equalsIgnoreCase`, for names that a client must not be able to say: `_` is taken for `-` too, as by servers that make
- * variables of field names (RFC 3875 §4.1.18).
+ * Like `equalsIgnoreCase`, for names that a client must not be able to say: `-`, `_` and `.` are all the same, as to servers
+ * that make variables of field names (RFC 3875 §4.1.18, PHP).
  */
 export function headerNameMatches(buffer: Buffer, start: number, end: number, lower: Uint8Array): boolean {
   if (end - start !== lower.length) return false
   for (let i = 0; i < lower.length; i++) {
     let byte = buffer[start + i]!
     if (byte >= 0x41 && byte <= 0x5a) byte |= 0x20
-    if (byte !== lower[i] && !(byte === 0x5f && lower[i] === 0x2d)) return false
+    if (byte !== lower[i] && !(isSeparator(byte) && isSeparator(lower[i]!))) return false
   }
   return true
+}
+
+function isSeparator(byte: number): boolean {
+  return byte === 0x2d || byte === 0x5f || byte === 0x2e
 }
 
 /** Bytes of an ASCII text. */

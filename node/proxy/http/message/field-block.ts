@@ -78,6 +78,8 @@ export class FieldBlock implements FieldSink {
   #anyRegular = false
   #invalid = false
   #connectionSpecific = false
+  /** A value begins or ends with whitespace (RFC 9113 §8.2.1). In a response it is only trimmed. */
+  #padded = false
   #grpc = false
   #fieldsEnd = fieldsStart
   #cookiesEnd = cookiesStart
@@ -94,7 +96,7 @@ export class FieldBlock implements FieldSink {
     this.#limit = limit
     this.#inTrailers = inTrailers
     this.size = this.#seen = 0
-    this.#anyRegular = this.#invalid = this.#connectionSpecific = this.#grpc = false
+    this.#anyRegular = this.#invalid = this.#connectionSpecific = this.#padded = this.#grpc = false
     this.#fieldsEnd = fieldsStart
     this.#cookiesEnd = cookiesStart
     this.#pseudoEnd = pseudoStart
@@ -121,6 +123,8 @@ export class FieldBlock implements FieldSink {
   field(kind: number, bytes: Buffer, start: number, nameEnd: number, end: number): boolean {
     if ((this.size += end - start + 2) > this.#limit) return this.size <= maxDecodedBytes
     const text = this.#text
+    if (end > nameEnd + 2 && (bytes[nameEnd + 2]! <= 0x20 || bytes[end - 1]! <= 0x20) && kind >= Kind.host)
+      this.#padded = true
     if (kind < Kind.regular) {
       if ((this.#seen & (1 << kind)) !== 0 || (kind !== Kind.host && (this.#anyRegular || this.#inTrailers)))
         this.#invalid = true
@@ -178,6 +182,7 @@ export class FieldBlock implements FieldSink {
     const text = this.#text
     if (this.size > this.#limit) return Fault.tooManyFields
     if (this.#invalid || this.#connectionSpecific || this.#has(Kind.status) || !this.#has(Kind.method)) return malformed
+    if (this.#padded) return malformed
     const isConnect = this.#length(Kind.method) === 7 && this.#value(Kind.method) === 'CONNECT'
     if (isConnect && !this.#has(Kind.protocol)) return Fault.connectMethod
     if ((this.#seen & required) !== required || isConnect !== this.#has(Kind.protocol)) return malformed

@@ -261,6 +261,14 @@ export class Head {
     return -1
   }
 
+  /** As `find`, but `-`, `_` and `.` in a name are all the same, as they are to many members. */
+  findAnySpelling(name: Uint8Array, from = 0): number {
+    const { buffer, fields, count } = this
+    for (let i = from; i < count; i++)
+      if (headerNameMatches(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, name)) return i
+    return -1
+  }
+
   valueStart(field: number): number {
     return this.fields[field * fieldStride + 2]!
   }
@@ -728,7 +736,7 @@ function versionAt(buffer: Buffer, at: number): number {
   return major === 1 && minor <= 1 ? minor : -2
 }
 
-/** @param disguises what only Haechi may say is also found with `_` for `-`: such a field ends here */
+/** @param disguises what only Haechi may say is also found with `_` or `.` for `-`: such a field ends here */
 function kindOf(buffer: Buffer, start: number, end: number, disguises: boolean): number {
   const candidates = known[end - start]
   if (candidates === undefined) return FieldKind.keep

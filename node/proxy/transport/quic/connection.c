@@ -244,11 +244,12 @@ static ngtcp2_ssize write_packet(struct connection *connection, ngtcp2_path *pat
 		nghttp3_ssize count = 0;
 		int64_t id = -1;
 		int fin = 0;
-		if (connection->http != NULL && ngtcp2_conn_get_max_data_left(connection->quic) > 0)
+		if (connection->http != NULL && !connection->http_failed && ngtcp2_conn_get_max_data_left(connection->quic) > 0)
 			count = nghttp3_conn_writev_stream(connection->http, &id, &fin, vectors, MAX_VECTORS);
 		if (count < 0) {
 			/* A packet that has been begun must be completed before the connection can close. */
 			connection_fail(connection, CLOSED_PROTOCOL, nghttp3_err_infer_quic_app_error_code((int)count));
+			connection->http_failed = true;
 			count = fin = 0;
 			id = -1;
 		}
@@ -259,7 +260,10 @@ static ngtcp2_ssize write_packet(struct connection *connection, ngtcp2_path *pat
 		if (length == NGTCP2_ERR_STREAM_DATA_BLOCKED) nghttp3_conn_block_stream(connection->http, id);
 		else if (length == NGTCP2_ERR_STREAM_SHUT_WR || length == NGTCP2_ERR_STREAM_NOT_FOUND) stream_stopped(connection, id);
 		else {
-			if (taken >= 0 && nghttp3_conn_add_write_offset(connection->http, id, (size_t)taken) != 0) connection_fail(connection, CLOSED_PROTOCOL, NGHTTP3_H3_INTERNAL_ERROR);
+			if (taken >= 0 && nghttp3_conn_add_write_offset(connection->http, id, (size_t)taken) != 0) {
+				connection->http_failed = true;
+				connection_fail(connection, CLOSED_PROTOCOL, NGHTTP3_H3_INTERNAL_ERROR);
+			}
 			if (length != NGTCP2_ERR_WRITE_MORE) return length;
 		}
 	}

@@ -356,6 +356,10 @@ static int complete(struct tls_session *session) {
 			session->refusal = TLS_REFUSED_CERTIFICATE;
 			return refuse(session, SSL_AD_CERTIFICATE_REQUIRED, "no client certificate");
 		}
+		if (certificate != NULL && SSL_session_reused(ssl) && X509_cmp_current_time(X509_get0_notAfter(certificate)) <= 0) {
+			session->refusal = TLS_REFUSED_CERTIFICATE;
+			return refuse(session, SSL_AD_CERTIFICATE_EXPIRED, X509_verify_cert_error_string(X509_V_ERR_CERT_HAS_EXPIRED));
+		}
 		session->client_certificate = SSL_get1_peer_certificate(ssl);
 	}
 	session->resumed = SSL_session_reused(ssl);

@@ -184,6 +184,8 @@ struct connection {
 
 	/* Set by `connection_fail`; the connection closes when no library call is in progress. */
 	bool failing;
+	/* nghttp3 has reported a connection error, after which only `nghttp3_conn_del` may be called. */
+	bool http_failed;
 	enum close_reason reason;
 	ngtcp2_ccerr error;
 	uint8_t *close_packet;

@@ -6,6 +6,7 @@
 enum { FIELD_PREFIX_BYTES = 4, FIRST_FIELDS_BYTES = 1000 };
 
 static int fail_by_http(struct connection *connection, int error) {
+	connection->http_failed = true;
 	connection_fail(connection, CLOSED_PROTOCOL, nghttp3_err_infer_quic_app_error_code(error));
 	return NGTCP2_ERR_CALLBACK_FAILURE;
 }
@@ -49,7 +50,7 @@ static void drop_fields(struct stream *stream) {
 
 static void stop_reading(struct stream *stream, uint64_t code) {
 	struct connection *connection = stream->connection;
-	if (stream->request_ended) return;
+	if (stream->request_ended || connection->http_failed) return;
 	stream->request_ended = true;
 	if (nghttp3_conn_shutdown_stream_read(connection->http, stream->id) != 0 || ngtcp2_conn_shutdown_stream_read(connection->quic, 0, stream->id, code) != 0)
 		overloaded(connection);
@@ -59,6 +60,7 @@ static void stop_reading(struct stream *stream, uint64_t code) {
 static void shut_down(struct stream *stream, uint64_t code) {
 	struct connection *connection = stream->connection;
 	stream->reset = true;
+	if (connection->http_failed) return;
 	stop_reading(stream, code);
 	nghttp3_conn_shutdown_stream_write(connection->http, stream->id);
 	if (ngtcp2_conn_shutdown_stream_write(connection->quic, 0, stream->id, code) != 0) overloaded(connection);
@@ -286,11 +288,10 @@ static int on_stream_data(ngtcp2_conn *quic, uint32_t flags, int64_t id, uint64_
 	connection->reading = stream;
 	nghttp3_ssize framing = nghttp3_conn_read_stream(connection->http, id, bytes, length, flags & NGTCP2_STREAM_DATA_FLAG_FIN);
 	connection->reading = NULL;
-	/* A body that differs from its declared length is an error of the stream alone (RFC 9114 §4.1.2). */
-	if (framing == NGHTTP3_ERR_MALFORMED_HTTP_MESSAGING && stream != NULL) stream_reset(stream, NGHTTP3_H3_MESSAGE_ERROR, RESET_LOCAL);
-	else if (framing < 0) return fail_by_http(connection, (int)framing);
+	/* nghttp3 cannot be used after any error, so even a body that differs from its declared length ends the connection. */
+	if (framing < 0) return fail_by_http(connection, (int)framing);
 	/* Body bytes are credited when JavaScript has consumed them. */
-	else if (ngtcp2_conn_extend_max_stream_offset(quic, id, (uint64_t)framing) != 0) return NGTCP2_ERR_CALLBACK_FAILURE;
+	if (ngtcp2_conn_extend_max_stream_offset(quic, id, (uint64_t)framing) != 0) return NGTCP2_ERR_CALLBACK_FAILURE;
 	return 0;
 }
 

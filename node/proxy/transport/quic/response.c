@@ -140,6 +140,7 @@ static void take_turns(struct stream *stream) {
 }
 
 bool response_data(struct stream *stream, const uint8_t *bytes, size_t length, bool last) {
+	if (stream->connection->http_failed) return false;
 	if (!stream->head_sent || stream->response_ended) return true;
 	int64_t before = stream->acknowledged + stream->queued;
 	if (before < LONG_RESPONSE && before + (int64_t)length >= LONG_RESPONSE) take_turns(stream);
@@ -194,7 +195,7 @@ static int submit(struct stream *stream, int status, const uint8_t *lines, size_
 
 void response_head(struct stream *stream, int status, const uint8_t *lines, size_t length, bool last) {
 	struct connection *connection = stream->connection;
-	if (stream->head_sent || stream->closed) return;
+	if (stream->head_sent || stream->closed || connection->http_failed) return;
 	if (status < 100 || status > 999 || submit(stream, status, lines, length, last) != 0) return fail(stream);
 	mark_dirty(connection);
 	if (status < 200) return;
@@ -205,7 +206,7 @@ void response_head(struct stream *stream, int status, const uint8_t *lines, size
 }
 
 void response_trailers(struct stream *stream, const uint8_t *lines, size_t length) {
-	if (!stream->head_sent || stream->response_ended) return;
+	if (!stream->head_sent || stream->response_ended || stream->connection->http_failed) return;
 	if (submit(stream, 0, lines, length, true) != 0) return fail(stream);
 	response_data(stream, NULL, 0, true);
 }

@@ -1,5 +1,6 @@
 /** Chooses the query parameters that are part of the cache key. They keep their order and their spelling. */
 import { ascii, copy, hexValue } from '../../../http/message/bytes.ts'
+import type { Head } from '../../../http/message/head.ts'
 
 const AMPERSAND = 0x26
 const QUESTION = 0x3f
@@ -20,6 +21,18 @@ export class QueryFilter {
   private constructor(names: readonly string[], keeps: boolean) {
     this.#names = names.map((name) => ({ bytes: ascii(name.replace(/\*$/, '')), isPrefix: name.endsWith('*') }))
     this.#keeps = keeps
+  }
+
+  /** With a list of parameters to keep, removes the others from the request: they must not shape a shared response. */
+  removeUnlisted(head: Head): void {
+    if (!this.#keeps) return
+    const slash = head.targetEmpty ? '/' : ''
+    const source = Buffer.from(
+      head.target ?? ascii(slash + head.buffer.toString('latin1', head.targetStart, head.targetEnd)),
+    )
+    const target = Buffer.allocUnsafe(source.length)
+    const length = this.write(target, 0, source, 0, source.length)
+    if (length < source.length) head.target = target.subarray(0, length)
   }
 
   /** Copies a path and the chosen parameters. @returns the position after them */

@@ -1,0 +1,36 @@
+/** Removes request trailers by name, because some servers merge trailers into the headers of a request. */
+import type { BodyFilter, Filter } from '../http/filter.ts'
+import { headerNameMatches } from '../http/message/bytes.ts'
+import type { BodyStream } from '../http/stream.ts'
+
+/** A `requestBody` hook. In HTTP/1.1 only a chunked body has trailers. @param names in lower case */
+export function removeTrailers(names: readonly Uint8Array[]): NonNullable<Filter['requestBody']> {
+  return (_exchange, head, next) => (head.chunked || head.major !== 1 ? new TrailerFilter(next, names) : undefined)
+}
+
+class TrailerFilter implements BodyFilter {
+  readonly keepsLength = true
+  readonly #next: BodyStream
+  readonly #names: readonly Uint8Array[]
+
+  constructor(next: BodyStream, names: readonly Uint8Array[]) {
+    this.#next = next
+    this.#names = names
+  }
+
+  data(bytes: Buffer, start: number, end: number, last: boolean): boolean {
+    return this.#next.data(bytes, start, end, last)
+  }
+
+  trailers(fields: Buffer): void {
+    const kept: Buffer[] = []
+    for (let at = 0; at < fields.length;) {
+      const line = fields.subarray(at, fields.indexOf(0x0a, at) + 1 || fields.length)
+      const nameEnd = line.indexOf(0x3a)
+      if (!this.#names.some((name) => headerNameMatches(line, 0, nameEnd, name))) kept.push(line)
+      at += line.length
+    }
+    if (kept.length > 0) this.#next.trailers(Buffer.concat(kept))
+    else this.#next.data(fields, 0, 0, true)
+  }
+}
