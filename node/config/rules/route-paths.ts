@@ -2,10 +2,12 @@
  * Route paths that are valid but do not match what their author means, such as `/api/*`.
  * Checked when a change is submitted, not in `validateDocument`: stored documents may have them and must replay.
  */
+import { wafMessages } from '../../../messages/en/filters/waf.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { coded } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import { usesOf } from '../schema/filter-settings.ts'
 
 /**
  * A problem for each path with a wildcard, a query or a fragment.
@@ -13,13 +15,28 @@ import type { ConfigurationDocument, Problem } from '../schema/document.ts'
  */
 export function pathProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
   const known = new Set(current === undefined ? [] : misleadingPaths(current).map(({ key }) => key))
-  return misleadingPaths(document)
+  const routeProblems = misleadingPaths(document)
     .filter(({ key }) => !known.has(key))
     .slice(0, ProblemList.limit)
     .map(({ field, path }) => ({
       field,
       ...coded('message', path.includes('*') ? rulesMessages.pathWildcard() : rulesMessages.pathQuery()),
     }))
+  const knownExclusions = new Set(current === undefined ? [] : wildcardExclusions(current).map(({ key }) => key))
+  const exclusionProblems = wildcardExclusions(document)
+    .filter(({ key }) => !knownExclusions.has(key))
+    .map(({ field }) => ({ field, ...coded('message', wafMessages.pathWildcard()) }))
+  return [...routeProblems, ...exclusionProblems].slice(0, ProblemList.limit)
+}
+
+function wildcardExclusions(document: ConfigurationDocument): MisleadingPath[] {
+  return usesOf(document, 'waf').flatMap(({ listener, settings, field }) =>
+    settings.exclusions.flatMap(({ path }, index) =>
+      path?.includes('*') === true
+        ? [{ key: `${listener.name} ${path}`, field: `${field}/exclusions/${index}/path`, path }]
+        : [],
+    ),
+  )
 }
 
 interface MisleadingPath {

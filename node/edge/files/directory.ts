@@ -32,7 +32,7 @@ export async function readFileDirectory(
       if (files.some((file) => file.name === name)) return { error: `${path}: another file has the name ${name}` }
       const content = await unpack(await readFile(path))
       const readSync = (): Buffer => content.bytes
-      files.push({ ...(await inspect(name, content)), readSync, read: () => Promise.resolve(content.bytes) })
+      files.push({ ...(await inspect(name, content, entry)), readSync, read: () => Promise.resolve(content.bytes) })
     }
   } catch (error) {
     return { error: `${path} cannot be read: ${(error as Error).message}` }

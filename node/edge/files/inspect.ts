@@ -13,9 +13,9 @@ const recordsPerTurn = 50
 
 type Details = Pick<FileDescription, 'contents' | 'databaseType' | 'builtEpochMs'>
 
-/** Throws `MessageError`. */
-export async function inspect(name: string, { kind, bytes }: FileContent): Promise<FileDescription> {
-  const details = kind === 'mmdb' ? await inspectDatabase(bytes) : await inspectRuleSet(bytes)
+/** Throws `MessageError`. @param fileName for errors in a text file of rules */
+export async function inspect(name: string, { kind, bytes }: FileContent, fileName = name): Promise<FileDescription> {
+  const details = kind === 'mmdb' ? await inspectDatabase(bytes) : await inspectRuleSet(bytes, fileName)
   const sha256 = Buffer.from(await subtle.digest('SHA-256', bytes as Buffer<ArrayBuffer>)).toString('hex')
   return { name, kind, sha256, bytes: bytes.length, ...details }
 }
@@ -39,8 +39,8 @@ async function inspectDatabase(bytes: Buffer): Promise<Details> {
   return { contents, databaseType: database.type, builtEpochMs: database.builtEpochMs }
 }
 
-async function inspectRuleSet(bytes: Buffer): Promise<Details> {
-  const problem = await checkRuleSet(bytes)
+async function inspectRuleSet(bytes: Buffer, fileName: string): Promise<Details> {
+  const problem = await checkRuleSet(bytes, fileName)
   if (problem !== undefined) throw new MessageError(problem)
   return { contents: ['waf-rules'], databaseType: '', builtEpochMs: 0 }
 }

@@ -6,6 +6,7 @@ import { MessageError } from '../../../messages/message.ts'
 import { metadataStart } from '../../proxy/geo/database.ts'
 import { fileLimits } from '../../state/files.ts'
 import type { FileKind } from '../core/files.ts'
+import { withoutByteOrderMark } from '../waf/rules/source.ts'
 
 export interface FileContent {
   readonly kind: FileKind
@@ -14,7 +15,10 @@ export interface FileContent {
 
 const tarBlock = 512
 
-/** A database comes out of its archive. Anything else is taken for a rule set, and stays as it is. Throws `MessageError`. */
+/**
+ * A database comes out of its archive. Anything else is taken for a rule set, and stays as it is, except that text with a
+ * byte order mark becomes UTF-8 without one. Throws `MessageError`.
+ */
 export async function unpack(bytes: Buffer): Promise<FileContent> {
   if (bytes.length === 0) throw new MessageError(filesMessages.empty())
   if (bytes.length > fileLimits.fileBytes) throw tooLarge()
@@ -25,8 +29,12 @@ export async function unpack(bytes: Buffer): Promise<FileContent> {
     if (databases.length > 1) throw new MessageError(filesMessages.severalDatabases({ count: databases.length }))
     if (databases[0] !== undefined) return { kind: 'mmdb', bytes: databases[0] }
   } else if (metadataStart(plain) >= 0) return { kind: 'mmdb', bytes: plain }
-  // A database has NUL bytes from its first nodes on, and the text of rules has none.
-  else if (plain.subarray(0, tarBlock).includes(0)) throw new MessageError(filesMessages.unknownFormat())
+  else {
+    const text = withoutByteOrderMark(plain)
+    // A database has NUL bytes from its first nodes on, and the text of rules has none.
+    if (text.subarray(0, tarBlock).includes(0)) throw new MessageError(filesMessages.unknownFormat())
+    if (text !== plain) return { kind: 'waf-rules', bytes: text }
+  }
   return { kind: 'waf-rules', bytes }
 }
 

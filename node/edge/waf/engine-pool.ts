@@ -28,6 +28,7 @@ export interface PoolStatus {
   /** `loading`: the newest rules and exclusions are not active yet. */
   readonly state: 'loading' | 'ready' | 'failed'
   readonly engines: number
+  /** In the state `ready`: a rule that has no effect. */
   readonly problem: Message | undefined
 }
 
@@ -52,6 +53,7 @@ export class EnginePool {
   #problem: Message | undefined
   /** The last crash, if it was part of a crash loop. */
   #repeatedCrash: Message | undefined
+  #loggedWarning: string | undefined
   #failuresInRow = 0
   #restartMs = 0
   #timer: NodeJS.Timeout | undefined
@@ -78,7 +80,7 @@ export class EnginePool {
       version: serving[0]?.version ?? '',
       state,
       engines: serving.length,
-      problem: this.#problem,
+      problem: this.#problem ?? serving[0]?.warning,
     }
   }
 
@@ -148,7 +150,7 @@ export class EnginePool {
     if (timer !== this.#timer) return
     if (upload instanceof Error) return this.#failed(wafMessages.engineEnded({ cause: upload.message }), true)
     const engine = new EngineProcess(
-      { upload, exclusions },
+      { upload, name: this.#name, exclusions },
       { onReady: () => this.#ready(engine), onEnd: (_engine, cause) => this.#ended(engine, cause) },
     )
     this.#current.add(engine)
@@ -156,7 +158,10 @@ export class EnginePool {
 
   #ready(engine: EngineProcess): void {
     if (!this.#current.has(engine)) return
-    const { version, pid } = engine
+    const { version, pid, warning } = engine
+    if (warning !== undefined && warning.text !== this.#loggedWarning)
+      this.#log('warn', warning.text, { wafRuleSet: this.#name })
+    this.#loggedWarning = warning?.text
     this.#log('info', 'a WAF engine is ready', { wafRuleSet: this.#name, version, engine: pid })
     const previous = [...this.#previous]
     this.#previous.clear()

@@ -23,6 +23,8 @@ export class EngineProcess {
   /** Set once the rules are loaded. */
   address: EngineAddress | undefined
   version = ''
+  /** The first rule that has loaded, but has no effect. */
+  warning: Message | undefined
   readonly ended: Promise<void>
   #child: ChildProcess | undefined
   #cause: Message | undefined
@@ -92,6 +94,7 @@ export class EngineProcess {
     clearTimeout(this.#timer)
     this.address = report.address
     this.version = report.version
+    this.warning = report.warning
     events.onReady(this)
   }
 }

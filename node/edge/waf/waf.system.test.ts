@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { once } from 'node:events'
-import { connect as connectHttp2 } from 'node:http2'
+import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2'
 import { connect, type AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import test from 'ava'
@@ -191,6 +191,12 @@ wafTest('bug: a body was not inspected if the member got it without a content ty
   t.is(await post(xml, 'Content-Type: text/xml\r\nConnection: Content-Type\r\n'), 403)
 })
 
+wafTest('bug: a second Content-Type could choose another parser at the member', async (t) => {
+  t.is(await statusOf(send('/two', '{}', form, 'POST', 'Content-Type: application/json\r\n')), 403)
+  // Newer rule sets have the same check in phase 1.
+  t.true((await eventAt('/two')).rules.some(({ id }) => id === 200_101 || id === 920_620))
+})
+
 wafTest('HTTP/3 passes the rule set, also a POST without Content-Length, and is inspected', async (t) => {
   // A proxy on fakes, which learns of the real engine as a worker does.
   const fake = FakeProxy.with(1, { waf: { inspectionTimeout: '60s', anomalyThreshold: 1 } })
@@ -240,8 +246,21 @@ wafTest('REST methods, Expect, WebSocket, HTTP/2 and gRPC pass, and are inspecte
   }
   t.like(await post('/', form, 'a=1'), { ':status': 200 })
   t.like(await post('/', form, `a=${attack}`), { ':status': 403 })
-  t.like(await post('/shop.Cart/Add', 'application/grpc', '\0\0\0\0\0'), { ':status': 200, 'grpc-status': undefined })
-  t.like(await post(`/shop.Cart/Add?a=${attack}`, 'application/grpc', '\0\0\0\0\0'), { 'grpc-status': '7' })
+  const call = (path: string, type = 'application/grpc', body = '\0\0\0\0\0') => post(path, type, body)
+  t.like(await call('/shop.Cart/Add'), { 'grpc-status': '7' }, 'an HTTP/1.1 pool cannot serve gRPC')
+
+  const grpcMember = createHttp2Server((request, response) => void request.resume().on('end', () => response.end()))
+  await once(grpcMember.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void grpcMember.close())
+  const listener = { waf: { inspectionTimeout: '60s' }, http2: { cleartext: true } }
+  const { port } = grpcMember.address() as AddressInfo
+  const document = proxy.test.document([port], { listener, pool: { protocol: 'http2' } }) as object
+  await proxy.test.apply({ ...document, wafEngine: { processes: 1 } })
+  t.like(await call('/shop.Cart/Add'), { ':status': 200, 'grpc-status': undefined })
+  t.like(await call(`/shop.Cart/Add?a=${attack}`), { 'grpc-status': '7' })
+  t.like(await call('/json', 'application/grpc+json', '{"a":"<script>"}'), { 'grpc-status': '7' })
+  t.like((await eventAt('/json')).rules, [{ id: 200_102 }])
+  await configure({})
 })
 
 wafTest('an engine has low priority, is first for the OOM killer, and inherits nothing', async (t) => {
@@ -286,14 +305,24 @@ wafTest(
     t.is(await statusOf(send('/?a=forbidden')), 403)
     await useRules(ownRules + ownRules)
     await until('the new rules fail', async () => (await ruleSet()).state === 'failed')
-    t.regex((await ruleSet()).problem, /libmodsecurity refuses the rules: .*duplicated/)
+    t.regex((await ruleSet()).problem, /^rules.a.conf, line 2: the id 1 is also used in rules.a.conf, line 1/)
     t.deepEqual([await statusOf(send('/?a=forbidden')), await statusOf(send('/?a=fine'))], [403, 200])
     t.regex(
-      (await checkRuleSet(Buffer.from('SecAction "id:1,exec:a.lua"')))!.text,
+      (await checkRuleSet(Buffer.from('SecAction "id:1,exec:a.lua"'), 'own'))!.text,
       /line 1: "exec:a.lua" is not allowed/,
     )
   },
 )
+
+wafTest('bug: files from Windows were refused, and errors did not name the file and line', async (t) => {
+  const check = async (operator: string): Promise<string | undefined> => {
+    const rules = `\ufeff# Rules\r\nSecRule REMOTE_ADDR "${operator}" \\\r\n  "id:1,phase:1,deny"\r\n`
+    return (await checkRuleSet(Buffer.from(rules, 'utf16le'), 'own.conf'))?.text
+  }
+  t.is(await check('@rx a'), undefined)
+  t.regex((await check('@rx (a'))!, /^own.conf, line 2: the regular expression is invalid/)
+  t.regex((await check('@ipMatch nonsense'))!, /^own.conf, line 2: libmodsecurity refuses/)
+})
 
 wafTest('with the engine saturated or killed, a route without the WAF fails no request', async (t) => {
   // Tens of seconds of work for a request with many arguments.

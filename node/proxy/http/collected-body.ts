@@ -6,6 +6,9 @@ import type { BodyStream, Downstream } from './stream.ts'
 /** @param body at most the limit; valid until the filter resumes or ends the exchange. @param complete nothing follows it */
 export type BodyCallback = (body: Buffer, complete: boolean) => void
 
+/** More of the body has arrived, and the filter still waits. It must not end or resume an exchange. @param bytes held now */
+export type GrowthCallback = (bytes: number) => void
+
 const nothing = Buffer.alloc(0)
 const continueText = ascii('HTTP/1.1 100 Continue\r\n\r\n')
 const continueHead = new Head(0)
@@ -23,6 +26,7 @@ export class CollectedBody implements BodyStream {
   readonly #onEnough: () => void
   #limit = 0
   #callback: BodyCallback | undefined
+  #onGrowth: GrowthCallback | undefined
   /** `[0, #length)`: exceeds the limit by at most one read of the client, or one HTTP/2 stream window. */
   #bytes: Buffer = nothing
   #length = 0
@@ -41,7 +45,8 @@ export class CollectedBody implements BodyStream {
     return this.#callback !== undefined
   }
 
-  want(limit: number, callback: BodyCallback | undefined): void {
+  want(limit: number, callback: BodyCallback | undefined, onGrowth?: GrowthCallback): void {
+    this.#onGrowth = onGrowth
     this.#limit = limit
     this.#callback = callback
   }
@@ -68,7 +73,7 @@ export class CollectedBody implements BodyStream {
     bytes.copy(this.#bytes, this.#length, start, end)
     this.#length = length
     this.#ended = last
-    this.check()
+    if (!this.check() && this.isWanted) this.#onGrowth?.(length)
     return true
   }
 

@@ -22,7 +22,7 @@ import type { Finished, Observer } from '../telemetry/observer.ts'
 import { noteRequest, releaseNote } from '../telemetry/request-note.ts'
 import type { Connection } from '../transport/transport.ts'
 import type { Action } from './action.ts'
-import { CollectedBody, sendContinue, type BodyCallback } from './collected-body.ts'
+import { CollectedBody, sendContinue, type BodyCallback, type GrowthCallback } from './collected-body.ts'
 import { clientRetriesOnClose, mayReuseConnection, proxyRetriesOnClose } from './connection-reuse.ts'
 import { BodyChain, Verdict, type EntryPoint } from './filter.ts'
 import { memberHost } from './forwarding.ts'
@@ -250,7 +250,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
    * Reads the request body until it ends or exceeds `limit` bytes, and then calls back once, with the exchange paused.
    * Call it while paused, or in `onRequestHead` before returning `Verdict.pause`. No callback comes if the exchange ends.
    */
-  collectBody(limit: number, callback: BodyCallback): void {
+  collectBody(limit: number, callback: BodyCallback, onGrowth?: GrowthCallback): void {
     if (this.#collected === undefined) {
       this.#bodyAllowance = this.action.maxRequestBodyBytes || Infinity
       this.#collected = new CollectedBody(this.hasBody, () => {
@@ -258,7 +258,7 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
         this.client.pauseRequest()
       })
     }
-    this.#collected.want(limit, callback)
+    this.#collected.want(limit, callback, onGrowth)
     if (this.phase === Phase.paused) this.#collect()
   }
 

@@ -1,15 +1,17 @@
 /** A loaded rule set: takes a request with its route's policy, and gives a finding. */
 import { randomBytes } from 'node:crypto'
 import { closeSync } from 'node:fs'
+import { wafMessages } from '../../../../messages/en/filters/waf.ts'
+import { MessageError, type Message } from '../../../../messages/message.ts'
 import type { EngineRequest, Finding, MatchedRule, Policy } from '../../../proxy/filters/waf/protocol.ts'
-import { compileRules } from '../rules/compile.ts'
+import { compileRules, type CompiledRules } from '../rules/compile.ts'
 import { appliesTo, exclusionActions, exclusionFor, exclusionKey, targetOf } from '../rules/exclusions.ts'
 import { ownRuleInfo, transactionId, withOwnRules, type Flag } from '../rules/own-rules.ts'
 import { readReport, type RuleInfo } from '../rules/report.ts'
 import type { RuleFiles } from '../rules/source.ts'
 import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
 import { loadModSecurity, type ModSecurity } from './library.ts'
-import { closedBody } from './partial-body.ts'
+import { closedBody, withPlainBoundary } from './multipart.ts'
 
 /** Of one finding. */
 const maxMatches = 20
@@ -27,25 +29,48 @@ export function preparePolicy(policy: Policy): PreparedPolicy {
 
 export class Inspector {
   readonly version: string
+  /** The first rule that has no effect. An upload with one is refused, but a stored rule set must still load. */
+  readonly warning: Message | undefined
   readonly #marker = `h${randomBytes(8).toString('hex')}`
   readonly #library: ModSecurity
   readonly #info: ReadonlyMap<number, RuleInfo>
 
   /** Afterwards, this thread can open no file and no connection. @throws MessageError */
-  constructor(files: RuleFiles, exclusions: readonly string[]) {
+  constructor(files: RuleFiles, uploadName: string, exclusions: readonly string[]) {
     const descriptors: number[] = []
     const storeData = (content: string): string => {
       descriptors.push(memoryFile(Buffer.from(content, 'latin1')))
       return `/proc/self/fd/${descriptors.at(-1)}`
     }
-    const compiled = compileRules(files, { marker: this.#marker, storeData })
+    const options = { marker: this.#marker, storeData, uploadName }
+    const compiled = compileRules(files, options)
     this.version = compiled.version
     this.#info = new Map([...compiled.info, ...ownRuleInfo])
     this.#library = loadModSecurity()
     forbid('outside')
-    this.#library.addRules(withOwnRules(compiled, exclusions, this.#marker))
+    const refusal = this.#library.addRules(withOwnRules(compiled, exclusions, options))
+    if (refusal !== undefined) throw new MessageError(this.#locate(refusal, compiled))
+    this.warning = this.#invalidPattern(compiled) ?? compiled.warnings[0]
     for (const descriptor of descriptors) closeSync(descriptor)
     forbid('files')
+  }
+
+  /** The library counts the lines of the generated text, so the directive that it refuses is found by trying each alone. */
+  #locate(refusal: string, { directives }: CompiledRules): Message {
+    for (const { place, text } of directives) {
+      const cause = this.#library.ruleError(text)
+      if (cause !== undefined) return wafMessages.atLine({ ...place, cause: wafMessages.rulesRefused({ cause }) })
+    }
+    return wafMessages.rulesRefused({ cause: refusal })
+  }
+
+  /** The library accepts a regular expression that does not compile, and never matches it. */
+  #invalidPattern({ patterns }: CompiledRules): Message | undefined {
+    for (const { place, text } of patterns) {
+      const cause = this.#library.patternError(text)
+      if (cause !== undefined) return wafMessages.atLine({ ...place, cause: wafMessages.badPattern({ cause }) })
+    }
+    return undefined
   }
 
   /** @returns undefined: the request may pass. The process ends if this takes more CPU time than the policy allows. */
@@ -61,8 +86,10 @@ export class Inspector {
       ...policy.keys.filter((one) => appliesTo(one.path, path)).map((one) => one.key),
     ]
     limitCpuTime(policy.timeoutMs + cpuMarginMs)
-    const body = request.isPartial ? closedBody(request) : request.body
-    const { denied, logLines } = this.#library.inspect({ ...request, body, id: transactionId(policy, words) })
+    const headers = withPlainBoundary(request.headers)
+    const body = request.isPartial ? closedBody(headers, request.body) : request.body
+    const id = transactionId(policy, words)
+    const { denied, logLines } = this.#library.inspect({ ...request, headers, body, id })
     limitCpuTime(0)
     return denied ? this.#finding(logLines, path) : undefined
   }

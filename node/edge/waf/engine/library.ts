@@ -21,8 +21,12 @@ export interface Outcome {
 }
 
 export interface ModSecurity {
-  /** @throws MessageError */
-  addRules(text: string): void
+  /** @returns why the library refuses them */
+  addRules(text: string): string | undefined
+  /** The same, without keeping the rules. */
+  ruleError(text: string): string | undefined
+  /** @returns why the library's PCRE cannot compile a regular expression */
+  patternError(pattern: string): string | undefined
   inspect(transaction: Transaction): Outcome
 }
 
@@ -44,6 +48,31 @@ function open(): ReturnType<typeof koffi.load> {
   }
 }
 
+/** Uses the PCRE that the library is linked with: version 2, or 1 in older distributions. */
+function patternChecker(library: ReturnType<typeof koffi.load>): ModSecurity['patternError'] {
+  try {
+    const compile = library.func(
+      'void *pcre2_compile_8(const void *, size_t, uint32_t, _Out_ int *, _Out_ size_t *, void *)',
+    )
+    const describe = library.func('int pcre2_get_error_message_8(int, void *, size_t)')
+    const free = library.func('void pcre2_code_free_8(void *)')
+    return (pattern) => {
+      const error = [0]
+      const code: unknown = compile(cString(pattern), pattern.length, 0, error, [0], null)
+      if (code !== null) return void free(code)
+      const text = Buffer.alloc(256)
+      return text.toString('latin1', 0, describe(error[0], text, text.length) as number)
+    }
+  } catch {
+    const compile = library.func('void *pcre_compile(const void *, int, _Out_ const char **, _Out_ int *, void *)')
+    return (pattern) => {
+      const error: (string | null)[] = [null]
+      const code: unknown = compile(cString(pattern), 0, error, [0], null)
+      return code === null ? (error[0] ?? '') : void koffi.free(code)
+    }
+  }
+}
+
 /** Once per process. @throws MessageError if the library is not installed */
 export function loadModSecurity(): ModSecurity {
   const library = open()
@@ -61,7 +90,9 @@ export function loadModSecurity(): ModSecurity {
   const cleanUp = library.func('void msc_transaction_cleanup(void *)')
 
   const instance: unknown = library.func('void *msc_init()')()
-  const rules: unknown = library.func('void *msc_create_rules_set()')()
+  const createRules = library.func('void *msc_create_rules_set()')
+  const freeRules = library.func('int msc_rules_cleanup(void *)')
+  const rules: unknown = createRules()
   let logLines: string[] = []
   const onLog = koffi.register((_data: unknown, line: string) => void logLines.push(line), logCallback)
   library.func('void msc_set_log_cb(void *, LogCallback *)')(instance, onLog)
@@ -77,12 +108,23 @@ export function loadModSecurity(): ModSecurity {
     return true
   }
 
+  const addTo = (ruleSet: unknown, text: string): string | undefined => {
+    const error: (string | null)[] = [null]
+    if ((addRules(ruleSet, cString(text), error) as number) >= 0) return undefined
+    // The position is one in the generated text.
+    const cause = (error[0] ?? '').replace(/^Rules error\. File: .*? Column: \d+\./, '')
+    return cause.trim().slice(0, 300)
+  }
+
   return {
-    addRules(text) {
-      const error: (string | null)[] = [null]
-      if ((addRules(rules, cString(text), error) as number) < 0)
-        throw new MessageError(wafMessages.rulesRefused({ cause: (error[0] ?? '').trim().slice(0, 300) }))
+    addRules: (text) => addTo(rules, text),
+    ruleError(text) {
+      const scratch: unknown = createRules()
+      const error = addTo(scratch, text)
+      freeRules(scratch)
+      return error
     },
+    patternError: patternChecker(library),
     inspect({ id, client, method, target, version, headers, body }) {
       logLines = []
       const transaction: unknown = begin(instance, rules, id, null)

@@ -13,29 +13,33 @@ import { Inspector, preparePolicy, type PreparedPolicy } from './inspector.ts'
 export interface EngineSetup {
   /** Undefined: the installed rule set. */
   readonly upload: Uint8Array | undefined
+  /** Of the upload, for messages. */
+  readonly name: string
   /** Of all routes, each as `exclusionActions` gives it. */
   readonly exclusions: readonly string[]
 }
 
 /** One line of JSON. */
-export type EngineReport = { readonly address: EngineAddress; readonly version: string } | { readonly problem: Message }
+export type EngineReport =
+  | { readonly address: EngineAddress; readonly version: string; readonly warning: Message | undefined }
+  | { readonly problem: Message }
 
 /** For a connection to send the token. */
 const tokenTimeoutMs = 60_000
 
 export async function runEngine(): Promise<void> {
   const report = (what: EngineReport): boolean => process.stdout.write(`${JSON.stringify(what)}\n`)
-  const { upload, exclusions } = deserialize(await buffer(process.stdin)) as EngineSetup
+  const { upload, name, exclusions } = deserialize(await buffer(process.stdin)) as EngineSetup
   // An abstract socket leaves no file behind, but any local process can connect to it: hence the token.
   const address = { path: `\0haechi-waf-${randomBytes(12).toString('hex')}`, token: randomBytes(16).toString('hex') }
   const server = createServer().listen(address.path)
   await once(server, 'listening')
   try {
-    const inspector = new Inspector(upload === undefined ? readInstalled() : await readUpload(upload), exclusions)
+    const inspector = new Inspector(upload === undefined ? readInstalled() : await readUpload(upload), name, exclusions)
     server.on('connection', (socket) => serve(socket, Buffer.from(address.token), inspector))
     // Workers close their connections when their last request has its verdict.
     process.on('SIGTERM', () => server.close(() => process.exit(0)))
-    report({ address, version: inspector.version })
+    report({ address, version: inspector.version, warning: inspector.warning })
   } catch (error) {
     report({ problem: error instanceof MessageError ? error.coded : wafMessages.engineEnded({ cause: String(error) }) })
     server.close()

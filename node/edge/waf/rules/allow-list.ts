@@ -99,6 +99,11 @@ export function writeOperator({ negated, name, argument }: Operator, dataFile: (
   return `${operator} ${text}`
 }
 
+/** The regular expression of an `@rx` operator as the library compiles it, with a letter in place of each macro. */
+export function patternOf({ argument }: Operator): string {
+  return withoutMacros(withHexEscapes(argument))
+}
+
 /** The same regular expression without literal quotes, backslashes and percent signs. */
 function withHexEscapes(pattern: string): string {
   return pattern.replace(/\\["\\%]|%(?!\{[a-z])/gi, (found) => `\\x${found.charCodeAt(found.length - 1).toString(16)}`)

@@ -2,9 +2,10 @@
  * The directives and rules that Haechi puts around a rule set. All routes share one loaded copy of it: a request brings its
  * route's settings in its transaction id, which no client can influence, and these rules read them from there.
  */
-import type { CompiledRules } from './compile.ts'
+import type { CompiledRules, CompileOptions } from './compile.ts'
 import { exclusionKey } from './exclusions.ts'
 import { reportActions, type RuleInfo } from './report.ts'
+import { unicodeCodePage, unicodeMap } from './unicode-map.ts'
 
 /** Words in a transaction id. `body`: there is one. `partial`: it is cut off. */
 export type Flag = 'body' | 'partial' | 'grpc'
@@ -68,6 +69,8 @@ const checks = [
   },
   // Haechi's own. The proxy removes what Connection names, so the member could parse the body in another way.
   { id: 200_100, test: 'REQUEST_HEADERS:Connection "@rx (?i)content-type"', message: 'Connection names Content-Type' },
+  // Members disagree on which one counts.
+  { id: 200_101, test: '&REQUEST_HEADERS:Content-Type "@gt 1"', message: 'More than one Content-Type' },
 ] as const
 
 export const ownRuleInfo: ReadonlyMap<number, RuleInfo> = new Map(
@@ -78,7 +81,11 @@ export const ownRuleInfo: ReadonlyMap<number, RuleInfo> = new Map(
 const firstId = 1_000_000_000
 
 /** The whole text for the library. @param exclusions each as `exclusionActions` gives it */
-export function withOwnRules({ setup, rules }: CompiledRules, exclusions: readonly string[], marker: string): string {
+export function withOwnRules(
+  { setup, rules }: CompiledRules,
+  exclusions: readonly string[],
+  { marker, storeData }: CompileOptions,
+): string {
   let id = firstId
   const start = (): string => `id:${id++},phase:1,pass,nolog,t:none`
   const when = (word: string, actions: string): string =>
@@ -95,6 +102,7 @@ export function withOwnRules({ setup, rules }: CompiledRules, exclusions: readon
   ]
   return [
     directives,
+    `SecUnicodeMapFile ${storeData(unicodeMap())} ${unicodeCodePage}\n`,
     ...exclusions.map((actions) => when(exclusionKey(actions), actions)),
     when('partial', 'ctl:ruleRemoveById=200002-200004'),
     parser('application/(?:[a-z0-9.-]+[+])?json', 'JSON'),

@@ -1,6 +1,7 @@
 /** What a rule set may contain, what is handed to the library, and where exclusions apply. */
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
+import { pathProblems } from '../../../config/rules/route-paths.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { ruleSetArchive } from '../testing.ts'
 import { compileRules } from './compile.ts'
@@ -8,7 +9,11 @@ import { appliesTo, exclusionActions, exclusionFor, targetOf } from './exclusion
 import { readReport } from './report.ts'
 import { readUpload } from './source.ts'
 
-const options = { marker: 'M', storeData: (content: string): string => `/data/${content.length}` }
+const options = {
+  marker: 'M',
+  uploadName: 'own.conf',
+  storeData: (content: string): string => `/data/${content.length}`,
+}
 const compile = (text: string, data = 'abc') =>
   compileRules(new Map(Object.entries({ 'rules/a.conf': text, 'rules/words.data': data })), options)
 
@@ -102,6 +107,36 @@ test('an archive gives only its regular rule files, and its size is bounded', as
   await t.throwsAsync(readUpload(Buffer.alloc(2000, 'a\0')), { message: /not a tar.gz/ })
   const huge = Buffer.concat(Array<Buffer>(65).fill(gzipSync(Buffer.alloc(2 ** 20))))
   await t.throwsAsync(readUpload(huge), { message: /at most 64 MiB/ })
+})
+
+test('bug: SecDefaultAction was ignored', (t) => {
+  const rule = (id: number, actions: string): string => `SecRule ARGS "@streq a" "id:${id},${actions}"\n`
+  const text = `SecDefaultAction "phase:1,deny,log"\n${rule(1, 'phase:1,block')}${rule(2, 'phase:1,pass')}${rule(3, 'phase:2')}`
+  t.deepEqual(compile(text).rules.match(/id:\d(?=.*deny)/g), ['id:1'])
+})
+
+test('bug: rules that could never block were accepted without a warning', (t) => {
+  for (const [line, cause] of [
+    ['SecDefaultAction "phase:1,redirect:/"', 'does not support'],
+    ['SecRule ARGS "@streq a" "id:1,phase:2,block"', 'use "deny"'],
+    ['SecRule ARGS "@streq a" "id:1,phase:4,deny"', 'responses are not inspected'],
+    ['SecRule ARGS_POST "@streq a" "id:1,phase:1,deny"', 'empty in phase 1'],
+    ['SecRule REMOTE_ADDR "@rbl a.example" "id:1,deny"', '@rbl is not available'],
+    ['SecAction "id:1,pass,skipAfter:END"', 'no SecMarker'],
+  ] as const)
+    t.regex(compile(`\n${line}`).warnings[0]!.text, new RegExp(`^rules/a.conf, line 2: .*${cause}`))
+})
+
+test('bug: an exclusion path with a wildcard was accepted', (t) => {
+  const waf = { exclusions: [{ rule: 1, path: '/api/*' }] }
+  const routes = [{ name: 'all', respond: { status: 204 } }]
+  const stored = validateDocument({
+    haechi: 1,
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes, waf }],
+  })
+  if (!stored.ok) return t.fail('a stored document must stay valid')
+  t.like(pathProblems(stored.document), [{ field: '/listeners/0/waf/exclusions/0/path' }])
+  t.deepEqual(pathProblems(stored.document, stored.document), [])
 })
 
 test('a report is found by its marker, whatever else the log line says', (t) => {

@@ -3,11 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { wafMessages } from '../../../../messages/en/filters/waf.ts'
 import { MessageError } from '../../../../messages/message.ts'
+import { decodeText } from '../../../config/values/text.ts'
 
 /** By path from the root of the rule set, such as `rules/unix-shell.data`. */
 export type RuleFiles = ReadonlyMap<string, string>
 
 export const setupFile = 'crs-setup.conf'
+/** The path of an uploaded text file, which runs before the installed rules. */
+export const uploadedFile = 'plugins/upload-before.conf'
 export const installedRules = '/usr/share/modsecurity-crs/rules'
 const installedSetup = '/etc/modsecurity/crs/crs-setup.conf'
 
@@ -15,12 +18,30 @@ const maxUnpackedMiB = 64
 /** The first group is the archive's top folder, if it has one. */
 const wantedEntry = /^(?:\.\/)?([^/]+\/)??(crs-setup\.conf(?:\.example)?|(?:rules|plugins)\/[\w.-]+)$/
 
+/** Whether the bytes start with the byte order mark of UTF-8 or UTF-16, as Windows editors write it. */
+function hasByteOrderMark(bytes: Buffer): boolean {
+  return /^(?:efbbbf|fffe|feff)/.test(bytes.toString('hex', 0, 3))
+}
+
+/** A file with a byte order mark as UTF-8 without one. Other files, and those that cannot be decoded, stay as they are. */
+export function withoutByteOrderMark(bytes: Buffer): Buffer {
+  const decoded = hasByteOrderMark(bytes) ? decodeText(bytes) : undefined
+  return decoded?.ok === true ? Buffer.from(decoded.text) : bytes
+}
+
+/** The library would take a CR for part of a data file's phrase, and joined files have byte order marks within. */
+const textOf = (bytes: Buffer): string =>
+  withoutByteOrderMark(bytes)
+    .toString('latin1')
+    .replaceAll(/\r\n?/g, '\n')
+    .replaceAll(/^\xef\xbb\xbf/gm, '')
+
 /** @throws MessageError */
 export function readInstalled(): RuleFiles {
   try {
-    const files = new Map([[setupFile, readFileSync(installedSetup, 'latin1')]])
+    const files = new Map([[setupFile, textOf(readFileSync(installedSetup))]])
     for (const name of readdirSync(installedRules))
-      if (/\.(?:conf|data)$/.test(name)) files.set(`rules/${name}`, readFileSync(`${installedRules}/${name}`, 'latin1'))
+      if (/\.(?:conf|data)$/.test(name)) files.set(`rules/${name}`, textOf(readFileSync(`${installedRules}/${name}`)))
     return files
   } catch (error) {
     throw new MessageError(wafMessages.rulesMissing({ cause: (error as Error).message }))
@@ -35,8 +56,8 @@ export async function readUpload(upload: Uint8Array): Promise<RuleFiles> {
   } catch (error) {
     throw badArchive(error)
   }
-  if (plain.includes(0)) return readArchive(plain)
-  return new Map(readInstalled()).set('plugins/upload-before.conf', plain.toString('latin1'))
+  if (withoutByteOrderMark(plain).includes(0)) return readArchive(plain)
+  return new Map(readInstalled()).set(uploadedFile, textOf(plain))
 }
 
 const badArchive = (error: unknown): MessageError =>
@@ -54,7 +75,7 @@ async function readArchive(archive: Buffer): Promise<RuleFiles> {
       for await (const chunk of entry) chunks.push(chunk as Buffer)
       const [, root = '', path] = wantedEntry.exec(entry.header.name) ?? []
       if (path === undefined || entry.header.type !== 'file') continue
-      byRoot.set(root, (byRoot.get(root) ?? new Map()).set(path, Buffer.concat(chunks).toString('latin1')))
+      byRoot.set(root, (byRoot.get(root) ?? new Map()).set(path, textOf(Buffer.concat(chunks))))
     }
   } catch (error) {
     throw badArchive(error)

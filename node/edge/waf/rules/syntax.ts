@@ -16,6 +16,31 @@ export interface Variable {
   readonly selector: string
 }
 
+/** In a file of the rule set, by the name that its author knows. */
+export interface Place {
+  readonly file: string
+  readonly line: number
+}
+
+/** A `SecRule`, or a `SecAction` without variables and operator. */
+export interface Rule {
+  readonly place: Place
+  readonly condition: readonly [variables: string, operator: string] | undefined
+  readonly actions: readonly Action[]
+}
+
+export const valueOf = ({ actions }: Pick<Rule, 'actions'>, name: string): string | undefined =>
+  actions.findLast((one) => one.name === name)?.value
+
+/** Whether the rule has one of these actions. */
+export const has = (rule: Pick<Rule, 'actions'>, ...names: readonly string[]): boolean =>
+  rule.actions.some(({ name }) => names.includes(name))
+
+export function phaseOf(rule: Pick<Rule, 'actions'>): number {
+  const phase = valueOf(rule, 'phase') ?? '2'
+  return { request: 2, response: 4, logging: 5 }[phase] ?? Number(phase)
+}
+
 export const badSyntax = (text: string): MessageError =>
   new MessageError(wafMessages.badSyntax({ text: text.slice(0, 80) }))
 

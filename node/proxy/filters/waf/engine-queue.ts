@@ -13,6 +13,8 @@ export interface Inspection {
   /** As JSON. */
   readonly policy: string
   readonly timeoutMs: number
+  /** No client waits for the outcome. Such requests have limits of their own, and get an engine after all others. */
+  readonly isBackground: boolean
   /** Called at most once, and never during `add`. Undefined: the request may pass. */
   finish(outcome: Finding | Failure | undefined): void
 }
@@ -27,6 +29,12 @@ interface Entry {
   readonly addedMs: number
   deadlineMs: number
   isRetry: boolean
+}
+
+/** Requests that no engine has, oldest first. */
+interface Backlog {
+  readonly entries: Set<Entry>
+  bytes: number
 }
 
 /** It carries one request at a time, so that a slow one holds up no other of this worker. */
@@ -46,9 +54,8 @@ export class EngineQueue {
   readonly #links = new Map<string, Link>()
   /** All whose outcome is still wanted. */
   readonly #open = new Map<Inspection, Entry>()
-  /** Those of them that no engine has, oldest first. */
-  readonly #waiting = new Set<Entry>()
-  #waitingBytes = 0
+  readonly #paused: Backlog = { entries: new Set(), bytes: 0 }
+  readonly #background: Backlog = { entries: new Set(), bytes: 0 }
   #connectedMs = -Infinity
 
   constructor(onStuck: (path: string) => void) {
@@ -64,14 +71,15 @@ export class EngineQueue {
     this.#state = state ?? { engines: [], phase: 'failed' }
     this.#connectedMs = -Infinity
     this.#dispatch()
-    if (this.#state.phase === 'failed') for (const entry of this.#waiting) this.#finish(entry, 'unavailable')
+    if (this.#state.phase !== 'failed') return
+    for (const entry of [...this.#paused.entries, ...this.#background.entries]) this.#finish(entry, 'unavailable')
   }
 
   /** @returns why it was not accepted */
   add(inspection: Inspection, { maxQueuedRequests, maxQueuedBytes }: QueueLimits): Failure | undefined {
     if (this.#state.phase === 'failed') return 'unavailable'
-    const { size } = this.#waiting
-    if (size >= maxQueuedRequests || (size > 0 && this.#waitingBytes + inspection.frame.length > maxQueuedBytes))
+    const { entries, bytes } = this.#backlogOf(inspection)
+    if (entries.size >= maxQueuedRequests || (entries.size > 0 && bytes + inspection.frame.length > maxQueuedBytes))
       return 'queue-full'
     const addedMs = performance.now()
     const entry = { inspection, addedMs, deadlineMs: addedMs + inspection.timeoutMs, isRetry: false }
@@ -93,8 +101,10 @@ export class EngineQueue {
     for (const entry of this.#open.values()) {
       if (this.#state.phase === 'starting' && nowMs - entry.addedMs < startWaitMs)
         entry.deadlineMs = nowMs + entry.inspection.timeoutMs
-      else if (nowMs >= entry.deadlineMs)
-        this.#finish(entry, this.#state.engines.length === 0 && this.#waiting.has(entry) ? 'unavailable' : 'timeout')
+      else if (nowMs >= entry.deadlineMs) {
+        const isWaiting = this.#backlogOf(entry.inspection).entries.has(entry)
+        this.#finish(entry, this.#state.engines.length === 0 && isWaiting ? 'unavailable' : 'timeout')
+      }
     }
     for (const link of this.#links.values()) {
       if (link.entry === undefined || nowMs - link.sentMs < link.entry.inspection.timeoutMs + stuckAfterMs) continue
@@ -104,14 +114,20 @@ export class EngineQueue {
     this.#dispatch()
   }
 
+  #backlogOf(inspection: Inspection): Backlog {
+    return inspection.isBackground ? this.#background : this.#paused
+  }
+
   #enqueue(entry: Entry): void {
-    this.#waiting.add(entry)
-    this.#waitingBytes += entry.inspection.frame.length
+    const backlog = this.#backlogOf(entry.inspection)
+    backlog.entries.add(entry)
+    backlog.bytes += entry.inspection.frame.length
     this.#dispatch()
   }
 
   #dequeue(entry: Entry): void {
-    if (this.#waiting.delete(entry)) this.#waitingBytes -= entry.inspection.frame.length
+    const backlog = this.#backlogOf(entry.inspection)
+    if (backlog.entries.delete(entry)) backlog.bytes -= entry.inspection.frame.length
   }
 
   #finish({ inspection }: Entry, outcome: Finding | Failure | undefined): void {
@@ -137,7 +153,12 @@ export class EngineQueue {
       }
     }
     if (idle === undefined) return
-    for (const entry of this.#waiting) {
+    this.#sendTo(idle, this.#paused)
+    this.#sendTo(idle, this.#background)
+  }
+
+  #sendTo(idle: Link[], backlog: Backlog): void {
+    for (const entry of backlog.entries) {
       // At random, because other workers use the same engines.
       const [link] = idle.splice(Math.floor(Math.random() * idle.length), 1)
       if (link === undefined) return

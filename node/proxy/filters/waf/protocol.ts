@@ -77,14 +77,16 @@ export interface WafChannel {
 const Slot = { length: 0, policy: 4, flags: 8, client: 12, head: 16, target: 20, host: 28, end: 36 } as const
 const Bit = { partial: 1, grpc: 2, http2: 4, http10: 8, noPath: 16, http3: 32 } as const
 
-/** A frame without a policy, which means: the same as that of the previous frame on the connection. */
-export function encodeRequest(head: Head, client: Uint8Array, body: Uint8Array, isPartial: boolean): Buffer {
+/**
+ * A frame without a body, and without a policy, which means: the same as that of the previous frame on the connection.
+ * @param isGrpc the request is a gRPC call, whose body is not inspected
+ */
+export function encodeHead(head: Head, client: Uint8Array, isGrpc: boolean): Buffer {
   const { start, end } = head
   const headAt = Slot.end + client.length
-  const frame = Buffer.allocUnsafe(headAt + end - start + body.length)
+  const frame = Buffer.allocUnsafe(headAt + end - start)
   const version = head.major === 3 ? Bit.http3 : head.major === 2 ? Bit.http2 : head.minor === 0 ? Bit.http10 : 0
-  const flags =
-    version | (isPartial ? Bit.partial : 0) | (head.grpc ? Bit.grpc : 0) | (head.targetEmpty ? Bit.noPath : 0)
+  const flags = version | (isGrpc ? Bit.grpc : 0) | (head.targetEmpty ? Bit.noPath : 0)
   frame.writeUInt32LE(frame.length, Slot.length)
   frame.writeUInt32LE(0, Slot.policy)
   frame.writeUInt32LE(flags, Slot.flags)
@@ -96,8 +98,15 @@ export function encodeRequest(head: Head, client: Uint8Array, body: Uint8Array, 
   frame.writeUInt32LE(head.hostEnd - head.hostStart, Slot.host + 4)
   frame.set(client, Slot.end)
   head.buffer.copy(frame, headAt, start, end)
-  frame.set(body, headAt + end - start)
   return frame
+}
+
+/** @param frame from `encodeHead`. @param isPartial more of the body follows */
+export function withBody(frame: Buffer, body: Uint8Array, isPartial: boolean): Buffer {
+  const whole = Buffer.concat([frame, body])
+  whole.writeUInt32LE(whole.length, Slot.length)
+  if (isPartial) whole.writeUInt32LE(whole.readUInt32LE(Slot.flags) | Bit.partial, Slot.flags)
+  return whole
 }
 
 /** @param policy as JSON */

@@ -1,6 +1,8 @@
 /** What the WAF filters of one worker share: a queue per rule set, and the results that the service has not been told yet. */
+import { wafEngineDefaults } from '../../../config/values/waf.ts'
 import type { WorkerChannel } from '../../runtime/channels.ts'
 import type { Runtime } from '../../runtime/runtime.ts'
+import { BodyBudget } from './body-budget.ts'
 import { EngineQueue, type Inspection } from './engine-queue.ts'
 import type { Failure, Result, WafChannel, WorkerEvent } from './protocol.ts'
 
@@ -11,6 +13,8 @@ const maxEventsPerTick = 50
 const byRuntime = new WeakMap<Runtime, WorkerState>()
 
 export class WorkerState {
+  /** One for each mode, so that requests in `detect` mode cannot displace others. */
+  readonly bodies: Readonly<Record<'block' | 'detect', BodyBudget>>
   readonly #channel: WorkerChannel<WafChannel>
   readonly #queues = new Map<string, EngineQueue>()
   #counts = new Map<string, Partial<Record<Result, number>>>()
@@ -26,6 +30,8 @@ export class WorkerState {
 
   private constructor(channel: WorkerChannel<WafChannel>) {
     this.#channel = channel
+    const maxBytes = (): number => (channel.state ?? wafEngineDefaults).maxQueuedBytes
+    this.bodies = { block: new BodyBudget(maxBytes), detect: new BodyBudget(maxBytes) }
     channel.onState = () => {
       for (const [name, queue] of this.#queues) queue.update(channel.state?.ruleSets.get(name))
     }
