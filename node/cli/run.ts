@@ -10,6 +10,7 @@ import type { HostPort } from '../../consensus/transport/address.ts'
 import { kubernetesMessages } from '../../messages/en/kubernetes.ts'
 import { readDocument, withLines, YamlText } from '../api/core/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
+import { passwordProblems } from '../config/rules/typed-passwords.ts'
 import { pathProblems } from '../config/rules/route-paths.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
@@ -95,6 +96,7 @@ export async function readConfiguration(
   if (result.document.acme !== undefined)
     return { error: describe(file, withLines(text, [{ field: '/acme', message: acmeMessages.needsCluster().text }])) }
   const problems = [...pathProblems(result.document), ...controllerProblems(result.document)]
+  problems.push(...passwordProblems(result.document))
   if (files !== undefined) problems.push(...unknownFiles(result.document, files))
   return problems.length === 0 ? { document: result.document } : { error: describe(file, withLines(text, problems)) }
 }

@@ -20,6 +20,10 @@ export const authMessages = defineMessages('auth', {
   algorithmMismatch: '{{algorithm}} does not fit the keys: HS algorithms need `secret`, and all others public keys',
   unknownHash:
     'expected a hash of bcrypt (cost up to 14), apr1, MD5-crypt, SHA-crypt (fewer than a million rounds) or yescrypt (cost up to 7); `htpasswd -nB USER` creates one',
+  hashAsPassword: 'is a password hash, which would become the password itself; put it in `passwordHash`',
+  unexpandedVariable: 'has a variable that Haechi does not expand; replace it with its value',
+  administratorReference: 'only administrators can change or use {{name}}, because {{field}} depends on it',
+  clientFilterForbidden: 'Filtering by client address needs the operator role.',
   basicClaims: 'Basic authentication has only the claims `sub` and `groups`',
   noClaims: 'a provider of type {{type}} has no claims',
   wildcardCredentials: '"*" cannot be combined with `credentials`',

@@ -333,7 +333,7 @@ test('a key set has only signature keys that are public and strong', (t) => {
     { kty: 'oct', k: 'AAAA' },
     { ...jwk, use: 'enc' },
     { ...jwk, alg: 'HS256' },
-    { ...jwk, key_ops: [] },
+    { ...jwk, key_ops: ['encrypt'] },
   ]
   t.deepEqual(
     readKeySet(JSON.stringify({ keys: [...unusable, jwk] })).map(({ id }) => id),

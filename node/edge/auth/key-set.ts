@@ -96,8 +96,11 @@ export class KeySet {
     const { log, nowMs } = this.#options
     const { name } = this.provider
     if (text !== this.#text || text === '') {
-      this.#use(text, readKeySet(text))
-      if (this.keys.length === 0) log('error', `JWT provider ${name}: the key set has no usable signature key`)
+      const causes: string[] = []
+      this.#use(text, readKeySet(text, causes))
+      const cause = causes.join('; ') || 'the key set is empty'
+      if (this.keys.length === 0)
+        log('error', `JWT provider ${name}: the key set has no usable signature key`, { cause })
     }
     if (this.#fault !== '') log('info', `JWT provider ${name}: the keys can be fetched again`)
     this.#fault = ''

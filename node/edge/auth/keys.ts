@@ -31,22 +31,38 @@ export function readPublicKey(input: string | JsonWebKeyInput, id: string | unde
   }
 }
 
-/** The usable signature keys of a key set; others are skipped (RFC 7517 §5). @throws if the text is no key set */
-export function readKeySet(text: string): VerificationKey[] {
+/**
+ * The usable signature keys of a key set; others are skipped (RFC 7517 §5).
+ * @param causes receives why each key was skipped
+ * @throws if the text is no key set
+ */
+export function readKeySet(text: string, causes: string[] = []): VerificationKey[] {
   let keys: unknown
   try {
-    keys = (JSON.parse(text) as { readonly keys?: unknown }).keys
+    keys = (JSON.parse(text.replace(/^\ufeff/, '')) as { readonly keys?: unknown }).keys
   } catch {
     // The message of the parser would quote the response.
   }
   if (!Array.isArray(keys)) throw new Error('the response is not a JSON Web Key Set')
   if (keys.length > maxKeys) throw new Error(`the key set has more than ${maxKeys} keys`)
-  return keys.flatMap((jwk: Record<string, unknown> | null) => {
-    const { kid, alg, use = 'sig', key_ops: operations = ['verify'] } = jwk ?? {}
-    if (jwk === null || use !== 'sig' || !Array.isArray(operations) || !operations.includes('verify')) return []
-    const key = readPublicKey({ key: jwk, format: 'jwk' }, typeof kid === 'string' ? kid : undefined)
-    const only = alg === 'Ed25519' ? 'EdDSA' : alg
-    const algorithms = key?.algorithms.filter((algorithm) => only === undefined || algorithm === only) ?? []
-    return key === undefined || algorithms.length === 0 ? [] : [{ ...key, algorithms }]
+  return keys.flatMap((jwk: Record<string, unknown> | null, at) => {
+    const key = readJwk(jwk ?? {})
+    if (typeof key !== 'string') return [key]
+    causes.push(`keys/${at}: ${key}`)
+    return []
   })
+}
+
+/** The key, or why it cannot verify tokens. Some serializers write null or an empty list for an absent member. */
+function readJwk(jwk: Record<string, unknown>): VerificationKey | string {
+  const { kid, alg, use } = jwk
+  const operations = jwk['key_ops'] ?? []
+  if ((use ?? 'sig') !== 'sig') return '"use" is not "sig"'
+  if (!Array.isArray(operations) || (operations.length > 0 && !operations.includes('verify')))
+    return '"key_ops" does not list "verify"'
+  const key = readPublicKey({ key: jwk, format: 'jwk' }, typeof kid === 'string' ? kid : undefined)
+  if (key === undefined) return 'it is damaged, or is not RSA (2048 to 8192 bits), P-256, P-384, P-521 or Ed25519'
+  const only = alg === 'Ed25519' ? 'EdDSA' : alg
+  const algorithms = key.algorithms.filter((algorithm) => algorithm === (only ?? algorithm))
+  return algorithms.length === 0 ? `"alg" is not one of ${key.algorithms.join(', ')}` : { ...key, algorithms }
 }

@@ -5,6 +5,7 @@ import { authMessages } from '../../../../messages/en/filters/auth.ts'
 import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { changedReference } from './administrator-references.ts'
 
 interface Section {
   of(document: ConfigurationDocument): unknown
@@ -44,14 +45,20 @@ const sections: readonly Section[] = [
 ]
 
 /**
- * The first section that `role` may not change and that differs. Secrets are compared as they were sent, sealed: comparing
+ * The first section that `role` may not change and that differs, or that refers to something that differs.
+ * Secrets are compared as they were sent, sealed: comparing
  * them in clear would confirm a guess.
  */
 export function forbiddenSection(
   role: string,
   before: ConfigurationDocument,
   after: ConfigurationDocument,
-): Section | undefined {
+): Omit<Section, 'of'> | undefined {
   if (role === 'administrator') return undefined
-  return sections.find(({ of }) => JSON.stringify(of(before)) !== JSON.stringify(of(after)))
+  const section = sections.find(({ of }) => JSON.stringify(of(before)) !== JSON.stringify(of(after)))
+  if (section !== undefined) return section
+  const reference = changedReference(before, after)
+  if (reference === undefined) return undefined
+  const cause = authMessages.administratorReference(reference)
+  return { forbidden: apiMessages.unchanged({ cause }), skipped: cause }
 }

@@ -512,3 +512,58 @@ test('bug: an operator replaced the authority of the identity provider, and coul
     t.is((await call(api, 'PUT', `/certificates/${name}`, { token, body: authority('') })).status, 200)
   }
 })
+
+test('bug: an operator could use, replace or roll back what administrator-only settings refer to', async (t) => {
+  const world = t.context
+  const { api, node } = world
+  await ready(world)
+  const authority = { kind: 'authority', certificates: root.pem }
+  await put(world, 'client', pairOf(web))
+  await put(world, 'idp', authority)
+  const member = { name: 'a', address: '127.0.0.1', port: 9 }
+  const sso = { name: 'sso', members: [member] }
+  const base = {
+    haechi: 1,
+    pools: [sso],
+    discovery: { kubernetes: [{ name: 'k', url: 'https://127.0.0.1:1', certificate: 'client' }] },
+    authProviders: {
+      jwt: [{ name: 'api', jwksUrl: 'https://127.0.0.1:1/keys', authority: 'idp' }],
+      forward: [{ name: 'gate', pool: 'sso' }],
+    },
+  }
+  t.is((await putConfig(world, base, '"1"', 'administrator')).status, 200)
+  const own = { name: 'own', members: [member], tls: { verify: false, certificate: 'client' } }
+  const token = await world.token('operator')
+  for (const response of [
+    await putConfig(world, { ...base, pools: [sso, own] }, '"2"'),
+    await putConfig(world, { ...base, pools: [{ ...sso, members: [{ ...member, port: 10 }] }] }, '"2"'),
+    await putConfig(world, { ...base, console: { certificate: 'client' } }, '"2"'),
+    await put(world, 'client', pairOf(web)),
+    await put(world, 'idp', authority),
+    await call(api, 'POST', '/certificates/idp/rollback?dryRun=true', { token }),
+    await call(api, 'POST', '/try/member', { token, body: { pool: own } }),
+    await call(api, 'POST', '/config/rollback', { token, body: { toRevision: 1 }, headers: { 'if-match': '"2"' } }),
+  ])
+    problemOf(t, response, 403, 'forbidden')
+  t.is(node.state().revision, 2)
+  t.is(
+    (await putConfig(world, { ...base, pools: [{ ...sso, members: [{ ...member, weight: 7 }] }] }, '"2"')).status,
+    200,
+  )
+})
+
+test('bug: a hash or an unexpanded variable in `password` became the password', async (t) => {
+  await ready(t.context)
+  const passwords = ['$apr1$abcdefgh$5VEbMkemELfbhC5ck.U.z1', `$\{PASSWORD}`, '{SHA}abc=', '$1 for a {coffee}']
+  const users = passwords.map((password, at) => ({ name: `u${at}`, password }))
+  const response = await putConfig(
+    t.context,
+    { authProviders: { basic: [{ name: 's', users }] } },
+    '"1"',
+    'administrator',
+  )
+  t.deepEqual(
+    problemOf(t, response, 422, 'invalid-document').problems?.map(({ field }) => field),
+    [0, 1, 2].map((at) => `/authProviders/basic/0/users/${at}/password`),
+  )
+})

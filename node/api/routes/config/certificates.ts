@@ -7,6 +7,7 @@ import { type Static, Type } from 'typebox'
 import { auditMessages, lines } from '../../../../messages/en/audit.ts'
 import { acmeMessages } from '../../../../messages/en/acme.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { authMessages } from '../../../../messages/en/filters/auth.ts'
 import { kubernetesMessages } from '../../../../messages/en/kubernetes.ts'
 import { type Message, messageAt, coded } from '../../../../messages/message.ts'
 import { codedList, fieldProblem, messagesAt, problemText } from '../../contract/coded.ts'
@@ -25,6 +26,7 @@ import type { ConfigurationDocument, Problem } from '../../../config/schema/docu
 import { certificateLevel, isSameCertificate, misfitOf, replacedLevel } from '../../../state/certificates.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { CertificateContent, StoredCertificate } from '../../../state/types.ts'
+import { administratorCertificates } from './administrator-references.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
@@ -519,6 +521,12 @@ function mayReplace(request: FastifyRequest, reply: FastifyReply, name: string, 
     .get(name)
     ?.find((one) => administratorsOwn.test(one))
   const { role, token } = identityOfRequest(request)
+  const dependent = administratorCertificates(context.state().document).get(name)
+  if (field === undefined && dependent !== undefined && role !== 'administrator') {
+    const cause = authMessages.administratorReference({ name, field: dependent })
+    problem(reply, 'forbidden', apiMessages.unchanged({ cause }))
+    return false
+  }
   if (field === undefined || (role === 'administrator' && token === undefined)) return true
   problem(reply, 'forbidden', apiMessages.authorityForbidden({ field, name }))
   return false

@@ -14,6 +14,7 @@ import { planOf } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
 import { prependProblems } from '../../../config/rules/bgp.ts'
 import { pathProblems } from '../../../config/rules/route-paths.ts'
+import { passwordProblems } from '../../../config/rules/typed-passwords.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Revision } from '../../../state/types.ts'
@@ -292,6 +293,8 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       const before = state().document
       const next = keepManaged(target.document, before)
       if (!next.ok) return invalid(reply, next.problems)
+      const section = forbiddenSection(identityOfRequest(request).role, before, next.document)
+      if (section !== undefined) return problem(reply, 'forbidden', apiMessages.unchanged({ cause: section.skipped }))
       const changes = diffDocuments(before, next.document)
       if (changes.length > 0) {
         const unfit = unfitHere(next.document, context)
@@ -342,10 +345,15 @@ export function unfitHere(
   ]
 }
 
-/** Why a newly written document is refused. A stored one (rollback, restore) needs `unfitHere` only. */
+/** Why a newly written document, with its secrets not yet sealed, is refused. A stored one (rollback, restore) needs `unfitHere` only. */
 export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
   const current = context.state().document
-  return [...unfitHere(document, context), ...prependProblems(document, current), ...pathProblems(document, current)]
+  return [
+    ...unfitHere(document, context),
+    ...prependProblems(document, current),
+    ...pathProblems(document, current),
+    ...passwordProblems(document),
+  ]
 }
 
 /** Not a rule of the document: versions of Node may read URLs differently, and what one node takes all have to. */
@@ -364,7 +372,6 @@ export async function applyDocument(
   document: ConfigurationDocument,
 ): Promise<FastifyReply> {
   const { context } = options
-  // Rolling back stays open to operators: an administrator has wanted what was there once.
   const section = forbiddenSection(identityOfRequest(request).role, context.state().document, document)
   if (section !== undefined) return problem(reply, 'forbidden', section.forbidden)
   const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
@@ -375,7 +382,7 @@ export async function applyDocument(
   document = withSealedPasswords(whole.document, known, context.directory)
   const changes = diffDocuments(context.state().document, document)
   if (changes.length === 0) return dryRun ? planned(reply, context, document) : unchanged(reply, expected)
-  const unfit = submissionProblems(document, context)
+  const unfit = submissionProblems(whole.document, context)
   // The fields of a PATCH are those of the merged document, not of its body.
   if (unfit.length > 0) return invalid(reply, request.method === 'PUT' ? withLines(request.body, unfit) : unfit)
   if (dryRun) return planned(reply, context, document)

@@ -143,7 +143,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       // `it would change nothing` must not tell who is no administrator that a guessed password is right.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
       const document = withSealedPasswords(read.document, known, context.directory)
-      const unfit = submissionProblems(document, context)
+      const unfit = submissionProblems(read.document, context)
       if (unfit.length > 0) return invalid(reply, unfit)
       const scheduleId = randomBytes(4).toString('hex')
       const made = await submitAsCaller(reply, context, {

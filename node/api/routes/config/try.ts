@@ -9,12 +9,14 @@ import { networkInterfaces } from 'node:os'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { authMessages } from '../../../../messages/en/filters/auth.ts'
 import { gslbMessages } from '../../../../messages/en/gslb/gslb.ts'
 import { coded, messageAt } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { parseHostPort } from '../../../../consensus/transport/address.ts'
 import { kindOf, readAddress } from '../../../config/values/address.ts'
 import { validateInput } from '../../../config/typed.ts'
+import { administratorCertificates } from './administrator-references.ts'
 import { claimant } from './address-probe.ts'
 import { clientAddress, identityOfRequest } from '../../auth/guard.ts'
 import { Pace } from '../../auth/rate-limit.ts'
@@ -99,6 +101,10 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
           problems: [fieldProblem('/pool/members', apiMessages.mustHaveOneMember())],
         })
       }
+      const name = pool.tls?.certificate ?? ''
+      const field = administratorCertificates(context.state().document).get(name)
+      if (field !== undefined && identityOfRequest(request).role !== 'administrator')
+        return problem(reply, 'forbidden', authMessages.administratorReference({ name, field }))
       const { healthCheck } = pool
       const what = `${healthCheck.type} ${healthCheck.address ?? member.address} port ${member.checkPort ?? healthCheck.port ?? member.port}`
       const result = await inTurn(request, reply, what, () => context.tryMember(pool, member, limitMs))

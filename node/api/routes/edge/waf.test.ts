@@ -31,5 +31,6 @@ test('an exclusion goes to the route that has WAF settings, else to the listener
     problemOf(t, await add(body), 400, 'invalid-request')
   problemOf(t, await add({ exclusion: {} }), 422, 'invalid-document')
   t.deepEqual((await call(api, 'GET', '/waf/events?rule=1', { token: viewer })).body, { events: [], missing: [] })
+  problemOf(t, await call(api, 'GET', '/waf/events?client=192.0.2.1', { token: viewer }), 403, 'forbidden')
   t.is((await call(api, 'GET', '/waf', { token: viewer })).status, 200)
 })

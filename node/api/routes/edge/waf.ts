@@ -1,9 +1,11 @@
 /** The web application firewall: the state of its engines, its events, and adding an exclusion. */
 import { isDeepStrictEqual } from 'node:util'
 import type { FastifyInstance } from 'fastify'
+import { authMessages } from '../../../../messages/en/filters/auth.ts'
 import { wafMessages } from '../../../../messages/en/filters/waf.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
 import { WafEventFilter } from '../../../edge/waf/views.ts'
+import { identityOfRequest } from '../../auth/guard.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { problem } from '../../contract/problems.ts'
 import { ApplyResult, ChangeQuery } from '../../contract/schemas/config.ts'
@@ -46,9 +48,13 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
         response: { 200: WafEventsView },
       },
     },
-    async (request): Promise<WafEventsView> => {
+    async (request, reply) => {
+      // As in the top lists, client addresses are for operators.
+      const isViewer = identityOfRequest(request).role === 'viewer'
+      if (isViewer && request.query.client !== undefined)
+        return problem(reply, 'forbidden', authMessages.clientFilterForbidden())
       const { items, missing } = await context.edge.waf.events({ ...request.query })
-      return { events: items, missing }
+      return { events: isViewer ? items.map((event) => ({ ...event, client: '***' })) : items, missing }
     },
   )
 

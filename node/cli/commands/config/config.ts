@@ -16,6 +16,7 @@ import { withoutManaged } from '../../../config/change/managed.ts'
 import { planOf, planWords } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
 import { prependProblems } from '../../../config/rules/bgp.ts'
+import { passwordProblems } from '../../../config/rules/typed-passwords.ts'
 import { pathProblems } from '../../../config/rules/route-paths.ts'
 import { updateYaml } from '../../../config/change/yaml-update.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
@@ -104,7 +105,11 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
     .action(async (file: string, _options: unknown, command: Command) => {
       const result = await readFiles(file, terminal)
       const problems = result.ok
-        ? result.locate([...prependProblems(result.document), ...pathProblems(result.document)])
+        ? result.locate([
+            ...prependProblems(result.document),
+            ...pathProblems(result.document),
+            ...passwordProblems(result.document),
+          ])
         : result.problems
       const valid = problems.length === 0
       context.print(command, { valid, problems }, () => (valid ? `${file}: valid\n` : ''))

@@ -21,6 +21,10 @@ export const auth: Translation<typeof authMessages> = {
     '{{algorithm}} 알고리즘이 키와 맞지 않습니다. HS 알고리즘에는 `secret`이, 그 외에는 공개 키가 필요합니다.',
   unknownHash:
     'bcrypt(비용 14 이하), apr1, MD5-crypt, SHA-crypt(100만 라운드 미만), yescrypt(비용 7 이하) 해시가 필요합니다. `htpasswd -nB USER`로 만들 수 있습니다.',
+  hashAsPassword: '비밀번호 해시가 그대로 비밀번호가 됩니다. `passwordHash`에 입력하십시오.',
+  unexpandedVariable: 'Haechi는 변수를 치환하지 않습니다. 실제 값을 입력하십시오.',
+  administratorReference: '{{field}}에서 사용하므로 {{name}}은(는) 관리자만 변경하거나 사용할 수 있습니다.',
+  clientFilterForbidden: '클라이언트 주소로 필터링하려면 운영자 역할이 필요합니다.',
   basicClaims: 'Basic 인증에는 `sub`와 `groups` 클레임만 있습니다.',
   noClaims: '{{type}} 유형의 공급자에는 클레임이 없습니다.',
   wildcardCredentials: '"*"는 `credentials`와 함께 사용할 수 없습니다.',
