@@ -53,6 +53,7 @@ export const haproxyMessages = defineMessages('haproxy', {
   // Conditions.
   cannotCombine: 'routes cannot express this combination of conditions',
   healthAssumed: 'routes cannot depend on the health of members; they are assumed to be up',
+  listChanges: 'rules change the list {{path}} while HAProxy runs',
   hostInsteadOfSni: 'the Host header is compared, not the SNI name',
   hostPortIgnored: 'the port in the Host header is not compared',
   queryIgnored: 'only the path is compared, not the query',

@@ -18,7 +18,13 @@ export const importsMessages = defineMessages('imports', {
   headerValueInvalid: 'a header value must be at most 1024 printable ASCII characters',
 
   // Notes that apply to several formats.
-  unsupported: 'Haechi has no equivalent of `{{what}}`',
+  unsupported: 'the import does not translate `{{what}}`',
+  setByHand: 'the import does not translate `{{what}}`; set `{{field}}` instead',
+  valueRefused: 'the value for `{{field}}` is not accepted: {{cause}}',
+  headerMayBeMark:
+    'the {{name}} header cannot be edited in the same way, and a later rule or the member may refuse requests by it',
+  mainServiceEmpty: 'the main service has no members (line {{line}}); add them to the result before you apply it',
+  mainServiceRefused: 'the main service is unusable: no request reaches a member until you edit the result',
   ruleBlocked: 'THE RULE IS MISSING, so its traffic is refused: {{why}}',
   tlsVersions: 'Haechi supports TLS 1.2 and 1.3',
   duplicateMember: 'the pool already has a member with this address and port',

@@ -17,6 +17,9 @@ export const nginxMessages = defineMessages('nginx', {
   notNeeded: 'not needed in Haechi',
   unsupportedOption: 'the option {{option}} is not supported',
   noFilesOrGateways: 'static files and gateways such as FastCGI are not supported',
+  staplingAutomatic:
+    'Haechi fetches OCSP responses from the responder of the certificate and staples them automatically',
+  metricsReplace: 'the console and /api/v1/metrics replace the status page',
   nodeResolvers: 'the resolvers of the node are used; set `dns.resolvers` for others',
   tracing: 'nginx exports OTLP/gRPC; set `tracing` to an OTLP/HTTP endpoint, and `trace` on the listener',
   insideSkippedBlock: 'the enclosing block is not translated',
@@ -27,6 +30,9 @@ export const nginxMessages = defineMessages('nginx', {
   // Access rules and conditions.
   includeMayControlAccess: 'the included file may contain access rules',
   mayControlAccess: '{{name}} is not translated and may control access',
+  authenticationUnused:
+    'no request reaches this authentication, because the response is sent before it or an inner block replaces it',
+  ruleEngineOff: 'routes with `SecRuleEngine Off` get no `waf`',
   notAnAddress: '{{source}} is not an IP address or network',
   otherClientAddress: 'nginx and Haechi take the client address from different sources',
   noRealIpHeader: 'the client address is not taken from a header; `forwardedHeaders: append` passes X-Forwarded-For on',
@@ -42,6 +48,8 @@ export const nginxMessages = defineMessages('nginx', {
   locationNeverMatches: 'no request matches this location',
   listenerSetting: 'this setting applies to the whole listener; move it to the server block',
   listenerAccessLog: 'the access log is set for the whole listener',
+  noAccelRedirect:
+    'X-Accel-Redirect is not supported: the header is removed, and the client gets the response of the member instead of this internal location',
   noInternalRedirects: 'internal redirects are not supported',
   filesFallBack: 'static files are not served, so all requests go to {{location}}',
   noFiles: 'static files are not served',
@@ -56,6 +64,7 @@ export const nginxMessages = defineMessages('nginx', {
   splitPerRequest: 'traffic is split per request; to split by client address, set `split: source`',
   unsupportedVariableInTarget: 'the target uses a variable that Haechi does not support; the route responds with 502',
   upstreamAsDnsName: 'there is no upstream {{name}}, so it is treated as a DNS name',
+  queryInTarget: 'the target cannot have a query string of its own',
   queryForwarded: 'the query string is forwarded to the member',
   retries: 'requests are retried only after connection failures; for other cases, set `retries` on the routes',
   variableServerName: 'the TLS server name cannot depend on the request',
@@ -70,16 +79,21 @@ export const nginxMessages = defineMessages('nginx', {
   // Limits.
   unknownZone: 'the zone is not defined',
   unsupportedRateKey: 'requests can be limited only by client address or by a header',
-  oneRateLimit: 'a route has only one rate limit; the first is used',
+  oneRateKey: 'a route has one rate limit, and these limits have different keys',
+  ratesCombined: 'a route has one rate limit: it has the lowest rate and the smallest burst of these lines',
+  limitByAddress: 'all requests of a client address count together, and no client is exempt',
+  dryRun: 'in a dry run the limit refuses nothing, so it is left out',
+  connectionLimit:
+    'the lowest limit of its servers applies to the whole listener; idle connections also count, and excess connections are closed without a response',
   burstNotDelayed: 'requests within the burst are not delayed',
   ratePerLocation: 'each location has its own counter',
   ratePerLocationWith429: 'each location has its own counter; excess requests get 429, not {{status}}',
   unsupportedConnectionKey: 'connections can be limited only per client address, listener or pool',
-  connectionLimit: 'idle connections also count; excess connections are closed without a response',
 
   // Headers.
   tooManyHeaders: 'a route sets at most {{limit}} headers',
-  headerAlwaysSet: 'the header is set on responses of every status, and replaces the value from the member',
+  headerAlwaysSet: 'the header is set on responses of every status',
+  memberHeaderReplaced: 'a {{name}} header from the member is replaced; nginx sends both',
   hostUnchanged: 'members get the Host header as the client sent it, with its port',
   forwardedFor: 'Haechi sets X-Forwarded-For to the client address',
   forwardedProto: 'Haechi sets X-Forwarded-Proto to the protocol of the client connection',
@@ -122,7 +136,6 @@ export const nginxMessages = defineMessages('nginx', {
   badMember: 'a member needs an IP address or a DNS name, and a TCP or UDP port',
   optionOfFirstServer: 'the {{option}} of the first server applies to all members of the pool',
   unsupportedServerOption: 'the server option {{option}} is not supported',
-  unsupportedInUpstream: '{{name}} is not supported in an upstream',
   randomTwo: 'two members are picked at random, and the less busy one is used',
   wholeAddressHashed: 'the whole client address is hashed, not only its first three octets',
   stateShared: 'not needed: all workers and nodes share state',

@@ -209,7 +209,7 @@ test('nginx: `deny` after `return` is never asked; in front of proxy_pass it is'
 })
 
 test('nginx: what a location says of the whole listener gets a note and changes nothing', (t) => {
-  const draft = nginx('location / { keepalive_timeout 7s; limit_conn z 3; proxy_pass http://a; }')
+  const draft = nginx('location / { keepalive_timeout 7s; proxy_pass http://a; }')
   t.is(notesOf(draft).filter((note) => note === '3 skipped').length, 1)
   const [listener] = documentOf(draft).listeners
   t.is(listener!.clientKeepAlive, '60s')

@@ -73,7 +73,7 @@ test('HAProxy in TCP mode keeps ALPN as it is', (t) => {
 test('HAProxy: what is not translated exactly has a note', (t) => {
   t.regex(haproxy({ bind: 'proto h2' }).notes, /accepts HTTP.1.1 as well/)
   t.regex(haproxy({ bind: `${ssl} alpn http/1.1,h2` }).notes, /offers both versions/)
-  t.regex(haproxy({ server: 'proto fcgi' }).notes, /no equivalent of `proto fcgi`/)
+  t.regex(haproxy({ server: 'proto fcgi' }).notes, /does not translate `proto fcgi`/)
   t.regex(haproxy({ server: 'proto h2\n server t 127.0.0.3:80' }).notes, /HTTP version of the server in line 10/)
 })
 

@@ -2,14 +2,14 @@
 import { coded, textOf, type Message } from '../../messages/message.ts'
 import type { Problem } from '../config/schema/document.ts'
 import { withLineFeeds } from '../config/values/text.ts'
-import { validateDocument } from '../config/validate.ts'
 import { toYaml } from '../config/yaml/yaml.ts'
 import { Draft, type CertificateNeed, type Note } from './draft/draft.ts'
 import { noFiles, type Files } from './draft/files.ts'
 import { importHaproxy } from './haproxy/haproxy.ts'
 import { importKeepalived } from './keepalived/keepalived.ts'
 import { importNginx } from './nginx/nginx.ts'
-import { whyNothingIsServed } from './draft/serving.ts'
+import { validateRepairing } from './draft/repair.ts'
+import { whyNothingIsServed, whyUnusable } from './draft/serving.ts'
 
 export { importHaproxy, importNginx }
 
@@ -37,6 +37,8 @@ export interface Conversion {
   /** Why a valid document is of no use. The command and the API treat it as a problem: see `problemsOf`. */
   readonly nothingToServe?: string
   readonly nothingToServeCoded?: Message
+  /** Why the main service does not work until the document is edited. The command writes it and exits with 1. */
+  readonly unusable?: string
   /** The document without what is as by default; empty when it is not valid. */
   readonly yaml: string
   /** As it was made, with all defaults when it is valid. */
@@ -82,18 +84,20 @@ export function tryConvert(
     draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, { draft, node, file: keepalived.name })
     if (!(draft instanceof Draft)) return { cause: draft, input: 'keepalived' }
   }
+  const result = validateRepairing(draft)
   const notes = draft.notes.toSorted((a, b) => Number(b.blocks === true) - Number(a.blocks === true))
   const common = { format, notes, certificates: [...draft.certificates.values()] }
-  const result = validateDocument(draft.document())
   if (!result.ok) return { ...common, problems: result.problems, yaml: '', document: draft.document() }
   const { document } = result
   const isVipsOnly = format === 'keepalived' && document.vips.length > 0 && document.listeners.length === 0
   const nothingToServe = isVipsOnly ? undefined : whyNothingIsServed(document)
+  const unusable = format === 'keepalived' ? undefined : whyUnusable(document, draft)
   const yaml = toYaml(document, { omitDefaults: true })
   return {
     ...common,
     problems: [],
     ...(nothingToServe === undefined ? {} : coded('nothingToServe', nothingToServe)),
+    ...(unusable === undefined ? {} : { unusable: unusable.text }),
     yaml,
     document,
   }

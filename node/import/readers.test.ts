@@ -84,7 +84,7 @@ test('bug: a text of many empty lines held up the whole node for hours', (t) => 
 })
 
 test('bug: half a million notes held up the whole node for seconds', (t) => {
-  const draft = importHaproxy(`global\n${'x\n'.repeat(maxNotes + 5)}`)
+  const draft = importHaproxy(`global\n${'daemon\n'.repeat(maxNotes + 5)}`)
   if (typeof draft === 'string') return t.fail(draft)
   t.is(draft.notes.length, maxNotes + 1)
   t.regex(draft.notes.at(-1)!.why, /the others are left out/)

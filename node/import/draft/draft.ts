@@ -66,6 +66,9 @@ export class Draft {
   cacheObjectBytes = 0
   /** A route has a rule about countries. */
   usesCountries = false
+  /** The line of a site or listener whose main route has lost all its members. */
+  lostService: Source | undefined
+  readonly #origins = new WeakMap<Part, () => readonly Source[]>()
   readonly #providers: Record<string, Part[]> = {}
   readonly #providerNames = new Map<string, string>()
   readonly #names = new Map<string, string>()
@@ -98,6 +101,21 @@ export class Draft {
       ...(file === undefined ? {} : { file }),
       ...more,
     })
+  }
+
+  /** Records the lines that a route, listener or pool was made from. The first one stands for the whole part. */
+  from(lines: () => readonly Source[], part: Part): Part {
+    this.#origins.set(part, lines)
+    return part
+  }
+
+  originOf(part: Part | undefined): readonly Source[] {
+    return (part && this.#origins.get(part)?.()) ?? []
+  }
+
+  /** Records that the route for all paths of a site, or the pool of a listener, has no member left. */
+  loseService(source: Source): void {
+    this.lostService ??= source
   }
 
   /** The name of an object here for its name there; the same for the same `kind` and name, and no other's. */

@@ -3,7 +3,7 @@
  * list of routes. Pure.
  */
 import { addressBytes, contains, readNetwork } from '../../config/values/cidr.ts'
-import type { Part } from './draft.ts'
+import type { Part, Source } from './draft.ts'
 
 /** All that is there must hold; within one list one entry is enough (header fields, cookies, query: each must hold). */
 export interface RouteMatch {
@@ -210,6 +210,13 @@ export interface Entry {
   readonly action: Part
   /** For the name of the route. */
   readonly base: string
+  /** The lines that it was made from. */
+  readonly origin?: () => readonly Source[]
+}
+
+/** Whether a rule takes all requests of its hosts. */
+export function takesWholeSite(match: RouteMatch): boolean {
+  return Object.keys(match).every((key) => key === 'hosts' || key === 'hostRegex')
 }
 
 /**

@@ -3,6 +3,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
 import { poolsOfRoute } from '../../config/rules/route.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { Draft } from './draft.ts'
 
 /** Why no client would get anything from the listeners; undefined when one leads to a member or a response. */
 export function whyNothingIsServed({ listeners, pools }: ConfigurationDocument): Message | undefined {
@@ -18,4 +19,33 @@ export function whyNothingIsServed({ listeners, pools }: ConfigurationDocument):
         (route.respond ?? route.redirect) !== undefined || poolsOfRoute(route).some((name) => serving.has(name)),
     )
   return listeners.some(serves) ? undefined : importsMessages.noTarget()
+}
+
+/**
+ * Why the main service of a proxy's file does not work, although the document serves something, such as a redirect to
+ * HTTPS. undefined: nothing is known against it.
+ */
+export function whyUnusable(document: ConfigurationDocument, { lostService, notes }: Draft): Message | undefined {
+  if (lostService !== undefined) {
+    const { file, line } = lostService
+    return importsMessages.mainServiceEmpty({ line: file === undefined ? line : `${file}:${line}` })
+  }
+  const { listeners, pools, accessLists = [] } = document
+  const working = new Set(
+    pools.filter(({ members }) => members.some(({ state }) => state !== 'disabled')).map(({ name }) => name),
+  )
+  const everybody = new Set(
+    accessLists
+      .filter(({ prefixes }) => prefixes.includes('0.0.0.0/0') && prefixes.includes('::/0'))
+      .map(({ name }) => name),
+  )
+  const works = ({ deny = [], pool, routes }: Listener): boolean =>
+    !deny.some((name) => everybody.has(name)) &&
+    (working.has(pool ?? '') ||
+      routes.some(
+        (route) => (route.respond?.status ?? 500) < 300 || poolsOfRoute(route).some((name) => working.has(name)),
+      ))
+  const hasLoss = notes.some(({ blocks, whyCoded }) => blocks ?? whyCoded?.code === 'nginx.locationWithoutAction')
+  const onlyRedirects = listeners.every(({ routes }) => routes.at(-1)?.redirect !== undefined)
+  return hasLoss && !onlyRedirects && !listeners.some(works) ? importsMessages.mainServiceRefused() : undefined
 }

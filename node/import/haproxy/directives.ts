@@ -25,7 +25,8 @@ import { readErrorFile } from './replies.ts'
 /** They concern logs, tuning or administration. */
 const harmless = wordSet(`id guid description enabled bind-process backlog grace capture declare fullconn
   load-server-state-from-file server-state-file-name dynamic-cookie-key max-keep-alive-queue redispatch redisp
-  clitcpka-cnt clitcpka-idle clitcpka-intvl srvtcpka-cnt srvtcpka-idle srvtcpka-intvl external-check`)
+  clitcpka-cnt clitcpka-idle clitcpka-intvl srvtcpka-cnt srvtcpka-idle srvtcpka-intvl external-check
+  log-steps hash-preserve-affinity max-session-srv-conns .diag .notice .warning`)
 const harmlessOptions = wordSet(`dontlognull dontlog-normal logasap log-separate-errors log-health-checks contstats
   splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect clitcpka srvtcpka tcpka abortonclose
   socket-stats http-buffer-request http-use-htx http-ignore-probes nolinger idle-close-on-response independent-streams
@@ -34,9 +35,8 @@ const harmlessOptions = wordSet(`dontlognull dontlog-normal logasap log-separate
 const connectionOptions = wordSet('http-server-close httpclose forceclose prefer-last-server http-tunnel')
 
 /** They have an effect that is lost, but cannot keep anybody out. */
-const lost =
-  wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor monitor-net force-persist
-  ignore-persist persist retry-on source rate-limit http-send-name-header rsprep rspirep rspadd rspdel rspidel reqadd`)
+const lost = wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor force-persist
+  ignore-persist persist retry-on source rsprep rspirep rspadd rspdel rspidel`)
 const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-request accept-invalid-http-response
   accept-unsafe-violations-in-http-request accept-unsafe-violations-in-http-response h1-case-adjust-bogus-client
   h1-case-adjust-bogus-server http-use-proxy-header`)
@@ -106,6 +106,10 @@ function takeRule(proxy: Proxy, line: Line, { draft }: Context): boolean {
       return add('redirect', line.words)
     case 'use-server':
       return add('server', line.words)
+    case 'http-send-name-header':
+      // Members trust the header, so the client's own must not reach them.
+      noteUnsupported(draft, line, keyword)
+      return !isHttp || add('server', ['del-header', first])
     case 'use_backend':
       return add('backend', line.words.slice(1))
     case 'block':

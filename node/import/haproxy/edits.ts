@@ -4,7 +4,8 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
 import { dropsAltSvc } from '../draft/alt-svc.ts'
 import { given, groupsOf, headerFault, patternFault, type Part } from '../draft/draft.ts'
-import type { Line } from './lines.ts'
+import { isHarmlessHeader } from '../draft/lost-headers.ts'
+import { conditional, type Line } from './lines.ts'
 import {
   noteUnsupported,
   unsupported,
@@ -31,6 +32,19 @@ const variables: ReadonlyMap<string, string> = new Map(
   }),
 )
 const uniqueId = /^%(ID|\[unique-id\]|\[uuid(\(4?\))?\])$/
+
+/** Expressions that describe the request, the connection or the user, and hold no verdict. */
+const descriptive = new RegExp(
+  String.raw`^(?:ssl_\w+|date\w*|path\w*|url|query|method|base|capture\.req\.(?:uri|method)|req\.ver|unique-id|uuid` +
+    String.raw`|src\b|dst\b|hostname|[fb]e_name|fc_http_major|http_auth_user)(?:\([^)]*\))?` +
+    String.raw`(?:,(?:hex|base64|sha[12]|lower|upper|url_enc|http_date|[ul]time)(?:\([^)]*\))?)*$`,
+)
+
+/** Whether a rule puts only such expressions into a header, and does so for every request. */
+function onlyDescribes(format: string, line: Line): boolean {
+  if (line.hasVariables === true || !format.includes('%') || conditional(line.words).condition.length > 0) return false
+  return [...format.matchAll(/\[([^[\]]*)\]/g)].every(([, expression]) => descriptive.test(expression!))
+}
 
 /** A log-format string as a header value. undefined: it has an expression that Haechi has no variable for. */
 function valueOf(format: string, { bind, listener }: Scope): Pick<HeaderEdit, 'value' | 'variables'> | undefined {
@@ -79,7 +93,7 @@ export function omitted(subject: string): Change {
 
 /** `set-header`, `add-header` and `del-header`. */
 export function headerEffect([kind = '', name = '', ...rest]: readonly string[], line: Line, scope: Scope): Effect {
-  const { draft, isResponse, bind, listener } = scope
+  const { draft, isResponse, bind, listener, marks } = scope
   const side = isResponse ? 'Response' : 'Request'
   const lower = name.toLowerCase()
   const subject = isResponse ? '' : `header:${lower}`
@@ -117,6 +131,13 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
     if (isIgnored || dropsAltSvc({ name, value: value.value }, own, line, draft)) return { kind: 'none' }
   }
   const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
+  const isTested = !isResponse && marks.isTested(lower, line)
+  const mayBeLost = isResponse || (!isTested && (isRemoval || isHarmlessHeader(lower) || onlyDescribes(format, line)))
+  // Haechi replaces where `add-header` appends, which would erase the mark of another rule.
+  const erasesMark = kind === 'add-header' && isTested && marks.isSetElsewhere(lower, line)
+  if (erasesMark || (!mayBeLost && (fault !== undefined || value === undefined))) {
+    return { kind: 'block', why: importsMessages.headerMayBeMark({ name }) }
+  }
   if (fault !== undefined || (isResponse && lower === 'set-cookie' && kind === 'add-header')) {
     draft.note('skipped', line, fault ?? importsMessages.replacesCookies())
     return omitted(subject)
@@ -129,7 +150,8 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
     return { kind: 'change', subject, apply: fallback, fallback }
   }
   if (kind === 'add-header') draft.note('differs', line, haproxyMessages.headerReplaced())
-  return { kind: 'change', subject, apply: (outcome) => withEdit(outcome, { side, name, ...value }), fallback }
+  const apply: Change['apply'] = (outcome) => withEdit(outcome, { side, name, ...value })
+  return { kind: 'change', subject, apply, ...(mayBeLost ? { fallback } : {}) }
 }
 
 function hostEffect(host: string | undefined, line: Line): Effect {

@@ -38,7 +38,9 @@ export function readTest(words: readonly string[], scope: Scope, source: Source)
     if (flag === '-i') ignoresCase = true
     else if (flag === '-m') how = rest.shift() ?? ''
     else if (flag === '-f') {
-      const list = readList(scope.files, rest.shift() ?? '')
+      const path = rest.shift() ?? ''
+      if (scope.marks.changesAtRunTime(path)) return haproxyMessages.listChanges({ path })
+      const list = readList(scope.files, path)
       if (isFailure(list)) return list
       values = values.concat(list)
     } else if (flag !== '-n') return unknown

@@ -1,8 +1,9 @@
 /** The `global`, `resolvers` and `crt-store` sections of HAProxy. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
+import type { Message } from '../../../messages/message.ts'
 import { addressOf, hostAndPort, whole, type Draft } from '../draft/draft.ts'
 import { timeMs, valueAfter, wordSet, type Line, type Section } from './lines.ts'
-import { bounded, boundedTime, noteUnsupported } from './model.ts'
+import { block, bounded, boundedTime, noteUnsupported, unsupported } from './model.ts'
 
 /** A word of a `bind` or `server` line, with the line that has it: defaults come from other lines. */
 export interface Word {
@@ -16,6 +17,8 @@ export interface Globals {
   maxConcurrentStreams: number | undefined
   /** `no-quic`: HAProxy ignores its QUIC binds. */
   disablesQuic: boolean
+  /** A line that is unknown and may be an access rule for all frontends. */
+  blockedBy: Line | undefined
   /** `crt-base`, `key-base` and `ca-base`. */
   readonly bases: Map<string, string>
   readonly bindOptions: Word[]
@@ -31,7 +34,21 @@ const processSettings = wordSet(`log log-tag log-send-hostname chroot user group
   noreuseport maxpipes busy-polling set-dumpable strict-limits zero-warning insecure-fork-wanted insecure-setuid-wanted
   external-check expose-experimental-directives expose-deprecated-directives server-state-file server-state-base
   ssl-dh-param-file ssl-engine ssl-mode-async unix-bind fd-hard-limit maxzlibmem maxcomprate maxcompcpuusage
-  default-path setcap limited-quic cluster-secret`)
+  default-path setcap limited-quic cluster-secret thread-group thread-hard-limit cpu-set cpu-affinity numa-cpu-mapping
+  noevports noktls maxsslconn stats-file shm-stats-file anonkey warn-blocked-traffic-after stress-level
+  force-cfg-parser-pause ssl-provider ssl-provider-path ssl-propquery ssl-load-extra-files ssl-load-extra-del-ext
+  ssl-skip-self-issued-ca issuers-chain-path prealloc-fd no-memory-trimming`)
+
+/** They have an effect that is lost, but refuse nothing themselves. A rule that uses them is reported on its own. */
+const lostSettings = new RegExp(
+  `^(?:${[
+    'lua-(load|load-per-thread|prepend-path)|(pre|un|re)?setenv|set-var(-fmt)?|h1-case-adjust(-file)?',
+    'h1-accept-payload-with-any-method|h2-workaround-bogus-websocket-clients|pp2-never-send-local|dns-accept-family',
+    'http-(err|fail)-codes|ssl-default-(bind|server)-client-sigalgs|(httpclient|ocsp-update|acme|profiling)\\..+',
+    '(51degrees|deviceatlas|wurfl)-.+|trace|\\.(diag|notice|warning)|(no|default)',
+  ].join('|')})$`,
+)
+const conditionals = wordSet('.if .elif .else .endif')
 
 /** Tuning that changes which requests are accepted. */
 const requestLimits = wordSet('tune.bufsize tune.http.maxhdr')
@@ -53,6 +70,7 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
     maxConnections: undefined,
     maxConcurrentStreams: undefined,
     disablesQuic: false,
+    blockedBy: undefined,
     bases: new Map(),
     bindOptions: [],
     serverOptions: [],
@@ -60,7 +78,19 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
   }
   /** `tune.h2.max-concurrent-streams`, and the variant for frontends, which overrides it. */
   const streams: { all?: number; frontends?: number } = {}
-  for (const line of sections.filter(({ kind }) => kind === 'global').flatMap(({ lines }) => lines)) {
+  const refuse = (line: Line, why: Message): void => {
+    block(draft, line, why)
+    globals.blockedBy ??= line
+  }
+  const linesOf = (name: string): Line[] => sections.filter(({ kind }) => kind === name).flatMap(({ lines }) => lines)
+  // A section that begins inside `.if` is blocked by itself.
+  for (const line of linesOf('')) {
+    if (line.words[0]!.startsWith('.')) noteUnsupported(draft, line, line.words[0]!)
+    else refuse(line, haproxyMessages.outsideSection())
+  }
+  // All branches of `.if` are read, which matters only if one of them decides on verification.
+  const setsVerification = linesOf('global').some(({ words }) => words.some((word) => word.endsWith('verify')))
+  for (const line of linesOf('global')) {
     const [keyword = '', value = ''] = line.words
     if (keyword === 'maxconn' && /^\d+$/.test(value)) {
       if (Number(value) > 0) globals.maxConnections = bounded(Number(value), 1, 1_000_000, draft, line)
@@ -81,7 +111,9 @@ export function readGlobals(sections: readonly Section[], draft: Draft): Globals
       draft.note('differs', line, haproxyMessages.requestLimits())
     } else if (processSettings.has(keyword) || keyword.startsWith('tune.')) {
       draft.note('needless', line, haproxyMessages.processSetting())
-    } else noteUnsupported(draft, line, keyword)
+    } else if (lostSettings.test(keyword) || (conditionals.has(keyword) && !setsVerification)) {
+      noteUnsupported(draft, line, keyword)
+    } else refuse(line, unsupported(keyword))
   }
   globals.maxConcurrentStreams = streams.frontends ?? streams.all
   for (const section of sections) if (section.kind === 'crt-store') readStore(section, globals, draft)

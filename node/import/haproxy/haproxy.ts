@@ -10,6 +10,7 @@ import { readGlobals, readResolvers } from './global.ts'
 import { foldJwtRules } from './jwt.ts'
 import { readSections, valueAfter, wordSet, type Line, type Section } from './lines.ts'
 import { backendsOf, emitListeners, speaksHttp } from './listeners.ts'
+import { Marks } from './marks.ts'
 import { block, noteUnsupported, unsupported, type Context, type Proxy } from './model.ts'
 import { fitTables } from './persistence.ts'
 import { PoolDraft } from './pool.ts'
@@ -33,8 +34,7 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
       }
     }
     if (kind === 'peers') draft.note('needless', head, haproxyMessages.peersNeedless())
-    else if (kind === '') for (const line of lines) draft.note('skipped', line, haproxyMessages.outsideSection())
-    else if (!readElsewhere.has(kind)) noteUnsupported(draft, head, kind)
+    else if (kind !== '' && !readElsewhere.has(kind)) noteUnsupported(draft, head, kind)
   }
   const globals = readGlobals(sections, draft)
   readResolvers(sections, draft)
@@ -45,6 +45,7 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
     tables,
     userlists: readUserlists(sections, draft),
     caches: readCaches(sections, draft),
+    marks: new Marks(sections),
     backends: new Map(),
     budget: { steps: maxSteps },
   }
@@ -133,7 +134,7 @@ function readProxy(
     requestId: undefined,
     forwardsFor: false,
     detectsHttp2: true,
-    blockedBy: undefined,
+    blockedBy: kind === 'backend' ? undefined : context.globals.blockedBy,
   }
   if (proxy.isDisabled) {
     context.draft.note('differs', state!, haproxyMessages.sectionDisabled())
@@ -171,7 +172,7 @@ function emitPools(frontends: readonly Proxy[], context: Context): void {
       draft.note('differs', backend.section.head, haproxyMessages.backendUnused())
     }
     const pool = backend.pool.finish(backend, forHttp.get(backend) ?? backend.isHttp, context)
-    draft.pools.push(pool)
+    draft.pools.push(draft.from(() => [backend.section.head, ...backend.section.lines], pool))
     const persistence = pool['persistence'] as Part | undefined
     if (persistence !== undefined && persistence['type'] !== 'cookie') tables.set(backend.section.head, persistence)
   }

@@ -12,6 +12,7 @@ import { setByHaechi } from './edits.ts'
 import { cacheOf, compressionOf } from './filters.ts'
 import { listenerHttp2Of } from './http2.ts'
 import { isEverything } from './join.ts'
+import type { Line } from './lines.ts'
 import {
   block,
   boundedTime,
@@ -26,7 +27,7 @@ import {
   type Scope,
 } from './model.ts'
 import { entriesOf, only, withPhases } from './routes.ts'
-import { fieldsOf, type RouteMatch } from '../draft/route-match.ts'
+import { fieldsOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
 
 /** The backends that a frontend names. */
 export function backendsOf(proxy: Proxy, { backends }: Context): Proxy[] {
@@ -39,6 +40,10 @@ export function backendsOf(proxy: Proxy, { backends }: Context): Proxy[] {
 export function speaksHttp(proxy: Proxy, context: Context): boolean {
   const backends = backendsOf(proxy, context)
   return proxy.isHttp || (backends.length > 0 && backends.every(({ isHttp }) => isHttp))
+}
+
+function linesOf(proxies: readonly Proxy[]): Line[] {
+  return proxies.flatMap(({ section }) => [section.head, ...section.lines])
 }
 
 function isStatsPage(proxy: Proxy, context: Context): boolean {
@@ -79,9 +84,8 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     if (context.budget.steps < 0) return void block(draft, section.head, haproxyMessages.tooManyRules())
     const isPassthrough = readsSni && !isHttp && bind.tls === undefined
     const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
-    draft.listeners.push(
-      listenerOf({ ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }),
-    )
+    const scope = { ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }
+    draft.listeners.push(draft.from(() => linesOf([proxy, ...backendsOf(proxy, context)]), listenerOf(scope)))
   }
 }
 
@@ -91,6 +95,8 @@ function sourcePhases(scope: Scope, draft: Draft): Phase[] {
   const all: Phase[] = ['connection', 'session', 'content']
   const end = all.findIndex(
     (phase) =>
+      // Later rules test the address that `set-src` gives.
+      scope.proxy.rules[phase].some(({ action }) => action[0] === 'set-src') ||
       !withPhases([phase], only({ base: '', backend: scope.proxy }), trial).every(
         (entry) => testsOnlySources(entry) && (entry.outcome.rate ?? entry.outcome.ban) === undefined,
       ),
@@ -104,6 +110,9 @@ function listenerOf(scope: Scope): Part {
   // The trial must leave no notes: its rules are translated again below.
   const guards = sourcePhases(scope, new Draft())
   const entries = entriesOf(scope, guards)
+  for (const { match, outcome } of entries) {
+    if (outcome.lostBackend !== undefined && takesWholeSite(match)) draft.loseService(outcome.lostBackend.section.head)
+  }
   const pools = new Set(entries.flatMap(({ outcome }) => outcome.backend ?? []))
   const isBySource = !isHttp && pools.size <= 1 && entries.every(testsOnlySources)
   const admitted = isBySource ? entries : only({ base: '', backend: frontend })
@@ -256,10 +265,11 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
       rateLimit: rate === undefined ? rateLimitOf(outcome.rate) : undefined,
       maxRequestBodyBytes: maxRequestBodyBytes === undefined ? outcome.maxRequestBodyBytes : undefined,
     })
+    const lines = (): Line[] => linesOf(backend === undefined ? [frontend] : [frontend, backend])
     if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
     else
       for (const part of inParts(match))
-        routes.push({ name: names.fresh(outcome.base, 'route'), ...fieldsOf(part), ...action })
+        routes.push(draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...fieldsOf(part), ...action }))
   }
   const { timeouts } = frontend.pool
   const client = timeouts.get('client')

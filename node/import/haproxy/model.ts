@@ -2,11 +2,13 @@
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
+import { notTranslated } from '../draft/counterparts.ts'
 import { duration, type Draft, type Part, type Source } from '../draft/draft.ts'
 import { cannotRead, type Files, type IncludedFile } from '../draft/files.ts'
 import type { Bind } from './bind.ts'
 import type { Globals } from './global.ts'
 import type { Line, Section } from './lines.ts'
+import type { Marks } from './marks.ts'
 import type { PoolDraft } from './pool.ts'
 import type { RouteMatch } from '../draft/route-match.ts'
 
@@ -76,6 +78,7 @@ export interface Context {
   readonly userlists: ReadonlyMap<string, readonly Part[]>
   /** The names of the `cache` sections. */
   readonly caches: ReadonlySet<string>
+  readonly marks: Marks
   readonly backends: Map<string, Proxy>
   /** Steps left for combining rules. It bounds the time that a file can take; what remains then is blocked. */
   readonly budget: { steps: number }
@@ -123,6 +126,8 @@ export interface Outcome {
   /** For the name of the route. */
   readonly base: string
   readonly backend?: Proxy
+  /** A backend none of whose servers could be imported. */
+  readonly lostBackend?: Proxy
   readonly respond?: Part
   readonly redirect?: Part
   readonly rewrite?: Part
@@ -181,7 +186,7 @@ export function isFailure(result: object): result is Message {
 }
 
 export function unsupported(what: string): Message {
-  return importsMessages.unsupported({ what })
+  return notTranslated(what)
 }
 
 export function noteUnsupported(draft: Draft, source: Source, what: string): void {

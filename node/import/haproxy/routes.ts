@@ -152,7 +152,12 @@ function withRules(rest: Entries, scope: Scope, done: readonly Phase[] = []): En
 
 function toBackend(name: string, line: Line, scope: Scope): Entries {
   const backend = scope.backends.get(name)
-  const none = (proxy: Proxy): Entries => only({ base: 'no-backend', respond: errorResponse(503, { ...scope, proxy }) })
+  const none = (proxy: Proxy): Entries =>
+    only({
+      base: 'no-backend',
+      respond: errorResponse(503, { ...scope, proxy }),
+      ...(proxy === backend && proxy.pool.hasServerLines ? { lostBackend: proxy } : {}),
+    })
   if (backend === undefined) {
     scope.draft.note('skipped', line, haproxyMessages.unknownBackend({ name }))
     return none(scope.frontend)
@@ -173,6 +178,7 @@ function mapped({ line, action: [name = ''], condition }: Rule, scope: Scope): R
     /^%\[(path|(?:req\.)?hdr\(host\)(?:,lower|,(?:field|word)\(1,:\))*|req[._]ssl_sni(?:,lower)?),map(?:_(str|beg|end|dom|sub|reg))?\(([^,)]+)(?:,([^,)]+))?\)\]$/i
   const [, fetch, how = 'str', path = '', otherwise] = form.exec(name) ?? []
   if (fetch === undefined || condition.length > 0) return unsupported(name)
+  if (scope.marks.changesAtRunTime(path)) return haproxyMessages.listChanges({ path })
   const lines = readList(scope.files, path)
   if (isFailure(lines)) return lines
   const pairs = lines.map((text) => text.split(/\s+/))

@@ -16,7 +16,8 @@ const harmless = wordSet(`capture set-log-level set-nice set-var set-var-fmt uns
   disable-l7-retry strict-mode do-log track-sc sc-inc-gpc sc-set-gpt sc-add-gpc`)
 
 /** They have an effect that is lost, but cannot deny a request or change where it goes. */
-const neverDeny = wordSet(`early-hint set-tos set-mark set-timeout set-priority-class
+const neverDeny = wordSet(`early-hint set-tos set-mark set-fc-tos set-fc-mark set-bc-tos set-bc-mark set-retries
+  set-timeout set-priority-class
   set-priority-offset set-bandwidth-limit add-acl del-acl set-map del-map`)
 
 export function effectOf(rule: Rule, scope: Scope): Effect {
@@ -57,11 +58,9 @@ export function effectOf(rule: Rule, scope: Scope): Effect {
     case 'replace-path':
     case 'replace-uri':
       return pathEffect(action)
-    case 'replace-header':
-    case 'replace-value':
     case 'set-src':
       noteUnsupported(draft, line, kind)
-      return omitted(isLostEdit ? `header:${first.toLowerCase()}` : 'source')
+      return omitted('source')
     case 'send-spoe-group':
       return { kind: 'block', why: importsMessages.spoe() }
     case 'use-service':

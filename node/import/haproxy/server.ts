@@ -41,10 +41,10 @@ const harmlessValues =
   wordSet(`id guid cookie resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
   max-reuse tcp-ut npn agent-port agent-inter agent-addr agent-send`)
 const lostFlags = wordSet('non-stick check-via-socks4')
-const lostValues = wordSet(`resolve-net on-marked-up on-error minconn usesrc interface namespace
+const lostValues = wordSet(`resolve-net on-marked-up on-error minconn usesrc interface
   proxy-v2-options ws hash-key shard log-proto`)
 /** They decide whether a server is trusted or up, or keep traffic away from it. */
-const guards = wordSet('track redir crl-file socks4')
+const guards = wordSet('track redir crl-file socks4 namespace')
 
 /** Whether the two words after the address of `source` ask for the client's address. */
 export function isClientSource(option: string | undefined, value: string | undefined): boolean {

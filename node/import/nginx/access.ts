@@ -6,6 +6,7 @@ import { given, type Part } from '../draft/draft.ts'
 import { providerFor } from './auth.ts'
 import { always, notCombinable, reachable, within, type Context } from './context.ts'
 import { identityHeaders, withResponseHeaders } from './headers.ts'
+import { withLimits } from './limits.ts'
 import type { Directive } from './lines.ts'
 import { addressFault, forbidden, lock, lockGuards, type Scope } from './scope.ts'
 import { wafModeFor } from './waf.ts'
@@ -48,6 +49,7 @@ export function withInspection(scope: Scope, entries: readonly Entry[], context:
   )
   if (locked !== undefined || waf === undefined) return locked ?? [...entries]
   const mode = wafModeFor(waf, scope, context)
+  if (mode === 'off') return [...entries]
   return typeof mode === 'string' ? withFilter(entries, 'waf', { mode }, waf, context) : lock(context.draft, waf, mode)
 }
 
@@ -78,7 +80,7 @@ function withAuthentication(scope: Scope, content: readonly Entry[], context: Co
 
 /** `content` for the clients that the scope lets in, and 403 for the others. */
 export function withAccess(scope: Scope, content: readonly Entry[], context: Context): Entry[] {
-  return withInspection(scope, admitted(scope, content, context), context)
+  return withInspection(scope, admitted(scope, withLimits(scope, content, context), context), context)
 }
 
 function admitted(scope: Scope, content: readonly Entry[], context: Context): Entry[] {

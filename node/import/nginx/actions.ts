@@ -4,8 +4,16 @@ import { addressOf, duration, given, hostAndPort, patternFault, type Draft, type
 import { cacheOf, compressionOf } from './cache.ts'
 import { casesOf } from './conditions.ts'
 import { always, expand, within, type Context } from './context.ts'
-import { hostOf, isHost, proxyHeaders, responseHeaders, responseRewrites, withResponseHeaders } from './headers.ts'
-import { nginxBytes, type Directive } from './lines.ts'
+import {
+  headerLock,
+  hostOf,
+  isHost,
+  proxyHeaders,
+  responseHeaders,
+  responseRewrites,
+  withResponseHeaders,
+} from './headers.ts'
+import type { Directive } from './lines.ts'
 import { encodedPath, wholePath } from './patterns.ts'
 import { countOf, lock, type Scope } from './scope.ts'
 import { literal, type Entry } from '../draft/route-match.ts'
@@ -20,7 +28,9 @@ export interface Arrival {
   readonly rewrite?: Part
 }
 
-const defaultBodyLimit = 1024 * 1024
+/** The name of entries whose target could not be imported. */
+export const missingTarget = 'no-target'
+
 const wholeTarget = /\$\{request_uri\}$|\$\{uri\}\$\{is_args\}\$\{(?:args|query_string)\}$/
 
 /** The entries for a `proxy_pass` or `grpc_pass`. @param url its argument, with the variables that are resolved so far */
@@ -34,10 +44,17 @@ export function passEntries(
 ): Entry[] {
   const { draft } = context
   const expanded = expand(url, context.variables)
+  // A fixed query can restrict what the member does, and a rewrite cannot set one.
+  if (/[?#]/.test(expanded.replace(/\?\$\{(?:args|query_string)\}$/, ''))) {
+    return lock(draft, pass, nginxMessages.queryInTarget())
+  }
+  const locked = headerLock(pass.name === 'grpc_pass' ? scope.forGrpc() : scope, context)
+  if (locked !== undefined) return locked
   const name = [...expanded.matchAll(/\$\{(\w+)\}/g)].map((found) => found[1]!).find((one) => context.tables.has(one))
   const table = context.tables.get(name ?? '')
   if (table === undefined) {
-    return always(proxyAction(expanded, pass, scope, arrival, context) ?? { respond: { status: 502 } })
+    const action = proxyAction(expanded, pass, scope, arrival, context)
+    return action === undefined ? always({ respond: { status: 502 } }, missingTarget) : always(action)
   }
   const withValue = (value: string): string => expanded.replaceAll(`\${${name}}`, () => value)
   if (table.name === 'split_clients') {
@@ -132,10 +149,8 @@ function proxyAction(
     headers: proxyHeaders(scope, context),
     rewriteResponse: responseRewrites(scope, hasVariables || isGrpc ? undefined : implied, context),
     timeouts: orNothing(timeouts),
-    rateLimit: rateLimitOf(scope, context),
     cache: cacheOf(scope, context),
     compression: isGrpc ? undefined : compressionOf(scope, context),
-    maxRequestBodyBytes: bodyLimitOf(scope, draft),
   })
 }
 
@@ -197,52 +212,6 @@ function memberTls(scope: Scope, target: string, draft: Draft): Part {
     certificate: certificate && draft.certificate(certificate, scope.value('proxy_ssl_certificate_key')),
     sessionReuse: scope.value('proxy_ssl_session_reuse') === 'off' ? false : undefined,
   })
-}
-
-function bodyLimitOf(scope: Scope, draft: Draft): number | undefined {
-  const directive = scope.last('client_max_body_size')
-  const bytes = directive === undefined ? defaultBodyLimit : nginxBytes(directive.args[0])
-  if (bytes === undefined) draft.note('skipped', directive!, nginxMessages.invalidValue())
-  return bytes === 0 ? undefined : Math.min(bytes ?? defaultBodyLimit, 999_999_999_999_999)
-}
-
-function rateLimitOf(scope: Scope, { draft, zones }: Context): Part | undefined {
-  let limit: Part | undefined
-  const status = scope.value('limit_req_status') ?? '503'
-  for (const directive of scope.all('limit_req')) {
-    const text = directive.args.join(' ')
-    const zone = zones.get(/zone=(\S+)/.exec(text)?.[1] ?? '')
-    const rate = /rate=(\d+)r\/(s|m)/.exec(zone?.args.join(' ') ?? '')
-    const header = /^\$http_([a-z0-9_]+)$/.exec(zone?.args[0] ?? '')?.[1]?.replaceAll('_', '-')
-    if (rate === null || zone === undefined) draft.note('skipped', directive, nginxMessages.unknownZone())
-    else if (header === undefined && !isByAddress(zone)) {
-      draft.note('skipped', directive, nginxMessages.unsupportedRateKey())
-    } else if (limit !== undefined) draft.note('skipped', directive, nginxMessages.oneRateLimit())
-    else {
-      const requests = countOf(rate[1], zone, draft, 1, 1_000_000) ?? 1
-      const burst = countOf(/burst=(\S+)/.exec(text)?.[1] ?? '0', directive, draft, 0, 999_999) ?? 0
-      limit = {
-        requests,
-        per: rate[2] === 's' ? '1s' : '1m',
-        burst: burst + 1,
-        ...(header === undefined ? {} : { key: 'header', header }),
-      }
-      if (burst > 0 && !text.includes('nodelay')) {
-        draft.note('differs', directive, nginxMessages.burstNotDelayed())
-      }
-      draft.note(
-        'differs',
-        directive,
-        status === '429' ? nginxMessages.ratePerLocation() : nginxMessages.ratePerLocationWith429({ status }),
-      )
-    }
-  }
-  return limit
-}
-
-/** Whether a zone counts by client address. */
-export function isByAddress(zone: Directive | undefined): boolean {
-  return /^\$(binary_)?remote_addr$/.test(zone?.args[0] ?? '')
 }
 
 /** The entries for a `return`. */

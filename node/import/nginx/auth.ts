@@ -4,6 +4,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
 import { withLineFeeds } from '../../config/values/text.ts'
 import { duration, given, headerFault, type Part } from '../draft/draft.ts'
+import { notTranslated } from '../draft/counterparts.ts'
 import { cannotRead, type IncludedFile } from '../draft/files.ts'
 import { basicProvider, usersOf, type User } from '../draft/filters.ts'
 import { poolSettings } from './actions.ts'
@@ -24,7 +25,6 @@ export const authDirectives = [
 /** The name of a provider, or why there is none. */
 type Result = string | Message
 
-const unsupported = (what: string): Message => importsMessages.unsupported({ what })
 const tooMany = importsMessages.tooManyProviders()
 
 /** The provider for a guard. undefined: the guard is of another kind. */
@@ -32,7 +32,7 @@ export function providerFor(guard: Directive, scope: Scope, context: Context): R
   if (!/^auth_(basic|request|jwt)$/.test(guard.name)) return undefined
   const [first = ''] = guard.args
   // A variable can be `off` for some requests.
-  if (first.includes('$')) return unsupported(`${guard.name} ${first}`)
+  if (first.includes('$')) return notTranslated(`${guard.name} ${first}`)
   if (guard.name === 'auth_request') return forward(guard, scope, context)
   return guard.name === 'auth_basic' ? basic(guard, scope, context) : jwt(guard, scope, context)
 }
@@ -136,11 +136,15 @@ function forward(guard: Directive, outer: Scope, context: Context): Result {
   const target = upstreams.has(place) || /:\d+$/.test(place) ? place : `${place}:${isTls ? 443 : 80}`
   const pool = upstreams.use(target, pass, poolSettings(scope, isTls ? place : undefined, draft))
   if (pool === undefined) return importsMessages.subrequestNotProxied()
+  // The service would see other credentials than in nginx.
+  const guarded = scope.guards.find(({ name }) => name === 'proxy_pass_request_headers')
+  if (guarded !== undefined) return notTranslated(guarded.name)
   const headers = identityHeaders(outer)
   for (const line of outer.all('auth_request_set')) {
     const name = headers.get(line.args[0] ?? '')
     if (name !== undefined) draft.note('differs', line, importsMessages.identityHeader({ name }))
-    else if (line.args[1] !== '$upstream_http_set_cookie') draft.note('skipped', line, unsupported(line.args[1] ?? ''))
+    else if (line.args[1] !== '$upstream_http_set_cookie')
+      draft.note('skipped', line, notTranslated(line.args[1] ?? ''))
   }
   draft.note('differs', guard, importsMessages.subrequestHeaders())
   const provider = given({
@@ -182,7 +186,7 @@ function jwtKeys(scope: Scope, context: Context): Part | Message {
 function jwt(guard: Directive, scope: Scope, context: Context): Result {
   const [realm = '', token] = guard.args
   const [, kind, name] = /^token=\$(cookie|http)_(\w+)$/.exec(token ?? '') ?? []
-  if (token !== undefined && name === undefined) return unsupported(token)
+  if (token !== undefined && name === undefined) return notTranslated(token)
   const keys = jwtKeys(scope, context)
   if ('code' in keys) return keys as Message
   context.draft.note('differs', guard, importsMessages.jwtNeedsExpiry())

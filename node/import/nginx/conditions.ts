@@ -3,7 +3,7 @@ import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { patternFault } from '../draft/draft.ts'
 import { expand, type Context } from './context.ts'
-import type { Directive } from './lines.ts'
+import { descendants, type Directive } from './lines.ts'
 import { matches, portable } from './patterns.ts'
 import { ignoringCase, literal, networkOf, type Branch, type RouteMatch } from '../draft/route-match.ts'
 
@@ -136,6 +136,26 @@ function union(a: RouteMatch, b: RouteMatch): RouteMatch | undefined {
     }
   }
   return undefined
+}
+
+/** The request headers that the `if` lines in a block test, also through `set`, `map` and `geo`. */
+export function testedHeadersOf(block: readonly Directive[]): Set<string> {
+  const all = descendants(block)
+  const variablesIn = (words: readonly string[]): string[] =>
+    [...words.join(' ').matchAll(/\$\{?(\w+)/g)].map(([, name]) => name!.toLowerCase())
+  const definitions = Map.groupBy(
+    all.filter(({ name }) => /^(set|map|geo)$/.test(name)),
+    ({ name, args }) => variablesIn(name === 'set' ? args.slice(0, 1) : args.slice(-1))[0],
+  )
+  const tested = new Set(all.filter(({ name }) => name === 'if').flatMap(({ args }) => variablesIn(args)))
+  // The loop also visits the variables that it adds.
+  for (const variable of tested) {
+    for (const { args, block: cases = [] } of definitions.get(variable) ?? []) {
+      for (const name of variablesIn([...args, ...cases.flatMap((one) => one.args)])) tested.add(name)
+    }
+  }
+  const headers = [...tested].map((name) => name.replace(/^cookie_.*/, 'http_cookie'))
+  return new Set(headers.filter((name) => name.startsWith('http_')).map((name) => name.slice(5).replaceAll('_', '-')))
 }
 
 /** The requests for which the condition of an `if` holds, a constant, or why it is not understood. */

@@ -18,6 +18,8 @@ export interface Context {
   readonly tables: ReadonlyMap<string, Directive>
   /** The country variables of `geoip2`, each with its value for an unknown address. */
   readonly countries: ReadonlyMap<string, string>
+  /** The request headers that an `if` of the file tests, in lower case. */
+  readonly testedHeaders: ReadonlySet<string>
   readonly files: Files
   /** The server and its outermost locations, which subrequests go to. */
   readonly site?: {

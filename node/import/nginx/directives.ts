@@ -5,6 +5,7 @@
 import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
+import { notTranslated } from '../draft/counterparts.ts'
 import type { Draft } from '../draft/draft.ts'
 import { descendants, type Directive } from './lines.ts'
 
@@ -24,13 +25,17 @@ const withoutEffect = anyOf(
   '(connection|request)_pool_size|reset_timedout_connection|keepalive_(requests|time|disable)|lingering_\\w+',
   'ssl_(prefer_server_ciphers|session_cache|session_timeout|session_ticket_key|dhparam|buffer_size)',
   '(gzip|brotli|zstd)_buffers|gzip_vary|modsecurity_transaction_id|auth_jwt_key_cache',
-  'resolver_timeout|preread_(timeout|buffer_size)|recursive_error_pages|msie_padding',
+  'resolver_timeout|preread_(timeout|buffer_size)|recursive_error_pages|msie_(padding|refresh)|proxy_protocol_timeout',
+  '(proxy_)?send_lowat|directio_alignment|subrequest_output_buffer_size|keepalive_min_timeout|proxy_socket_\\w+',
+  'ssl_(dyn_rec_\\w+|certificate_(cache|compression)|object_cache_inheritable|key_log|ocsp_cache|engine)',
+  '(proxy|grpc)_ssl_(certificate_cache|key_log)|debug_points|working_directory|zone_sync\\w*',
 )
 
 /** Serving files, and gateways to other protocols. */
 const fileServing = anyOf(
   'root|alias|index|autoindex\\w*|random_index|disable_symlinks|etag|if_modified_since|max_ranges|empty_gif|mp4\\w*',
   'flv|dav_\\w+|create_full_put_path|(fastcgi|uwsgi|scgi|memcached)_\\w+',
+  'fancyindex\\w*|passenger_\\w+|echo(_\\w+)?|min_delete_depth|hls\\w*',
 )
 
 const cachingOrCompression = anyOf(
@@ -44,12 +49,20 @@ const harmlessLoss = anyOf(
   'charset\\w*|source_charset|override_charset|sub_filter\\w*|ssi\\w*|add_(before|after)_body|add_trailer|userid\\w*',
   'stub_status|status_zone|vhost_traffic_status\\w*|mirror\\w*|limit_rate\\w*|proxy_(limit|upload|download)_rate',
   'http[23]_\\w+|quic_\\w+|geoip\\w*|health_check\\w*|match|otel_\\w+|more_(set|clear)_headers',
-  'ssl_(stapling\\w*|ecdh_curve|early_data|conf_command|password_file|handshake_timeout|alpn)',
-  'proxy_(method|set_body|pass_header|force_ranges|ignore_client_abort|next_upstream_timeout|half_close|requests)',
-  'grpc_(pass_header|next_upstream_timeout)',
-  '(proxy|grpc)_ssl_(protocols|ciphers|verify_depth)|limit_(req|conn)_dry_run|limit_conn_status',
-  '(content|log|init|init_worker|body_filter|header_filter)_by_lua\\w*|lua_\\w+|js_(import|path|content|set)',
+  'ssl_(stapling\\w*|ecdh_curve|early_data|password_file|handshake_timeout|alpn)',
+  'proxy_(pass_trailers|force_ranges|ignore_client_abort|next_upstream_timeout|half_close|requests|session_drop)',
+  'grpc_next_upstream_timeout|(proxy|grpc)_ssl_(protocols|ciphers|verify_depth|password_file)|limit_conn_status',
+  '(content|log|init|init_worker|exit_worker)_by_lua\\w*|lua_\\w+',
+  'js_(import|path|content|set|var|engine|shared_dict_zone|fetch_\\w+)|keyval(_zone)?|(ancient|modern)_browser\\w*',
+  'subs_filter\\w*|addition_types|early_hints|http2_push\\w*|ssl_ct\\w*|pagespeed|image_filter\\w*',
+  '(opentracing|opentelemetry|zipkin|jaeger|statsd|accounting)\\w*|(stream_)?server_traffic_status\\w*|check_status',
 )
+
+/** Modules that may refuse requests, and whose `off` is known to turn them off. */
+const switches = anyOf('auth_\\w+|modsecurity|ssl_ocsp|app_protect_\\w+|testcookie|coraza')
+
+/** The OpenSSL commands of `ssl_conf_command` that do not decide which peers are trusted. */
+const tlsTuning = /^(Options|Ciphersuites|CipherString|Curves|Groups|SignatureAlgorithms|RecordPadding|NumTickets)$/i
 
 /** Switches with the value at which nginx behaves as Haechi does. */
 const neutralValues = new Map([
@@ -67,7 +80,11 @@ const neutralValues = new Map([
 
 /** Whether an untranslated directive may refuse requests. */
 export function isGuard({ name, args }: Directive): boolean {
-  if (args[0] === 'off' || name === 'resolver' || neutralValues.has(name)) return false
+  const [first = ''] = args
+  if (name.endsWith('ssl_conf_command')) return !tlsTuning.test(first)
+  // `off` keeps the client's headers from the member.
+  if (name === 'proxy_pass_request_headers') return first !== 'on'
+  if ((first === 'off' && switches.test(name)) || name === 'resolver' || neutralValues.has(name)) return false
   return ![withoutEffect, fileServing, cachingOrCompression, harmlessLoss].some((list) => list.test(name))
 }
 
@@ -82,13 +99,17 @@ export function report(directive: Directive, draft: Draft): void {
   const neutral = neutralValues.get(name) ?? 'off'
   if (withoutEffect.test(name) || first === neutral) {
     draft.note('needless', directive, nginxMessages.notNeeded())
+  } else if (/^ssl_stapling(_verify)?$/.test(name)) draft.note('needless', directive, nginxMessages.staplingAutomatic())
+  else if (name.startsWith('ssl_stapling')) draft.note('differs', directive, nginxMessages.staplingAutomatic())
+  else if (/^(stub_status|status_zone|\w+_traffic_status\w*)$/.test(name)) {
+    draft.note('skipped', directive, nginxMessages.metricsReplace())
   } else if (fileServing.test(name)) draft.note('skipped', directive, nginxMessages.noFilesOrGateways())
   else if (name.startsWith('secure_link')) draft.note('skipped', directive, importsMessages.secureLink())
   else if (name === 'resolver') {
     draft.note('differs', directive, nginxMessages.nodeResolvers())
   } else if (/^otel_(exporter|service_name|trace|trace_context)$/.test(name)) {
     reportBlock(directive, draft, nginxMessages.tracing())
-  } else reportBlock(directive, draft, importsMessages.unsupported({ what: name }))
+  } else reportBlock(directive, draft, notTranslated(name))
 }
 
 /** Reports a directive and everything inside it. */

@@ -5,9 +5,11 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import { parseTemplate } from '../../config/values/variables.ts'
 import { dropsAltSvc } from '../draft/alt-svc.ts'
 import { given, headerFault, type Part } from '../draft/draft.ts'
+import { isHarmlessHeader } from '../draft/lost-headers.ts'
+import type { Entry } from '../draft/route-match.ts'
 import { expand, type Context } from './context.ts'
 import type { Directive } from './lines.ts'
-import type { Scope } from './scope.ts'
+import { lock, type Scope } from './scope.ts'
 
 const variableNames = new Map([
   ['remote_addr', 'client_ip'],
@@ -20,6 +22,15 @@ const variableNames = new Map([
 ])
 const unknownVariable = nginxMessages.unsupportedVariableInValue()
 const maxEdits = 32
+/** Variables that describe the request, the connection or the user, and hold no verdict. */
+const descriptiveVariable = new RegExp(
+  `^(?:${[
+    'ssl_\\w+|msec|time_\\w+|request(_\\w+)?|(document_)?uri|args|is_args|query_string|content_(type|length)',
+    '(realip_)?remote_\\w+|server_\\w+|proxy_\\w+|(http_)?host|hostname|connection\\w*|pid|nginx_version|http[23]',
+  ].join('|')})$`,
+)
+/** nginx keeps these response headers from clients. Its other `X-Accel-*` headers give nothing away. */
+const hiddenByDefault = ['server', 'x-accel-redirect']
 
 /** A host with an optional port, as redirects and `rewrite.host` take it. */
 export const isHost = (text: string): boolean =>
@@ -54,8 +65,8 @@ function addHeader(
   return fault
 }
 
-/** The `setResponse` list of `add_header`. */
-export function responseHeaders(scope: Scope, context: Context): Part[] {
+/** The `setResponse` list of `add_header`. @param kept whether nginx passes on a member's header of that name */
+export function responseHeaders(scope: Scope, context: Context, kept?: (name: string) => boolean): Part[] {
   const edits = new Map<string, Part>()
   for (const directive of scope.all('add_header')) {
     const [name = '', value = '', flag] = directive.args
@@ -64,8 +75,11 @@ export function responseHeaders(scope: Scope, context: Context): Part[] {
       ? importsMessages.replacesCookies()
       : addHeader(edits, name, value, 'response', context)
     if (fault !== undefined) context.draft.note('skipped', directive, fault)
-    else if (flag !== 'always') {
-      context.draft.note('differs', directive, nginxMessages.headerAlwaysSet())
+    else {
+      if (flag !== 'always') context.draft.note('differs', directive, nginxMessages.headerAlwaysSet())
+      if (kept?.(name.toLowerCase()) === true) {
+        context.draft.note('differs', directive, nginxMessages.memberHeaderReplaced({ name }))
+      }
     }
   }
   return [...edits.values()]
@@ -127,6 +141,38 @@ export function identityHeaders(scope: Scope): Map<string, string> {
   )
 }
 
+/** Whether a `proxy_set_header` value is the client's own header. */
+function isPassedOn(name: string, value: string): boolean {
+  return value === `\${http_${name.replaceAll('-', '_')}}` || (name === 'content-type' && value === '${content_type}')
+}
+
+/** A lock, if a request header cannot be set and its loss may open access. */
+export function headerLock(scope: Scope, context: Context): Entry[] | undefined {
+  const set = new Map<string, Part>()
+  for (const directive of scope.all('proxy_set_header')) {
+    const [name = '', text = ''] = directive.args
+    const lower = name.toLowerCase()
+    const value = expand(text, context.variables)
+    const variables = [...value.matchAll(/\$\{(\w+)\}/g)].map(([, variable]) => variable!)
+    if (lower === 'host') {
+      // The Host header selects a site of the member, so a client must not choose it where nginx did.
+      const isKnown = /^\$\{(http_|proxy_)?host\}(:.*|\$\{\w*port\w*\})?$/.test(value) || variables.length === 0
+      if (isKnown) continue
+      return lock(context.draft, directive, unknownVariable)
+    }
+    if (isPassedOn(lower, value) || /^(x-forwarded-(for|proto)|upgrade|connection)$/.test(lower)) continue
+    if (addHeader(set, name, text, 'request', context) === undefined) continue
+    const isHarmless =
+      isHarmlessHeader(lower) ||
+      identityHeaders(scope).has(text) ||
+      (variables.length > 0 && variables.every((variable) => descriptiveVariable.test(variable)))
+    if (!isHarmless || context.testedHeaders.has(lower)) {
+      return lock(context.draft, directive, importsMessages.headerMayBeMark({ name }))
+    }
+  }
+  return undefined
+}
+
 /** The `headers` of a route to a pool. */
 export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
   const { draft } = context
@@ -137,9 +183,7 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     const lower = name.toLowerCase()
     const value = expand(text, context.variables)
     if (isOwnHeader(directive, value, context)) continue
-    const isPassedOn =
-      value === `\${http_${lower.replaceAll('-', '_')}}` || (lower === 'content-type' && value === '${content_type}')
-    if (isPassedOn && !/^(forwarded|x-real-ip|x-forwarded-(host|port))$/.test(lower)) continue
+    if (isPassedOn(lower, value) && !/^(forwarded|x-real-ip|x-forwarded-(host|port))$/.test(lower)) continue
     const fault = lower.startsWith('x-client-cert-')
       ? importsMessages.headerReserved({ name })
       : addHeader(set, name, text, 'request', context)
@@ -153,14 +197,17 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     )
       removed.add(lower)
   }
-  const setResponse = responseHeaders(scope, context)
   const hidden = new Set<string>()
   for (const directive of scope.all('proxy_hide_header')) {
     const name = (directive.args[0] ?? '').toLowerCase()
     const fault = headerFault(name, undefined, 'response')
-    if (fault !== undefined) draft.note('skipped', directive, fault)
-    else if (!setResponse.some((header) => String(header['name']).toLowerCase() === name)) hidden.add(name)
+    if (fault === undefined) hidden.add(name)
+    else draft.note('skipped', directive, fault)
   }
+  for (const name of hiddenByDefault) hidden.add(name)
+  for (const { args } of scope.all('proxy_pass_header')) hidden.delete((args[0] ?? '').toLowerCase())
+  const setResponse = responseHeaders(scope, context, (name) => !hidden.has(name))
+  for (const { name } of setResponse) hidden.delete(String(name).toLowerCase())
   const removeRequest = [...removed].filter((name) => !set.has(name))
   return withoutEmptyLists({ setRequest: [...set.values()], removeRequest, setResponse, removeResponse: [...hidden] })
 }

@@ -1,25 +1,28 @@
 /** The `http` block of an nginx.conf: which servers share a listener, and which one takes a host name. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
-import { importsMessages } from '../../../messages/en/imports.ts'
+import { notTranslated } from '../draft/counterparts.ts'
 import { duration, given, Names, patternFault, type Draft, type Part } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
-import { isByAddress } from './actions.ts'
+import { isAuthentication } from './access.ts'
+import { missingTarget } from './actions.ts'
 import { authDirectives } from './auth.ts'
 import { cacheDirectives, readCachePaths } from './cache.ts'
-import { always, refusesSome, within, type Context } from './context.ts'
+import { testedHeadersOf } from './conditions.ts'
+import { always, within, type Context } from './context.ts'
 import { countryVariables } from './countries.ts'
 import { errorPagesOf } from './error-pages.ts'
 import { http2Of } from './http2.ts'
 import { pairListens, servesHttp3, type ListenPair } from './http3.ts'
+import { limitDirectives, listenerConnectionLimit, zonesOf } from './limits.ts'
 import { descendants, type Directive } from './lines.ts'
 import { isWildcard, readListens } from './listen.ts'
 import { serverEntries } from './locations.ts'
 import { portable, widened } from './patterns.ts'
-import { countOf, forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
+import { forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
 import { wafDirectives } from './waf.ts'
-import { fieldsOf, literal, type Entry, type RouteMatch } from '../draft/route-match.ts'
+import { fieldsOf, literal, takesWholeSite, type Entry, type RouteMatch } from '../draft/route-match.ts'
 
 /** They exist as `proxy_NAME` and as `grpc_NAME`. */
 const passSettings = [
@@ -27,6 +30,7 @@ const passSettings = [
   'bind',
   'set_header',
   'hide_header',
+  'pass_header',
   'connect_timeout',
   'read_timeout',
   'next_upstream',
@@ -47,8 +51,6 @@ const translated = new Set([
   'map',
   'geo',
   'split_clients',
-  'limit_req_zone',
-  'limit_conn_zone',
   'listen',
   'server_name',
   'location',
@@ -69,10 +71,6 @@ const translated = new Set([
   'set_real_ip_from',
   'real_ip_header',
   'real_ip_recursive',
-  'limit_req',
-  'limit_req_status',
-  'limit_conn',
-  'client_max_body_size',
   'keepalive_timeout',
   'client_header_timeout',
   'client_body_timeout',
@@ -87,6 +85,7 @@ const translated = new Set([
   'http2_max_concurrent_streams',
   'http3',
   ...passSettings.flatMap((name) => [`proxy_${name}`, `grpc_${name}`]),
+  ...limitDirectives,
   ...tlsDirectives,
   ...cacheDirectives,
   ...authDirectives,
@@ -94,7 +93,10 @@ const translated = new Set([
   'geoip2',
 ])
 
-type Shared = Pick<Context, 'draft' | 'upstreams' | 'zones' | 'tables' | 'countries' | 'files' | 'budget'>
+type Shared = Pick<
+  Context,
+  'draft' | 'upstreams' | 'zones' | 'tables' | 'countries' | 'testedHeaders' | 'files' | 'budget'
+>
 
 /** A server on one of its addresses. */
 interface Site extends ListenPair {
@@ -127,6 +129,7 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
     upstreams,
     tables,
     countries,
+    testedHeaders: testedHeadersOf(block),
     files,
     zones: zonesOf(block),
     budget: { left: workLimit },
@@ -145,17 +148,12 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
   const reported = new Set(draft.notes.map(({ file, line }) => `${file} ${line}`))
   const inspect = (directives: readonly Directive[]): void => {
     for (const guard of scope.inner(directives).guards) {
-      if (!reported.has(`${guard.file} ${guard.line}`))
-        draft.note('skipped', guard, importsMessages.unsupported({ what: guard.name }))
+      if (reported.has(`${guard.file} ${guard.line}`)) continue
+      if (isAuthentication(guard)) draft.note('needless', guard, nginxMessages.authenticationUnused())
+      else draft.note('skipped', guard, notTranslated(guard.name))
     }
   }
   inspect(descendants(block.filter(({ name }) => name === 'server')))
-}
-
-/** `limit_req_zone` and `limit_conn_zone` by the name of the zone. */
-export function zonesOf(block: readonly Directive[]): Map<string, Directive> {
-  const zones = block.filter(({ name }) => /^limit_(req|conn)_zone$/.test(name))
-  return new Map(zones.map((zone) => [/zone=([^:\s]+)/.exec(zone.args.join(' '))?.[1] ?? '', zone]))
 }
 
 function sitesOf(server: Directive, scope: Scope, draft: Draft): Site[] {
@@ -240,17 +238,14 @@ function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRul
             : 0
       const fault = patternFault(regex)
       if (fault === undefined) return [{ match: { hostRegex: regex }, order, entries }]
-      if (!refusesSome(entries)) {
-        draft.note('skipped', source, fault)
-        return []
-      }
+      // Its requests must not fall through to the default server.
       return [{ match: given({ hostRegex: widened(regex) }) as RouteMatch, order, entries: lock(draft, source, fault) }]
     })
   return [...(exact.length === 0 ? [] : [{ match: { hosts: exact }, order: 0, entries }]), ...others]
 }
 
 /** The listener fields that a server sets. */
-function settingsOf({ server, scope }: Site, { draft, zones }: Shared, files: Files): Part {
+function settingsOf({ server, scope }: Site, { draft }: Shared, files: Files): Part {
   const time = (name: string, maximumMs?: number): string | undefined => {
     const ms = scope.time(name, maximumMs)
     return ms === undefined ? undefined : duration(ms)
@@ -262,26 +257,8 @@ function settingsOf({ server, scope }: Site, { draft, zones }: Shared, files: Fi
     requestHeadTimeout: time('client_header_timeout', 600_000),
     clientIdleTimeout: time('client_body_timeout'),
     accessLog: logs.length === 0 ? undefined : { format: 'combined' },
-    maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
     ...errorPagesOf(server, scope, files, draft),
   })
-}
-
-/** The lowest `limit_conn` by client address. */
-export function connectionLimitOf(
-  scope: Scope,
-  zones: ReadonlyMap<string, Directive>,
-  draft: Draft,
-): number | undefined {
-  const limits = scope.all('limit_conn').flatMap((directive) => {
-    if (!isByAddress(zones.get(directive.args[0] ?? ''))) {
-      draft.note('skipped', directive, nginxMessages.unsupportedConnectionKey())
-      return []
-    }
-    draft.note('differs', directive, nginxMessages.connectionLimit())
-    return countOf(directive.args[1], directive, draft, 1, 1_000_000) ?? []
-  })
-  return limits.toSorted((a, b) => a - b)[0]
 }
 
 /** The entries of a server, or a lock if the listener does not check client certificates as the server demands. */
@@ -313,21 +290,27 @@ function siteEntries(site: Site, main: Site, listener: Context): Entry[] {
   return serverEntries(server, scope, { ...listener, variables })
 }
 
+function hasNoMembers({ action, base }: Entry, { upstreams }: Context): boolean {
+  return base.startsWith(missingTarget) || upstreams.isEmpty(action['pool'])
+}
+
 /** The entries of the servers of one address, with their names. */
 function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
   if (sites.length === 0) return always(forbidden, 'ipv6-only')
   const fallback = defaultOf(sites)
   const servers = [...Map.groupBy(sites, ({ server }) => server).values()].map(([site]) => {
     const title = site!.names.find((name) => /^[a-z0-9]/.test(name))?.slice(0, 22) ?? ''
-    const named = ({ base, ...entry }: Entry): Entry => ({
+    const named = ({ base, origin, ...entry }: Entry): Entry => ({
+      origin: () => [...(origin?.() ?? []), site!.server, ...descendants(site!.server.block)],
       ...entry,
       base: base.startsWith(lockedName) ? `${base} ${title}` : `${title} ${base}`,
     })
-    return {
-      site: site!,
-      isDefault: site!.server === fallback.server,
-      entries: siteEntries(site!, main, context).map(named),
+    const entries = siteEntries(site!, main, context)
+    const whole = entries.find(({ match }) => takesWholeSite(match))
+    if (whole !== undefined && hasNoMembers(whole, context)) {
+      context.draft.loseService(whole.origin?.()[0] ?? site!.server)
     }
+    return { site: site!, isDefault: site!.server === fallback.server, entries: entries.map(named) }
   })
   const rules = servers
     .flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
@@ -362,12 +345,15 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   const http3 = servesHttp3(sites, options, draft)
   const context: Context = { ...shared, ...options, port, http3, variables: new Map() }
   const names = new Names()
+  const lines = (): Directive[] => [main.server, ...sites.flatMap(({ server }) => descendants(server.block))]
   const routes = groups
     .flatMap((group) => {
       const entries = groupEntries(group, main, context)
       return group.sources === undefined ? entries : within({ sources: group.sources }, entries, main.server, context)
     })
-    .map(({ match, action, base }) => ({ name: names.fresh(base, 'all'), ...fieldsOf(match), ...action }))
+    .map(({ match, action, base, origin = lines }) =>
+      draft.from(origin, { name: names.fresh(base, 'all'), ...fieldsOf(match), ...action }),
+    )
   const settingsFor = (site: Site): Part => ({
     ...settingsOf(site, shared, files),
     ...proxyProtocolOf(site.scope, context.proxyProtocol, site.scope.value('real_ip_header'), draft),
@@ -379,7 +365,8 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
   }
   const protocol = context.secure ? 'https' : 'http'
   const certificates = (): string[] => [main, ...sites].flatMap(({ scope }) => tlsOf(scope, draft).certificates)
-  return {
+  const scopes = sites.map(({ scope }) => scope)
+  return draft.from(lines, {
     name: draft.fresh('listener', `${protocol}-${port}`),
     address,
     port,
@@ -387,6 +374,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     ...given({ http2: http2Of(sites, main, context.secure, draft), http3: http3 || undefined }),
     routes,
     ...settings,
+    ...given({ maxConnectionsPerSource: listenerConnectionLimit(scopes, shared) }),
     ...requestIdFor(routes),
     ...transparentFor(sites, draft),
     ...(context.secure
@@ -397,5 +385,5 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
           },
         }
       : {}),
-  }
+  })
 }

@@ -31,7 +31,7 @@ interface Server {
 
 const tooLarge = nginxMessages.tooLarge()
 const encodedSlash = nginxMessages.encodedSlash()
-const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout|limit_conn)$/
+const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout)$/
 const maxInternalRedirects = 3
 /** In steps of the budget, which then covers about 10,000 locations. */
 const locationCost = 40
@@ -83,7 +83,7 @@ export function serverEntries(server: Directive, scope: Scope, context: Context)
 function mayRefuse(block: Directive, outer: Scope): boolean {
   const all = descendants(block.block)
   const refuses = ({ name, args }: Directive): boolean =>
-    /^(deny|internal|if)$/.test(name) || (name === 'return' && Number(args[0]) >= 400)
+    /^(deny|internal|if|limit_req|limit_conn)$/.test(name) || (name === 'return' && Number(args[0]) >= 400)
   return all.some(refuses) || outer.inner(all).guards.length > 0
 }
 
@@ -126,7 +126,8 @@ function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
 
 function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
   const label = /[a-z0-9]/i.test(path) ? path : 'root'
-  const result = within(match, entries, directive, context).map((entry) => ({
+  const result: Entry[] = within(match, entries, directive, context).map((entry) => ({
+    origin: () => [directive, ...descendants(directive.block)],
     ...entry,
     base: `${entry.base}-${label}`,
   }))
@@ -160,11 +161,7 @@ function regexWithin(prefix: Location, regex: Location, context: Context): Entry
   const match = intersect(prefix.match, regex.match)
   if (match === 'never') return []
   if (match !== undefined) return entriesOf({ ...regex, match }, context)
-  if (refusesSome(regex.entries)) {
-    return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
-  }
-  context.draft.note('skipped', regex.directive, notCombinable)
-  return []
+  return within(prefix.match, lock(context.draft, regex.directive, notCombinable), regex.directive, context)
 }
 
 /** Reads the locations in a block. Nested exact and prefix locations are part of `fixed`. */
@@ -205,11 +202,7 @@ function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'sco
   const regex = modifier === '~*' ? ignoringCase(portable(path)) : portable(path)
   const fault = patternFault(regex)
   if (fault !== undefined) {
-    const rules = [...scope.all('allow'), ...descendants(directive.block)]
-    if (!mayRefuse(directive, scope) && !rules.some(({ name }) => /^(deny|return|rewrite)$/.test(name))) {
-      reportBlock(directive, context.draft, fault)
-      return []
-    }
+    // Its requests must not fall through to a location that nginx never chooses for them.
     const wide = widened(regex)
     const entries = lock(context.draft, directive, fault)
     return [{ ...head, match: wide === undefined ? {} : { pathRegex: wide }, entries, regexes: [] }]
@@ -255,6 +248,7 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
       .flatMap(({ directive }) => descendants(directive.block))
       .concat(server.state.scope.guards, scope.all('auth_jwt_key_request'))
       .some(({ name, args }) => /^auth_(request|jwt_key_request)$/.test(name) && args[0] === path)
+    if (!isSubrequest) draft.note('differs', internal, nginxMessages.noAccelRedirect())
     if (pass === undefined || isSubrequest) return always({ respond: { status: 404 } }, 'internal')
     lock(draft, internal, nginxMessages.noInternalRedirects())
     return always({ respond: { status: 404 } }, lockedName)

@@ -8,6 +8,13 @@ import { isGuard, report } from './directives.ts'
 import { nginxMs, type Directive } from './lines.ts'
 import type { Entry } from '../draft/route-match.ts'
 
+/** Directives that form one ordered list with those of another name. */
+const listNames = new Map([
+  ['deny', 'allow'],
+  ['modsecurity_rules_file', 'modsecurity_rules'],
+  ['modsecurity_rules_remote', 'modsecurity_rules'],
+])
+
 export class Scope {
   readonly #draft: Draft
   readonly #translated: ReadonlySet<string>
@@ -18,7 +25,7 @@ export class Scope {
 
   /** @param translated the directives that the caller reads; all others are reported */
   constructor(draft: Draft, translated: ReadonlySet<string>, block: readonly Directive[], outer?: Scope) {
-    const own = Map.groupBy(block, ({ name }) => (name === 'deny' ? 'allow' : name))
+    const own = Map.groupBy(block, ({ name }) => listNames.get(name) ?? name)
     const others = block.filter(({ name }) => !translated.has(name))
     for (const directive of others) if (!isGuard(directive)) report(directive, draft)
     this.#draft = draft
@@ -55,7 +62,7 @@ export class Scope {
     return lists.reduce((sum, [, list]) => sum + list.length, 0)
   }
 
-  /** `allow` gives the `allow` and `deny` rules in their order. */
+  /** `allow` gives the `allow` and `deny` rules in their order, and `modsecurity_rules` those of all three forms. */
   all(name: string): readonly Directive[] {
     return this.#settings.get(this.#isGrpc ? name.replace(/^proxy_/, 'grpc_') : name) ?? []
   }

@@ -1,6 +1,7 @@
 /** The rewrite phase of nginx (`if`, `set`, `rewrite`, `return`, `break`), run for all requests at once. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
+import type { Message } from '../../../messages/message.ts'
 import { patternFault } from '../draft/draft.ts'
 import { sourceFault, withFilter, withInspection } from './access.ts'
 import { isReplacement, redirectEntries, returnEntries, type Arrival } from './actions.ts'
@@ -49,6 +50,7 @@ function run(steps: readonly Directive[], state: State, finish: Finish, depth: n
     run([...first, ...rest], changed, finish, depth + 1)
   if (step.name === 'if') return conditional(step, state, next)
   if (step.name === 'rewrite') return rewrite(step, state, rest.length === 0, next, finish)
+  if (setsQuery(step)) return lock(context.draft, step, importsMessages.unsupported({ what: 'set $args' }))
   if (step.name === 'set') return next(withVariable(state, step, expand(step.args[1] ?? '', context.variables)))
   const entries = returnEntries(step, scope, context)
   // A redirect gives nothing away, whatever an untranslated rule would have done first.
@@ -56,10 +58,14 @@ function run(steps: readonly Directive[], state: State, finish: Finish, depth: n
   return withInspection(scope, entries, context)
 }
 
+/** A new query can take away what a client must not ask for. */
+function setsQuery({ name, args }: Directive): boolean {
+  return name === 'set' && args[0]?.toLowerCase() === '$args'
+}
+
 function withVariable(state: State, set: Directive, value: string): State {
   const name = (set.args[0] ?? '').slice(1).toLowerCase()
-  if (name === 'args' || name === 'limit_rate')
-    state.context.draft.note('skipped', set, importsMessages.unsupported({ what: `$${name}` }))
+  if (name === 'limit_rate') state.context.draft.note('skipped', set, importsMessages.unsupported({ what: `$${name}` }))
   // Groups belong to the pattern that matched last, which need not be that of the location.
   const variables = new Map(state.context.variables).set(
     name,
@@ -100,7 +106,7 @@ function conditional(
   const condition = conditionOf(step, context)
   if (typeof condition !== 'boolean' && !Array.isArray(condition)) {
     const isHarmless = (inner: Directive): boolean =>
-      /^(set|add_header|access_log)$/.test(inner.name) || !isGuard(inner)
+      /^(set|add_header|access_log|gzip)$/.test(inner.name) ? !setsQuery(inner) : !isGuard(inner)
     reportBlock(step, context.draft, condition)
     if (!body.every(isHarmless)) return lock(context.draft, step, condition)
     return next(
@@ -116,13 +122,18 @@ function conditional(
   return branch(guardsServer ? condition.map(withEncodedPaths) : condition, then, next(state), step, state)
 }
 
+function withEncodedPath(pattern: string): string {
+  const encoded = withEncodedSpellings(pattern)
+  return patternFault(encoded) === undefined ? encoded : `${pattern}|%2[fF]`
+}
+
 function withEncodedPaths({ match, except }: Branch): Branch {
   if (match.pathRegex === undefined) return { match, except }
-  const encoded = withEncodedSpellings(match.pathRegex)
-  return {
-    match: { ...match, pathRegex: patternFault(encoded) === undefined ? encoded : `${match.pathRegex}|%2[fF]` },
-    except,
-  }
+  return { match: { ...match, pathRegex: withEncodedPath(match.pathRegex) }, except }
+}
+
+function matchesAll(pattern: string): boolean {
+  return /^\^?\/?(\(?\.[*+]\)?\$?)?$/.test(pattern) && matches(pattern, '/')
 }
 
 function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, finish: Finish): Entry[] {
@@ -132,11 +143,16 @@ function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, f
   const regex = portable(written)
   const target = expand(text, context.variables)
   const where = (pattern: string | undefined, then: Entry[]): Entry[] => {
-    if (pattern === undefined || (/^\^?\/?(\(?\.[*+]\)?\$?)?$/.test(pattern) && matches(pattern, '/'))) return then
+    if (pattern === undefined || matchesAll(pattern)) return then
     return branch([{ match: { pathRegex: pattern }, except: [] }], then, next(state), step, state)
   }
+  const refuse = (pattern: string | undefined, why: Message): Entry[] => {
+    // nginx decodes the path before it rewrites. Inside a location, encoded spellings are refused as a whole.
+    const isForServer = pattern !== undefined && arrival === undefined && !matchesAll(pattern)
+    return where(isForServer ? withEncodedPath(pattern) : pattern, lock(draft, step, why))
+  }
   const fault = patternFault(regex) ?? patternFault(wholePath(regex))
-  if (fault !== undefined) return where(widened(regex), lock(draft, step, fault))
+  if (fault !== undefined) return refuse(widened(regex), fault)
   if (/^https?:\/\//.test(target) || flag === 'redirect' || flag === 'permanent') {
     // The whole path goes along: `^(.*)$ https://host$1`, `^/(.*)$ https://host/$1`.
     const kept = /^\^?\(\/?\.\*\)\$?$/.test(regex) ? '${1}' : /^\^?\/\(\.\*\)\$?$/.test(regex) ? '/${1}' : undefined
@@ -147,15 +163,10 @@ function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, f
   const replacement = target.replace(/\$\{(\d)\}/g, '$$$1')
   const isTranslatable = arrival !== undefined && arrival.rewrite === undefined && isReplacement(replacement)
   if (state.hasRestrictions && (flag !== 'break' || arrival === undefined)) {
-    return where(regex, lock(draft, step, nginxMessages.rewriteMayBypass()))
+    return refuse(regex, nginxMessages.rewriteMayBypass())
   }
-  if (!isTranslatable) {
-    const why = nginxMessages.unsupportedRewrite()
-    // Without the rewrite, clients would reach paths of the member that nginx never asks for.
-    if (arrival !== undefined) return where(regex, lock(draft, step, why))
-    draft.note('skipped', step, why)
-    return next(state)
-  }
+  // Without the rewrite, clients would reach paths of the member that nginx never asks for.
+  if (!isTranslatable) return refuse(regex, nginxMessages.unsupportedRewrite())
   if (flag !== 'break') draft.note('differs', step, nginxMessages.noNewLocationSearch())
   const rewritten = { ...state, arrival: { ...arrival, rewrite: { regex: wholePath(regex), replacement } } }
   const then = flag === '' ? next(rewritten) : finish(rewritten)

@@ -1,9 +1,10 @@
 /** The stream block of an nginx.conf: listeners of tcp, udp and tls-passthrough. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
+import type { Message } from '../../../messages/message.ts'
 import { duration, given, type Draft, type Part } from '../draft/draft.ts'
 import { poolSettings } from './actions.ts'
 import { reportBlock } from './directives.ts'
-import { connectionLimitOf, zonesOf } from './http.ts'
+import { connectionLimitOf, listenerConnectionLimit, zonesOf } from './limits.ts'
 import type { Directive } from './lines.ts'
 import { isWildcard, readListens, type Listen } from './listen.ts'
 import { addressFault, countOf, lock, lockGuards, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
@@ -22,6 +23,7 @@ const translated = new Set([
   'deny',
   'set_real_ip_from',
   'limit_conn',
+  'limit_conn_dry_run',
   'access_log',
   'ssl_preread',
   'proxy_pass',
@@ -108,7 +110,12 @@ function readServer(
   if (map === undefined && place.includes('$')) {
     return draft.note('skipped', target, nginxMessages.variableTarget())
   }
-  const fallback = map === undefined ? upstreams.use(place, target, pool) : byName(map, pool, routes, draft, upstreams)
+  const { fallback, isComplete } =
+    map === undefined
+      ? { fallback: upstreams.use(place, target, pool), isComplete: true }
+      : byName(map, pool, routes, draft, upstreams)
+  if (map === undefined && upstreams.isEmpty(fallback)) draft.loseService(target)
+  const isLocked = Array.isArray(connectionLimitOf(scope, { draft, zones })) || !isComplete
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
   for (const log of logs) draft.note('differs', log, nginxMessages.jsonAccessLog())
   const responses = scope.last('proxy_responses')
@@ -122,35 +129,54 @@ function readServer(
     const idleMs =
       (listen.udp ? scope.time('proxy_timeout', 24 * 3600_000, 100) : scope.time('proxy_timeout')) ?? 600_000
     const name = draft.fresh('listener', `${protocol === 'tls-passthrough' ? 'tls' : protocol}-${listen.port}`)
-    const access = tls?.isLocked === true ? undefined : accessOf(scope, listen, name, draft)
+    const access = isLocked || tls?.isLocked === true ? undefined : accessOf(scope, listen, name, draft)
     draft.listeners.push(
-      given({
-        name,
-        address: listen.address,
-        port: listen.port,
-        portEnd: listen.portEnd,
-        protocol,
-        routes: protocol === 'tls-passthrough' ? routes : undefined,
-        pool: fallback,
-        ...(access ?? { deny: [draft.accessList(`locked-${name}`, everybody)] }),
-        accessLog: logs.length === 0 ? undefined : { format: 'json' },
-        maxConnectionsPerSource: connectionLimitOf(scope, zones, draft),
-        [listen.udp ? 'udpTimeout' : 'tunnelTimeout']: duration(idleMs),
-        udpResponses:
-          listen.udp && responses !== undefined ? countOf(responses.args[0], responses, draft, 0, 1000) : undefined,
-        ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
-        ...transparentFor([{ server, scope }], draft),
-        tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
-      }),
+      draft.from(
+        () => [server, ...(server.block ?? []), ...(map?.block ?? [])],
+        given({
+          name,
+          address: listen.address,
+          port: listen.port,
+          portEnd: listen.portEnd,
+          protocol,
+          routes: protocol === 'tls-passthrough' ? routes : undefined,
+          pool: fallback,
+          ...(access ?? { deny: [draft.accessList(`locked-${name}`, everybody)] }),
+          accessLog: logs.length === 0 ? undefined : { format: 'json' },
+          maxConnectionsPerSource: listenerConnectionLimit([scope], { draft, zones }),
+          [listen.udp ? 'udpTimeout' : 'tunnelTimeout']: duration(idleMs),
+          udpResponses:
+            listen.udp && responses !== undefined ? countOf(responses.args[0], responses, draft, 0, 1000) : undefined,
+          ...proxyProtocolOf(scope, listen.proxyProtocol, 'proxy_protocol', draft),
+          ...transparentFor([{ server, scope }], draft),
+          tls: tls && { certificates: certificatesOf(tls.certificates, listen.source, draft), ...tls.settings },
+        }),
+      ),
     )
   }
 }
 
-/** Routes by server name, exact ones first. @returns the pool of all others */
-function byName(map: Directive, pool: Part, routes: Part[], draft: Draft, upstreams: Upstreams): string | undefined {
+/**
+ * Routes by server name, exact ones first.
+ * @returns the pool of all others, and whether every name was translated: a lost one would reach that pool
+ */
+function byName(
+  map: Directive,
+  pool: Part,
+  routes: Part[],
+  draft: Draft,
+  upstreams: Upstreams,
+): { fallback: string | undefined; isComplete: boolean } {
   const entries = map.block ?? []
   const wildcards = entries.some(({ name, args }) => name === 'hostnames' && args.length === 0)
+  const otherwise = entries.find(({ name }) => name === 'default')?.args[0]
   let fallback: string | undefined
+  let isComplete = true
+  const lose = (entry: Directive, why: Message): void => {
+    if (otherwise === undefined || entry.args[0] === otherwise) return draft.note('skipped', entry, why)
+    lock(draft, entry, why)
+    isComplete = false
+  }
   const found: { hosts: string[]; pool: string; order: number }[] = []
   for (const entry of entries) {
     if (entry.args.length === 0 && (entry.name === 'hostnames' || entry.name === 'volatile')) continue
@@ -162,16 +188,16 @@ function byName(map: Directive, pool: Part, routes: Part[], draft: Draft, upstre
       entry.name !== '' &&
       (!/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(bare) || (isWild && !wildcards))
     ) {
-      draft.note('skipped', entry, nginxMessages.unsupportedServerName())
+      lose(entry, nginxMessages.unsupportedServerName())
       continue
     }
     if (entry.name === '') {
-      draft.note('skipped', entry, nginxMessages.noSniUsesDefault())
+      lose(entry, nginxMessages.noSniUsesDefault())
       continue
     }
     const to = upstreams.use(entry.args[0] ?? '', entry, pool)
-    if (to === undefined) continue
-    if (entry.name === 'default') fallback = to
+    if (to === undefined) lose(entry, nginxMessages.badMember())
+    else if (entry.name === 'default') fallback = to
     else
       found.push({
         hosts: name.startsWith('.') ? [bare, `*.${bare}`] : [name],
@@ -181,7 +207,7 @@ function byName(map: Directive, pool: Part, routes: Part[], draft: Draft, upstre
   }
   for (const [index, { hosts, pool: to }] of found.toSorted((a, b) => a.order - b.order).entries())
     routes.push({ name: `name-${index + 1}`, hosts, pool: to })
-  return fallback
+  return { fallback, isComplete }
 }
 
 const everybody = ['0.0.0.0/0', '::/0']

@@ -2,6 +2,7 @@
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { importsMessages } from '../../../messages/en/imports.ts'
 import { readHost } from '../../config/values/host-name.ts'
+import { notTranslated } from '../draft/counterparts.ts'
 import { addressOf, duration, hostAndPort, Names, whole, type Draft, type Part } from '../draft/draft.ts'
 import { nginxMs, type Directive } from './lines.ts'
 import { portOf } from './listen.ts'
@@ -30,6 +31,7 @@ export class Upstreams {
   readonly #used = new Set<string>()
   /** Pools made so far by what they are: an upstream with other settings of its users is another pool. */
   readonly #made = new Map<string, string>()
+  readonly #empty = new Set<unknown>()
   readonly #bases = new Set<string>()
 
   constructor(draft: Draft) {
@@ -119,7 +121,7 @@ export class Upstreams {
           this.#draft.note('needless', directive, nginxMessages.stateShared())
           break
         default:
-          this.#draft.note('skipped', directive, nginxMessages.unsupportedInUpstream({ name: directive.name }))
+          this.#draft.note('skipped', directive, notTranslated(directive.name))
       }
     }
     this.#scaleWeights(members, upstream)
@@ -194,6 +196,11 @@ export class Upstreams {
       if (!this.#used.has(name)) this.#draft.note('skipped', directive, nginxMessages.unusedUpstream())
   }
 
+  /** Whether a pool that `use` returned has no members. */
+  isEmpty(pool: unknown): boolean {
+    return this.#empty.has(pool)
+  }
+
   /** Whether a name is that of an upstream. */
   has(name: string): boolean {
     return this.#known.has(name)
@@ -223,7 +230,10 @@ export class Upstreams {
     const name = this.#draft.fresh('pool', base)
     if (this.#bases.has(place)) this.#draft.note('differs', source, nginxMessages.separatePool({ name }))
     this.#bases.add(place)
-    this.#draft.pools.push({ name, healthCheck: { type: 'none' }, ...pool, ...settings })
+    const upstream = this.#known.get(place)?.directive
+    const lines = (): Directive[] => [upstream ?? source, ...(upstream?.block ?? []), source]
+    this.#draft.pools.push(this.#draft.from(lines, { name, healthCheck: { type: 'none' }, ...pool, ...settings }))
+    if ((pool['members'] as Part[]).length === 0) this.#empty.add(name)
     this.#made.set(key, name)
     return name
   }

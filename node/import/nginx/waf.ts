@@ -1,5 +1,6 @@
 /** `modsecurity on` as `waf`, if its rules are those of the Core Rule Set. Pure. */
 import { importsMessages } from '../../../messages/en/imports.ts'
+import { nginxMessages } from '../../../messages/en/nginx.ts'
 import type { Message } from '../../../messages/message.ts'
 import { withLineFeeds } from '../../config/values/text.ts'
 import type { Context } from './context.ts'
@@ -11,6 +12,8 @@ export const wafDirectives = ['modsecurity_rules', 'modsecurity_rules_file', 'mo
 const coreRuleSet = /(^|[/_-])(crs|coreruleset)([/_.-]|$)/i
 /** The rules of modsecurity.conf-recommended, which choose the body parser. */
 const stockRule = /\bid:'?20000\d\b/
+/** Statements that add rules or make them stricter. */
+const ownRule = /^Sec(Rule|Action|RuleScript|RemoteRules|RuleUpdateActionById)\s|^SecDefaultAction\s.*\b(deny|drop)\b/i
 const maxDepth = 4
 
 /** The statements of a text, with includes other than the Core Rule Set expanded. One that fails stays. */
@@ -29,19 +32,24 @@ function statementsOf(text: string, from: string | undefined, depth: number, con
   })
 }
 
-/** The mode of `waf`, or why the rules cannot be translated. */
+/** The mode of `waf`, `off`, or why the rules cannot be translated. */
 export function wafModeFor(guard: Directive, scope: Scope, context: Context): string | Message {
-  const statements = wafDirectives
-    .flatMap((name) => scope.all(name))
-    .flatMap(({ name, args: [value = ''] }) => {
-      if (name === 'modsecurity_rules_remote') return [name]
-      return statementsOf(name === 'modsecurity_rules' ? value : `Include ${value}`, undefined, 0, context)
-    })
+  const statements = scope.all('modsecurity_rules').flatMap(({ name, args: [value = ''] }) => {
+    if (name === 'modsecurity_rules_remote') return [name]
+    return statementsOf(name === 'modsecurity_rules' ? value : `Include ${value}`, undefined, 0, context)
+  })
   const isCore = (line: string): boolean => /^Include\s/i.test(line) && coreRuleSet.test(line.replace(/^\w+\s+"?/, ''))
   const isKnown = (line: string): boolean =>
-    isCore(line) ||
-    (/^Sec(Rule|Action|RuleScript|RemoteRules)\s/i.test(line) ? stockRule.test(line) : /^Sec/i.test(line))
+    isCore(line) || (ownRule.test(line) ? stockRule.test(line) : /^Sec/i.test(line))
+  // The last setting counts, and those of a location come after those of its server.
+  const at = statements.findLastIndex((line) => /^SecRuleEngine\s/i.test(line))
+  const engine = /^\w+\s+["']?(\w+)/.exec(statements[at] ?? '')?.[1]?.toLowerCase()
+  // A later file that cannot be read may turn the engine on again.
+  if (engine === 'off' && statements.slice(at).every((line) => isCore(line) || /^Sec/i.test(line))) {
+    context.draft.note('differs', guard, nginxMessages.ruleEngineOff())
+    return 'off'
+  }
   if (!statements.some(isCore) || !statements.every(isKnown)) return importsMessages.ownWafRules()
   context.draft.note('differs', guard, importsMessages.coreRuleSet())
-  return statements.some((line) => /^SecRuleEngine\s+"?On\b/i.test(line)) ? 'block' : 'detect'
+  return engine === undefined || engine === 'detectiononly' ? 'detect' : 'block'
 }

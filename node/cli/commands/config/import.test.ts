@@ -80,6 +80,13 @@ test('what is not valid ends with 1 and the problems', async (t) => {
   t.regex(err, /port 5432 of 127\.0\.0\.1 is taken already, by listener db/)
 })
 
+test('an unusable main service ends with 1, and the document is written for editing', async (t) => {
+  const a = 'server { location = /ping { return 204; } location / { proxy_pass http://unix:/run/app.sock; } }'
+  const { code, out, err } = await run(t, ['a'], { a })
+  t.deepEqual([code, parseYaml(out).ok], [1, true])
+  t.regex(err, /the main service has no members/)
+})
+
 test('files that are none, are broken or are too large', async (t) => {
   t.regex((await run(t, ['none.cfg'])).err, /none\.cfg cannot be read/)
   t.regex((await run(t, ['a'], { a: 'hello' })).err, /not recognized as a haproxy\.cfg, nginx\.conf/)

@@ -118,11 +118,11 @@ async function run(
   const json = command.optsWithGlobals<Options>().json === true
   const problems = problemsOf(made)
   if (json) {
-    const { notes, certificates, document } = made
+    const { notes, certificates, document, unusable } = made
     const blocked = notes.filter(({ blocks }) => blocks).length
     context.print(
       command,
-      { format, valid: problems.length === 0, blocked, problems, notes, certificates, document },
+      { format, valid: problems.length === 0, blocked, unusable, problems, notes, certificates, document },
       () => '',
     )
   } else terminal.err(report(name, made, terminal))
@@ -141,6 +141,7 @@ async function run(
       throw new Failure(`${options.output} cannot be written: ${(error as Error).message}`)
     }
   } else if (!json) terminal.out(yaml)
+  if (made.unusable !== undefined) throw new Failure(json ? '' : printable(made.unusable))
 }
 
 async function read(file: string, terminal: Terminal): Promise<string> {

@@ -53,6 +53,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   // Conditions.
   cannotCombine: '이 조건 조합은 라우트로 표현할 수 없습니다.',
   healthAssumed: '라우트는 멤버 상태에 따라 달라질 수 없으므로 멤버가 정상이라고 가정합니다.',
+  listChanges: 'HAProxy가 실행되는 동안 규칙이 {{path}} 목록을 바꿉니다.',
   hostInsteadOfSni: 'SNI 이름 대신 Host 헤더를 비교합니다.',
   hostPortIgnored: 'Host 헤더의 포트는 비교하지 않습니다.',
   queryIgnored: '경로만 비교하고 쿼리는 비교하지 않습니다.',

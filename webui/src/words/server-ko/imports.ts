@@ -19,7 +19,12 @@ export const imports: Translation<typeof importsMessages> = {
   headerValueInvalid: '헤더 필드의 값은 인쇄 가능한 ASCII 1024자까지입니다.',
 
   // Notes that apply to several formats.
-  unsupported: 'Haechi에는 `{{what}}`에 해당하는 기능이 없습니다.',
+  unsupported: '`{{what}}`은(는) 변환하지 않습니다.',
+  setByHand: '`{{what}}`은(는) 변환하지 않습니다. 대신 `{{field}}`을(를) 설정하십시오.',
+  valueRefused: '`{{field}}`에 쓸 수 없는 값입니다: {{cause}}',
+  headerMayBeMark: '{{name}} 헤더를 똑같이 수정할 수 없으며, 뒤의 규칙이나 멤버가 이 헤더로 요청을 거부할 수 있습니다.',
+  mainServiceEmpty: '주 서비스에 멤버가 없습니다({{line}}행). 적용하기 전에 결과에 멤버를 추가하십시오.',
+  mainServiceRefused: '주 서비스를 사용할 수 없습니다. 결과를 수정하기 전에는 어떤 요청도 멤버에 도달하지 않습니다.',
   ruleBlocked: '규칙을 변환하지 못해 해당 트래픽을 거부합니다: {{why}}',
   tlsVersions: 'TLS 1.2와 1.3을 사용합니다.',
   duplicateMember: '주소와 포트가 같은 멤버가 이미 있습니다.',

@@ -16,6 +16,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   notNeeded: '해당하는 설정이 없으며 필요하지도 않습니다.',
   unsupportedOption: '{{option}} 옵션에 해당하는 기능이 없습니다.',
   noFilesOrGateways: '파일 제공과 게이트웨이 기능이 없습니다.',
+  staplingAutomatic: 'Haechi는 인증서의 OCSP 응답자에게서 응답을 받아 자동으로 스테이플링합니다.',
+  metricsReplace: '콘솔과 /api/v1/metrics가 상태 페이지를 대신합니다.',
   nodeResolvers: '노드의 리졸버를 사용합니다. 다른 리졸버는 `dns.resolvers`에 설정하세요.',
   tracing:
     'nginx는 OTLP/gRPC로 내보냅니다. `tracing`에 OTLP/HTTP 엔드포인트를 지정하고 리스너에 `trace`를 설정하십시오.',
@@ -26,6 +28,8 @@ export const nginx: Translation<typeof nginxMessages> = {
 
   includeMayControlAccess: '포함된 파일에 접근 규칙이 있을 수 있습니다.',
   mayControlAccess: '{{name}}은(는) 변환되지 않으며 접근을 제어할 수 있습니다.',
+  authenticationUnused: '응답이 먼저 전송되거나 안쪽 블록이 설정을 대체하므로 이 인증을 거치는 요청이 없습니다.',
+  ruleEngineOff: '`SecRuleEngine Off`인 라우트에는 `waf`를 설정하지 않습니다.',
   notAnAddress: '{{source}}은(는) 주소나 네트워크가 아닙니다.',
   otherClientAddress: 'nginx와 Haechi가 클라이언트 주소를 서로 다른 곳에서 가져옵니다.',
   noRealIpHeader:
@@ -41,6 +45,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   locationNeverMatches: '이 location과 일치하는 요청이 없습니다.',
   listenerSetting: '리스너 전체에 적용되는 설정입니다. server에 지정하십시오.',
   listenerAccessLog: '액세스 로그는 리스너 전체에 설정됩니다.',
+  noAccelRedirect:
+    'X-Accel-Redirect는 지원하지 않습니다. 헤더는 제거되고, 클라이언트는 이 internal location 대신 멤버의 응답을 받습니다.',
   noInternalRedirects: '내부 리디렉션은 지원하지 않습니다.',
   filesFallBack: '파일은 제공하지 않으므로 모두 {{location}}(으)로 보냅니다.',
   noFiles: '파일은 제공하지 않습니다.',
@@ -54,6 +60,7 @@ export const nginx: Translation<typeof nginxMessages> = {
   splitPerRequest: '요청마다 새로 나눕니다(클라이언트 주소별로 나누려면 `split: source`).',
   unsupportedVariableInTarget: '대상에 Haechi에 없는 변수가 있어 라우트가 502로 응답합니다.',
   upstreamAsDnsName: '업스트림 {{name}}이(가) 없어 DNS 이름으로 간주합니다.',
+  queryInTarget: '대상에 자체 쿼리 문자열을 지정할 수 없습니다.',
   queryForwarded: '쿼리가 멤버에 전달됩니다.',
   retries: '연결에 실패한 요청만 재시도합니다. 더 필요하면 라우트의 `retries`를 설정하십시오.',
   variableServerName: '서버 이름은 요청에 따라 달라질 수 없습니다.',
@@ -67,15 +74,20 @@ export const nginx: Translation<typeof nginxMessages> = {
 
   unknownZone: '해당 zone을 알 수 없습니다.',
   unsupportedRateKey: '요청은 주소나 헤더 필드별로 셉니다.',
-  oneRateLimit: '라우트의 요청 빈도 제한은 하나이므로 첫 번째를 사용합니다.',
+  oneRateKey: '라우트의 요청 빈도 제한은 하나인데 이 제한들은 키가 서로 다릅니다.',
+  ratesCombined: '라우트의 요청 빈도 제한은 하나이므로 이 줄들 중 가장 낮은 빈도와 가장 작은 버스트를 사용합니다.',
+  limitByAddress: '한 클라이언트 주소의 모든 요청을 함께 세며, 예외인 클라이언트는 없습니다.',
+  dryRun: 'dry run에서는 아무것도 거부하지 않으므로 이 제한을 제외합니다.',
+  connectionLimit:
+    '서버들의 제한 중 가장 낮은 값이 리스너 전체에 적용됩니다. 유휴 연결도 세며, 초과한 연결은 응답 없이 닫습니다.',
   burstNotDelayed: '순간 최대 이내의 요청은 지연하지 않습니다.',
   ratePerLocation: 'location마다 따로 셉니다.',
   ratePerLocationWith429: 'location마다 따로 세며, {{status}}이(가) 아니라 429로 응답합니다.',
   unsupportedConnectionKey: '연결은 주소, 리스너, 풀별로 제한합니다.',
-  connectionLimit: '유휴 연결도 포함하여 세며, 초과하는 연결은 응답 없이 끊습니다.',
 
   tooManyHeaders: '라우트 하나에 헤더를 최대 {{limit}}개 설정할 수 있습니다.',
-  headerAlwaysSet: '모든 상태의 응답에 넣으며, 멤버가 보낸 값을 대신합니다.',
+  headerAlwaysSet: '모든 상태의 응답에 이 헤더를 넣습니다.',
+  memberHeaderReplaced: '멤버가 보낸 {{name}} 헤더를 대체합니다. nginx는 둘 다 보냅니다.',
   hostUnchanged: '멤버는 클라이언트가 보낸 Host 헤더를 포트와 함께 그대로 받습니다.',
   forwardedFor: 'X-Forwarded-For에는 클라이언트의 주소가 있습니다.',
   forwardedProto: 'X-Forwarded-Proto로 TLS 접속 여부를 알립니다.',
@@ -111,7 +123,6 @@ export const nginx: Translation<typeof nginxMessages> = {
   badMember: '멤버에는 IP 주소나 DNS 이름과 TCP 또는 UDP 포트가 필요합니다.',
   optionOfFirstServer: '{{option}}은(는) 첫 서버의 값을 풀의 모든 멤버에 사용합니다.',
   unsupportedServerOption: 'server의 {{option}} 옵션에 해당하는 기능이 없습니다.',
-  unsupportedInUpstream: 'upstream의 {{name}}에 해당하는 기능이 없습니다.',
   randomTwo: '둘을 뽑아 더 한가한 멤버로 보냅니다.',
   wholeAddressHashed: '주소의 앞 세 숫자가 아니라 전체를 봅니다.',
   stateShared: '이 설정 없이도 모든 워커와 노드가 상태를 공유합니다.',
