@@ -124,7 +124,13 @@ class PausedRequest implements Inspection, BodyHolder {
   }
 
   #proceed(code: ErrorCode | ''): void {
-    if (code === '') this.#exchange.resume(this.#id)
-    else if (this.#exchange.pausedHead(this.#id) !== undefined) this.#exchange.fail(code)
+    const exchange = this.#exchange
+    if (code === '') return exchange.resume(this.#id)
+    const head = exchange.pausedHead(this.#id)
+    if (head === undefined) return
+    if (!this.#isEvicted || head.major < 2) return exchange.fail(code)
+    // A client that is still sending may not read a response, and would keep its stream open.
+    exchange.abort(code)
+    exchange.client.reset(code)
   }
 }
