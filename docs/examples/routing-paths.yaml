@@ -20,6 +20,7 @@ listeners:
     routes: &closed
       - name: closed
         paths: [/admin]
+        match: { ignoreCase: true } # also /ADMIN, which IIS and Express serve
         respond: { status: 403 }
     pool: web
   # Servers also get the normalized path.

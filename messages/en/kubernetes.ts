@@ -46,7 +46,7 @@ export const kubernetesMessages = defineMessages('kubernetes', {
   externalName: 'Service {{service}} is of type ExternalName, which is not supported',
   tooManyPaths: 'an Ingress can have at most {{max}} paths and default backends',
   unsupportedPath:
-    'path "{{path}}" is not supported: expected up to 2048 printable ASCII characters without *, ? and #',
+    'path "{{path}}" is not supported: expected up to 2048 printable characters, counted after percent-encoding, without *, ? and #',
   hostTaken: 'host {{host}} belongs to an Ingress in namespace {{namespace}}',
   guardNotEnforced:
     'requests get 403, because these annotations may restrict access and are not supported: {{annotations}}',

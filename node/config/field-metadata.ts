@@ -222,6 +222,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/listeners/[]/routes/[]/match/pathsExact': {"type":"list","default":[]},
   '/listeners/[]/routes/[]/match/pathsExact/[]': {"type":"text"},
   '/listeners/[]/routes/[]/match/pathRegex': {"type":"text","optional":true},
+  '/listeners/[]/routes/[]/match/ignoreCase': {"type":"boolean","optional":true,"implied":false},
   '/listeners/[]/routes/[]/match/methods': {"type":"list","default":[]},
   '/listeners/[]/routes/[]/match/methods/[]': {"type":"text"},
   '/listeners/[]/routes/[]/match/headers': {"type":"list","default":[]},

@@ -203,3 +203,11 @@ test('host names that older nodes refuse need level 5', (t) => {
   const fields = newerFields(document, 4).map(({ field }) => field.replace('/listeners/0/routes/0/', ''))
   t.deepEqual(fields, ['hosts/1', 'hosts/2', 'rewrite/host'])
 })
+
+test('non-ASCII paths are stored percent-encoded', (t) => {
+  const { listeners } = documentOf(route('paths: [/café], match: {pathsExact: [/é], pathRegex: "^/é+"}'))
+  t.like(listeners[0]!.routes[0], {
+    paths: ['/caf%C3%A9'],
+    match: { pathsExact: ['/%C3%A9'], pathRegex: '^/(?:%C3%A9)+' },
+  })
+})

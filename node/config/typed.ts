@@ -8,8 +8,9 @@ import { pointerToken, ProblemList, type SchemaNode } from './schema/complete.ts
 import { zoneNamePattern } from './schema/gslb.ts'
 import { HealthCheck } from './schema/health.ts'
 import { limitsOfLimits } from './schema/limits.ts'
-import { durationPattern, statusPattern } from './schema/base/parts.ts'
+import { durationPattern, pathPattern, statusPattern } from './schema/base/parts.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
+import { cleanPathPattern } from './schema/route.ts'
 import { netmaskLength, typedNetworks } from './typed-networks.ts'
 import {
   asciiHostName,
@@ -25,6 +26,7 @@ import {
 import { validateDocument, type ValidationResult } from './validate.ts'
 import { oddSpace } from './yaml-causes.ts'
 import { isFields } from './values/fields.ts'
+import { encodeNonAscii, encodeNonAsciiInPattern } from './values/path.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
@@ -176,7 +178,11 @@ class Normalizer {
     const isStatusList = schema.pattern === statusPattern && Array.isArray(value)
     const text =
       isStatusList && value.every((item) => typeof item !== 'object') ? value.join(',') : this.#text(value, field)
-    return text === undefined ? value : typedText(text, schema, name)
+    if (text === undefined) return value
+    const isPathRegex = name === 'pathRegex' || field.endsWith('/rewrite/regex')
+    return isPathRegex && text.length <= schema.maxLength!
+      ? encodeNonAsciiInPattern(text)
+      : typedText(text, schema, name)
   }
 
   /** A scalar as it was written. Without its spelling a fraction may have lost digits, and is not taken. */
@@ -212,6 +218,11 @@ function typedText(typed: string, schema: SchemaNode, name: string): string | Re
   const text = typed.trim()
   if (schema.format !== undefined) return asciiHostName(text)
   if (schema.pattern === durationPattern) return typedDuration(text)
+  // Without the length check of `fits`: the error for a path that has become too long must say so.
+  if (schema.pattern === pathPattern || schema.pattern === cleanPathPattern || name === 'replacement') {
+    const encoded = encodeNonAscii(text)
+    if (encoded !== text && fits(encoded, { ...schema, maxLength: Infinity })) return encoded
+  }
   const result = respelled(text, schema, name)
   if (result instanceof Refusal) return result
   // Where a trailing space is valid, white space is part of the value.

@@ -5238,7 +5238,7 @@ export interface paths {
                                         rule?: number;
                                         /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
                                         tag?: string;
-                                        /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                                        /** @description Only for this path and the paths below it, however the client percent-encodes them. Left out: every path. */
                                         path?: string;
                                         /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
                                         target?: string;
@@ -5320,7 +5320,7 @@ export interface paths {
                             rule?: number;
                             /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
                             tag?: string;
-                            /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                            /** @description Only for this path and the paths below it, however the client percent-encodes them. Left out: every path. */
                             path?: string;
                             /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
                             target?: string;
@@ -10653,6 +10653,8 @@ export interface components {
                     pathsExact: string[];
                     /** @description Regular expression for the path (without the query string), instead of or in addition to `paths`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/routing.md. */
                     pathRegex?: string;
+                    /** @description true: `paths`, `pathsExact`, `pathRegex` and `rewrite.regex` ignore letter case, as members such as IIS and Express do. Left out: false. */
+                    ignoreCase?: boolean;
                     /**
                      * @description Methods, such as `GET`. Empty: every method.
                      * @default []
@@ -11151,7 +11153,7 @@ export interface components {
                         rule?: number;
                         /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
                         tag?: string;
-                        /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                        /** @description Only for this path and the paths below it, however the client percent-encodes them. Left out: every path. */
                         path?: string;
                         /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
                         target?: string;
@@ -11346,7 +11348,7 @@ export interface components {
             udpResponses?: number;
             /** @description How long existing connections stay open after the listener is removed or moved to another address. Left out: 1h. 0s: no limit. */
             drainTimeout?: string;
-            /** @description http: normalization of ambiguous paths. `match` (the default): routes match the normalized path (`%41` as `A`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members also receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. */
+            /** @description http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. */
             normalizePath?: "match" | "forward" | "off";
             /** @description http: redirects every request (308) to https on this port of the same host, usually 443, regardless of routes and pool. For exceptions, omit it and add a route with `redirect: {scheme: https}` after the routes for the exceptions. */
             redirectToHttps?: number;
@@ -11684,7 +11686,7 @@ export interface components {
                     rule?: number;
                     /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
                     tag?: string;
-                    /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                    /** @description Only for this path and the paths below it, however the client percent-encodes them. Left out: every path. */
                     path?: string;
                     /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
                     target?: string;
@@ -15517,6 +15519,8 @@ export interface components {
                     pathsExact?: string[];
                     /** @description Regular expression for the path (without the query string), instead of or in addition to `paths`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/routing.md. */
                     pathRegex?: string;
+                    /** @description true: `paths`, `pathsExact`, `pathRegex` and `rewrite.regex` ignore letter case, as members such as IIS and Express do. Left out: false. */
+                    ignoreCase?: boolean;
                     /**
                      * @description Methods, such as `GET`. Empty: every method.
                      * @default []
@@ -16015,7 +16019,7 @@ export interface components {
                         rule?: number;
                         /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
                         tag?: string;
-                        /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                        /** @description Only for this path and the paths below it, however the client percent-encodes them. Left out: every path. */
                         path?: string;
                         /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
                         target?: string;
@@ -16210,7 +16214,7 @@ export interface components {
             udpResponses?: number;
             /** @description How long existing connections stay open after the listener is removed or moved to another address. Left out: 1h. 0s: no limit. */
             drainTimeout?: string;
-            /** @description http: normalization of ambiguous paths. `match` (the default): routes match the normalized path (`%41` as `A`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members also receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. */
+            /** @description http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. */
             normalizePath?: "match" | "forward" | "off";
             /** @description http: redirects every request (308) to https on this port of the same host, usually 443, regardless of routes and pool. For exceptions, omit it and add a route with `redirect: {scheme: https}` after the routes for the exceptions. */
             redirectToHttps?: number;
@@ -16548,7 +16552,7 @@ export interface components {
                     rule?: number;
                     /** @description Instead of `rule`: all rules with this tag, such as `attack-sqli`. */
                     tag?: string;
-                    /** @description Only for this path and the paths below it, as the client sends them. Left out: every path. */
+                    /** @description Only for this path and the paths below it, however the client percent-encodes them. Left out: every path. */
                     path?: string;
                     /** @description The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off. */
                     target?: string;

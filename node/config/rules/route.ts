@@ -121,6 +121,12 @@ function checkMatch(route: Route, field: string, out: ProblemList): void {
   if (match === undefined) return
   checkPattern(match.hostRegex, `${field}/match/hostRegex`, out)
   checkPattern(match.pathRegex, `${field}/match/pathRegex`, out)
+  if (
+    match.ignoreCase === true &&
+    route.paths.length + match.pathsExact.length === 0 &&
+    (match.pathRegex ?? route.rewrite?.regex) === undefined
+  )
+    out.add(`${field}/match/ignoreCase`, rulesMessages.ignoreCaseNeedsPath())
   for (const part of ['headers', 'cookies', 'query'] as const) {
     for (const [index, rule] of match[part].entries()) checkValueRule(rule, `${field}/match/${part}/${index}`, out)
   }

@@ -28,7 +28,7 @@ import { headerVariableNames } from '../values/variables.ts'
 export const hostPattern = '^((\\*\\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
 const oneHostPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?(:[1-9][0-9]{0,4})?$'
 const cidrPattern = '^[0-9A-Fa-f:.]{2,45}(/[0-9]{1,3})?$'
-const cleanPathPattern = '^/[!-"$->@-~]*$'
+export const cleanPathPattern = '^/[!-"$->@-~]*$'
 const replacementPattern = '^[/$][!-"$->@-~]*$'
 
 export const routePatternText: Readonly<Record<string, Message>> = {
@@ -114,6 +114,15 @@ const Match = Type.Object(
     }),
     pathRegex: Type.Optional(
       Regex('Regular expression for the path (without the query string), instead of or in addition to `paths`.'),
+    ),
+    ignoreCase: annotated(
+      Type.Optional(
+        Type.Boolean({
+          description:
+            'true: `paths`, `pathsExact`, `pathRegex` and `rewrite.regex` ignore letter case, as members such as IIS and Express do. Left out: false.',
+        }),
+      ),
+      { implied: false, level: 6 },
     ),
     methods: Type.Array(Type.String({ pattern: methodPattern, maxLength: 20 }), {
       maxItems: 16,
@@ -411,7 +420,7 @@ export const listenerRouteFields = {
     Type.Optional(
       Type.Union([Type.Literal('match'), Type.Literal('forward'), Type.Literal('off')], {
         description:
-          'http: normalization of ambiguous paths. `match` (the default): routes match the normalized path (`%41` as `A`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members also receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path.',
+          'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path.',
       }),
     ),
     { appliesTo: httpProtocols, implied: 'match' },

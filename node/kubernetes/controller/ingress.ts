@@ -1,6 +1,7 @@
 /** Translates an Ingress into routes and pools. */
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import { MessageError, type Message } from '../../../messages/message.ts'
+import { encodeNonAscii } from '../../config/values/path.ts'
 import { objectName, uniqueName } from './names.ts'
 import { keyOf, type Ingress, type IngressBackend, type Service } from './objects.ts'
 import { poolOf, type Draft, type Targets } from './pools.ts'
@@ -74,9 +75,10 @@ export function ingressObjects(
     })
   }
   for (const { host = '', http } of rules) {
-    for (const { path = '', pathType, backend } of http?.paths ?? []) {
+    for (const { path: typed = '', pathType, backend } of http?.paths ?? []) {
+      const path = encodeNonAscii(typed).replaceAll(' ', '%20')
       if (!/^(\/[!-~]{0,2047})?$/.test(path) || /[*?#]/.test(path))
-        throw new MessageError(kubernetesMessages.unsupportedPath({ path: path.slice(0, 100) }))
+        throw new MessageError(kubernetesMessages.unsupportedPath({ path: typed.slice(0, 100) }))
       add(host, backend, path || '/', pathType === 'Exact')
     }
   }

@@ -2,6 +2,7 @@
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Route } from '../../config/schema/document.ts'
+import { canonicalPath } from '../../config/values/path.ts'
 import { uniqueName } from './names.ts'
 
 export interface IngressRoutes {
@@ -25,8 +26,8 @@ function hostOf({ hosts, match }: Route): string {
   return regex === undefined ? (hosts[0] ?? '') : `*${regex.slice(firstLabel.length, -1).replaceAll('\\', '')}`
 }
 
-/** Empty for a default backend. */
-const pathOf = ({ paths, match }: Route): string => paths[0] ?? match?.pathsExact[0] ?? ''
+/** In canonical form, so that two spellings of a path conflict. Empty for a default backend. */
+const pathOf = ({ paths, match }: Route): string => canonicalPath(paths[0] ?? match?.pathsExact[0] ?? '')
 
 /** Lower comes first: rules before default backends; exact, wildcard, then any host; longer paths; Exact before Prefix. */
 function rankOf(route: Route): number[] {

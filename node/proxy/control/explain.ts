@@ -4,6 +4,7 @@
  */
 import { readAddress } from '../../config/values/address.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import { Redirection } from '../filters/redirect.ts'
 import type { RouteExplanation, RouteQuestion, RouteRuleKind } from './explanation.ts'
 import { ascii } from '../http/message/bytes.ts'
@@ -47,7 +48,7 @@ export function explainRoute(
     matches: takes(plan),
     fails: kinds.filter((kind) => !takes(only(plan, kind))),
   }))
-  const matcher = new Matcher({ routes: plans, normalizePath }, ascii, locator)
+  const matcher = new Matcher({ routes: plans, normalizePath, settings: filterSettingsOf(listener) }, ascii, locator)
   const index = matcher.match(head, buffer, source)
   if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }
   const secure = listener.protocol !== 'http'

@@ -330,3 +330,43 @@ test('the prefix that matched is the longest of its route', (t) => {
   t.is(take(matcher, get('/c')), 1)
   t.is(matcher.prefixLength, 0)
 })
+
+const deny = { pool: undefined, respond: { status: 403 } }
+
+for (const [name, route, spellings] of [
+  [
+    'a parameter with an encoded separator',
+    { paths: ['/admin'] },
+    ['/;a%2Fb/admin/x', '/;a%5Cb/admin/x', '/admin%3Bx'],
+  ],
+  ['an escaped reserved character', { paths: ['/v1/users:export', '/@admin'] }, ['/v1/users%3aexport', '/%40admin']],
+  ['escapes in the configured path', { paths: ['/caf%c3%a9', '/%61%3Ab', '/x%2fy'] }, ['/caf%C3%A9', '/a:b', '/x/y']],
+  ['an encoded slash before a pattern', { match: { pathRegex: '^/admin(/|$)' } }, ['/%2Fadmin/x', '/admin;x']],
+  ['escapes in a pattern', { match: { pathRegex: '^/caf%c3%a9|^/a%3Ab|%3[cC]' } }, ['/caf%C3%A9', '/a:b', '/x%3c']],
+  [
+    'letter case',
+    { paths: ['/Admin', '/caf%C3%A9'], match: { ignoreCase: true } },
+    ['/aDMIN/x', '/%41dmin', '/CAF%C3%89'],
+  ],
+] as const) {
+  test(`a deny route is not evaded by ${name}`, (t) => {
+    const matcher = matcherOf([{ ...route, ...deny }])
+    for (const path of spellings) t.is(take(matcher, get(path)), 0, path)
+    t.is(take(matcher, get('/other;x/%41')), -1)
+  })
+}
+
+test('a path is refused if only some servers read it as the exception to a guard', (t) => {
+  const matcher = matcherOf([{ paths: ['/admin/public'] }, { paths: ['/admin'], ...deny }])
+  for (const path of ['/admin/;x/public', '/admin/public%2Fx']) t.is(take(matcher, get(path)), 1, path)
+  t.is(take(matcher, get('/%u0061dmin')), -2)
+  const inspected = matcherOf([{ paths: ['/public'], waf: { enabled: false } }], { pool: 'web', waf: {} })
+  t.is(take(inspected, get('/;x/public')), -2)
+  t.is(take(matcher, get('/admin/public/a%2Fb;x')), 0)
+})
+
+test('a spelling that would evade the rewrite of its route gets 400', (t) => {
+  const matcher = matcherOf([{ match: { pathRegex: '^/app/' }, rewrite: { regex: '^/app/', replacement: '/public/' } }])
+  t.is(take(matcher, get('/app%2Fx')), -2)
+  t.is(take(matcher, get('/app/a%2Fb')), 0)
+})

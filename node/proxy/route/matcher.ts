@@ -2,8 +2,10 @@
 import { addressBytes, contains, type Network } from '../../config/values/cidr.ts'
 import { regexOf, type Regex } from '../../config/values/regex.ts'
 import { maxTargetBytes, Method, type Head } from '../http/message/head.ts'
-import { generousMatch, generousPrefix, isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
+import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
+import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { RoutePlan } from './plan.ts'
+import { isDenyRoute, skipsGuard } from './route-guards.ts'
 import { same, ValueRules } from './rules.ts'
 import type { ListenerPlan } from './table.ts'
 
@@ -25,9 +27,7 @@ class Rules {
   readonly suffixes: readonly string[]
   readonly hostRegex: Regex | undefined
   readonly anyPath: boolean
-  readonly prefixes: readonly Uint8Array[]
-  readonly exactPaths: readonly Uint8Array[]
-  readonly pathRegex: Regex | undefined
+  readonly paths: PathRules
   /** There are more rules than host and path. */
   readonly more: boolean
   /** A bit for each of `Method`; 0: every method. */
@@ -40,17 +40,12 @@ class Rules {
   readonly countries: ReadonlySet<string> | undefined
   readonly asns: ReadonlySet<number> | undefined
 
-  constructor(route: RoutePlan, bytes: Bytes) {
+  constructor(route: RoutePlan, mode: PathMode, bytes: Bytes) {
     this.suffixes = route.hostSuffixes
     this.hostRegex = route.hostRegex === '' ? undefined : regexOf(route.hostRegex, true)
     this.anyHost = route.exactHosts.length === 0 && route.hostSuffixes.length === 0 && this.hostRegex === undefined
-    this.exactPaths = route.exactPaths.map(bytes)
-    this.pathRegex = route.pathRegex === '' ? undefined : regexOf(route.pathRegex)
-    const every =
-      route.paths.length === 0 ? this.exactPaths.length === 0 && this.pathRegex === undefined : route.paths.includes('')
-    this.anyPath = every
-    // The longest first: it is the one that a rewrite replaces.
-    this.prefixes = every ? [] : route.paths.toSorted((a, b) => b.length - a.length).map(bytes)
+    this.paths = new PathRules(route, mode, bytes)
+    this.anyPath = this.paths.matchesAll
     const known = route.methods.map((name) => methodNames.indexOf(name)).filter((method) => method > 0)
     this.methods = known.reduce((bits, method) => bits | (1 << method), route.methods.length > 0 ? 1 << 31 : 0)
     this.otherMethods = route.methods.filter((name) => methodNames.indexOf(name) <= 0).map(bytes)
@@ -73,7 +68,10 @@ for (const [name, method] of Object.entries(Method)) methodNames[method] = name.
 
 const slashPath = Uint8Array.of(0x2f)
 
+type MatchedListener = Pick<ListenerPlan, 'routes' | 'normalizePath'> & Partial<Pick<ListenerPlan, 'settings'>>
+
 export class Matcher {
+  readonly #listener: MatchedListener
   readonly #rules: readonly Rules[]
   /** Routes that name a host, in order, by host. */
   readonly #byHost = new Map<string, number[]>()
@@ -84,12 +82,15 @@ export class Matcher {
   readonly #mode: PathMode
   readonly #locator: ClientLocator
   #scratch: Uint8Array = new Uint8Array(0)
+  readonly #requestPath = new RequestPath()
+  /** The route that each reading of an ambiguous path leads to. */
+  readonly #candidates = new Int32Array(1 + otherReadings.length)
   #source: Uint8Array | undefined
   #sourceBytes: readonly number[] = []
 
   // — what was found with the last request, until the next —
 
-  /** The path as routes see it: `[pathStart, pathEnd)` of `path`. Set only where a rule or an action needs it. */
+  /** The normalized path: `[pathStart, pathEnd)` of `path`. Set only where a rule or an action needs it. */
   path: Uint8Array = slashPath
   pathStart = 0
   pathEnd = 0
@@ -97,14 +98,15 @@ export class Matcher {
   queryStart = 0
   /** How much of the path the matching prefix took. */
   prefixLength = 0
-  /** The path came in a form that servers may read in several ways. */
-  #odd = false
+  /** The path has no escapes or parameters, or is not to be normalized. */
+  #isPlain = true
   /** The path that members get is not the one that came. */
   pathChanged = false
 
-  constructor(listener: Pick<ListenerPlan, 'routes' | 'normalizePath'>, bytes: Bytes, locator = noLocator) {
+  constructor(listener: MatchedListener, bytes: Bytes, locator = noLocator) {
+    this.#listener = listener
     this.#locator = locator
-    this.#rules = listener.routes.map((route) => new Rules(route, bytes))
+    this.#rules = listener.routes.map((route) => new Rules(route, listener.normalizePath, bytes))
     this.#mode = listener.normalizePath
     const any: number[] = []
     for (const [index, route] of listener.routes.entries()) {
@@ -140,7 +142,51 @@ export class Matcher {
    */
   match(head: Head, buffer: Buffer, source: Uint8Array): number {
     if (this.#rules.length === 0 && !this.#needsPath) return noRoute
-    if (this.#needsPath && !this.#readPath(head, buffer)) return refusedPath
+    if (this.#needsPath) {
+      if (!this.#readPath(head, buffer)) return refusedPath
+      if (!this.#isPlain) return this.#matchReadings(head, buffer, source)
+      this.#requestPath.set(this.path, this.pathStart, this.pathEnd, undefined)
+    }
+    return this.#firstMatch(head, buffer, source)
+  }
+
+  /**
+   * Matches a path in each way that servers read it. The first route that any reading matches is taken, unless the request
+   * would then skip a guard of the route that another reading leads to.
+   */
+  #matchReadings(head: Head, buffer: Buffer, source: Uint8Array): number {
+    const path = this.#requestPath
+    let chosen = noRoute
+    let prefixLength = 0
+    let evadesRewrite = false
+    let count = 0
+    let ambiguities = 0
+    // A bit for each reading that was tried.
+    let tried = 0
+    for (let i = -1; i < otherReadings.length; i++) {
+      const reading = i < 0 ? 0 : otherReadings[i]! & ambiguities
+      if ((tried & (1 << reading)) !== 0) continue
+      tried |= 1 << reading
+      path.set(this.path, this.pathStart, this.pathEnd, reading)
+      if (i < 0) ambiguities = path.canonical.ambiguities
+      const index = (this.#candidates[count++] = this.#firstMatch(head, buffer, source))
+      if (index === noRoute || (chosen !== noRoute && index >= chosen)) continue
+      chosen = index
+      prefixLength = this.prefixLength
+      evadesRewrite = this.#rules[index]!.paths.evadesRewrite(path)
+    }
+    if (chosen === noRoute) return noRoute
+    const { routes, settings } = this.#listener
+    for (let i = 0; i < count; i++) {
+      const other = this.#candidates[i]!
+      if (other !== chosen && skipsGuard(routes[chosen]!, other === noRoute ? undefined : routes[other], settings))
+        return other !== noRoute && isDenyRoute(routes[other]) ? other : refusedPath
+    }
+    this.prefixLength = prefixLength
+    return evadesRewrite ? refusedPath : chosen
+  }
+
+  #firstMatch(head: Head, buffer: Buffer, source: Uint8Array): number {
     let host = ''
     let hostEnd = head.hostEnd
     if (this.#needsHost) {
@@ -162,9 +208,10 @@ export class Matcher {
       const rules = this.#rules[index]!
       if (!hostMatches && !rules.anyHost && !this.#hostMatches(index, rules, host, buffer, head.hostStart, hostEnd))
         continue
-      if (!rules.anyPath && !this.#pathMatches(rules)) continue
+      const prefixLength = rules.anyPath ? 0 : rules.paths.match(this.#requestPath)
+      if (prefixLength < 0) continue
       if (rules.more && !this.#moreMatches(rules, head, buffer, source)) continue
-      if (rules.anyPath) this.prefixLength = 0
+      this.prefixLength = prefixLength
       return index
     }
     return noRoute
@@ -178,7 +225,7 @@ export class Matcher {
   /** @returns false when it is to be refused */
   #readPath(head: Head, buffer: Buffer): boolean {
     this.pathChanged = false
-    this.#odd = false
+    this.#isPlain = true
     if (head.targetEmpty) {
       this.path = slashPath
       this.pathStart = 0
@@ -197,38 +244,12 @@ export class Matcher {
     if (this.#scratch.length === 0) this.#scratch = new Uint8Array(maxTargetBytes)
     const length = normalize(buffer, head.targetStart, end, this.#scratch, this.#mode === 'forward')
     if (length < 0) return false
-    this.#odd = true
+    this.#isPlain = false
     this.path = this.#scratch
     this.pathStart = 0
     this.pathEnd = length
     this.pathChanged = this.#mode === 'forward'
     return true
-  }
-
-  #pathMatches(rules: Rules): boolean {
-    const { path, pathStart: start, pathEnd: end } = this
-    const { prefixes, exactPaths } = rules
-    this.prefixLength = 0
-    for (let i = 0; i < prefixes.length; i++) {
-      const prefix = prefixes[i]!
-      if (this.#odd) {
-        const taken = generousPrefix(path, start, end, prefix)
-        if (taken < 0) continue
-        this.prefixLength = taken
-        return true
-      }
-      const { length } = prefix
-      if (end - start < length) continue
-      let at = 0
-      while (at < length && path[start + at] === prefix[at]) at++
-      if (at < length || (start + length < end && path[start + length] !== 0x2f)) continue
-      this.prefixLength = length
-      return true
-    }
-    for (let i = 0; i < exactPaths.length; i++)
-      if (this.#odd ? generousMatch(path, start, end, exactPaths[i]!) : same(path, start, end, exactPaths[i]!))
-        return true
-    return rules.pathRegex !== undefined && rules.pathRegex.test(path, start, end)
   }
 
   #moreMatches(rules: Rules, head: Head, buffer: Buffer, source: Uint8Array): boolean {

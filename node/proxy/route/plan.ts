@@ -24,6 +24,9 @@ export interface RoutePlan {
   readonly paths: readonly string[]
   readonly exactPaths: readonly string[]
   readonly pathRegex: string
+  /** For the three conditions on the path. */
+  readonly ignoreCase: boolean
+  readonly hasRateLimit: boolean
   readonly methods: readonly string[]
   readonly headers: readonly ValueRulePlan[]
   readonly cookies: readonly ValueRulePlan[]
@@ -100,6 +103,7 @@ export interface RetriesPlan {
 
 export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<string, number>): RoutePlan {
   const { match, rewrite, mirror, timeouts, retries } = route
+  const ignoreCase = match?.ignoreCase === true
   const indexOf = (pool: string | undefined): number => (pool === undefined ? -1 : (poolIndex.get(pool) ?? -1))
   return {
     name: route.name,
@@ -111,6 +115,8 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
     paths: route.paths.map(withoutSlash),
     exactPaths: match?.pathsExact ?? [],
     pathRegex: match?.pathRegex ?? '',
+    ignoreCase,
+    hasRateLimit: route.rateLimit !== undefined,
     methods: match?.methods ?? [],
     headers: (match?.headers ?? []).map((rule) => valueRuleOf(rule, rule.name.toLowerCase())),
     cookies: (match?.cookies ?? []).map((rule) => valueRuleOf(rule, rule.name)),
@@ -131,7 +137,7 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
         ? undefined
         : {
             prefix: rewrite.prefix === undefined ? undefined : withoutSlash(rewrite.prefix),
-            regex: rewrite.regex ?? '',
+            regex: (ignoreCase ? rewrite.regex?.replace(/^(\(\?i\))?/, '(?i)') : rewrite.regex) ?? '',
             replacement: rewrite.replacement ?? '',
             host: rewrite.host ?? '',
           },

@@ -1,8 +1,8 @@
 /** Rules about values of a request: header fields, cookies, query parameters; prepared once, tested on bytes in place. Pure. */
+import { escapedByte } from '../../config/values/path.ts'
 import { regexOf, type Regex } from '../../config/values/regex.ts'
 import { equalsIgnoreCase } from '../http/message/bytes.ts'
 import { fieldStride, type Head } from '../http/message/head.ts'
-import { escapedByte } from './path.ts'
 import type { ValueRulePlan } from './plan.ts'
 
 interface Rule {

@@ -19,7 +19,8 @@ export const WafExclusion = Type.Object(
       Type.String({
         pattern: pathPattern,
         maxLength: 512,
-        description: 'Only for this path and the paths below it, as the client sends them. Left out: every path.',
+        description:
+          'Only for this path and the paths below it, however the client percent-encodes them. Left out: every path.',
       }),
     ),
     target: Type.Optional(

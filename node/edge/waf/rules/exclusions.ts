@@ -1,6 +1,7 @@
 /** Exclusions: the rule actions that apply one, the requests that it applies to, and the one that would allow a match. */
 import { createHash } from 'node:crypto'
 import type { WafExclusion } from '../../../config/schema/filters/waf.ts'
+import { canonicalPath } from '../../../config/values/path.ts'
 import { wafTagPattern, wafTargetPattern } from '../../../config/values/waf.ts'
 
 const tagSyntax = new RegExp(wafTagPattern)
@@ -40,8 +41,9 @@ export function exclusionKey(actions: string): string {
 /** @param prefix of the exclusion. @param path of the request, as it was sent */
 export function appliesTo(prefix: string | undefined, path: string): boolean {
   if (prefix === undefined) return true
-  if (!path.startsWith(prefix) || dotSegment.test(path)) return false
-  return path.length === prefix.length || prefix.endsWith('/') || path[prefix.length] === '/'
+  const [base, canonical] = [canonicalPath(prefix), canonicalPath(path)]
+  if (!canonical.startsWith(base) || dotSegment.test(canonical)) return false
+  return canonical.length === base.length || base.endsWith('/') || canonical[base.length] === '/'
 }
 
 /**
@@ -57,6 +59,6 @@ export function targetOf(variable: string): string {
 
 /** The narrowest exclusion that allows a match; null: none can be limited to this path. */
 export function exclusionFor(rule: number, target: string | undefined, path: string): WafExclusion | null {
-  if (!/^\/[!-~]{0,511}$/.test(path) || path.includes('#') || dotSegment.test(path)) return null
+  if (!/^\/[!-~]{0,511}$/.test(path) || path.includes('#') || dotSegment.test(canonicalPath(path))) return null
   return target !== undefined && targetSyntax.test(target) ? { rule, path, target } : { rule, path }
 }

@@ -96,6 +96,10 @@ function faultOf({ type, min = 0, max = Number.MAX_SAFE_INTEGER }: FieldMetadata
       return fits ? undefined : { code: 'durationRange', min, max }
     }
     case 'path':
+      // The node percent-encodes what is not ASCII.
+      return expressions.path.test(text.replace(/[^\p{ASCII}\p{Z}\p{C}]/gu, '%'))
+        ? undefined
+        : { code: type, value: text }
     case 'status':
       return expressions[type].test(text) ? undefined : { code: type, value: text }
     case 'name':

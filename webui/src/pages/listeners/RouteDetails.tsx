@@ -18,6 +18,7 @@ import {
 } from '../../draft/Fields.tsx'
 import { FoldingPart } from '../../draft/Fold.tsx'
 import { fieldLines, fieldsOf, numberOf, ruleLines, rulesOf } from '../../draft/model/lines.ts'
+import { SchemaField } from '../../draft/SchemaField.tsx'
 import { Lines } from '../../draft/LinesField.tsx'
 import { withOptional } from '../../draft/model/operations.ts'
 import { withShare } from '../../draft/model/shares.ts'
@@ -216,6 +217,7 @@ function MatchFields({ route, pointer, onChange }: Part) {
         match.methods.length > 0 && t('route.methods'),
         match.pathsExact.length > 0 && t('route.pathsExact'),
         match.pathRegex !== undefined && t('route.pathRegex'),
+        match.ignoreCase === true && t('route.ignoreCase'),
         match.hostRegex !== undefined && t('route.hostRegex'),
         match.headers.length > 0 && t('route.headers'),
         match.cookies.length > 0 && t('route.cookies'),
@@ -251,6 +253,7 @@ function MatchFields({ route, pointer, onChange }: Part) {
           hint={t('route.regexHint')}
           testId="route-path-regex"
         />
+        <SchemaField {...bind.field('ignoreCase')} textKey="route.ignoreCase" />
         <TextField mono {...bind.optional('hostRegex')} label={t('route.hostRegex')} hint={t('route.regexHint')} />
         <Lines
           pointer={`${at}/headers`}

@@ -1453,6 +1453,8 @@ export const en = {
     pathsExact: 'Exact paths',
     pathsExactHint: 'In addition to the prefixes.',
     pathRegex: 'Path regex',
+    ignoreCase: 'Ignore case in paths',
+    ignoreCaseHint: '/admin also matches /ADMIN. Use it for members such as IIS and Express.',
     hostRegex: 'Host regex',
     regexHint: 'Unanchored unless you use ^ and $.',
     headers: 'Headers',

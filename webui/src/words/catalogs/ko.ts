@@ -1436,6 +1436,8 @@ export const ko: Translation = {
     pathsExact: '전체 경로',
     pathsExactHint: '접두어에 더해 적용합니다.',
     pathRegex: '경로 정규식',
+    ignoreCase: '경로 대소문자 무시',
+    ignoreCaseHint: '/admin이 /ADMIN과도 일치합니다. IIS, Express 같은 멤버에 사용하세요.',
     hostRegex: '호스트 정규식',
     regexHint: '^와 $로 고정하지 않으면 어디서든 일치합니다.',
     headers: '헤더 필드',

@@ -45,7 +45,7 @@ export const kubernetes: Translation<typeof kubernetesMessages> = {
   externalName: 'Service {{service}}은(는) 지원하지 않는 ExternalName 유형입니다.',
   tooManyPaths: 'Ingress의 경로와 기본 백엔드는 최대 {{max}}개입니다.',
   unsupportedPath:
-    '경로 "{{path}}"은(는) 지원하지 않습니다. *, ?, #을 제외한 출력 가능한 ASCII 문자 2048자 이내여야 합니다.',
+    '경로 "{{path}}"은(는) 지원하지 않습니다. *, ?, #을 제외한 출력 가능한 문자로, 퍼센트 인코딩 후 2048자 이내여야 합니다.',
   hostTaken: '호스트 {{host}}은(는) 네임스페이스 {{namespace}}의 Ingress가 사용합니다.',
   guardNotEnforced:
     '접근을 제한할 수 있는 다음 어노테이션을 지원하지 않으므로 요청에 403으로 응답합니다: {{annotations}}',

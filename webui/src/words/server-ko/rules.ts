@@ -209,6 +209,8 @@ export const rules: Translation<typeof rulesMessages> = {
   pathWildcard:
     '경로는 접두사이며 "*"는 와일드카드가 아닙니다. `paths`의 "/api"는 "/api/users"와 일치합니다. 패턴에는 `match.pathRegex`를 사용하세요.',
   pathQuery: '경로에는 "?"나 "#"이 들어가지 않습니다. 쿼리 매개변수에는 `match.query`를 사용하세요.',
+  ignoreCaseNeedsPath:
+    '경로에만 적용됩니다. 이 라우트에 `paths`, `match.pathsExact`, `match.pathRegex` 중 하나를 지정하세요.',
   redirectPortTwice: '포트는 `host`와 여기 중 한 곳에만 지정하십시오.',
   actionMissing: '필수 항목입니다. `pool`, `pools`, `redirect`, `respond` 중 하나를 지정하십시오.',
   severalActions: '`pool`, `pools`, `redirect`, `respond` 중 하나만 지정할 수 있습니다. 현재 지정한 항목: {{found}}',

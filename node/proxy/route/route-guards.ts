@@ -1,0 +1,27 @@
+/** What a route refuses, to decide about a path that servers read in ways that lead to different routes. Pure. */
+import { same } from '../../config/values/same.ts'
+import type { RoutePlan } from './plan.ts'
+
+const guardFilters = ['auth', 'ban', 'challenge', 'geo', 'waf'] as const
+
+/** Whether a route responds to every request with an error. */
+export function isDenyRoute(route: RoutePlan | undefined): boolean {
+  return route?.respond !== undefined && route.respond.status >= 400
+}
+
+/**
+ * Whether a request that takes `chosen` could reach a member without passing a guard of `other`.
+ * An undefined route stands for the listener's default pool.
+ */
+export function skipsGuard(
+  chosen: RoutePlan,
+  other: RoutePlan | undefined,
+  listener: RoutePlan['settings'] | undefined,
+): boolean {
+  if (chosen.respond !== undefined || chosen.redirect !== undefined) return false
+  if (isDenyRoute(other) || (other?.hasRateLimit === true && !chosen.hasRateLimit)) return true
+  return guardFilters.some((name) => {
+    const guard = other?.settings[name] ?? listener?.[name]
+    return guard !== undefined && guard.enabled !== false && !same(guard, chosen.settings[name] ?? listener?.[name])
+  })
+}
