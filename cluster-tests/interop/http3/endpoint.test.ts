@@ -10,6 +10,7 @@ import { H3Code, type QuicSettings } from '../../../node/proxy/transport/quic/qu
 import { beginningOfHandshake, Server, UdpClient, type Request } from './endpoint-harness.ts'
 import { gtlsclient, noError, type Http3Options } from './gtlsclient.ts'
 import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
+import { withField } from './with-field.ts'
 
 // Serial, because the limits on handshakes belong to the thread.
 const test = skipIf(ava.serial, whyNoHttp3(), whyNoGtlsclient())
@@ -140,6 +141,31 @@ test('a flood of malformed requests closes the connection', async (t) => {
   t.is(responses[0]!.code, H3Code.MESSAGE_ERROR)
   t.is(closeCode, H3Code.EXCESSIVE_LOAD)
   t.deepEqual([server.requests.length, server.closes, endpoint.counters().floods], [0, ['flood'], 1])
+})
+
+test('bug: nghttp3 was used after a body had differed from its length', async (t) => {
+  const { server, get } = serve(t, (request) => (request.onEnd = () => request.respond(ok)))
+  for (const length of ['1', '3']) {
+    const prefix = withField(t, 'content-length', length)
+    t.is((await get(['/a', '/b'], { body: ok, prefix })).closeCode, H3Code.MESSAGE_ERROR)
+  }
+  t.true(server.requests.every(({ sent }) => sent === 0))
+  t.like((await get(['/c'], { body: ok })).responses, [{ status: 200 }])
+})
+
+test('a malformed field resets its stream or is removed, and never reaches the handler', async (t) => {
+  const { server, get } = serve(t)
+  const send = async (name: string, value: string) =>
+    (await get(['/a'], { prefix: withField(t, name, value) })).responses[0]!.code
+  t.is(await send('x-a', 'valid'), noError)
+  for (const value of [' 1', '1\t', '1\r\nx-b: 2']) t.is(await send('x-a', value), noError)
+  t.is(await send('x-a b', '1'), noError)
+  t.is(await send('connection', 'close'), H3Code.MESSAGE_ERROR)
+  t.is(await send(':scheme', 'ht tp'), H3Code.MESSAGE_ERROR)
+  t.deepEqual(
+    server.requests.flatMap(({ lines }) => lines.filter((line) => /^(x-|connection)/.test(line))),
+    ['x-a: valid'],
+  )
 })
 
 test('after GOAWAY an open request is completed, and then the connection closes', async (t) => {

@@ -4,12 +4,14 @@ import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import ava from 'ava'
 import { TestAuthority } from '../../../node/proxy/testing/certificates.ts'
 import { skipIf } from '../../../node/proxy/testing/prerequisites.ts'
 import { until } from '../../../node/proxy/testing/proxy.ts'
 import { authority, materialOf, pairs } from '../../../node/proxy/testing/tls.ts'
 import type { KeyPairMaterial } from '../../../node/proxy/tls/material.ts'
+import { expiryMsOf } from '../../../node/proxy/transport/certificate-expiry.ts'
 import { gtlsclient, type Http3Options } from './gtlsclient.ts'
 import { whyNoGtlsclient, whyNoHttp3 } from './prerequisites.ts'
 import { startTlsSite } from './tls-site.ts'
@@ -210,6 +212,24 @@ for (const mode of ['optional', 'required']) {
     await until('they are counted', () => errors()['tls-certificate-refused'] === (mode === 'required' ? 4 : 3))
   })
 }
+
+test('bug: a ticket outlived its client certificate', async (t) => {
+  const clients = await TestAuthority.create('clients')
+  const { port } = await startTlsSite(t, address, {
+    tls: { clientAuth: { mode: 'required', authority: 'clients' } },
+    material: await materialOf({ authorities: [await clients.material()] }),
+  })
+  // A busy machine needs a longer life for the first two connections.
+  for (let seconds = 3; ; seconds *= 2) {
+    const brief = await clients.issue('brief', ['a.test'], { days: seconds / 86_400 })
+    const ticket = session(`brief-${seconds}`)
+    await connect(port, 'one.test', { args: [...identity(brief), ...ticket] })
+    if (!(await connect(port, 'one.test', { args: ticket })).resumed) continue
+    await sleep(expiryMsOf(new X509Certificate(brief.chain)) - Date.now())
+    t.is((await connect(port, 'one.test', { args: ticket })).closeCode, alert.expired)
+    break
+  }
+})
 
 test('a ticket from before client certificates were required is not accepted', async (t) => {
   const before = await startTlsSite(t, address)

@@ -10957,7 +10957,7 @@ export interface components {
                     enabled?: boolean;
                     /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
                     key?: {
-                        /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                        /** @description Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache. A name that ends in `*` is a prefix. Left out: all. */
                         query?: string[];
                         /** @description Query parameters that are not part of the key, such as `utm_*`. */
                         ignoreQuery?: string[];
@@ -11490,7 +11490,7 @@ export interface components {
                 enabled?: boolean;
                 /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
                 key?: {
-                    /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                    /** @description Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache. A name that ends in `*` is a prefix. Left out: all. */
                     query?: string[];
                     /** @description Query parameters that are not part of the key, such as `utm_*`. */
                     ignoreQuery?: string[];
@@ -15823,7 +15823,7 @@ export interface components {
                     enabled?: boolean;
                     /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
                     key?: {
-                        /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                        /** @description Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache. A name that ends in `*` is a prefix. Left out: all. */
                         query?: string[];
                         /** @description Query parameters that are not part of the key, such as `utm_*`. */
                         ignoreQuery?: string[];
@@ -16356,7 +16356,7 @@ export interface components {
                 enabled?: boolean;
                 /** @description Changes the cache key, which is the listener, route, scheme, host, path and query. */
                 key?: {
-                    /** @description Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all. */
+                    /** @description Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache. A name that ends in `*` is a prefix. Left out: all. */
                     query?: string[];
                     /** @description Query parameters that are not part of the key, such as `utm_*`. */
                     ignoreQuery?: string[];

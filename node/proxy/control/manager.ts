@@ -18,6 +18,7 @@ import type {
   TransportReport,
 } from '../../observe/counters.ts'
 import { AccessLog } from '../../observe/access-log.ts'
+import { AuthorityExpiry } from '../tls/authority-expiry.ts'
 import { AbsentWorkers } from './absent-workers.ts'
 import { ServiceChannels } from './channels.ts'
 import { ConcurrencyLimits } from './concurrency-limits.ts'
@@ -125,6 +126,7 @@ class Manager implements Proxy {
   /** Without keys from outside, sessions are resumed on this process alone. */
   readonly #ownTicketKeys = randomBytes(48)
   #tls: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: this.#ownTicketKeys }
+  readonly #authorityExpiry = new AuthorityExpiry()
   #challenges = noChallenges
   #failures: Failures = []
   #checksToRetry = retryChecks
@@ -429,6 +431,9 @@ class Manager implements Proxy {
     const work = this.#working.then(async () => {
       this.#tls = { ...material, ticketKeys: material.ticketKeys ?? this.#ownTicketKeys }
       this.#traceExport.setTlsMaterial(material)
+      this.#authorityExpiry.watch(material.authorities, () => {
+        this.#working = this.#working.then(() => this.#tellAll()).catch(() => undefined)
+      })
       for (const { worker, dead } of this.#threads)
         if (!dead) worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
       // The same table again: a listener that lacked its certificate may have it by now.
@@ -626,6 +631,7 @@ class Manager implements Proxy {
     this.#sessions.stop()
     clearInterval(this.#look)
     await this.#working
+    this.#authorityExpiry.stop()
     this.#concurrencyLimits.stop()
     await Promise.all(
       this.#threads.map(

@@ -7,6 +7,7 @@ import { auth } from './auth/auth.ts'
 import { cors } from './auth/cors.ts'
 import { identityHeaders } from './auth/identity-headers.ts'
 import { cache } from './cache/cache.ts'
+import { checkedHeaders } from './checked-headers.ts'
 import { compression } from './compression/compression.ts'
 import { geo } from './geo/geo.ts'
 import { loginEndpoints } from './login/endpoints.ts'
@@ -27,6 +28,7 @@ export const filters: readonly FilterFactory[] = [
   requestId,
   ban,
   geo,
+  checkedHeaders,
   rateLimit,
   loginEndpoints,
   redirect,

@@ -1,5 +1,6 @@
 /** Replies 429 to a request that exceeds the rate limit of its route, or then that of its listener. */
 import { Verdict, type FilterFactory } from '../http/filter.ts'
+import { FieldKind, type Head } from '../http/message/head.ts'
 
 export const rateLimit: FilterFactory = ({ listener, route }) => {
   const { admission, errorPages, plan } = listener
@@ -9,6 +10,7 @@ export const rateLimit: FilterFactory = ({ listener, route }) => {
     onRequestHead(exchange, head) {
       const source = (exchange.source ??= admission.sourceOf(exchange.client.connection.remoteAddress))
       for (let i = 0; i < limits.length; i++) {
+        if (limits[i]!.header.length > 0) removeRepeats(head, limits[i]!.header)
         const waitMs = admission.take(limits[i]!, head, source, exchange.arrivedMs)
         if (waitMs <= 0) continue
         exchange.reply(errorPages.rateLimited(waitMs), 'rate-limited')
@@ -17,4 +19,12 @@ export const rateLimit: FilterFactory = ({ listener, route }) => {
       return Verdict.continue
     },
   }
+}
+
+/** The first field is the key, and a member might read another one. Forwarding headers are lists, and stay whole. */
+function removeRepeats(head: Head, name: Uint8Array): void {
+  const first = head.find(name)
+  if (first < 0) return
+  for (let field = head.find(name, first + 1); field >= 0; field = head.find(name, field + 1))
+    if (head.kinds[field] === FieldKind.keep) head.remove(field)
 }

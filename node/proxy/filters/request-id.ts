@@ -33,9 +33,11 @@ export const requestId: FilterFactory = ({ runtime, listener }) => {
     else if (notes) exchange.note = noteRequest(undefined, false)
     if (exchange.note !== undefined) ids.note(exchange.note)
   }
-  if (plan.requestId === undefined) return { onArrival }
-  const requestBody = removeTrailers([ids.lowerName])
-  if (!plan.requestId.respond) return { onArrival, requestBody }
+  const requestBody = removeTrailers([
+    ...(plan.requestId === undefined ? [] : [ids.lowerName]),
+    ...(plan.traceShare === undefined ? [] : [traceparentName, tracestateName]),
+  ])
+  if (plan.requestId?.respond !== true) return { onArrival, requestBody }
   // The access-log record keeps the id until the response.
   const addId = ({ note }: Exchange, head: Head): void => {
     head.removeAll(ids.lowerName)

@@ -31,6 +31,18 @@ const splitting = {
   connection: requestFields([['connection', 'x-forwarded-for']]),
   'a value that begins with a space': requestFields([['x-a', ' 1']]),
   'a value that ends with a tab': requestFields([['x-a', '1\t']]),
+  'a padded authority': requestFields([], { ':authority': 'a ' }),
+  'a user in the authority': requestFields([], { ':authority': 'user@a' }),
+  'an empty authority': requestFields([], { ':authority': '' }),
+  'a space in the scheme': requestFields([], { ':scheme': 'ht tp' }),
+  'a URL in the scheme': requestFields([], { ':scheme': 'http://b/?' }),
+  'a scheme that begins with a digit': requestFields([], { ':scheme': '1http' }),
+  'an empty path': requestFields([], { ':path': '' }),
+  'an asterisk as the path of a GET': requestFields([], { ':path': '*' }),
+  'a path that begins with an asterisk': requestFields([], { ':method': 'OPTIONS', ':path': '*a' }),
+  'a fragment in the path': requestFields([], { ':path': '/a#b' }),
+  'a status': requestFields([], { ':status': '200' }),
+  'an unknown pseudo-header': requestFields([], { ':other': 'a' }),
   'te other than trailers': requestFields([['te', 'gzip']]),
   'two lengths': requestFields([
     ['content-length', '0'],
@@ -76,6 +88,24 @@ for (const [title, body] of Object.entries({ longer: 'abcGET /b', shorter: 'ab' 
     t.true(proxy.last.sent.endsWith('\r\n\r\n') && proxy.last.isClosed)
     t.deepEqual(codesOf(client, Frame.reset), [Code.PROTOCOL_ERROR])
     t.is(proxy.active(), 0)
+  })
+
+for (const trailer of [
+  ['x-sum', ' 1'],
+  ['x-sum', '1\t'],
+  ['connection', 'close'],
+  ['transfer-encoding', 'chunked'],
+  ['te', 'gzip'],
+  [':path', '/b'],
+] as const)
+  test(`a request with the trailer ${JSON.stringify(trailer)} is reset before its end`, async (t) => {
+    const { proxy, client } = start()
+    client.receives(headers(1, post(), false) + frame(Frame.data, 0, 1, 'ab'))
+    proxy.last.connects()
+    client.receives(headers(1, [trailer]))
+    await turn()
+    t.true(proxy.last.sent.endsWith('ab\r\n') && proxy.last.isClosed)
+    t.deepEqual(codesOf(client, Frame.reset), [Code.PROTOCOL_ERROR])
   })
 
 test('trailers behind a body with a length are not written to an HTTP/1.1 member', (t) => {

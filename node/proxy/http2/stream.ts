@@ -199,7 +199,7 @@ export class Http2Stream {
 
   receiveFields(fields: FieldBlock, last: boolean): void {
     if (this.#remoteEnded) return this.fail(Code.STREAM_CLOSED)
-    const trailers = this.inBody ? fields.trailers : undefined
+    const trailers = !this.inBody ? undefined : this.session.isServer ? fields.requestTrailers : fields.trailers
     if (this.inBody && (trailers === undefined || !last || this.#remaining > 0)) return this.fail(Code.PROTOCOL_ERROR)
     if (last) this.#received()
     if (trailers === undefined) this.handler.onHead(fields, last)

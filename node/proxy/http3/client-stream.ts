@@ -149,7 +149,7 @@ export class ClientStream implements Downstream, QuicStreamHandler {
   onTrailers(fields: QuicFields): void {
     trailerBlock.begin(this.#listener.plan.maxHeadBytes, true)
     fields.feed(trailerBlock)
-    const lines = trailerBlock.trailers
+    const lines = trailerBlock.requestTrailers
     if (lines === undefined || fields.truncated || this.#remaining > 0) return this.#failMalformed()
     if (lines.length === 0) return this.onData(lines, 0, 0, true)
     this.#received(lines.length)

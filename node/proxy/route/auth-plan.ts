@@ -11,6 +11,8 @@ export interface AuthPlan {
   readonly providers: readonly { readonly name: string; readonly type: ProviderType }[]
   /** In lower case, with hyphens for underscores. */
   readonly identityHeaders: readonly string[]
+  /** The headers that can have credentials, in lower case. */
+  readonly credentialHeaders: readonly string[]
 }
 
 /** A provider counts even where `auth` is turned off: members may still trust its headers. */
@@ -19,5 +21,12 @@ export function authPlanOf(listener: Listener, document: ConfigurationDocument):
   const named = new Set([listener, ...listener.routes].map(({ auth }) => auth?.provider))
   const providers = providersOf(document).filter(({ name }) => named.has(name))
   const headers = providers.flatMap(identityHeadersOf).map(({ name }) => normalHeaderName(name))
-  return { providers: providers.map(({ name, type }) => ({ name, type })), identityHeaders: [...new Set(headers)] }
+  const tokenHeaders = providers.flatMap(({ provider }) =>
+    'tokenHeader' in provider && provider.tokenHeader !== undefined ? [provider.tokenHeader.toLowerCase()] : [],
+  )
+  return {
+    providers: providers.map(({ name, type }) => ({ name, type })),
+    identityHeaders: [...new Set(headers)],
+    credentialHeaders: providers.length === 0 ? [] : ['authorization', 'cookie', ...tokenHeaders],
+  }
 }

@@ -22,13 +22,14 @@ export class TestAuthority {
     this.#certificate = certificate
   }
 
-  static async create(name: string): Promise<TestAuthority> {
+  /** @param days of validity, from now */
+  static async create(name: string, days = 30): Promise<TestAuthority> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
       serialNumber: serial(),
       name: [{ CN: [`Test ${name}`] }],
       notBefore: new Date(Date.now() - dayMs),
-      notAfter: new Date(Date.now() + 30 * dayMs),
+      notAfter: new Date(Date.now() + days * dayMs),
       signingAlgorithm: algorithm,
       keys,
       extensions: [

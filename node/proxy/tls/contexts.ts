@@ -8,6 +8,7 @@ import { proxyMessages } from '../../../messages/en/proxy.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
 import type { ListenerTlsPlan, PoolTlsPlan } from '../route/tls-plan.ts'
 import type { ClientTls, ServerCertificate, ServerTls } from '../transport/transport.ts'
+import { expiriesOf } from './authority-expiry.ts'
 import { pemBlocks, type AuthorityMaterial, type KeyPairMaterial, type TlsMaterial } from './material.ts'
 
 /**
@@ -82,6 +83,7 @@ export class TlsContexts {
   forListener(plan: ListenerTlsPlan, scope: string, use: ServerUse = 'server'): Prepared<ServerTls> {
     const authority = this.#authorities.get(plan.authority)
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
+    const expired = authority === undefined ? [] : expiriesOf(authority).filter((expiryMs) => expiryMs <= Date.now())
     const exact = new Map<string, ServerCertificate>()
     const wildcard = new Map<string, ServerCertificate>()
     /** Hosts of ACME certificates that have not been issued yet; a wildcard without its `*`. */
@@ -102,12 +104,13 @@ export class TlsContexts {
         context = this.#context(use, pair, plan.clientCertificate === 'none' ? undefined : authority, plan.modern, {
           ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
           sessionTimeout: sessionSeconds,
-          // With another authority, or another list of what it has revoked, clients have to show their certificates anew.
+          // With another authority, revocation list or set of expired CAs, clients have to show their certificates again.
           sessionIdContext: hash([
             use === 'quic' ? `quic ${scope}` : scope,
             plan.clientCertificate,
             authority?.certificates ?? '',
             authority?.revocations ?? '',
+            ...expired.map(String),
           ]).slice(0, 32),
           honorCipherOrder: true,
           ...(use === 'quic' ? { ecdhCurve: quicGroups } : {}),

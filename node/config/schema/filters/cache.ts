@@ -22,7 +22,7 @@ const Key = Type.Object(
   {
     query: Names(
       printablePattern,
-      'Only these query parameters are part of the key; `[]`: none. A name that ends in `*` is a prefix. Left out: all.',
+      'Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache. A name that ends in `*` is a prefix. Left out: all.',
     ),
     ignoreQuery: Names(printablePattern, 'Query parameters that are not part of the key, such as `utm_*`.'),
     headers: Names(headerNamePattern, 'Request headers whose values are part of the key.'),

@@ -45,6 +45,7 @@ for (const [name, kind] of [
 const isNameByte = isToken.map((valid, byte) => (byte >= 0x41 && byte <= 0x5a ? 0 : valid))
 const required = (1 << Kind.method) | (1 << Kind.scheme) | (1 << Kind.path)
 
+const schemeSymbols = ascii('0123456789+-.')
 const trailersName = ascii('trailers')
 const grpcType = ascii('application/grpc')
 const getName = ascii('GET')
@@ -123,8 +124,7 @@ export class FieldBlock implements FieldSink {
   field(kind: number, bytes: Buffer, start: number, nameEnd: number, end: number): boolean {
     if ((this.size += end - start + 2) > this.#limit) return this.size <= maxDecodedBytes
     const text = this.#text
-    if (end > nameEnd + 2 && (bytes[nameEnd + 2]! <= 0x20 || bytes[end - 1]! <= 0x20) && kind >= Kind.host)
-      this.#padded = true
+    if (end > nameEnd + 2 && (bytes[nameEnd + 2]! <= 0x20 || bytes[end - 1]! <= 0x20)) this.#padded = true
     if (kind < Kind.regular) {
       if ((this.#seen & (1 << kind)) !== 0 || (kind !== Kind.host && (this.#anyRegular || this.#inTrailers)))
         this.#invalid = true
@@ -159,6 +159,18 @@ export class FieldBlock implements FieldSink {
     return this.#text.toString('latin1', this.#values[2 * kind], this.#values[2 * kind + 1])
   }
 
+  /** RFC 3986 §3.1. */
+  #hasValidScheme(): boolean {
+    const start = this.#values[2 * Kind.scheme]!
+    const end = this.#values[2 * Kind.scheme + 1]!
+    for (let i = start; i < end; i++) {
+      const byte = this.#text[i]!
+      if ((byte | 0x20) >= 0x61 && (byte | 0x20) <= 0x7a) continue
+      if (i === start || !schemeSymbols.includes(byte)) return false
+    }
+    return end > start
+  }
+
   /** Of an extended CONNECT (RFC 8441 §4): the protocol; otherwise undefined. */
   get protocol(): string | undefined {
     return this.#has(Kind.protocol) ? this.#value(Kind.protocol) : undefined
@@ -187,8 +199,7 @@ export class FieldBlock implements FieldSink {
     if (isConnect && !this.#has(Kind.protocol)) return Fault.connectMethod
     if ((this.#seen & required) !== required || isConnect !== this.#has(Kind.protocol)) return malformed
     const first = text[this.#values[2 * Kind.path]!]
-    if (this.#length(Kind.scheme) === 0 || this.#length(Kind.path) === 0 || (first !== 0x2f && first !== 0x2a))
-      return malformed
+    if (!this.#hasValidScheme() || this.#length(Kind.path) === 0 || (first !== 0x2f && first !== 0x2a)) return malformed
     const host = this.#has(Kind.authority) ? Kind.authority : Kind.host
     if (!this.#has(host)) return Fault.badHost
     if (this.#has(Kind.host) && this.#value(host).toLowerCase() !== this.#value(Kind.host).toLowerCase())
@@ -234,6 +245,11 @@ export class FieldBlock implements FieldSink {
   /** As lines of `name: value` and CRLF, without the fields that may not be trailers; undefined: the block is invalid. */
   get trailers(): Buffer | undefined {
     return this.#invalid || this.size > this.#limit ? undefined : this.#text.subarray(fieldsStart, this.#fieldsEnd)
+  }
+
+  /** As `trailers`, with the rules for a request head: a padded value or a connection-specific field is invalid. */
+  get requestTrailers(): Buffer | undefined {
+    return this.#padded || this.#connectionSpecific ? undefined : this.trailers
   }
 }
 

@@ -761,9 +761,11 @@ function timeoutIn(buffer: Buffer, start: number, end: number): number {
   return -1
 }
 
-/** Written by Haechi: members believe it. */
+/** Written or checked by Haechi: members believe it. */
 function isOwn(kind: number): boolean {
   return (
+    kind === FieldKind.contentLength ||
+    kind === FieldKind.transferEncoding ||
     kind === FieldKind.forwardedFor ||
     kind === FieldKind.forwardedOther ||
     kind === FieldKind.forwardedProto ||

@@ -315,7 +315,7 @@ static int on_stream_close(ngtcp2_conn *quic, uint32_t flags, int64_t id, uint64
 	struct connection *connection = user;
 	struct stream *stream = stream_user;
 	bool clean = !(flags & NGTCP2_STREAM_CLOSE_FLAG_APP_ERROR_CODE_SET);
-	int error = connection->http == NULL ? 0 : nghttp3_conn_close_stream(connection->http, id, clean ? NGHTTP3_H3_NO_ERROR : code);
+	int error = connection->http == NULL || connection->http_failed ? 0 : nghttp3_conn_close_stream(connection->http, id, clean ? NGHTTP3_H3_NO_ERROR : code);
 	if (error != 0 && error != NGHTTP3_ERR_STREAM_NOT_FOUND) return fail_by_http(connection, error);
 	if (stream == NULL) return 0;
 	if (!stream->reset && !stream->head_sent) connection_count_reset(connection);
@@ -338,7 +338,7 @@ static int on_stream_window(ngtcp2_conn *quic, int64_t id, uint64_t max_data, vo
 static int on_stream_limit(ngtcp2_conn *quic, uint64_t max_streams, void *user) {
 	(void)quic;
 	struct connection *connection = user;
-	if (connection->http != NULL) nghttp3_conn_set_max_client_streams_bidi(connection->http, max_streams);
+	if (connection->http != NULL && !connection->http_failed) nghttp3_conn_set_max_client_streams_bidi(connection->http, max_streams);
 	return 0;
 }
 

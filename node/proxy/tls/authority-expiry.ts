@@ -1,0 +1,47 @@
+/**
+ * A resumed session skips verification, and its ticket has no CA certificates. So when a certificate of an authority expires,
+ * the contexts are built again with another session id, and clients have to show their chains.
+ */
+import { X509Certificate } from 'node:crypto'
+import { expiryMsOf } from '../transport/certificate-expiry.ts'
+import { pemBlocks, type AuthorityMaterial } from './material.ts'
+
+/** The wall clock can be set while a timer runs. */
+const checkIntervalMs = 60_000
+
+/** When each certificate expires, in milliseconds since the epoch. */
+export function expiriesOf({ certificates }: AuthorityMaterial): number[] {
+  return pemBlocks(certificates, 'CERTIFICATE').flatMap((pem) => {
+    try {
+      return [expiryMsOf(new X509Certificate(pem))]
+    } catch {
+      // OpenSSL does not trust it either.
+      return []
+    }
+  })
+}
+
+export class AuthorityExpiry {
+  #timer: NodeJS.Timeout | undefined
+
+  /** Calls back whenever a certificate of these authorities has expired. It replaces an earlier watch. */
+  watch(authorities: readonly AuthorityMaterial[], onExpiry: () => void): void {
+    this.stop()
+    this.#wait(authorities.flatMap(expiriesOf), Date.now(), onExpiry)
+  }
+
+  #wait(expiries: readonly number[], sinceMs: number, onExpiry: () => void): void {
+    const nextMs = Math.min(...expiries.filter((expiryMs) => expiryMs > sinceMs))
+    if (nextMs === Infinity) return
+    const check = (): void => {
+      const nowMs = Date.now()
+      if (nowMs >= nextMs) onExpiry()
+      this.#wait(expiries, nowMs, onExpiry)
+    }
+    this.#timer = setTimeout(check, Math.min(nextMs - sinceMs, checkIntervalMs)).unref()
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer)
+  }
+}
