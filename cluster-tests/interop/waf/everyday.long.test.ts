@@ -1,5 +1,6 @@
 /** The WAF's defaults pass everyday texts, and uploads from real clients. */
 import { execFile } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -20,7 +21,7 @@ const page = `<!doctype html><meta charset="utf-8"><script type="module">
 const statuses = []
 for (const name of ${JSON.stringify(everydayFileNames)}) {
   const body = new FormData()
-  body.append('file', new File(['content'], name))
+  body.append('file', new File([new Uint8Array(3_000_000)], name))
   statuses.push((await fetch('/upload', { method: 'POST', body })).status)
 }
 await fetch('/report/' + statuses.join('-'))
@@ -52,7 +53,7 @@ testWith(rules, 'curl')('everyday texts pass as forms, JSON and uploads, and so 
     }
   }
   const file = join(scratchDirectory(t), 'file')
-  writeFileSync(file, 'content')
+  writeFileSync(file, randomBytes(3_000_000))
   for (const name of everydayFileNames) {
     const field = `file=@${file};filename=${JSON.stringify(name)}`
     const { stdout } = await promisify(execFile)('curl', ['-so', '/dev/null', '-w', '%{http_code}', '-F', field, url])

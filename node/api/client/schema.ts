@@ -11159,7 +11159,7 @@ export interface components {
                         target?: string;
                     }[];
                     /**
-                     * @description How much of a request body is buffered and inspected.
+                     * @description How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.
                      * @default 131072
                      */
                     maxInspectedBytes: number;
@@ -11692,7 +11692,7 @@ export interface components {
                     target?: string;
                 }[];
                 /**
-                 * @description How much of a request body is buffered and inspected.
+                 * @description How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.
                  * @default 131072
                  */
                 maxInspectedBytes: number;
@@ -16025,7 +16025,7 @@ export interface components {
                         target?: string;
                     }[];
                     /**
-                     * @description How much of a request body is buffered and inspected.
+                     * @description How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.
                      * @default 131072
                      */
                     maxInspectedBytes?: number;
@@ -16558,7 +16558,7 @@ export interface components {
                     target?: string;
                 }[];
                 /**
-                 * @description How much of a request body is buffered and inspected.
+                 * @description How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.
                  * @default 131072
                  */
                 maxInspectedBytes?: number;

@@ -29,7 +29,8 @@ export function pathProblems(document: ConfigurationDocument, current?: Configur
   return [...routeProblems, ...exclusionProblems].slice(0, ProblemList.limit)
 }
 
-function wildcardExclusions(document: ConfigurationDocument): MisleadingPath[] {
+/** The WAF exclusions whose path has `*`. */
+export function wildcardExclusions(document: ConfigurationDocument): MisleadingPath[] {
   return usesOf(document, 'waf').flatMap(({ listener, settings, field }) =>
     settings.exclusions.flatMap(({ path }, index) =>
       path?.includes('*') === true

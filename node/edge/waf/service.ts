@@ -1,7 +1,9 @@
 /** Runs the engines for the rule sets that the document uses, tells the workers where they are, and keeps the events. */
 import type { TSchema } from 'typebox'
 import { about } from '../../../messages/en/common.ts'
+import { wafMessages } from '../../../messages/en/filters/waf.ts'
 import { coded, type Message } from '../../../messages/message.ts'
+import { wildcardExclusions } from '../../config/rules/route-paths.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf } from '../../config/schema/filter-settings.ts'
 import { wafEngineDefaults } from '../../config/values/waf.ts'
@@ -37,6 +39,8 @@ export class WafService implements EdgeService {
   #used = new Map<string, Set<string>>()
   readonly #unusedSeconds = new Map<string, number>()
   #engine: NonNullable<ConfigurationDocument['wafEngine']> = wafEngineDefaults
+  /** The keys of the exclusions that have had their warning. */
+  #warned = new Set<string>()
   #isStopped = false
 
   constructor(context: EdgeContext, files: EdgeFiles) {
@@ -67,7 +71,16 @@ export class WafService implements EdgeService {
       this.#used.set(settings.ruleSet ?? '', exclusions)
     }
     this.#activity.useListeners(uses.map(({ listener }) => listener.name))
+    this.#warnOfWildcards(document)
     this.#configurePools()
+  }
+
+  /** A new exclusion with `*` is refused, but a stored revision may have one. */
+  #warnOfWildcards(document: ConfigurationDocument): void {
+    const found = wildcardExclusions(document)
+    for (const { key, field, path } of found)
+      if (!this.#warned.has(key)) this.#context.log('warn', about(field, wafMessages.pathWildcard()).text, { path })
+    this.#warned = new Set(found.map(({ key }) => key))
   }
 
   everySecond(): void {

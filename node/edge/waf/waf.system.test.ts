@@ -28,13 +28,18 @@ let applied: unknown
 /** The pids of all engines that have become ready. */
 const engines: number[] = []
 const errors: string[] = []
+const warnings: string[] = []
 
 test.before(async () => {
   process.env['HAECHI_TEST_SECRET'] = 'secret'
   await once(member.listen(0, '127.0.0.1'), 'listening')
   proxy = await startEdgeProxy(1, {
     log: (level, message, fields) =>
-      level === 'error' ? errors.push(message) : engines.push(Number(fields?.['engine'])),
+      level === 'error'
+        ? errors.push(message)
+        : level === 'warn'
+          ? warnings.push(message)
+          : engines.push(Number(fields?.['engine'])),
   })
 })
 test.after.always(async () => {
@@ -176,6 +181,38 @@ wafTest('bug: nothing of an oversized multipart body was inspected', async (t) =
   }
 })
 
+wafTest('bug: uploads were refused for the size or the content of their files', async (t) => {
+  await configure({}, { detect: { mode: 'detect' } })
+  const photo = Buffer.alloc(3_000_000, '\xff\xd8/../\r\n\r\nGET / HTTP/1.1\r\n--\0', 'latin1')
+  const upload = async (path: string, ...parts: (readonly [string, string | Buffer])[]): Promise<number> => {
+    const body = new FormData()
+    for (const [name, value] of parts)
+      if (typeof value === 'string') body.append(name, value)
+      else body.append('file', new File([value], name))
+    const response = await fetch(`http://127.0.0.1:${proxy.test.port}${path}`, { method: 'POST', body })
+    const echo = await response.text()
+    if (response.ok) t.true(parts.every(([, value]) => echo.includes(value.toString())))
+    return response.status
+  }
+  const script = ['note', '<script>alert(1)</script>'] as const
+  t.is(await upload('/', ['a.jpg', photo.subarray(0, 1000)]), 200)
+  t.is(await upload('/', ['title', 'Two'], ['a.jpg', photo], ['b.jpg', photo], ['note', 'fine']), 200)
+  t.is(await upload('/', ['a.jpg', photo], script), 403)
+  t.is(await upload('/', ['a.jpg', photo], ['page.php', photo.subarray(0, 10)]), 403)
+  t.is(await upload('/detect/upload', ['a.jpg', photo], script), 200)
+  t.like(await eventAt('/detect/upload'), { action: 'detected', reason: 'rules' })
+})
+
+wafTest('a stored exclusion with a wildcard gets one warning', async (t) => {
+  for (const maxArguments of [10, 20])
+    await configure({ maxArguments, exclusions: [{ rule: 920_620, path: '/api/*' }] })
+  t.deepEqual(
+    warnings.filter((line) => line.includes('wildcard')),
+    ['/listeners/0/waf/exclusions/0/path: "*" is not a wildcard: the path "/api" also covers "/api/users"'],
+  )
+  await configure({})
+})
+
 wafTest('bug: a body was not inspected if the member got it without a content type', async (t) => {
   await configure({})
   const post = (body: string, fields = ''): Promise<number> =>
@@ -192,9 +229,11 @@ wafTest('bug: a body was not inspected if the member got it without a content ty
 })
 
 wafTest('bug: a second Content-Type could choose another parser at the member', async (t) => {
+  // Newer rule sets have the same check, which would hide a fault in Haechi's own.
+  await configure({ exclusions: [{ rule: 920_620 }] })
+  await ready()
   t.is(await statusOf(send('/two', '{}', form, 'POST', 'Content-Type: application/json\r\n')), 403)
-  // Newer rule sets have the same check in phase 1.
-  t.true((await eventAt('/two')).rules.some(({ id }) => id === 200_101 || id === 920_620))
+  t.like((await eventAt('/two')).rules, [{ id: 200_101 }])
 })
 
 wafTest('HTTP/3 passes the rule set, also a POST without Content-Length, and is inspected', async (t) => {

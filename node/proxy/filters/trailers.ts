@@ -1,11 +1,26 @@
 /** Removes request trailers by name, because some servers merge trailers into the headers of a request. */
 import type { BodyFilter, Filter } from '../http/filter.ts'
 import { headerNameMatches } from '../http/message/bytes.ts'
+import type { Head } from '../http/message/head.ts'
 import type { BodyStream } from '../http/stream.ts'
 
-/** A `requestBody` hook. In HTTP/1.1 only a chunked body has trailers. @param names in lower case */
+/** A `requestBody` hook. @param names in lower case */
 export function removeTrailers(names: readonly Uint8Array[]): NonNullable<Filter['requestBody']> {
-  return (_exchange, head, next) => (head.chunked || head.major !== 1 ? new TrailerFilter(next, names) : undefined)
+  return (_exchange, head, next) => (mayHaveTrailers(head) ? new TrailerFilter(next, names) : undefined)
+}
+
+/** A stage that removes all trailers; undefined: the request can have none. */
+export function withoutTrailers(head: Head, next: BodyStream): BodyFilter | undefined {
+  if (!mayHaveTrailers(head)) return undefined
+  return {
+    keepsLength: true,
+    data: (bytes, start, end, last) => next.data(bytes, start, end, last),
+    trailers: (fields) => void next.data(fields, 0, 0, true),
+  }
+}
+
+function mayHaveTrailers(head: Head): boolean {
+  return head.chunked || head.major !== 1
 }
 
 class TrailerFilter implements BodyFilter {

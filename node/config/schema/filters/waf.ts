@@ -72,7 +72,8 @@ const Waf = FilterField(
         minimum: 1024,
         maximum: 16 * 1024 * 1024,
         default: 128 * 1024,
-        description: 'How much of a request body is buffered and inspected.',
+        description:
+          'How much of a request body is buffered and inspected. With `oversizedBody: reject`, files in a multipart form do not count.',
       }),
       { unit: 'bytes' },
     ),

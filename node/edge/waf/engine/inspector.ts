@@ -11,7 +11,7 @@ import { readReport, type RuleInfo } from '../rules/report.ts'
 import type { RuleFiles } from '../rules/source.ts'
 import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
 import { loadModSecurity, type ModSecurity } from './library.ts'
-import { closedBody, withPlainBoundary } from './multipart.ts'
+import { closedBody, withBlankFiles, withPlainBoundary } from './multipart.ts'
 
 /** Of one finding. */
 const maxMatches = 20
@@ -87,7 +87,7 @@ export class Inspector {
     ]
     limitCpuTime(policy.timeoutMs + cpuMarginMs)
     const headers = withPlainBoundary(request.headers)
-    const body = request.isPartial ? closedBody(headers, request.body) : request.body
+    const body = withBlankFiles(headers, request.isPartial ? closedBody(headers, request.body) : request.body)
     const id = transactionId(policy, words)
     const { denied, logLines } = this.#library.inspect({ ...request, headers, body, id })
     limitCpuTime(0)

@@ -1,20 +1,15 @@
 /** Adapts valid multipart requests that the library's parser would refuse. The member gets them unchanged. */
 import type { EngineRequest } from '../../../proxy/filters/waf/protocol.ts'
+import { boundaryOfType, UploadForm } from '../../../proxy/filters/waf/upload-form.ts'
 
 type Headers = EngineRequest['headers']
 
-/** Encodings in which the rules read ASCII as a member does. */
-const charsets = '(?:utf-8|us-ascii|iso-8859-15?|windows-1252)'
-const charset = `(?:[ \t]*;[ \t]*charset=(?:${charsets}|"${charsets}"))?`
-/** RFC 2046 §5.1.1, without the space and the comma, which members treat in different ways. */
-const boundary = String.raw`[ \t]*;[ \t]*boundary=("?)([\w'()+./:=?-]{1,70})\1`
-const unambiguousType = new RegExp(`^multipart/form-data${charset}${boundary}${charset}$`, 'i')
 const multipartType = /^multipart\/form-data\s*;(?:.*?[;\s])??boundary="?([^";]+)/i
 
 /** The library takes neither a quoted boundary nor a charset before it. Any other spelling is left for it to judge. */
 export function withPlainBoundary(headers: Headers): Headers {
   return headers.map((header) => {
-    const value = header[0] === 'content-type' ? unambiguousType.exec(header[1])?.[2] : undefined
+    const value = header[0] === 'content-type' ? boundaryOfType(header[1]) : undefined
     return value === undefined ? header : ['content-type', `multipart/form-data; boundary=${value}`]
   })
 }
@@ -31,4 +26,13 @@ export function closedBody(headers: Headers, body: Buffer): Buffer {
   const last = body.lastIndexOf(delimiter, undefined, 'latin1')
   const end = last < 0 || body.includes('\r\n\r\n', last) ? body.length : last
   return Buffer.concat([body.subarray(0, end), Buffer.from(`${delimiter}--\r\n`, 'latin1')])
+}
+
+/** A copy with spaces for the contents of files. The library would show them to the rules as part of `REQUEST_BODY`. */
+export function withBlankFiles(headers: Headers, body: Buffer): Buffer {
+  const boundary = boundaryOfType(headers.find(([name]) => name === 'content-type')?.[1] ?? '')
+  if (boundary === undefined) return body
+  const blanked = Buffer.from(body)
+  new UploadForm(boundary, (start, end) => blanked.fill(' ', start, end)).add(body)
+  return blanked
 }

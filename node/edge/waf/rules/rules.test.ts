@@ -149,6 +149,13 @@ test('an exclusion applies to its path and below, but not through dot segments',
   for (const path of ['/ab', '/', '/a/../b', '/a/%2E%2e/b', '/a/%252e%252e/b']) t.false(appliesTo('/a', path), path)
 })
 
+test('the path of an exclusion matches in canonical form', (t) => {
+  for (const prefix of ['/café/a:b', '/caf%c3%a9/a%3Ab', '/caf%C3%A9/%61:b'])
+    for (const path of ['/caf%C3%A9/a:b', '/caf%c3%a9/a%3ab/c', '/%63af%C3%A9//a:b'])
+      t.true(appliesTo(prefix, path), `${prefix} ${path}`)
+  for (const path of ['/A', '/a%2Fb', '/a;x/b', '/a%20', '/a/..;/b']) t.false(appliesTo('/a', path), path)
+})
+
 test('a suggested exclusion has only text that the schema accepts', (t) => {
   t.deepEqual(exclusionFor(1, targetOf('ARGS:user[name]'), '/a'), { rule: 1, path: '/a', target: 'arg:user[name]' })
   t.deepEqual(exclusionFor(1, targetOf('REQUEST_URI'), '/a'), { rule: 1, path: '/a' })

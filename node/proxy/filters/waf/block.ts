@@ -2,20 +2,28 @@
 import { ExchangeSlot } from '../../http/exchange-slot.ts'
 import type { Exchange } from '../../http/exchange.ts'
 import { Verdict, type BodyFilter, type Filter } from '../../http/filter.ts'
+import { ascii } from '../../http/message/bytes.ts'
 import type { Head } from '../../http/message/head.ts'
 import type { BodyStream } from '../../http/stream.ts'
 import type { ErrorCode } from '../../shared/memory.ts'
+import { removeOtherSpellings } from '../checked-headers.ts'
+import { withoutTrailers } from '../trailers.ts'
 import type { BodyHolder } from './body-budget.ts'
 import type { Inspection } from './engine-queue.ts'
 import { GrpcBodyCheck, notGrpc, type GrpcEncoding } from './grpc-call.ts'
-import type { Guard } from './guard.ts'
-import { encodeHead, withBody, type Failure, type Finding } from './protocol.ts'
+import type { Guard, Outcome } from './guard.ts'
+import { LargeUpload } from './large-upload.ts'
+import { encodeHead, withBody } from './protocol.ts'
+import { UploadForm } from './upload-form.ts'
 
+/** They decide how the engine reads a body. */
+const bodyHeaders = ['content-type', 'content-encoding'].map(ascii)
 const requests = new ExchangeSlot<PausedRequest>()
 
 export function blockFilter(guard: Guard): Filter {
   return {
     onRequestHead(exchange, head) {
+      removeOtherSpellings(head, bodyHeaders)
       const request = new PausedRequest(guard, exchange, head)
       requests.set(exchange, request)
       const code = request.begin(head)
@@ -24,7 +32,7 @@ export function blockFilter(guard: Guard): Filter {
       exchange.fail(code)
       return Verdict.replied
     },
-    requestBody: (exchange, _head, next) => requests.get(exchange)?.bodyStage(next),
+    requestBody: (exchange, head, next) => requests.get(exchange)?.bodyStage(head, next),
     onFinish: (exchange) => requests.get(exchange)?.cancel(),
   }
 }
@@ -39,7 +47,12 @@ class PausedRequest implements Inspection, BodyHolder {
   readonly #id: number
   readonly #headFrame: Buffer
   readonly #grpc: GrpcEncoding | undefined
+  readonly #boundary: string | undefined
+  readonly #isStream: boolean
   #isEvicted = false
+  /** Of a large upload: how much of its form is inspected while it is paused. 0: the request has its verdict then. */
+  #formLength = 0
+  #upload: LargeUpload | undefined
 
   constructor(guard: Guard, exchange: Exchange, head: Head) {
     this.policy = guard.policy
@@ -48,6 +61,8 @@ class PausedRequest implements Inspection, BodyHolder {
     this.#exchange = exchange
     this.#id = exchange.id
     this.#grpc = guard.grpcEncoding(head)
+    this.#boundary = guard.uploadBoundary(head)
+    this.#isStream = head.major >= 2
     this.frame = this.#headFrame = encodeHead(head, exchange.client.address, this.#grpc !== undefined)
   }
 
@@ -55,7 +70,8 @@ class PausedRequest implements Inspection, BodyHolder {
   begin(head: Head): ErrorCode | '' | undefined {
     const { maxInspectedBytes, oversizedBody } = this.#guard.settings
     if (!this.#exchange.hasBody || this.#grpc !== undefined) return this.#submit()
-    if (head.contentLength > maxInspectedBytes && oversizedBody === 'reject') return this.#judge('body-too-large')
+    if (head.contentLength > maxInspectedBytes && oversizedBody === 'reject' && this.#boundary === undefined)
+      return this.#judge('body-too-large')
     this.#exchange.collectBody(
       maxInspectedBytes,
       (body, complete) => this.#collected(body, complete),
@@ -66,13 +82,20 @@ class PausedRequest implements Inspection, BodyHolder {
     return undefined
   }
 
-  bodyStage(next: BodyStream): BodyFilter | undefined {
-    if (this.#grpc === undefined) return undefined
-    return new GrpcBodyCheck(this.#grpc, next, () => {
+  /** The rules do not see trailers, so members get none. */
+  bodyStage(head: Head, next: BodyStream): BodyFilter | undefined {
+    if (this.#formLength > 0)
+      return (this.#upload = new LargeUpload(this.#guard, this.#exchange, next, {
+        boundary: this.#boundary!,
+        passedLength: this.#formLength,
+        headFrame: this.#headFrame,
+        refuseSoon: (code, isEvicted) => this.#refuseSoon(code, isEvicted),
+      }))
+    const stage = withoutTrailers(head, next)
+    if (this.#grpc === undefined) return stage
+    return new GrpcBodyCheck(this.#grpc, stage ?? next, () => {
       this.#guard.report(this.#headFrame, notGrpc)
-      setImmediate(() => {
-        if (requests.get(this.#exchange) === this) this.#exchange.fail('waf-blocked')
-      })
+      this.#refuseSoon('waf-blocked', false)
       return true
     })
   }
@@ -82,23 +105,35 @@ class PausedRequest implements Inspection, BodyHolder {
     this.#proceedSoon(this.#judge('queue-full'))
   }
 
-  finish(outcome: Finding | Failure | undefined): void {
-    this.#proceed(this.#judge(outcome))
+  finish(outcome: Outcome): void {
+    this.frame = this.#headFrame
+    this.#proceed(outcome === undefined && this.#formLength > 0 ? '' : this.#judge(outcome))
   }
 
   cancel(): void {
     this.#guard.bodies.release(this)
     this.#guard.cancel(this)
+    this.#upload?.cancel()
   }
 
   #collected(body: Buffer, complete: boolean): void {
     if (this.#isEvicted) return
     this.#guard.bodies.release(this)
-    if (!complete && this.#guard.settings.oversizedBody === 'reject')
-      return this.#proceedSoon(this.#judge('body-too-large'))
-    this.frame = withBody(this.#headFrame, body, !complete)
+    if (complete || this.#guard.settings.oversizedBody === 'partial')
+      this.frame = withBody(this.#headFrame, body, !complete)
+    else if (!this.#beginUpload(body)) return this.#proceedSoon(this.#judge('body-too-large'))
     const code = this.#submit()
     if (code !== undefined) this.#proceedSoon(code)
+  }
+
+  /** @param start of an oversized body. @returns false: it has no file */
+  #beginUpload(start: Buffer): boolean {
+    if (this.#boundary === undefined) return false
+    const form = new UploadForm(this.#boundary)
+    form.add(start)
+    this.#formLength = form.lengthAtFile
+    this.frame = withBody(this.#headFrame, form.upToFile(), false)
+    return form.lengthAtFile > 0
   }
 
   /** @returns as `begin` */
@@ -108,14 +143,11 @@ class PausedRequest implements Inspection, BodyHolder {
   }
 
   /** Reports the outcome. @returns the error for the request; empty: it passes */
-  #judge(outcome: Finding | Failure | 'body-too-large' | undefined): ErrorCode | '' {
+  #judge(outcome: Outcome): ErrorCode | '' {
     // A long response must not keep the body.
     this.frame = this.#headFrame
-    this.#guard.report(this.frame, outcome)
-    if (outcome === undefined) return ''
-    if (outcome === 'body-too-large') return outcome
-    if (typeof outcome === 'object') return 'waf-blocked'
-    return this.#guard.settings.failurePolicy === 'closed' ? 'waf-unavailable' : ''
+    this.#formLength = 0
+    return this.#guard.judge(this.frame, outcome)
   }
 
   /** An exchange must not go on or end while a codec is delivering a body. */
@@ -124,11 +156,18 @@ class PausedRequest implements Inspection, BodyHolder {
   }
 
   #proceed(code: ErrorCode | ''): void {
+    if (code === '') this.#exchange.resume(this.#id)
+    else this.#refuse(code, this.#isEvicted)
+  }
+
+  #refuseSoon(code: ErrorCode, isEvicted: boolean): void {
+    setImmediate(() => this.#refuse(code, isEvicted))
+  }
+
+  #refuse(code: ErrorCode, isEvicted: boolean): void {
     const exchange = this.#exchange
-    if (code === '') return exchange.resume(this.#id)
-    const head = exchange.pausedHead(this.#id)
-    if (head === undefined) return
-    if (!this.#isEvicted || head.major < 2) return exchange.fail(code)
+    if (requests.get(exchange) !== this) return
+    if (!isEvicted || !this.#isStream) return exchange.fail(code)
     // A client that is still sending may not read a response, and would keep its stream open.
     exchange.abort(code)
     exchange.client.reset(code)

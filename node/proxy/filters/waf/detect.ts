@@ -9,6 +9,7 @@ import type { Inspection } from './engine-queue.ts'
 import { GrpcBodyCheck, notGrpc, type GrpcEncoding } from './grpc-call.ts'
 import type { Guard } from './guard.ts'
 import { encodeHead, withBody, type Failure, type Finding } from './protocol.ts'
+import { UploadForm } from './upload-form.ts'
 
 const nothing = Buffer.alloc(0)
 const requests = new ExchangeSlot<ObservedRequest>()
@@ -36,6 +37,8 @@ class ObservedRequest implements Inspection, BodyHolder {
   /** The copy is `[0, #length)`. Undefined: the request has been submitted. */
   #body: Buffer | undefined = nothing
   #length = 0
+  /** In place of the copy, for a multipart body that may be large. */
+  #form: UploadForm | undefined
   #isOversized: boolean
 
   constructor(guard: Guard, exchange: Exchange, head: Head) {
@@ -43,7 +46,10 @@ class ObservedRequest implements Inspection, BodyHolder {
     this.timeoutMs = guard.timeoutMs
     this.#guard = guard
     this.#grpc = guard.grpcEncoding(head)
-    this.#isOversized = this.#grpc === undefined && head.contentLength > guard.settings.maxInspectedBytes
+    const boundary = guard.uploadBoundary(head)
+    if (boundary !== undefined) this.#form = new UploadForm(boundary)
+    this.#isOversized =
+      this.#grpc === undefined && boundary === undefined && head.contentLength > guard.settings.maxInspectedBytes
     this.frame = this.#headFrame = encodeHead(head, exchange.client.address, this.#grpc !== undefined)
     if (!exchange.hasBody || this.#grpc !== undefined) this.submit(false)
   }
@@ -70,9 +76,10 @@ class ObservedRequest implements Inspection, BodyHolder {
   /** Submits the request with as much of its body as has arrived. A later call does nothing. */
   submit(isPartial: boolean): void {
     if (this.#body === undefined) return
-    if (this.#length > 0 || isPartial)
-      this.frame = withBody(this.#headFrame, this.#body.subarray(0, this.#length), isPartial)
-    this.#body = undefined
+    const body =
+      this.#form?.whole().subarray(0, this.#guard.settings.maxInspectedBytes) ?? this.#body.subarray(0, this.#length)
+    if (body.length > 0 || isPartial) this.frame = withBody(this.#headFrame, body, isPartial)
+    this.#body = this.#form = undefined
     this.#guard.bodies.release(this)
     const failure = this.#guard.submit(this)
     if (failure !== undefined) this.finish(failure)
@@ -92,6 +99,10 @@ class ObservedRequest implements Inspection, BodyHolder {
   #copy(bytes: Buffer, start: number, end: number, last: boolean): void {
     if (this.#body === undefined) return
     const limit = this.#guard.settings.maxInspectedBytes
+    if (this.#form !== undefined) {
+      this.#form.add(bytes.subarray(start, end))
+      return this.#grew(this.#form.length, this.#form.length > limit, last)
+    }
     const exceeds = this.#length + end - start > limit
     const length = exceeds ? limit : this.#length + end - start
     if (length > this.#body.length) {
@@ -101,6 +112,10 @@ class ObservedRequest implements Inspection, BodyHolder {
     }
     bytes.copy(this.#body, this.#length, start, start + length - this.#length)
     this.#length = length
+    this.#grew(length, exceeds, last)
+  }
+
+  #grew(length: number, exceeds: boolean, last: boolean): void {
     this.#isOversized ||= exceeds
     if (last || exceeds) this.submit(exceeds)
     else this.#guard.bodies.hold(this, length)

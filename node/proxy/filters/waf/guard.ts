@@ -4,11 +4,16 @@ import { durationMs } from '../../../config/values/duration.ts'
 import type { FilterContext } from '../../http/filter.ts'
 import type { Head } from '../../http/message/head.ts'
 import { MemberProtocol } from '../../route/member-protocol.ts'
+import type { ErrorCode } from '../../shared/memory.ts'
 import type { BodyBudget } from './body-budget.ts'
 import type { EngineQueue, Inspection } from './engine-queue.ts'
 import { grpcEncodingOf, type GrpcEncoding } from './grpc-call.ts'
 import { decodeRequest, type Failure, type Finding, type Policy, type WorkerEvent } from './protocol.ts'
+import { boundaryOf } from './upload-form.ts'
 import { WorkerState } from './worker-state.ts'
+
+/** Undefined: the request has passed. */
+export type Outcome = Finding | Failure | 'body-too-large' | undefined
 
 type Settings = SettingsOf<'waf'>
 
@@ -46,6 +51,13 @@ export class Guard {
     return this.#servesGrpc ? grpcEncodingOf(head) : undefined
   }
 
+  /** The boundary of a multipart body whose files do not count against `maxInspectedBytes`. */
+  uploadBoundary(head: Head): string | undefined {
+    const { maxInspectedBytes, oversizedBody } = this.settings
+    const mayExceed = head.chunked || head.contentLength > maxInspectedBytes
+    return mayExceed && oversizedBody === 'reject' ? boundaryOf(head) : undefined
+  }
+
   /** @returns why the request cannot be inspected */
   submit(inspection: Inspection): Failure | undefined {
     return this.#worker.submit(this.#queue, inspection)
@@ -55,8 +67,17 @@ export class Guard {
     this.#queue.remove(inspection)
   }
 
-  /** Counts the outcome, and records an event for a finding. Undefined: the request has passed. */
-  report(frame: Buffer, outcome: Finding | Failure | 'body-too-large' | undefined): void {
+  /** Reports the outcome of `block` mode. @returns the error for the request; empty: it passes */
+  judge(frame: Buffer, outcome: Outcome): ErrorCode | '' {
+    this.report(frame, outcome)
+    if (outcome === undefined) return ''
+    if (outcome === 'body-too-large') return outcome
+    if (typeof outcome === 'object') return 'waf-blocked'
+    return this.settings.failurePolicy === 'closed' ? 'waf-unavailable' : ''
+  }
+
+  /** Counts the outcome, and records an event for a finding. */
+  report(frame: Buffer, outcome: Outcome): void {
     if (typeof outcome === 'object') this.#record(frame, 'rules', outcome)
     else if (outcome === 'body-too-large') this.#record(frame, outcome, noRules)
     else this.#worker.count(this.#listener, outcome ?? 'passed')
