@@ -2,11 +2,11 @@
  * Removes the copies of a header that a check would miss but a member may read: trailers, and names with another of `-`, `_`
  * and `.`. It runs on every route of a listener, because a request that evades one route's match takes another route.
  */
-import { Verdict, type Filter, type FilterFactory } from '../http/filter.ts'
-import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
-import { fieldStride, type Head } from '../http/message/head.ts'
+import type { Filter, FilterFactory } from '../http/filter.ts'
+import { ascii } from '../http/message/bytes.ts'
 import type { ListenerPlan } from '../route/table.ts'
-import { removeTrailers } from './trailers.ts'
+import { removeOtherSpellings } from './core/spellings.ts'
+import { removeTrailers } from './core/trailers.ts'
 
 /** The routes of a listener share one filter. */
 const byListener = new WeakMap<ListenerPlan, Filter | undefined>()
@@ -33,18 +33,4 @@ function filterOf(names: readonly string[]): Filter | undefined {
   const withSeparator = names.filter((name) => /[-_.]/.test(name)).map(ascii)
   if (withSeparator.length === 0) return { requestBody }
   return { requestBody, onRequestHead: (_exchange, head) => removeOtherSpellings(head, withSeparator) }
-}
-
-/** Removes each field that has one of the names, but is not spelled as any of them. @param names in lower case */
-export function removeOtherSpellings(head: Head, names: readonly Uint8Array[]): number {
-  for (let i = 0; i < names.length; i++)
-    for (let field = head.findAnySpelling(names[i]!); field >= 0; field = head.findAnySpelling(names[i]!, field + 1))
-      if (!isSpelledAs(head, field, names)) head.remove(field)
-  return Verdict.continue
-}
-
-function isSpelledAs({ buffer, fields }: Head, field: number, names: readonly Uint8Array[]): boolean {
-  for (let i = 0; i < names.length; i++)
-    if (equalsIgnoreCase(buffer, fields[field * fieldStride]!, fields[field * fieldStride + 1]!, names[i]!)) return true
-  return false
 }

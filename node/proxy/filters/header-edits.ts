@@ -5,7 +5,7 @@ import { Verdict, type FilterContext, type FilterFactory } from '../http/filter.
 import { ascii, headerNameMatches } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { HeaderTemplate } from './geo/header-template.ts'
-import { removeTrailers } from './trailers.ts'
+import { removeTrailers } from './core/trailers.ts'
 
 interface Field {
   readonly name: string

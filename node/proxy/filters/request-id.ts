@@ -12,7 +12,7 @@ import { RequestTrace } from '../http/request-trace.ts'
 import type { FiltersPlan } from '../route/filter-plan.ts'
 import type { RandomWords } from '../telemetry/random-words.ts'
 import { noteRequest } from '../telemetry/request-note.ts'
-import { removeTrailers } from './trailers.ts'
+import { removeTrailers } from './core/trailers.ts'
 
 const maxTrustedIdBytes = 128
 

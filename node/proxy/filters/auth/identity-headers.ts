@@ -5,7 +5,7 @@
 import { Verdict, type FilterFactory } from '../../http/filter.ts'
 import { ascii, headerNameMatches } from '../../http/message/bytes.ts'
 import { fieldStride } from '../../http/message/head.ts'
-import { removeTrailers } from '../trailers.ts'
+import { removeTrailers } from '../core/trailers.ts'
 
 export const identityHeaders: FilterFactory = ({ listener }) => {
   const names = listener.plan.auth?.identityHeaders.map(ascii) ?? []

@@ -1,8 +1,8 @@
 /** Removes request trailers by name, because some servers merge trailers into the headers of a request. */
-import type { BodyFilter, Filter } from '../http/filter.ts'
-import { headerNameMatches } from '../http/message/bytes.ts'
-import type { Head } from '../http/message/head.ts'
-import type { BodyStream } from '../http/stream.ts'
+import type { BodyFilter, Filter } from '../../http/filter.ts'
+import { headerNameMatches } from '../../http/message/bytes.ts'
+import type { Head } from '../../http/message/head.ts'
+import type { BodyStream } from '../../http/stream.ts'
 
 /** A `requestBody` hook. @param names in lower case */
 export function removeTrailers(names: readonly Uint8Array[]): NonNullable<Filter['requestBody']> {
