@@ -93,6 +93,13 @@ const served = /^backend1\nbackend1\n$/
 const publishedBy = (path: string) => async () => (await kube.must<Service>('GET', path)).status
 const status = (): Promise<KubernetesStatus> => firstNode().get<KubernetesStatus>('/kubernetes')
 const configuration = (): Promise<ConfigView> => firstNode().get<ConfigView>('/config?consistency=linearizable')
+const sorted = (lines: readonly string[]): string => lines.toSorted().join()
+const warningsIn = (namespace: string) => async (): Promise<string> => {
+  type Events = { items: { involvedObject: { name: string }; message: string }[] }
+  const path = `/api/v1/namespaces/${namespace}/events?fieldSelector=type%3DWarning`
+  const { items } = await kube.must<Events>('GET', path)
+  return sorted(items.map(({ involvedObject, message }) => `${involvedObject.name}: ${message}`))
+}
 
 test.after.always(async () => {
   if (obstacle) return
@@ -164,18 +171,12 @@ labTest('bad objects are reported and harm no other', async (t) => {
   await kube.must('POST', ingressesPath, { metadata: { name: 'glob' }, spec })
   await kube.must('PATCH', `${secretsPath}/shop-tls`, { data: { 'tls.crt': btoa('not a certificate') } })
 
-  const sorted = (lines: readonly string[]): string => lines.toSorted().join()
   const problems = async () =>
     sorted((await status()).controllers[0]!.problems.map((one) => `${one.name} ${one.state}`))
   await until('the problems', problems, /^copycat refused,glob refused,shop partial,ssh refused,web outdated$/)
-  const warnings = async (): Promise<string> => {
-    type Events = { items: { involvedObject: { name: string }; message: string }[] }
-    const { items } = await kube.must<Events>('GET', '/api/v1/namespaces/shop/events?fieldSelector=type%3DWarning')
-    return sorted(items.map(({ involvedObject, message }) => `${involvedObject.name}: ${message}`))
-  }
   await until(
     'the Events',
-    warnings,
+    warningsIn('shop'),
     /copycat: .* is in use.*glob: path .*shop: Secret .*ssh: port TCP\/22 is used.*web: .* not in the address pool/,
   )
   t.is((await configuration()).revision, before.revision)
@@ -187,6 +188,40 @@ labTest('bad objects are reported and harm no other', async (t) => {
 
   await kube.must('PATCH', `${secretsPath}/shop-tls`, { data: await secretData('renewed') })
   await until('the renewed certificate', () => viaIngress('/', '-v'), /subject: CN ?= ?renewed/)
+})
+
+labTest('the Keycloak console behind an allow list and Longhorn behind Basic authentication get 403', async (t) => {
+  t.timeout(120_000)
+  const create = (key: string, rule: { host?: string; path: string }, guards: Record<string, string> = {}) => {
+    const [namespace, ingress] = key.split('/')
+    const annotations = Object.fromEntries(
+      Object.entries(guards).map(([guard, value]) => [`nginx.ingress.kubernetes.io/${guard}`, value]),
+    )
+    const backend = { service: { name: 'web', port: { number: 80 } } }
+    const paths = [{ path: rule.path, pathType: 'ImplementationSpecific', backend }]
+    return kube.must('POST', `/apis/networking.k8s.io/v1/namespaces/${namespace}/ingresses`, {
+      metadata: { name: ingress, annotations },
+      spec: { ingressClassName: 'haechi', rules: [{ host: rule.host, http: { paths } }] },
+    })
+  }
+  const host = 'sso.example.com'
+  await create('shop/keycloak', { host, path: '/' })
+  await create('shop/keycloak-admin', { host, path: '/admin' }, { 'whitelist-source-range': '192.0.2.0/24' })
+  await kube.must('POST', '/api/v1/namespaces', { metadata: { name: 'longhorn-system' } })
+  const basicAuth = { 'auth-type': 'basic', 'auth-secret': 'basic-auth', 'ssl-redirect': 'false' }
+  await create('longhorn-system/longhorn', { path: '/' }, basicAuth)
+
+  const responses = async (): Promise<string> => {
+    const get = (path: string, ...args: string[]): Promise<string> =>
+      curl(['-w', '%{http_code} ', ...args, `http://${ingressAddress}${path}`])
+    const paths = ['/realms/shop', '/admin/master/console/', '/ADMIN.json']
+    const results = await Promise.all([...paths.map((path) => get(path, '-H', `Host: ${host}`)), get('/dashboard')])
+    return results.join('')
+  }
+  await until('the responses', responses, /^backend1\n200 (Forbidden\n403 ){3}$/)
+  await until('the Keycloak Event', warningsIn('shop'), /keycloak-admin: requests get 403.*whitelist-source-range/)
+  await until('the Longhorn Event', warningsIn('longhorn-system'), /^longhorn: requests get 403.*auth-type/)
+  t.true(await until('traffic', bothServe, served))
 })
 
 labTest('a new leader and a file without the managed objects change nothing', async (t) => {

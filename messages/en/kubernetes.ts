@@ -50,6 +50,9 @@ export const kubernetesMessages = defineMessages('kubernetes', {
   hostTaken: 'host {{host}} belongs to an Ingress in namespace {{namespace}}',
   guardNotEnforced:
     'requests get 403, because these annotations may restrict access and are not supported: {{annotations}}',
+  noRoomToBlock:
+    'the 403 routes exceed a limit, so requests get 404, and all other routes of this namespace that match its hosts are removed',
+  pathClosed: '{{path}} is not served, because it could get requests for the blocked Ingress {{other}}',
   annotationsIgnored: 'these annotations are not supported and have no effect: {{annotations}}',
   canaryIgnored: 'this Ingress gets no requests, because {{annotation}} is not supported',
   pathTaken: '{{path}} is already routed by Ingress {{other}}',

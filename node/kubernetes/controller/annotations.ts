@@ -25,8 +25,13 @@ const guardWords = [
   'snippets?|middlewares|plugins?|policy|policies|config-backend|skipper-filter',
 ]
 const guardName = new RegExp(`(?:^|[-_.])(?:${guardWords.join('|')})(?:$|[-_.])`)
+/** These contain a guard's word, but refuse no request. */
+const notGuardName = /^cors-|^ssl-(?:negotiation-)?policy$/
 const hostGuardName = /^(?:auth-tls-|server-snippet|client-ca|mutual-authentication|router\.tls\.options)/
 const harmlessDirective = /^(?:more_set_headers|add_header|proxy_hide_header|expires|gzip\w*|\w+_timeout)\s/
+/** Features that are off unless an annotation switches them on. Other annotations change a default when they are off. */
+const optInName =
+  /^(?:canary|use-regex|enable-cors|force-ssl-redirect|from-to-www-redirect|ssl-passthrough|service-upstream)$/
 
 const isOff = (value = ''): boolean => /^(?:false|off|none|0)$/i.test(value.trim())
 
@@ -41,18 +46,32 @@ export function reviewAnnotations({ metadata }: Ingress, family: 4 | 6): Annotat
     const value = annotations[key]!
     const name = key.slice(key.indexOf('/') + 1)
     const prefix = key.slice(0, Math.max(0, key.indexOf('/')))
-    if (!controllerPrefix.test(prefix) && !wellKnownGuard.test(name)) continue
-    if (allowList.test(name) ? allowsEveryone(value, family) : isOff(value)) continue
+    if (!isForController(prefix, name, annotations)) continue
+    const isGuard = guardName.test(name) && !notGuardName.test(name)
+    if (allowList.test(name) ? allowsEveryone(value, family) : isOff(value) && (isGuard || optInName.test(name)))
+      continue
     if (name.startsWith('auth-tls-') && isOff(annotations[`${prefix}/auth-tls-verify-client`])) continue
     if (name === 'backend-protocol' && value.toUpperCase() === 'HTTP') continue
     if (name === 'canary') canary = key
-    else if (!guardName.test(name) || (name.includes('snippet') && isHarmlessSnippet(value))) ignored.push(key)
+    else if (!isGuard || (name.includes('snippet') && isHarmlessSnippet(value))) ignored.push(key)
     else {
       guards.push(key)
       guardsHosts ||= hostGuardName.test(name)
     }
   }
   return { canary, guards, guardsHosts, ignored }
+}
+
+/** Whether the paths of an Ingress are regular expressions. For ingress-nginx, `rewrite-target` implies that. */
+export const usesRegex = ({ metadata }: Ingress): boolean =>
+  Object.entries(metadata.annotations ?? {}).some(
+    ([key, value]) => /\/(?:use-regex|path-regex|rewrite-target)$/.test(key) && !isOff(value),
+  )
+
+function isForController(prefix: string, name: string, annotations: Readonly<Record<string, string>>): boolean {
+  if (controllerPrefix.test(prefix) || wellKnownGuard.test(name)) return true
+  if (name === 'canary') return Object.keys(annotations).some((key) => key.startsWith(`${prefix}/canary-`))
+  return prefix === 'kubernetes.io' && name === 'ingress.allow-http' && isOff(annotations[`${prefix}/${name}`])
 }
 
 function allowsEveryone(list: string, family: 4 | 6): boolean {

@@ -1,49 +1,76 @@
-/** Chooses the TLS Secrets of the listener that all Ingresses share. Pure. */
+/**
+ * Chooses and orders the TLS Secrets of the listener that all Ingresses share, so that a host gets the certificate of its
+ * own namespace. The listener selects the first certificate with the exact name, and only then the first wildcard. Pure.
+ */
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import type { Message } from '../../../messages/message.ts'
+import { namespaceOf, wildcardOf } from './rule.ts'
 
-export interface IngressSecrets {
+export interface UsableSecret {
   /** `namespace/name`. */
   readonly key: string
-  /** The exact hosts that it routes. */
-  readonly hosts: readonly string[]
-  /** Its usable Secrets, with the names in their certificates. */
-  readonly secrets: readonly { readonly key: string; readonly names: readonly string[] }[]
+  /** The names in its certificate. */
+  readonly names: readonly string[]
+  /** Its index in the current listener. Undefined if it is not there, or has gained names. */
+  readonly position: number | undefined
+}
+
+export interface SecretChoice {
+  /** In the listener's order. */
+  readonly keys: readonly string[]
+  /** By key: why a Secret was left out. */
+  readonly refusals: ReadonlyMap<string, Message>
 }
 
 /**
- * The listener selects the first certificate with the exact name, and only then a wildcard. So a Secret is left out if it
- * would replace the wildcard certificate for a host of an older Ingress in another namespace.
- * @param ingresses oldest first
- * @returns the keys of the Secrets in order, and by Ingress why Secrets were left out
+ * @param secrets that of the oldest Ingress first
+ * @param hostOwners the namespace of each host and wildcard
  */
-export function chooseSecrets(ingresses: readonly IngressSecrets[]): {
-  readonly keys: readonly string[]
-  readonly conflicts: ReadonlyMap<string, readonly Message[]>
-} {
-  const keys = new Set<string>()
-  const conflicts = new Map<string, Message[]>()
-  const hostOwners = new Map<string, string>()
-  const covered = new Set<string>()
-  for (const { key, hosts, secrets } of ingresses) {
-    const namespace = key.slice(0, key.indexOf('/'))
-    const isTakeover = (name: string): boolean =>
-      (hostOwners.get(name) ?? namespace) !== namespace &&
-      !covered.has(name) &&
-      covered.has(name.replace(/^[^.]*/, '*'))
-    const lost: Message[] = []
-    conflicts.set(key, lost)
-    for (const secret of secrets) {
-      const host = secret.names.find(isTakeover)
-      if (host === undefined) {
-        keys.add(secret.key)
-        for (const name of secret.names) covered.add(name)
-      } else {
-        const cause = kubernetesMessages.hostTaken({ host, namespace: hostOwners.get(host)! })
-        lost.push(kubernetesMessages.secretInvalid({ secret: secret.key, cause }))
-      }
-    }
-    for (const host of hosts) hostOwners.set(host, namespace)
+export function chooseSecrets(secrets: readonly UsableSecret[], hostOwners: ReadonlyMap<string, string>): SecretChoice {
+  const supplied = new Set(secrets.flatMap(({ key, names }) => names.map((name) => `${namespaceOf(key)} ${name}`)))
+  /** As `supplied`: the names by which a namespace's hosts select its own certificates. */
+  const needed = new Set<string>()
+  const wildcardUsers = new Set<string>()
+  for (const [host, namespace] of hostOwners) {
+    const name = [host, wildcardOf(host)].find((one) => supplied.has(`${namespace} ${one}`))
+    if (name === undefined) continue
+    needed.add(`${namespace} ${name}`)
+    if (name !== host) wildcardUsers.add(host)
   }
-  return { keys: [...keys], conflicts }
+  // No order lets a wildcard win against an exact name. A Secret in use stays, or a new host could remove it.
+  const refusals = new Map<string, Message>()
+  for (const { key, names, position } of secrets) {
+    const host = position === undefined ? names.find((name) => wildcardUsers.has(name)) : undefined
+    if (host === undefined) continue
+    const cause = kubernetesMessages.hostTaken({ host, namespace: hostOwners.get(host)! })
+    refusals.set(key, kubernetesMessages.secretInvalid({ secret: key, cause }))
+  }
+  const kept = secrets.filter(({ key }) => !refusals.has(key))
+  return { keys: orderSecrets(kept, needed), refusals }
+}
+
+/** Keeps the given order, except that a Secret follows those of the namespaces that need its names. */
+function orderSecrets(secrets: readonly UsableSecret[], needed: ReadonlySet<string>): string[] {
+  const bySeniority = secrets.toSorted((a, b) => (a.position ?? Infinity) - (b.position ?? Infinity) || 0)
+  /** By name: the Secret that has to supply it, until a Secret with that name is placed. */
+  const suppliers = new Map<string, UsableSecret>()
+  for (const secret of bySeniority)
+    for (const name of secret.names)
+      if (!suppliers.has(name) && needed.has(`${namespaceOf(secret.key)} ${name}`)) suppliers.set(name, secret)
+  const awaitedBy = ({ key, names }: UsableSecret): UsableSecret[] =>
+    names.flatMap((name) => suppliers.get(name) ?? []).filter((one) => namespaceOf(one.key) !== namespaceOf(key))
+  const pending = new Set(secrets)
+  const keys: string[] = []
+  while (pending.size > 0) {
+    let next = pending.values().find((secret) => awaitedBy(secret).length === 0)
+    if (next === undefined) {
+      // Certificates that name each other's hosts: the one in use stays first.
+      const awaited = new Set([...pending].flatMap(awaitedBy))
+      next = bySeniority.find((secret) => awaited.has(secret))!
+    }
+    pending.delete(next)
+    keys.push(next.key)
+    for (const name of next.names) suppliers.delete(name)
+  }
+  return keys
 }

@@ -1,11 +1,12 @@
 /** Translates an Ingress into routes and pools. */
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import { MessageError, type Message } from '../../../messages/message.ts'
+import type { Route } from '../../config/schema/document.ts'
 import { encodeNonAscii } from '../../config/values/path.ts'
 import { objectName, uniqueName } from './names.ts'
 import { keyOf, type Ingress, type IngressBackend, type Service } from './objects.ts'
 import { poolOf, type Draft, type Targets } from './pools.ts'
-import { wildcardRegex } from './routes.ts'
+import { wildcardRegex } from './rule.ts'
 
 /** All Ingresses share the routes of one listener, and one must not use them up. */
 const maxRoutes = 256
@@ -20,6 +21,9 @@ export interface IngressObjects {
 /** What the names of an Ingress's routes start with. */
 export const routePrefix = (ingress: Ingress): string => `${uniqueName(keyOf(ingress).slice(0, 40), keyOf(ingress))}-`
 
+/** The `routePrefix` of the Ingress that a route comes from. */
+export const routePrefixOf = ({ name }: Route): string => name.slice(0, name.lastIndexOf('-') + 1)
+
 /**
  * @param services all Services, by key
  * @throws MessageError
@@ -30,7 +34,6 @@ export function ingressObjects(
   services: ReadonlyMap<string, Service>,
   targets: Targets,
 ): IngressObjects {
-  const { rules = [], defaultBackend } = ingress.spec ?? {}
   const pools = new Map<string, Draft>()
   const warnings: Message[] = []
   const actionOf = ({ service: backend }: IngressBackend): object => {
@@ -57,61 +60,63 @@ export function ingressObjects(
       return { respond: { status: 503, body: 'Service Unavailable\n' } }
     }
   }
+  const routes = ingressRoutes(ingress, actionOf, (typed, pathType) => ({
+    path: checkedPath(typed),
+    isExact: pathType === 'Exact',
+  }))
+  return { routes, pools: [...pools.values()], warnings }
+}
+
+/** The paths that a route matches: those of `path`, and those of `regex`. With neither, it matches all. */
+export interface PathMatch {
+  readonly path?: string
+  readonly isExact?: boolean
+  readonly regex?: string
+}
+
+/**
+ * One route for each path of an Ingress, and for each host of its default backend.
+ * @throws MessageError
+ */
+export function ingressRoutes(
+  ingress: Ingress,
+  actionOf: (backend: IngressBackend) => object,
+  matchOf: (typed: string, pathType: string | undefined, host: string) => PathMatch,
+): Draft[] {
+  const { rules = [], defaultBackend } = ingress.spec ?? {}
   const prefix = routePrefix(ingress)
   const routes: Draft[] = []
-  const add = (host: string, backend: IngressBackend, path?: string, isExact = false): void => {
+  const add = (host: string, backend: IngressBackend, { path, isExact = false, regex }: PathMatch): void => {
     if (routes.length === maxRoutes) throw new MessageError(kubernetesMessages.tooManyPaths({ max: maxRoutes }))
     const isWildcard = host.startsWith('*.')
     const match = {
       ...(isWildcard ? { hostRegex: wildcardRegex(host) } : {}),
       ...(isExact ? { pathsExact: [path] } : {}),
+      ...(regex === undefined ? {} : { pathRegex: regex }),
     }
     routes.push({
       name: `${prefix}${routes.length + 1}`,
       hosts: host === '' || isWildcard ? [] : [host],
       paths: path === undefined || isExact ? [] : [path.replace(/\/+$/, '') || '/'],
-      ...(isWildcard || isExact ? { match } : {}),
+      ...(Object.keys(match).length > 0 ? { match } : {}),
       ...actionOf(backend),
     })
   }
-  for (const { host = '', http } of rules) {
-    for (const { path: typed = '', pathType, backend } of http?.paths ?? []) {
-      const path = encodeNonAscii(typed).replaceAll(' ', '%20')
-      if (!/^(\/[!-~]{0,2047})?$/.test(path) || /[*?#]/.test(path))
-        throw new MessageError(kubernetesMessages.unsupportedPath({ path: typed.slice(0, 100) }))
-      add(host, backend, path || '/', pathType === 'Exact')
-    }
-  }
+  for (const { host = '', http } of rules)
+    for (const { path, pathType, backend } of http?.paths ?? [])
+      add(host, backend, matchOf(path || '/', pathType, host))
   if (defaultBackend !== undefined)
-    for (const host of new Set([...rules.map((rule) => rule.host ?? ''), ''])) add(host, defaultBackend)
-  return { routes, pools: [...pools.values()], warnings }
+    for (const host of new Set([...rules.map((rule) => rule.host ?? ''), ''])) add(host, defaultBackend, {})
+  return routes
 }
 
-/** Routes that respond with 403 to every request for the hosts of an Ingress. */
-export function blockedHostRoutes(ingress: Ingress): Draft[] {
-  const { rules = [] } = ingress.spec ?? {}
-  const prefix = routePrefix(ingress)
-  return [...new Set(rules.length === 0 ? [''] : rules.map(({ host = '' }) => host))].map((host, at) => ({
-    name: `${prefix}${at + 1}`,
-    ...hostMatch(host),
-    paths: ['/'],
-    respond: forbidden,
-  }))
+/**
+ * A path of an Ingress, percent-encoded as a route needs it.
+ * @throws MessageError
+ */
+export function checkedPath(typed: string): string {
+  const path = encodeNonAscii(typed).replaceAll(' ', '%20')
+  if (!/^\/[!-~]{0,2047}$/.test(path) || /[*?#]/.test(path))
+    throw new MessageError(kubernetesMessages.unsupportedPath({ path: typed.slice(0, 100) }))
+  return path
 }
-
-/** The routes of an Ingress with 403 as their action. Undefined if a path may be a regular expression. */
-export function blockedRoutes(ingress: Ingress, managedBy: string, targets: Targets): Draft[] | undefined {
-  const paths = (ingress.spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? [])
-  const isRegex = Object.keys(ingress.metadata.annotations ?? {}).some((key) => /regex|rewrite-target/.test(key))
-  if (isRegex || paths.some(({ path = '' }) => /[$()+[\\^{|]/.test(path))) return undefined
-  // Without Services, every route is a fixed response.
-  return ingressObjects(ingress, managedBy, new Map(), targets).routes.map((route) => ({
-    ...route,
-    respond: forbidden,
-  }))
-}
-
-const forbidden = { status: 403, body: 'Forbidden\n' }
-
-const hostMatch = (host: string): object =>
-  host.startsWith('*.') ? { match: { hostRegex: wildcardRegex(host) } } : { hosts: host === '' ? [] : [host] }

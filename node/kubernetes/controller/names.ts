@@ -26,3 +26,8 @@ export function objectName(owner: string, part = ''): string {
 /** The name of a TLS Secret in the certificate store; `isManagedCertificate` recognizes it. */
 export const certificateName = (connection: string, key: string): string =>
   uniqueName(`k8s-secret-${key}`, `${connection}/${key}`)
+
+/** The name of a route that takes the unmatched requests for a host. */
+export const fallbackName = (host: string, index: number): string => uniqueName('k8s-fallback', `${host} ${index}`)
+
+export const isFallbackName = (name: string): boolean => /^k8s-fallback-[0-9a-f]{12}$/.test(name)

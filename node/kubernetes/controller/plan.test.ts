@@ -1,64 +1,11 @@
 import test from 'ava'
-import { textOf } from '../../../messages/message.ts'
-import type { Sealer } from '../../certificates/seal.ts'
 import { isManagedCertificate } from '../../config/change/managed.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { validateDocument } from '../../config/validate.ts'
-import { TestAuthority } from '../../proxy/testing/certificates.ts'
 import { certificateName } from './names.ts'
-import type { Ingress, KubernetesNode, Service } from './objects.ts'
-import { planDocument, type Plan, type PlanInput } from './plan.ts'
-import { SecretReader, type CheckedSecret } from './secrets.ts'
+import type { Ingress, KubernetesNode } from './objects.ts'
+import type { Plan } from './plan.ts'
 import { statusOf } from './status.ts'
-
-function documentOf(controller: object = {}, rest: object = {}): ConfigurationDocument {
-  const settings = { addressPool: ['192.0.2.10-192.0.2.19'], ...controller }
-  const kubernetes = [{ name: 'prod', url: 'https://127.0.0.1:6443', controller: settings }]
-  const result = validateDocument({ discovery: { kubernetes }, ...rest })
-  if (!result.ok) throw new Error(JSON.stringify(result.problems))
-  return result.document
-}
-
-function plan({ document = documentOf(), ...input }: Partial<PlanInput>): Promise<Plan> {
-  const settings = document.discovery!.kubernetes[0]!.controller!
-  const empty = { services: [], ingresses: [], nodes: [], secrets: new Map(), ownAddresses: [] }
-  return planDocument({ document, connection: 'prod', settings, ...empty, ...input }, async () => undefined)
-}
-
-/** A lower `day` is older. */
-function metadataOf(key: string, day: number): Service['metadata'] {
-  const [namespace, name] = key.split('/') as [string, string]
-  return { namespace, name, creationTimestamp: `2026-01-0${day}T00:00:00Z` }
-}
-
-const service = (key: string, day: number, spec: Service['spec'] = {}): Service => ({
-  metadata: metadataOf(key, day),
-  spec: { type: 'LoadBalancer', loadBalancerClass: 'haechi', ports: [{ name: 'http', port: 80 }], ...spec },
-})
-const backends = ['shop/web', 'shop/api', 'blog/web'].map((key) => service(key, 1, { type: 'ClusterIP' }))
-const backend = (name: string) => ({ service: { name, port: { number: 80 } } })
-
-/** Each rule is `HOST PATH TYPE SERVICE`, with `-` for no host. */
-function ingress(key: string, day: number, rules: readonly string[], spec: Ingress['spec'] = {}): Ingress {
-  const parsed = rules.map((rule) => {
-    const [host, path, pathType, name] = rule.split(' ') as [string, string, string, string]
-    return { ...(host === '-' ? {} : { host }), http: { paths: [{ path, pathType, backend: backend(name) }] } }
-  })
-  return { metadata: metadataOf(key, day), spec: { ingressClassName: 'haechi', rules: parsed, ...spec } }
-}
-
-const summary = ({ outcomes }: Plan): string[] =>
-  outcomes.map(({ object, state, addresses, reasons }) =>
-    [object.metadata.name, state, ...addresses, ...reasons.map(textOf)].join(' '),
-  )
-
-function routesOf({ document }: Plan): string[] {
-  const targetOf = (name?: string) => document.pools.find((pool) => pool.name === name)?.discover?.[0]?.service
-  return document.listeners[0]!.routes.map(({ hosts, paths, match, pool, respond }) => {
-    const path = paths[0] ?? (match?.pathsExact[0] === undefined ? 'default' : `=${match.pathsExact[0]}`)
-    return `${hosts[0] ?? match?.hostRegex ?? '-'} ${path} ${targetOf(pool) ?? respond?.status}`
-  })
-}
+import { backend, backends, documentOf, ingress, plan, planIngresses } from './testing/plans.ts'
+import { responses, routesOf, service, summary } from './testing/plans.ts'
 
 test('a Service gets a VIP, listeners, pools and an access list, and a second plan changes nothing', async (t) => {
   const dns = service('shop/dns', 1, {
@@ -211,29 +158,6 @@ test('the oldest Ingress wins a path and a host, and a bad one keeps its last ro
   t.regex(summary(second)[0]!, /^first outdated 192.0.2.10 path "\/\*" is not supported/)
 })
 
-test('a Secret cannot replace the wildcard certificate of a host in another namespace', async (t) => {
-  const authority = await TestAuthority.create('ingress')
-  const sealer = { seal: () => new Uint8Array() } as unknown as Sealer
-  const checked = async (key: string, names: readonly string[]): Promise<[string, CheckedSecret]> => {
-    const pair = await authority.issue('leaf', names)
-    const secret = { metadata: metadataOf(key, 1), data: { 'tls.crt': btoa(pair.chain), 'tls.key': btoa(pair.key) } }
-    return [key, await new SecretReader().check(key, secret, { name: 'copy', stored: undefined, sealer })]
-  }
-  const tls = { tls: [{ secretName: 'tls' }] }
-  const ingresses = [
-    ingress('shop/first', 1, ['shop.example.com / Prefix web'], tls),
-    ingress('blog/second', 2, ['blog.example.com / Prefix web'], tls),
-  ]
-  const both = ['blog.example.com', 'shop.example.com']
-  const blog = await checked('blog/tls', both)
-  const planWith = async (names: readonly string[]): Promise<Plan> =>
-    plan({ services: backends, ingresses, secrets: new Map([await checked('shop/tls', names), blog]) })
-  const takeover = await planWith(['*.example.com'])
-  t.deepEqual(takeover.document.listeners[1]!.tls!.certificates, [certificateName('prod', 'shop/tls')])
-  t.regex(summary(takeover)[1]!, /^second partial .* Secret blog\/tls cannot be used: host shop.example.com belongs/)
-  t.deepEqual(summary(await planWith(both)), ['first served 192.0.2.10', 'second served 192.0.2.10'])
-})
-
 test('an Ingress that exceeds the shared route limit is refused alone', async (t) => {
   const large = (day: number, paths: number): Ingress =>
     ingress(
@@ -269,41 +193,13 @@ test('an address pool with a bad entry is refused', (t) => {
   t.throws(() => documentOf({ addressPool: [] }), { message: /at least one address/ })
 })
 
-function annotated(one: Ingress, name: string, value: string): Ingress {
-  return { ...one, metadata: { ...one.metadata, annotations: { [`nginx.ingress.kubernetes.io/${name}`]: value } } }
-}
-
-test('a guard annotation blocks its paths or its host, also if they were served before', async (t) => {
-  const open = ingress('shop/open', 1, ['a.example / Prefix web'])
-  const admin = (path: string): Ingress => ingress('shop/admin', 2, [`a.example ${path} Prefix api`])
-  const { document } = await plan({ services: backends, ingresses: [open, admin('/admin')] })
-  const routesWith = async (name: string, value: string, path = '/admin'): Promise<string> =>
-    routesOf(
-      await plan({ document, services: backends, ingresses: [open, annotated(admin(path), name, value)] }),
-    ).join()
-  for (const name of ['auth-url', 'auth-type', 'whitelist-source-range', 'limit-rps', 'configuration-snippet'])
-    t.is(await routesWith(name, 'x'), 'a.example /admin 403,a.example / web', name)
-  t.is(await routesWith('auth-tls-secret', 'shop/ca'), 'a.example / 403')
-  for (const path of ['/', '/admin/*', '/admin(/|$)(.*)'])
-    t.is(await routesWith('auth-url', 'x', path), 'a.example / 403')
-  t.is(await routesWith('whitelist-source-range', '0.0.0.0/0,::/0'), 'a.example /admin api,a.example / web')
-})
-
-test('a canary gets no requests, and an ignored annotation is reported', async (t) => {
-  const ingresses = [
-    annotated(ingress('shop/canary', 1, ['a.example / Prefix api']), 'canary', 'true'),
-    annotated(ingress('shop/main', 2, ['a.example / Prefix web']), 'rewrite-target', '/'),
-  ]
-  const result = await plan({ services: backends, ingresses })
-  t.deepEqual(routesOf(result), ['a.example / web'])
-  t.regex(summary(result).join(), /^canary refused .*,main partial .* no effect: .*rewrite-target$/)
-})
-
-test('an edit of an older Ingress takes no requests from a host of another namespace', async (t) => {
-  const pay = ingress('shop/pay', 2, ['pay.example /api Prefix api'])
-  const { document } = await plan({ services: backends, ingresses: [pay] })
-  const ingresses = [ingress('blog/old', 1, ['pay.example /login Prefix web', '- /login Prefix web']), pay]
-  const result = await plan({ document, services: backends, ingresses })
-  t.deepEqual(routesOf(result), ['pay.example /api api', 'pay.example default 404', '- /login web'])
-  t.deepEqual((await plan({ document: result.document, services: backends, ingresses })).document, result.document)
+test('paths with escapes or non-ASCII text match and conflict in the canonical form', async (t) => {
+  const result = await planIngresses([
+    ingress('shop/first', 1, ['a.example /상품 Prefix api', 'a.example /v1/users%3aexport Exact api']),
+    ingress('shop/second', 2, ['a.example /%ec%83%81%ed%92%88 Prefix web', 'a.example / Prefix web']),
+  ])
+  const paths = ['/%EC%83%81%ED%92%88/1', '/%ec%83%81%ed%92%88', '/v1/users:export', '/v1/%75sers%3Aexport']
+  for (const path of paths) t.deepEqual(responses(result, `a.example${path}`), ['shop/api'], path)
+  t.deepEqual(responses(result, 'a.example/%EC%83%81'), ['shop/web'])
+  t.regex(summary(result)[1]!, /^second partial .* is already routed by Ingress shop\/first$/)
 })

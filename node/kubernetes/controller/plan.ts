@@ -13,14 +13,17 @@ import { familyOf } from '../../config/values/address.ts'
 import { readAddressRange } from '../../config/values/address-range.ts'
 import { assignAddresses, canonicalAddress, type AddressClaim } from './addresses.ts'
 import { reviewAnnotations } from './annotations.ts'
-import { chooseSecrets } from './certificate-choice.ts'
-import { blockedHostRoutes, blockedRoutes, ingressObjects, routePrefix } from './ingress.ts'
+import { blockedHostRoutes, blockedPathRoutes, coveringHostsOf, hostsOf, regexHostsOf } from './blocking.ts'
+import { chooseSecrets, type UsableSecret } from './certificate-choice.ts'
+import { ingressObjects, routePrefix, routePrefixOf } from './ingress.ts'
 import { certificateName, objectName, ownerOf, type Kind } from './names.ts'
 import { isIngressOfClass, isServiceOfClass, keyOf, oldestFirst, publishedAddresses, secretKeysOf } from './objects.ts'
 import type { Ingress, KubernetesNode, Service } from './objects.ts'
+import { servedScopes, type Serves } from './ownership.ts'
 import { nodeMembers, type Draft } from './pools.ts'
 import { portKey } from './ports.ts'
 import { mergeRoutes } from './routes.ts'
+import { namespaceOf } from './rule.ts'
 import { claimsOf, serviceObjects } from './service.ts'
 
 export interface SecretState {
@@ -28,6 +31,8 @@ export interface SecretState {
   readonly isUsable: boolean
   /** The host names in that version, in lower case. */
   readonly names?: readonly string[]
+  /** Whether that version has a name that the stored one lacks. */
+  readonly hasNewNames?: boolean
   readonly problem?: Message
 }
 
@@ -64,8 +69,11 @@ export interface Plan {
 /** What one object adds to the document, validated. */
 interface Form extends ObjectLists {
   readonly routes: readonly Route[]
-  readonly blocksHosts?: boolean
+  /** See `IngressRoutes`. */
+  readonly closedHosts?: readonly string[]
 }
+
+const emptyForm: Form = { vips: [], pools: [], listeners: [], accessLists: [], routes: [] }
 
 interface Candidate {
   readonly kind: Kind
@@ -73,27 +81,41 @@ interface Candidate {
   readonly owner: string
   /** Undefined once it is found invalid. */
   wanted: Form | undefined
+  /** The form in the current document. For a blocked Ingress, the form that blocks its hosts instead. */
   lastGood: Form | undefined
-  /** Its routes in the current document. */
-  readonly served: readonly Route[]
+  /** The `sizeOf` its form in the current document. */
+  readonly servedSize: number
   /** Whether its forms respond with 403, because it has a guard that is not enforced. */
   isBlocked?: boolean
   reasons: (Message | string)[]
 }
 
 const formOf = ({ wanted, lastGood }: Candidate): Form | undefined => wanted ?? lastGood
+const sizeOf = (form: Form | undefined): number => (form === undefined ? 0 : form.routes.length + form.pools.length)
+
+/** At a shared limit, what is served keeps its place. Objects that grow come next, and new ones last. */
+function admissionRank(candidate: Candidate): number {
+  return candidate.servedSize === 0 ? 2 : Number(sizeOf(formOf(candidate)) > candidate.servedSize)
+}
 
 /** @param pause awaited between steps, so that a large plan does not block the event loop */
 export async function planDocument(input: PlanInput, pause: () => Promise<void>): Promise<Plan> {
   const { candidates, ingressAddress } = await translate(input, pause)
-  const admitted: Candidate[] = []
-  let best = assemble(input, [], ingressAddress)
+  const routes = ingressListeners(input)[0]?.routes ?? []
+  const context = { ...input, ingressAddress, serves: servedScopes(routes, input.document.pools, input.ingresses) }
+  const admitted = new Set<Candidate>()
+  const assembleWith = (group: readonly Candidate[]): ReturnType<typeof assemble> => {
+    const added = new Set(group)
+    const included = candidates.filter((one) => admitted.has(one) || added.has(one))
+    return assemble(context, included)
+  }
+  let best = assembleWith([])
   // Shared limits and conflicts with other objects show only in the whole document. Bisection finds the object at fault.
   const admit = async (group: readonly Candidate[]): Promise<void> => {
     await pause()
-    const attempt = assemble(input, [...admitted, ...group], ingressAddress)
+    const attempt = assembleWith(group)
     if (attempt.result.ok) {
-      admitted.push(...group)
+      for (const candidate of group) admitted.add(candidate)
       best = attempt
     } else if (group.length > 1) {
       await admit(group.slice(0, group.length >> 1))
@@ -107,14 +129,22 @@ export async function planDocument(input: PlanInput, pause: () => Promise<void>)
     }
   }
   const usable = candidates.filter((candidate) => formOf(candidate) !== undefined)
-  if (usable.length > 0) await admit(usable)
-  const { result, conflicts } = best
+  if (usable.length > 0) await admit(usable.sort((a, b) => admissionRank(a) - admissionRank(b)))
+  // A guard without room for its 403 routes removes the routes that its requests would reach. That needs no room.
+  const unplaced = candidates.filter((candidate) => candidate.isBlocked === true && !admitted.has(candidate))
+  for (const { reasons } of unplaced) reasons.push(kubernetesMessages.noRoomToBlock())
+  if (unplaced.length > 0 && [...admitted].some(({ kind }) => kind === 'Ingress')) {
+    for (const one of unplaced) one.lastGood = { ...emptyForm, closedHosts: coveringHostsOf(one.object as Ingress) }
+    best = assembleWith(unplaced)
+  }
+  const { result, conflictsOf } = best
   if (!result.ok) throw new MessageError(reasonOf(result.problems))
   const outcomes = candidates.map((candidate): Outcome => {
     const { kind, object } = candidate
     const form = formOf(candidate)
-    if (form === undefined) return { kind, object, state: 'refused', addresses: [], reasons: candidate.reasons }
-    const reasons = [...candidate.reasons, ...((kind === 'Ingress' && conflicts.get(keyOf(object))) || [])]
+    if (form === undefined || !admitted.has(candidate))
+      return { kind, object, state: 'refused', addresses: [], reasons: candidate.reasons }
+    const reasons = [...candidate.reasons, ...(kind === 'Ingress' ? conflictsOf(object as Ingress) : [])]
     const state = candidate.wanted === undefined ? 'outdated' : reasons.length > 0 ? 'partial' : 'served'
     const addresses = kind === 'Ingress' ? [ingressAddress!] : form.vips.map(({ address }) => address).sort()
     return { kind, object, state: candidate.isBlocked === true ? 'refused' : state, addresses, reasons }
@@ -136,14 +166,14 @@ async function translate(
   pause: () => Promise<void>,
 ): Promise<{ readonly candidates: Candidate[]; readonly ingressAddress: string | undefined }> {
   const { document, connection, settings } = input
-  const lastGood = lastGoodForms(document, connection)
+  const lastGood = lastGoodForms(input)
   const candidates = oldestFirst([
     ...input.services.filter((one) => isServiceOfClass(one, settings.class)).map((one) => entry('Service', one)),
     ...input.ingresses.filter((one) => isIngressOfClass(one, settings.class)).map((one) => entry('Ingress', one)),
   ]).map(({ kind, object }): Candidate => {
     const owner = ownerOf(connection, kind, keyOf(object))
     const form = lastGood(kind, object, owner)
-    return { kind, object, owner, wanted: undefined, lastGood: form, served: form?.routes ?? [], reasons: [] }
+    return { kind, object, owner, wanted: undefined, lastGood: form, servedSize: sizeOf(form), reasons: [] }
   })
   const addressesOf = allocate(input, candidates)
   const shared = ownerOf(connection, 'Ingress')
@@ -151,6 +181,7 @@ async function translate(
   const ingressAddress = ingress.addresses[0] ?? document.vips.find(({ managedBy }) => managedBy === shared)?.address
   const targets = { connection, nodes: settings.members === 'node-ports' ? nodeMembers(input.nodes) : undefined }
   const services = new Map(input.services.map((service) => [keyOf(service), service]))
+  const isRegexHost = regexHostsOf(input.ingresses.filter((one) => isIngressOfClass(one, settings.class)))
   const validated = (lists: object): ConfigurationDocument => {
     const result = checkDocument({ discovery: document.discovery, ...lists })
     if (!result.ok) throw new MessageError(reasonOf(result.problems))
@@ -188,9 +219,10 @@ async function translate(
         candidate.isBlocked = true
         candidate.reasons.push(kubernetesMessages.guardNotEnforced({ annotations: listOf(guards) }))
         // What cannot be blocked by path is blocked by host.
-        candidate.lastGood = { ...ingressForm(blockedHostRoutes(object as Ingress)), blocksHosts: true }
-        const blocked = guardsHosts ? undefined : blockedRoutes(object as Ingress, owner, targets)
-        if (blocked !== undefined) candidate.wanted = ingressForm(blocked)
+        const guarded = object as Ingress
+        const byHost = unlessRefused(() => ingressForm(blockedHostRoutes(guarded)))
+        if (byHost !== undefined) candidate.lastGood = { ...byHost, closedHosts: hostsOf(guarded) }
+        if (!guardsHosts) candidate.wanted = unlessRefused(() => ingressForm(blockedPathRoutes(guarded, isRegexHost)))
         continue
       }
       const { routes, pools, warnings } = ingressObjects(object as Ingress, owner, services, targets)
@@ -208,11 +240,24 @@ async function translate(
   return { candidates, ingressAddress }
 }
 
-/** A shared listener that exists stays, because the other program may run on this leader only. */
-function isIngressPortTaken({ document, connection, takenPorts }: PlanInput, port: number): boolean {
-  if (takenPorts?.has(portKey({ port })) !== true) return false
+function unlessRefused(build: () => Form): Form | undefined {
+  try {
+    return build()
+  } catch (error) {
+    if (error instanceof MessageError) return undefined
+    throw error
+  }
+}
+
+/** The listeners in the current document that all Ingresses share. They have the same routes. */
+function ingressListeners({ document, connection }: PlanInput): ConfigurationDocument['listeners'] {
   const shared = ownerOf(connection, 'Ingress')
-  return !document.listeners.some((one) => one.managedBy === shared && one.port === port)
+  return document.listeners.filter(({ managedBy }) => managedBy === shared)
+}
+
+/** A shared listener that exists stays, because the other program may run on this leader only. */
+function isIngressPortTaken(input: PlanInput, port: number): boolean {
+  return input.takenPorts?.has(portKey({ port })) === true && !ingressListeners(input).some((one) => one.port === port)
 }
 
 const listOf = (keys: readonly string[]): string => keys.join(', ').slice(0, 800)
@@ -220,18 +265,15 @@ const listOf = (keys: readonly string[]): string => keys.join(', ').slice(0, 800
 const entry = (kind: Kind, object: Service | Ingress) => ({ kind, object, metadata: object.metadata })
 
 /** Looks up what the document has for an object. */
-function lastGoodForms(
-  document: ConfigurationDocument,
-  connection: string,
-): (kind: Kind, object: Service | Ingress, owner: string) => Form | undefined {
+function lastGoodForms(input: PlanInput): (kind: Kind, object: Service | Ingress, owner: string) => Form | undefined {
+  const { document } = input
   const byOwner = <T extends { readonly managedBy?: string }>(list: readonly T[] = []): ((owner: string) => T[]) => {
     const groups = Map.groupBy(list, ({ managedBy }) => managedBy)
     return (owner) => groups.get(owner) ?? []
   }
   const [vips, pools] = [byOwner(document.vips), byOwner(document.pools)]
   const [listeners, accessLists] = [byOwner(document.listeners), byOwner(document.accessLists)]
-  const allRoutes = listeners(ownerOf(connection, 'Ingress'))[0]?.routes ?? []
-  const byPrefix = Map.groupBy(allRoutes, ({ name }) => name.slice(0, name.lastIndexOf('-') + 1))
+  const byPrefix = Map.groupBy(ingressListeners(input)[0]?.routes ?? [], routePrefixOf)
   return (kind, object, owner) => {
     const routes = kind === 'Ingress' ? (byPrefix.get(routePrefix(object as Ingress)) ?? []) : []
     if (routes.length === 0 && vips(owner).length === 0) return undefined
@@ -284,31 +326,41 @@ function allocate(
   }
 }
 
-/** The whole document with these candidates, validated. */
-function assemble(input: PlanInput, candidates: readonly Candidate[], ingressAddress: string | undefined) {
-  const { document, connection, secrets } = input
+interface AssemblyInput extends PlanInput {
+  readonly ingressAddress: string | undefined
+  readonly serves: Serves
+}
+
+/** The usable Secrets of these Ingresses, each once. */
+function secretsOf(input: PlanInput, ingresses: readonly Candidate[]): UsableSecret[] {
+  const inUse = ingressListeners(input).flatMap(({ tls }) => tls?.certificates ?? [])
+  const positions = new Map(inUse.map((name, at) => [name, at]))
+  return [...new Set(ingresses.flatMap(({ object }) => secretKeysOf(object as Ingress)))].flatMap((key) => {
+    const { isUsable = false, names = [], hasNewNames = false } = input.secrets.get(key) ?? {}
+    const position = hasNewNames ? undefined : positions.get(certificateName(input.connection, key))
+    return isUsable ? { key, names, position } : []
+  })
+}
+
+/**
+ * The whole document with these candidates, validated.
+ * @param candidates oldest first
+ */
+function assemble(input: AssemblyInput, candidates: readonly Candidate[]) {
+  const { document, connection, ingressAddress } = input
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
-  const { routes, conflicts } = mergeRoutes(
-    ingresses.map((candidate) => ({
-      key: keyOf(candidate.object),
-      routes: formOf(candidate)!.routes,
-      served: candidate.served,
-      blocksHosts: formOf(candidate)!.blocksHosts === true,
-    })),
+  const { routes, conflicts, scopes } = mergeRoutes(
+    ingresses.map((candidate) => {
+      const { routes, closedHosts } = formOf(candidate)!
+      return { key: keyOf(candidate.object), routes, closedHosts }
+    }),
+    input.serves,
   )
   const usedPools = new Set(routes.map(({ pool }) => pool))
-  const usedRoutes = new Set(routes)
-  const chosen = chooseSecrets(
-    ingresses.flatMap((candidate) => {
-      const own = formOf(candidate)!.routes.filter((route) => usedRoutes.has(route))
-      // An Ingress that has lost all its routes must not supply the certificate for the winner's host.
-      if (own.length === 0) return []
-      const usable = secretKeysOf(candidate.object as Ingress)
-        .filter((key) => secrets.get(key)?.isUsable === true)
-        .map((key) => ({ key, names: secrets.get(key)!.names ?? [] }))
-      return { key: keyOf(candidate.object), hosts: own.flatMap(({ hosts }) => hosts), secrets: usable }
-    }),
-  )
+  // An Ingress whose hosts all belong to other namespaces must not supply a certificate.
+  const suppliers = ingresses.filter(({ object }) => scopes.get(keyOf(object))!.length > 0)
+  const owners = new Map([...scopes].flatMap(([key, own]) => own.map((scope) => [scope, namespaceOf(key)])))
+  const chosen = chooseSecrets(secretsOf(input, suppliers), owners)
   const certificates = chosen.keys.map((key) => certificateName(connection, key))
   const managedBy = ownerOf(connection, 'Ingress')
   const vip = objectName(managedBy)
@@ -327,6 +379,9 @@ function assemble(input: PlanInput, candidates: readonly Candidate[], ingressAdd
     ...candidates.filter(({ kind }) => kind === 'Service').map((candidate) => formOf(candidate)!),
     ...(ingresses.length === 0 ? [] : [shared]),
   ])
-  const all = new Map([...conflicts].map(([key, lost]) => [key, [...lost, ...(chosen.conflicts.get(key) ?? [])]]))
-  return { result: checkDocument(value, document), conflicts: all }
+  const conflictsOf = (ingress: Ingress): Message[] => [
+    ...(conflicts.get(keyOf(ingress)) ?? []),
+    ...secretKeysOf(ingress).flatMap((key) => chosen.refusals.get(key) ?? []),
+  ]
+  return { result: checkDocument(value, document), conflictsOf }
 }

@@ -2,145 +2,121 @@
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Route } from '../../config/schema/document.ts'
-import { canonicalPath } from '../../config/values/path.ts'
-import { uniqueName } from './names.ts'
+import { fallbackName } from './names.ts'
+import { ownersOf, type Serves } from './ownership.ts'
+import { namespaceOf, ruleOf, wildcardOf, wildcardRegex, type Rule } from './rule.ts'
 
 export interface IngressRoutes {
   /** `namespace/name`. */
   readonly key: string
   readonly routes: readonly Route[]
-  /** Its routes in the current document. */
-  readonly served: readonly Route[]
-  /** Whether its 403 routes replace all routes of its namespace for their hosts. */
-  readonly blocksHosts: boolean
+  /** Hosts for which its namespace may have 403 routes only. Empty text stands for the rules without a host. */
+  readonly closedHosts?: readonly string[] | undefined
 }
 
-const firstLabel = '^[^.]+'
-
-/** An Ingress wildcard covers exactly one label, whereas `*.` in `hosts` covers any number. */
-export const wildcardRegex = (host: string): string => `${firstLabel}${host.slice(1).replaceAll('.', '\\.')}$`
-
-/** The host as the Ingress has it; empty: every host. */
-function hostOf({ hosts, match }: Route): string {
-  const regex = match?.hostRegex
-  return regex === undefined ? (hosts[0] ?? '') : `*${regex.slice(firstLabel.length, -1).replaceAll('\\', '')}`
+export interface MergedRoutes {
+  /** In order of precedence. */
+  readonly routes: readonly Route[]
+  /** By key: why routes were left out. */
+  readonly conflicts: ReadonlyMap<string, readonly Message[]>
+  /** By key: the scopes of the Ingress's rules that belong to its namespace. */
+  readonly scopes: ReadonlyMap<string, readonly string[]>
 }
 
-/** In canonical form, so that two spellings of a path conflict. Empty for a default backend. */
-const pathOf = ({ paths, match }: Route): string => canonicalPath(paths[0] ?? match?.pathsExact[0] ?? '')
-
-/** Lower comes first: rules before default backends; exact, wildcard, then any host; longer paths; Exact before Prefix. */
-function rankOf(route: Route): number[] {
-  const [host, path] = [hostOf(route), pathOf(route)]
-  return [Number(path === ''), host === '' ? 2 : Number(host.startsWith('*')), -path.length, route.paths.length]
-}
-
-const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/'))
-const claimOf = (route: Route): string => `${hostOf(route)} ${pathOf(route)} ${route.paths.length}`
-/** What a namespace owns: a host, or one path of the rules without a host. */
-const scopeOf = (route: Route): string => hostOf(route) || claimOf(route)
-const isBlocked = (route: Route): boolean => route.respond?.status === 403
-const isCatchAll = (route: Route): boolean => pathOf(route) === '' || route.paths[0] === '/'
-
-interface OwnedRoute {
-  readonly route: Route
+interface OwnedRule extends Rule {
+  readonly key: string
   readonly namespace: string
 }
 
-function byRank(a: OwnedRoute, b: OwnedRoute): number {
-  const other = rankOf(b.route)
-  return rankOf(a.route).reduce((result, value, at) => result || value - other[at]!, 0)
-}
+const isBlocked = ({ route }: Rule): boolean => route.respond?.status === 403
+const isCatchAll = ({ route, path }: Rule): boolean => path === '' || route.paths[0] === '/'
+
+/** Lower comes first: exact hosts, wildcards, rules without a host, default backends. */
+const tierOf = (rule: Rule): number => (rule.path === '' ? 3 : hostRankOf(rule))
+const hostRankOf = ({ host }: Rule): number => (host === '' ? 2 : Number(host.startsWith('*')))
+
+/** Within a tier: longer paths, then Exact before Prefix, then 403 routes. */
+const byPrecedence = (a: Rule, b: Rule): number =>
+  tierOf(a) - tierOf(b) ||
+  hostRankOf(a) - hostRankOf(b) ||
+  b.path.length - a.path.length ||
+  a.route.paths.length - b.route.paths.length ||
+  Number(isBlocked(b)) - Number(isBlocked(a))
 
 /**
- * A host stays with the namespace that serves it, and a free one goes to the oldest Ingress. Within the namespace, a
- * blocked Ingress wins a path, and then the oldest.
+ * Only the owner of a host has routes for it. Within a namespace, a blocked Ingress wins a path, and then the oldest.
  * @param ingresses oldest first
- * @returns the routes in order, and by key why routes were left out
  */
-export function mergeRoutes(ingresses: readonly IngressRoutes[]): {
-  readonly routes: Route[]
-  readonly conflicts: ReadonlyMap<string, readonly Message[]>
-} {
-  const owners = ownersOf(ingresses)
-  const blockers = new Map<string, string>()
-  for (const { key, routes, blocksHosts } of ingresses)
-    for (const route of routes.filter(isBlocked))
-      if (owners.get(scopeOf(route)) === namespaceOf(key))
-        blockers.set(blocksHosts ? `${namespaceOf(key)} ${hostOf(route)}` : claimOf(route), key)
-  const pathOwners = new Map<string, string>()
-  const admitted: OwnedRoute[] = []
-  const conflicts = new Map<string, Message[]>()
-  for (const { key, routes } of ingresses) {
+export function mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves): MergedRoutes {
+  const rulesByIngress = ingresses.map(({ key, routes }) => {
     const namespace = namespaceOf(key)
+    return routes.map((route): OwnedRule => Object.assign(ruleOf(route), { key, namespace }))
+  })
+  const all = rulesByIngress.flat()
+  const owners = ownersOf(all, serves)
+  const isOwned = ({ scope, namespace }: OwnedRule): boolean => owners.get(scope) === namespace
+  const closedBy = new Map(
+    ingresses.flatMap(({ key, closedHosts = [] }) => closedHosts.map((host) => [`${namespaceOf(key)} ${host}`, key])),
+  )
+  const winners = new Map<string, OwnedRule>()
+  for (const rule of [...all.filter(isBlocked), ...all])
+    if (isOwned(rule) && !winners.has(rule.claim)) winners.set(rule.claim, rule)
+  const admitted: OwnedRule[] = []
+  const conflicts = new Map<string, Message[]>()
+  const scopes = new Map<string, string[]>()
+  for (const [at, rules] of rulesByIngress.entries()) {
     const lost: Message[] = []
-    conflicts.set(key, lost)
-    for (const route of routes) {
-      const [host, path] = [hostOf(route), pathOf(route)]
-      const owner = owners.get(scopeOf(route))!
-      const blocker = isBlocked(route)
-        ? undefined
-        : (blockers.get(`${namespace} ${host}`) ?? blockers.get(claimOf(route)))
-      const other = pathOwners.get(claimOf(route)) ?? blocker ?? (owner === namespace ? undefined : `${owner}/*`)
-      if (host !== '' && owner !== namespace) lost.push(kubernetesMessages.hostTaken({ host, namespace: owner }))
-      else if (other === undefined) {
-        pathOwners.set(claimOf(route), key)
-        admitted.push({ route, namespace })
-      } else if (path !== '') lost.push(kubernetesMessages.pathTaken({ path: `${host}${path}`.slice(0, 300), other }))
+    conflicts.set(ingresses[at]!.key, lost)
+    scopes.set(ingresses[at]!.key, [...new Set(rules.filter(isOwned).map(({ scope }) => scope))])
+    for (const rule of rules) {
+      const { host, path, namespace } = rule
+      const winner = winners.get(rule.claim)!
+      const closer = isBlocked(rule) || closedBy.size === 0 ? undefined : closedBy.get(`${namespace} ${host}`)
+      if (host !== '' && !isOwned(rule)) lost.push(kubernetesMessages.hostTaken({ host, namespace: owners.get(host)! }))
+      else if (closer !== undefined) lost.push(kubernetesMessages.pathClosed({ path: labelOf(rule), other: closer }))
+      else if (winner === rule) admitted.push(rule)
+      else if (path !== '') lost.push(kubernetesMessages.pathTaken({ path: labelOf(rule), other: winner.key }))
       // An Ingress with hosts still has its default backend for those.
-      else if (host !== '' || routes.every((one) => hostOf(one) === ''))
-        lost.push(kubernetesMessages.defaultBackendTaken({ other }))
+      else if (host !== '' || rules.every((one) => one.host === ''))
+        lost.push(kubernetesMessages.defaultBackendTaken({ other: winner.key }))
     }
   }
-  return { routes: isolateHosts(admitted.sort(byRank)), conflicts }
+  return { routes: isolateHosts(admitted.sort(byPrecedence)), conflicts, scopes }
 }
 
-/** By scope: the namespace that serves it and still routes it, else that of the oldest Ingress. */
-function ownersOf(ingresses: readonly IngressRoutes[]): Map<string, string> {
-  const served = new Set(
-    ingresses.flatMap(({ key, served }) => served.map((one) => `${namespaceOf(key)} ${scopeOf(one)}`)),
-  )
-  const owners = new Map<string, string>()
-  for (const { key, routes } of ingresses)
-    for (const scope of routes.map(scopeOf))
-      if (!owners.has(scope) || served.has(`${namespaceOf(key)} ${scope}`)) owners.set(scope, namespaceOf(key))
-  return owners
-}
+const labelOf = ({ host, path }: Rule): string => `${host}${path || '/'}`.slice(0, 300)
 
 /**
  * Keeps the unmatched requests for a host from the wildcard and hostless routes of other namespaces. Where there are
  * such routes, the host's rules are followed by copies of its own namespace's fallbacks, or by 404.
  * @param ranked in order of precedence
  */
-function isolateHosts(ranked: readonly OwnedRoute[]): Route[] {
-  const byHost = Map.groupBy(ranked, ({ route }) => hostOf(route))
-  // By rank of the hosts: exact, wildcard.
-  const added: [Route[], Route[]] = [[], []]
+function isolateHosts(ranked: readonly OwnedRule[]): Route[] {
+  const tiers: Route[][] = [[], [], [], []]
+  for (const rule of ranked) tiers[tierOf(rule)]!.push(rule.route)
+  const byHost = Map.groupBy(ranked, ({ host }) => host)
   for (const [host, own] of byHost) {
     if (host === '' || own.some(({ route }) => route.paths[0] === '/')) continue
-    const { namespace, route: sample } = own[0]!
+    const sample = own[0]!
     const isWildcard = host.startsWith('*')
-    const broader = (isWildcard ? [''] : [host.replace(/^[^.]*/, '*'), '']).flatMap((one) => byHost.get(one) ?? [])
-    if (broader.every((one) => one.namespace === namespace)) continue
-    const fallbacks = [...own.filter(({ route }) => pathOf(route) === ''), ...broader]
-      .filter((one) => one.namespace === namespace)
-      .sort(byRank)
-      .map(({ route }) => route)
-    const notFound = { paths: [], respond: { status: 404, body: 'Not Found\n' } } as unknown as Route
-    for (const [at, route] of [...fallbacks, notFound].entries()) {
-      const match = {
-        pathsExact: route.match?.pathsExact ?? [],
-        ...(isWildcard ? { hostRegex: wildcardRegex(host) } : {}),
-      }
-      const name = uniqueName('k8s-fallback', `${host} ${at}`)
-      added[isWildcard ? 1 : 0].push({ ...route, name, hosts: sample.hosts, match } as Route)
-      if (isCatchAll(route)) break
+    const broader = (isWildcard ? [''] : [wildcardOf(host), '']).flatMap((one) => byHost.get(one) ?? [])
+    if (broader.every(({ namespace }) => namespace === sample.namespace)) continue
+    const fallbacks = [...own.filter(({ path }) => path === ''), ...broader]
+      .filter(({ namespace }) => namespace === sample.namespace)
+      .sort(byPrecedence)
+    const last = fallbacks.findIndex(isCatchAll)
+    const routes = fallbacks.map(({ route }) => route)
+    for (const [at, route] of (last < 0 ? [...routes, notFound] : routes.slice(0, last + 1)).entries()) {
+      const { hostRegex: _broader, ...match } = route.match ?? {}
+      tiers[hostRankOf(sample)]!.push({
+        ...route,
+        name: fallbackName(host, at),
+        hosts: sample.route.hosts,
+        match: isWildcard ? { ...match, hostRegex: wildcardRegex(host) } : match,
+      } as Route)
     }
   }
-  const tiers = Map.groupBy(
-    ranked.map(({ route }) => route),
-    (route) => (pathOf(route) === '' ? 2 : rankOf(route)[1]!),
-  )
-  const tier = (rank: number): Route[] => tiers.get(rank) ?? []
-  return [...tier(0), ...added[0], ...tier(1), ...added[1], ...tier(2)]
+  return tiers.flat()
 }
+
+const notFound = { paths: [], respond: { status: 404, body: 'Not Found\n' } } as unknown as Route

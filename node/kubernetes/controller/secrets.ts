@@ -43,7 +43,9 @@ export class SecretReader {
     const sealedKey = sealer.seal({ keyPair: name }, Buffer.from(reading.key))
     // The OCSP URL is chosen by whoever may write the Secret, so the nodes do not call it.
     const ocsp = { ocspResponse: new Uint8Array(), ocspFetch: false }
-    return { isUsable: true, names: namesOf(chain), update: { kind: 'key-pair', name, chain, sealedKey, ...ocsp } }
+    const names = namesOf(chain)
+    const hasNewNames = names.some((one) => !kept.names.includes(one))
+    return { isUsable: true, names, hasNewNames, update: { kind: 'key-pair', name, chain, sealedKey, ...ocsp } }
   }
 
   /** Treats this version of a Secret as bad, because the store has refused it. */

@@ -49,6 +49,9 @@ export const kubernetes: Translation<typeof kubernetesMessages> = {
   hostTaken: '호스트 {{host}}은(는) 네임스페이스 {{namespace}}의 Ingress가 사용합니다.',
   guardNotEnforced:
     '접근을 제한할 수 있는 다음 어노테이션을 지원하지 않으므로 요청에 403으로 응답합니다: {{annotations}}',
+  noRoomToBlock:
+    '403 라우트가 한도를 넘으므로 요청에 404로 응답하며, 이 네임스페이스에서 해당 호스트와 일치하는 다른 라우트를 모두 제거합니다.',
+  pathClosed: '{{path}}은(는) 차단된 Ingress {{other}}의 요청을 받을 수 있으므로 서비스하지 않습니다.',
   annotationsIgnored: '다음 어노테이션은 지원하지 않으므로 적용되지 않습니다: {{annotations}}',
   canaryIgnored: '{{annotation}}을(를) 지원하지 않으므로 이 Ingress는 요청을 받지 않습니다.',
   pathTaken: '{{path}}은(는) 이미 Ingress {{other}}에서 라우팅합니다.',
