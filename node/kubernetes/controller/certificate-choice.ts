@@ -27,13 +27,17 @@ export interface SecretChoice {
  * @param hostOwners the namespace of each host and wildcard
  */
 export function chooseSecrets(secrets: readonly UsableSecret[], hostOwners: ReadonlyMap<string, string>): SecretChoice {
-  const supplied = new Set(secrets.flatMap(({ key, names }) => names.map((name) => `${namespaceOf(key)} ${name}`)))
-  /** As `supplied`: the names by which a namespace's hosts select its own certificates. */
+  const supplied = new Map<string, Set<string>>()
+  for (const [namespace, own] of Map.groupBy(secrets, ({ key }) => namespaceOf(key)))
+    supplied.set(namespace, new Set(own.flatMap(({ names }) => names)))
+  /** `NAMESPACE NAME`: the names by which a namespace's hosts select its own certificates. */
   const needed = new Set<string>()
   const wildcardUsers = new Set<string>()
   for (const [host, namespace] of hostOwners) {
-    const name = [host, wildcardOf(host)].find((one) => supplied.has(`${namespace} ${one}`))
-    if (name === undefined) continue
+    const names = supplied.get(namespace)
+    if (names === undefined) continue
+    const name = names.has(host) ? host : wildcardOf(host)
+    if (!names.has(name)) continue
     needed.add(`${namespace} ${name}`)
     if (name !== host) wildcardUsers.add(host)
   }
@@ -62,7 +66,7 @@ function orderSecrets(secrets: readonly UsableSecret[], needed: ReadonlySet<stri
   const pending = new Set(secrets)
   const keys: string[] = []
   while (pending.size > 0) {
-    let next = pending.values().find((secret) => awaitedBy(secret).length === 0)
+    let next = secrets.find((secret) => pending.has(secret) && awaitedBy(secret).length === 0)
     if (next === undefined) {
       // Certificates that name each other's hosts: the one in use stays first.
       const awaited = new Set([...pending].flatMap(awaitedBy))

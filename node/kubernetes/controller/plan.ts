@@ -23,7 +23,6 @@ import { servedScopes, type Serves } from './ownership.ts'
 import { nodeMembers, type Draft } from './pools.ts'
 import { portKey } from './ports.ts'
 import { mergeRoutes } from './routes.ts'
-import { namespaceOf } from './rule.ts'
 import { claimsOf, serviceObjects } from './service.ts'
 
 export interface SecretState {
@@ -349,7 +348,7 @@ function secretsOf(input: PlanInput, ingresses: readonly Candidate[]): UsableSec
 function assemble(input: AssemblyInput, candidates: readonly Candidate[]) {
   const { document, connection, ingressAddress } = input
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
-  const { routes, conflicts, scopes } = mergeRoutes(
+  const { routes, conflicts, owners, owning } = mergeRoutes(
     ingresses.map((candidate) => {
       const { routes, closedHosts } = formOf(candidate)!
       return { key: keyOf(candidate.object), routes, closedHosts }
@@ -358,8 +357,7 @@ function assemble(input: AssemblyInput, candidates: readonly Candidate[]) {
   )
   const usedPools = new Set(routes.map(({ pool }) => pool))
   // An Ingress whose hosts all belong to other namespaces must not supply a certificate.
-  const suppliers = ingresses.filter(({ object }) => scopes.get(keyOf(object))!.length > 0)
-  const owners = new Map([...scopes].flatMap(([key, own]) => own.map((scope) => [scope, namespaceOf(key)])))
+  const suppliers = ingresses.filter(({ object }) => owning.has(keyOf(object)))
   const chosen = chooseSecrets(secretsOf(input, suppliers), owners)
   const certificates = chosen.keys.map((key) => certificateName(connection, key))
   const managedBy = ownerOf(connection, 'Ingress')

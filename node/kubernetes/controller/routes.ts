@@ -19,8 +19,10 @@ export interface MergedRoutes {
   readonly routes: readonly Route[]
   /** By key: why routes were left out. */
   readonly conflicts: ReadonlyMap<string, readonly Message[]>
-  /** By key: the scopes of the Ingress's rules that belong to its namespace. */
-  readonly scopes: ReadonlyMap<string, readonly string[]>
+  /** By `Rule.scope`: its namespace. */
+  readonly owners: ReadonlyMap<string, string>
+  /** The keys of the Ingresses that have a rule for a scope of their namespace. */
+  readonly owning: ReadonlySet<string>
 }
 
 interface OwnedRule extends Rule {
@@ -59,15 +61,13 @@ export function mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves)
     ingresses.flatMap(({ key, closedHosts = [] }) => closedHosts.map((host) => [`${namespaceOf(key)} ${host}`, key])),
   )
   const winners = new Map<string, OwnedRule>()
-  for (const rule of [...all.filter(isBlocked), ...all])
-    if (isOwned(rule) && !winners.has(rule.claim)) winners.set(rule.claim, rule)
+  const owned = all.filter(isOwned)
+  for (const rule of [...owned.filter(isBlocked), ...owned]) if (!winners.has(rule.claim)) winners.set(rule.claim, rule)
   const admitted: OwnedRule[] = []
   const conflicts = new Map<string, Message[]>()
-  const scopes = new Map<string, string[]>()
   for (const [at, rules] of rulesByIngress.entries()) {
     const lost: Message[] = []
     conflicts.set(ingresses[at]!.key, lost)
-    scopes.set(ingresses[at]!.key, [...new Set(rules.filter(isOwned).map(({ scope }) => scope))])
     for (const rule of rules) {
       const { host, path, namespace } = rule
       const winner = winners.get(rule.claim)!
@@ -81,7 +81,8 @@ export function mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves)
         lost.push(kubernetesMessages.defaultBackendTaken({ other: winner.key }))
     }
   }
-  return { routes: isolateHosts(admitted.sort(byPrecedence)), conflicts, scopes }
+  const owning = new Set(owned.map(({ key }) => key))
+  return { routes: isolateHosts(admitted.sort(byPrecedence)), conflicts, owners, owning }
 }
 
 const labelOf = ({ host, path }: Rule): string => `${host}${path || '/'}`.slice(0, 300)

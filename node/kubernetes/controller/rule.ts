@@ -23,7 +23,7 @@ export const pathRegexStart = '(?i)^'
 export const wildcardRegex = (host: string): string => `${firstLabel}${host.slice(1).replaceAll('.', '\\.')}$`
 
 /** The wildcard that covers a host. */
-export const wildcardOf = (host: string): string => host.replace(/^[^.]*/, '*')
+export const wildcardOf = (host: string): string => (host.includes('.') ? `*${host.slice(host.indexOf('.'))}` : '*')
 
 /** @param key `namespace/name` */
 export const namespaceOf = (key: string): string => key.slice(0, key.indexOf('/'))
