@@ -1,4 +1,5 @@
 /** The certificates and pools that administrator-only settings refer to. They are administrator-only too. */
+import { poolsOfRoute } from '../../../config/rules/route.ts'
 import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
 import { same } from '../../../config/values/same.ts'
@@ -18,9 +19,40 @@ export function administratorCertificates(document: ConfigurationDocument): Map<
   return fields
 }
 
-/** Each use of a key pair outside pools and administrator-only settings, as `[user, name]`. */
+/** A protected object, and the administrator-only field that depends on it. */
+interface Reference {
+  readonly name: string
+  readonly field: string
+}
+
+/** By name, the pools that serve forward auth or present an administrator-only key pair. */
+export function administratorPools(document: ConfigurationDocument, pools = document.pools): Map<string, Reference> {
+  const certificates = administratorCertificates(document)
+  const references = new Map<string, Reference>()
+  for (const { name: pool, tls } of pools) {
+    const name = tls?.certificate ?? ''
+    const field = certificates.get(name)
+    if (field !== undefined) references.set(pool, { name, field })
+  }
+  for (const [at, { pool }] of (document.authProviders?.forward ?? []).entries())
+    references.set(pool, { name: pool, field: `/authProviders/forward/${at}/pool` })
+  return references
+}
+
+/**
+ * Each use of a key pair outside administrator-only settings, as `[user, name]`. A listener uses the key pairs of the pools
+ * that it sends requests to, except those of forward auth: their sign-in pages are meant to be published.
+ */
 function keyPairUses(document: ConfigurationDocument): (readonly [string, string])[] {
+  const presented = new Map(document.pools.map(({ name, tls }) => [name, tls?.certificate]))
+  for (const { pool } of document.authProviders?.forward ?? []) presented.delete(pool)
   return [
+    ...document.listeners.flatMap(({ name, pool = '', routes }) =>
+      [pool, ...routes.flatMap(poolsOfRoute)].flatMap((one) => {
+        const certificate = presented.get(one)
+        return certificate === undefined ? [] : [[`pool ${one} of listener ${name}`, certificate] as const]
+      }),
+    ),
     ...document.listeners.flatMap(({ name, tls }) =>
       (tls?.certificates ?? []).map((certificate) => [`listener ${name}`, certificate] as const),
     ),
@@ -34,20 +66,14 @@ const withoutMemberStates = (pool: Pool | undefined): unknown =>
   pool && { ...pool, members: pool.members.map((member) => ({ ...member, state: '', weight: 0 })) }
 
 /** The first administrator-only object that `after` changes or newly uses, with the field that refers to it. */
-export function changedReference(
-  before: ConfigurationDocument,
-  after: ConfigurationDocument,
-): { readonly name: string; readonly field: string } | undefined {
-  const certificates = administratorCertificates(before)
-  const forward = before.authProviders?.forward ?? []
+export function changedReference(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+  const references = administratorPools(before, after.pools)
   const pools = new Map(before.pools.map((pool) => [pool.name, pool]))
-  for (const pool of after.pools) {
-    const at = forward.findIndex((provider) => provider.pool === pool.name)
-    const name = at < 0 ? (pool.tls?.certificate ?? '') : pool.name
-    const field = at < 0 ? certificates.get(name) : `/authProviders/forward/${at}/pool`
-    if (field !== undefined && !same(withoutMemberStates(pools.get(pool.name)), withoutMemberStates(pool)))
-      return { name, field }
-  }
+  const changed = after.pools.find(
+    (pool) => references.has(pool.name) && !same(withoutMemberStates(pools.get(pool.name)), withoutMemberStates(pool)),
+  )
+  if (changed !== undefined) return references.get(changed.name)
+  const certificates = administratorCertificates(before)
   const known = new Set(keyPairUses(before).map((use) => use.join(' ')))
   for (const [user, name] of keyPairUses(after)) {
     const field = certificates.get(name)

@@ -522,9 +522,11 @@ test('bug: an operator could use, replace or roll back what administrator-only s
   await put(world, 'idp', authority)
   const member = { name: 'a', address: '127.0.0.1', port: 9 }
   const sso = { name: 'sso', members: [member] }
+  const cluster = { name: 'cluster', members: [member], tls: { verify: false, certificate: 'client' } }
+  const front = { name: 'front', address: '127.0.0.1', port: 8443 }
   const base = {
     haechi: 1,
-    pools: [sso],
+    pools: [sso, cluster],
     discovery: { kubernetes: [{ name: 'k', url: 'https://127.0.0.1:1', certificate: 'client' }] },
     authProviders: {
       jwt: [{ name: 'api', jwksUrl: 'https://127.0.0.1:1/keys', authority: 'idp' }],
@@ -535,9 +537,15 @@ test('bug: an operator could use, replace or roll back what administrator-only s
   const own = { name: 'own', members: [member], tls: { verify: false, certificate: 'client' } }
   const token = await world.token('operator')
   for (const response of [
-    await putConfig(world, { ...base, pools: [sso, own] }, '"2"'),
-    await putConfig(world, { ...base, pools: [{ ...sso, members: [{ ...member, port: 10 }] }] }, '"2"'),
+    await putConfig(world, { ...base, pools: [sso, cluster, own] }, '"2"'),
+    await putConfig(world, { ...base, pools: [{ ...sso, members: [{ ...member, port: 10 }] }, cluster] }, '"2"'),
     await putConfig(world, { ...base, console: { certificate: 'client' } }, '"2"'),
+    await putConfig(world, { ...base, listeners: [{ ...front, pool: 'cluster' }] }, '"2"'),
+    await putConfig(
+      world,
+      { ...base, listeners: [{ ...front, pool: 'sso', protocol: 'https', tls: { certificates: ['client'] } }] },
+      '"2"',
+    ),
     await put(world, 'client', pairOf(web)),
     await put(world, 'idp', authority),
     await call(api, 'POST', '/certificates/idp/rollback?dryRun=true', { token }),
@@ -547,7 +555,8 @@ test('bug: an operator could use, replace or roll back what administrator-only s
     problemOf(t, response, 403, 'forbidden')
   t.is(node.state().revision, 2)
   t.is(
-    (await putConfig(world, { ...base, pools: [{ ...sso, members: [{ ...member, weight: 7 }] }] }, '"2"')).status,
+    (await putConfig(world, { ...base, pools: [{ ...sso, members: [{ ...member, weight: 7 }] }, cluster] }, '"2"'))
+      .status,
     200,
   )
 })

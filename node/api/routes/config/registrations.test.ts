@@ -189,3 +189,16 @@ test('the command line tries the other nodes when one does not know the token', 
   t.regex(await haechi(`${line} --fallback ${api.url}`, env), /^0 web\/a is registered/)
   t.like(await list(), [{ id: 'a' }])
 })
+
+test('only an administrator or their pool token registers a server in a pool that serves forward auth', async (t) => {
+  const { send } = await prepare(t)
+  const { api, node } = t.context
+  const document = { ...node.state().document, authProviders: { forward: [{ name: 'gate', pool: 'web' }] } }
+  t.is((await putConfig(t.context, document, `"${node.state().revision}"`, 'administrator')).status, 200)
+  const register = (token: string) => call(api, 'PUT', '/pools/web/registrations/a', { token, body: server })
+  problemOf(t, await send('PUT', '/a', server), 403, 'forbidden')
+  problemOf(t, await register(await t.context.token('operator')), 403, 'forbidden')
+  const body = { name: 'sso', pool: 'web' }
+  const made = await call(api, 'POST', '/tokens', { token: await t.context.token('administrator'), body })
+  t.is((await register((made.body as ApiTokenMade).token)).status, 201)
+})

@@ -31,7 +31,9 @@ import {
 } from '../../contract/schemas/registrations.ts'
 import type { NodeContext } from '../../core/context.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
+import { administratorPools } from './administrator-references.ts'
 import { RegistrationWriter } from './registration-writer.ts'
+import { authMessages } from '../../../../messages/en/filters/auth.ts'
 
 type Params = Static<typeof RegistrationParameter>
 type Body = Static<typeof RegistrationBody>
@@ -70,6 +72,15 @@ export function registrationRoutes(app: FastifyInstance, { context, log, local, 
     const retryAfterMs = changeRate.take(actorOf(reply.request, context).name, now())
     if (retryAfterMs > 0) problem(reply, 'too-many-requests', discoveryMessages.tooFast(), { retryAfterMs })
     return retryAfterMs === 0
+  }
+
+  /** A pool that administrator-only settings depend on takes servers only from an administrator, or an administrator's pool token. */
+  const mayJoin = (pool: string, reply: FastifyReply): boolean => {
+    const { name, role, token } = identityOfRequest(reply.request)
+    if ((token?.pool === undefined ? role : context.state().user(name)?.role) === 'administrator') return true
+    const reference = administratorPools(context.state().document).get(pool)
+    if (reference !== undefined) problem(reply, 'forbidden', authMessages.administratorReference(reference))
+    return reference === undefined
   }
 
   const store = async (key: string, registration: Registration | null, reply: FastifyReply): Promise<boolean> => {
@@ -148,7 +159,7 @@ export function registrationRoutes(app: FastifyInstance, { context, log, local, 
       const before = findRegistration(records(), key)
       const isRenewal = before?.address === wanted.address && before.port === wanted.port && before.token === token
       if (!isRenewal) {
-        if (!mayChange(reply)) return reply
+        if (!mayChange(reply) || !mayJoin(pool, reply)) return reply
         const forbidden = await forbiddenAddress(wanted.address, source.networks ?? [], ownAddresses(context))
         if (forbidden !== undefined) return invalid('/address', forbidden)
         const exceeded = exceededLimit(pool, key, token, source)
