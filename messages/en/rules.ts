@@ -228,6 +228,7 @@ export const rulesMessages = defineMessages('rules', {
   pathWildcard:
     'paths are prefixes and "*" is not a wildcard: "/api" in `paths` matches "/api/users"; use `match.pathRegex` for patterns',
   pathQuery: 'a path never contains "?" or "#"; use `match.query` for query parameters',
+  pathDotSegment: 'a path with a "." or ".." segment never matches; write the path that it leads to',
   ignoreCaseNeedsPath: 'applies to paths only; expected `paths`, `match.pathsExact` or `match.pathRegex` in this route',
   redirectPortTwice: 'expected the port either in `host` or here, found both',
   actionMissing: 'is missing; expected one of `pool`, `pools`, `redirect` and `respond`',

@@ -10,8 +10,9 @@ import type { HostPort } from '../../consensus/transport/address.ts'
 import { kubernetesMessages } from '../../messages/en/kubernetes.ts'
 import { readDocument, withLines, YamlText } from '../api/core/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
-import { passwordProblems } from '../config/rules/typed-passwords.ts'
-import { pathProblems } from '../config/rules/route-paths.ts'
+import { passwordProblems } from '../config/submission/secrets.ts'
+import { warningsOf } from '../config/submission/submission.ts'
+import { pathProblems } from '../config/submission/route-paths.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import { StandaloneDiscovery } from '../discovery/standalone.ts'
 import { purgeEverything } from '../edge/cache/purge-log.ts'
@@ -212,7 +213,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     void proxy.setTlsMaterial(current)
   }, staleEveryMs).unref()
   let revision = 0
-  const apply = (document: ConfigurationDocument): Promise<Applied> => discovery.configure(document, applyExpanded)
+  const apply = (document: ConfigurationDocument): Promise<Applied> => {
+    for (const { field, message } of warningsOf(document)) log('warn', `${options.file}: ${field}: ${message}`)
+    return discovery.configure(document, applyExpanded)
+  }
   const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
     const proxied = forProxy(document)
     const report = await proxy.apply(++revision, proxied)

@@ -19,7 +19,14 @@ export const authMessages = defineMessages('auth', {
   notPublicKey: 'expected one public key as PEM, beginning with "-----BEGIN PUBLIC KEY-----"',
   algorithmMismatch: '{{algorithm}} does not fit the keys: HS algorithms need `secret`, and all others public keys',
   unknownHash:
-    'expected a hash of bcrypt (cost up to 14), apr1, MD5-crypt, SHA-crypt (fewer than a million rounds) or yescrypt (cost up to 7); `htpasswd -nB USER` creates one',
+    'expected a hash of bcrypt, apr1, MD5-crypt, SHA-crypt, yescrypt or SHA-1; `htpasswd -nB USER` creates one',
+  hashWithUser: 'is a whole htpasswd line; enter only the part after the colon',
+  hashWithDoubledDollars: 'has `$$`, as in a Compose file; write each `$` once',
+  desHash:
+    'looks like a DES-crypt hash, which checks only 8 characters of a password; `htpasswd -nB USER` creates a safe one',
+  damagedHash: 'is an incomplete or damaged {{method}} hash; copy it again',
+  costlyHash: 'would take too long to check: the highest cost for {{method}} is {{max}}',
+  weakHash: 'is a SHA-1 hash, from which a password is easy to recover; replace it with one from `htpasswd -nB USER`',
   hashAsPassword: 'is a password hash, which would become the password itself; put it in `passwordHash`',
   unexpandedVariable: 'has a variable that Haechi does not expand; replace it with its value',
   administratorReference: 'only administrators can change or use {{name}}, because {{field}} depends on it',

@@ -9653,7 +9653,7 @@ export interface components {
                         name: string;
                         /** @description The password. Exactly one of `password` and `passwordHash` is required. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
                         password?: string;
-                        /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt, yescrypt, `{SHA}` or `{SSHA}`. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
                         passwordHash?: string;
                         /**
                          * @description The claim `groups`.
@@ -11965,6 +11965,8 @@ export interface components {
             /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
             atEpochMs: number;
             comment: string;
+            /** @description Settings that are accepted but weak or without effect, at most 100; absent when there are none. Only administrators get warnings about stored secrets. */
+            warnings?: components["schemas"]["Problem"][];
         };
         RevisionSummary: {
             revision: number;
@@ -11987,6 +11989,8 @@ export interface components {
         ValidateResult: {
             valid: boolean;
             problems: components["schemas"]["Problem"][];
+            /** @description Settings that are accepted but weak or without effect, at most 100; absent when there are none. Only administrators get warnings about stored secrets. */
+            warnings?: components["schemas"]["Problem"][];
             changes: components["schemas"]["Change"][];
             effects?: {
                 kind: "address-gone" | "listener-closed" | "listener-moved" | "listener-full" | "member-drains" | "pool-empty";
@@ -12544,7 +12548,7 @@ export interface components {
                             name: string;
                             /** @description The password. Exactly one of `password` and `passwordHash` is required. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
                             password?: string;
-                            /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                            /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt, yescrypt, `{SHA}` or `{SSHA}`. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
                             passwordHash?: string;
                             /**
                              * @description The claim `groups`.
@@ -14519,7 +14523,7 @@ export interface components {
                         name: string;
                         /** @description The password. Exactly one of `password` and `passwordHash` is required. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
                         password?: string;
-                        /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
+                        /** @description Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt, yescrypt, `{SHA}` or `{SSHA}`. Write-only: the API stores and returns it encrypted, and accepts the encrypted value as input. */
                         passwordHash?: string;
                         /**
                          * @description The claim `groups`.

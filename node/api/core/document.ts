@@ -78,6 +78,7 @@ export async function readPart(
 
 /** Adds line and column to problems of a whole document, if it came as YAML that is short enough to read again here. */
 export function withLines(body: unknown, problems: readonly Problem[]): readonly Problem[] {
+  if (problems.length === 0) return problems
   if (!(body instanceof YamlText) || !body.decoded.ok || body.decoded.text.length > inlineLength) return problems
   const read = readYaml(body.decoded.text)
   return read.ok ? problems.map((problem) => ({ ...problem, ...read.locate(problem) })) : problems

@@ -1,16 +1,13 @@
-/**
- * Route paths that are valid but do not match what their author means, such as `/api/*`.
- * Checked when a change is submitted, not in `validateDocument`: stored documents may have them and must replay.
- */
+/** Paths that are valid but do not match what their author means, such as `/api/*`. */
 import { wafMessages } from '../../../messages/en/filters/waf.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
-import { coded } from '../../../messages/message.ts'
+import { coded, type Message } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { usesOf } from '../schema/filter-settings.ts'
 
 /**
- * A problem for each path with a wildcard, a query or a fragment.
+ * A problem for each path with a wildcard, a query, a fragment or a dot segment.
  * @param current the applied document; what it has already does not block other changes
  */
 export function pathProblems(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
@@ -18,15 +15,20 @@ export function pathProblems(document: ConfigurationDocument, current?: Configur
   const routeProblems = misleadingPaths(document)
     .filter(({ key }) => !known.has(key))
     .slice(0, ProblemList.limit)
-    .map(({ field, path }) => ({
-      field,
-      ...coded('message', path.includes('*') ? rulesMessages.pathWildcard() : rulesMessages.pathQuery()),
-    }))
+    .map(({ field, path }) => ({ field, ...coded('message', causeOf(path)) }))
   const knownExclusions = new Set(current === undefined ? [] : wildcardExclusions(current).map(({ key }) => key))
   const exclusionProblems = wildcardExclusions(document)
     .filter(({ key }) => !knownExclusions.has(key))
     .map(({ field }) => ({ field, ...coded('message', wafMessages.pathWildcard()) }))
   return [...routeProblems, ...exclusionProblems].slice(0, ProblemList.limit)
+}
+
+/** Requests with one are refused or resolved before routes see them. */
+const dotSegment = /(\/|%2f)(\.|%2e){1,2}(\/|%2f|$)/i
+
+function causeOf(path: string): Message {
+  if (path.includes('*')) return rulesMessages.pathWildcard()
+  return /[?#]/.test(path) ? rulesMessages.pathQuery() : rulesMessages.pathDotSegment()
 }
 
 /** The WAF exclusions whose path has `*`. */
@@ -53,7 +55,7 @@ function misleadingPaths({ listeners }: ConfigurationDocument): MisleadingPath[]
       const lists = { paths: route.paths, 'match/pathsExact': route.match?.pathsExact ?? [] }
       for (const [list, paths] of Object.entries(lists)) {
         for (const [index, path] of paths.entries()) {
-          if (!/[*?#]/.test(path)) continue
+          if (!/[*?#]/.test(path) && (listener.normalizePath === 'off' || !dotSegment.test(path))) continue
           const field = `/listeners/${listenerIndex}/routes/${routeIndex}/${list}/${index}`
           found.push({ key: `${listener.name} ${route.name} ${path}`, field, path })
         }

@@ -1,26 +1,55 @@
-/**
- * Secrets of authentication providers that would be used literally although their author meant something else.
- * Checked on submission, before secrets are sealed: stored documents may have them and must replay.
- */
+/** Secrets that would be used literally although their author meant something else, and weak password hashes. */
 import { authMessages } from '../../../messages/en/filters/auth.ts'
-import { coded } from '../../../messages/message.ts'
+import { coded, type Message } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import { isSha1Hash } from '../values/password-hash.ts'
 
 const placeholder = /\$\{[A-Za-z_][^}]*\}|^\{\{.+\}\}$|^\$\(.+\)$|^\$[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$/
 /** Also as a whole htpasswd line, and with the doubled `$` of Compose files. */
 const hash = /^([^:]+:)?(\$\$?([1567y]|2[abxy]?|apr1|argon2(id|i|d))\$.+\$|\{(S?SHA\d*|S?MD5|CRYPT)\})/
+const secretName = /^(password|secret|clientSecret|previousSecret|hmacKey|routingKey|token)$/
 
-/** A problem for each unexpanded variable in a secret, and for each hash in a `password`. */
-export function passwordProblems({ authProviders }: ConfigurationDocument): Problem[] {
-  return problemsIn(authProviders, '/authProviders').slice(0, ProblemList.limit)
+const problem = (field: string, message: Message): Problem => ({ field, ...coded('message', message) })
+
+/** Each secret in `value`, with its field. */
+function secretsIn(value: unknown, field: string): (readonly [string, string])[] {
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([key, item]) => {
+    if (typeof item !== 'string') return secretsIn(item, `${field}/${key}`)
+    return secretName.test(key) ? [[`${field}/${key}`, item] as const] : []
+  })
 }
 
-function problemsIn(value: unknown, field: string): Problem[] {
-  if (typeof value === 'object' && value !== null)
-    return Object.entries(value).flatMap(([key, item]) => problemsIn(item, `${field}/${key}`))
-  if (typeof value !== 'string' || !/\/(password|secret|clientSecret)$/.test(field)) return []
-  if (placeholder.test(value)) return [{ field, ...coded('message', authMessages.unexpandedVariable()) }]
-  const isHash = field.endsWith('/password') && hash.test(value)
-  return isHash ? [{ field, ...coded('message', authMessages.hashAsPassword()) }] : []
+/** A problem for each unexpanded variable in a secret of an authentication provider, and for each hash in a `password`. */
+export function passwordProblems({ authProviders }: ConfigurationDocument): Problem[] {
+  return secretsIn(authProviders, '/authProviders')
+    .flatMap(([field, secret]) => {
+      if (placeholder.test(secret)) return [problem(field, authMessages.unexpandedVariable())]
+      return field.endsWith('/password') && hash.test(secret) ? [problem(field, authMessages.hashAsPassword())] : []
+    })
+    .slice(0, ProblemList.limit)
+}
+
+/** The fields that have a `{SHA}` or `{SSHA}` hash. */
+export function sha1HashFields({ authProviders }: ConfigurationDocument): string[] {
+  return (authProviders?.basic ?? []).flatMap(({ users }, provider) =>
+    users.flatMap(({ passwordHash = '' }, user) =>
+      isSha1Hash(passwordHash) ? [`/authProviders/basic/${provider}/users/${user}/passwordHash`] : [],
+    ),
+  )
+}
+
+/** A password of another system may really look like a variable, so outside authentication providers that is only a warning. */
+export function secretWarnings(document: ConfigurationDocument): Problem[] {
+  const { acme, alarms, bgp, discovery, gslb, tracing, pools } = document
+  const secrets = secretsIn({ acme, alarms, bgp, discovery, gslb, tracing }, '')
+  for (const [index, { healthCheck }] of pools.entries())
+    if (healthCheck.password !== undefined) secrets.push([`/pools/${index}/healthCheck/password`, healthCheck.password])
+  return [
+    ...secrets.flatMap(([field, secret]) =>
+      placeholder.test(secret) ? [problem(field, authMessages.unexpandedVariable())] : [],
+    ),
+    ...sha1HashFields(document).map((field) => problem(field, authMessages.weakHash())),
+  ]
 }

@@ -1,6 +1,7 @@
 /** Checks the credentials of Basic authentication against the users of a provider. */
 import { createHmac, hash, timingSafeEqual } from 'node:crypto'
 import type { BasicUser } from '../../config/schema/filters/auth.ts'
+import { isSha1Hash } from '../../config/values/password-hash.ts'
 import type { PasswordResult } from '../../proxy/filters/auth/channel.ts'
 import type { Hasher } from './hasher.ts'
 
@@ -12,8 +13,17 @@ export interface UserCheckOptions {
   open(secret: string): string | undefined
 }
 
+const sha1Bytes = 20
+
 const isEqual = (a: Uint8Array | string, b: string): boolean =>
   timingSafeEqual(hash('sha256', a, 'buffer'), hash('sha256', b, 'buffer'))
+
+function matchesSha1(password: Buffer, passwordHash: string): boolean {
+  const stored = Buffer.from(passwordHash.slice(passwordHash.indexOf('}') + 1), 'base64')
+  const salt = stored.subarray(sha1Bytes)
+  const computed = Buffer.concat([hash('sha1', Buffer.concat([password, salt]), 'buffer'), salt])
+  return computed.length === stored.length && timingSafeEqual(computed, stored)
+}
 
 export class Users {
   readonly #users: readonly BasicUser[]
@@ -47,6 +57,7 @@ export class Users {
     const secret = this.#options.open(user.password ?? user.passwordHash!)
     if (secret === undefined) return undefined
     if (user.password !== undefined) return isEqual(password, secret)
+    if (isSha1Hash(secret)) return matchesSha1(password, secret)
     // A copy: posting a part of Node's buffer pool would post all of it.
     const computed = await this.#options.hasher.hash({ password: Uint8Array.from(password), setting: secret })
     return computed === undefined ? undefined : isEqual(computed, secret)

@@ -1,6 +1,6 @@
 /** What the readers share to translate Basic authentication and compression. Pure. */
 import { importsMessages } from '../../../messages/en/imports.ts'
-import { hashMethodOf } from '../../config/values/password-hash.ts'
+import { hashFault } from '../../config/values/password-hash.ts'
 import { given, type Draft, type Part, type Source } from './draft.ts'
 
 export interface User {
@@ -20,7 +20,7 @@ function isUsable({ name, secret = '', isHash, groups = [] }: User): boolean {
   return (
     /^[^\p{Cc}:]{1,128}$/u.test(name) &&
     /^(?!sealed:)\P{Cc}{1,512}$/u.test(secret) &&
-    (!isHash || hashMethodOf(secret) !== undefined) &&
+    (!isHash || hashFault(secret) === undefined) &&
     groups.length <= maxGroups
   )
 }

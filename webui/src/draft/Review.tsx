@@ -22,6 +22,7 @@ import { discardDraft } from './model/draft.ts'
 import { useEditing } from './document.tsx'
 import { placeOf } from './model/places.ts'
 import { localize } from '../words/localize.ts'
+import { Warnings } from '../display/Warnings.tsx'
 
 export const commentLimit = 500
 
@@ -173,6 +174,7 @@ export function ReviewBody({
           <Waiting />
         )}
       </div>
+      <Warnings warnings={validation?.warnings} />
       {validation?.valid === true && <EffectList effects={validation.effects ?? []} />}
       {failure !== undefined && refused.length === 0 && <FailureNote error={failure} />}
       {refused.length > 0 && (

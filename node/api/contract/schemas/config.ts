@@ -85,6 +85,12 @@ export const ScheduleQuery = Type.Object(
 export const ScheduleParameter = Type.Object({ id: Type.String({ minLength: 1, maxLength: 64 }) }, closed)
 /** The document keeps its own type, which is not read-only. */
 type WithDocument<T> = Omit<T, 'document'> & { readonly document: ConfigurationDocument }
+const Warnings = Type.Optional(
+  Type.Array(ProblemSchema, {
+    description:
+      'Settings that are accepted but weak or without effect, at most 100; absent when there are none. Only administrators get warnings about stored secrets.',
+  }),
+)
 export const ConfigView = Type.Object({
   revision: Type.Integer(),
   hash: Type.String(),
@@ -92,6 +98,7 @@ export const ConfigView = Type.Object({
   author: Type.String(),
   atEpochMs: EpochMs,
   comment: Type.String(),
+  warnings: Warnings,
 })
 export type ConfigView = WithDocument<Shape<typeof ConfigView>>
 
@@ -170,6 +177,7 @@ export const Plan = Type.Object(
 export const ValidateResult = Type.Object({
   valid: Type.Boolean(),
   problems: List(ProblemSchema),
+  warnings: Warnings,
   /** Against the current revision; empty when invalid. */
   changes: List(Change),
   /** Most severe first, at most 100; absent when there are none. */

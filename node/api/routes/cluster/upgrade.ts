@@ -106,7 +106,14 @@ export function newerThanCluster(
   context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>,
   levels: readonly FieldLevel[] = fieldLevels,
 ): Problem[] {
-  const newer = newerFields(document, context.state().level, levels)
+  return upgradeProblems(newerFields(document, context.state().level, levels), context)
+}
+
+/** For each field that needs a higher level than the cluster has, what is to be done. */
+export function upgradeProblems(
+  newer: readonly { readonly field: string; readonly level: number }[],
+  context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>,
+): Problem[] {
   if (newer.length === 0) return []
   const { nodes } = upgradeView(context)
   return newer.map(({ field, level }) => {

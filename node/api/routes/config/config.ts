@@ -12,9 +12,9 @@ import { keepManaged, protectManaged, withoutManaged } from '../../../config/cha
 import { pairProblems } from '../../../config/rules/pair.ts'
 import { planOf } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
-import { prependProblems } from '../../../config/rules/bgp.ts'
-import { pathProblems } from '../../../config/rules/route-paths.ts'
-import { passwordProblems } from '../../../config/rules/typed-passwords.ts'
+import { sha1HashFields } from '../../../config/submission/secrets.ts'
+import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
+import { storedWarnings } from './warnings.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Revision } from '../../../state/types.ts'
@@ -31,7 +31,7 @@ import { type AnswerAgain, idempotencyKeyHeader } from '../../core/idempotency.t
 import { pageOf } from '../../core/paging.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
-import { newerThanCluster } from '../cluster/upgrade.ts'
+import { newerThanCluster, upgradeProblems } from '../cluster/upgrade.ts'
 import {
   ApplyResult,
   ChangeQuery,
@@ -64,6 +64,7 @@ export const maxDocumentBytes = 4 * 1024 * 1024
 const bodyTypes = ['application/json', 'application/yaml']
 const maxSummaries = 1000
 const maxDiffs = 10
+const sha1HashLevel = 6
 /** Characters. */
 const maxKeptDiff = 1_000_000
 
@@ -97,7 +98,7 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       }
       const revision = state().current
       if (revision === undefined) return notReady(reply)
-      return sendRevision(request, reply, revision)
+      return sendRevision(request, reply, revision, context)
     },
   )
 
@@ -184,11 +185,13 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
         const plan =
           request.query.plan === true ? { plan: planOf(document, sealed, `revision ${revision}`, 'new') } : {}
         const canonical = request.query.document === true ? { document: read.document } : {}
+        const warnings = withLines(request.body, warningsOf(read.document))
         return {
           valid: true,
           problems: [],
           changes: diffDocuments(document, sealed),
           ...(effects.length === 0 ? {} : { effects }),
+          ...(warnings.length === 0 ? {} : { warnings }),
           ...plan,
           ...canonical,
         }
@@ -235,7 +238,7 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       const revision = state().revision_(request.params.revision)
       return revision === undefined
         ? noRevision(reply, request.params.revision)
-        : sendRevision(request, reply, revision)
+        : sendRevision(request, reply, revision, context)
     },
   )
 
@@ -347,12 +350,15 @@ export function unfitHere(
 
 /** Why a newly written document, with its secrets not yet sealed, is refused. A stored one (rollback, restore) needs `unfitHere` only. */
 export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
-  const current = context.state().document
+  // The level of a hash cannot be seen once it is sealed.
+  const newerHashes = context.state().level < sha1HashLevel ? sha1HashFields(document) : []
   return [
     ...unfitHere(document, context),
-    ...prependProblems(document, current),
-    ...pathProblems(document, current),
-    ...passwordProblems(document),
+    ...upgradeProblems(
+      newerHashes.map((field) => ({ field, level: sha1HashLevel })),
+      context,
+    ),
+    ...submissionErrors(document, context.state().document),
   ]
 }
 
@@ -443,7 +449,12 @@ function noRevision(reply: FastifyReply, revision: number): FastifyReply {
   return problem(reply, 'not-found', apiMessages.noRevision({ revision }))
 }
 
-function sendRevision(request: FastifyRequest, reply: FastifyReply, revision: Revision): FastifyReply {
+function sendRevision(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  revision: Revision,
+  context: NodeContext,
+): FastifyReply {
   const etag = `"${revision.revision}"`
   void reply.header('vary', 'accept').header('etag', etag)
   if (request.headers['if-none-match'] === etag) return reply.code(304).send()
@@ -452,7 +463,8 @@ function sendRevision(request: FastifyRequest, reply: FastifyReply, revision: Re
   }
   const { hash, document, author, atEpochMs, comment } = revision
   const view: ConfigViewType = { revision: revision.revision, hash, document, author, atEpochMs, comment }
-  return reply.send(view)
+  const warnings = storedWarnings(document, identityOfRequest(request).role, context.directory)
+  return reply.send(warnings.length === 0 ? view : { ...view, warnings })
 }
 
 /** YAML when it is named and JSON is not named before it. */

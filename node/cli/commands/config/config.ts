@@ -15,9 +15,7 @@ import type {
 import { withoutManaged } from '../../../config/change/managed.ts'
 import { planOf, planWords } from '../../../config/change/plan.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
-import { prependProblems } from '../../../config/rules/bgp.ts'
-import { passwordProblems } from '../../../config/rules/typed-passwords.ts'
-import { pathProblems } from '../../../config/rules/route-paths.ts'
+import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
 import { updateYaml } from '../../../config/change/yaml-update.ts'
 import { toYaml } from '../../../config/yaml/yaml.ts'
 import { type FileProblem, problemLines, readFiles, textOf } from '../../core/config-files.ts'
@@ -91,6 +89,7 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
           ? `/config${options.linearizable === true ? '?consistency=linearizable' : ''}`
           : `/config/revisions/${options.revision}`,
       )
+      warn(terminal, view.warnings)
       context.print(command, view, () =>
         options.output === 'json'
           ? `${JSON.stringify(view.document, null, 2)}\n`
@@ -104,15 +103,13 @@ export function addConfigCommands(program: Command, context: CommandContext): vo
     .argument('<file>', fileHelp)
     .action(async (file: string, _options: unknown, command: Command) => {
       const result = await readFiles(file, terminal)
-      const problems = result.ok
-        ? result.locate([
-            ...prependProblems(result.document),
-            ...pathProblems(result.document),
-            ...passwordProblems(result.document),
-          ])
-        : result.problems
+      const problems = result.ok ? result.locate(submissionErrors(result.document)) : result.problems
       const valid = problems.length === 0
-      context.print(command, { valid, problems }, () => (valid ? `${file}: valid\n` : ''))
+      const warnings = result.ok && valid ? result.locate(warningsOf(result.document)) : []
+      warn(terminal, warnings)
+      context.print(command, { valid, problems, ...(warnings.length === 0 ? {} : { warnings }) }, () =>
+        valid ? `${file}: valid\n` : '',
+      )
       if (!valid) throw new Failure(command.optsWithGlobals().json === true ? '' : problemLines(problems))
     })
 
@@ -237,6 +234,7 @@ interface Next {
   readonly plan: Plan
   /** On the traffic of this moment. */
   readonly effects: readonly Effect[]
+  readonly warnings: readonly FileProblem[]
 }
 
 /** The document that files say, and what it changes in the cluster. */
@@ -274,10 +272,20 @@ async function compare(
     changes,
     plan,
     effects = [],
+    warnings = [],
   } = await api.call<ValidateResult>('POST', '/config/validate?plan=true', { body: document })
   if (!valid) throw invalid(locate(problems))
   // A node of the version before gives no plan.
-  return { changes, effects, plan: plan ?? planOf(current.document, document, `revision ${current.revision}`, 'new') }
+  return {
+    changes,
+    effects,
+    warnings: locate(warnings),
+    plan: plan ?? planOf(current.document, document, `revision ${current.revision}`, 'new'),
+  }
+}
+
+function warn(terminal: Terminal, warnings: readonly FileProblem[] = []): void {
+  for (const warning of warnings) terminal.err(`warning: ${problemLines([warning])}\n`)
 }
 
 function invalid(problems: readonly FileProblem[]): Failure {
@@ -287,13 +295,14 @@ function invalid(problems: readonly FileProblem[]): Failure {
 /** Shows what would change and asks; false when there is nothing (more) to do. */
 async function agreed(
   { revision }: ConfigView,
-  { changes, plan, effects }: Next,
+  { changes, plan, effects, warnings }: Next,
   question: string,
   options: PlanOptions,
   command: Command,
   { terminal, print }: CommandContext,
 ): Promise<boolean> {
   const json = command.optsWithGlobals().json === true
+  warn(terminal, warnings)
   if (changes.length === 0) {
     print(
       command,

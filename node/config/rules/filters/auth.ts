@@ -12,7 +12,7 @@ import {
   type ProviderEntry,
 } from '../../schema/filters/auth-providers.ts'
 import type { BasicProvider, JwtProvider, SignedUrlProvider } from '../../schema/filters/auth.ts'
-import { hashMethodOf } from '../../values/password-hash.ts'
+import { hashFault } from '../../values/password-hash.ts'
 import { isSupportedPublicKey } from '../../values/public-key.ts'
 import { proxyRequestHeaders } from '../route.ts'
 import { unknownName } from '../wording.ts'
@@ -87,8 +87,8 @@ function checkBasic({ users, claimHeaders }: BasicProvider, field: string, out: 
   for (const [at, { password, passwordHash }] of users.entries()) {
     if ((password === undefined) === (passwordHash === undefined))
       out.add(`${field}/users/${at}`, authMessages.oneOf({ names: ['password', 'passwordHash'] }))
-    if (passwordHash !== undefined && !isSealed(passwordHash) && hashMethodOf(passwordHash) === undefined)
-      out.add(`${field}/users/${at}/passwordHash`, authMessages.unknownHash())
+    const fault = passwordHash === undefined || isSealed(passwordHash) ? undefined : hashFault(passwordHash)
+    if (fault !== undefined) out.add(`${field}/users/${at}/passwordHash`, fault)
   }
   for (const [at, { claim }] of claimHeaders.entries()) checkBasicClaim(claim, `${field}/claimHeaders/${at}/claim`, out)
 }

@@ -82,7 +82,9 @@ const BasicUser = Type.Object(
     name: Type.String({ pattern: userPattern, maxLength: 128, description: 'User name; the claim `sub`.' }),
     password: Type.Optional(AuthSecret('The password. Exactly one of `password` and `passwordHash` is required.')),
     passwordHash: Type.Optional(
-      AuthSecret('Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt or yescrypt.'),
+      AuthSecret(
+        'Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt, yescrypt, `{SHA}` or `{SSHA}`.',
+      ),
     ),
     groups: Type.Array(Text('A group.'), { maxItems: 32, default: [], description: 'The claim `groups`.' }),
   },

@@ -1,7 +1,7 @@
 /** What a rule set may contain, what is handed to the library, and where exclusions apply. */
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
-import { pathProblems } from '../../../config/rules/route-paths.ts'
+import { pathProblems } from '../../../config/submission/route-paths.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { ruleSetArchive } from '../testing.ts'
 import { compileRules } from './compile.ts'

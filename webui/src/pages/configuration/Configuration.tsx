@@ -23,6 +23,8 @@ import type { Overlap, Side } from '../../draft/model/rebase.ts'
 import { keepText, takeText, useEditedText, type EditedText } from '../../draft/model/text.ts'
 import { Import } from './Import.tsx'
 import { localize } from '../../words/localize.ts'
+import { Warnings } from '../../display/Warnings.tsx'
+import { useConfig } from '../../api/queries.ts'
 
 interface TextProblem extends Coded<'text'> {
   readonly line: number
@@ -41,6 +43,7 @@ export function Configuration() {
 function View({ document }: { readonly document: ConfigurationDocument }) {
   const { t } = useTranslation()
   const { draft, current, mayEdit } = useEditing()
+  const config = useConfig()
   const editing = useEditedText()
   const [importing, setImporting] = useState(false)
   const drafted = draft !== undefined && draft.differences.length > 0
@@ -84,6 +87,7 @@ function View({ document }: { readonly document: ConfigurationDocument }) {
         </RoleButton>
       </PageHead>
       <ReadOnlyNote />
+      <Warnings warnings={config.data?.warnings} />
       <Import
         opened={importing}
         document={document}
@@ -316,6 +320,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
             ) : (
               <>
                 <Status kind="ok">{t('yaml.valid')}</Status>
+                <Warnings warnings={validation.data?.warnings} />
                 <Text c="dimmed" mt="xs" mb={4}>
                   {t('yaml.changes')}
                 </Text>

@@ -11,6 +11,7 @@ import { FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
 import { SideBySide } from '../../display/SideBySide.tsx'
 import { Instant } from '../../display/Values.tsx'
 import { RollBack } from '../../draft/RollBack.tsx'
+import { Warnings } from '../../display/Warnings.tsx'
 
 export function RevisionPage({ revision }: { readonly revision: number }) {
   const { t } = useTranslation()
@@ -57,6 +58,7 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
           {isCurrent ? t('effect.undo') : t('revision.rollBack')}
         </RoleButton>
       </PageHead>
+      <Warnings warnings={shown.data?.warnings} />
       <Panel>
         {shown.error !== null ? (
           <FailureNote error={shown.error} retry={() => void shown.refetch()} />

@@ -1856,6 +1856,7 @@ export const en = {
   revision: {
     note: 'Every change creates a revision that you can compare or roll back to.',
     current: 'active',
+    warnings: 'Configuration warnings',
     rolledBackTo: 'rollback to {{revision}}',
     more_one: '… and {{count}} more',
     more_other: '… and {{count}} more',

@@ -1827,6 +1827,7 @@ export const ko: Translation = {
   revision: {
     note: '변경할 때마다 리비전이 만들어지며, 비교하거나 롤백할 수 있습니다.',
     current: '적용 중',
+    warnings: '설정 경고',
     rolledBackTo: '{{revision}}(으)로 롤백',
     more_other: '… 외 {{count}}건',
     none: '리비전이 없습니다',

@@ -209,6 +209,7 @@ export const rules: Translation<typeof rulesMessages> = {
   pathWildcard:
     '경로는 접두사이며 "*"는 와일드카드가 아닙니다. `paths`의 "/api"는 "/api/users"와 일치합니다. 패턴에는 `match.pathRegex`를 사용하세요.',
   pathQuery: '경로에는 "?"나 "#"이 들어가지 않습니다. 쿼리 매개변수에는 `match.query`를 사용하세요.',
+  pathDotSegment: '"."이나 ".." 세그먼트가 있는 경로는 어떤 요청과도 일치하지 않습니다. 최종 경로를 입력하세요.',
   ignoreCaseNeedsPath:
     '경로에만 적용됩니다. 이 라우트에 `paths`, `match.pathsExact`, `match.pathRegex` 중 하나를 지정하세요.',
   redirectPortTwice: '포트는 `host`와 여기 중 한 곳에만 지정하십시오.',

@@ -20,7 +20,13 @@ export const auth: Translation<typeof authMessages> = {
   algorithmMismatch:
     '{{algorithm}} 알고리즘이 키와 맞지 않습니다. HS 알고리즘에는 `secret`이, 그 외에는 공개 키가 필요합니다.',
   unknownHash:
-    'bcrypt(비용 14 이하), apr1, MD5-crypt, SHA-crypt(100만 라운드 미만), yescrypt(비용 7 이하) 해시가 필요합니다. `htpasswd -nB USER`로 만들 수 있습니다.',
+    'bcrypt, apr1, MD5-crypt, SHA-crypt, yescrypt, SHA-1 해시 중 하나가 필요합니다. `htpasswd -nB USER`로 만들 수 있습니다.',
+  hashWithUser: 'htpasswd 파일의 한 줄 전체입니다. 콜론 뒤의 부분만 입력하십시오.',
+  hashWithDoubledDollars: 'Compose 파일처럼 `$$`가 들어 있습니다. `$`를 한 번씩만 쓰십시오.',
+  desHash: '비밀번호의 앞 8자만 확인하는 DES-crypt 해시로 보입니다. `htpasswd -nB USER`로 안전한 해시를 만드십시오.',
+  damagedHash: '불완전하거나 손상된 {{method}} 해시입니다. 다시 복사하십시오.',
+  costlyHash: '확인하는 데 너무 오래 걸립니다. {{method}}의 최대 비용은 {{max}}입니다.',
+  weakHash: '비밀번호를 쉽게 알아낼 수 있는 SHA-1 해시입니다. `htpasswd -nB USER`로 만든 해시로 바꾸십시오.',
   hashAsPassword: '비밀번호 해시가 그대로 비밀번호가 됩니다. `passwordHash`에 입력하십시오.',
   unexpandedVariable: 'Haechi는 변수를 치환하지 않습니다. 실제 값을 입력하십시오.',
   administratorReference: '{{field}}에서 사용하므로 {{name}}은(는) 관리자만 변경하거나 사용할 수 있습니다.',

@@ -1,0 +1,24 @@
+/** What is wrong or unwise in a configuration that is accepted all the same. */
+import { useTranslation } from 'react-i18next'
+import { Alert } from '@mantine/core'
+import type { ConfigView } from '../../../node/api/contract/types.ts'
+import { localize } from '../words/localize.ts'
+
+const shown = 12
+
+export function Warnings({ warnings = [] }: { readonly warnings: ConfigView['warnings'] }) {
+  const { t } = useTranslation()
+  if (warnings.length === 0) return null
+  return (
+    <Alert color="yellow" variant="light" title={t('revision.warnings')} role="status" data-testid="config-warnings">
+      <ul className="h-problems">
+        {warnings.slice(0, shown).map(({ field, message, messageCoded }) => (
+          <li key={field}>
+            <code>{field}</code> {localize(message, messageCoded)}
+          </li>
+        ))}
+        {warnings.length > shown && <li>{t('revision.more', { count: warnings.length - shown })}</li>}
+      </ul>
+    </Alert>
+  )
+}
