@@ -15,6 +15,8 @@ listeners:
     headers:
       setResponse:
         - {name: X-Content-Type-Options, value: nosniff}
+        # Sent in addition to a policy of the member.
+        - {name: Content-Security-Policy, value: "frame-ancestors 'none'", append: true}
     routes:
       # Redirects to the canonical host name.
       - name: one-name

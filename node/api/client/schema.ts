@@ -10823,6 +10823,8 @@ export interface components {
                         value: string;
                         /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                         variables?: boolean;
+                        /** @description true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. Left out: false. */
+                        append?: boolean;
                     }[];
                     /**
                      * @description Headers to remove from the responses of members.
@@ -11382,6 +11384,8 @@ export interface components {
                     value: string;
                     /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                     variables?: boolean;
+                    /** @description true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. Left out: false. */
+                    append?: boolean;
                 }[];
                 /**
                  * @description Headers to remove from the responses of members.
@@ -13002,6 +13006,9 @@ export interface components {
                 authority: boolean;
             }[];
             problems: components["schemas"]["Problem"][];
+            /** @description Why the main service does not work until the document is edited. */
+            unusable?: string;
+            unusableCoded?: components["schemas"]["Message"];
             /** @description The document; empty when there are problems. */
             yaml: string;
         };
@@ -15693,6 +15700,8 @@ export interface components {
                         value: string;
                         /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                         variables?: boolean;
+                        /** @description true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. Left out: false. */
+                        append?: boolean;
                     }[];
                     /**
                      * @description Headers to remove from the responses of members.
@@ -16252,6 +16261,8 @@ export interface components {
                     value: string;
                     /** @description true: the value can have the variables `$client_ip`, `$client_port`, `$host`, `$http_host`, `$scheme`, `$port`, `$server_ip`, `$request_id`, `$geo_country`, `$geo_asn`. Left out: the value is literal text. */
                     variables?: boolean;
+                    /** @description true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. Left out: false. */
+                    append?: boolean;
                 }[];
                 /**
                  * @description Headers to remove from the responses of members.

@@ -190,6 +190,7 @@ export function checkHeaderEdits(edits: HeaderEdits, field: string, out: Problem
           `${field}/${part}/${index}${inner}`,
           lower === 'host' ? rulesMessages.hostHeaderReserved({ name }) : rulesMessages.headerReserved({ name }),
         )
+      if (part === 'setResponse' && edits.setResponse[index]!.append === true) continue
       if (seen.has(lower)) out.add(`${field}/${part}/${index}${inner}`, rulesMessages.headerTwice({ name }))
       seen.add(lower)
     }

@@ -291,11 +291,26 @@ const SetHeader = Type.Object(
   },
   { ...closed, description: 'A header to set. It replaces all existing headers of that name.' },
 )
+const SetResponseHeader = Type.Object(
+  {
+    ...SetHeader.properties,
+    append: annotated(
+      Type.Optional(
+        Type.Boolean({
+          description:
+            'true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. Left out: false.',
+        }),
+      ),
+      { implied: false, level: 6 },
+    ),
+  },
+  { ...closed, description: 'A header to set. Without `append`, it replaces all existing headers of that name.' },
+)
 export const HeaderEdits = Type.Object(
   {
     setRequest: Type.Array(SetHeader, { maxItems: 32, default: [], description: 'Request headers to set.' }),
     removeRequest: Type.Array(FieldName(''), { maxItems: 32, default: [], description: 'Request headers to remove.' }),
-    setResponse: Type.Array(SetHeader, {
+    setResponse: Type.Array(SetResponseHeader, {
       maxItems: 32,
       default: [],
       description:

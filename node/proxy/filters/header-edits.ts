@@ -11,6 +11,7 @@ interface Field {
   readonly name: string
   readonly value: string
   readonly variables?: boolean
+  readonly append?: boolean
 }
 
 /** Fields that error responses have already (`../http/message/errors.ts`). */
@@ -52,11 +53,12 @@ export const removeHeaders: FilterFactory = (context) => {
   }
 }
 
-/** The edits of the listener and the route. Where both name a field, the route's holds. */
+/** The edits of the listener and the route. A field that the route sets or removes is not taken from the listener. */
 function editsOf({ listener, route }: FilterContext, side: 'Request' | 'Response'): { set: Field[]; remove: Buffer[] } {
   const [outer, inner] = [listener.plan.headerEdits, route?.headerEdits].map((edits) => {
     const set: readonly Field[] = edits?.[`set${side}`] ?? []
-    const names = [...set.map(({ name }) => name), ...(edits?.[`remove${side}`] ?? [])]
+    const replaced = set.filter(({ append }) => append !== true)
+    const names = [...replaced.map(({ name }) => name), ...(edits?.[`remove${side}`] ?? [])]
     return { set, names: names.map((name) => name.toLowerCase()) }
   })
   return {

@@ -28,6 +28,17 @@ test('variables have the values of the request, in requests, responses and error
   )
 })
 
+test('`append` keeps the headers of the member and the listener, unless the route sets or removes them', (t) => {
+  const append = (value) => ({ name: 'Link', value, append: true })
+  const links = (headers) => {
+    const listener = { headers: { setResponse: [append('listener')] }, routes: [{ name: 'r', pool: 'web', headers }] }
+    return valuesOf(through(listener, 'Link: member\r\n').client, 'Link')
+  }
+  t.deepEqual(links({ setResponse: [append('a'), append('b')] }), ['member', 'listener', 'a', 'b'])
+  t.deepEqual(links({ setResponse: [{ name: 'Link', value: 'a' }, append('b')] }), ['a', 'b'])
+  t.deepEqual(links({ removeResponse: ['Link'], setResponse: [append('b')] }), ['b'])
+})
+
 test('$request_id is the id that the member gets', (t) => {
   const { member, client } = through({ requestId: {}, headers: { setResponse: set('$request_id') } })
   t.regex(valuesOf(client, 'X-V')[0], /^[0-9a-f]{32}$/)

@@ -18,6 +18,12 @@ test('rules about values', (t) => {
   ])
 })
 
+test('a plus sign appends a header', (t) => {
+  const set = { name: 'Link', value: '</a>' }
+  t.is(fieldLines([set, { ...set, append: true }]), 'Link: </a>\n+ Link: </a>')
+  t.deepEqual(fieldsOf('Link: </a>\n+Link: </a>', [set]), [set, { ...set, append: true }])
+})
+
 test('header fields', (t) => {
   const fields = [
     { name: 'A', value: 'b: c' },

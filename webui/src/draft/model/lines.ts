@@ -6,6 +6,7 @@ export interface NamedValue {
   readonly name: string
   readonly value: string
   readonly variables?: boolean
+  readonly append?: boolean
 }
 export interface Replacement {
   readonly from: string
@@ -41,19 +42,25 @@ export function rulesOf(text: string): ValueRule[] {
 
 /** `Name: value`, as in a request. */
 export function fieldLines(fields: readonly NamedValue[]): string {
-  return fields.map(({ name, value }) => `${name}: ${value}`).join('\n')
+  return fields.map(({ name, value, append }) => `${append === true ? '+ ' : ''}${name}: ${value}`).join('\n')
 }
 
-/** A value that names a variable gets `variables: true`. A line that is in `before` keeps what it was, literal or not. */
+/**
+ * A line that starts with `+` gets `append: true`, and a value that names a variable gets `variables: true`. A line that
+ * is in `before` keeps what it was, literal or not.
+ */
 export function fieldsOf(text: string, before: readonly NamedValue[] = []): NamedValue[] {
-  return lines(text).map((line) => {
+  return lines(text).map((typed) => {
+    const append = typed.startsWith('+') && !before.some(({ name }) => typed.startsWith(`${name}:`))
+    const line = append ? typed.slice(1).trim() : typed
     const colon = line.indexOf(':')
     const [name, value] = colon < 0 ? [line, ''] : [line.slice(0, colon).trim(), line.slice(colon + 1).trim()]
     return (
-      before.find((field) => field.name === name && field.value === value) ?? {
+      before.find((field) => field.name === name && field.value === value && (field.append === true) === append) ?? {
         name,
         value,
         ...(variable.test(value) ? { variables: true } : {}),
+        ...(append ? { append } : {}),
       }
     )
   })

@@ -701,7 +701,7 @@ function HeaderEditFields({
       <Lines
         pointer={`${pointer}/setResponse`}
         label={t('route.setResponse')}
-        hint={t('route.fieldsHint')}
+        hint={`${t('route.fieldsHint')} ${t('route.appendHint')}`}
         values={edits.setResponse}
         write={fieldLines}
         read={(text) => fieldsOf(text, edits.setResponse)}

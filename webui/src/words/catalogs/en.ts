@@ -1530,6 +1530,7 @@ export const en = {
     removeRequest: 'Remove request headers',
     setResponse: 'Set response headers',
     removeResponse: 'Remove response headers',
+    appendHint: 'Start a line with + to keep existing headers of that name.',
     fieldsHint: 'One per line: Name: value. Variables: $client_ip, $host, $scheme, $port, $request_id.',
     removeHint: 'Header names.',
     details: 'Rules and action of {{name}}',
@@ -2205,6 +2206,7 @@ export const en = {
     blocks: 'Blocks traffic',
     blocked_one: '{{count}} access rule was not translated',
     blocked_other: '{{count}} access rules were not translated',
+    unusable: 'Edit the result before you apply it',
     blockedNote: 'The affected routes and listeners refuse traffic until you edit them. These rules are listed first.',
   },
   log: {

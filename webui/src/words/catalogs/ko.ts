@@ -1513,6 +1513,7 @@ export const ko: Translation = {
     removeRequest: '요청에서 삭제',
     setResponse: '응답에 설정',
     removeResponse: '응답에서 삭제',
+    appendHint: '같은 이름의 기존 헤더를 유지하려면 줄을 +로 시작하십시오.',
     fieldsHint: '한 줄에 하나: 이름: 값. 변수: $client_ip, $host, $scheme, $port, $request_id.',
     removeHint: '필드 이름.',
     details: '{{name}} 조건과 동작',
@@ -2170,6 +2171,7 @@ export const ko: Translation = {
     nodeHint: 'keepalived.conf의 장비를 대체할 노드입니다. 비워 두면 router_id를 사용합니다.',
     blocks: '트래픽 차단',
     blocked_other: '접근 규칙 {{count}}건을 변환하지 못했습니다',
+    unusable: '적용하기 전에 결과를 수정하십시오',
     blockedNote: '해당 라우트와 리스너는 수정하기 전까지 트래픽을 거부합니다. 이 규칙들은 목록 맨 위에 있습니다.',
   },
   log: {
