@@ -14,6 +14,9 @@ import { freePort } from '../../testing/ports.ts'
 /** Of `secret`. */
 const hash = '$5$Example1$HQH3DGUCYctOhlQI.XKTA6TxL.gx7BChSQ0PHCe/1p/'
 
+/** Its value cannot be translated. */
+const lostMark = 'http-request add-header X-Verdict %[req.fhdr(X-Verdict,-1)]bad unless { path /shop }'
+
 /** `@name` is a port: of a frontend in `bind`, otherwise of a member. `LIST` is a file with one address. */
 const file = String.raw`
 defaults
@@ -42,6 +45,7 @@ frontend access
   redirect location https://example.com/new code 301 if { path /old }
   use_backend api if { path_beg /api/ }
   use_backend static if { path_end -i .css }
+  http-request deny if { path /api/late }
   default_backend web
 frontend headers
   bind 127.0.0.1:@headers
@@ -52,16 +56,31 @@ frontend headers
   http-request del-header X-Tags unless { src 127.0.0.3 }
   http-request redirect prefix https://www.example.com code 308 if { hdr_beg(host) old.site }
   http-response set-header X-Served front
+  http-response add-header Set-Cookie front=1
   use_backend api if { hdr(X-Group) -i beta }
   use_backend static if { hdr(host) -i static.test } !{ hdr_beg(X-Role) edit }
   use_backend closed if { hdr(host) closed.test }
   default_backend web
+frontend marks
+  bind 127.0.0.1:@marks
+  http-request set-header X-Verdict bad unless { path /shop }
+  default_backend to-inner
+frontend lostmark
+  bind 127.0.0.1:@lostmark
+  ${lostMark}
+  default_backend to-inner
+frontend inner
+  bind 127.0.0.1:@inner
+  http-request deny if { req.fhdr(X-Verdict) -m found }
+  default_backend api
 frontend layer4
   mode tcp
   bind 127.0.0.1:@layer4
   tcp-request connection accept if { src 127.0.0.2 }
   tcp-request connection reject if { src 127.0.0.2/31 }
   default_backend api
+backend to-inner
+  server inner 127.0.0.1:@inner
 backend web
   server web 127.0.0.1:@web
 backend api
@@ -73,6 +92,7 @@ backend api
   server api 127.0.0.1:@api
 backend static
   http-request set-header Host files.test
+  http-response set-header Set-Cookie static=1
   server static 127.0.0.1:@static
 backend closed
   http-request deny deny_status 410
@@ -123,6 +143,7 @@ async function startMember(t: ExecutionContext, member: string): Promise<number>
   const server = createServer(({ url, headers }, response) => {
     // Haechi always adds X-Forwarded-Proto, and the import says so. HAProxy can add a second X-Forwarded-For.
     const { connection: _connection, 'x-forwarded-proto': _proto, 'x-forwarded-for': client, ...rest } = headers
+    response.setHeader('set-cookie', 'member=1')
     response.end(JSON.stringify({ member, url, client: String(client).split(', ')[0], headers: rest }))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -139,7 +160,13 @@ function ask(port: number, probe: Probe): Promise<object> {
         headers: { location },
       } = response
       if (!body.startsWith('{')) resolve({ status, location, body: status === 200 ? body : '' })
-      else resolve({ status, served: response.headers['x-served'], ...JSON.parse(body) })
+      else
+        resolve({
+          status,
+          served: response.headers['x-served'],
+          cookies: response.headers['set-cookie'],
+          ...JSON.parse(body),
+        })
     })
       .on('error', () => resolve({ status: 'closed' }))
       .end()
@@ -153,7 +180,7 @@ testOnTransports(
     const directory = scratchDirectory(t)
     const list = join(directory, 'office.lst')
     writeFileSync(list, '# The office\n127.0.0.2\n')
-    const frontends = ['login', 'access', 'headers', 'layer4']
+    const frontends = ['login', 'access', 'headers', 'marks', 'lostmark', 'inner', 'layer4']
     const members: Record<string, number> = {}
     for (const name of ['web', 'api', 'static']) members[name] = await startMember(t, name)
     const [theirs, ours] = [{ ...members }, { ...members }]
@@ -165,8 +192,8 @@ testOnTransports(
     const haproxy = startProgram(t, 'haproxy', ['-db', '-f', join(directory, 'haproxy.cfg')])
     const draft = importHaproxy(filled(ours), { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
     t.deepEqual(
-      draft.notes.filter(({ kind }) => kind === 'skipped'),
-      [],
+      draft.notes.filter(({ kind }) => kind === 'skipped').map((note) => [note.text, note.blocks]),
+      [[lostMark, true]],
     )
     writeFileSync(join(directory, 'haechi.json'), JSON.stringify(draft.document()))
     const main = join(import.meta.dirname, '../../node/cli/main.ts')

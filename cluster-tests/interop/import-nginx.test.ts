@@ -40,7 +40,12 @@ async function startMember(t: ExecutionContext, name: string): Promise<string> {
       incoming.url,
       ...forwarded.map((header) => incoming.headers[header]),
     ])
-    const headers = { 'x-seen': seen, location: `http://${incoming.headers.host}/login`, 'set-cookie': 'id=1; Path=/' }
+    const headers = {
+      'x-seen': seen,
+      location: `http://${incoming.headers.host}/login`,
+      'set-cookie': 'id=1; Path=/',
+      'content-security-policy': "script-src 'self'",
+    }
     incoming.resume().on('end', () => response.writeHead(200, headers).end())
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
@@ -48,11 +53,15 @@ async function startMember(t: ExecutionContext, name: string): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-/** Runs both programs on a file of `cluster-tests/import`, each with its own port in place of `PORT`. */
+/**
+ * Runs both programs on a file of `cluster-tests/import`, each with its own port in place of `PORT`.
+ * @param blocked the lines that the import must report as blocked
+ */
 async function startBoth(
   t: ExecutionContext,
   transport: Transport,
   name: string,
+  blocked: readonly string[] = [],
 ): Promise<{ ports: number[]; source: string }> {
   const directory = scratchDirectory(t)
   const users = join(import.meta.dirname, '../import/nginx-compared.htpasswd')
@@ -65,7 +74,10 @@ async function startBoth(
   writeFileSync(join(directory, 'nginx.conf'), forNginx!)
   const conversion = convert(forHaechi!, 'nginx', { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
   if (typeof conversion === 'string') throw new Error(conversion)
-  t.deepEqual([...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks)], [])
+  t.deepEqual(
+    [...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks).map((note) => note.text)],
+    blocked,
+  )
   writeFileSync(join(directory, 'haechi.yaml'), conversion.yaml)
   const nginx = startProgram(t, 'nginx', [
     '-p',
@@ -106,6 +118,7 @@ function probesOf(source: string): Probe[] {
   // A pattern without its operators is a text that it matches, or nearly does.
   const samples = heads
     .filter(({ modifier }) => modifier.startsWith('~'))
+    .filter(({ path }) => !path.includes('#'))
     .map(({ path }) => path.replace(/\(\?!|\.\*|\|\w+|[\\^$()]/g, ''))
   const paths = fixed.flatMap((path) => [
     path,
@@ -151,9 +164,14 @@ function send(
         'x-seen': seen,
         'set-cookie': cookie,
         'x-added': added,
+        'content-security-policy': policy,
         'content-encoding': encoding,
       } = response.resume().headers
-      resolve([response.statusCode, seen, location, cookie, added, encoding].join(' ').replaceAll(`:${port}`, ':PORT'))
+      resolve(
+        [response.statusCode, seen, location, cookie, added, policy, encoding]
+          .join(' ')
+          .replaceAll(`:${port}`, ':PORT'),
+      )
     })
       .on('error', reject)
       .end(Buffer.alloc(bodyBytes))
@@ -165,10 +183,18 @@ testOnTransports(
   'an imported http block gives the same status, member and headers',
   async (t, transport) => {
     const { ports, source } = await startBoth(t, transport, 'nginx-compared-http.conf')
-    const encoded = ['/admin%2Fx', '/%2Fadmin/', '/%61dmin/', '//admin/', '/x%2f.git', '/hidden%2Fx'].map((path) => ({
-      path,
-      host: 'other.test',
-    }))
+    const encoded = [
+      '/admin%2Fx',
+      '/%2Fadmin/',
+      '/%61dmin/',
+      '//admin/',
+      '/x%2f.git',
+      '/hidden%2Fx',
+      '/staff%2Fx',
+      '/shop%2Fprivate',
+      '/double/x',
+      ...['%23', '%25', '%3f', '%20', '%09', '-'].map((character) => `/a${character}secret`),
+    ].map((path) => ({ path, host: 'other.test' }))
     const filtered: Probe[] = [
       ...['ann:secret', 'bob:secret', 'ann:wrong', 'eve:secret'].map((login) => ({
         path: '/staff/',
@@ -195,6 +221,30 @@ testOnTransports(
       ['200', '204', '301', '302', '401', '403', '404', '410', '413'],
       'the probes reach every rule',
     )
+  },
+)
+
+testOnTransports(
+  ['nginx'],
+  'imported limits and a server-level rewrite admit no more than nginx',
+  async (t, transport) => {
+    const { ports } = await startBoth(t, transport, 'nginx-compared-guards.conf', ['rewrite ^/(.*)$ /public/$1 break;'])
+    for (const port of ports) {
+      const statuses = async (path: string): Promise<string> => {
+        const responses = await Promise.all(Array.from({ length: 5 }, () => send(port, { path, host: 'other.test' })))
+        return responses
+          .map((response) => response.slice(0, 3))
+          .sort()
+          .join()
+      }
+      t.is(await statuses('/limited'), '200,200,200,429,429')
+      t.is(await statuses('/trial'), '200,200,200,200,200')
+    }
+    const [ofNginx, ofHaechi] = await Promise.all(
+      ports.map((port) => send(port, { path: '/secret', host: 'confined.test' })),
+    )
+    t.regex(ofNginx!, /^200 \["a","GET","\/public\/secret"/)
+    t.regex(ofHaechi!, /^403 /)
   },
 )
 

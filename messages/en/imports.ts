@@ -24,7 +24,7 @@ export const importsMessages = defineMessages('imports', {
   headerMayBeMark:
     'the {{name}} header cannot be edited in the same way, and a later rule or the member may refuse requests by it',
   mainServiceEmpty: 'the main service has no members (line {{line}}); add them to the result before you apply it',
-  mainServiceRefused: 'the main service is unusable: no request reaches a member until you edit the result',
+  mainServiceRefused: 'the main service is unusable: its requests reach no member until you edit the result',
   ruleBlocked: 'THE RULE IS MISSING, so its traffic is refused: {{why}}',
   tlsVersions: 'Haechi supports TLS 1.2 and 1.3',
   duplicateMember: 'the pool already has a member with this address and port',
@@ -37,7 +37,6 @@ export const importsMessages = defineMessages('imports', {
   forwardedHeadersAdded: 'Haechi always sends X-Forwarded-For and X-Forwarded-Proto to members',
   forwardedForReplaced:
     "the client's X-Forwarded-For is replaced; behind a proxy that you trust, set `forwardedHeaders: append`",
-  replacesCookies: "the rule would replace the members' Set-Cookie headers",
 
   // The request.
   unknownFormat: 'does not look like a haproxy.cfg, nginx.conf or keepalived.conf',
@@ -48,7 +47,9 @@ export const importsMessages = defineMessages('imports', {
   badEncodingInFile: '{{file}}:{{line}}: the file was not saved as UTF-8 or UTF-16',
   // Authentication, WAF, countries, bans, cache and compression.
   userLeftOut:
-    'this user cannot log in: the name is repeated, the password cannot be read, the hash is not supported (DES, {SHA}), or there are more than {{max}} users',
+    'this user cannot log in: the name is repeated, the password cannot be read, the hash is not supported (DES), or there are more than {{max}} users',
+  passwordLooksUnintended:
+    'this user cannot log in: the plain-text password looks like a hash or an unexpanded variable; add the user with a `passwordHash`',
   noUsableCredentials: '{{path}} has no usable users or public keys',
   credentialsCopied: 'the users of {{path}} are copied into `authProviders`; later changes to the file have no effect',
   needsFixed: 'exactly one {{name}} without variables is required',

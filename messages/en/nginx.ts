@@ -43,7 +43,6 @@ export const nginxMessages = defineMessages('nginx', {
   denyWins: '`deny` takes precedence, even over an earlier `allow`',
 
   // Locations and rewrites.
-  encodedSlash: 'paths with an encoded slash are refused, because they could get past this location',
   locationsUnreachable: 'the server responds to every request before a location is selected',
   locationNeverMatches: 'no request matches this location',
   listenerSetting: 'this setting applies to the whole listener; move it to the server block',
@@ -93,7 +92,6 @@ export const nginxMessages = defineMessages('nginx', {
   // Headers.
   tooManyHeaders: 'a route sets at most {{limit}} headers',
   headerAlwaysSet: 'the header is set on responses of every status',
-  memberHeaderReplaced: 'a {{name}} header from the member is replaced; nginx sends both',
   hostUnchanged: 'members get the Host header as the client sent it, with its port',
   forwardedFor: 'Haechi sets X-Forwarded-For to the client address',
   forwardedProto: 'Haechi sets X-Forwarded-Proto to the protocol of the client connection',
@@ -136,6 +134,8 @@ export const nginxMessages = defineMessages('nginx', {
   badMember: 'a member needs an IP address or a DNS name, and a TCP or UDP port',
   optionOfFirstServer: 'the {{option}} of the first server applies to all members of the pool',
   unsupportedServerOption: 'the server option {{option}} is not supported',
+  membersDisabled: '{{name}} is not translated and may control access, so the members that it applies to are disabled',
+  ntlmAutomatic: 'not needed: connections that use NTLM stay bound to their client automatically',
   randomTwo: 'two members are picked at random, and the less busy one is used',
   wholeAddressHashed: 'the whole client address is hashed, not only its first three octets',
   stateShared: 'not needed: all workers and nodes share state',

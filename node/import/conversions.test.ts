@@ -169,8 +169,11 @@ test('haproxy: a second edit of a header field counts, and what Haechi writes it
   const draft = haproxy(
     ' http-response set-header X-A 1\n http-response set-header x-a 2\n http-response set-header Via x\n http-response add-header Set-Cookie a=b\n http-request set-header X-C %[ssl_c_s_dn]',
   )
-  t.deepEqual(documentOf(draft).listeners[0]!.headers?.setResponse, [{ name: 'x-a', value: '2' }])
-  for (const line of [7, 8, 9]) t.true(notesOf(draft).includes(`${line} skipped`))
+  t.deepEqual(documentOf(draft).listeners[0]!.headers?.setResponse, [
+    { name: 'x-a', value: '2' },
+    { name: 'Set-Cookie', value: 'a=b', append: true },
+  ])
+  for (const line of [7, 9]) t.true(notesOf(draft).includes(`${line} skipped`))
 })
 
 const nginx = (inside: string): Draft | string =>

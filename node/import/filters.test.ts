@@ -140,7 +140,7 @@ test('nginx: the oauth2-proxy recipe becomes forward auth', (t) => {
   })
   t.is(at('/app/')?.auth?.provider, authProviders!.forward[0]!.name)
   t.deepEqual(at('/app/')?.headers?.removeRequest ?? [], [])
-  t.is(at('/app%2Fx')?.respond?.status, 403)
+  t.is(at('/app%2Fx'), at('/app/'))
 })
 
 test('nginx: auth_jwt, ModSecurity and country rules', (t) => {

@@ -1,6 +1,8 @@
 /** What is not translated locks its scope, unless it is known to be harmless. */
 import test from 'ava'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { pathProblems } from '../config/submission/route-paths.ts'
+import { passwordProblems } from '../config/submission/secrets.ts'
 import { explainRoute } from '../proxy/control/explain.ts'
 import { convert, type Format } from './import.ts'
 
@@ -15,7 +17,7 @@ function imported(text: string, format: Format) {
     return listener.routes.find(({ name }) => name === route)
   }
   const isBlocked = result.notes.some(({ blocks }) => blocks)
-  return { ...result, at, isBlocked, report: result.notes.map(({ why }) => why).join('\n') }
+  return { ...result, document, at, isBlocked, report: result.notes.map(({ why }) => why).join('\n') }
 }
 
 const pass = 'proxy_pass http://10.0.0.1;'
@@ -94,13 +96,12 @@ test('nginx: the SecRuleEngine of a location replaces that of its server', (t) =
   t.deepEqual([at('/')?.waf?.mode, at('/a')?.waf, at('/b')?.waf?.mode], ['block', undefined, 'detect'])
 })
 
-test('nginx: Server and X-Accel-Redirect are hidden, and a replaced header is reported', (t) => {
+test('nginx: Server and X-Accel-Redirect are hidden', (t) => {
   const { at, report } = nginx(`location /files { internal; }
-    location /a { proxy_pass_header Server; add_header Content-Security-Policy x always; ${pass} }`)
+    location /a { proxy_pass_header Server; ${pass} }`)
   t.deepEqual(at('/')?.headers?.removeResponse, ['server', 'x-accel-redirect'])
   t.deepEqual(at('/a')?.headers?.removeResponse, ['x-accel-redirect'])
   t.regex(report, /X-Accel-Redirect is not supported/)
-  t.regex(report, /Content-Security-Policy header from the member is replaced/)
 })
 
 test('a main service without members, or one that is locked, is unusable', (t) => {
@@ -108,5 +109,88 @@ test('a main service without members, or one that is locked, is unusable', (t) =
     imported(`server { location /old { return 301 /new; } location / { ${location} } }`, 'nginx')
   t.regex(site('proxy_pass http://unix:/run/app.sock;').unusable!, /no members/)
   t.regex(site(`some_rule on; ${pass}`).unusable!, /unusable/)
+  t.regex(
+    imported(`server { location = /up { return 200; } location / { some_rule on; ${pass} } }`, 'nginx').unusable!,
+    /unusable/,
+  )
   t.regex(imported('listen f\nmode http\nbind :80\nserver s unix@/a.sock', 'haproxy').unusable!, /no members/)
+})
+
+test('add_header and http-response add-header keep the header of the member, unless it is hidden', (t) => {
+  const { at } = nginx(`add_header Link a; add_header Link b; location /hidden { proxy_hide_header Link; ${pass} }`)
+  const [a, b] = ['a', 'b'].map((value) => ({ name: 'Link', value, append: true }))
+  t.deepEqual(at('/')?.headers?.setResponse, [a, b])
+  t.deepEqual(at('/hidden')?.headers?.setResponse, [{ name: 'Link', value: 'a' }, b])
+  const { document } = haproxy('http-response add-header Link a\nhttp-response add-header Link b')
+  t.deepEqual(document.listeners[0]!.headers?.setResponse, [a, b])
+})
+
+test('nginx: an unknown directive at the main level locks every server', (t) => {
+  const file = (line: string) =>
+    imported(
+      `${line}\nhttp { server { location / { ${pass} } } }\nstream { server { listen 53; proxy_pass 10.0.0.1:53; } }`,
+      'nginx',
+    )
+  const { at, document, notes, unusable } = file('some_firewall on;')
+  t.deepEqual([at('/')?.respond?.status, document.listeners[1]!.deny], [403, ['locked-tcp-53']])
+  t.like(notes[0], { line: 1, blocks: true })
+  t.truthy(unusable)
+  t.false(
+    file('user www; include /etc/nginx/modules-enabled/*.conf; events {} mail { server { listen 25; } }').isBlocked,
+  )
+})
+
+test('nginx: an unknown line in an upstream disables the members that it applies to', (t) => {
+  const states = (line: string) => {
+    const text = `upstream u { server 10.0.0.1; ${line} }\nserver { location / { proxy_pass http://u; } }`
+    const { document, isBlocked } = imported(text, 'nginx')
+    return [isBlocked, ...document.pools[0]!.members.map(({ state }) => state === 'disabled')]
+  }
+  t.deepEqual(states('balancer_by_lua_file pick.lua; server 10.0.0.2;'), [true, true, true])
+  t.deepEqual(states('server 10.0.0.2 staff_only drain;'), [true, false, true])
+  t.deepEqual(states('ntlm; fair; check interval=3000; resolver 10.0.0.53; server 10.0.0.2 route=b;'), [
+    false,
+    false,
+    false,
+  ])
+})
+
+test('nginx: a pattern matches the characters that stay encoded in a route', (t) => {
+  const { at, isBlocked } = nginx('location ~ "#.*#$|[?\\s]x|100%|é" { deny all; }')
+  const statuses = ['/%23a%23', '/%3fx', '/%20x', '/100%25', '/%c3%a9', '/100%20'].map(
+    (path) => at(path)?.respond?.status,
+  )
+  t.deepEqual([isBlocked, ...statuses], [false, 403, 403, 403, 403, 403, undefined])
+})
+
+test('a case-insensitive guard gets ignoreCase, and a route that admits requests does not', (t) => {
+  for (const { at } of [
+    nginx(`location ~* ^/open { proxy_pass http://10.0.0.2; } location ~* ^/secret { deny all; }`),
+    haproxy('http-request return status 200 if { path_beg -i /open }\nhttp-request deny if { path_beg -i /secret }'),
+  ]) {
+    t.like(at('/SECRET'), { match: { pathRegex: '^/secret', ignoreCase: true }, respond: { status: 403 } })
+    t.is(at('/%C5%BFecret'), at('/secret'))
+    t.like(at('/OPEN'), { match: { pathRegex: '(?i)^/open', ignoreCase: undefined } })
+  }
+})
+
+test('the result has no password or path that is refused on submission', (t) => {
+  const { document, at, report } = haproxy(
+    'http-request deny if { path /a* }\nhttp-request auth unless { http_auth(staff) }',
+    "userlist staff\nuser a insecure-password $6$salt$hash\nuser b insecure-password '${SECRET}'\nuser c insecure-password secret",
+  )
+  t.deepEqual([...passwordProblems(document), ...pathProblems(document)], [])
+  t.deepEqual(
+    document.authProviders!.basic[0]!.users.map(({ name }) => name),
+    ['c'],
+  )
+  t.regex(report, /looks like a hash/)
+  t.deepEqual([at('/a*')?.respond?.status, at('/ab')?.respond], [403, undefined])
+})
+
+test('nginx: a user with a {SHA} hash is kept', (t) => {
+  const passwordHash = '{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ='
+  const text = `server { location / { auth_basic staff; auth_basic_user_file users; ${pass} } }`
+  const result = convert(text, 'nginx', { read: (path) => [{ path, text: `ann:${passwordHash}\n` }] })
+  t.like(result, { document: { authProviders: { basic: [{ users: [{ name: 'ann', passwordHash }] }] } } })
 })

@@ -39,6 +39,7 @@ export interface Conversion {
   readonly nothingToServeCoded?: Message
   /** Why the main service does not work until the document is edited. The command writes it and exits with 1. */
   readonly unusable?: string
+  readonly unusableCoded?: Message
   /** The document without what is as by default; empty when it is not valid. */
   readonly yaml: string
   /** As it was made, with all defaults when it is valid. */
@@ -97,7 +98,7 @@ export function tryConvert(
     ...common,
     problems: [],
     ...(nothingToServe === undefined ? {} : coded('nothingToServe', nothingToServe)),
-    ...(unusable === undefined ? {} : { unusable: unusable.text }),
+    ...(unusable === undefined ? {} : coded('unusable', unusable)),
     yaml,
     document,
   }

@@ -314,6 +314,12 @@ withBrowser('a haproxy.cfg is converted, its notes are shown, and it joins what 
     await page.getByTestId('import').click()
     await page
       .getByTestId('import-text')
+      .fill('listen locked\n  bind 127.0.0.1:81\n  some-rule\n  server a 10.20.5.1:80')
+    await page.getByTestId('import-run').click()
+    await page.getByTestId('import-unusable').getByText('the main service is unusable').waitFor()
+    await page.getByRole('button', { name: 'Back to the file', exact: true }).click()
+    await page
+      .getByTestId('import-text')
       .fill('listen legacy\n  bind 127.0.0.1:81\n  timeout client soon\n  server a 10.20.5.1:80')
     await page.getByTestId('import-run').click()
     await page.getByText('the timeout is not a valid duration').waitFor()

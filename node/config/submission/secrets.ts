@@ -25,10 +25,16 @@ function secretsIn(value: unknown, field: string): (readonly [string, string])[]
 export function passwordProblems({ authProviders }: ConfigurationDocument): Problem[] {
   return secretsIn(authProviders, '/authProviders')
     .flatMap(([field, secret]) => {
-      if (placeholder.test(secret)) return [problem(field, authMessages.unexpandedVariable())]
-      return field.endsWith('/password') && hash.test(secret) ? [problem(field, authMessages.hashAsPassword())] : []
+      const fault = secretFault(secret, field.endsWith('/password'))
+      return fault === undefined ? [] : [problem(field, fault)]
     })
     .slice(0, ProblemList.limit)
+}
+
+/** Why a secret of an authentication provider is refused. undefined: it is accepted. */
+export function secretFault(secret: string, isPassword: boolean): Message | undefined {
+  if (placeholder.test(secret)) return authMessages.unexpandedVariable()
+  return isPassword && hash.test(secret) ? authMessages.hashAsPassword() : undefined
 }
 
 /** The fields that have a `{SHA}` or `{SSHA}` hash. */

@@ -1,5 +1,6 @@
 /** What the readers share to translate Basic authentication and compression. Pure. */
 import { importsMessages } from '../../../messages/en/imports.ts'
+import { secretFault } from '../../config/submission/secrets.ts'
 import { hashFault } from '../../config/values/password-hash.ts'
 import { given, type Draft, type Part, type Source } from './draft.ts'
 
@@ -33,6 +34,8 @@ export function usersOf(users: readonly User[], draft: Draft): Part[] {
     const { source, name, secret, isHash, groups } = user
     if (seen.has(name) || !isUsable(user) || result.length === maxUsers) {
       draft.note('skipped', source, importsMessages.userLeftOut({ max: maxUsers }))
+    } else if (!isHash && secretFault(secret!, true) !== undefined) {
+      draft.note('skipped', source, importsMessages.passwordLooksUnintended())
     } else result.push(given({ name, [isHash ? 'passwordHash' : 'password']: secret, groups }))
     seen.add(name)
   }

@@ -269,21 +269,25 @@ export function forListener(match: RouteMatch, secure: boolean): RouteMatch | un
   return wanted === undefined || wanted === secure ? rest : undefined
 }
 
+/**
+ * The conditions of a route with its action. A guard gets `ignoreCase` in place of `(?i)`, so that it also covers the
+ * non-ASCII letters that some members fold. Other routes must not admit more paths than the file does, and `ignoreCase`
+ * would also change a rewrite.
+ */
+export function routeOf(rules: RouteMatch, action: Part): Part {
+  const { respond, auth, rewrite } = action as { respond?: { status?: number }; auth?: Part; rewrite?: Part }
+  const isGuard = (respond?.status ?? 0) >= 400 || auth !== undefined
+  const pathRegex = /^\(\?i\)(.+)/.exec(rules.pathRegex ?? '')?.[1]
+  if (!isGuard || pathRegex === undefined || rewrite?.['regex'] !== undefined) return { ...fieldsOf(rules), ...action }
+  const fields = fieldsOf({ ...rules, pathRegex })
+  return { ...fields, match: { ...(fields['match'] as Part), ignoreCase: true }, ...action }
+}
+
 /** As fields of a route. */
 export function fieldsOf(rules: RouteMatch): Part {
-  const {
-    hosts,
-    hostRegex,
-    prefixes,
-    suffixes,
-    pathsExact,
-    pathRegex: given,
-    methods,
-    sources,
-    headers,
-    cookies,
-    query,
-  } = rules
+  const { hosts, hostRegex, prefixes, suffixes, pathRegex: given, methods, sources, headers, cookies, query } = rules
+  // A plain `*` is refused on submission as a mistaken wildcard.
+  const pathsExact = rules.pathsExact?.map((path) => path.replaceAll('*', '%2A'))
   const pathRegex =
     prefixes !== undefined && !prefixes.includes('/')
       ? `^${oneOf(prefixes)}`

@@ -3,6 +3,7 @@ import { importsMessages } from '../../../messages/en/imports.ts'
 import type { Message } from '../../../messages/message.ts'
 import { poolsOfRoute } from '../../config/rules/route.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import type { Route } from '../../config/schema/route.ts'
 import type { Draft } from './draft.ts'
 
 /** Why no client would get anything from the listeners; undefined when one leads to a member or a response. */
@@ -19,6 +20,16 @@ export function whyNothingIsServed({ listeners, pools }: ConfigurationDocument):
         (route.respond ?? route.redirect) !== undefined || poolsOfRoute(route).some((name) => serving.has(name)),
     )
   return listeners.some(serves) ? undefined : importsMessages.noTarget()
+}
+
+const siteOf = ({ hosts, match }: Route): string => `${hosts.join()} ${match?.hostRegex ?? ''}`
+
+function locksWholeSite({ name, match }: Route): boolean {
+  const { hostRegex: _hostRegex, ...conditions } = match ?? {}
+  return (
+    /^(locked|blocked-line)\b/.test(name) &&
+    Object.values(conditions).every((value) => Array.isArray(value) && value.length === 0)
+  )
 }
 
 /**
@@ -39,12 +50,16 @@ export function whyUnusable(document: ConfigurationDocument, { lostService, note
       .filter(({ prefixes }) => prefixes.includes('0.0.0.0/0') && prefixes.includes('::/0'))
       .map(({ name }) => name),
   )
-  const works = ({ deny = [], pool, routes }: Listener): boolean =>
-    !deny.some((name) => everybody.has(name)) &&
-    (working.has(pool ?? '') ||
-      routes.some(
-        (route) => (route.respond?.status ?? 500) < 300 || poolsOfRoute(route).some((name) => working.has(name)),
-      ))
+  const serves = (route: Route): boolean =>
+    (route.respond?.status ?? 500) < 300 || poolsOfRoute(route).some((name) => working.has(name))
+  const works = ({ deny = [], pool, routes }: Listener): boolean => {
+    // A status page or another single path does not make up for a site whose main route is locked.
+    const lockedSites = new Set(routes.filter(locksWholeSite).map(siteOf))
+    return (
+      !deny.some((name) => everybody.has(name)) &&
+      (working.has(pool ?? '') || routes.some((route) => serves(route) && !lockedSites.has(siteOf(route))))
+    )
+  }
   const hasLoss = notes.some(({ blocks, whyCoded }) => blocks ?? whyCoded?.code === 'nginx.locationWithoutAction')
   const onlyRedirects = listeners.every(({ routes }) => routes.at(-1)?.redirect !== undefined)
   return hasLoss && !onlyRedirects && !listeners.some(works) ? importsMessages.mainServiceRefused() : undefined

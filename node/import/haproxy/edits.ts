@@ -74,11 +74,11 @@ function valueOf(format: string, { bind, listener }: Scope): Pick<HeaderEdit, 'v
   return count > 8 ? undefined : { value, variables: true }
 }
 
-/** Request rules are applied last to first and response rules first to last; in both the last one wins. */
+/** Request rules are applied last to first and response rules first to last; in both the last one wins, unless it appends. */
 function withEdit(outcome: Outcome, edit: HeaderEdit): Outcome {
   const edits = outcome.edits ?? []
   const others = edits.filter(({ side, name }) => side !== edit.side || name.toLowerCase() !== edit.name.toLowerCase())
-  if (edit.side === 'Response') return { ...outcome, edits: [...others, edit] }
+  if (edit.side === 'Response') return { ...outcome, edits: [...(edit.append === true ? edits : others), edit] }
   return others.length < edits.length ? outcome : { ...outcome, edits: [edit, ...edits] }
 }
 
@@ -133,13 +133,13 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
   const fault = headerFault(name, value?.value, isResponse ? 'response' : 'request')
   const isTested = !isResponse && marks.isTested(lower, line)
   const mayBeLost = isResponse || (!isTested && (isRemoval || isHarmlessHeader(lower) || onlyDescribes(format, line)))
-  // Haechi replaces where `add-header` appends, which would erase the mark of another rule.
+  // Haechi replaces a request header where `add-header` appends, which would erase the mark of another rule.
   const erasesMark = kind === 'add-header' && isTested && marks.isSetElsewhere(lower, line)
   if (erasesMark || (!mayBeLost && (fault !== undefined || value === undefined))) {
     return { kind: 'block', why: importsMessages.headerMayBeMark({ name }) }
   }
-  if (fault !== undefined || (isResponse && lower === 'set-cookie' && kind === 'add-header')) {
-    draft.note('skipped', line, fault ?? importsMessages.replacesCookies())
+  if (fault !== undefined) {
+    draft.note('skipped', line, fault)
     return omitted(subject)
   }
   // Members trust a header that the proxy overwrites, so the client's own must never reach them.
@@ -149,8 +149,9 @@ export function headerEffect([kind = '', name = '', ...rest]: readonly string[],
     noteUnsupported(draft, line, format)
     return { kind: 'change', subject, apply: fallback, fallback }
   }
-  if (kind === 'add-header') draft.note('differs', line, haproxyMessages.headerReplaced())
-  const apply: Change['apply'] = (outcome) => withEdit(outcome, { side, name, ...value })
+  if (kind === 'add-header' && !isResponse) draft.note('differs', line, haproxyMessages.headerReplaced())
+  const append = kind === 'add-header' && isResponse ? { append: true as const } : {}
+  const apply: Change['apply'] = (outcome) => withEdit(outcome, { side, name, ...value, ...append })
   return { kind: 'change', subject, apply, ...(mayBeLost ? { fallback } : {}) }
 }
 

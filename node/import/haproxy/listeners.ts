@@ -27,7 +27,7 @@ import {
   type Scope,
 } from './model.ts'
 import { entriesOf, only, withPhases } from './routes.ts'
-import { fieldsOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
+import { routeOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
 
 /** The backends that a frontend names. */
 export function backendsOf(proxy: Proxy, { backends }: Context): Proxy[] {
@@ -223,7 +223,7 @@ function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
     const own = edits.filter((edit) => edit.side === side)
     const set = own
       .filter(({ value }) => value !== undefined)
-      .map(({ name, value, variables }) => given({ name, value, variables }))
+      .map(({ name, value, variables, append }) => given({ name, value, variables, append }))
     return [
       [`set${side}`, set],
       [`remove${side}`, own.filter(({ value }) => value === undefined).map(({ name }) => name)],
@@ -240,8 +240,11 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
   const model = served[0] ?? entries.at(-1)!.outcome
   const shared = <Key extends keyof Outcome>(key: Key): Outcome[Key] | undefined =>
     served.every((outcome) => same(outcome[key], model[key])) ? model[key] : undefined
+  // The edits of one header stay together, because a route that sets it overrides the listener.
+  const editsOf = ({ edits: all = [] }: Outcome, { side, name }: HeaderEdit): HeaderEdit[] =>
+    all.filter((one) => one.side === side && one.name.toLowerCase() === name.toLowerCase())
   const edits = (served[0]?.edits ?? []).filter((edit) =>
-    served.every((other) => other.edits?.some((one) => same(one, edit))),
+    served.every((other) => same(editsOf(other, edit), editsOf(model, edit))),
   )
   const [rate, maxRequestBodyBytes] = [shared('rate'), shared('maxRequestBodyBytes')]
   const ban = shared('ban')
@@ -269,7 +272,7 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
     if (isEverything(match) && Object.keys(action).join() === 'pool') pool = action['pool']
     else
       for (const part of inParts(match))
-        routes.push(draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...fieldsOf(part), ...action }))
+        routes.push(draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...routeOf(part, action) }))
   }
   const { timeouts } = frontend.pool
   const client = timeouts.get('client')

@@ -107,6 +107,7 @@ export interface HeaderEdit {
   readonly name: string
   readonly value?: string
   readonly variables?: true
+  readonly append?: true
 }
 
 export interface Rate {

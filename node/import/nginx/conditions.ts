@@ -4,7 +4,7 @@ import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { patternFault } from '../draft/draft.ts'
 import { expand, type Context } from './context.ts'
 import { descendants, type Directive } from './lines.ts'
-import { matches, portable } from './patterns.ts'
+import { matches, pathPattern, portable } from './patterns.ts'
 import { ignoringCase, literal, networkOf, type Branch, type RouteMatch } from '../draft/route-match.ts'
 
 /** A comparison of a variable with a text or a pattern. */
@@ -51,7 +51,8 @@ function rulesOf(variable: string, test: Test): RouteMatch[] | Message {
   if (variable === 'remote_addr') {
     return value.includes('/') || networkOf(value) === undefined ? notUnderstood : [{ sources: [value] }]
   }
-  if (variable === 'uri' || variable === 'document_uri') return [{ pathRegex: regex ?? `^${literal(value)}$` }]
+  if (variable === 'uri' || variable === 'document_uri')
+    return [{ pathRegex: pathPattern(regex ?? `^${literal(value)}$`) }]
   // The query is part of $request_uri, so only a test of how the path begins means the same without it.
   if (variable === 'request_uri' && /^(\(\?i\))?\^\/([\w/-]|\\[./]|\([\w/|-]+\))*$/.test(regex ?? '')) {
     return [{ pathRegex: regex! }]

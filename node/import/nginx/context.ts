@@ -58,15 +58,6 @@ export function reachable(entries: readonly Entry[]): Entry[] {
   })
 }
 
-/** Whether some request gets an error response other than the 404 of a missing file. */
-export function refusesSome(entries: readonly Entry[]): boolean {
-  return entries.some(
-    ({ action, base }) =>
-      (action['auth'] ?? action['waf'] ?? action['geo']) !== undefined ||
-      (base !== missingFile && ((action['respond'] as { status?: number } | undefined)?.status ?? 0) >= 400),
-  )
-}
-
 /** The name of entries that stand for files, which are not served. */
 export const missingFile = 'no-files'
 

@@ -45,44 +45,46 @@ function templateOf(text: string, { variables }: Context): string | undefined {
   return parseTemplate(template).ok ? template.replace(/\$\{(\w+)\}(?!\w)/g, '$$$1') : undefined
 }
 
-/** Adds a header to `edits`; a repeated name gives a list. @returns why it cannot be set */
-function addHeader(
-  edits: Map<string, Part>,
+/** An entry of `setRequest` or `setResponse`, or why there is none. @param count the entries that the list has */
+function headerEntry(
   name: string,
-  text: string,
+  value: string | undefined,
   of: 'request' | 'response',
-  context: Context,
-): Message | undefined {
-  const before = edits.get(name.toLowerCase())?.['value']
-  const template = templateOf(text, context)
-  if (template === undefined) return unknownVariable
-  const value = before === undefined ? template : `${String(before)}, ${template}`
-  const fault =
-    edits.size >= maxEdits ? nginxMessages.tooManyHeaders({ limit: maxEdits }) : headerFault(name, value, of)
-  if (fault === undefined && value !== '') {
-    edits.set(name.toLowerCase(), { name, value, ...(value.includes('$') ? { variables: true } : {}) })
-  }
-  return fault
+  count: number,
+): { readonly entry: Part } | Message {
+  if (value === undefined) return unknownVariable
+  const fault = count >= maxEdits ? nginxMessages.tooManyHeaders({ limit: maxEdits }) : headerFault(name, value, of)
+  return fault ?? { entry: { name, value, ...(value.includes('$') ? { variables: true } : {}) } }
 }
 
-/** The `setResponse` list of `add_header`. @param kept whether nginx passes on a member's header of that name */
-export function responseHeaders(scope: Scope, context: Context, kept?: (name: string) => boolean): Part[] {
-  const edits = new Map<string, Part>()
+/** Adds a request header to `edits`; a repeated name gives a list. @returns why it cannot be set */
+function addHeader(edits: Map<string, Part>, name: string, text: string, context: Context): Message | undefined {
+  const before = edits.get(name.toLowerCase())?.['value']
+  const template = templateOf(text, context)
+  const value = before === undefined || template === undefined ? template : `${String(before)}, ${template}`
+  const result = headerEntry(name, value, 'request', edits.size)
+  if ('code' in result) return result
+  if (value !== '') edits.set(name.toLowerCase(), result.entry)
+  return undefined
+}
+
+/** The `setResponse` list of `add_header`. @param isKept whether nginx passes on a member's header of that name */
+export function responseHeaders(scope: Scope, context: Context, isKept?: (name: string) => boolean): Part[] {
+  const entries: Part[] = []
+  const seen = new Set<string>()
   for (const directive of scope.all('add_header')) {
-    const [name = '', value = '', flag] = directive.args
-    if (dropsAltSvc({ name, value: expand(value, context.variables) }, context, directive, context.draft)) continue
-    const fault = /^set-cookie$/i.test(name)
-      ? importsMessages.replacesCookies()
-      : addHeader(edits, name, value, 'response', context)
-    if (fault !== undefined) context.draft.note('skipped', directive, fault)
-    else {
-      if (flag !== 'always') context.draft.note('differs', directive, nginxMessages.headerAlwaysSet())
-      if (kept?.(name.toLowerCase()) === true) {
-        context.draft.note('differs', directive, nginxMessages.memberHeaderReplaced({ name }))
-      }
-    }
+    const [name = '', text = '', flag] = directive.args
+    if (dropsAltSvc({ name, value: expand(text, context.variables) }, context, directive, context.draft)) continue
+    const value = templateOf(text, context)
+    const result = headerEntry(name, value, 'response', entries.length)
+    if ('code' in result) context.draft.note('skipped', directive, result)
+    if ('code' in result || value === '') continue
+    if (flag !== 'always') context.draft.note('differs', directive, nginxMessages.headerAlwaysSet())
+    const lower = name.toLowerCase()
+    entries.push(seen.has(lower) || isKept?.(lower) === true ? { ...result.entry, append: true } : result.entry)
+    seen.add(lower)
   }
-  return [...edits.values()]
+  return entries
 }
 
 /** A redirect or a fixed response, with the headers of `add_header`. */
@@ -161,7 +163,7 @@ export function headerLock(scope: Scope, context: Context): Entry[] | undefined 
       return lock(context.draft, directive, unknownVariable)
     }
     if (isPassedOn(lower, value) || /^(x-forwarded-(for|proto)|upgrade|connection)$/.test(lower)) continue
-    if (addHeader(set, name, text, 'request', context) === undefined) continue
+    if (addHeader(set, name, text, context) === undefined) continue
     const isHarmless =
       isHarmlessHeader(lower) ||
       identityHeaders(scope).has(text) ||
@@ -186,7 +188,7 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     if (isPassedOn(lower, value) && !/^(forwarded|x-real-ip|x-forwarded-(host|port))$/.test(lower)) continue
     const fault = lower.startsWith('x-client-cert-')
       ? importsMessages.headerReserved({ name })
-      : addHeader(set, name, text, 'request', context)
+      : addHeader(set, name, text, context)
     const isIdentity = identityHeaders(scope).get(text) === lower
     if (fault !== undefined && !isIdentity) draft.note('skipped', directive, fault)
     // Members trust a header that nginx sets, so the client's own must not reach them.

@@ -22,7 +22,7 @@ import { forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } f
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
 import { wafDirectives } from './waf.ts'
-import { fieldsOf, literal, takesWholeSite, type Entry, type RouteMatch } from '../draft/route-match.ts'
+import { literal, routeOf, takesWholeSite, type Entry, type RouteMatch } from '../draft/route-match.ts'
 
 /** They exist as `proxy_NAME` and as `grpc_NAME`. */
 const passSettings = [
@@ -352,7 +352,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
       return group.sources === undefined ? entries : within({ sources: group.sources }, entries, main.server, context)
     })
     .map(({ match, action, base, origin = lines }) =>
-      draft.from(origin, { name: names.fresh(base, 'all'), ...fieldsOf(match), ...action }),
+      draft.from(origin, { name: names.fresh(base, 'all'), ...routeOf(match, action) }),
     )
   const settingsFor = (site: Site): Part => ({
     ...settingsOf(site, shared, files),

@@ -3,14 +3,14 @@ import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { patternFault } from '../draft/draft.ts'
 import { withAccess } from './access.ts'
 import { passEntries, type Arrival } from './actions.ts'
-import { always, missingFile, notCombinable, reachable, refusesSome, within, type Context } from './context.ts'
+import { always, missingFile, notCombinable, reachable, within, type Context } from './context.ts'
 import { reportBlock } from './directives.ts'
 import { withResponseHeaders } from './headers.ts'
 import { descendants, passOf, type Directive } from './lines.ts'
-import { encodedPath, intersect, portable, widened, withEncodedSpellings } from './patterns.ts'
-import { forbidden, lock, lockedName, type Scope } from './scope.ts'
+import { encodedPath, intersect, pathPattern, widened } from './patterns.ts'
+import { lock, lockedName, type Scope } from './scope.ts'
 import { runScript, type State } from './script.ts'
-import { ignoringCase, literal, type Entry, type RouteMatch } from '../draft/route-match.ts'
+import { ignoringCase, type Entry, type RouteMatch } from '../draft/route-match.ts'
 
 interface Location {
   readonly directive: Directive
@@ -30,7 +30,6 @@ interface Server {
 }
 
 const tooLarge = nginxMessages.tooLarge()
-const encodedSlash = nginxMessages.encodedSlash()
 const listenerSettings = /^(keepalive_timeout|client_header_timeout|client_body_timeout)$/
 const maxInternalRedirects = 3
 /** In steps of the budget, which then covers about 10,000 locations. */
@@ -126,34 +125,11 @@ function slashRedirects(fixed: readonly Location[], context: Context): Entry[] {
 
 function entriesOf({ directive, match, path, entries }: Location, context: Context): Entry[] {
   const label = /[a-z0-9]/i.test(path) ? path : 'root'
-  const result: Entry[] = within(match, entries, directive, context).map((entry) => ({
+  return within(match, entries, directive, context).map((entry) => ({
     origin: () => [directive, ...descendants(directive.block)],
     ...entry,
     base: `${entry.base}-${label}`,
   }))
-  const fixed = match.prefixes?.[0] ?? match.pathsExact?.[0]
-  if (
-    match.pathRegex === undefined &&
-    match.pathsExact === undefined &&
-    refusesSome(entries.filter((entry) => entry.match.pathRegex !== undefined))
-  ) {
-    context.draft.note('differs', directive, encodedSlash)
-    result.unshift({
-      match: { pathRegex: `^${literal(fixed ?? '')}.*%2[fF]` },
-      action: forbidden,
-      base: `encoded-${label}`,
-    })
-  }
-  const pattern = fixed === undefined ? match.pathRegex : `^${literal(fixed)}${match.prefixes === undefined ? '$' : ''}`
-  if (pattern === undefined || !refusesSome(entries)) return result
-  // Routes see %2F as it is. Without this entry `/admin%2Fx` would get past `location /admin/`.
-  const encoded = withEncodedSpellings(pattern)
-  if (encoded === pattern) return result
-  if (patternFault(encoded) === undefined) {
-    return [...result, { match: { pathRegex: encoded }, action: forbidden, base: `encoded-${label}` }]
-  }
-  context.draft.note('differs', directive, encodedSlash)
-  return [...result, { match: { pathRegex: '%2[fF]' }, action: forbidden, base: 'encoded' }]
 }
 
 /** The entries of a regex location for the paths under a prefix. */
@@ -199,7 +175,7 @@ function readLocations(
 function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'scope'>, server: Server): Location[] {
   const { directive, modifier, path, scope } = head
   const { context } = server.state
-  const regex = modifier === '~*' ? ignoringCase(portable(path)) : portable(path)
+  const regex = modifier === '~*' ? ignoringCase(pathPattern(path)) : pathPattern(path)
   const fault = patternFault(regex)
   if (fault !== undefined) {
     // Its requests must not fall through to a location that nginx never chooses for them.

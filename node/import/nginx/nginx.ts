@@ -3,7 +3,7 @@ import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
 import { Draft } from '../draft/draft.ts'
 import { noFiles, type Files } from '../draft/files.ts'
-import { report, reportBlock } from './directives.ts'
+import { isGuard, report, reportBlock } from './directives.ts'
 import { readHttp } from './http.ts'
 import { withIncludes } from './includes.ts'
 import { readDirectives, type Directive } from './lines.ts'
@@ -11,9 +11,27 @@ import { readStream } from './stream.ts'
 
 const needsServer = nginxMessages.locationWithoutServer()
 
+const isServer = ({ name }: Directive): boolean => name === 'server'
+
 /** Only in `stream` does `proxy_pass` stand directly in a server. */
 const isStreamServer = ({ name, block }: Directive): boolean =>
   name === 'server' && block?.some((inner) => inner.name === 'proxy_pass' && !inner.args[0]?.includes('://')) === true
+
+/** An included file at this level can only load modules or add other services, and so can these blocks. */
+const mainLevel = /^(http|stream|location|include|mail|rtmp\w*|mgmt|google_perftools_profiles)$/
+
+/** The scope of an unknown directive at the main level is every server of the file. */
+function readMain(directives: readonly Directive[], files: Files, draft: Draft): void {
+  const guards = new Set(directives.filter((one) => !mainLevel.test(one.name) && isGuard(one)))
+  const hasServers = directives.some(({ name, block }) => /^(http|stream)$/.test(name) && block?.some(isServer))
+  for (const directive of directives) {
+    const { name, block = [] } = directive
+    if (name === 'http') readHttp([...guards, ...block], files, draft)
+    else if (name === 'stream') readStream([...guards, ...block], draft)
+    else if (name === 'location') reportBlock(directive, draft, needsServer)
+    else if (!guards.has(directive) || !hasServers) report(directive, draft)
+  }
+}
 
 /** @returns what is wrong, if the file cannot be read */
 export function importNginx(text: string, files: Files = noFiles): Draft | Message {
@@ -23,14 +41,7 @@ export function importNginx(text: string, files: Files = noFiles): Draft | Messa
   const directives = withIncludes(read, files, draft)
   if (directives.some(isStreamServer)) readStream(directives, draft)
   else if (directives.some(({ name }) => name === 'server' || name === 'upstream')) readHttp(directives, files, draft)
-  else {
-    for (const directive of directives) {
-      if (directive.name === 'http') readHttp(directive.block ?? [], files, draft)
-      else if (directive.name === 'stream') readStream(directive.block ?? [], draft)
-      else if (directive.name === 'location') reportBlock(directive, draft, needsServer)
-      else report(directive, draft)
-    }
-  }
+  else readMain(directives, files, draft)
   draft.notes.sort((a, b) => (a.file ?? '').localeCompare(b.file ?? '') || a.line - b.line)
   return draft
 }

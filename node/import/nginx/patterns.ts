@@ -1,4 +1,5 @@
 /** PCRE patterns of nginx as patterns of the document, and their intersection with location prefixes. Pure. */
+import { encodeNonAsciiInPattern } from '../../config/values/path.ts'
 import { compilePattern } from '../../config/values/pattern.ts'
 import { Regex } from '../../config/values/regex.ts'
 import { patternFault } from '../draft/draft.ts'
@@ -61,18 +62,19 @@ export function encodedPath(path: string): string {
   return path.replace(/[^!"$&->@-~]/gu, (character) => encodeURIComponent(character.toWellFormed()))
 }
 
-/** The pattern, also for slashes and punctuation that are percent-encoded: nginx decodes them before it matches. */
-export function withEncodedSpellings(pattern: string): string {
-  const anyCase = (hex: string): string => hex.replace(/[a-f]/gi, (c) => `[${c.toLowerCase()}${c.toUpperCase()}]`)
-  return tokensOf(pattern)
-    .map((part, index, all) => {
-      const [, character] = /^(?:\\(?=[^\w])|(?![$()*+]))([/!$&'()*+,:;=@])$/.exec(part) ?? []
-      if (character === undefined) return all[index - 1] === '%' || all[index - 2] === '%' ? anyCase(part) : part
-      const either = `(?:${part}|%${anyCase(character.charCodeAt(0).toString(16))})`
-      if (character !== '/') return either
-      return isQuantifier(all[index + 1]) ? `(?:${either}+)` : `${either}+`
-    })
-    .join('')
+/** Characters that nginx decodes before it matches, and that stay encoded in the canonical path of a route. */
+const stillEncoded = [...'%#? \t\r\n']
+
+/** `portable` for a pattern that nginx applies to the decoded path. */
+export function pathPattern(pattern: string): string {
+  if (pattern.length > 512) return pattern
+  const encoded = tokensOf(portable(pattern)).map((part) => {
+    if (/^\\?[%#]$|^\\\?$/.test(part)) return `(?:${encodeURIComponent(part.at(-1)!)})`
+    if (!/^\\[strn]$|^\[[^^]/.test(part)) return part
+    const escapes = stillEncoded.filter((character) => matches(part, character)).map(encodeURIComponent)
+    return escapes.length === 0 ? part : `(?:${[...escapes, part].join('|')})`
+  })
+  return encodeNonAsciiInPattern(encoded.join(''))
 }
 
 function withoutFlag(pattern: string): string {

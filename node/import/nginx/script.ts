@@ -6,11 +6,11 @@ import { patternFault } from '../draft/draft.ts'
 import { sourceFault, withFilter, withInspection } from './access.ts'
 import { isReplacement, redirectEntries, returnEntries, type Arrival } from './actions.ts'
 import { conditionOf } from './conditions.ts'
-import { expand, notCombinable, reachable, refusesSome, type Context } from './context.ts'
+import { expand, notCombinable, reachable, type Context } from './context.ts'
 import { geoOf } from './countries.ts'
 import { isGuard, reportBlock } from './directives.ts'
 import { passOf, type Directive } from './lines.ts'
-import { matches, portable, wholePath, widened, withEncodedSpellings } from './patterns.ts'
+import { matches, pathPattern, wholePath, widened } from './patterns.ts'
 import { lock, type Scope } from './scope.ts'
 import { inFront, type Branch, type Entry } from '../draft/route-match.ts'
 
@@ -117,19 +117,7 @@ function conditional(
   const pass = passOf(body) ?? state.pass
   const then = next({ ...state, scope: state.scope.inner(body), pass }, stepsOf(body))
   if (condition === true) return then
-  // Inside a location, encoded spellings are refused for the location as a whole.
-  const guardsServer = state.arrival === undefined && then.length === 1 && refusesSome(then)
-  return branch(guardsServer ? condition.map(withEncodedPaths) : condition, then, next(state), step, state)
-}
-
-function withEncodedPath(pattern: string): string {
-  const encoded = withEncodedSpellings(pattern)
-  return patternFault(encoded) === undefined ? encoded : `${pattern}|%2[fF]`
-}
-
-function withEncodedPaths({ match, except }: Branch): Branch {
-  if (match.pathRegex === undefined) return { match, except }
-  return { match: { ...match, pathRegex: withEncodedPath(match.pathRegex) }, except }
+  return branch(condition, then, next(state), step, state)
 }
 
 function matchesAll(pattern: string): boolean {
@@ -140,17 +128,13 @@ function rewrite(step: Directive, state: State, isLast: boolean, next: Finish, f
   const { context, arrival, scope } = state
   const { draft } = context
   const [written = '', text = '', flag = ''] = step.args
-  const regex = portable(written)
+  const regex = pathPattern(written)
   const target = expand(text, context.variables)
   const where = (pattern: string | undefined, then: Entry[]): Entry[] => {
     if (pattern === undefined || matchesAll(pattern)) return then
     return branch([{ match: { pathRegex: pattern }, except: [] }], then, next(state), step, state)
   }
-  const refuse = (pattern: string | undefined, why: Message): Entry[] => {
-    // nginx decodes the path before it rewrites. Inside a location, encoded spellings are refused as a whole.
-    const isForServer = pattern !== undefined && arrival === undefined && !matchesAll(pattern)
-    return where(isForServer ? withEncodedPath(pattern) : pattern, lock(draft, step, why))
-  }
+  const refuse = (pattern: string | undefined, why: Message): Entry[] => where(pattern, lock(draft, step, why))
   const fault = patternFault(regex) ?? patternFault(wholePath(regex))
   if (fault !== undefined) return refuse(widened(regex), fault)
   if (/^https?:\/\//.test(target) || flag === 'redirect' || flag === 'permanent') {

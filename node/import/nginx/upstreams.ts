@@ -11,6 +11,22 @@ import { countOf, timeOf } from './scope.ts'
 const maxWeight = 256
 const notAMember = nginxMessages.badMember()
 
+/** Balancing, health checks and discovery: without them, requests still go only to the listed servers. */
+const harmless = new RegExp(
+  `^(?:${[
+    'resolver(_timeout)?|state|include|fair|consistent_hash|hash_(again|method)|session_sticky|vnswrr|jdomain',
+    'check(_\\w+)?|health_?check\\w*|dynamic_resolve|upsync\\w*|keepalive_\\w+',
+  ].join('|')})$`,
+)
+const harmlessOptions = new Set(['route', 'sid', 'service', 'id'])
+
+interface Upstream {
+  readonly pool: Part
+  readonly directive: Directive
+  /** Lines that are not understood, and may keep requests from a server. */
+  readonly guards: readonly (readonly [line: Directive, name: string])[]
+}
+
 /**
  * Address and port of `host:port`; undefined for a Unix socket and for bad text. Linux connects 0.0.0.0 to loopback.
  */
@@ -27,7 +43,7 @@ function memberOf(place: string, names: Names): Part | undefined {
 
 export class Upstreams {
   readonly #draft: Draft
-  readonly #known = new Map<string, { readonly pool: Part; readonly directive: Directive }>()
+  readonly #known = new Map<string, Upstream>()
   readonly #used = new Set<string>()
   /** Pools made so far by what they are: an upstream with other settings of its users is another pool. */
   readonly #made = new Map<string, string>()
@@ -42,6 +58,7 @@ export class Upstreams {
     const members: Part[] = []
     const pool: Part = { members }
     const names = new Names()
+    const guards: [Directive, string][] = []
     let failures: number | undefined
     let ejectMs: number | undefined
     for (const directive of upstream.block ?? []) {
@@ -63,7 +80,7 @@ export class Upstreams {
             else if (key === 'resolve') continue
             else if (key === 'backup') member['backup'] = true
             else if (key === 'down') member['state'] = 'disabled'
-            else if (key === 'drain') member['state'] = 'drain'
+            else if (key === 'drain') member['state'] ??= 'drain'
             else if (key === 'max_conns') {
               member['maxConnections'] = countOf(value, directive, this.#draft, 0, 1_000_000) ?? 0
             } else if (key === 'max_fails' || key === 'fail_timeout') {
@@ -78,7 +95,12 @@ export class Upstreams {
               else ejectMs = said
             } else if (key === 'slow_start') {
               pool['slowStart'] = duration(timeOf(value, directive, this.#draft, 3600_000, 0) ?? 0, 3600_000, 0)
-            } else this.#draft.note('skipped', directive, nginxMessages.unsupportedServerOption({ option }))
+            } else if (harmlessOptions.has(key!)) {
+              this.#draft.note('skipped', directive, nginxMessages.unsupportedServerOption({ option }))
+            } else {
+              guards.push([directive, key!])
+              member['state'] = 'disabled'
+            }
           }
           members.push(member)
           break
@@ -120,10 +142,15 @@ export class Upstreams {
         case 'keepalive_time':
           this.#draft.note('needless', directive, nginxMessages.stateShared())
           break
+        case 'ntlm':
+          this.#draft.note('needless', directive, nginxMessages.ntlmAutomatic())
+          break
         default:
-          this.#draft.note('skipped', directive, notTranslated(directive.name))
+          if (harmless.test(directive.name)) this.#draft.note('skipped', directive, notTranslated(directive.name))
+          else guards.push([directive, directive.name])
       }
     }
+    if (guards.some(([{ name }]) => name !== 'server')) for (const member of members) member['state'] = 'disabled'
     this.#scaleWeights(members, upstream)
     if (pool['queue'] !== undefined && members.every((member) => !member['maxConnections'])) {
       delete pool['queue']
@@ -139,7 +166,7 @@ export class Upstreams {
         maxEjectionTime: ejection,
         maxEjected: 100,
       }
-    this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream })
+    this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream, guards })
   }
 
   /** Keeps the ratios when a weight is above Haechi's maximum. */
@@ -230,7 +257,10 @@ export class Upstreams {
     const name = this.#draft.fresh('pool', base)
     if (this.#bases.has(place)) this.#draft.note('differs', source, nginxMessages.separatePool({ name }))
     this.#bases.add(place)
-    const upstream = this.#known.get(place)?.directive
+    const { directive: upstream, guards = [] } = this.#known.get(place) ?? {}
+    for (const [line, unknown] of guards) {
+      this.#draft.block(line, importsMessages.ruleBlocked({ why: nginxMessages.membersDisabled({ name: unknown }) }))
+    }
     const lines = (): Directive[] => [upstream ?? source, ...(upstream?.block ?? []), source]
     this.#draft.pools.push(this.#draft.from(lines, { name, healthCheck: { type: 'none' }, ...pool, ...settings }))
     if ((pool['members'] as Part[]).length === 0) this.#empty.add(name)

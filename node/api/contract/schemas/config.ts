@@ -240,6 +240,10 @@ export const ImportView = Type.Object({
     }),
   ),
   problems: List(ProblemSchema),
+  unusable: Type.Optional(
+    Type.String({ description: 'Why the main service does not work until the document is edited.' }),
+  ),
+  unusableCoded: CodedMessage,
   yaml: Type.String({ description: 'The document; empty when there are problems.' }),
 })
 export type ImportView = Shape<typeof ImportView>

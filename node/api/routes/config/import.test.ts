@@ -28,6 +28,15 @@ test('a haproxy.cfg becomes a document, with notes of what does not', async (t) 
   )
 })
 
+test('an unusable main service is named, and the document is still returned', async (t) => {
+  const { api, token } = t.context
+  const text = 'server { location /old { return 301 /new; } location / { proxy_pass http://unix:/run/app.sock; } }'
+  const { body } = await call(api, 'POST', '/config/import', { token: await token('operator'), body: { text } })
+  t.like(body, { problems: [], unusableCoded: { code: 'imports.mainServiceEmpty' } })
+  t.regex((body as { unusable: string }).unusable, /no members/)
+  t.regex((body as { yaml: string }).yaml, /listeners:/)
+})
+
 test('a keepalived.conf alone or beside a proxy’s file; no file of the node is read', async (t) => {
   const { api, token } = t.context
   const options = { token: await token('operator') }

@@ -44,7 +44,7 @@ export function importRoutes(app: FastifyInstance): void {
       )
       if ('fault' in made) return refuse(made.fault)
       if ('cause' in made) return refuse(importsMessages.unreadable({ cause: made.cause }), `/${made.input}`)
-      const { notes } = made
+      const { notes, unusableCoded } = made
       const problems = problemsOf(made)
       const certificates = made.certificates.map(({ keyFile, ...need }) =>
         keyFile === undefined ? need : { ...need, keyFile },
@@ -54,6 +54,7 @@ export function importRoutes(app: FastifyInstance): void {
         notes,
         certificates,
         problems,
+        ...(unusableCoded === undefined ? {} : coded('unusable', unusableCoded)),
         yaml: problems.length > 0 ? '' : blockedComment(notes, format) + made.yaml,
       }
     },

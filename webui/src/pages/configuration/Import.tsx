@@ -85,6 +85,17 @@ function Body({
     ]
     return (
       <Stack gap="sm" data-testid="import-made">
+        {made.unusable !== undefined && (
+          <Alert
+            color="red"
+            variant="light"
+            className="h-alert-bad"
+            title={t('import.unusable')}
+            data-testid="import-unusable"
+          >
+            {localize(made.unusable, made.unusableCoded)}
+          </Alert>
+        )}
         {blocked > 0 && (
           <Alert
             color="red"
@@ -108,7 +119,9 @@ function Body({
             </List>
           </>
         ) : (
-          <Status kind={blocked > 0 ? 'warn' : 'ok'}>{t('import.made', { count: made.notes.length })}</Status>
+          <Status kind={blocked > 0 || made.unusable !== undefined ? 'warn' : 'ok'}>
+            {t('import.made', { count: made.notes.length })}
+          </Status>
         )}
         {made.certificates.length > 0 && (
           <div>

@@ -24,7 +24,7 @@ export const imports: Translation<typeof importsMessages> = {
   valueRefused: '`{{field}}`에 쓸 수 없는 값입니다: {{cause}}',
   headerMayBeMark: '{{name}} 헤더를 똑같이 수정할 수 없으며, 뒤의 규칙이나 멤버가 이 헤더로 요청을 거부할 수 있습니다.',
   mainServiceEmpty: '주 서비스에 멤버가 없습니다({{line}}행). 적용하기 전에 결과에 멤버를 추가하십시오.',
-  mainServiceRefused: '주 서비스를 사용할 수 없습니다. 결과를 수정하기 전에는 어떤 요청도 멤버에 도달하지 않습니다.',
+  mainServiceRefused: '주 서비스를 사용할 수 없습니다. 결과를 수정하기 전에는 요청이 멤버에 도달하지 않습니다.',
   ruleBlocked: '규칙을 변환하지 못해 해당 트래픽을 거부합니다: {{why}}',
   tlsVersions: 'TLS 1.2와 1.3을 사용합니다.',
   duplicateMember: '주소와 포트가 같은 멤버가 이미 있습니다.',
@@ -37,7 +37,6 @@ export const imports: Translation<typeof importsMessages> = {
   forwardedHeadersAdded: 'X-Forwarded-For와 X-Forwarded-Proto는 자동으로 전달합니다.',
   forwardedForReplaced:
     '클라이언트가 보낸 X-Forwarded-For는 교체합니다. 앞단에 직접 운영하는 프록시가 있으면 `forwardedHeaders: append`를 사용하십시오.',
-  replacesCookies: '멤버의 쿠키를 덮어쓰게 됩니다.',
 
   // The request.
   unknownFormat: 'haproxy.cfg, nginx.conf, keepalived.conf 중 어느 것도 아닌 것으로 보입니다.',
@@ -48,7 +47,9 @@ export const imports: Translation<typeof importsMessages> = {
   badEncodingInFile: '{{file}}:{{line}}: 파일이 UTF-8 또는 UTF-16으로 저장되지 않았습니다.',
   // Authentication, WAF, countries, bans, cache and compression.
   userLeftOut:
-    '이 사용자는 로그인할 수 없습니다. 이름이 중복되거나, 비밀번호를 읽을 수 없거나, 지원하지 않는 해시(DES, {SHA})이거나, 사용자가 {{max}}명을 넘습니다',
+    '이 사용자는 로그인할 수 없습니다. 이름이 중복되거나, 비밀번호를 읽을 수 없거나, 지원하지 않는 해시(DES)이거나, 사용자가 {{max}}명을 넘습니다',
+  passwordLooksUnintended:
+    '이 사용자는 로그인할 수 없습니다. 평문 비밀번호가 해시나 치환되지 않은 변수처럼 보입니다. `passwordHash`로 사용자를 추가하십시오',
   noUsableCredentials: '{{path}}에 사용할 수 있는 사용자나 공개 키가 없습니다',
   credentialsCopied: '{{path}}의 사용자를 `authProviders`에 복사합니다. 이후의 파일 변경은 반영되지 않습니다',
   needsFixed: '변수가 없는 {{name}}이(가) 정확히 하나 필요합니다',

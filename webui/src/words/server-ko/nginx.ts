@@ -40,7 +40,6 @@ export const nginx: Translation<typeof nginxMessages> = {
   notCombinable: '이 규칙과 주변 규칙을 라우트로 합칠 수 없습니다.',
   denyWins: '앞에서 허용했더라도 여기서 차단하면 차단됩니다.',
 
-  encodedSlash: '인코딩된 슬래시가 있는 경로는 이 location을 우회할 수 있어 거부합니다.',
   locationsUnreachable: 'location을 보기 전에 server가 모두 응답합니다.',
   locationNeverMatches: '이 location과 일치하는 요청이 없습니다.',
   listenerSetting: '리스너 전체에 적용되는 설정입니다. server에 지정하십시오.',
@@ -87,7 +86,6 @@ export const nginx: Translation<typeof nginxMessages> = {
 
   tooManyHeaders: '라우트 하나에 헤더를 최대 {{limit}}개 설정할 수 있습니다.',
   headerAlwaysSet: '모든 상태의 응답에 이 헤더를 넣습니다.',
-  memberHeaderReplaced: '멤버가 보낸 {{name}} 헤더를 대체합니다. nginx는 둘 다 보냅니다.',
   hostUnchanged: '멤버는 클라이언트가 보낸 Host 헤더를 포트와 함께 그대로 받습니다.',
   forwardedFor: 'X-Forwarded-For에는 클라이언트의 주소가 있습니다.',
   forwardedProto: 'X-Forwarded-Proto로 TLS 접속 여부를 알립니다.',
@@ -123,6 +121,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   badMember: '멤버에는 IP 주소나 DNS 이름과 TCP 또는 UDP 포트가 필요합니다.',
   optionOfFirstServer: '{{option}}은(는) 첫 서버의 값을 풀의 모든 멤버에 사용합니다.',
   unsupportedServerOption: 'server의 {{option}} 옵션에 해당하는 기능이 없습니다.',
+  membersDisabled: '{{name}}은(는) 변환되지 않으며 접근을 제어할 수 있으므로 해당 멤버를 비활성화합니다.',
+  ntlmAutomatic: '이 설정 없이도 NTLM을 사용하는 연결은 해당 클라이언트에 고정됩니다.',
   randomTwo: '둘을 뽑아 더 한가한 멤버로 보냅니다.',
   wholeAddressHashed: '주소의 앞 세 숫자가 아니라 전체를 봅니다.',
   stateShared: '이 설정 없이도 모든 워커와 노드가 상태를 공유합니다.',
