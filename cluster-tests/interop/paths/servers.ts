@@ -1,7 +1,7 @@
 /** nginx, Apache, Tomcat and Express with their default path handling, all serving one directory. */
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import { freePort } from '../../../testing/ports.ts'
 import { startNginx } from '../nginx.ts'
@@ -71,7 +71,7 @@ async function startExpress(t: ExecutionContext, root: string, paths: readonly s
     const app = express().set('env', 'test')
     for (const path of paths) app.get(encodeURI(path).replace(/[:+]/g, '\\\\$&'), (_, response) => response.sendFile(root + path))
     app.use(express.static(root)).listen(Number(port), '127.0.0.1')`
-  const module = createRequire(import.meta.url).resolve('express')
+  const module = fileURLToPath(import.meta.resolve('express'))
   const express = startProgram(t, process.execPath, ['-e', program, module, root, String(port), ...paths])
   await express.until('Express listens', () => accepts(port))
   return port
