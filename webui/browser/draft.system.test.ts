@@ -240,6 +240,22 @@ withBrowser('a change that comes in the same moment is found by the node and nev
   })
 })
 
+withBrowser('a stored revision shows a warning for what a new one is refused for', async (t) => {
+  await opened({}, async ({ page, fixture }) => {
+    const withWildcard = (route, at) => (at === 0 ? { ...route, paths: ['/api/*'] } : route)
+    const listeners = fixture.current.document.listeners.map((one) => ({
+      ...one,
+      routes: one.routes.map(withWildcard),
+    }))
+    fixture.otherApplies((document) => ({ ...document, listeners }), 'from an earlier version')
+    await page.goto('/configuration')
+    t.regex(await page.getByTestId('config-warnings').innerText(), /routes\/0\/paths\/0 paths are prefixes/)
+    await settled(page)
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'configuration-warnings-en-light')
+  })
+})
+
 withBrowser('YAML is edited as text and becomes the draft', async (t) => {
   await opened({}, async ({ page }) => {
     await page.goto('/configuration')

@@ -10,7 +10,14 @@ export function Warnings({ warnings = [] }: { readonly warnings: ConfigView['war
   const { t } = useTranslation()
   if (warnings.length === 0) return null
   return (
-    <Alert color="yellow" variant="light" title={t('revision.warnings')} role="status" data-testid="config-warnings">
+    <Alert
+      color="yellow"
+      variant="light"
+      className="h-alert-warn"
+      title={t('revision.warnings')}
+      role="status"
+      data-testid="config-warnings"
+    >
       <ul className="h-problems">
         {warnings.slice(0, shown).map(({ field, message, messageCoded }) => (
           <li key={field}>
