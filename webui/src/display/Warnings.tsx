@@ -14,6 +14,7 @@ export function Warnings({ warnings = [] }: { readonly warnings: ConfigView['war
       color="yellow"
       variant="light"
       className="h-alert-warn"
+      mb="sm"
       title={t('revision.warnings')}
       role="status"
       data-testid="config-warnings"
