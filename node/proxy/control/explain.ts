@@ -100,8 +100,8 @@ export function explainRoute(
   const rewrites = rewrite !== undefined && (rewrite.prefix !== undefined || rewrite.regex !== '')
   let target = question.target
   if (rewrites) {
-    const changed = new Rewriting(rewrite).target(head, buffer, matcher)
-    if (changed === null) return { ...common, action: 'none', status: 414 }
+    const changed = new Rewriting(rewrite, normalizePath).target(head, buffer, matcher)
+    if (typeof changed === 'string') return { ...common, action: 'none', status: changed === 'bad-request' ? 400 : 414 }
     target = changed?.toString('latin1') ?? target
   } else if (normalizePath === 'forward' && matcher.pathChanged)
     target = normalTarget(head, buffer, matcher).toString('latin1')

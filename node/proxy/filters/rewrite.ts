@@ -2,6 +2,7 @@
 import { regexOf, type Regex } from '../../config/values/regex.ts'
 import { Verdict, type FilterFactory } from '../http/filter.ts'
 import type { Matcher } from '../route/matcher.ts'
+import { isNormal, normalize, type PathMode } from '../route/path.ts'
 import type { RewritePlan } from '../route/plan.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
@@ -15,7 +16,9 @@ export const rewrite: FilterFactory = ({ listener, route }) => {
   const { matcher } = listener
   const plan = route?.rewrite
   const rewriting =
-    plan !== undefined && (plan.prefix !== undefined || plan.regex !== '') ? new Rewriting(plan) : undefined
+    plan !== undefined && (plan.prefix !== undefined || plan.regex !== '')
+      ? new Rewriting(plan, listener.plan.normalizePath)
+      : undefined
   const normalizes = listener.plan.normalizePath === 'forward'
   const host = ascii(plan?.host ?? '')
   if (rewriting === undefined && !normalizes && host.length === 0) return undefined
@@ -23,8 +26,8 @@ export const rewrite: FilterFactory = ({ listener, route }) => {
     onRequestHead(exchange, head) {
       if (rewriting !== undefined) {
         const target = rewriting.target(head, head.buffer, matcher)
-        if (target === null) {
-          exchange.fail('target-too-long')
+        if (typeof target === 'string') {
+          exchange.fail(target)
           return Verdict.replied
         }
         head.target = target
@@ -41,9 +44,11 @@ export class Rewriting {
   readonly #regex: Regex | undefined
   readonly #pieces: readonly Piece[]
   readonly #groups: Int32Array
+  readonly #refusesDotSegments: boolean
   #out: Buffer = Buffer.alloc(0)
 
-  constructor(plan: RewritePlan) {
+  constructor(plan: RewritePlan, mode: PathMode) {
+    this.#refusesDotSegments = plan.regex !== '' && mode !== 'off' && !/\/\.\.?\//.test(plan.replacement)
     this.#prefix = plan.prefix === undefined ? undefined : ascii(plan.prefix)
     this.#regex = plan.regex === '' ? undefined : regexOf(plan.regex)
     this.#pieces = piecesOf(plan.replacement)
@@ -52,9 +57,9 @@ export class Rewriting {
 
   /**
    * The new target of a request that `matcher` has just matched.
-   * @returns undefined: it stays as it came; null: it would be longer than a target may be
+   * @returns undefined: it stays as it came; a text: the error for the request
    */
-  target(head: Head, buffer: Buffer, matcher: Matcher): Buffer | undefined | null {
+  target(head: Head, buffer: Buffer, matcher: Matcher): Buffer | undefined | 'target-too-long' | 'bad-request' {
     const { path, pathStart, pathEnd, queryStart } = matcher
     // `OPTIONS *` is about the server: it has no path.
     if (path[pathStart] !== slash) return undefined
@@ -88,8 +93,17 @@ export class Rewriting {
       out[0] = slash
       at++
     }
+    const length = at
     put(buffer, queryStart, head.targetEnd)
-    return at > maxTargetBytes ? null : out.subarray(0, at)
+    if (at > maxTargetBytes) return 'target-too-long'
+    // `^/files(.*)` to `/public/$1` would turn `/files../secret` into a path outside `/public`.
+    if (
+      this.#refusesDotSegments &&
+      !isNormal(out, 0, length) &&
+      normalize(out, 0, length, out.subarray(maxTargetBytes), false) < 0
+    )
+      return 'bad-request'
+    return out.subarray(0, at)
   }
 }
 

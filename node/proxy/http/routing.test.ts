@@ -76,6 +76,13 @@ test('what a regular expression finds is replaced, with its groups', (t) => {
   t.is(pass(bare, request('/a/b')).line, 'GET /a/b HTTP/1.1')
 })
 
+test('a rewrite that would create a dot segment gets 400', (t) => {
+  const proxy = proxyWith([{ pool: 'web', rewrite: { regex: '^/files(.*)', replacement: '/public/$1' } }])
+  for (const path of ['/files../secret', '/files%2e%2e/secret', '/files..;a/secret', '/files..%2Fsecret', '/files..'])
+    t.regex(own(proxy, request(path)), /^HTTP\/1\.1 400 /, path)
+  t.is(pass(proxy, request('/files..a/.b?c=/../')).line, 'GET /public/..a/.b?c=/../ HTTP/1.1')
+})
+
 test('a target that would become too long is refused, and nothing stays counted', async (t) => {
   const proxy = proxyWith([{ pool: 'web', rewrite: { regex: '^/(.*)$', replacement: '/$1$1$1' } }])
   t.regex(own(proxy, request(`/${'a'.repeat(8000)}`)), /^HTTP\/1\.1 414 /)
