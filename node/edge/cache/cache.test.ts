@@ -1,11 +1,12 @@
 /** The cache filter with its service, on fake connections. An Age field makes a response stale, so no test waits for that. */
+import { mock } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
 import { ServiceChannels } from '../../proxy/control/channels.ts'
 import { cache as cacheFilter } from '../../proxy/filters/cache/cache.ts'
 import type { CacheChannel } from '../../proxy/filters/cache/channel.ts'
-import { Blocks } from '../../proxy/filters/cache/store/blocks.ts'
+import { Blocks, Control } from '../../proxy/filters/cache/store/blocks.ts'
 import { Verdict, type FilterContext, type FilterFactory } from '../../proxy/http/filter.ts'
 import { FakeProxy, type FakeConnection } from '../../proxy/testing/fake-transport.ts'
 import { until } from '../../proxy/testing/proxy.ts'
@@ -17,6 +18,7 @@ import { CacheService } from './service.ts'
 const fresh = 'Cache-Control: max-age=600'
 const expired = ['Cache-Control: max-age=10', 'Age: 20', 'ETag: "v1"']
 const mebibyte = 1024 * 1024
+const video = '0123456789'.repeat(10_000)
 
 function documentOf(listener: object, more: object = {}): object {
   const members = [{ name: 'a', address: '192.0.2.10', port: 80 }]
@@ -94,6 +96,22 @@ class Site {
     const isHit = fieldOf(client, 'cache-status')?.includes('; hit') === true
     client.breaks('ECONNRESET')
     return isHit
+  }
+
+  /** A request whose client takes nothing until `drains`. The member responds if it is asked. */
+  download(target: string, respond: () => unknown = () => this.respond([fresh], video)): FakeConnection {
+    const { forwarded } = this
+    const client = this.proxy.client()
+    client.stuck = true
+    client.receives(`GET ${target} HTTP/1.1\r\nHost: shop.test\r\n\r\n`)
+    if (this.forwarded > forwarded) respond()
+    return client
+  }
+
+  /** The memory that transfers hold. */
+  get pinnedBytes(): number {
+    const blocks = new Blocks(this.proxy.runtime.channels.get<CacheChannel>('cache').state!.memory, 1)
+    return blocks.words[Control.pinned]! * blocks.blockBytes
   }
 
   purge(purge: Partial<Purge>): Promise<void> {
@@ -468,6 +486,129 @@ test('ten times as much content stays within the limit, and keeps the hot object
   const { usedBytes, evictions } = site.service.status()
   t.true(usedBytes <= mebibyte && usedBytes > mebibyte / 2 && evictions > 100)
   for (let i = 0; i < 5; i++) t.true(bodyOf(site.send(`/${i}`)) === contentOf(i))
+})
+
+/** Sends `video` in several reads, so that a slow client falls behind. */
+function streamVideo(site: Site, chunked: boolean, fields: readonly string[] = [fresh]): void {
+  const member = site.member()
+  member.receives(headOf([...fields, chunked ? 'Transfer-Encoding: chunked' : `Content-Length: ${video.length}`]))
+  const half = video.slice(video.length / 2)
+  for (let i = 0; i < 2; i++) member.receives(chunked ? `${half.length.toString(16)}\r\n${half}\r\n` : half)
+  if (chunked) member.receives('0\r\n\r\n')
+}
+
+const slowDownloads: Record<string, (site: Site, i: number) => FakeConnection> = {
+  'that are being stored': (site, i) => site.download(`/video/${i}`, () => streamVideo(site, false)),
+  'of unknown length': (site, i) => site.download(`/video/${i}`, () => streamVideo(site, true)),
+  'of stored entries': (site, i) => {
+    site.fill(`/video/${i}`, [fresh], video)
+    return site.download(`/video/${i}`)
+  },
+  'of an entry that is revalidated for each': (site, i) => {
+    if (i === 0) site.fill('/video', expired, video)
+    return site.download('/video', () => {
+      if (site.member().sent.includes('If-None-Match')) site.proxy.last.receives(headOf(expired, 304))
+      else site.proxy.last.receives(headOf([...expired, `Content-Length: ${video.length}`]) + video)
+    })
+  },
+}
+for (const [kind, download] of Object.entries(slowDownloads))
+  test(`slow downloads ${kind} leave hot pages in the cache, and arrive whole`, (t) => {
+    const site = new Site()
+    const pages = ['/0', '/1', '/2', '/3']
+    for (const page of pages) site.fill(page, [fresh], 'p'.repeat(20_000))
+    const clients: FakeConnection[] = []
+    for (let i = 0; i < 25; i++) {
+      if (!pages.every((page) => site.hits(page))) return t.fail(`a page was evicted by download ${i}`)
+      clients.push(download(site, i))
+    }
+    t.true(site.pinnedBytes > mebibyte / 4 && site.pinnedBytes <= 0.625 * mebibyte, `${site.pinnedBytes}`)
+    for (const client of clients) client.drains()
+    t.true(clients.every((client) => bodyOf(client).replaceAll(/(^|\r\n)[\da-f]+\r\n(\r\n$)?/g, '') === video))
+    t.is(site.pinnedBytes, 0)
+    site.fill('/later', [fresh], video)
+    t.true(site.hits('/later'))
+  })
+
+test('slow readers hold at most half of the cache; further ones go to the member, and pages are still stored', (t) => {
+  const site = new Site()
+  const targets = Array.from({ length: 9 }, (_, i) => `/video/${i}`)
+  for (const target of targets) site.fill(target, [fresh], video)
+  const clients = targets.map((target) => site.download(target))
+  t.deepEqual(
+    clients.map((client) => fieldOf(client, 'cache-status')!.replace(/; ttl.*/, '')),
+    targets.map((_, i) => (i < 5 ? 'Haechi; hit' : 'Haechi; fwd=bypass; detail=busy')),
+  )
+  t.like(site.service.status(), { hits: 5, bypasses: 4 })
+  t.deepEqual([site.hits('/video/0'), site.hits('HEAD /video/8')], [true, true])
+  t.is(fieldOf(site.fill('/video/new', [fresh], video), 'cache-status'), 'Haechi; fwd=miss')
+  site.fill('/page', [fresh], 'p'.repeat(50_000))
+  t.true(site.hits('/page'))
+  clients[0]!.breaks('ECONNRESET')
+  t.true(site.hits('/video/8'))
+})
+
+test('a download holds neither the entry that it replaces nor the part of a body that has outgrown the limit', (t) => {
+  const site = new Site()
+  site.fill('/a', expired, video)
+  const client = site.send('/a')
+  const member = site.member()
+  member.receives(headOf([fresh, 'Transfer-Encoding: chunked']))
+  t.true(site.pinnedBytes < video.length)
+  for (let i = 0; i < 3; i++) member.receives(`${video.length.toString(16)}\r\n${video}\r\n`)
+  t.is(fieldOf(client, 'cache-status'), 'Haechi; fwd=stale; stored')
+  t.is(site.pinnedBytes, 0)
+})
+
+test('a body of the largest size is stored, revalidated and replaced', (t) => {
+  const site = new Site()
+  const [first, second] = ['a', 'b'].map((letter) => letter.repeat(mebibyte / 4))
+  site.fill('/a', expired, first)
+  site.send('/a')
+  site.respond([...expired, 'X-Renewed: 1'], '', 304)
+  const failed = site.send('/a')
+  site.respond([], 'error', 503)
+  t.deepEqual([bodyOf(failed) === first, fieldOf(failed, 'x-renewed')], [true, '1'])
+  site.fill('/a', [fresh], second)
+  t.true(bodyOf(site.send('/a')) === second)
+})
+
+test('a step of the wall clock keeps no entry fresh, in either direction', (t) => {
+  const clock = { wallMs: Date.now(), monotonicMs: performance.now() }
+  const pass = (seconds: number, stepSeconds = 0): void => {
+    clock.monotonicMs += 1000 * seconds
+    clock.wallMs += 1000 * (seconds + stepSeconds)
+  }
+  mock.method(Date, 'now', () => clock.wallMs)
+  mock.method(performance, 'now', () => clock.monotonicMs)
+  try {
+    const site = new Site()
+    const fill = (target: string): unknown =>
+      site.fill(target, [fresh, `Date: ${new Date(clock.wallMs).toUTCString()}`])
+    fill('/back')
+    pass(100.5, -3600)
+    t.is(fieldOf(site.send('/back'), 'age'), '100')
+    pass(501)
+    t.false(site.hits('/back'))
+
+    // As after a suspension, during which the monotonic clock stands still.
+    fill('/forward')
+    pass(0, 300.5)
+    t.is(fieldOf(site.send('/forward'), 'age'), '300')
+    pass(0, 301)
+    t.false(site.hits('/forward'))
+
+    // An entry from the time when the clock was ahead.
+    fill('/ahead')
+    pass(599, -601)
+    t.deepEqual([site.hits('/ahead'), site.hits('/forward')], [true, false])
+    pass(62)
+    const client = site.send('/ahead')
+    site.respond([], 'error', 503)
+    t.is(statusOf(client), 503, 'stale-if-error has ended too')
+  } finally {
+    mock.restoreAll()
+  }
 })
 
 test('purges by URL, prefix and tag remove only what they name', async (t) => {

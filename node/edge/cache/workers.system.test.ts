@@ -86,7 +86,10 @@ test('a worker that is terminated at any point leaves the store whole, or its lo
     for (const index of [0, 1]) void new Store(memory, index)
     const scan = new PurgeScan(new Entries(memory, 2), { all: true, urls: new Set(), prefixes: [], tags: new Set() })
     while (!scan.isDone) scan.step()
-    t.deepEqual([blocks.words[Control.used], blocks.words[Control.entries]], [0, 0])
+    t.deepEqual(
+      [Control.used, Control.entries, Control.pinned].map((word) => blocks.words[word]),
+      [0, 0, 0],
+    )
     round++
   }
 })

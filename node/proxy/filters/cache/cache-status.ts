@@ -9,6 +9,7 @@ const withTtl = (parameters: string): Buffer => ascii(`Cache-Status: Haechi; ${p
 export const forwardedStatus = {
   method: line('fwd=method'),
   bypass: line('fwd=bypass'),
+  busy: line('fwd=bypass; detail=busy'),
   miss: line('fwd=miss'),
   missStored: line('fwd=miss; stored'),
   stale: line('fwd=stale'),

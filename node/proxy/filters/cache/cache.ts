@@ -20,6 +20,7 @@ import { holderOf, type WorkerCache } from './worker-cache.ts'
 
 const slot = new ExchangeSlot<Participation>()
 const bypassed: Participation = { onResponseHead: (head) => head.addLines(forwardedStatus.bypass) }
+const busy: Participation = { onResponseHead: (head) => head.addLines(forwardedStatus.busy) }
 const otherMethod: Participation = { onResponseHead: (head) => head.addLines(forwardedStatus.method) }
 
 const authorization = ascii('authorization')
@@ -82,13 +83,10 @@ function mayUseCache(exchange: Exchange, head: Head, rules: CacheRules): boolean
 /** @param waitingSinceMs of `performance.now()`; 0: the request has not waited. @returns one of `Verdict` */
 function lookUp(exchange: Exchange, head: Head, cache: WorkerCache, rules: CacheRules, waitingSinceMs: number): number {
   const { store, key } = cache
-  if (!key.build(head, exchange.client, rules)) {
-    slot.set(exchange, bypassed)
-    store.blocks.count(Counter.bypasses)
-    return Verdict.continue
-  }
-  const nowMs = Date.now()
-  if (!store.lookup(key, nowMs, head.method === Method.get)) return onMiss(exchange, head, cache, rules, waitingSinceMs)
+  if (!key.build(head, exchange.client, rules)) return bypass(exchange, cache, bypassed)
+  const nowMs = store.nowMs()
+  if (!store.lookup(key, nowMs, head.method === Method.get))
+    return store.isBusy ? bypass(exchange, cache, busy) : onMiss(exchange, head, cache, rules, waitingSinceMs)
   store.blocks.count(Counter.hits)
   if (waitingSinceMs > 0) store.blocks.count(Counter.collapsed)
   const { compressor } = rules
@@ -100,11 +98,17 @@ function lookUp(exchange: Exchange, head: Head, cache: WorkerCache, rules: Cache
   return Verdict.replied
 }
 
+function bypass(exchange: Exchange, { store }: WorkerCache, participation: Participation): number {
+  slot.set(exchange, participation)
+  store.blocks.count(Counter.bypasses)
+  return Verdict.continue
+}
+
 /** Goes on from the results of `Store.lookup`. */
 function onMiss(exchange: Exchange, head: Head, cache: WorkerCache, rules: CacheRules, waitingSinceMs: number): number {
   const { store } = cache
   const { stored, pending, passes, entries } = store
-  const nowMs = Date.now()
+  const nowMs = store.nowMs()
   rules.query?.removeUnlisted(head)
   let { claim } = store
   if (claim !== 0 && forbidsStoring(head)) {

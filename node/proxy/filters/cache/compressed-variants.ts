@@ -80,9 +80,9 @@ function encode(cache: WorkerCache, compressor: Compressor, encoding: Encoding, 
     },
   }
   compressor.compress(encoding, part(entries.bodyOffset(source), Field.bodyBytes), (body) => {
-    if (body === undefined) return store.markPass(claim, Date.now() + retryMs)
+    if (body === undefined) return store.markPass(claim, store.nowMs() + retryMs)
     const entry = store.begin(claim, metadata, cursor)
-    if (entry !== 0 && store.append(entry, cursor, body, 0, body.length)) {
+    if (entry !== 0 && store.reserve(entry, body.length, false) && store.append(entry, cursor, body, 0, body.length)) {
       store.commit(entry)
       store.release(entry)
     } else store.discard(entry)

@@ -9,8 +9,8 @@ import { lifetimeOf } from './policy/freshness.ts'
 import type { CacheRules } from './rules.ts'
 import { Cursor } from './store/blocks.ts'
 import { Field } from './store/entries.ts'
+import { pieceBytes } from './store/pin-limits.ts'
 import { maxNamesBytes, type Lifetime, type Store } from './store/store.ts'
-import { pieceBytes } from './stored-response.ts'
 import type { WorkerCache } from './worker-cache.ts'
 
 /** How long requests for a URL do not wait for each other after a response that was not stored, and after an error. */
@@ -42,13 +42,14 @@ export class Fill {
   /** The request carries the validators of `stale`. */
   revalidates = false
   readonly #store: Store
-  readonly #requestMs = Date.now()
+  readonly #requestMs: number
   readonly #cursor = new Cursor()
   #expectedBytes = -1
 
   constructor(origin: Origin, request: Head, stale: number, claim: number) {
     this.origin = origin
     this.#store = origin.cache.store
+    this.#requestMs = this.#store.nowMs()
     this.request = request.retain()
     this.stale = stale
     this.claim = claim
@@ -87,7 +88,8 @@ export class Fill {
 
   lifetimeOf(status: number, fields: readonly FieldLine[]): Lifetime | undefined {
     const { authenticated, rules } = this.origin
-    return lifetimeOf({ status, fields, authenticated, requestMs: this.#requestMs, responseMs: Date.now() }, rules)
+    const times = { requestMs: this.#requestMs, responseMs: this.#store.nowMs(), wallMs: Date.now() }
+    return lifetimeOf({ status, fields, authenticated, ...times }, rules)
   }
 
   /** Takes the head of the member's response. Afterwards, `isStoring` says whether the body is wanted. */
@@ -100,10 +102,18 @@ export class Fill {
     const fits = isDelimited && contentLength <= this.origin.cache.maxObjectBytes
     const lifetime = fits ? this.lifetimeOf(status, fields) : undefined
     this.#expectedBytes = status === 204 ? 0 : contentLength
-    if (lifetime !== undefined && this.#open(statusLineOf(head), fields, lifetime)) return
+    if (lifetime !== undefined && this.#open(statusLineOf(head), fields, lifetime)) return this.#reserveBody()
     const isError = status >= 500 || status === 429 || status === 408
     if (this.stale !== 0 && !isError && status !== 304) this.#store.remove(this.stale)
     this.pass(isError)
+  }
+
+  /** A body of known length gets all its room or none, so that concurrent fills do not each fail halfway. */
+  #reserveBody(): void {
+    this.releaseStale()
+    if (this.#expectedBytes <= 0 || this.#store.reserve(this.entry, this.#expectedBytes, true)) return
+    this.pass(true)
+    this.releaseEntry()
   }
 
   /**
@@ -131,12 +141,15 @@ export class Fill {
     const { entries, blocks } = this.#store
     const { bodyBuffer } = this.origin.cache.responses
     const cursor = entries.seek(new Cursor(), this.stale, entries.bodyOffset(this.stale))
-    for (let rest = entries.get(this.stale, Field.bodyBytes); rest > 0 && this.isStoring; rest -= pieceBytes) {
+    const bodyBytes = entries.get(this.stale, Field.bodyBytes)
+    if (!this.#store.reserve(this.entry, bodyBytes, false)) this.pass(true)
+    for (let rest = bodyBytes; rest > 0 && this.isStoring; rest -= pieceBytes) {
       const length = Math.min(rest, pieceBytes)
       blocks.read(cursor, bodyBuffer, 0, length)
       this.append(bodyBuffer, 0, length)
     }
     this.commit()
+    this.releaseEntry()
   }
 
   /** @returns false: the response cannot be stored */
@@ -194,7 +207,7 @@ export class Fill {
   pass(briefly: boolean): void {
     if (this.claim === 0) return
     if (this.entry !== 0) this.#store.remove(this.entry)
-    this.#store.markPass(this.claim, Date.now() + (briefly ? errorPassMs : passMs))
+    this.#store.markPass(this.claim, this.#store.nowMs() + (briefly ? errorPassMs : passMs))
     this.claim = 0
   }
 
@@ -203,13 +216,24 @@ export class Fill {
     this.claim = 0
   }
 
+  /** Once storing has ended, and the client needs nothing more from the new entry. */
+  releaseEntry(): void {
+    this.#store.release(this.entry)
+    this.entry = 0
+  }
+
+  /** Once the expired entry can no longer be served for this request. */
+  releaseStale(): void {
+    this.#store.release(this.stale)
+    this.stale = 0
+  }
+
   /** Exactly once. If nothing was stored, one of the waiting requests takes over. */
   close(): void {
     if (this.isStoring) this.#store.remove(this.entry)
     if (this.claim !== 0) this.#dropClaim()
-    this.#store.release(this.entry)
-    this.#store.release(this.stale)
-    this.entry = this.stale = 0
+    this.releaseEntry()
+    this.releaseStale()
     this.request.release()
   }
 }

@@ -43,7 +43,7 @@ export class Miss implements Participation {
     if (head.status !== 304 || !fill.revalidates) return undefined
     const { head: packed, lifetime } = fill.renew(head)
     const response = this.#openStale(Counter.revalidated, servedStatus.revalidated)
-    const nowMs = Date.now()
+    const nowMs = fill.origin.cache.store.nowMs()
     response.head = packed
     response.ageSeconds = Math.max(0, Math.floor((nowMs - (lifetime?.born ?? nowMs)) / 1000))
     response.ttlSeconds = Math.floor(((lifetime?.freshUntil ?? nowMs) - nowMs) / 1000)
@@ -57,9 +57,10 @@ export class Miss implements Participation {
 
   #staleOnError(): ServedResponse | undefined {
     const { stale, origin } = this.#fill
-    const { entries } = origin.cache.store
+    const { store } = origin.cache
+    const { entries } = store
     // An entry that was purged meanwhile is not served.
-    if (stale === 0 || entries.state(stale) !== State.ready || Date.now() >= entries.time(stale, Time.errorUntil))
+    if (stale === 0 || entries.state(stale) !== State.ready || store.nowMs() >= entries.time(stale, Time.errorUntil))
       return undefined
     this.#fill.pass(true)
     return this.#openStale(Counter.stale, servedStatus.onError)
@@ -67,7 +68,8 @@ export class Miss implements Participation {
 
   #openStale(result: number, cacheStatus: Buffer): StoredResponse {
     const fill = this.#fill
-    const response = fill.origin.cache.responses.open(fill.stale, fill.request, cacheStatus, Date.now())
+    const { responses, store } = fill.origin.cache
+    const response = responses.open(fill.stale, fill.request, cacheStatus, store.nowMs())
     fill.stale = 0
     this.#result = result
     return response
@@ -75,9 +77,11 @@ export class Miss implements Participation {
 
   onResponseHead(head: Head): void {
     const fill = this.#fill
+    const wasStored = fill.stale !== 0
     if (head.status === 206 && fill.claim !== 0) this.#fetchWhole(head)
     else fill.begin(head)
-    if (fill.stale === 0) head.addLines(fill.isStoring ? forwardedStatus.missStored : forwardedStatus.miss)
+    fill.releaseStale()
+    if (!wasStored) head.addLines(fill.isStoring ? forwardedStatus.missStored : forwardedStatus.miss)
     else head.addLines(fill.isStoring ? forwardedStatus.staleStored : forwardedStatus.stale)
   }
 

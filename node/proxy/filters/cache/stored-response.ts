@@ -6,9 +6,9 @@ import type { BodyPiece, ServedResponse } from '../../http/serving.ts'
 import { ByteRange, isNotModified } from './policy/conditions.ts'
 import { Cursor } from './store/blocks.ts'
 import { Field, Time } from './store/entries.ts'
+import { pieceBytes } from './store/pin-limits.ts'
 import type { Store } from './store/store.ts'
 
-export const pieceBytes = 64 * 1024
 const maxSpares = 256
 /** A packed head: 64 KiB of text and its index. */
 const maxHeadBytes = 72 * 1024

@@ -7,7 +7,7 @@ import type { BodyFilter } from '../../http/filter.ts'
 import type { BodyStream } from '../../http/stream.ts'
 import type { Fill } from './fill.ts'
 import { Cursor } from './store/blocks.ts'
-import { pieceBytes } from './stored-response.ts'
+import { pieceBytes } from './store/pin-limits.ts'
 
 export class StoringStage implements BodyFilter {
   readonly keepsLength = true
@@ -40,6 +40,7 @@ export class StoringStage implements BodyFilter {
     else if (last) fill.commit()
     if (!this.#isBlocked) {
       if (isStored) fill.origin.cache.store.blocks.skip(this.#cursor, end - start)
+      else fill.releaseEntry()
       this.#isBlocked = !this.#next.data(bytes, start, end, last)
       return !this.#isBlocked
     }
@@ -65,6 +66,7 @@ export class StoringStage implements BodyFilter {
       let length = Math.min(this.#behindBytes, pieceBytes)
       store.blocks.read(this.#cursor, bodyBuffer, 0, length)
       this.#behindBytes -= length
+      if (this.#behindBytes === 0 && !this.#fill.isStoring) this.#fill.releaseEntry()
       if (length === 0 && this.#overflow.length > 0) length = (bytes = this.#overflow.shift()!).length
       const last = this.#hasEnded && this.#behindBytes === 0 && this.#overflow.length === 0
       if (last) this.#hasEnded = false

@@ -21,9 +21,11 @@ export interface Received {
   readonly status: number
   readonly fields: readonly FieldLine[]
   readonly authenticated: boolean
-  /** Milliseconds since the epoch. */
+  /** Milliseconds of `Store.nowMs`. */
   readonly requestMs: number
   readonly responseMs: number
+  /** The wall clock at `responseMs`, only for comparisons with the dates in the response. */
+  readonly wallMs: number
 }
 
 /** RFC 9110 §15.1. */
@@ -45,7 +47,7 @@ export function lifetimeOf(response: Received, rules: FreshnessRules): Lifetime 
   const directives = targeted ?? parseCacheControl(valueOf(fields, 'cache-control') ?? '')
   if (!mayStore(response, directives)) return undefined
 
-  const dateMs = dateOf(fields, 'date') || responseMs
+  const dateMs = dateOf(fields, 'date') || response.wallMs
   const expires = targeted === undefined && valueOf(fields, 'expires') !== undefined
   const explicitMs =
     deltaMs(directives.get('s-maxage') ?? directives.get('max-age')) ??
@@ -81,9 +83,9 @@ function mayStore({ status, fields, authenticated }: Received, directives: Direc
 }
 
 /** §4.2.3. Date is rounded down to a second, so the first second of the apparent age does not count. */
-function initialAgeMs({ fields, requestMs, responseMs }: Received, dateMs: number): number {
+function initialAgeMs({ fields, requestMs, responseMs, wallMs }: Received, dateMs: number): number {
   const ageMs = deltaMs(valueOf(fields, 'age')?.split(',')[0]!.trim()) ?? 0
-  return Math.max(0, responseMs - dateMs - 1000, ageMs + responseMs - requestMs)
+  return Math.max(0, wallMs - dateMs - 1000, ageMs + responseMs - requestMs)
 }
 
 /** NaN: missing or invalid. */

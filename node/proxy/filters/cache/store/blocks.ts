@@ -14,7 +14,12 @@ export const Control = {
   oldest: 6,
   hand: 7,
   serial: 8,
+  /** The blocks of all entries that have a pin. */
+  pinned: 9,
 } as const
+
+/** Doubles at the start of the memory, after the words of `Control`. See clock.ts. */
+export const ClockField = { wallOffsetMs: 6, skippedMs: 7 } as const
 
 /** Counted per worker. */
 export const counterNames = ['hits', 'stale', 'revalidated', 'misses', 'bypasses', 'collapsed', 'evictions'] as const
@@ -127,6 +132,10 @@ export class Blocks {
   /** The index in `words` at which a block begins. */
   wordOf(block: number): number {
     return this.#firstWord + block * this.#blockWords
+  }
+
+  get totalBlocks(): number {
+    return this.#count
   }
 
   get freeBlocks(): number {

@@ -13,7 +13,7 @@ import { Blocks, Control, Counter, type Cursor, type CacheMemory } from './block
  */
 export const State = { removed: 0, fetching: 1, writing: 2, ready: 3, pass: 4 } as const
 
-/** The first doubles of the header, in milliseconds since the epoch. `born`: when the age of the response was 0. */
+/** The first doubles of the header, in milliseconds of `cacheNowMs`. `born`: when the age of the response was 0. */
 export const Time = { born: 0, freshUntil: 1, revalidateUntil: 2, errorUntil: 3 } as const
 
 /** The words of the header. Each worker's own share of `pins` follows them. */
@@ -68,8 +68,8 @@ export class Entries {
     return this.blocks.doubles[this.blocks.wordOf(entry) / 2 + which]!
   }
 
-  setTime(entry: number, which: number, epochMs: number): void {
-    this.blocks.doubles[this.blocks.wordOf(entry) / 2 + which] = epochMs
+  setTime(entry: number, which: number, atMs: number): void {
+    this.blocks.doubles[this.blocks.wordOf(entry) / 2 + which] = atMs
   }
 
   /** Needs no lock for a pinned entry. */
@@ -103,11 +103,16 @@ export class Entries {
     return buckets[urlHash & (buckets.length - 1)]!
   }
 
+  /** The size of an entry with so many bytes after its header. */
+  blocksFor(bytes: number): number {
+    return Math.ceil((this.headerBytes + bytes) / this.blocks.blockBytes)
+  }
+
   /** A linked and pinned entry with room for so many bytes after its header. @returns 0: there is no room */
   create(urlHash: number, state: number, bytes: number): number {
     const { blocks } = this
     const words = this.#words
-    if (!this.#makeRoom(Math.ceil((this.headerBytes + bytes) / this.blocks.blockBytes))) return 0
+    if (!this.#makeRoom(this.blocksFor(bytes))) return 0
     const entry = blocks.take(0)
     words.fill(0, blocks.wordOf(entry), blocks.wordOf(entry) + this.headerBytes / 4)
     this.set(entry, Field.urlHash, urlHash)
@@ -129,13 +134,14 @@ export class Entries {
 
   /** Extends a pinned entry to so many bytes after its header. @returns false: there is no room */
   grow(entry: number, bytes: number): boolean {
-    const missing = Math.ceil((this.headerBytes + bytes) / this.blocks.blockBytes) - this.get(entry, Field.blocks)
+    const missing = this.blocksFor(bytes) - this.get(entry, Field.blocks)
     if (missing <= 0) return true
     if (!this.#makeRoom(missing)) return false
     let last = this.get(entry, Field.lastBlock)
     for (let i = 0; i < missing; i++) last = this.blocks.take(last)
     this.set(entry, Field.lastBlock, last)
     this.set(entry, Field.blocks, this.get(entry, Field.blocks) + missing)
+    this.#words[Control.pinned]! += missing
     return true
   }
 
@@ -147,15 +153,16 @@ export class Entries {
   /** The blocks of a pinned entry are not reused, even if it is removed. */
   pin(entry: number): void {
     const at = this.blocks.wordOf(entry)
-    this.#words[at + Field.pins]!++
+    if (this.#words[at + Field.pins]!++ === 0) this.#words[Control.pinned]! += this.#words[at + Field.blocks]!
     this.#words[at + sharesAt + this.#thread]!++
   }
 
   unpin(entry: number, count = 1): void {
     const at = this.blocks.wordOf(entry)
     this.#words[at + sharesAt + this.#thread]! -= count
-    if ((this.#words[at + Field.pins]! -= count) === 0 && this.#words[at + Field.state] === State.removed)
-      this.#free(entry)
+    if ((this.#words[at + Field.pins]! -= count) !== 0) return
+    this.#words[Control.pinned]! -= this.#words[at + Field.blocks]!
+    if (this.#words[at + Field.state] === State.removed) this.#free(entry)
   }
 
   /** Lookups no longer find the entry. It stays in the list by age while it is pinned, where `releaseThread` finds it. */

@@ -1,7 +1,9 @@
 /** A worker's operations on the cache. Each takes the lock once. Hashes only choose a bucket: keys are compared in full. */
 import { KeyHash } from '../../../shared/rate-table.ts'
 import { Control, Cursor, type Blocks, type CacheMemory } from './blocks.ts'
+import { cacheNowMs } from './clock.ts'
 import { Entries, Field, State, Time } from './entries.ts'
+import { mayGrow, mayServe } from './pin-limits.ts'
 
 /** Responses and markers of one URL, over all listeners, routes, keys and variants. It bounds the length of a hash chain. */
 export const maxVariants = 64
@@ -18,7 +20,7 @@ export interface Lookup {
   selectVariant(namesBytes: number): number
 }
 
-/** In milliseconds since the epoch; see `Time`. */
+/** In milliseconds of `Store.nowMs`; see `Time`. */
 export type Lifetime = { readonly [Name in keyof typeof Time]: number }
 
 /** A response without its body. */
@@ -55,6 +57,8 @@ export class Store {
   pending = 0
   /** The latest response could not be stored. */
   passes = false
+  /** There is a stored response, but transfers hold too much of the cache to pin it. The other results are empty. */
+  isBusy = false
 
   readonly #hash: KeyHash
   readonly #cursor = new Cursor()
@@ -72,16 +76,21 @@ export class Store {
     this.blocks.unlock()
   }
 
+  /** The clock of all times in the cache. */
+  nowMs(): number {
+    return cacheNowMs(this.blocks)
+  }
+
   /**
    * Finds the response for a request. Unless it is fresh, finds the request that is fetching it, or else claims that job.
-   * @param mayClaim the response to this request could be stored
+   * @param wantsBody the request is a GET: its response could be stored, and its client may hold an entry for long
    * @returns whether `stored` is fresh
    */
-  lookup(request: Lookup, nowMs: number, mayClaim: boolean): boolean {
+  lookup(request: Lookup, nowMs: number, wantsBody: boolean): boolean {
     const { entries } = this
     const hash = hashUrl(this.#hash, request.key, request.urlBytes)
     this.stored = this.claim = this.pending = this.#namesBytes = this.#variantBytes = 0
-    this.passes = false
+    this.passes = this.isBusy = false
     if (!this.blocks.lock()) return false
     let pending = 0
     for (let entry = entries.first(hash); entry !== 0; entry = entries.get(entry, Field.chain)) {
@@ -91,15 +100,17 @@ export class Store {
       if (state === State.fetching) pending = entry
       else if (state === State.pass) this.passes ||= nowMs < entries.time(entry, Time.freshUntil)
       else if (this.stored === 0) {
-        entries.pin((this.stored = entry))
+        const isFresh = nowMs < entries.time(entry, Time.freshUntil)
         entries.set(entry, Field.visited, 1)
-        if (nowMs >= entries.time(entry, Time.freshUntil)) continue
+        this.isBusy = (wantsBody || !isFresh) && !mayServe(entries, entry)
+        if (!this.isBusy) entries.pin((this.stored = entry))
+        if (!this.isBusy && !isFresh) continue
         this.blocks.unlock()
-        return true
+        return !this.isBusy
       }
     }
     if (pending !== 0) entries.pin((this.pending = pending))
-    else if (mayClaim && this.#variantBytes >= 0) this.claim = this.#createClaim(hash, request, nowMs)
+    else if (wantsBody && this.#variantBytes >= 0) this.claim = this.#createClaim(hash, request, nowMs)
     this.blocks.unlock()
     return false
   }
@@ -183,14 +194,28 @@ export class Store {
     return entry
   }
 
+  /**
+   * Makes room for a body of so many bytes.
+   * @param isHeld the entry stays pinned during a transfer, so the limits of pin-limits.ts apply
+   * @returns false: the entry was purged, or there is no room
+   */
+  reserve(entry: number, bodyBytes: number, isHeld: boolean): boolean {
+    const { entries } = this
+    const bytes = entries.bodyOffset(entry) + bodyBytes
+    if (!this.blocks.lock()) return false
+    const hasRoom =
+      entries.state(entry) === State.writing &&
+      (!isHeld || mayGrow(entries, entry, bytes)) &&
+      entries.grow(entry, bytes)
+    this.blocks.unlock()
+    return hasRoom
+  }
+
   /** Adds to the body, and copies without the lock. @returns false: the entry was purged, or there is no room */
   append(entry: number, cursor: Cursor, bytes: Buffer, start: number, end: number): boolean {
     const { entries } = this
     const bodyBytes = entries.get(entry, Field.bodyBytes) + end - start
-    if (!this.blocks.lock()) return false
-    const hasRoom = entries.state(entry) === State.writing && entries.grow(entry, entries.bodyOffset(entry) + bodyBytes)
-    this.blocks.unlock()
-    if (!hasRoom) return false
+    if (!this.reserve(entry, bodyBytes, true)) return false
     this.blocks.write(cursor, bytes, start, end)
     entries.set(entry, Field.bodyBytes, bodyBytes)
     return true
