@@ -4,7 +4,6 @@
  */
 import { closeSync } from 'node:fs'
 import { Socket } from 'node:net'
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -35,6 +34,7 @@ import { IncompleteJoins } from './membership/incomplete-joins.ts'
 import { hasDataPlane } from './observe/gossip.ts'
 import { createLog } from './observe/log.ts'
 import { RecentLog } from './observe/recent-log.ts'
+import { defaultWorkers } from './proxy/control/default-workers.ts'
 import { raiseThisThread } from './proxy/worker/thread-priority.ts'
 import { setStorageStalled } from './storage/disk-access.ts'
 import { lockCode } from './storage/locked-code.ts'
@@ -90,7 +90,7 @@ const cluster = { heart, replica, proposals }
 const plane: DataPlane = createDataPlane({
   ...node,
   ...cluster,
-  workers: values.workers === undefined ? availableParallelism() : Number(values.workers),
+  workers: values.workers === undefined ? defaultWorkers((text) => log('info', text)) : Number(values.workers),
   sentinel,
   leaseMap,
   appliedRevision,

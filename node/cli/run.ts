@@ -34,7 +34,7 @@ import { raiseThisThread } from '../proxy/worker/thread-priority.ts'
 
 export interface RunOptions {
   readonly file: string
-  /** Worker threads; default: one per core. */
+  /** Worker threads; default: one per core, within CPU and memory limits. */
   readonly workers?: number
   /** File of the access log, made when a listener first writes to it; default: `access.log` in the working directory. */
   readonly accessLogPath?: string

@@ -63,7 +63,11 @@ export function addRunCommands(program: Command, context: CommandContext): void 
       'address to listen on for the other nodes (default: from haechi init or haechi node join)',
     )
     .option('--api <host:port>', 'address of the API and console (default: from haechi init or haechi node join)')
-    .option('--workers <count>', 'proxy worker threads (default: one per core)', parseWorkers)
+    .option(
+      '--workers <count>',
+      'proxy worker threads (default: one per core, within CPU and memory limits)',
+      parseWorkers,
+    )
     .addOption(transportOption())
     .option('--stop-on-stdin-end', 'stop when standard input closes, so that the node exits with its parent process')
     .action((options: StartOptions, command: Command) => start(command, options))
@@ -78,7 +82,11 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .command('run')
     .description('run one standalone proxy from a file, without a cluster')
     .requiredOption('--config <file>', 'YAML or JSON')
-    .option('--workers <count>', 'proxy worker threads (default: one per core)', parseWorkers)
+    .option(
+      '--workers <count>',
+      'proxy worker threads (default: one per core, within CPU and memory limits)',
+      parseWorkers,
+    )
     .addOption(transportOption())
     .option('--access-log <file>', 'file of the access log (default: access.log)')
     .option('--certificates <directory>', 'certificates and keys: NAME.pem, NAME.ca.pem, NAME.ocsp, ticket.key')

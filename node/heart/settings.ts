@@ -9,7 +9,7 @@ export interface HeartOptions {
   readonly listen?: string
   /** host:port for the API; default: from the identity. */
   readonly api?: string
-  /** Proxy worker threads; default: one per core. */
+  /** Proxy worker threads; default: one per core, within CPU and memory limits. */
   readonly workers?: number
   /** Stop when standard input ends: the starter has gone. */
   readonly stopOnStdinEnd?: boolean

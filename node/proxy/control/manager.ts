@@ -3,7 +3,6 @@
  * worker that dies, and reads the counters.
  */
 import { randomBytes } from 'node:crypto'
-import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { proxyMessages } from '../../../messages/en/proxy.ts'
 import { coded, messageAt, type Message } from '../../../messages/message.ts'
@@ -22,6 +21,7 @@ import { AuthorityExpiry } from '../tls/authority-expiry.ts'
 import { AbsentWorkers } from './absent-workers.ts'
 import { ServiceChannels } from './channels.ts'
 import { ConcurrencyLimits } from './concurrency-limits.ts'
+import { defaultWorkers } from './default-workers.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
 import { withHashSeeds } from './hash-seeds.ts'
@@ -141,7 +141,7 @@ class Manager implements Proxy {
   constructor(options: ProxyOptions) {
     this.#options = options
     this.#transport = options.transport ?? transportWanted(process.env, (fault) => options.log('error', fault))
-    const workers = options.workers ?? availableParallelism()
+    const workers = options.workers ?? defaultWorkers((text) => options.log('info', text))
     this.#buffers = withHashSeeds(allocate(workers, descriptorLimits(softLimit(), workers)), options.persistenceSecret)
     const shared = new Shared(this.#buffers, 0)
     this.channels = new ServiceChannels(workers, (index, message, transfer) => {

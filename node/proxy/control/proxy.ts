@@ -30,7 +30,7 @@ export interface Interception {
 export interface ProxyOptions {
   /** For transparent listeners; default: the kernel is not prepared for them. */
   readonly interception?: Interception
-  /** Worker threads; default: one per core. */
+  /** Worker threads; default: one per core, within CPU and memory limits. */
   readonly workers?: number
   /** Pseudonym in `Via` (RFC 9110 §7.6.3) and in error answers. */
   readonly nodeId: string
