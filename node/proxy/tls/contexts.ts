@@ -1,6 +1,7 @@
 /**
- * Certificates and keys made ready for handshakes: contexts are built when a table or the material changes, never during a handshake,
- * and kept by their content, so that a change of one certificate leaves all the others as they are.
+ * Certificates and keys made ready for handshakes. A listener's first certificate gets its context at once, which shows that the
+ * listener's settings work, and any other when a client first asks for it. Contexts are kept by their content, so that a change of
+ * one certificate leaves all the others as they are.
  */
 import { constants, createHash, X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
@@ -9,6 +10,7 @@ import { causeOf, MessageError, type Message } from '../../../messages/message.t
 import type { ListenerTlsPlan, PoolTlsPlan } from '../route/tls-plan.ts'
 import type { ClientTls, ServerCertificate, ServerTls } from '../transport/transport.ts'
 import { expiriesOf } from './authority-expiry.ts'
+import { LazyCertificate, LazyContext } from './lazy-context.ts'
 import { pemBlocks, type AuthorityMaterial, type KeyPairMaterial, type TlsMaterial } from './material.ts'
 
 /**
@@ -50,7 +52,7 @@ export class TlsContexts {
   #authorities = new Map<string, AuthorityMaterial>()
   #ticketKeys: Uint8Array | undefined
   /** By a hash of all that went in. */
-  readonly #contexts = new Map<string, SecureContext>()
+  readonly #contexts = new Map<string, LazyContext>()
   readonly #clients = new Map<string, ClientTls>()
   readonly #namesOf = new Map<string, readonly string[]>()
   /** What was asked for since the last `settle`. */
@@ -83,7 +85,8 @@ export class TlsContexts {
   forListener(plan: ListenerTlsPlan, scope: string, use: ServerUse = 'server'): Prepared<ServerTls> {
     const authority = this.#authorities.get(plan.authority)
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
-    const expired = authority === undefined ? [] : expiriesOf(authority).filter((expiryMs) => expiryMs <= Date.now())
+    const trusted = plan.clientCertificate === 'none' ? undefined : authority
+    const contextOf = this.#contextsWith(use, trusted, plan.modern, this.#serverOptions(plan, scope, use, authority))
     const exact = new Map<string, ServerCertificate>()
     const wildcard = new Map<string, ServerCertificate>()
     /** Hosts of ACME certificates that have not been issued yet; a wildcard without its `*`. */
@@ -97,35 +100,15 @@ export class TlsContexts {
         for (const host of managed.hosts) awaited.add(host.startsWith('*.') ? host.slice(1) : host)
         continue
       }
-      let context: SecureContext
+      const context = contextOf(pair)
       let names: readonly string[]
       try {
         names = this.#names(pair)
-        context = this.#context(use, pair, plan.clientCertificate === 'none' ? undefined : authority, plan.modern, {
-          ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
-          sessionTimeout: sessionSeconds,
-          // With another authority, revocation list or set of expired CAs, clients have to show their certificates again.
-          sessionIdContext: hash([
-            use === 'quic' ? `quic ${scope}` : scope,
-            plan.clientCertificate,
-            authority?.certificates ?? '',
-            authority?.revocations ?? '',
-            ...expired.map(String),
-          ]).slice(0, 32),
-          honorCipherOrder: true,
-          ...(use === 'quic' ? { ecdhCurve: quicGroups } : {}),
-          secureOptions:
-            constants.SSL_OP_NO_RENEGOTIATION |
-            constants.SSL_OP_PRIORITIZE_CHACHA |
-            (plan.tickets ? 0 : constants.SSL_OP_NO_TICKET),
-        })
+        if (first === undefined) context.build()
       } catch (error) {
         return { ok: false, error: proxyMessages.certificateUnusable({ name, cause: causeOf(error) }) }
       }
-      const certificate = {
-        context,
-        ocspResponse: pair.ocspResponse === undefined ? undefined : Buffer.from(pair.ocspResponse),
-      }
+      const certificate = new LazyCertificate(context, pair.ocspResponse)
       first ??= certificate
       for (const host of names) {
         const [map, key] = host.startsWith('*.') ? [wildcard, host.slice(1)] : [exact, host]
@@ -153,10 +136,40 @@ export class TlsContexts {
     }
   }
 
+  #serverOptions(
+    plan: ListenerTlsPlan,
+    scope: string,
+    use: ServerUse,
+    authority: AuthorityMaterial | undefined,
+  ): SecureContextOptions {
+    const expired = authority === undefined ? [] : expiriesOf(authority).filter((expiryMs) => expiryMs <= Date.now())
+    return {
+      ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
+      sessionTimeout: sessionSeconds,
+      // With another authority, revocation list or set of expired CAs, clients have to show their certificates again.
+      sessionIdContext: hash([
+        use === 'quic' ? `quic ${scope}` : scope,
+        plan.clientCertificate,
+        authority?.certificates ?? '',
+        authority?.revocations ?? '',
+        ...expired.map(String),
+      ]).slice(0, 32),
+      honorCipherOrder: true,
+      ...(use === 'quic' ? { ecdhCurve: quicGroups } : {}),
+      secureOptions:
+        constants.SSL_OP_NO_RENEGOTIATION |
+        constants.SSL_OP_PRIORITIZE_CHACHA |
+        (plan.tickets ? 0 : constants.SSL_OP_NO_TICKET),
+    }
+  }
+
   /** Refuses every handshake: for a listener that waits for its first certificate. */
   #withoutCertificate(plan: ListenerTlsPlan, use: ServerUse): ServerTls {
     return {
-      default: { context: this.#context(use, undefined, undefined, plan.modern, {}), ocspResponse: undefined },
+      default: {
+        context: this.#contextsWith(use, undefined, plan.modern, {})(undefined).build(),
+        ocspResponse: undefined,
+      },
       select: () => undefined,
       needsName: true,
       clientCertificate: 'none',
@@ -176,18 +189,12 @@ export class TlsContexts {
     const authority = this.#authorities.get(plan.authority)
     if ((plan.certificate !== '' && pair === undefined) || (plan.authority !== '' && authority === undefined))
       return this.#refusing()
-    const key = hash([
-      JSON.stringify(plan),
-      pair?.chain ?? '',
-      pair?.key ?? '',
-      authority?.certificates ?? '',
-      authority?.revocations ?? '',
-    ])
+    const key = hash([JSON.stringify(plan), fingerprintOf(pair), fingerprintOf(authority)])
     this.#used.add(key)
     let client = this.#clients.get(key)
     if (client === undefined) {
       try {
-        client = clientOf(plan, this.#context('client', pair, authority, plan.modern, {}))
+        client = clientOf(plan, this.#contextsWith('client', authority, plan.modern, {})(pair).build())
       } catch {
         return this.#refusing()
       }
@@ -208,52 +215,64 @@ export class TlsContexts {
     })
   }
 
-  #context(
+  /** @returns the context of a key pair under these settings */
+  #contextsWith(
     use: ServerUse | 'client',
-    pair: KeyPairMaterial | undefined,
     authority: AuthorityMaterial | undefined,
     modern: boolean,
     more: SecureContextOptions,
-  ): SecureContext {
-    const { ticketKeys, ...rest } = more
-    const key = hash([
-      use,
-      pair?.chain ?? '',
-      pair?.key ?? '',
-      authority?.certificates ?? '',
-      authority?.revocations ?? '',
-      String(modern),
-      JSON.stringify(rest),
-      ticketKeys?.toString('hex') ?? '',
-    ])
-    this.#used.add(key)
-    let context = this.#contexts.get(key)
-    if (context === undefined) {
-      const lists = authority === undefined ? [] : pemBlocks(authority.revocations, 'X509 CRL')
-      // Without its list, an authority would accept what it has revoked.
-      if (lists.length === 0 && authority !== undefined && authority.revocations.trim() !== '')
-        throw new MessageError(proxyMessages.revocationListsUnreadable({ name: authority.name }))
-      context = createSecureContext({
-        minVersion: modern ? 'TLSv1.3' : 'TLSv1.2',
-        ciphers,
-        ...(pair === undefined ? {} : { cert: pair.chain, key: pair.key }),
-        ...(authority === undefined ? {} : { ca: authority.certificates }),
-        ...(lists.length === 0 ? {} : { crl: lists }),
-        ...more,
-      })
-      this.#contexts.set(key, context)
+  ): (pair: KeyPairMaterial | undefined) => LazyContext {
+    const settings = hash([use, fingerprintOf(authority), String(modern), JSON.stringify(more)])
+    return (pair) => {
+      const key = settings + fingerprintOf(pair)
+      this.#used.add(key)
+      let context = this.#contexts.get(key)
+      if (context === undefined)
+        this.#contexts.set(key, (context = new LazyContext(() => buildContext(pair, authority, modern, more))))
+      return context
     }
-    return context
   }
 
   /** The names that a certificate is for, in lower case. */
   #names(pair: KeyPairMaterial): readonly string[] {
-    const key = hash(['names', pair.chain])
+    const key = fingerprintOf(pair)
     this.#used.add(key)
     let names = this.#namesOf.get(key)
     if (names === undefined) this.#namesOf.set(key, (names = namesOf(new X509Certificate(pair.chain))))
     return names
   }
+}
+
+function buildContext(
+  pair: KeyPairMaterial | undefined,
+  authority: AuthorityMaterial | undefined,
+  modern: boolean,
+  more: SecureContextOptions,
+): SecureContext {
+  const lists = authority === undefined ? [] : pemBlocks(authority.revocations, 'X509 CRL')
+  // Without its list, an authority would accept what it has revoked.
+  if (lists.length === 0 && authority !== undefined && authority.revocations.trim() !== '')
+    throw new MessageError(proxyMessages.revocationListsUnreadable({ name: authority.name }))
+  return createSecureContext({
+    minVersion: modern ? 'TLSv1.3' : 'TLSv1.2',
+    ciphers,
+    ...(pair === undefined ? {} : { cert: pair.chain, key: pair.key }),
+    ...(authority === undefined ? {} : { ca: authority.certificates }),
+    ...(lists.length === 0 ? {} : { crl: lists }),
+    ...more,
+  })
+}
+
+const fingerprints = new WeakMap<KeyPairMaterial | AuthorityMaterial, string>()
+
+/** A hash of the content. It is computed once, however many listeners and pools use the material. */
+function fingerprintOf(material: KeyPairMaterial | AuthorityMaterial | undefined): string {
+  if (material === undefined) return ''
+  if (!fingerprints.has(material)) {
+    const parts = 'chain' in material ? [material.chain, material.key] : [material.certificates, material.revocations]
+    fingerprints.set(material, hash(parts))
+  }
+  return fingerprints.get(material)!
 }
 
 function clientOf(plan: PoolTlsPlan, context: SecureContext): ClientTls {
