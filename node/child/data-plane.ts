@@ -31,6 +31,7 @@ import { memberQuestion, persistenceSecret } from '../sessions/keys.ts'
 import { discoveryLevel, type DiscoveryUpdate } from '../state/discovery.ts'
 import { recordsLevel } from '../state/records.ts'
 import type { Parts } from './parts.ts'
+import { softLimit } from '../proxy/shared/descriptors.ts'
 
 interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart' | 'replica' | 'proposals'> {
   readonly workers: number
@@ -110,6 +111,7 @@ export function createDataPlane(options: Options) {
     },
   })
   const health = createHealthMonitor({
+    descriptors: softLimit(),
     afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),
     log,

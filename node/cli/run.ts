@@ -31,6 +31,7 @@ import { readCertificates, withoutStale, type CertificatesRead } from './command
 import type { StandaloneState } from './run-metrics.ts'
 import { persistenceSecret } from '../sessions/keys.ts'
 import { raiseThisThread } from '../proxy/worker/thread-priority.ts'
+import { softLimit } from '../proxy/shared/descriptors.ts'
 
 export interface RunOptions {
   readonly file: string
@@ -173,6 +174,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   ])
   setInterval(() => edge.everySecond(), 1000).unref()
   const health = createHealthMonitor({
+    descriptors: softLimit(),
     log,
     openPassword: (password) => openPassword(password, undefined, 'check-password'),
     ...(options.checksDirectory === undefined ? {} : { checksDirectory: options.checksDirectory }),

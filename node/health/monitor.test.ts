@@ -362,3 +362,19 @@ test('bug: a pool whose many members do not answer does not keep the probes of o
   await until(() => bench.running.length === 2)
   t.true(bench.running.some(({ target }) => target.port === 9000))
 })
+
+test('probes that wait for a timeout give up their slots, but only while the node is idle and has descriptors', async (t) => {
+  let idleMs = 0
+  const bench = new Bench({ concurrency: 2, descriptors: 8 * 3, idleMs: () => idleMs })
+  t.teardown(() => bench.monitor.stop())
+  bench.monitor.configure(pools(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`s${i}`, {}]))))
+  for (const running of [2, 4, 5, 5]) {
+    await until(() => bench.running.length >= running)
+    await new Promise((resolve) => setTimeout(resolve, 60))
+    t.is(bench.running.length, running)
+    idleMs += 25
+  }
+  bench.running[0]!.answer(false)
+  await until(() => bench.started === 6)
+  t.is(bench.running.length, 5)
+})

@@ -12,6 +12,7 @@ import { regexOf, type Regex } from '../config/values/regex.ts'
 import type { ExpandedMember, HealthCheck, Member, Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { bytesOf } from './probe/payload.ts'
+import { patienceMs, ProbeSlots } from './probe-slots.ts'
 import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
 import { protocolSettings, type OpenPassword } from './probe/settings.ts'
 import { afterProbe, afterWrongRole, unchecked, type Transitions } from './transitions.ts'
@@ -41,6 +42,10 @@ export interface HealthMonitorOptions {
   readonly openPassword?: OpenPassword
   /** Probes at once. Default 64. */
   readonly concurrency?: number
+  /** The descriptor limit of the process. Beyond `concurrency`, an eighth of it may wait for the network. Default: none may. */
+  readonly descriptors?: number
+  /** Milliseconds for which the event loop has been idle. */
+  readonly idleMs?: () => number
 }
 
 /** `lastProbe` is the result of the last probe; empty before the first. */
@@ -99,6 +104,7 @@ const probeSettings = ['healthCheck', 'tls', 'protocol', 'sendProxyProtocol'] as
 
 /** Of the interval, to either side. */
 const jitter = 0.1
+const maxWaitingProbes = 8192
 
 export function createHealthMonitor(options: HealthMonitorOptions): HealthMonitor {
   return new Monitor(options)
@@ -109,14 +115,14 @@ class Monitor implements HealthMonitor {
   readonly #now: () => number
   readonly #monotonic: () => number
   readonly #random: () => number
-  readonly #concurrency: number
+  readonly #slots: ProbeSlots<AbortController>
   readonly #probe: Probe
   readonly #watched = new Map<string, Watched>()
   #pools = new Map<string, Pool>()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
   /** By their text: compiled once for all probes. */
   readonly #patterns = new Map<string, Regex>()
-  #active = 0
+  #slotTimer: NodeJS.Timeout | undefined
   /** By pool, so that each has its turn: one whose many members do not answer must not delay the others' probes. */
   readonly #waiting = new Map<string, Map<Watched, AbortController>>()
   #stopped = false
@@ -126,7 +132,11 @@ class Monitor implements HealthMonitor {
     this.#now = options.now ?? Date.now
     this.#monotonic = options.monotonic ?? (() => performance.now())
     this.#random = options.random ?? Math.random
-    this.#concurrency = options.concurrency ?? 64
+    this.#slots = new ProbeSlots(
+      options.concurrency ?? 64,
+      Math.min(maxWaitingProbes, Math.floor((options.descriptors ?? 0) / 8)),
+      options.idleMs ?? (() => performance.nodeTiming.idleTime),
+    )
     this.#probe = options.probe ?? createProbe(options.checksDirectory)
   }
 
@@ -274,8 +284,9 @@ class Monitor implements HealthMonitor {
       watched.timer = undefined
       const controller = new AbortController()
       watched.running = controller
-      if (!countsAsProbe(watched) || this.#active < this.#concurrency) void this.#run(watched, controller)
-      else this.#wait(watched, controller)
+      if (!countsAsProbe(watched)) return void this.#run(watched, controller)
+      this.#wait(watched, controller)
+      this.#next()
     }, delayMs)
   }
 
@@ -292,7 +303,7 @@ class Monitor implements HealthMonitor {
 
   async #run(watched: Watched, controller: AbortController): Promise<void> {
     const counts = countsAsProbe(watched)
-    if (counts) this.#active++
+    if (counts) this.#slots.start(controller)
     const startedMs = this.#monotonic()
     const { expectBodyPattern } = watched.check
     const target = targetOf(
@@ -305,7 +316,7 @@ class Monitor implements HealthMonitor {
     let result = await this.#probe({ ...target, ...settings }, this.#monotonic, controller.signal)
     const { afterSuccess } = this.#options
     if (result.success && afterSuccess !== undefined) result = await afterSuccess(watched, result, controller.signal)
-    if (counts) this.#active--
+    if (counts) this.#slots.finish(controller)
     this.#next()
     if (watched.running !== controller) return
     watched.running = undefined
@@ -337,17 +348,22 @@ class Monitor implements HealthMonitor {
     return this.#watched.get(`${watched.pool}/${watched.member.name}`) === watched
   }
 
+  /** Starts queued probes while there is room. */
   #next(): void {
-    if (this.#active >= this.#concurrency) return
-    for (const [pool, ofPool] of this.#waiting) {
-      // It goes behind the others.
+    while (this.#waiting.size > 0 && this.#slots.hasRoom()) {
+      const [pool, ofPool] = this.#waiting.entries().next().value!
+      const [watched, controller] = ofPool.entries().next().value!
+      ofPool.delete(watched)
+      // The pool goes behind the others.
       this.#waiting.delete(pool)
-      for (const [watched, controller] of ofPool) {
-        ofPool.delete(watched)
-        if (ofPool.size > 0) this.#waiting.set(pool, ofPool)
-        return void this.#run(watched, controller)
-      }
+      if (ofPool.size > 0) this.#waiting.set(pool, ofPool)
+      void this.#run(watched, controller)
     }
+    if (this.#waiting.size === 0) return
+    this.#slotTimer ??= setTimeout(() => {
+      this.#slotTimer = undefined
+      this.#next()
+    }, patienceMs).unref()
   }
 
   #show(watched: Watched, detail: string): void {
