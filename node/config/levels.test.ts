@@ -55,3 +55,22 @@ test('fields and values above a level are found where they are', (t) => {
   t.deepEqual(newerFields(result.document, 4, levels), [])
   t.deepEqual(newerFields(result.document, 1), [])
 })
+
+test('more than 1,024 routes or 256 certificates on a listener need level 6', (t) => {
+  const fieldsWith = (routes: number, certificates: number): string[] => {
+    const listener = {
+      name: 'a',
+      address: '192.0.2.1',
+      port: 443,
+      protocol: 'https',
+      tls: { certificates: Array.from({ length: certificates }, (_, at) => `c${at}`) },
+      routes: Array.from({ length: routes }, (_, at) => ({ name: `r${at}`, hosts: [`h${at}.test`], pool: 'web' })),
+    }
+    const result = validateDocument({ haechi: 1, pools: [{ name: 'web' }], listeners: [listener] })
+    if (!result.ok) throw new Error(JSON.stringify(result.problems))
+    t.deepEqual(newerFields(result.document, 6), [])
+    return newerFields(result.document, 5).map(({ field }) => field)
+  }
+  t.deepEqual(fieldsWith(1024, 256), [])
+  t.deepEqual(fieldsWith(10_000, 4000), ['/listeners/0/routes', '/listeners/0/tls/certificates'])
+})

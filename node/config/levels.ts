@@ -22,6 +22,14 @@ export interface FieldLevel {
 const isVia = (name: unknown): boolean => String(name).toLowerCase() === 'via'
 const hasUnderscoreOrBracket = (host: unknown): boolean => /[_[]/.test(String(host))
 
+const isLongerThan =
+  (max: number) =>
+  (list: unknown): boolean =>
+    (list as unknown[]).length > max
+
+/** The limits of one listener below level 6. */
+export const level5Limits = { routes: 1024, certificates: 256 } as const
+
 const annotatedLevels = schemaFields().flatMap(({ path, schema }) => {
   const { level } = annotationsOf(schema)
   return level === undefined ? [] : [{ field: path, level }]
@@ -70,6 +78,8 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners/[]/protocol', value: 'dns', level: 5 },
   { field: '/listeners/[]/via', level: 5 },
   { field: '/listeners/[]/errorPages', level: 5 },
+  { field: '/listeners/[]/routes', when: isLongerThan(level5Limits.routes), level: 6 },
+  { field: '/listeners/[]/tls/certificates', when: isLongerThan(level5Limits.certificates), level: 6 },
   ...['/listeners/[]', '/listeners/[]/routes/[]'].flatMap((owner) => [
     { field: `${owner}/maxRequestBodyBytes`, level: 5 },
     { field: `${owner}/rewriteResponse`, level: 5 },

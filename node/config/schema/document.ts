@@ -272,7 +272,7 @@ export const Listener = Type.Object(
       },
     ),
     routes: Type.Array(Route, {
-      maxItems: 1024,
+      maxItems: 10_000,
       default: [],
       description:
         'http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts` only.',

@@ -54,7 +54,7 @@ const ClientAuth = Type.Object(
 export const ListenerTls = Type.Object(
   {
     certificates: Type.Array(Name, {
-      maxItems: 256,
+      maxItems: 4000,
       default: [],
       description:
         'Names of certificates. The certificate is selected by server name (SNI): an exact match first, then a wildcard, otherwise the first in the list.',

@@ -46,7 +46,7 @@ test('a bad value of a listener locks that listener only', (t) => {
 })
 
 test('a listener with bad TLS settings is left out', (t) => {
-  const certificates = Array.from({ length: 257 }, (_, i) => `ssl_certificate ${i}.pem;`).join(' ')
+  const certificates = Array.from({ length: 4001 }, (_, i) => `ssl_certificate ${i}.pem;`).join(' ')
   const { listeners, reported } = repaired(`server { listen 443 ssl; ${certificates} return 204; }`)
   t.deepEqual(reported, [{ line: 1, blocks: true }])
   t.deepEqual(

@@ -4,11 +4,13 @@
  */
 import { about } from '../../../messages/en/common.ts'
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
-import { causeOf, messageAt, MessageError, type Message } from '../../../messages/message.ts'
+import { configMessages } from '../../../messages/en/config.ts'
+import { causeOf, coded, messageAt, MessageError, type Message } from '../../../messages/message.ts'
 import { connectionOfOwner, managedObjects, withManaged, type ObjectLists } from '../../config/change/managed.ts'
 import type { KubernetesController } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument, Problem, Route } from '../../config/schema/document.ts'
-import { checkDocument } from '../../config/validate.ts'
+import { level5Limits } from '../../config/levels.ts'
+import { checkDocument, type ValidationResult } from '../../config/validate.ts'
 import { familyOf } from '../../config/values/address.ts'
 import { readAddressRange } from '../../config/values/address-range.ts'
 import { assignAddresses, canonicalAddress, type AddressClaim } from './addresses.ts'
@@ -381,5 +383,18 @@ function assemble(input: AssemblyInput, candidates: readonly Candidate[]) {
     ...(conflicts.get(keyOf(ingress)) ?? []),
     ...secretKeysOf(ingress).flatMap((key) => chosen.refusals.get(key) ?? []),
   ]
-  return { result: checkDocument(value, document), conflictsOf }
+  return { result: overLimit({ routes, certificates }) ?? checkDocument(value, document), conflictsOf }
+}
+
+/** A plan must be acceptable at every command level, or no object would be applied during an upgrade. */
+function overLimit(lists: Record<keyof typeof level5Limits, readonly unknown[]>): ValidationResult | undefined {
+  for (const name of ['routes', 'certificates'] as const) {
+    const [max, { length }] = [level5Limits[name], lists[name]]
+    if (length > max)
+      return {
+        ok: false,
+        problems: [{ field: `/${name}`, ...coded('message', configMessages.tooManyEntries({ max, length })) }],
+      }
+  }
+  return undefined
 }
