@@ -39,7 +39,8 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<HostP
   const server = createServer(timeouts, (request, response) => respond(request, response, options))
   server.maxConnections = maxConnections
   server.timeout = timeoutMs
-  await once(server.listen(address.port, address.host), 'listening')
+  // Like the listeners, so that a new process can start beside this one.
+  await once(server.listen({ port: address.port, host: address.host, reusePort: address.port !== 0 }), 'listening')
   server.on('error', (error) => log('warn', `metrics server: ${error.message}`))
   return { host: address.host, port: (server.address() as AddressInfo).port }
 }

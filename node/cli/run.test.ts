@@ -256,3 +256,21 @@ test('--metrics with an address that is malformed or taken ends the start and na
     t.is(await running.exits(), code)
   }
 })
+
+test('a new process starts beside the old one, also with --metrics, and serves when that has ended', async (t) => {
+  const member = await Backend.start((socket) => socket.write('HTTP/1.1 204 No Content\r\n\r\n'))
+  t.teardown(() => member.close())
+  const [port, metricsPort] = [await freePort(), await freePort()]
+  const start = async (): Promise<Running> => {
+    const running = new Running(config(port, member.port), ['--metrics', `127.0.0.1:${metricsPort}`])
+    t.teardown(() => running.end())
+    await running.says('metrics and health on')
+    return running
+  }
+  const old = await start()
+  await start()
+  old.child.kill('SIGTERM')
+  t.is(await old.exits(), 0)
+  t.is((await fetch(`http://127.0.0.1:${port}/`)).status, 204)
+  t.is((await fetch(`http://127.0.0.1:${metricsPort}/health`)).status, 200)
+})

@@ -1,5 +1,5 @@
 /** The access log: lines that a client cannot forge, the ring that never blocks, and the file that is put aside. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
@@ -306,4 +306,25 @@ test('a file that cannot be written is said once, and nothing waits for it', asy
   while (faults.length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
   await log.stop()
   t.deepEqual(faults, ['the access log cannot be written'])
+})
+
+test('after the file is moved or deleted, lines go to a new one', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-access-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  const ring = allocateRing()
+  const path = join(directory, 'access.log')
+  const log = new AccessLog({ file: [ring], stdout: [], path, log: () => undefined })
+  t.teardown(() => log.stop())
+  log.start()
+  const written = async (line: string): Promise<string> => {
+    new LineRing(ring).write(Buffer.from(line), line.length, 1)
+    while (!existsSync(path) || readFileSync(path).length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+    return readFileSync(path, 'latin1')
+  }
+  t.is(await written('a\n'), 'a\n')
+  renameSync(path, `${path}.moved`)
+  t.is(await written('b\n'), 'b\n')
+  rmSync(path)
+  t.is(await written('c\n'), 'c\n')
+  t.is(readFileSync(`${path}.moved`, 'latin1'), 'a\n')
 })

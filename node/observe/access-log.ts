@@ -4,7 +4,7 @@
  * and count them.
  */
 import { constants, write } from 'node:fs'
-import { open, rename, type FileHandle } from 'node:fs/promises'
+import { open, rename, stat, type FileHandle } from 'node:fs/promises'
 import { LineRing } from './line-ring.ts'
 
 /** The file is put aside at this size, as `.1`; `.1` becomes `.2` and so on, and the oldest is deleted. */
@@ -76,6 +76,7 @@ export class AccessLog {
   readonly #stdout: Outlet
   #timer: NodeJS.Timeout | undefined
   #handle: FileHandle | undefined
+  #inode = 0
   #size = 0
   #out: FileHandle | 'as it is' | undefined
   #lastFault = ''
@@ -135,17 +136,28 @@ export class AccessLog {
     await this.#keep(
       'the access log cannot be written',
       async (from) => {
-        if (this.#handle === undefined) {
-          this.#handle = await open(this.#options.path, 'a', 0o640)
-          this.#size = (await this.#handle.stat()).size
-        }
-        const { bytesWritten } = await this.#handle.write(data, from)
+        const { bytesWritten } = await (await this.#currentFile()).write(data, from)
         this.#size += bytesWritten
         return bytesWritten
       },
       data.length,
     )
     if (this.#size >= (this.#options.fileBytes ?? fileBytes)) await this.#rotate()
+  }
+
+  /** The file that has the path now. Another program, such as logrotate, may have moved, deleted or truncated the open one. */
+  async #currentFile(): Promise<FileHandle> {
+    const { path } = this.#options
+    let found = await stat(path).catch(() => undefined)
+    if (this.#handle === undefined || found?.ino !== this.#inode) {
+      await this.#handle?.close().catch(() => undefined)
+      this.#handle = undefined
+      this.#handle = await open(path, 'a', 0o640)
+      found = await this.#handle.stat()
+    }
+    this.#inode = found!.ino
+    this.#size = found!.size
+    return this.#handle
   }
 
   async #rotate(): Promise<void> {
