@@ -20,7 +20,7 @@ import { createDataPlane, type DataPlane } from './child/data-plane.ts'
 import { FailoverSettings } from './child/failover-settings.ts'
 import { HeartClient } from './child/heart-client.ts'
 import { Monitoring } from './child/monitoring.ts'
-import { buildReport } from './child/own-report.ts'
+import { buildReport, buildSummary, type ReportSources } from './child/own-report.ts'
 import { Proposals } from './child/proposals.ts'
 import { Readiness } from './child/readiness.ts'
 import { Reconciler } from './child/reconciler.ts'
@@ -59,10 +59,12 @@ let stopping = false
 const isStopping = (): boolean => stopping
 const send = (message: ToHeart): void => void link.send(message)
 const appliedRevision = (): number => reconciler.appliedRevision
-const ownReport = (): ReturnType<typeof buildReport> => {
+const reportSources = (): ReportSources => {
   const parts = { replica, plane, readiness, reconciler, monitoring, acme, api, updates }
-  return buildReport({ identity, startedEpochMs, heart: heart.status, people: context.people, ...parts })
+  return { identity, startedEpochMs, heart: heart.status, people: context.people, ...parts }
 }
+const ownReport = (): ReturnType<typeof buildReport> => buildReport(reportSources())
+const ownSummary = (): ReturnType<typeof buildSummary> => buildSummary(reportSources())
 
 const heart = new HeartClient(send)
 const settings = new FailoverSettings(send)
@@ -107,7 +109,7 @@ const onSettled = (): void => reports.publishChangeSoon()
 const reconciler = new Reconciler({ log, heart, replica, plane, settings, readiness, isStopping, onSettled })
 const monitoring = new Monitoring({ ...node, heart, replica, reports, reconciler, plane })
 const acme = createAcme({ ...node, ...cluster, plane, reports })
-const context = createContext({ ...node, ...cluster, plane, monitoring, acme, reports, recentLog, ownReport })
+const context = createContext({ ...node, ...cluster, plane, monitoring, acme, reports, recentLog, ownSummary })
 const drills = new DrillRunner(context, log)
 const scheduler = new Scheduler(context, log)
 const kubernetes = new KubernetesControllers(context, log)

@@ -28,6 +28,9 @@ test('metrics and health follow traffic, reloads and the drain', async (t) => {
   t.deepEqual(await health(), { status: 200, body: { ok: true } })
   t.is((await fetch(`${base}/other`)).status, 404)
   t.is((await fetch(`${base}/metrics`, { method: 'POST' })).status, 405)
+  t.is((await fetch(`${base}/metrics`, { method: 'HEAD' })).status, 200)
+  for (const concurrent of await Promise.all(Array.from({ length: 12 }, metrics)))
+    t.regex(concurrent, /^haechi_access_log_dropped_total 0$/m)
 
   await example.request()
   await until('counted', async () => (await metrics()).includes('haechi_pool_duration_seconds_count{pool="web"} 1'))

@@ -260,6 +260,7 @@ export const apiMessages = defineMessages('api', {
   historySeries: 'must be cluster, node, listener/NAME or pool/NAME',
   noHistory: 'There is no {{kind}} {{name}}, and no history of one on {{node}}.',
   tooManyHistoryReads: 'Too many history queries are running on this node.',
+  tooManyScrapes: 'Too many metrics scrapes are running on this node.',
   tooManyLogStreams: 'Too many log streams are open on this node.',
   invalidClientFilter: 'The client filter must be an IPv4 or IPv6 address.',
   tooManyRequestViews: 'Too many live request views are open on this node.',

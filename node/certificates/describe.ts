@@ -53,10 +53,10 @@ export function isDescribed(stored: StoredCertificate): boolean {
 }
 
 /** When each expires, for metrics. */
-export function expiries(
+export function* expiries(
   stored: readonly StoredCertificate[],
-): { readonly name: string; readonly kind: StoredCertificate['kind']; readonly notAfterEpochMs: number }[] {
-  return stored.map((one) => ({ name: one.name, kind: one.kind, notAfterEpochMs: describe(one).notAfterEpochMs }))
+): Generator<{ readonly name: string; readonly kind: StoredCertificate['kind']; readonly notAfterEpochMs: number }> {
+  for (const one of stored) yield { name: one.name, kind: one.kind, notAfterEpochMs: describe(one).notAfterEpochMs }
 }
 
 /** All that expire soon or have expired, the first to expire first. Revocation lists only once they are overdue: they are short-lived. */

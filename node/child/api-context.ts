@@ -5,7 +5,6 @@ import { atLevel, encodeCommand } from '../state/command.ts'
 import { coded, messageAt } from '../../messages/message.ts'
 import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import { caFingerprint } from '../../consensus/identity/identity.ts'
-import type { NodeReport } from '../api/contract/types.ts'
 import type { NodeContext } from '../api/core/context.ts'
 import { People } from '../api/core/presence.ts'
 import { expiries } from '../certificates/describe.ts'
@@ -13,14 +12,16 @@ import { tryResolved } from '../discovery/try-member.ts'
 import type { ToHeart } from '../ipc/link.ts'
 import { kubernetesMetrics } from '../kubernetes/controller/status.ts'
 import { droppedLogLines } from '../observe/log-sink.ts'
-import { metricsText } from '../observe/metrics.ts'
+import { metricsPage } from '../observe/metrics.ts'
 import { tailOf, type RecentLog } from '../observe/recent-log.ts'
 import { ClusterRequests } from '../observe/requests/cluster.ts'
+import { Scrapes } from '../observe/scrape/scrapes.ts'
 import { version } from '../support/version.ts'
 import { Witnesses } from '../updates/witnesses.ts'
 import type { Acme } from './acme.ts'
 import type { DataPlane } from './data-plane.ts'
 import type { Monitoring } from './monitoring.ts'
+import { eachMember, type ReportSummary } from './own-report.ts'
 import type { Parts } from './parts.ts'
 
 /** How much of the access log a new viewer gets. */
@@ -29,16 +30,25 @@ const accessTailBytes = 256 * 1024
 interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'reports'> {
   readonly plane: Pick<
     DataPlane,
-    'proxy' | 'health' | 'dns' | 'members' | 'sessions' | 'memberQuestion' | 'edge' | 'peerLink'
+    | 'proxy'
+    | 'forwarding'
+    | 'direct'
+    | 'health'
+    | 'dns'
+    | 'members'
+    | 'sessions'
+    | 'memberQuestion'
+    | 'edge'
+    | 'peerLink'
   >
   readonly monitoring: Pick<Monitoring, 'overview' | 'history' | 'forecasts' | 'alarms'>
   readonly acme: Pick<Acme, 'metrics'>
   readonly recentLog: RecentLog
-  ownReport(): NodeReport
+  ownSummary(): ReportSummary
 }
 
 export function createContext(options: Options): NodeContext {
-  const { directory, heart, replica, proposals, plane, monitoring, reports, recentLog, ownReport } = options
+  const { directory, heart, replica, proposals, plane, monitoring, reports, recentLog, ownSummary } = options
   const { proxy, health, dns } = plane
   const command = async (make: (id: number) => ToHeart): ReturnType<NodeContext['handOver']> => {
     const result = await heart.request(make)
@@ -92,10 +102,14 @@ export function createContext(options: Options): NodeContext {
     tryMember: (pool, member, limitMs) =>
       tryResolved(dns, replica.state.document, pool, member, (one) => health.tryMember(pool, one, limitMs)),
     memberQuestion: plane.memberQuestion,
-    metrics: () =>
-      metricsText({
+    scrapes: new Scrapes(),
+    *metrics() {
+      const summary = ownSummary()
+      // An empty piece lets the event loop turn.
+      yield ''
+      yield* metricsPage({
         certificates: expiries(replica.state.certificates),
-        report: ownReport(),
+        report: { ...summary, members: eachMember(plane) },
         heart: heart.status,
         revision: replica.state.revision,
         sessions: replica.state.sessionCount,
@@ -103,10 +117,11 @@ export function createContext(options: Options): NodeContext {
         traffic: proxy.traffic(),
         discovery: plane.members.view(replica.state.document, replica.state.discovery).sources,
         droppedLogLines: droppedLogLines(),
-      }) +
-      plane.edge.metrics() +
-      options.acme.metrics() +
-      monitoring.forecasts.metrics() +
-      kubernetesMetrics(replica.state),
+      }).pieces()
+      yield plane.edge.metrics()
+      yield options.acme.metrics()
+      yield monitoring.forecasts.metrics()
+      yield kubernetesMetrics(replica.state)
+    },
   }
 }

@@ -8,6 +8,7 @@ import type { NodeReport, NodeTrouble } from '../api/contract/types.ts'
 import { pairObstacle } from '../config/rules/pair.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { strangersIn } from '../failover/active-active.ts'
+import type { MemberCounters } from '../observe/counters.ts'
 import type { Condition, Severity } from '../observe/conditions.ts'
 import { maxCodedLength } from '../observe/report.ts'
 import type { HeartStatus } from '../ipc/link.ts'
@@ -21,7 +22,7 @@ import { sha256 } from './proposals.ts'
 import type { Readiness } from './readiness.ts'
 import type { Reconciler } from './reconciler.ts'
 
-interface Sources extends Pick<Parts, 'identity' | 'replica'> {
+export interface ReportSources extends Pick<Parts, 'identity' | 'replica'> {
   readonly startedEpochMs: number
   readonly heart: HeartStatus | undefined
   readonly plane: Pick<
@@ -37,7 +38,47 @@ interface Sources extends Pick<Parts, 'identity' | 'replica'> {
   readonly updates: { readonly machine: NodeReport['appliance'] }
 }
 
-export function buildReport(sources: Sources): NodeReport {
+/** The part of a report whose cost does not grow with pools and members. */
+export type ReportSummary = Omit<NodeReport, 'members' | 'latencies' | 'services'>
+
+export function buildReport(sources: ReportSources): NodeReport {
+  const { plane, monitoring } = sources
+  const { proxy } = plane
+  const pools = proxy.poolTraffic()
+  return {
+    ...buildSummary(sources),
+    members: withProbeResults(proxy.members().map(kernelFlowAdder(plane)), plane.health.snapshot()),
+    latencies: monitoring.latencies.take(pools, performance.now()),
+    services: monitoring.services.take(proxy.listenerTraffic(), pools, performance.now()),
+  }
+}
+
+/** The members of a report with their health but without probe results, each read when the iteration reaches it. */
+export function* eachMember(
+  plane: Pick<DataPlane, 'proxy' | 'forwarding' | 'direct' | 'health'>,
+): Generator<MemberCounters> {
+  const withKernelFlows = kernelFlowAdder(plane)
+  for (const one of plane.proxy.eachMember()) {
+    // Only the proxy knows the results of passive health checks.
+    const health = one.health === 'ejected' ? one.health : (plane.health.healthOf(one.pool, one.member) ?? one.health)
+    yield withKernelFlows(health === one.health ? one : { ...one, health })
+  }
+}
+
+/** Returns a function that adds the flows forwarded by the kernel to a member's `active`. */
+function kernelFlowAdder({
+  forwarding,
+  direct,
+}: Pick<DataPlane, 'forwarding' | 'direct'>): (one: MemberCounters) => MemberCounters {
+  const flows = direct.activeFlows()
+  return (one) => {
+    const { pool, member } = one
+    const inKernel = forwarding.active(pool, member) + (flows.size === 0 ? 0 : (flows.get(`${pool}/${member}`) ?? 0))
+    return inKernel === 0 ? one : { ...one, active: one.active + inKernel }
+  }
+}
+
+export function buildSummary(sources: ReportSources): ReportSummary {
   const { identity, heart, replica, plane, readiness, reconciler, monitoring, api, updates } = sources
   const { proxy, forwarding, direct } = plane
   const listeners = [
@@ -81,11 +122,6 @@ export function buildReport(sources: Sources): NodeReport {
   const alarmedVips = vipProblems.filter((problem) => isForeignClaim(problem) || isFenceMissing(problem))
   const alarmed = new Set([workers, catchingUp, storageError, ...alarmedVips].map(textOf))
   const unalarmed = problems.filter((problem) => !alarmed.has(textOf(problem)))
-  const flows = direct.activeFlows()
-  const inKernel = (pool: string, member: string): number =>
-    forwarding.active(pool, member) + (flows.size === 0 ? 0 : (flows.get(`${pool}/${member}`) ?? 0))
-  const members = proxy.members().map((one) => ({ ...one, active: one.active + inKernel(one.pool, one.member) }))
-  const pools = proxy.poolTraffic()
   const shared = monitoring.alarms.shared
   const challengesIndex = sources.acme.challenges.index
   return {
@@ -114,12 +150,9 @@ export function buildReport(sources: Sources): NodeReport {
       .concat(activeActive.vips),
     ...(activeActive.bgp === undefined ? {} : { bgp: activeActive.bgp }),
     listeners,
-    members: withProbeResults(members, plane.health.snapshot()),
     circuits: proxy.circuits(),
     concurrencyLimits: proxy.concurrencyLimits(),
     ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),
-    latencies: monitoring.latencies.take(pools, performance.now()),
-    services: monitoring.services.take(proxy.listenerTraffic(), pools, performance.now()),
     heartLoopGapMs: heart?.loopGapMs ?? 0,
     ...(heart === undefined ? {} : { heartLoopGapMaxMs: heart.loopGapMaxMs }),
     heartResidentBytes: heart?.residentBytes ?? 0,
@@ -135,7 +168,7 @@ function joined(problems: readonly Reason[]): Reason {
   return problems.length === 0 ? '' : withinLength(clauses(problems), maxCodedLength)
 }
 
-function troublesOf(sources: Sources, workers: Reason, others: readonly Reason[]): readonly NodeTrouble[] {
+function troublesOf(sources: ReportSources, workers: Reason, others: readonly Reason[]): readonly NodeTrouble[] {
   const { identity, monitoring, replica } = sources
   const trouble = (severity: Severity, condition: Condition, object: string, detail: Reason): NodeTrouble[] =>
     detail === '' ? [] : [{ condition, object, severity, ...coded('detail', detail) }]

@@ -3,10 +3,12 @@ import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { pipeline } from 'node:stream'
 import type { HostPort } from '../../consensus/transport/address.ts'
 import type { Edge } from '../edge/edge.ts'
 import type { Log } from '../observe/log.ts'
-import { metricsContentType, metricsText, type MetricsInput } from '../observe/metrics.ts'
+import { metricsContentType, metricsPage, type CertificateExpiry, type MetricsInput } from '../observe/metrics.ts'
+import { Scrapes } from '../observe/scrape/scrapes.ts'
 import type { Proxy } from '../proxy/control/proxy.ts'
 import { pemBlocks, type TlsMaterial } from '../proxy/tls/material.ts'
 import { version } from '../support/version.ts'
@@ -31,6 +33,8 @@ export interface MetricsServerOptions {
 /** The server shares the process's descriptors with the proxy, so its clients get few, and not for long. */
 const maxConnections = 64
 const timeoutMs = 10_000
+
+const scrapes = new Scrapes()
 
 /** Resolves with the address on which it listens. Rejects with the system's error. */
 export async function serveMetrics(options: MetricsServerOptions): Promise<HostPort> {
@@ -57,8 +61,18 @@ function respond(request: IncomingMessage, response: ServerResponse, options: Me
     response.setHeader('allow', 'GET, HEAD')
     return send(405, 'text/plain', 'Method not allowed.\n')
   }
+  if (path === '/metrics') {
+    const page = scrapes.open(request.method === 'HEAD' ? [] : metricsOf(options))
+    if (page === undefined) {
+      response.setHeader('retry-after', '1')
+      return send(503, 'text/plain', 'Too many scrapes are running.\n')
+    }
+    response.writeHead(200, { 'content-type': metricsContentType, 'cache-control': 'no-store' })
+    return void pipeline(page, response, (error) => {
+      if (error && error.code !== 'ERR_STREAM_PREMATURE_CLOSE') options.log('warn', `metrics: ${error.message}`)
+    })
+  }
   const problems = problemsOf(options)
-  if (path === '/metrics') return send(200, metricsContentType, metricsOf(options, problems) + options.edge.metrics())
   const ok = problems.length === 0
   send(ok ? 200 : 503, 'application/json', `${JSON.stringify(ok ? { ok } : { ok, problems })}\n`)
 }
@@ -70,20 +84,21 @@ function problemsOf({ proxy, edge, state }: MetricsServerOptions): string[] {
   return [...failed.map(({ name, error }) => `listener ${name}: ${error}`), ...proxy.problems().map(({ text }) => text)]
 }
 
-function metricsOf({ nodeId, proxy, edge, state }: MetricsServerOptions, problems: readonly string[]): string {
+function* metricsOf(options: MetricsServerOptions): Generator<string> {
+  const { nodeId, proxy, edge, state } = options
   const { revision, certificates, discovery } = state()
   const sessions = proxy.sessions?.counters
-  return metricsText({
+  yield* metricsPage({
     report: {
       id: nodeId,
       version,
       atEpochMs: Date.now(),
       startedEpochMs: Math.round(performance.timeOrigin),
       residentBytes: process.memoryUsage.rss(),
-      degraded: problems.join('; '),
+      degraded: problemsOf(options).join('; '),
       revisionInForce: revision,
       listeners: [...proxy.listeners(), ...edge.services.gslb.listeners()],
-      members: proxy.members(),
+      members: proxy.eachMember(),
       circuits: proxy.circuits(),
       concurrencyLimits: proxy.concurrencyLimits(),
       ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),
@@ -95,23 +110,21 @@ function metricsOf({ nodeId, proxy, edge, state }: MetricsServerOptions, problem
     traffic: proxy.traffic(),
     discovery,
     certificates: certificates === undefined ? [] : expiriesOf(certificates),
-  })
+  }).pieces()
+  yield edge.metrics()
 }
 
-type Expiries = NonNullable<MetricsInput['certificates']>
+/** Parsed once for each reload, not for each scrape. By key pair or authority. */
+const parsedExpiries = new WeakMap<object, number>()
 
-/** Parsed once for each reload, not for each scrape. */
-const parsedExpiries = new WeakMap<TlsMaterial, Expiries>()
-
-function expiriesOf(material: TlsMaterial): Expiries {
-  const expiries =
-    parsedExpiries.get(material) ??
-    [
-      ...material.keyPairs.map(({ name, chain }) => ({ name, kind: 'key-pair', pem: chain })),
-      ...material.authorities.map(({ name, certificates }) => ({ name, kind: 'authority', pem: certificates })),
-    ].map(({ name, kind, pem }) => ({ name, kind, notAfterEpochMs: firstExpiryEpochMs(pem) }))
-  parsedExpiries.set(material, expiries)
-  return expiries
+function* expiriesOf({ keyPairs, authorities }: TlsMaterial): Generator<CertificateExpiry> {
+  const expiryOf = (entry: { readonly name: string }, kind: string, pem: string): CertificateExpiry => {
+    const notAfterEpochMs = parsedExpiries.get(entry) ?? firstExpiryEpochMs(pem)
+    parsedExpiries.set(entry, notAfterEpochMs)
+    return { name: entry.name, kind, notAfterEpochMs }
+  }
+  for (const pair of keyPairs) yield expiryOf(pair, 'key-pair', pair.chain)
+  for (const authority of authorities) yield expiryOf(authority, 'authority', authority.certificates)
 }
 
 /** NaN if a certificate cannot be parsed: a scrape must not end the proxy. */

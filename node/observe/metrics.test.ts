@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { NodeReport } from '../api/contract/types.ts'
-import { escapeLabel, metricsText } from './metrics.ts'
+import { escapeLabel, metricsPage, metricsText } from './metrics.ts'
 
 const report: NodeReport = {
   id: 'n1',
@@ -122,6 +122,18 @@ test('a node without listeners has no empty families', (t) => {
     metricsText({ report: { ...report, listeners: [], members: [], circuits: [] }, heart: undefined }),
     /haechi_(listener|member|vip|consensus)/,
   )
+})
+
+test('members are read once, one for each piece, before the first line; no piece has two members', (t) => {
+  let read = 0
+  function* members(): Generator<NodeReport['members'][number]> {
+    while (read < 100) yield { ...report.members[0]!, member: `m${read++}` }
+  }
+  const pieces = metricsPage({ report: { ...report, members: members() }, heart: undefined }).pieces()
+  for (let count = 0; count < 100; count++) t.deepEqual([read, pieces.next().value], [count, ''])
+  const rest = [...pieces]
+  t.is(Math.max(...rest.map((piece) => new Set(piece.match(/member="\w+"/g)).size)), 1)
+  t.is(rest.join('').match(/^haechi_member_health/gm)?.length, 600)
 })
 
 test('label values are escaped', (t) => {

@@ -13,7 +13,7 @@ import type { ConcurrencyCounters, ListenerCounters, MemberCounters, PoolCircuit
 export const metricsContentType = 'text/plain; version=0.0.4; charset=utf-8'
 
 /** What the page needs of a node's report. `haechi run` has no log, and so no `appliedIndex`. */
-type MetricsReport = Partial<NodeReport> &
+type MetricsReport = Partial<Omit<NodeReport, 'members'>> &
   Pick<
     NodeReport,
     | 'id'
@@ -24,9 +24,8 @@ type MetricsReport = Partial<NodeReport> &
     | 'degraded'
     | 'revisionInForce'
     | 'listeners'
-    | 'members'
     | 'vips'
-  >
+  > & { readonly members: Iterable<MemberCounters> }
 
 export interface MetricsInput {
   /** What this node reports about itself. */
@@ -46,7 +45,13 @@ export interface MetricsInput {
   /** Log lines that this process has dropped; left out when they are not counted. */
   readonly droppedLogLines?: number
   /** Certificates of the store; left out when there is none. */
-  readonly certificates?: readonly { readonly name: string; readonly kind: string; readonly notAfterEpochMs: number }[]
+  readonly certificates?: Iterable<CertificateExpiry>
+}
+
+export interface CertificateExpiry {
+  readonly name: string
+  readonly kind: string
+  readonly notAfterEpochMs: number
 }
 
 type Labels = Readonly<Record<string, string>>
@@ -54,8 +59,13 @@ type Labels = Readonly<Record<string, string>>
 const memberStates = ['checking', 'up', 'down', 'draining', 'disabled', 'ejected'] as const
 const circuitStates = ['closed', 'open', 'half-open'] as const
 
-/** The metrics page of one node. */
+/** The whole page at once. A server streams `metricsPage` instead. */
 export function metricsText(input: MetricsInput): string {
+  return metricsPage(input).text()
+}
+
+/** The metrics page of one node. Members, traffic and certificates are read once, while the page is written. */
+export function metricsPage(input: MetricsInput): Page {
   const { report, heart, revision, sessions, sessionTable, traffic, discovery, certificates = [] } = input
   const page = new Page()
   page.gauge('haechi_build_info', 'Version of this node; always 1.', [
@@ -97,14 +107,13 @@ export function metricsText(input: MetricsInput): string {
   concurrencyMetrics(page, report.concurrencyLimits ?? [])
   if (discovery !== undefined) discoveryMetrics(page, discovery)
   if (traffic !== undefined) trafficMetrics(page, traffic)
-  page.gauge(
-    'haechi_certificate_expiry_seconds',
-    'Time until the certificate expires (a chain: its first link); negative once it has.',
-    certificates.map(({ name, kind, notAfterEpochMs }): Sample => [
-      { name, kind },
-      (notAfterEpochMs - report.atEpochMs) / 1000,
-    ]),
-  )
+  page
+    .rows(certificates)
+    .gauge(
+      'haechi_certificate_expiry_seconds',
+      'Time until the certificate expires (a chain: its first link); negative once it has.',
+      ({ name, kind, notAfterEpochMs }) => [[{ name, kind }, (notAfterEpochMs - report.atEpochMs) / 1000]],
+    )
   if (heart !== undefined) heartMetrics(page, heart, report.vips)
   if (heart !== undefined) storageMetrics(page, report.id, heart)
   if (input.droppedLogLines !== undefined) {
@@ -114,7 +123,7 @@ export function metricsText(input: MetricsInput): string {
     ])
   }
   if (report.bgp !== undefined) bgpMetrics(page, report.bgp)
-  return page.text()
+  return page
 }
 
 function storageMetrics(page: Page, self: string, { consensus, storage = {} }: HeartStatus): void {
@@ -128,16 +137,17 @@ function storageMetrics(page: Page, self: string, { consensus, storage = {} }: H
 }
 
 function discoveryMetrics(page: Page, discovery: NonNullable<MetricsInput['discovery']>): void {
-  const each = (value: (view: DiscoveryView) => number): Sample[] =>
-    [...discovery].flatMap(([pool, views]) =>
-      views.map((view): Sample => [{ pool, member: view.member, name: view.name }, value(view)]),
-    )
-  page.gauge(
+  const pools = page.rows(discovery)
+  const each =
+    (value: (view: DiscoveryView) => number) =>
+    ([pool, views]: readonly [string, readonly DiscoveryView[]]): Sample[] =>
+      views.map((view) => [{ pool, member: view.member, name: view.name }, value(view)])
+  pools.gauge(
     'haechi_discovery_failing',
     '1 when a DNS name or a discovery source is failing or an address was dropped, else 0.',
     each(({ state }) => Number(state === 'failing')),
   )
-  page.gauge(
+  pools.gauge(
     'haechi_discovery_members',
     'Members that a DNS name or a discovery source provides.',
     each(({ members }) => members),
@@ -347,66 +357,60 @@ function listenerMetrics(page: Page, listeners: readonly ListenerCounters[]): vo
   )
 }
 
-function memberMetrics(page: Page, members: readonly MemberCounters[]): void {
-  const each = (value: (member: MemberCounters) => number): Sample[] =>
-    members.map((member) => [{ pool: member.pool, member: member.member }, value(member)])
-  page.gauge(
+function memberMetrics(page: Page, source: Iterable<MemberCounters>): void {
+  const snapshot: MemberCounters[] = []
+  page.snapshot(source, (member) => snapshot.push(member))
+  const members = page.rows(snapshot)
+  const each =
+    (valueOf: (member: MemberCounters) => number | undefined) =>
+    (member: MemberCounters): Sample[] => {
+      const value = valueOf(member)
+      return value === undefined ? [] : [[{ pool: member.pool, member: member.member }, value]]
+    }
+  members.gauge(
     'haechi_member_active',
     'Requests in flight (http) or connections (tcp) to the member.',
     each((member) => member.active),
   )
-  page.counter(
+  members.counter(
     'haechi_member_requests_total',
     'Requests (http) or connections (tcp) sent to the member.',
     each((member) => member.requestsTotal),
   )
-  page.counter(
+  members.counter(
     'haechi_member_connect_failures_total',
     'Connections to the member that failed.',
     each((member) => member.connectFailuresTotal),
   )
-  page.counter(
+  members.counter(
     'haechi_member_errors_total',
     'Exchanges with the member that ended in an error.',
     each((member) => member.errorsTotal),
   )
-  page.counter(
+  members.counter(
     'haechi_member_ejections_total',
     'How often live traffic had the member ejected.',
-    members.flatMap(({ pool, member, ejectionsTotal }): Sample[] =>
-      ejectionsTotal === undefined ? [] : [[{ pool, member }, ejectionsTotal]],
-    ),
+    each((member) => member.ejectionsTotal),
   )
-  page.gauge(
+  members.gauge(
     'haechi_member_weight_factor',
     'What the member has of its weight now, 0 to 1: less in a slow start, or by dynamic weights.',
-    members.flatMap(({ pool, member, weightFactor }): Sample[] =>
-      weightFactor === undefined ? [] : [[{ pool, member }, weightFactor]],
-    ),
+    each((member) => member.weightFactor),
   )
-  page.gauge(
+  members.gauge(
     'haechi_member_latency_estimate_seconds',
     'Recent latency of the member, as adaptive balancing estimates it.',
-    members.flatMap(({ pool, member, latencyEstimateSeconds }): Sample[] =>
-      latencyEstimateSeconds === undefined ? [] : [[{ pool, member }, latencyEstimateSeconds]],
-    ),
+    each((member) => member.latencyEstimateSeconds),
   )
-  page.gauge(
+  members.gauge(
     'haechi_member_reported_utilization',
     'Utilization in the latest ORCA load report of the member; 1 is fully used.',
-    members.flatMap(({ pool, member, reportedUtilization }): Sample[] =>
-      reportedUtilization === undefined ? [] : [[{ pool, member }, reportedUtilization]],
-    ),
+    each((member) => member.reportedUtilization),
   )
-  page.gauge(
+  members.gauge(
     'haechi_member_health',
     '1 for the state that the member is in, 0 for the others.',
-    members.flatMap((member) =>
-      memberStates.map((state): Sample => [
-        { pool: member.pool, member: member.member, state },
-        member.health === state ? 1 : 0,
-      ]),
-    ),
+    ({ pool, member, health }) => memberStates.map((state) => [{ pool, member, state }, health === state ? 1 : 0]),
   )
 }
 
@@ -433,39 +437,39 @@ function sessionMetrics(page: Page, table: ClusterSessionCounters): void {
 }
 
 function circuitMetrics(page: Page, circuits: readonly PoolCircuit[]): void {
-  page.gauge(
-    'haechi_pool_circuit',
-    '1 for the state that the circuit breaker of the pool is in, 0 for the others.',
-    circuits.flatMap(({ pool, state: now }) =>
-      circuitStates.map((state): Sample => [{ pool, state }, now === state ? 1 : 0]),
-    ),
-  )
+  page
+    .rows(circuits)
+    .gauge(
+      'haechi_pool_circuit',
+      '1 for the state that the circuit breaker of the pool is in, 0 for the others.',
+      ({ pool, state: now }) => circuitStates.map((state) => [{ pool, state }, now === state ? 1 : 0]),
+    )
 }
 
 function concurrencyMetrics(page: Page, limits: readonly ConcurrencyCounters[]): void {
-  const each = (value: (limit: ConcurrencyCounters) => number): Sample[] =>
-    limits.map((limit) => [{ pool: limit.pool }, value(limit)])
-  page.gauge(
+  const pools = page.rows(limits)
+  const each =
+    (value: (limit: ConcurrencyCounters) => number) =>
+    (limit: ConcurrencyCounters): Sample[] => [[{ pool: limit.pool }, value(limit)]]
+  pools.gauge(
     'haechi_pool_concurrency_limit',
     'The adaptive concurrency limit of the pool.',
     each(({ limit }) => limit),
   )
-  page.gauge(
+  pools.gauge(
     'haechi_pool_concurrency_in_flight',
     'Requests that count against the concurrency limit of the pool.',
     each(({ inFlight }) => inFlight),
   )
-  page.gauge(
+  pools.gauge(
     'haechi_pool_concurrency_baseline_seconds',
     'Estimated latency of the pool without queueing.',
     each(({ baselineMs }) => baselineMs / 1000),
   )
-  page.counter(
+  pools.counter(
     'haechi_pool_shed_requests_total',
     'Requests that the concurrency limit of the pool rejected, by route priority.',
-    limits.flatMap(({ pool, shedTotal }) =>
-      Object.entries(shedTotal).map(([priority, count]): Sample => [{ pool, priority }, count]),
-    ),
+    ({ pool, shedTotal }) => Object.entries(shedTotal).map(([priority, count]) => [{ pool, priority }, count]),
   )
 }
 
@@ -590,7 +594,7 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
 
 export type Sample = readonly [Labels, number]
 
-/** One histogram of a family. */
+/** One histogram of a family. Buckets are cumulative, by upper bound in seconds. */
 export interface HistogramSeries {
   readonly labels: Labels
   readonly buckets: readonly (readonly [bound: string, below: number])[]
@@ -598,61 +602,108 @@ export interface HistogramSeries {
   readonly sumSeconds: number
 }
 
-/** Collects families in order and writes them as text. A family without samples is left out. */
+/** Adds families that have samples for each of many rows. The samples of a row are made when they are written. */
+interface Rows<Row> {
+  gauge(name: string, help: string, samplesOf: (row: Row) => readonly Sample[]): void
+  counter(name: string, help: string, samplesOf: (row: Row) => readonly Sample[]): void
+  histogram(name: string, help: string, seriesOf: (row: Row) => HistogramSeries | undefined): void
+}
+
+/** Collects families in order and writes them as text, once. A family without samples is left out. */
 export class Page {
-  readonly #lines: string[] = []
+  readonly #snapshots: Iterable<string>[] = []
+  readonly #families: Iterable<string>[] = []
 
   gauge(name: string, help: string, samples: readonly Sample[]): void {
-    this.#family('gauge', name, help, samples)
+    this.rows(samples).gauge(name, help, (sample) => [sample])
   }
 
   counter(name: string, help: string, samples: readonly Sample[]): void {
-    this.#family('counter', name, help, samples)
+    this.rows(samples).counter(name, help, (sample) => [sample])
   }
 
-  /** @param series of each: its labels and its buckets, cumulative, by upper bound in seconds; then count and sum */
-  histogram(name: string, help: string, series: readonly HistogramSeries[]): void {
-    if (series.length === 0) return
-    this.#head('histogram', name, help)
-    for (const { labels, buckets, count, sumSeconds } of series) {
-      const text = labelText(labels)
-      for (const [bound, below] of buckets)
-        this.#lines.push(`${name}_bucket{${text}${text === '' ? '' : ','}le="${bound}"} ${below}`)
-      this.#lines.push(`${name}_bucket{${text}${text === '' ? '' : ','}le="+Inf"} ${count}`)
-      const braces = text === '' ? '' : `{${text}}`
-      this.#lines.push(`${name}_sum${braces} ${number(sumSeconds)}`, `${name}_count${braces} ${count}`)
+  /** `rows` is iterated once for each family. */
+  rows<Row>(rows: Iterable<Row>): Rows<Row> {
+    const add = (type: string, name: string, help: string, linesOf: (row: Row) => string): void =>
+      void this.#families.push(familyPieces(type, name, help, rows, linesOf))
+    return {
+      gauge: (name, help, samplesOf) => add('gauge', name, help, (row) => sampleLines(name, samplesOf(row))),
+      counter: (name, help, samplesOf) => add('counter', name, help, (row) => sampleLines(name, samplesOf(row))),
+      histogram: (name, help, seriesOf) => add('histogram', name, help, (row) => histogramLines(name, seriesOf(row))),
     }
+  }
+
+  /**
+   * Calls `read` for each item before the first line is written, so that a slow reader does not spread the values of one
+   * page over time.
+   */
+  snapshot<Item>(items: Iterable<Item>, read: (item: Item) => void): void {
+    this.#snapshots.push(snapshotPieces(items, read))
+  }
+
+  /** The text, in one piece for each row. A row without lines gives an empty piece, so that the caller can always pause. */
+  *pieces(): Generator<string> {
+    for (const part of [...this.#snapshots, ...this.#families]) yield* part
   }
 
   text(): string {
-    return `${this.#lines.join('\n')}\n`
+    return [...this.pieces()].join('') || '\n'
   }
+}
 
-  #head(type: string, name: string, help: string): void {
-    this.#lines.push(
-      `# HELP ${name} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}`,
-      `# TYPE ${name} ${type}`,
-    )
+function* snapshotPieces<Item>(items: Iterable<Item>, read: (item: Item) => void): Generator<string> {
+  for (const item of items) {
+    read(item)
+    yield ''
   }
+}
 
-  #family(type: 'gauge' | 'counter', name: string, help: string, samples: readonly Sample[]): void {
-    if (samples.length === 0) return
-    this.#head(type, name, help)
-    for (const [labels, value] of samples) {
-      const text = labelText(labels)
-      this.#lines.push(`${name}${text === '' ? '' : `{${text}}`} ${number(value)}`)
-    }
+function* familyPieces<Row>(
+  type: string,
+  name: string,
+  help: string,
+  rows: Iterable<Row>,
+  linesOf: (row: Row) => string,
+): Generator<string> {
+  let head = `# HELP ${name} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n# TYPE ${name} ${type}\n`
+  for (const row of rows) {
+    const lines = linesOf(row)
+    yield lines === '' ? '' : head + lines
+    if (lines !== '') head = ''
   }
+}
+
+function sampleLines(name: string, samples: readonly Sample[]): string {
+  let lines = ''
+  for (const [labels, value] of samples) {
+    const text = labelText(labels)
+    lines += `${name}${text === '' ? '' : `{${text}}`} ${number(value)}\n`
+  }
+  return lines
+}
+
+function histogramLines(name: string, series: HistogramSeries | undefined): string {
+  if (series === undefined) return ''
+  const { labels, buckets, count, sumSeconds } = series
+  const text = labelText(labels)
+  const bucket = `${name}_bucket{${text}${text === '' ? '' : ','}le="`
+  const braces = text === '' ? '' : `{${text}}`
+  let lines = ''
+  for (const [bound, below] of buckets) lines += `${bucket}${bound}"} ${below}\n`
+  return `${lines}${bucket}+Inf"} ${count}\n${name}_sum${braces} ${number(sumSeconds)}\n${name}_count${braces} ${count}\n`
 }
 
 function labelText(labels: Labels): string {
-  return Object.entries(labels)
-    .map(([label, text]) => `${label}="${escapeLabel(text)}"`)
-    .join(',')
+  let text = ''
+  for (const label in labels) text += `${text === '' ? '' : ','}${label}="${escapeLabel(labels[label]!)}"`
+  return text
 }
+
+const needsEscape = /["\\\n]/
 
 /** A label value: backslash, double quote and line feed are escaped. */
 export function escapeLabel(text: string): string {
+  if (!needsEscape.test(text)) return text
   return text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 

@@ -118,3 +118,19 @@ test('histograms of members are bounded, counts are not', (t) => {
   t.is((text.match(/haechi_member_duration_seconds_count/g) ?? []).length, 500)
   t.is((text.match(/haechi_member_sent_bytes_total\{/g) ?? []).length, 700)
 })
+
+test('a lazy row is read when the page is written, and all its families show the same moment', (t) => {
+  const traffic = new Traffic(allocateTraffic(1, sizes), sizes, 0)
+  const request = (): void => traffic.add(traffic.row('pools', 0), 200, -1, 1, 1, 1, bucketOf(1), 1, bucketOf(1))
+  const page = new Page()
+  const pools = [traffic.lazy('pools', 0, { pool: 'web', waiting: 0 })]
+  trafficMetrics(page, { listeners: [], routes: [], pools, members: [], logLinesDroppedTotal: 0 })
+  request()
+  let text = ''
+  for (const piece of page.pieces()) {
+    text += piece
+    request()
+  }
+  t.true(text.includes('haechi_pool_responses_total{pool="web",class="2xx"} 1\n'))
+  t.true(text.includes('haechi_pool_duration_seconds_count{pool="web"} 1\n'))
+})

@@ -11,9 +11,20 @@ import type { TraceReport } from './span-queue.ts'
 import type { TrafficCounters, TrafficReport } from './traffic.ts'
 
 type Labels = Readonly<Record<string, string>>
-interface Row {
+/** The counters of a row that has had requests. */
+interface Row extends Pick<TrafficCounters, 'responsesTotal' | 'failuresTotal' | 'bytesInTotal' | 'bytesOutTotal'> {
+  readonly labels: Labels
+}
+interface LabelledCounters {
   readonly labels: Labels
   readonly counters: TrafficCounters
+}
+
+/** What a page keeps of the listeners, routes, pools or members while it is written. */
+interface Snapshot {
+  readonly used: readonly Row[]
+  readonly withHistograms: readonly LabelledCounters[]
+  readonly withGrpc: readonly LabelledCounters[]
 }
 
 const maxHistograms = 500
@@ -24,29 +35,23 @@ const shown = boundsMs.flatMap((bound, i): [string, number][] =>
 )
 
 export function trafficMetrics(page: Page, traffic: TrafficReport): void {
-  const listeners = traffic.listeners.map(({ listener, counters }) => ({ labels: { listener }, counters }))
-  histograms(page, 'listener', 'of the listener', listeners.filter(isUsed).slice(0, maxHistograms))
-  family(
-    page,
-    'route',
-    'of the route',
-    traffic.routes.map(({ listener, route, counters }) => ({ labels: { listener, route }, counters })),
-  )
-  const pools = traffic.pools.map(({ pool, counters }) => ({ labels: { pool }, counters }))
+  const listeners = snapshotOf(page, traffic.listeners, ({ listener }) => ({ listener }), maxHistograms)
+  const routes = snapshotOf(page, traffic.routes, ({ listener, route }) => ({ listener, route }), maxHistograms)
+  const pools = snapshotOf(page, traffic.pools, ({ pool }) => ({ pool }), Infinity)
+  const members = snapshotOf(page, traffic.members, ({ pool, member }) => ({ pool, member }), maxHistograms)
+  histograms(page, 'listener', 'of the listener', listeners)
+  family(page, 'route', 'of the route', routes)
   family(page, 'pool', 'of the pool', pools)
   grpcResponses(page, 'listener', listeners)
   grpcResponses(page, 'pool', pools)
-  family(
-    page,
-    'member',
-    'of the member',
-    traffic.members.map(({ pool, member, counters }) => ({ labels: { pool, member }, counters })),
-  )
-  page.gauge(
-    'haechi_pool_waiting',
-    'Requests and connections that wait in the queue of the pool.',
-    traffic.pools.map(({ pool, waiting }): Sample => [{ pool }, waiting]),
-  )
+  family(page, 'member', 'of the member', members)
+  page
+    .rows(traffic.pools)
+    .gauge(
+      'haechi_pool_waiting',
+      'Requests and connections that wait in the queue of the pool.',
+      ({ pool, waiting }) => [[{ pool }, waiting]],
+    )
   page.counter(
     'haechi_access_log_dropped_total',
     'Lines of the access log that were dropped because writing was slower than the traffic.',
@@ -69,64 +74,63 @@ function traceMetrics(page: Page, { exportedTotal, droppedTotal, limitedTotal }:
   )
 }
 
-function family(page: Page, kind: string, of: string, all: readonly Row[]): void {
-  const rows = all.filter(isUsed)
-  page.counter(
-    `haechi_${kind}_responses_total`,
-    `Answers to requests ${of} by status class.`,
-    rows.flatMap(({ labels, counters }) =>
-      counters.responsesTotal.map((count, i): Sample => [{ ...labels, class: `${i + 1}xx` }, count]),
-    ),
-  )
-  page.counter(
-    `haechi_${kind}_failures_total`,
-    `Requests and sessions ${of} that failed, by error code.`,
-    rows.flatMap(({ labels, counters }) =>
-      Object.entries(counters.failuresTotal).map(([code, count]): Sample => [{ ...labels, code }, count]),
-    ),
-  )
-  page.counter(
-    `haechi_${kind}_received_bytes_total`,
-    `Bytes of requests ${of} received from clients.`,
-    rows.map(({ labels, counters }): Sample => [labels, counters.bytesInTotal]),
-  )
-  page.counter(
-    `haechi_${kind}_sent_bytes_total`,
-    `Bytes of answers ${of} sent to clients.`,
-    rows.map(({ labels, counters }): Sample => [labels, counters.bytesOutTotal]),
-  )
-  histograms(page, kind, of, kind === 'pool' ? rows : rows.slice(0, maxHistograms))
+/** Reads the counters of each row once. The lists are filled when the page is written. */
+function snapshotOf<Source extends { readonly counters: TrafficCounters }>(
+  page: Page,
+  sources: readonly Source[],
+  labelsOf: (source: Source) => Labels,
+  histogramLimit: number,
+): Snapshot {
+  const used: Row[] = []
+  const withHistograms: LabelledCounters[] = []
+  const withGrpc: LabelledCounters[] = []
+  page.snapshot(sources, (source) => {
+    const { counters } = source
+    const labels = labelsOf(source)
+    if (counters.grpcResponsesTotal !== undefined) withGrpc.push({ labels, counters })
+    if (countOf(counters.duration) === 0) return
+    const { responsesTotal, failuresTotal, bytesInTotal, bytesOutTotal } = counters
+    used.push({ labels, responsesTotal, failuresTotal, bytesInTotal, bytesOutTotal })
+    if (withHistograms.length < histogramLimit) withHistograms.push({ labels, counters })
+  })
+  return { used, withHistograms, withGrpc }
 }
 
-function grpcResponses(page: Page, kind: string, rows: readonly Row[]): void {
-  page.counter(
-    `haechi_${kind}_grpc_responses_total`,
-    `gRPC calls of the ${kind} by gRPC status.`,
-    rows.flatMap(({ labels, counters }) =>
-      Object.entries(counters.grpcResponsesTotal ?? {}).map(([status, count]): Sample => [
-        { ...labels, status },
-        count,
-      ]),
-    ),
+function family(page: Page, kind: string, of: string, snapshot: Snapshot): void {
+  const rows = page.rows(snapshot.used)
+  rows.counter(`haechi_${kind}_responses_total`, `Answers to requests ${of} by status class.`, (row) =>
+    row.responsesTotal.map((count, i) => [{ ...row.labels, class: `${i + 1}xx` }, count]),
+  )
+  rows.counter(`haechi_${kind}_failures_total`, `Requests and sessions ${of} that failed, by error code.`, (row) =>
+    Object.entries(row.failuresTotal).map(([code, count]) => [{ ...row.labels, code }, count]),
+  )
+  rows.counter(`haechi_${kind}_received_bytes_total`, `Bytes of requests ${of} received from clients.`, (row) => [
+    [row.labels, row.bytesInTotal],
+  ])
+  rows.counter(`haechi_${kind}_sent_bytes_total`, `Bytes of answers ${of} sent to clients.`, (row) => [
+    [row.labels, row.bytesOutTotal],
+  ])
+  histograms(page, kind, of, snapshot)
+}
+
+function grpcResponses(page: Page, kind: string, { withGrpc }: Snapshot): void {
+  const rows = page.rows(withGrpc)
+  rows.counter(`haechi_${kind}_grpc_responses_total`, `gRPC calls of the ${kind} by gRPC status.`, (row) =>
+    Object.entries(row.counters.grpcResponsesTotal ?? {}).map(([status, count]) => [{ ...row.labels, status }, count]),
   )
 }
 
-function isUsed({ counters }: Row): boolean {
-  return countOf(counters.duration) > 0
-}
-
-function histograms(page: Page, kind: string, of: string, rows: readonly Row[]): void {
-  page.histogram(
+function histograms(page: Page, kind: string, of: string, { withHistograms }: Snapshot): void {
+  const rows = page.rows(withHistograms)
+  rows.histogram(
     `haechi_${kind}_first_byte_seconds`,
     `Time from the head of a request ${of} to the head of its answer.`,
-    rows
-      .filter(({ counters }) => countOf(counters.firstByte) > 0)
-      .map(({ labels, counters }) => seriesOf(labels, counters.firstByte)),
+    ({ labels, counters }) => (countOf(counters.firstByte) > 0 ? seriesOf(labels, counters.firstByte) : undefined),
   )
-  page.histogram(
+  rows.histogram(
     `haechi_${kind}_duration_seconds`,
     `Time from the head of a request ${of} (or the beginning of a session) to its end.`,
-    rows.map(({ labels, counters }) => seriesOf(labels, counters.duration)),
+    ({ labels, counters }) => seriesOf(labels, counters.duration),
   )
 }
 

@@ -47,7 +47,7 @@ export interface TrafficCounters {
   readonly grpcResponsesTotal?: GrpcResponses
 }
 
-/** All of that on one node. */
+/** All of that on one node. `counters` may be read from shared memory at each access (`Traffic.lazy`). */
 export interface TrafficReport {
   readonly listeners: readonly { readonly listener: string; readonly counters: TrafficCounters }[]
   readonly routes: readonly { readonly listener: string; readonly route: string; readonly counters: TrafficCounters }[]
@@ -58,6 +58,16 @@ export interface TrafficReport {
   readonly logLinesDroppedTotal: number
   /** Only once `tracing` has been configured. */
   readonly tracing?: TraceReport | undefined
+}
+
+const noHistogram: Histogram = { counts: Array.from({ length: bucketCount }, () => 0), sumMs: 0 }
+const noTraffic: TrafficCounters = {
+  responsesTotal: [0, 0, 0, 0, 0],
+  failuresTotal: {},
+  bytesInTotal: 0,
+  bytesOutTotal: 0,
+  firstByte: noHistogram,
+  duration: noHistogram,
 }
 
 export function allocateTraffic(workers: number, sizes: TrafficSizes): SharedArrayBuffer {
@@ -88,10 +98,13 @@ export class Traffic {
   readonly #first: Readonly<Record<TrafficKind, number>>
   /** Main thread: what a place had counted for an earlier name. */
   readonly #base = new Map<number, Float64Array>()
+  /** The result of `#sums`, valid until its next call. */
+  readonly #scratch: Float64Array
 
   /** `worker`: whose rows `add` writes. */
   constructor(buffer: SharedArrayBuffer, sizes: TrafficSizes, worker: number) {
     this.#stride = strideOf(sizes)
+    this.#scratch = new Float64Array(this.#stride)
     this.#codes = sizes.codes
     this.#perWorker = rowsOf(sizes) * this.#stride
     this.#workers = buffer.byteLength / 8 / (this.#perWorker + grpcCells(sizes))
@@ -148,27 +161,36 @@ export class Traffic {
     const sums = this.#sums(kind, slot)
     const base = this.#base.get(this.#first[kind] + slot)
     if (base !== undefined) for (let i = 0; i < sums.length; i++) sums[i]! -= base[i]!
-    const histogram = (at: number): Histogram => ({
-      counts: Array.from(sums.subarray(at, at + bucketCount)),
-      sumMs: sums[at + bucketCount]!,
-    })
+    const counters = isZero(sums) ? noTraffic : this.#countersOf(sums)
     const grpcResponsesTotal = hasGrpc(kind) ? this.grpc.read(kind, slot) : undefined
-    return {
-      responsesTotal: Array.from(
-        sums.subarray(Field.class1, Field.class1 + 5),
-      ) as unknown as TrafficCounters['responsesTotal'],
-      failuresTotal: Object.fromEntries(
-        this.#codes
-          .map((code, i): [string, number] => [code, sums[Field.failures + i]!])
-          .filter(([, count]) => count > 0),
-      ),
-      ...(sums[Field.serverErrors] === 0 ? {} : { serverErrorsTotal: sums[Field.serverErrors]! }),
+    return grpcResponsesTotal === undefined ? counters : { ...counters, grpcResponsesTotal }
+  }
+
+  /** `fields`, with a `counters` property that calls `read` at each access. */
+  lazy<Fields extends object>(
+    kind: TrafficKind,
+    slot: number,
+    fields: Fields,
+  ): Fields & { readonly counters: TrafficCounters } {
+    return Object.assign(new LazyRow(this, kind, slot), fields)
+  }
+
+  #countersOf(sums: Float64Array): TrafficCounters {
+    const failuresTotal: Record<string, number> = {}
+    for (let i = 0; i < this.#codes.length; i++) {
+      const count = sums[Field.failures + i]!
+      if (count > 0) failuresTotal[this.#codes[i]!] = count
+    }
+    const counters: TrafficCounters = {
+      responsesTotal: numbersAt(sums, Field.class1, 5) as unknown as TrafficCounters['responsesTotal'],
+      failuresTotal,
       bytesInTotal: sums[Field.bytesIn]!,
       bytesOutTotal: sums[Field.bytesOut]!,
-      firstByte: histogram(Field.firstByte),
-      duration: histogram(Field.duration),
-      ...(grpcResponsesTotal === undefined ? {} : { grpcResponsesTotal }),
+      firstByte: histogramAt(sums, Field.firstByte),
+      duration: histogramAt(sums, Field.duration),
     }
+    const serverErrorsTotal = sums[Field.serverErrors]!
+    return serverErrorsTotal === 0 ? counters : { ...counters, serverErrorsTotal }
   }
 
   /** Requests and sessions of a place, and those of them that failed: a few numbers, where `read` makes whole histograms. */
@@ -198,13 +220,14 @@ export class Traffic {
 
   /** Totals of this place begin at zero again: it has another name now. The rows stay as they are, as each has one writer. */
   renew(kind: TrafficKind, slot: number): void {
-    this.#base.set(this.#first[kind] + slot, this.#sums(kind, slot))
+    const sums = this.#sums(kind, slot)
+    if (!isZero(sums)) this.#base.set(this.#first[kind] + slot, sums.slice())
     if (hasGrpc(kind)) this.grpc.renew(kind, slot)
   }
 
   #sums(kind: TrafficKind, slot: number): Float64Array {
     const stride = this.#stride
-    const sums = new Float64Array(stride)
+    const sums = this.#scratch.fill(0)
     const first = (this.#first[kind] + slot) * stride
     for (let worker = 0; worker < this.#workers; worker++) {
       const at = worker * this.#perWorker + first
@@ -212,6 +235,38 @@ export class Traffic {
     }
     return sums
   }
+}
+
+class LazyRow {
+  readonly #traffic: Traffic
+  readonly #kind: TrafficKind
+  readonly #slot: number
+
+  constructor(traffic: Traffic, kind: TrafficKind, slot: number) {
+    this.#traffic = traffic
+    this.#kind = kind
+    this.#slot = slot
+  }
+
+  get counters(): TrafficCounters {
+    return this.#traffic.read(this.#kind, this.#slot)
+  }
+}
+
+function isZero(sums: Float64Array): boolean {
+  for (let i = 0; i < sums.length; i++) if (sums[i] !== 0) return false
+  return true
+}
+
+/** Several times faster than `Array.from` of a subarray. */
+function numbersAt(sums: Float64Array, at: number, count: number): number[] {
+  const numbers = Array<number>(count)
+  for (let i = 0; i < count; i++) numbers[i] = sums[at + i]!
+  return numbers
+}
+
+function histogramAt(sums: Float64Array, at: number): Histogram {
+  return { counts: numbersAt(sums, at, bucketCount), sumMs: sums[at + bucketCount]! }
 }
 
 /** 0 for 1xx up to 4 for 5xx. A status above 599 counts as a server error (RFC 9110 §15). */

@@ -18,6 +18,7 @@ import type { HeartStatus } from '../ipc/link.ts'
 import type { History } from '../observe/history.ts'
 import { tailOf } from '../observe/recent-log.ts'
 import type { ClusterOverview } from '../observe/schemas.ts'
+import type { Scrapes } from '../observe/scrape/scrapes.ts'
 import { inWords } from '../state/audit-content.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import type { StoredCertificate } from '../state/types.ts'
@@ -35,7 +36,8 @@ export interface BundleSources {
   heart(): HeartStatus | undefined
   overview(history: boolean): ClusterOverview
   alarms(): AlarmsView
-  metrics(): string
+  metrics(): Iterable<string>
+  readonly scrapes: Scrapes
 }
 
 /** Of one part, characters; of what is longer the end is kept. */
@@ -151,7 +153,7 @@ function partsOf(context: BundleSources, configuration: unknown): readonly Part[
           )
           .join(''),
     ],
-    ['node/metrics.txt', () => context.metrics()],
+    ['node/metrics.txt', () => metricsTail(context)],
     ['node/history-cluster.json', () => history('cluster')],
     ['node/history-node.json', () => history('node')],
     // Both files, so that what was before a crash is there.
@@ -167,6 +169,18 @@ function partsOf(context: BundleSources, configuration: unknown): readonly Part[
     ['machine/network.txt', networkFacts],
     ['machine/nftables.txt', fenceFacts],
   ]
+}
+
+/** At least the last `maxPartLength` characters of the metrics page. */
+async function metricsTail(context: BundleSources): Promise<string> {
+  const page = context.scrapes.open(context.metrics())
+  if (page === undefined) throw new Error('too many scrapes are running')
+  let text = ''
+  for await (const chunk of page.setEncoding('utf8')) {
+    text += chunk as string
+    if (text.length > 2 * maxPartLength) text = text.slice(-maxPartLength)
+  }
+  return text
 }
 
 function certificateOf(stored: StoredCertificate, replaced: StoredCertificate | undefined): object {

@@ -9,6 +9,7 @@ import type { ProbeResult } from '../../health/probes.ts'
 import type { HeartStatus } from '../../ipc/link.ts'
 import type { History } from '../../observe/history.ts'
 import type { ClusterRequests } from '../../observe/requests/cluster.ts'
+import type { Scrapes } from '../../observe/scrape/scrapes.ts'
 import type { SessionKeeper } from '../../sessions/keeper.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Actor, Submission, SubmitResult } from '../../state/types.ts'
@@ -77,8 +78,9 @@ export interface NodeContext {
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult>
   /** Value of `X-Haechi-Who-Answers` for requests through the cluster's own listeners. */
   readonly memberQuestion: string
-  /** Prometheus text. */
-  metrics(): string
+  /** Prometheus text, made piece by piece as it is iterated. Read it through `scrapes`. */
+  metrics(): Iterable<string>
+  readonly scrapes: Scrapes
   /** Called when the overview changed in a way that should not wait for the next second. Returns the unsubscriber. */
   onChange(listener: () => void): () => void
 }

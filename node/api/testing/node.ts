@@ -14,7 +14,8 @@ import type { ConfigurationDocument, Member, Pool } from '../../config/schema/do
 import { Forecasts } from '../../forecast/service.ts'
 import type { HeartStatus } from '../../ipc/link.ts'
 import { History } from '../../observe/history.ts'
-import { metricsText } from '../../observe/metrics.ts'
+import { metricsPage } from '../../observe/metrics.ts'
+import { Scrapes } from '../../observe/scrape/scrapes.ts'
 import type { ConcurrencyCounters, PoolCircuit } from '../../observe/counters.ts'
 import { buildOverview, Rates } from '../../observe/overview.ts'
 import { ClusterRequests } from '../../observe/requests/cluster.ts'
@@ -421,8 +422,10 @@ export class TestNode implements NodeContext {
     return { success: true, detail: '200 in 3 ms', durationMs: 3 }
   }
 
-  metrics(): string {
-    return metricsText({ report: this.report(), heart: this.heart(), revision: this.#state.revision })
+  readonly scrapes = new Scrapes()
+
+  metrics(): Iterable<string> {
+    return metricsPage({ report: this.report(), heart: this.heart(), revision: this.#state.revision }).pieces()
   }
 
   onChange(listener: () => void): () => void {

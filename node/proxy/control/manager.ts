@@ -537,17 +537,15 @@ class Manager implements Proxy {
     const { traffic } = this.#shared
     const { listeners, pools } = this.#table
     return {
-      listeners: this.listenerTraffic(),
+      listeners: listeners.map(({ name, slot }) => traffic.lazy('listeners', slot, { listener: name })),
       routes: listeners.flatMap(({ name, routes }) =>
-        routes.map((route) => ({ listener: name, route: route.name, counters: traffic.read('routes', route.slot) })),
+        routes.map((route) => traffic.lazy('routes', route.slot, { listener: name, route: route.name })),
       ),
-      pools: this.poolTraffic(),
+      pools: pools.map(({ name, slot }) =>
+        traffic.lazy('pools', slot, { pool: name, waiting: this.#shared.waiting(slot) }),
+      ),
       members: pools.flatMap((pool) =>
-        pool.members.map(({ name, slot }) => ({
-          pool: pool.name,
-          member: name,
-          counters: traffic.read('members', slot),
-        })),
+        pool.members.map(({ name, slot }) => traffic.lazy('members', slot, { pool: pool.name, member: name })),
       ),
       logLinesDroppedTotal: this.#accessLog.dropped,
       tracing: this.#traceExport.report(),
@@ -559,25 +557,38 @@ class Manager implements Proxy {
   }
 
   members(): readonly MemberCounters[] {
-    return this.#table.pools.flatMap((pool) =>
-      pool.members.map(({ name, slot }) => ({
-        pool: pool.name,
-        member: name,
-        active: this.#shared.active(slot),
-        requestsTotal: this.#shared.memberTotal(slot, MemberField.requests),
-        connectFailuresTotal: this.#shared.memberTotal(slot, MemberField.connectFailures),
-        errorsTotal: this.#shared.memberTotal(slot, MemberField.errors),
-        serverErrorsTotal: this.#shared.traffic.serverErrors('members', slot),
-        health: this.#shared.health(slot),
-        healthSinceEpochMs: this.#memberWatch.ejection(slot).sinceEpochMs,
-        ejectionsTotal: this.#memberWatch.ejection(slot).total,
-        weightFactor:
-          (this.#shared.factor(slot, Factor.slowStart) * this.#shared.factor(slot, Factor.dynamic)) /
-          (sixteenths * sixteenths),
-        ...(pool.balance === 'adaptive' ? this.#shared.estimates.summary(slot, sharedNowMs()) : {}),
-        lastProbe: '',
-      })),
-    )
+    return [...this.eachMember()]
+  }
+
+  *eachMember(): Generator<MemberCounters> {
+    for (const pool of this.#table.pools) {
+      for (const { name, slot } of pool.members) {
+        const counters = this.#memberCounters(pool.name, name, slot)
+        yield pool.balance === 'adaptive'
+          ? { ...counters, ...this.#shared.estimates.summary(slot, sharedNowMs()) }
+          : counters
+      }
+    }
+  }
+
+  #memberCounters(pool: string, member: string, slot: number): MemberCounters {
+    const shared = this.#shared
+    const ejection = this.#memberWatch.ejection(slot)
+    return {
+      pool,
+      member,
+      active: shared.active(slot),
+      requestsTotal: shared.memberTotal(slot, MemberField.requests),
+      connectFailuresTotal: shared.memberTotal(slot, MemberField.connectFailures),
+      errorsTotal: shared.memberTotal(slot, MemberField.errors),
+      serverErrorsTotal: shared.traffic.serverErrors('members', slot),
+      health: shared.health(slot),
+      healthSinceEpochMs: ejection.sinceEpochMs,
+      ejectionsTotal: ejection.total,
+      weightFactor:
+        (shared.factor(slot, Factor.slowStart) * shared.factor(slot, Factor.dynamic)) / (sixteenths * sixteenths),
+      lastProbe: '',
+    }
   }
 
   circuits(): readonly PoolCircuit[] {

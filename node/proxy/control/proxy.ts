@@ -98,7 +98,7 @@ export interface Proxy {
   /** The one of them that another node may not have: workers that do not serve. Undefined when all do. */
   absence(): Message | undefined
   listeners(): readonly ListenerCounters[]
-  /** What is counted by route, pool and member, with histograms. */
+  /** What is counted by route, pool and member, with histograms. The counters of a row are read when they are accessed. */
   traffic(): TrafficReport
   listenerTraffic(): TrafficReport['listeners']
   poolTraffic(): TrafficReport['pools']
@@ -108,6 +108,8 @@ export interface Proxy {
   readonly requests: RequestFeed
   /** Without the fields of the health monitor (`health` as last set, or `ejected`, since then; `lastProbe` empty). */
   members(): readonly MemberCounters[]
+  /** Like `members`, but reads each one when the iteration reaches it. */
+  eachMember(): Iterable<MemberCounters>
   /** The circuit breakers of the pools that have one. */
   circuits(): readonly PoolCircuit[]
   /** The adaptive concurrency limits of the pools that have one. */

@@ -1,3 +1,4 @@
+import { scrapeLimits } from '../../../observe/scrape/scrapes.ts'
 import { call, document, problemOf, putConfig, test } from '../../testing/api.ts'
 import { passwords } from '../../testing/node.ts'
 import type { ClusterOverview } from '../../contract/types.ts'
@@ -77,6 +78,20 @@ test('metrics: with a token, with Basic, not without', async (t) => {
     t.is((await call(api, 'GET', '/metrics', basic(`vera:${passwords.viewer}`))).status, 200)
   problemOf(t, await call(api, 'GET', '/metrics', basic('vera:wrong')), 401, 'wrong-credentials')
   problemOf(t, await call(api, 'GET', '/status', basic(`vera:${passwords.viewer}`)), 401, 'not-signed-in')
+})
+
+test('metrics: streamed; 503 while too many scrapes are open', async (t) => {
+  const { api, node } = t.context
+  const token = await t.context.token('viewer')
+  const open = Array.from({ length: scrapeLimits.active + scrapeLimits.waiting }, () => node.scrapes.open([])!)
+  const refused = await call(api, 'GET', '/metrics', { token })
+  problemOf(t, refused, 503, 'overloaded')
+  t.is(refused.headers.get('retry-after'), '1')
+  for (const scrape of open) scrape.destroy()
+  const page = await call(api, 'GET', '/metrics', { token })
+  t.is(page.headers.get('transfer-encoding'), 'chunked')
+  t.regex(page.text, /^haechi_fence_repairs_total \d+$/m)
+  t.is((await call(api, 'HEAD', '/metrics', { token })).status, 200)
 })
 
 test('bug: names of any length were remembered from Basic credentials', async (t) => {

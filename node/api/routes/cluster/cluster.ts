@@ -166,7 +166,7 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
 }
 
 /** Also at /metrics without a prefix, where scrapers look. */
-export function metricsRoute(app: FastifyInstance, { context }: RouteOptions): void {
+export function metricsRoute(app: FastifyInstance, { context, log }: RouteOptions): void {
   app.get(
     '/metrics',
     {
@@ -179,6 +179,11 @@ export function metricsRoute(app: FastifyInstance, { context }: RouteOptions): v
         },
       },
     },
-    (_request, reply) => reply.type(metricsContentType).serializer(String).send(context.metrics()),
+    (request, reply) => {
+      const page = context.scrapes.open(request.method === 'HEAD' ? [] : context.metrics())
+      if (page === undefined) return problem(reply, 'overloaded', apiMessages.tooManyScrapes(), { retryAfterMs: 1000 })
+      page.on('error', (error) => log('warn', `metrics: ${error.message}`, { from: request.ip ?? '' }))
+      return reply.type(metricsContentType).send(page)
+    },
   )
 }

@@ -16,7 +16,9 @@ test('the status shows the anchor node; one that is alone still leads, but has n
   t.like(await status(), { leader: 'n1', quorum: true, dynamicQuorum: node.dynamicQuorum })
   node.dynamicQuorum = { state: 'alone', anchor: 'n1' }
   t.like(await status(), { leader: 'n1', quorum: false, dynamicQuorum: node.dynamicQuorum })
-  t.deepEqual(node.metrics().match(/^haechi_dynamic_quorum.* 1$/gm), ['haechi_dynamic_quorum{state="alone"} 1'])
+  t.deepEqual([...node.metrics()].join('').match(/^haechi_dynamic_quorum.* 1$/gm), [
+    'haechi_dynamic_quorum{state="alone"} 1',
+  ])
 })
 
 test('the override needs the blocked state, the right name and the confirmation', async (t) => {

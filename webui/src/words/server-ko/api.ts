@@ -246,6 +246,7 @@ export const api: Translation<typeof apiMessages> = {
   historySeries: 'cluster, node, listener/이름, pool/이름 중 하나여야 합니다.',
   noHistory: '{{kind}} {{name}}이(가) 없으며 {{node}}에 기록도 없습니다.',
   tooManyHistoryReads: '이 노드에서 실행 중인 기록 조회가 너무 많습니다.',
+  tooManyScrapes: '이 노드에서 실행 중인 메트릭 수집이 너무 많습니다.',
   tooManyLogStreams: '이 노드에 열려 있는 로그 스트림이 너무 많습니다.',
   invalidClientFilter: '클라이언트 필터는 IPv4 또는 IPv6 주소여야 합니다.',
   tooManyRequestViews: '이 노드에 열려 있는 실시간 요청 보기가 너무 많습니다.',
