@@ -38,6 +38,8 @@ export class Monitoring {
   #cpu = { microseconds: 0, atMs: 0 }
   /** When this node last knew a leader, or was deliberately alone; monotonic. */
   #connectedMs = 0
+  /** Set during `record`, so that history and alarms share one overview. */
+  #recorded: ClusterOverview | undefined
 
   constructor(options: Options) {
     const { directory, identity, log, replica, reports } = options
@@ -57,7 +59,7 @@ export class Monitoring {
       log,
       sealer: sealerOf(directory),
       state: () => replica.state,
-      overview: () => this.overview(false),
+      overview: () => this.#recorded ?? this.overview(false),
       clocks: () => reports.clockOffsets(),
       told: () => void reports.publish(),
     })
@@ -116,6 +118,7 @@ export class Monitoring {
     } catch (error) {
       this.#options.log('error', `history or alarms: ${(error as Error).message}`, { stack: (error as Error).stack })
     }
+    this.#recorded = undefined
   }
 
   #sample(own: NodeReport): void {
@@ -126,6 +129,7 @@ export class Monitoring {
     if (!this.#options.replica.caughtUp || atMs < startupGraceMs) return
     const processors = (user + system - before.microseconds) / 1000 / (atMs - before.atMs)
     const overview = this.overview(false)
+    this.#recorded = overview
     if (overview.leader !== '' || overview.pair?.state === 'alone') this.#connectedMs = atMs
     const isCutOff = atMs - this.#connectedMs > reportValidMs
     const leaseMs = this.#options.heart.status?.consensus.leaseRemainingMs ?? 0

@@ -1,6 +1,7 @@
 /** Adds the results of health checks to the members of a status report. Pure. */
 import type { Coded } from '../../messages/message.ts'
 import type { MemberCounters, MemberHealth } from '../observe/counters.ts'
+import { MemberFinder } from '../observe/members/finder.ts'
 
 /**
  * Reports and live updates go out every second, and a coded result is several times as long as its text. A node with
@@ -19,18 +20,20 @@ export function withProbeResults(
   members: readonly MemberCounters[],
   results: readonly ProbeResult[],
 ): MemberCounters[] {
-  const byName = new Map(results.map((result) => [`${result.pool}/${result.member}`, result]))
+  const finder = new MemberFinder(results)
   let codes = 0
   return members.map((member) => {
-    const result = byName.get(`${member.pool}/${member.member}`)
+    const result = finder.find(member.pool, member.member)
     if (result === undefined) return member
     const { health, sinceEpochMs, lastProbe } = result
     const wantsCode = members.length <= maxCodedProbes || (health !== 'up' && codes < maxCodedProbes)
     const lastProbeCoded = wantsCode ? result.lastProbeCoded : undefined
     if (lastProbeCoded !== undefined) codes++
-    const probe = lastProbeCoded === undefined ? { lastProbe } : { lastProbe, lastProbeCoded }
     // Only the proxy knows the results of passive health checks.
-    if (member.health === 'ejected') return { ...member, ...probe }
-    return { ...member, health, healthSinceEpochMs: sinceEpochMs, ...probe }
+    const probed =
+      member.health === 'ejected'
+        ? { ...member, lastProbe }
+        : { ...member, health, healthSinceEpochMs: sinceEpochMs, lastProbe }
+    return lastProbeCoded === undefined ? probed : { ...probed, lastProbeCoded }
   })
 }

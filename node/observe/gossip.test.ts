@@ -55,6 +55,16 @@ test('a page that was lost leaves no wrong member behind when the list changes',
   t.deepEqual(reader.read('a', new ReportWriter().write(report(2, 2))), report(2, 2))
 })
 
+test('a member that moves to another page of a settled list counts once', (t) => {
+  const [writer, reader] = [new ReportWriter(), new ReportReader()]
+  const settled = report(membersPerPage + 10)
+  for (let i = 0; i < 4; i++) reader.read('a', writer.write(settled))
+  const shifted = { ...settled, members: [...settled.members.slice(1), { ...settled.members[0]!, member: 'new' }] }
+  const firstPage = writer.write(shifted)
+  for (let i = 0; i < 2; i++) t.is(reader.read('a', firstPage)?.members.length, membersPerPage + 9)
+  t.deepEqual(reader.read('a', writer.write(shifted)), shifted)
+})
+
 test('what is no report, or is of somebody else, is ignored', (t) => {
   const reader = new ReportReader()
   t.is(reader.read('a', Buffer.from('garbage')), undefined)

@@ -37,6 +37,8 @@ export class ReportReader {
   readonly #packr = packr()
   #members: NodeReport['members'] = []
   #revision = -1
+  /** Whether `#members` is known to name no member twice. */
+  #isDistinct = false
 
   /** The report with all members known so far; undefined when the message is not one of `from` (another version's, say). */
   read(from: string, data: Uint8Array): NodeReport | undefined {
@@ -51,14 +53,19 @@ export class ReportReader {
     // Another revision has another list: pages of the two must not be mixed.
     const before = report.revisionInForce === this.#revision ? this.#members : []
     this.#revision = report.revisionInForce
-    this.#members = [...before.slice(0, at), ...report.members, ...before.slice(at + report.members.length)].slice(
-      0,
-      total,
-    )
-    if (total <= membersPerPage) return { ...report, members: this.#members }
+    const keepsNames =
+      before.length === total &&
+      report.members.every(({ pool, member }, i) => before[at + i]?.member === member && before[at + i]?.pool === pool)
+    this.#members = before
+      .slice(0, at)
+      .concat(report.members, before.slice(at + report.members.length))
+      .slice(0, total)
+    this.#isDistinct &&= keepsNames
+    if (total <= membersPerPage || this.#isDistinct) return { ...report, members: this.#members }
     // Discovery shifts members between pages without a revision. One that is in two pages counts once, from the newer.
     const keyOf = ({ pool, member }: NodeReport['members'][number]): string => `${pool}/${member}`
     const byKey = new Map([...this.#members, ...report.members].map((one) => [keyOf(one), one]))
+    this.#isDistinct = byKey.size === this.#members.length
     return { ...report, members: [...byKey.values()] }
   }
 }

@@ -34,14 +34,25 @@ export interface Histogram {
   readonly sumMs: number
 }
 
-export function countOf({ counts }: Histogram): number {
+export const emptyHistogram: Histogram = { counts: Array.from({ length: bucketCount }, () => 0), sumMs: 0 }
+
+export function countOf(histogram: Histogram): number {
+  if (histogram === emptyHistogram) return 0
+  const { counts } = histogram
   let sum = 0
-  for (const count of counts) sum += count
+  for (let i = 0; i < counts.length; i++) sum += counts[i]!
   return sum
+}
+
+export function isSame(one: Histogram, other: Histogram): boolean {
+  if (one === other) return true
+  for (let i = 0; i < bucketCount; i++) if (one.counts[i] !== other.counts[i]) return false
+  return one.sumMs === other.sumMs
 }
 
 /** What came since an earlier state of the same histogram; all of it if it has been reset since. */
 export function since(now: Histogram, before: Histogram | undefined): Histogram {
+  if (before !== undefined && isSame(now, before)) return emptyHistogram
   if (before === undefined || now.counts.some((count, i) => count < before.counts[i]!)) return now
   return { counts: now.counts.map((count, i) => count - before.counts[i]!), sumMs: now.sumMs - before.sumMs }
 }

@@ -1,5 +1,5 @@
 /** How long requests of a pool took of late, for the overview: percentiles over the last half minute. Pure. */
-import { countOf, quantile, since, type Histogram } from './histogram.ts'
+import { countOf, isSame, quantile, since, type Histogram } from './histogram.ts'
 import type { TrafficReport } from './traffic.ts'
 
 /** Time to the first byte of an answer over the last half minute or so, milliseconds. */
@@ -33,7 +33,12 @@ export class LatencyWindow {
     // The newest of those that are a whole window old is where the window begins.
     while (kept.length > 1 && kept[1]!.atMs <= nowMs - windowMs) kept.shift()
     const recent = since(histogram, kept[0]?.histogram)
-    if (kept.length === 0 || nowMs - kept.at(-1)!.atMs >= keptEveryMs) kept.push({ atMs: nowMs, histogram })
+    const newest = kept.at(-1)
+    if (newest === undefined || nowMs - newest.atMs >= keptEveryMs) {
+      // An idle pool keeps one histogram, not one for every five seconds.
+      const isIdle = newest !== undefined && isSame(histogram, newest.histogram)
+      kept.push({ atMs: nowMs, histogram: isIdle ? newest.histogram : histogram })
+    }
     return recent
   }
 }
@@ -56,8 +61,12 @@ export class PoolLatencies {
       names.add(pool)
       let window = this.#windows.get(pool)
       if (window === undefined) this.#windows.set(pool, (window = new LatencyWindow()))
+      if (found.length === maxPools) {
+        window.recent(counters.firstByte, nowMs)
+        continue
+      }
       const latency = window.take(counters.firstByte, nowMs)
-      if (latency !== undefined && found.length < maxPools) found.push({ pool, ...latency })
+      if (latency !== undefined) found.push({ pool, ...latency })
     }
     for (const pool of this.#windows.keys()) if (!names.has(pool)) this.#windows.delete(pool)
     return found

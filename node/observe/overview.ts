@@ -24,6 +24,7 @@ import { maxCodedLength, type NodeReport } from './report.ts'
 import type { ConfigurationDocument, Listener, Member, Pool } from '../config/schema/document.ts'
 import type { HeartStatus } from '../ipc/link.ts'
 import type { ConcurrencyCounters, ListenerCounters, MemberCounters, MemberHealth } from './counters.ts'
+import { MemberFinder } from './members/finder.ts'
 import { Rates } from './rates.ts'
 import { mergedLatencies, serviceKey, serviceView, type ServiceKind } from './services.ts'
 
@@ -298,11 +299,7 @@ export function withoutCounters(overview: ClusterOverview): ClusterOverview {
 }
 
 function poolViews(pools: readonly Pool[], reports: readonly NodeReport[], rates: Rates): PoolView[] {
-  const found = index(
-    reports,
-    (report) => report.members,
-    (member) => `${member.pool}/${member.member}`,
-  )
+  const finders = reports.map((report) => new MemberFinder(report.members))
   const circuits = index(
     reports,
     (report) => report.circuits ?? [],
@@ -320,9 +317,7 @@ function poolViews(pools: readonly Pool[], reports: readonly NodeReport[], rates
   )
   return pools.map((pool) => {
     const latency = latencies.get(pool.name)?.[0]?.item
-    const members = pool.members.map((member) =>
-      memberView(pool, member, found.get(`${pool.name}/${member.name}`) ?? [], rates),
-    )
+    const members = pool.members.map((member) => memberView(pool, member, finders, rates))
     return {
       name: pool.name,
       balance: pool.balance,
@@ -346,20 +341,42 @@ function limitView(
   return { concurrencyLimit, shedPerSecond: rates.shed(pool) }
 }
 
-function memberView(pool: Pool, member: Member, counters: readonly Found<MemberCounters>[], rates: Rates): MemberView {
-  const word = counters[0]?.item
-  return {
+/** @param finders one for each report, the one whose health counts first */
+function memberView(
+  pool: Pool,
+  member: Member,
+  finders: readonly MemberFinder<MemberCounters>[],
+  rates: Rates,
+): MemberView {
+  let first: MemberCounters | undefined
+  let active = 0
+  for (const finder of finders) {
+    const counters = finder.find(pool.name, member.name)
+    first ??= counters
+    active += counters?.active ?? 0
+  }
+  const { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond } = rates.member(pool.name, member.name)
+  const view: MemberView = {
     name: member.name,
     address: member.address,
     port: member.port,
     weight: member.weight,
-    health: word?.health ?? unreported(member),
-    healthSinceEpochMs: word?.healthSinceEpochMs ?? 0,
-    lastProbe: word?.lastProbe ?? '',
-    ...(word?.lastProbeCoded === undefined ? {} : { lastProbeCoded: word.lastProbeCoded }),
-    ...((word?.weightFactor ?? 1) < 1 ? { weightFactor: word!.weightFactor! } : {}),
-    active: counters.reduce((sum, { item }) => sum + item.active, 0),
-    ...rates.member(pool.name, member.name),
+    health: first?.health ?? unreported(member),
+    healthSinceEpochMs: first?.healthSinceEpochMs ?? 0,
+    lastProbe: first?.lastProbe ?? '',
+    active,
+    requestsPerSecond,
+    errorsPerSecond,
+    serverErrorsPerSecond,
+  }
+  const lastProbeCoded = first?.lastProbeCoded
+  const weightFactor = first?.weightFactor ?? 1
+  // Most members have neither, and a spread costs more than all the rest.
+  if (lastProbeCoded === undefined && weightFactor >= 1) return view
+  return {
+    ...view,
+    ...(lastProbeCoded === undefined ? {} : { lastProbeCoded }),
+    ...(weightFactor < 1 ? { weightFactor } : {}),
   }
 }
 

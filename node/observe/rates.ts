@@ -6,6 +6,7 @@
 import type { NodeReport } from './report.ts'
 import type { TrafficPoint } from './schemas.ts'
 import type { ListenerCounters, MemberCounters, RouteCounters } from './counters.ts'
+import { MemberMap } from './members/map.ts'
 import { addTally, noTally, serviceKey, serviceSamples, talliesOf, type Tally } from './services.ts'
 
 export interface ListenerRates {
@@ -37,6 +38,14 @@ const noListener: ListenerRates = {
 }
 const noMember: MemberRates = { requestsPerSecond: 0, errorsPerSecond: 0, serverErrorsPerSecond: 0 }
 
+/** Updated in place: keeping the objects of a report would move thousands of them to the old heap every second. */
+interface MemberTotals {
+  requests: number
+  errors: number
+  serverErrors: number
+  seenMs: number
+}
+
 interface NodeRates {
   report: NodeReport
   /** When the report was first seen here, milliseconds of the caller's clock. */
@@ -51,7 +60,8 @@ interface NodeRates {
   services: Map<string, Tally>
   readonly serviceTotals: Map<string, Tally>
   listeners: Map<string, ListenerRates>
-  members: Map<string, MemberRates>
+  /** Of members whose totals have grown since the report before. */
+  members: MemberMap<MemberRates>
   /** Of routes that were taken since the report before, by `listener/route`. */
   routes: Map<string, MemberRates>
   /** Requests per second that the concurrency limit shed, by pool. */
@@ -60,7 +70,7 @@ interface NodeRates {
   readonly listenerTotals: Map<string, ListenerCounters>
   readonly routeTotals: Map<string, RouteCounters>
   /** Likewise, but only for `absentMemberMs`: DNS can produce new member names without end. */
-  readonly memberTotals: Map<string, { readonly counters: MemberCounters; readonly seenMs: number }>
+  readonly memberTotals: MemberMap<MemberTotals>
   /** Whether totals were dropped. An unknown member may then be one that returns with its old counts. */
   hasDroppedMembers: boolean
 }
@@ -108,12 +118,13 @@ export class Rates {
 
   /** Rates of a member, summed over the nodes. */
   member(pool: string, member: string): MemberRates {
-    return this.#summed('members', `${pool}/${member}`)
+    return this.#summed((node) => node.members.get(pool, member))
   }
 
   /** Rates of a route, summed over the nodes. */
   route(listener: string, route: string): MemberRates {
-    return this.#summed('routes', `${listener}/${route}`)
+    const key = `${listener}/${route}`
+    return this.#summed((node) => node.routes.get(key))
   }
 
   /** Requests per second that a pool's concurrency limit sheds, summed over the nodes. */
@@ -125,15 +136,15 @@ export class Rates {
 
   /** Rates of a listener or pool by `serviceKey`, summed over the nodes and averaged over the last samples. */
   service(key: string): Tally {
-    const found = this.#services.flatMap((sample) => (sample.has(key) ? [sample.get(key)!] : []))
-    if (found.length === 0) return noTally
+    if (!this.#services.some((sample) => sample.has(key))) return noTally
+    const found = this.#services.map((sample) => sample.get(key) ?? noTally)
     return noTally.map((_, at) => found.reduce((sum, tally) => sum + tally[at]!, 0) / this.#services.length)
   }
 
-  #summed(kind: 'members' | 'routes', key: string): MemberRates {
+  #summed(ratesOf: (node: NodeRates) => MemberRates | undefined): MemberRates {
     let { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond } = noMember
     for (const node of this.#nodes.values()) {
-      const rates = node[kind].get(key)
+      const rates = ratesOf(node)
       if (rates === undefined) continue
       requestsPerSecond += rates.requestsPerSecond * node.weight
       errorsPerSecond += rates.errorsPerSecond * node.weight
@@ -159,15 +170,16 @@ export class Rates {
         services: new Map(),
         serviceTotals: new Map(),
         listeners: new Map(),
-        members: new Map(),
+        members: new MemberMap(),
         routes: new Map(),
         shed: new Map(),
         listenerTotals: new Map(),
-        memberTotals: new Map(),
+        memberTotals: new MemberMap(),
         routeTotals: new Map(),
         hasDroppedMembers: false,
       }
-      remember(first, report, nowMs)
+      remember(first, report, talliesOf(report))
+      advanceMembers(first, report, nowMs, 1)
       this.#nodes.set(id, first)
       return
     }
@@ -182,11 +194,8 @@ export class Rates {
       known.routeTotals.clear()
       known.serviceTotals.clear()
     }
-    const services = serviceRates(known.serviceTotals, report, seconds)
-    // Older versions do not count server errors; their own error counts come closest.
-    const isOlderVersion = report.services === undefined
-    const serverErrors = (counters: RouteCounters | MemberCounters): number =>
-      isOlderVersion ? counters.errorsTotal : (counters.serverErrorsTotal ?? 0)
+    const tallies = talliesOf(report)
+    const services = serviceRates(known.serviceTotals, tallies, seconds)
     const routes = new Map<string, MemberRates>()
     for (const listener of report.listeners) {
       const old = known.listenerTotals.get(listener.name)
@@ -205,27 +214,15 @@ export class Rates {
           routes.set(key, {
             requestsPerSecond: requests / seconds,
             errorsPerSecond: increase(before?.errorsTotal, route.errorsTotal) / seconds,
-            serverErrorsPerSecond: increase(before && serverErrors(before), serverErrors(route)) / seconds,
+            serverErrorsPerSecond:
+              increase(before && serverErrorsOf(before, report), serverErrorsOf(route, report)) / seconds,
           })
       }
     }
-    const members = new Map<string, MemberRates>()
-    for (const member of report.members) {
-      const key = `${member.pool}/${member.member}`
-      const old = known.memberTotals.get(key)?.counters ?? (known.hasDroppedMembers ? member : undefined)
-      members.set(key, {
-        requestsPerSecond: increase(old?.requestsTotal, member.requestsTotal) / seconds,
-        errorsPerSecond:
-          increase(
-            old && old.errorsTotal + old.connectFailuresTotal,
-            member.errorsTotal + member.connectFailuresTotal,
-          ) / seconds,
-        serverErrorsPerSecond: increase(old && serverErrors(old), serverErrors(member)) / seconds,
-      })
-    }
-    if (isOlderVersion) estimatePools(services, report, members)
+    const members = advanceMembers(known, report, nowMs, seconds)
+    if (report.services === undefined) estimatePools(services, report, members)
     const vips = [...new Set([...heldBy(known.report), ...heldBy(report)])]
-    remember(known, report, nowMs)
+    remember(known, report, tallies)
     this.#nodes.set(id, {
       ...known,
       report,
@@ -287,9 +284,13 @@ function shareBeforeTakeover(node: NodeRates, nodes: readonly NodeRates[], share
 }
 
 /** Of the listeners and pools that had requests in the interval. */
-function serviceRates(totals: ReadonlyMap<string, Tally>, report: NodeReport, seconds: number): Map<string, Tally> {
+function serviceRates(
+  totals: ReadonlyMap<string, Tally>,
+  tallies: ReadonlyMap<string, Tally>,
+  seconds: number,
+): Map<string, Tally> {
   const services = new Map<string, Tally>()
-  for (const [key, now] of talliesOf(report)) {
+  for (const [key, now] of tallies) {
     const before = totals.get(key)
     const rates = now.map((total, at) => increase(before?.[at], total) / seconds)
     if (rates.some((rate) => rate > 0)) services.set(key, rates)
@@ -307,32 +308,52 @@ function shedRates(before: NodeReport | undefined, report: NodeReport, seconds: 
 }
 
 /** Older versions report nothing per pool, so the attempts at its members stand in for its requests. */
-function estimatePools(
-  services: Map<string, Tally>,
-  report: NodeReport,
-  members: ReadonlyMap<string, MemberRates>,
-): void {
+function estimatePools(services: Map<string, Tally>, report: NodeReport, members: MemberMap<MemberRates>): void {
   for (const { pool, member } of report.members) {
-    const { requestsPerSecond, errorsPerSecond } = members.get(`${pool}/${member}`)!
+    const { requestsPerSecond, errorsPerSecond } = members.get(pool, member) ?? noMember
     if (requestsPerSecond > 0)
       addTally(services, serviceKey('pool', pool), [requestsPerSecond, errorsPerSecond, 0, 0, 0, 0, 0])
   }
 }
 
-function remember(node: NodeRates, report: NodeReport, nowMs: number): void {
-  for (const [key, tally] of talliesOf(report)) node.serviceTotals.set(key, tally)
+function remember(node: NodeRates, report: NodeReport, tallies: ReadonlyMap<string, Tally>): void {
+  for (const [key, tally] of tallies) node.serviceTotals.set(key, tally)
   for (const listener of report.listeners) {
     node.listenerTotals.set(listener.name, listener)
     for (const route of listener.routes ?? []) node.routeTotals.set(`${listener.name}/${route.name}`, route)
   }
+}
+
+/** Stores the members' totals, and returns the rates of those that have grown. */
+function advanceMembers(node: NodeRates, report: NodeReport, nowMs: number, seconds: number): MemberMap<MemberRates> {
+  const rates = new MemberMap<MemberRates>()
   for (const counters of report.members) {
-    node.memberTotals.set(`${counters.pool}/${counters.member}`, { counters, seenMs: nowMs })
+    const { pool, member, requestsTotal } = counters
+    const errorsTotal = counters.errorsTotal + counters.connectFailuresTotal
+    const serverErrorsTotal = serverErrorsOf(counters, report)
+    let totals = node.memberTotals.get(pool, member)
+    const mayHaveReturned = totals === undefined && node.hasDroppedMembers
+    if (totals === undefined) {
+      totals = { requests: 0, errors: 0, serverErrors: 0, seenMs: nowMs }
+      node.memberTotals.set(pool, member, totals)
+    }
+    const requestsPerSecond = increase(totals.requests, requestsTotal) / seconds
+    const errorsPerSecond = increase(totals.errors, errorsTotal) / seconds
+    const serverErrorsPerSecond = increase(totals.serverErrors, serverErrorsTotal) / seconds
+    if (!mayHaveReturned && (requestsPerSecond > 0 || errorsPerSecond > 0 || serverErrorsPerSecond > 0))
+      rates.set(pool, member, { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
+    totals.requests = requestsTotal
+    totals.errors = errorsTotal
+    totals.serverErrors = serverErrorsTotal
+    totals.seenMs = nowMs
   }
-  for (const [key, { seenMs }] of node.memberTotals) {
-    if (nowMs - seenMs <= absentMemberMs) continue
-    node.memberTotals.delete(key)
-    node.hasDroppedMembers = true
-  }
+  if (node.memberTotals.deleteIf(({ seenMs }) => nowMs - seenMs > absentMemberMs)) node.hasDroppedMembers = true
+  return rates
+}
+
+/** Older versions do not count server errors; their own error counts come closest. */
+function serverErrorsOf(counters: RouteCounters | MemberCounters, report: NodeReport): number {
+  return report.services === undefined ? counters.errorsTotal : (counters.serverErrorsTotal ?? 0)
 }
 
 /**

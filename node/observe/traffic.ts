@@ -4,7 +4,7 @@
  * cost address space only until they are used.
  */
 import { grpcCells, GrpcCounters, type GrpcResponses } from './grpc-counters.ts'
-import { bucketCount, histogramStride, type Histogram } from './histogram.ts'
+import { bucketCount, emptyHistogram, histogramStride, type Histogram } from './histogram.ts'
 import type { TraceReport } from './span-queue.ts'
 
 /** Places by kind. */
@@ -60,14 +60,13 @@ export interface TrafficReport {
   readonly tracing?: TraceReport | undefined
 }
 
-const noHistogram: Histogram = { counts: Array.from({ length: bucketCount }, () => 0), sumMs: 0 }
 const noTraffic: TrafficCounters = {
   responsesTotal: [0, 0, 0, 0, 0],
   failuresTotal: {},
   bytesInTotal: 0,
   bytesOutTotal: 0,
-  firstByte: noHistogram,
-  duration: noHistogram,
+  firstByte: emptyHistogram,
+  duration: emptyHistogram,
 }
 
 export function allocateTraffic(workers: number, sizes: TrafficSizes): SharedArrayBuffer {
@@ -209,12 +208,11 @@ export class Traffic {
   /** The sum of `count` adjacent fields over all workers. */
   #sum(place: number, from: number, count: number): number {
     const base = this.#base.get(place)
+    const rows = this.#rows
     let total = 0
-    for (let field = from; field < from + count; field++) {
-      for (let worker = 0; worker < this.#workers; worker++)
-        total += this.#rows[worker * this.#perWorker + place * this.#stride + field]!
-      if (base !== undefined) total -= base[field]!
-    }
+    for (let at = place * this.#stride + from; at < rows.length; at += this.#perWorker)
+      for (let i = 0; i < count; i++) total += rows[at + i]!
+    if (base !== undefined) for (let i = 0; i < count; i++) total -= base[from + i]!
     return total
   }
 

@@ -1,5 +1,5 @@
 /** The events that charts mark: revisions, failovers and member state changes, found by comparing overviews. Pure. */
-import type { ChartEvent, ClusterOverview } from '../observe/schemas.ts'
+import type { ChartEvent, ClusterOverview, PoolView } from '../observe/schemas.ts'
 
 /** Each kind has its own limit, so that flapping members do not push out the failovers. */
 export const maxEventsPerKind = 300
@@ -10,8 +10,10 @@ const liveRangeMs = 300_000
 export class ChartEvents {
   /** Oldest first. */
   #events: readonly ChartEvent[] = []
-  /** The last value of everything that is watched, by kind and object. */
+  /** The last revision and VIP holders, by kind and object. */
   #values = new Map<string, string>()
+  /** The last health other than `checking`, by pool and member; `checking` if there was none. */
+  #health = new Map<string, ReadonlyMap<string, string>>()
 
   get all(): readonly ChartEvent[] {
     return this.#events
@@ -30,12 +32,26 @@ export class ChartEvents {
     }
     watch('revision', '', String(revision))
     for (const { name, holder, holders } of vips) watch('failover', name, holders?.join(', ') ?? holder)
-    for (const pool of pools) {
-      for (const { name, health } of pool.members)
-        watch('member', `${pool.name}/${name}`, health === 'checking' ? '' : health)
-    }
+    const health = new Map<string, ReadonlyMap<string, string>>()
+    for (const pool of pools) health.set(pool.name, this.#observePool(pool, atEpochMs, found))
+    this.#health = health
     this.#values = values
     if (found.length > 0) this.add(found)
+  }
+
+  /** Adds the changes of the pool's members to `found`, and returns their health. */
+  #observePool({ name: pool, members }: PoolView, atEpochMs: number, found: ChartEvent[]): ReadonlyMap<string, string> {
+    const before = this.#health.get(pool)
+    if (before?.size === members.length && members.every(({ name, health }) => before.get(name) === health))
+      return before
+    const now = new Map<string, string>()
+    for (const { name, health: to } of members) {
+      const from = before?.get(name) ?? 'checking'
+      now.set(name, to === 'checking' ? from : to)
+      if (from !== 'checking' && to !== 'checking' && from !== to)
+        found.push({ atEpochMs, kind: 'member', object: `${pool}/${name}`, from, to })
+    }
+    return now
   }
 
   /** Merges events by time, and drops the oldest beyond the limit. */
