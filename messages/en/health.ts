@@ -15,6 +15,7 @@ export const healthMessages = defineMessages('health', {
   certificateNameMismatch: 'the certificate is for another name',
   foreignPassword: 'the password was encrypted by another cluster; enter it again',
   tooSlow: '{{result}}: slower than {{ms}} ms',
+  localShortage: 'not checked: this node is out of ports, file descriptors or memory ({{code}})',
   storageStalled: 'not checked: the storage of this node is stalled',
   cancelled: 'check cancelled',
   cannotStart: 'cannot start the check: {{cause}}',

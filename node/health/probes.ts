@@ -11,6 +11,7 @@ import { probeHttp2 } from './http2/probe.ts'
 import { authorityOf, endWithStatus, fieldsOf } from './probe/request.ts'
 import { beginsWith } from './probe/payload.ts'
 import { probeProtocol } from './protocols/probe.ts'
+import { isShortage, shortageText } from './probe/shortage.ts'
 import type { Attempt, ProbeResult, ProbeTarget } from './probe/target.ts'
 import { ScriptProbes } from './script-probe.ts'
 import { errorText, openPlain, openTls, printable, tlsFailure, usesTls } from './probe/sockets.ts'
@@ -100,6 +101,7 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
           ...coded('detail', detail),
           durationMs: now() - startedMs,
           ...(wrongRole ? { wrongRole } : {}),
+          ...(isShortage(detail) ? { inconclusive: true } : {}),
         })
       },
     }
@@ -109,8 +111,9 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
       cleanUp = start(one)
     } catch (error) {
       // No memory for a process, say.
-      const { code, message } = error as NodeJS.ErrnoException
-      return one.end(false, healthMessages.cannotStart({ cause: code ?? message.slice(0, 100) }))
+      const failure = error as NodeJS.ErrnoException
+      const cause = failure.code ?? failure.message.slice(0, 100)
+      return one.end(false, shortageText(failure) ?? healthMessages.cannotStart({ cause }))
     }
     // It may have been settled before there was anything to clean up.
     if (settled) cleanUp()

@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { healthMessages } from '../../messages/en/health.ts'
 import type { Message } from '../../messages/message.ts'
 import { fileResponds, isStorageStalled } from '../storage/disk-access.ts'
+import { shortageText } from './probe/shortage.ts'
 import type { Attempt, ProbeTarget } from './probe/target.ts'
 
 const atOnce = 8
@@ -87,7 +88,8 @@ export class ScriptProbes {
     )
     child.on('error', (error: NodeJS.ErrnoException) => {
       over = true
-      one.end(false, healthMessages.scriptFailed({ script, cause: error.code ?? error.message.slice(0, 100) }))
+      const cause = error.code ?? error.message.slice(0, 100)
+      one.end(false, shortageText(error) ?? healthMessages.scriptFailed({ script, cause }))
     })
     child.on('exit', (code, signal) => {
       over = true
@@ -122,7 +124,8 @@ export class ScriptProbes {
       const { code } = error as NodeJS.ErrnoException
       return code === 'ENOENT'
         ? healthMessages.scriptMissing({ script })
-        : healthMessages.scriptFailed({ script, cause: code ?? 'EIO' })
+        : (shortageText(error as NodeJS.ErrnoException) ??
+            healthMessages.scriptFailed({ script, cause: code ?? 'EIO' }))
     }
   }
 }

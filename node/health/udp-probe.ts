@@ -2,6 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { healthMessages } from '../../messages/en/health.ts'
 import { beginsWith } from './probe/payload.ts'
+import { shortageText } from './probe/shortage.ts'
 import type { Attempt, ProbeTarget } from './probe/target.ts'
 
 /** Without an expected answer: how long the host has to say that the port is closed. Milliseconds. */
@@ -15,23 +16,21 @@ export function probeUdp(target: ProbeTarget, one: Attempt): () => void {
     expected.length > 0
       ? setTimeout(() => one.end(false, healthMessages.responseTimeout({ ms: target.timeoutMs })), target.timeoutMs)
       : setTimeout(() => one.end(true, healthMessages.datagramSent()), Math.min(silenceMs, target.timeoutMs))
-  socket.on('error', (error: NodeJS.ErrnoException) =>
-    one.end(
-      false,
-      error.code === 'ECONNREFUSED' ? healthMessages.portClosed() : (error.code ?? error.message.slice(0, 100)),
-    ),
-  )
+  const failed = (error: NodeJS.ErrnoException): void => {
+    if (error.code === 'ECONNREFUSED') one.end(false, healthMessages.portClosed())
+    else one.end(false, shortageText(error) ?? error.code ?? error.message.slice(0, 100))
+  }
+  socket.on('error', failed)
   socket.on('message', (message: Buffer) => {
     // From a connected socket: only the member's datagrams come here.
     if (beginsWith(message, expected) === 'yes') one.end(true, healthMessages.datagramReceived({ ms: one.elapsedMs() }))
     else one.end(false, healthMessages.unexpectedDatagram({ bytes: message.length }))
   })
-  socket.connect(target.port, target.address, () => {
+  socket.connect(target.port, target.address, (connectError?: Error) => {
     if (one.settled) return
+    if (connectError !== undefined) return failed(connectError)
     socket.send(target.send ?? new Uint8Array(0), (error) => {
-      const { code } = (error ?? {}) as NodeJS.ErrnoException
-      if (error !== null && error !== undefined)
-        one.end(false, code === 'ECONNREFUSED' ? healthMessages.portClosed() : (code ?? error.message))
+      if (error !== null && error !== undefined) failed(error)
     })
   })
   return () => {

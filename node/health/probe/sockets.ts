@@ -4,6 +4,7 @@ import { connect as connectTls, type TLSSocket } from 'node:tls'
 import { about } from '../../../messages/en/common.ts'
 import { healthMessages } from '../../../messages/en/health.ts'
 import type { Message } from '../../../messages/message.ts'
+import { shortageText } from './shortage.ts'
 import type { ProbeTarget } from './target.ts'
 
 /** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
@@ -72,7 +73,10 @@ export function errorText(error: NodeJS.ErrnoException, connected: boolean, hand
     case 'ETIMEDOUT':
       return healthMessages.connectionTimedOut()
     default:
-      return connected && handshake ? tlsFailure(error) : (error.code ?? error.message.slice(0, 100))
+      return (
+        shortageText(error) ??
+        (connected && handshake ? tlsFailure(error) : (error.code ?? error.message.slice(0, 100)))
+      )
   }
 }
 

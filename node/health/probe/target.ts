@@ -61,6 +61,6 @@ export interface Attempt {
   readonly settled: boolean
   /** Whole milliseconds since the start, at least 1. */
   elapsedMs(): number
-  /** A string as `detail` is an error of the system, such as `EMFILE`. */
+  /** A string as `detail` is an error of the system, such as `EACCES`. */
   end(success: boolean, detail: Message | string, wrongRole?: boolean): void
 }

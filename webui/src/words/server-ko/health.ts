@@ -16,6 +16,7 @@ export const health: Translation<typeof healthMessages> = {
   certificateNameMismatch: '인증서의 이름이 다름',
   foreignPassword: '다른 클러스터에서 암호화한 비밀번호입니다. 다시 입력하십시오.',
   tooSlow: '{{result}}, 한도 {{ms}}ms보다 느림',
+  localShortage: '검사하지 않음: 이 노드의 포트, 파일 디스크립터 또는 메모리가 부족합니다({{code}})',
   storageStalled: '검사하지 않음: 이 노드의 스토리지가 멈췄습니다',
   cancelled: '점검이 취소됨',
   cannotStart: '점검할 수 없음: {{cause}}',
