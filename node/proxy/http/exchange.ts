@@ -457,8 +457,16 @@ export class Exchange implements UpstreamOwner, QueueOwner, Finished {
     const upstream = this.#upstream
     if (this.awaitsRequest) return this.#responseEnded()
     this.trace?.onFailure(code)
+    if (this.phase === Phase.connecting && this.attempts.reclaim(code)) {
+      this.#awaitConnection()
+      return upstream.reopen()
+    }
     if (code === 'descriptor-limit') return this.fail(code)
     if (this.phase === Phase.connecting) return this.#connectFailed(code, upstream.cause)
+    if (code === 'resource-limit') {
+      this.#logFailure(code, upstream.cause)
+      return this.fail(code)
+    }
     if (code !== 'member-closed') return this.#memberFailed(code, upstream.cause, true)
     const { stale, rejected, cause } = upstream
     const unprocessed = upstream.refused && this.#replayable

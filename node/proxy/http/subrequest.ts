@@ -2,7 +2,7 @@
  * One request of a filter to a pool: a mirrored request, an authorization check, a revalidation. The pool's maintenance,
  * circuit breaker and passive health apply. It never waits in the pool's queue, and may outlive the client's exchange.
  */
-import { Attempts } from '../pool/attempts.ts'
+import { Attempts, isShortage } from '../pool/attempts.ts'
 import { takeReportFromHead } from '../pool/load-report-fields.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
@@ -155,7 +155,8 @@ export class Subrequest implements UpstreamOwner, Timed {
 
   reset(code: ErrorCode): void {
     const { stale, refused } = this.#upstream
-    if (code !== 'member-closed' || !this.#mayRetry || !stale || !(refused || this.#idempotent)) return this.#fail(code)
+    const resends = code === 'member-closed' && this.#mayRetry && stale && (refused || this.#idempotent)
+    if (!resends && (this.#connected || !this.#attempts.reclaim(code))) return this.#fail(code)
     this.#connected = false
     this.onProgress()
     this.#upstream.reopen()
@@ -165,9 +166,10 @@ export class Subrequest implements UpstreamOwner, Timed {
     const attempts = this.#attempts
     this.#upstream.reset(code)
     if (this.#untilClose && code === 'member-closed') return this.#end('')
-    if (this.#connected) attempts.failed(true)
-    else if (code !== 'descriptor-limit') {
-      attempts.connectFailed()
+    if (this.#connected) {
+      if (!isShortage(code)) attempts.failed(true)
+    } else if (code !== 'descriptor-limit') {
+      attempts.connectFailed(isShortage(code) ? code : undefined)
       if (this.#mayRetry && attempts.reconnect()) return this.#attempt()
     }
     this.#end(code)

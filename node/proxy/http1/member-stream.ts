@@ -2,7 +2,7 @@
 import { headRoomBytes } from '../http/forwarding.ts'
 import type { Head } from '../http/message/head.ts'
 import { maxInterimResponses, type Peer, type Upstream, type UpstreamOwner } from '../http/stream.ts'
-import { connectErrorCode, type Attempts } from '../pool/attempts.ts'
+import { connectErrorCode, isShortage, type Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { sameMember, type Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/memory.ts'
@@ -158,7 +158,7 @@ export class MemberStream implements Upstream, MemberUser {
       !sameMember(own.plan, member) ||
       own.tls !== this.#runtime.memberTls(member)
     ) {
-      own.discard()
+      own.discardSurplus()
       return undefined
     }
     own.user = this
@@ -198,8 +198,8 @@ export class MemberStream implements Upstream, MemberUser {
 
   release(): void {
     // Bytes that the kernel has not taken may be in the head buffer, which the next request overwrites.
-    if (!this.reusable || !this.#requestEnded || !(this.#member!.connection.flushed || this.isPrivate))
-      return this.reset()
+    if (!this.#requestEnded || !(this.#member?.connection.flushed === true || this.isPrivate)) return this.reset()
+    if (!this.reusable) return this.#state === State.nothing ? this.#detach()!.discardSurplus() : this.reset()
     if (this.#paused) this.resume()
     const member = this.#detach()!
     const pool = this.#attempts.pool!
@@ -211,7 +211,7 @@ export class MemberStream implements Upstream, MemberUser {
       if (!member.connection.flushed) this.#head = nothing
       return (this.#private ??= new PrivateConnections()).keep(member, pool)
     }
-    this.#own?.discard()
+    this.#own?.discardSurplus()
     this.#own = member
   }
 
@@ -233,7 +233,7 @@ export class MemberStream implements Upstream, MemberUser {
   }
 
   close(): void {
-    this.#own?.discard()
+    this.#own?.discardSurplus()
     this.#own = undefined
     this.#private?.closeAll()
   }
@@ -279,6 +279,7 @@ export class MemberStream implements Upstream, MemberUser {
     // After more bytes than the response has, the connection cannot be trusted.
     this.#keeps = isKept(head, framing) && !(last && end > start)
     this.#idleSeconds = head.idleSeconds
+    member!.respondedEarly = !this.#requestEnded
     this.#state = last ? State.nothing : State.body
     reader.reset()
     owner.head(head, last)
@@ -304,7 +305,8 @@ export class MemberStream implements Upstream, MemberUser {
 
   memberClosed(error: string): void {
     const member = this.#member!
-    if (!member.established) return this.#fail(connectErrorCode(error), error)
+    const code = connectErrorCode(error)
+    if (!member.established || isShortage(code)) return this.#fail(code, error)
     if (this.#state === State.body && this.#body.framing === Framing.close && error === '')
       return void this.#owner.data(nothing, 0, 0, true)
     const stale = member.uses > 1 && this.#state === State.head && this.#interims === 0 && this.#reader.empty

@@ -1,5 +1,6 @@
 /** HTTP/1.1 connections to members, each for one exchange at a time, and a worker's pool of idle ones. */
 import { connectionKey, type Attempts } from '../pool/attempts.ts'
+import type { IdlePool } from '../pool/idle-connections.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { Runtime, Timed } from '../runtime/runtime.ts'
@@ -31,6 +32,10 @@ export class MemberConnection implements ConnectionOwner {
   uses = 1
   /** NTLM or Negotiate credentials were sent on it: it belongs to one client for life (`./private-connections.ts`). */
   signedIn = false
+  /** The last response began before its request had ended, so the end of that request may still be on its way. */
+  respondedEarly = false
+  /** As `IdleConnections.evicting`. */
+  evicted = false
   closed_ = false
   idleUntilMs = Infinity
 
@@ -73,6 +78,7 @@ export class MemberConnection implements ConnectionOwner {
   }
   closed(_connection: Connection, error: string): void {
     this.closed_ = true
+    if (this.evicted) this.#pool.evictionDone(this)
     const { user } = this
     this.user = undefined
     if (user === undefined) this.#pool.forget(this)
@@ -81,19 +87,35 @@ export class MemberConnection implements ConnectionOwner {
 
   /** Closes it; the user hears nothing any more. */
   discard(): void {
+    this.#leave()
+    this.connection.close()
+  }
+
+  /**
+   * Closes it between exchanges, with a reset. After an orderly close, its source port would stay in TIME_WAIT for a minute,
+   * and a few hundred such connections per second would use up all ports.
+   */
+  discardSurplus(): void {
+    if (this.closed_ || this.respondedEarly) return this.discard()
+    this.#leave()
+    this.connection.abort()
+  }
+
+  #leave(): void {
     const idle = this.user === undefined
     this.user = undefined
     this.closed_ = true
     if (idle) this.#pool.forget(this)
-    this.connection.close()
   }
 }
 
 /** An idle connection is closed this much before the member's own timeout, so that no request races with it. */
 const idleMarginMs = 1000
+/** This many idle connections to a member get an orderly close when they expire. More could pile up in TIME_WAIT. */
+const maxOrderlyCloses = 8
 
 /** Idle connections by member. The one used last is used next: the others can run out. */
-export class Http1Pool implements Timed {
+export class Http1Pool implements Timed, IdlePool {
   #timed = noEntry
   readonly #runtime: Runtime
   readonly #idle = new Map<number, MemberConnection[]>()
@@ -101,6 +123,7 @@ export class Http1Pool implements Timed {
   constructor(runtime: Runtime) {
     this.#runtime = runtime
     this.#timed = runtime.timed.add(this)
+    runtime.idle.pools.push(this)
   }
 
   /** An idle connection to this member, if there is one. @param clientPort the port that the client connected to */
@@ -147,7 +170,8 @@ export class Http1Pool implements Timed {
     let list = this.#idle.get(key)
     if (list === undefined) this.#idle.set(key, (list = []))
     const isPrivate = connection.signedIn || connection.source !== ''
-    if (!connection.usable || isPrivate || idleMs <= 0 || list.length >= pool.maxIdle) return connection.discard()
+    if (!connection.usable || isPrivate || idleMs <= 0 || list.length >= pool.maxIdle)
+      return connection.discardSurplus()
     connection.idleUntilMs = this.#runtime.nowMs + Math.min(pool.keepAliveMs, idleMs)
     list.push(connection)
   }
@@ -158,6 +182,26 @@ export class Http1Pool implements Timed {
     if (at >= 0) list!.splice(at, 1)
   }
 
+  evict(count: number, member: MemberPlan | undefined): void {
+    let left = count
+    // Members are taken in the order in which their lists were made, and an emptied list goes to the end.
+    for (const [key, list] of this.#idle) {
+      if (left <= 0) return
+      if (member !== undefined && list.length > 0 && list[0]!.plan.address !== member.address) continue
+      for (; left > 0 && list.length > 0; left--) {
+        list[0]!.evicted = true
+        this.#runtime.idle.evicting()
+        list[0]!.discardSurplus()
+      }
+      if (list.length === 0) this.#idle.delete(key)
+    }
+  }
+
+  evictionDone(connection: MemberConnection): void {
+    connection.evicted = false
+    this.#runtime.idle.evicted()
+  }
+
   /** Closes idle connections to members that are not wanted any more. */
   keepOnly(wanted: (member: MemberPlan) => boolean): void {
     for (const list of this.#idle.values()) {
@@ -166,11 +210,15 @@ export class Http1Pool implements Timed {
   }
 
   sweep(nowMs: number): void {
-    for (const list of this.#idle.values()) {
+    for (const [key, list] of this.#idle) {
+      if (list.length === 0) this.#idle.delete(key)
       // Its drain timeout has passed: nothing of it stays.
       const drained = list.length > 0 && this.#runtime.shared.isCut(list[0]!.plan.slot)
       // The oldest are in front.
-      while (list.length > 0 && (drained || list[0]!.idleUntilMs <= nowMs)) list[0]!.discard()
+      while (list.length > 0 && (drained || list[0]!.idleUntilMs <= nowMs)) {
+        if (list.length > maxOrderlyCloses) list[0]!.discardSurplus()
+        else list[0]!.discard()
+      }
     }
   }
 

@@ -41,6 +41,6 @@ export class PrivateConnections {
   }
 
   closeAll(): void {
-    for (const connection of this.#connections.splice(0)) connection.discard()
+    for (const connection of this.#connections.splice(0)) connection.discardSurplus()
   }
 }

@@ -1,4 +1,5 @@
 /** The member side of an exchange over HTTP/2: sends the request on a stream of a shared connection, and reads the response. */
+import { isLocalError } from '../../health/probe/local-errors.ts'
 import { createHash } from 'node:crypto'
 import { ascii } from '../http/message/bytes.ts'
 import { Method, responseFaultText, type Head } from '../http/message/head.ts'
@@ -282,6 +283,7 @@ export class Http2MemberStream implements Upstream, StreamHandler, SessionWaiter
     const { id, inBody } = this.#stream!
     if (source === 'local') return this.#fail('bad-member-response', `HTTP/2 ${codeName(code)}`)
     if (source === 'connection') {
+      if (isLocalError(member.cause)) return this.#fail('resource-limit', member.cause)
       const stale = id > 1 && member.reads === this.#readsBefore && ++this.#losses <= maxLosses
       const when = stale ? 'as a request was sent' : inBody ? 'during the response' : 'before a response head'
       return this.#fail('member-closed', `${member.cause} ${when}`, stale, false, this.#isLarge && !inBody)

@@ -1,5 +1,6 @@
 /** HTTP/2 connections to members, each shared by many exchanges, and a worker's pool of them. */
 import { connectErrorCode, connectionKey, type Attempts } from '../pool/attempts.ts'
+import type { IdlePool } from '../pool/idle-connections.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
 import { sameMember, type Runtime, type Timed } from '../runtime/runtime.ts'
@@ -67,6 +68,15 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
   readonly #cancels = cancelBudget()
   #wire: Session | undefined
   #listed = noEntry
+  /** Its entry in `Http2Pool.maybeIdle`. */
+  #idleEntry = noEntry
+  /** As `IdleConnections.evicting`. */
+  #evicted = false
+  /** It ends with a reset, which leaves no source port in TIME_WAIT. */
+  #isSurplus = false
+  #isReading = false
+  /** A frame of the proxy ended the last stream. It may still be on its way, and a reset would lose it. */
+  #sentLast = false
   /** It gets no new streams, and closes after its last one. */
   #retired = false
   #over = false
@@ -129,8 +139,33 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
     this.closeIfIdle()
   }
 
+  get #isIdle(): boolean {
+    return this.waiters.length === 0 && (this.session?.streams.size ?? 0) === 0
+  }
+
   closeIfIdle(): void {
-    if (this.waiters.length === 0 && (this.session?.streams.size ?? 0) === 0) this.close()
+    if (this.#isIdle) this.close()
+  }
+
+  /** As `closeIfIdle`, for connections that come and go with clients or requests. */
+  resetIfIdle(): void {
+    this.#isSurplus = this.#isIdle && !this.#sentLast
+    this.closeIfIdle()
+  }
+
+  /** Leaves `Http2Pool.maybeIdle`. @returns whether it was idle, and is closed now */
+  evict(): boolean {
+    this.#idleEntry.remove()
+    this.#idleEntry = noEntry
+    if (!this.#isIdle) return false
+    this.#evicted = true
+    this.#runtime.idle.evicting()
+    this.resetIfIdle()
+    return true
+  }
+
+  #markMaybeIdle(): void {
+    if (this.#idleEntry === noEntry && !this.#over) this.#idleEntry = this.#pool.maybeIdle.add(this)
   }
 
   close(): void {
@@ -156,7 +191,9 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
   received(_connection: Connection, buffer: Buffer, start: number, end: number): void {
     this.reads++
     this.#silentSinceMs = Infinity
+    this.#isReading = true
     this.#wire?.received(buffer, start, end)
+    this.#isReading = false
   }
 
   drained(): void {
@@ -164,10 +201,12 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
   }
 
   ended(): void {
-    this.closed(this.#connection, '')
+    if (!this.#over) this.closed(this.#connection, '')
   }
 
   closed(_connection: Connection, error: string): void {
+    if (this.#evicted) this.#runtime.idle.evicted()
+    this.#evicted = false
     const isEarly = this.#wire !== undefined && this.session === undefined
     this.#end(connectErrorCode(error), `${error || 'closed'}${isEarly ? ' before any HTTP/2 settings' : ''}`)
   }
@@ -178,8 +217,10 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
     this.#over = this.#retired = true
     this.cause = cause
     this.#listed.remove()
+    this.#idleEntry.remove()
     this.#group.sessions.splice(this.#group.sessions.indexOf(this), 1)
-    this.#connection.close()
+    if (this.#isSurplus) this.#connection.abort()
+    else this.#connection.close()
     this.#wire?.closed()
     for (let waiter = this.waiters.shift(); waiter !== undefined; waiter = this.waiters.shift())
       waiter.onConnectFailure(code, cause)
@@ -197,6 +238,7 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
     if (limit === 0) return this.#end('member-connect-failed', 'the member allows no HTTP/2 streams')
     this.session = this.#wire
     this.#group.streamLimit = limit
+    this.#markMaybeIdle()
     for (let waiter = this.waiters.shift(); waiter !== undefined; waiter = this.waiters.shift()) waiter.onSession()
   }
 
@@ -208,7 +250,10 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
 
   onStreamClosed(): void {
     this.#activeMs = this.#runtime.nowMs
-    if (this.#retired || this.#poolPlan.maxIdle === 0) this.closeIfIdle()
+    this.#sentLast = !this.#isReading
+    this.#markMaybeIdle()
+    if (this.#poolPlan.maxIdle === 0) this.resetIfIdle()
+    else if (this.#retired) this.closeIfIdle()
   }
 
   onFailure(code: number): void {
@@ -225,8 +270,10 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
   }
 }
 
-export class Http2Pool implements Timed {
+export class Http2Pool implements Timed, IdlePool {
   readonly sessions = new LinkedList<MemberSession>()
+  /** Every idle connection, and busy ones that `evict` has not looked at since their last stream ended. */
+  readonly maybeIdle = new LinkedList<MemberSession>()
   readonly #runtime: Runtime
   readonly #shared = new Map<number, Group>()
   /** A connection whose PROXY header or source address names a client carries only that client's requests. */
@@ -238,6 +285,7 @@ export class Http2Pool implements Timed {
   constructor(runtime: Runtime) {
     this.#runtime = runtime
     this.#timed = runtime.timed.add(this)
+    runtime.idle.pools.push(this)
   }
 
   /**
@@ -276,7 +324,15 @@ export class Http2Pool implements Timed {
   /** Closes the idle connections whose PROXY header names this client. */
   closeIdleOf(client: ConnectionFacts): void {
     for (const { sessions } of this.#byClient.get(client)?.values() ?? [])
-      for (let i = sessions.length - 1; i >= 0; i--) sessions[i]!.closeIfIdle()
+      for (let i = sessions.length - 1; i >= 0; i--) sessions[i]!.resetIfIdle()
+  }
+
+  evict(count: number, member: MemberPlan | undefined): void {
+    let left = count
+    for (const session of this.maybeIdle) {
+      if (left <= 0) return
+      if ((member === undefined || session.plan.address === member.address) && session.evict()) left--
+    }
   }
 
   choseHttp1(member: MemberPlan): void {

@@ -2,6 +2,7 @@
  * The attempts of one request, connection or UDP session to get a member of a pool: circuit breaker, persistence, queue,
  * pick, connect, retry and passive health. The owner speaks the protocol and reports what happened. Reusable.
  */
+import { isLocalError } from '../../health/probe/local-errors.ts'
 import type { Head } from '../http/message/head.ts'
 import type { RetriesPlan } from '../route/plan.ts'
 import type { RetryBudget } from '../route/retry-budget.ts'
@@ -10,6 +11,7 @@ import { ListenerField, maxMembers, MemberField, type ErrorCode, type Shared } f
 import { proxyHeader } from '../transport/proxy-protocol.ts'
 import type { ClientTls, Connection, ConnectionFacts, ConnectionOwner, Transport } from '../transport/transport.ts'
 import { canReach, isUsableSource } from './client-source.ts'
+import type { IdleConnections } from './idle-connections.ts'
 import { Stick } from './persistence.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { Queues, Waiter } from './queue.ts'
@@ -19,6 +21,7 @@ import type { Ticket } from './wait-queue.ts'
 export interface AttemptsHost {
   readonly shared: Shared
   readonly queues: Queues
+  readonly idle: IdleConnections
   readonly transport: Transport
   readonly nowMs: number
   memberTls(member: MemberPlan): ClientTls | undefined
@@ -40,11 +43,20 @@ export interface RetryPolicy {
   readonly listenerSlot: number
 }
 
-/** The code for the error of a connection that could not be made. `descriptor-limit` is not the member's fault. */
+/** The code for the error of a connection that could not be made. */
 export function connectErrorCode(error: string): ErrorCode {
   if (error === 'EMFILE' || error === 'ENFILE') return 'descriptor-limit'
+  if (isLocalError(error)) return 'resource-limit'
   return error.startsWith('tls ') ? 'member-tls-failed' : 'member-connect-failed'
 }
+
+/** Whether a code reports a shortage on this node, which is never counted against a member. */
+export function isShortage(code: ErrorCode | undefined): boolean {
+  return code === 'descriptor-limit' || code === 'resource-limit'
+}
+
+/** How often one request connects again because idle connections have made room. */
+const maxShortageRetries = 3
 
 /** Tells apart the pooled connections of members. One without a port has some for each port that clients use. */
 export function connectionKey({ slot, port }: MemberPlan, clientPort: number): number {
@@ -78,6 +90,9 @@ export class Attempts implements Waiter {
   #startedMs = 0
   /** The member's requests in flight at that time. */
   #load = 1
+  /** `IdleConnections.evictions` before the last `connect`. */
+  #evictions = 0
+  #shortageRetries = 0
 
   constructor(host: AttemptsHost) {
     this.#host = host
@@ -99,6 +114,7 @@ export class Attempts implements Waiter {
     this.pool = pool
     this.#policy = policy
     this.#persistent = false
+    this.#shortageRetries = 0
     this.source = ''
   }
 
@@ -233,6 +249,9 @@ export class Attempts implements Waiter {
     const { member } = this
     const { proxyVersion } = this.pool!.plan
     const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, client?.endpoints)
+    const { idle } = this.#host
+    this.#evictions = idle.evictions
+    idle.makeRoom()
     return this.#host.transport.connect(member.address, port, owner, tls, header, this.source)
   }
 
@@ -325,8 +344,22 @@ export class Attempts implements Waiter {
     if (unhealthy && health.counts) health.failed(slot)
   }
 
+  /**
+   * Before `connectFailed`: after a shortage, closes idle connections.
+   * @returns whether that has made room, so that the owner should connect to the same member again
+   */
+  reclaim(code: ErrorCode): boolean {
+    if (!isShortage(code) || this.#shortageRetries === maxShortageRetries) return false
+    const { idle } = this.#host
+    idle.reclaim(code === 'resource-limit' ? this.member : undefined)
+    if (idle.evictions === this.#evictions) return false
+    this.#shortageRetries++
+    return true
+  }
+
   /** No connection could be made. Releases the slot. */
   connectFailed(code?: ErrorCode): void {
+    if (isShortage(code)) return this.release()
     const isExcused = code === 'member-connect-timeout' && this.suspectReturnPath()
     this.#countFailure(this.member.slot, MemberField.connectFailures, !isExcused)
     this.release()

@@ -16,6 +16,7 @@ import { ascii } from '../http/message/bytes.ts'
 import { ErrorPages } from '../http/message/errors.ts'
 import { FailureLog } from '../telemetry/failure-log.ts'
 import { Head } from '../http/message/head.ts'
+import { IdleConnections } from '../pool/idle-connections.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { Queues } from '../pool/queue.ts'
 import { LinkedList } from '../shared/linked-list.ts'
@@ -135,6 +136,7 @@ export class Runtime {
   readonly failures = new FailureLog()
   readonly observers: ObserverWorker
   readonly queues: Queues
+  readonly idle: IdleConnections
   readonly #filtering: AdmissionContext
   /** What the sweep under way has not looked at yet. */
   #unswept: Iterator<Timed> | undefined
@@ -153,6 +155,7 @@ export class Runtime {
     this.#via10 = ascii(`1.0 ${nodeId}`)
     this.nowMs = nowMs
     this.queues = new Queues(shared)
+    this.idle = new IdleConnections(shared, transport)
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
     this.observers = new ObserverWorker(shared.traffic, shared.logRings, [a!, b!, c!, d! | 1])
     const { clusterRates } = this
@@ -206,6 +209,7 @@ export class Runtime {
     this.nowMs = nowMs
     this.observers.flush()
     this.queues.sweep(nowMs)
+    this.idle.makeRoom()
     this.#unswept ??= this.timed[Symbol.iterator]()
     return this.sweepOn(turnMs)
   }
@@ -248,9 +252,10 @@ export class Runtime {
     return ok
   }
 
-  /** Whether one more client can be served: the process and this thread have room for more than members need. */
+  /** Whether one more client can be served: the process and this thread have room for it. Idle member connections give way. */
   mayAccept(): boolean {
-    return this.shared.mayAccept() && this.transport.isCrowded !== true
+    const hasEvicted = this.idle.makeRoom()
+    return this.shared.mayAccept() && (hasEvicted || this.transport.isCrowded !== true)
   }
 
   error(listener: ListenerRuntime, code: ErrorCode): void {

@@ -27,6 +27,11 @@ export function descriptorLimits(soft: number, workers: number): DescriptorLimit
   return { accept: Math.floor(connect * 0.9), connect }
 }
 
+/** Beyond this, idle member connections are closed. The margin serves one worker's clients until the others have closed theirs. */
+export function idleLimit({ accept }: DescriptorLimits): number {
+  return Math.floor(accept * 0.75)
+}
+
 /** The soft limit of this process (Node raises it to the hard one when it starts). */
 export function softLimit(): number {
   try {

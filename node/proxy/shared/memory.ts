@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { MemberHealth } from '../../observe/counters.ts'
-import { descriptorLimits, type DescriptorLimits } from './descriptors.ts'
+import { descriptorLimits, idleLimit, type DescriptorLimits } from './descriptors.ts'
 import { allocateRing } from '../../observe/line-ring.ts'
 import { allocateTraffic, Traffic, type TrafficSizes } from '../../observe/traffic.ts'
 import { KeyHash } from './rate-table.ts'
@@ -127,6 +127,7 @@ export const errorCodes = [
   'http3-protocol-error',
   'http3-limit',
   'concurrency-limit',
+  'resource-limit',
 ] as const
 export type ErrorCode = (typeof errorCodes)[number]
 const fullTrafficSizes: TrafficSizes = {
@@ -265,6 +266,7 @@ export class Shared {
   /** How often a place has become free while some waited; how many wait in all; by pool; by worker and pool. */
   readonly #waiting: Int32Array
   readonly #descriptors: Int32Array
+  readonly #idleLimit: number
   readonly #descriptorLimits: DescriptorLimits
   readonly #latencies: Int32Array
   readonly #reductions: Uint8Array
@@ -304,6 +306,7 @@ export class Shared {
     this.#waiting = new Int32Array(buffers.waiting)
     this.#descriptors = new Int32Array(buffers.descriptors)
     this.#descriptorLimits = buffers.descriptorLimits
+    this.#idleLimit = idleLimit(buffers.descriptorLimits)
     this.#latencies = new Int32Array(buffers.latencies)
     this.estimates = new Estimates(buffers.estimates)
     this.#reductions = new Uint8Array(buffers.reductions)
@@ -472,6 +475,11 @@ export class Shared {
   }
   descriptors(): number {
     return Atomics.load(this.#descriptors, 0)
+  }
+  /** Descriptors in use above the level at which idle member connections are closed; otherwise 0. */
+  excessDescriptors(): number {
+    const used = Atomics.load(this.#descriptors, 0)
+    return used > this.#idleLimit ? used - this.#idleLimit : 0
   }
   /** Whether one more client can be served. */
   mayAccept(): boolean {

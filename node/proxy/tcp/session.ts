@@ -166,7 +166,8 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     }
     if (connection !== this.#member) return
     const code = connectErrorCode(error)
-    if (code === 'descriptor-limit') this.#fail(code)
+    if (this.#attempts.reclaim(code)) this.#connect()
+    else if (code === 'descriptor-limit') this.#fail(code)
     else this.#failed(code)
   }
 
@@ -196,6 +197,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
    * @returns why it ended
    */
   #judge(error: ErrorCode | ''): ErrorCode | '' {
+    if (error === 'resource-limit') return error
     const { bytesOut, first } = this.#tunnel!
     const owes = this.#answerMs > 0
     const failed =

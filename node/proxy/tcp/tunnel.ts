@@ -2,6 +2,7 @@
  * Bytes both ways between two connections, with half-close and backpressure: TCP listeners, and HTTP connections after a
  * switch of protocols. Ends after a silence in both directions.
  */
+import { isLocalError } from '../../health/probe/local-errors.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
@@ -12,6 +13,7 @@ import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 type TunnelError =
   | 'tunnel-timeout'
   | 'member-timeout'
+  | 'resource-limit'
   | 'member-drained'
   | 'member-down'
   | 'client-reset'
@@ -141,7 +143,8 @@ export class Tunnel implements ConnectionOwner, Timed {
     this.first ??= connection === this.#client ? 'client' : 'member'
     // The first failure is the reason; what it does to the other side is not another one.
     if (error !== '' && this.#reason === '' && !this.#clientClosed && !this.#memberClosed)
-      this.#reason = connection === this.#client ? 'client-reset' : 'member-reset'
+      this.#reason =
+        connection === this.#client ? 'client-reset' : isLocalError(error) ? 'resource-limit' : 'member-reset'
     if (connection === this.#client) {
       this.#clientClosed = true
       other = this.#member

@@ -23,6 +23,7 @@ const serverCodes: ReadonlySet<ErrorCode> = new Set([
   'grpc-timeout',
   'compression-failed',
   'descriptor-limit',
+  'resource-limit',
   'waf-unavailable',
 ])
 

@@ -14,6 +14,7 @@ import { KeptFilterMemory } from '../control/filter-memory.ts'
 import { poolsOf } from '../pool/pool.ts'
 import { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import { compileTable, type RouteTable } from '../route/table.ts'
+import type { DescriptorLimits } from '../shared/descriptors.ts'
 import { allocate, errorCodes, ListenerField, Shared, type ErrorCode } from '../shared/memory.ts'
 import type { Connection, ConnectionOwner, Endpoints, Transport } from '../transport/transport.ts'
 
@@ -124,7 +125,7 @@ export class FakeProxy {
   readonly table: RouteTable
 
   /** @param extraFilters run before the product's */
-  constructor(input: unknown, extraFilters: readonly FilterFactory[] = []) {
+  constructor(input: unknown, extraFilters: readonly FilterFactory[] = [], descriptorLimits?: DescriptorLimits) {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
     let next = 0
@@ -141,7 +142,7 @@ export class FakeProxy {
     this.table = table
     // Only the rows that the table uses: the full set takes 100 MB, and randomized tests make thousands of fakes.
     const trafficSizes = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: next }
-    this.shared = new Shared(allocate(1, undefined, trafficSizes), 0)
+    this.shared = new Shared(allocate(1, descriptorLimits, trafficSizes), 0)
     for (let slot = 0; slot < next; slot++) this.shared.setHealth(slot, 'up')
     const transport: Transport = {
       listen: () => Promise.reject(new Error('a fake does not listen')),

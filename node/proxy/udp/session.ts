@@ -1,6 +1,6 @@
 /** One client address and port of a UDP listener: its datagrams go to one member, whose answers go back. */
 import { ascii } from '../http/message/bytes.ts'
-import { Attempts, connectErrorCode } from '../pool/attempts.ts'
+import { Attempts, connectErrorCode, isShortage } from '../pool/attempts.ts'
 import { SessionFacts } from '../telemetry/observer.ts'
 import type { MemberPlan } from '../route/table.ts'
 import type { ErrorCode } from '../shared/memory.ts'
@@ -82,9 +82,10 @@ export class UdpSession implements DatagramOwner {
           attempts.source,
         )
       } catch (error) {
-        if (connectErrorCode((error as NodeJS.ErrnoException).code ?? '') === 'descriptor-limit') {
+        const code = connectErrorCode((error as NodeJS.ErrnoException).code ?? '')
+        if (isShortage(code)) {
           attempts.release()
-          return this.#refuse('descriptor-limit')
+          return this.#refuse(code)
         }
         // For example, there is no route to the member.
         attempts.connectFailed()
@@ -140,8 +141,9 @@ export class UdpSession implements DatagramOwner {
     if (this.#ended || this.#attempts.index < 0) return
     if (isDropped(error)) return this.#owner.runtime.error(this.#owner.listener, 'udp-dropped')
     this.#closeSocket()
-    this.#attempts.connectFailed()
-    if (!this.#attempts.mayReconnect()) this.#refuse('member-connect-failed')
+    const code = connectErrorCode(error)
+    this.#attempts.connectFailed(code)
+    if (!this.#attempts.mayReconnect()) this.#refuse(code)
   }
 
   #closeSocket(): void {

@@ -38,6 +38,7 @@ const statuses: Partial<Record<ErrorCode, readonly [number, string]>> = {
   'member-down': [503, 'Service Unavailable'],
   'queue-full': [503, 'Service Unavailable'],
   'descriptor-limit': [503, 'Service Unavailable'],
+  'resource-limit': [503, 'Service Unavailable'],
   'queue-timeout': [503, 'Service Unavailable'],
   'concurrency-limit': [503, 'Service Unavailable'],
   'member-connect-timeout': [504, 'Gateway Timeout'],

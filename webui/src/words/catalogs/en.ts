@@ -1666,6 +1666,7 @@ export const en = {
     'challenge-required': 'Challenge not solved',
     'geo-denied': 'Country or ASN denied',
     'address-denied': 'Denied by an access list',
+    'resource-limit': 'Node out of source ports or memory',
     'descriptor-limit': 'File descriptor limit reached',
     'udp-session-limit': 'Too many UDP sessions',
     'udp-dropped': 'Datagrams were dropped',

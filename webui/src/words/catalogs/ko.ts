@@ -1646,6 +1646,7 @@ export const ko: Translation = {
     'challenge-required': '챌린지 미통과',
     'geo-denied': '거부된 국가 또는 ASN',
     'address-denied': '접속이 허용되지 않은 주소',
+    'resource-limit': '노드의 출발지 포트 또는 메모리 부족',
     'descriptor-limit': '프로세스가 열 수 있는 연결 수 초과',
     'udp-session-limit': 'UDP 세션 수 초과',
     'udp-dropped': '버려진 데이터그램',
