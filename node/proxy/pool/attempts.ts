@@ -90,8 +90,8 @@ export class Attempts implements Waiter {
   #startedMs = 0
   /** The member's requests in flight at that time. */
   #load = 1
-  /** `IdleConnections.evictions` before the last `connect`. */
-  #evictions = 0
+  /** `IdleConnections.closed` at the last `connect`. */
+  #closedBefore = 0
   #shortageRetries = 0
 
   constructor(host: AttemptsHost) {
@@ -250,7 +250,7 @@ export class Attempts implements Waiter {
     const { proxyVersion } = this.pool!.plan
     const header = proxyVersion === 0 ? undefined : proxyHeader(proxyVersion, client?.endpoints)
     const { idle } = this.#host
-    this.#evictions = idle.evictions
+    this.#closedBefore = idle.closed
     idle.makeRoom()
     return this.#host.transport.connect(member.address, port, owner, tls, header, this.source)
   }
@@ -346,13 +346,13 @@ export class Attempts implements Waiter {
 
   /**
    * Before `connectFailed`: after a shortage, closes idle connections.
-   * @returns whether that has made room, so that the owner should connect to the same member again
+   * @returns whether any have gone since the failed attempt began, so that the owner should connect to the same member again
    */
   reclaim(code: ErrorCode): boolean {
     if (!isShortage(code) || this.#shortageRetries === maxShortageRetries) return false
     const { idle } = this.#host
     idle.reclaim(code === 'resource-limit' ? this.member : undefined)
-    if (idle.evictions === this.#evictions) return false
+    if (idle.evictions === this.#closedBefore) return false
     this.#shortageRetries++
     return true
   }

@@ -136,6 +136,17 @@ for (const error of ['EADDRNOTAVAIL', 'EMFILE']) {
   })
 }
 
+test('a connection is made again while an evicted one may still hold its port, but only three times', (t) => {
+  const proxy = proxyOf(1)
+  exchange(proxy)
+  const client = proxy.client()
+  client.receives(post)
+  for (let i = 0; i < 3; i++) proxy.last.breaks('EADDRNOTAVAIL')
+  t.is(client.sent, '')
+  proxy.last.breaks('EADDRNOTAVAIL')
+  t.regex(client.sent, /^HTTP\/1\.1 503/)
+})
+
 const blame = ({ shared }: FakeProxy): number[] =>
   [0, 1].map(
     (slot) =>

@@ -21,6 +21,8 @@ export class IdleConnections {
   readonly pools: IdlePool[] = []
   /** Connections evicted so far. */
   evictions = 0
+  /** Those of them that the transport has closed. Until then, io_uring may still hold their ports. */
+  closed = 0
   readonly #shared: Shared
   readonly #transport: Transport
 
@@ -58,6 +60,7 @@ export class IdleConnections {
 
   /** The transport has closed an evicted connection, and has subtracted its descriptor a second time. */
   evicted(): void {
+    this.closed++
     this.#shared.countDescriptors(1)
   }
 }
