@@ -27,7 +27,12 @@ import { forProxy } from '../forward/shared/listeners.ts'
 import { KernelInterception } from '../forward/transparent/interception.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
-import { readCertificates, withoutStale, type CertificatesRead } from './commands/config/certificate-directory.ts'
+import {
+  readCertificates,
+  withoutStale,
+  type CertificatesRead,
+  type ParsedPairs,
+} from './commands/config/certificate-directory.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { persistenceSecret } from '../sessions/keys.ts'
 import { raiseThisThread } from '../proxy/worker/thread-priority.ts'
@@ -59,6 +64,7 @@ interface Applied {
 }
 
 const minSecretBytes = 16
+const maxLoggedMembers = 1000
 
 /** How long connections may finish after SIGTERM, milliseconds. */
 const drainMs = 30_000
@@ -120,7 +126,9 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     process.stderr.write(`${first.error}\n`)
     process.exit(1)
   }
-  const certificates = options.certificates === undefined ? undefined : readCertificates(options.certificates)
+  const parsedPairs: ParsedPairs = new Map()
+  const certificates =
+    options.certificates === undefined ? undefined : readCertificates(options.certificates, Date.now(), parsedPairs)
   if (certificates !== undefined && 'error' in certificates) {
     process.stderr.write(`${certificates.error}\n`)
     process.exit(1)
@@ -172,7 +180,13 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   gslb.useReports(() => [
     { id: nodeId, listeners: [...proxy.listeners(), ...gslb.listeners()], members: proxy.members() },
   ])
-  setInterval(() => edge.everySecond(), 1000).unref()
+  /** In this second. */
+  let newMembers = 0
+  setInterval(() => {
+    if (newMembers > maxLoggedMembers) log('info', `${newMembers - maxLoggedMembers} more members were added`)
+    newMembers = 0
+    edge.everySecond()
+  }, 1000).unref()
   const health = createHealthMonitor({
     descriptors: softLimit(),
     log,
@@ -181,7 +195,9 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     onChange: (pool, member, state, detail) => {
       proxy.setMemberHealth(pool, member, state)
       discovery.healthChanged()
-      log(state === 'down' ? 'warn' : 'info', `member ${pool}/${member} is ${state}`, { detail })
+      // The monitor logs changes. A line for every new member of a large site would push other lines out of the log's buffer.
+      if (detail === '' && newMembers++ < maxLoggedMembers)
+        log('info', `member ${pool}/${member} is ${state}`, { detail })
     },
   })
   const discovery: StandaloneDiscovery = new StandaloneDiscovery({
@@ -266,7 +282,8 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     void edge.services.cache.purgeLocally(purgeEverything).then(() => log('info', 'cache emptied'))
   })
   process.on('SIGHUP', () => {
-    const fresh = options.certificates === undefined ? undefined : readCertificates(options.certificates)
+    const fresh =
+      options.certificates === undefined ? undefined : readCertificates(options.certificates, Date.now(), parsedPairs)
     if (fresh !== undefined && 'error' in fresh) log('error', `${fresh.error}; the certificates before stay in force`)
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.

@@ -134,3 +134,17 @@ withOpenssl(
     )
   },
 )
+
+test('a second reading parses only the key pairs whose files have changed', (t) => {
+  const { path, end } = directory({ 'a.pem': pair.key + pair.chain, 'b.pem': pair.chain, 'b.key': pair.key })
+  t.teardown(end)
+  const parsed = new Map()
+  const read = () => readCertificates(path, Date.now(), parsed)
+  const [a, b] = read().material.keyPairs
+  writeFileSync(join(path, 'a.pem'), other.key + other.chain)
+  const [changed, kept] = read().material.keyPairs
+  t.not(changed.key, a.key)
+  t.is(kept, b)
+  writeFileSync(join(path, 'b.key'), other.key)
+  t.regex(read().error, /b\.pem/)
+})

@@ -5,6 +5,7 @@
  * be in `NAME.key`, and its passphrase in `NAME.passphrase`; with `NAME.key` the certificate may also be `NAME.p7b`,
  * `.crt`, `.cer` or `.der`. Other files are not looked at.
  */
+import { hash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { authorityWarnings } from '../../../certificates/authority-warnings.ts'
@@ -30,22 +31,36 @@ export type CertificatesRead =
   | { readonly material: TlsMaterial; readonly warnings: readonly string[] }
   | { readonly error: string }
 
-/** Names the file at fault; says nothing of a key. */
-export function readCertificates(directory: string, nowEpochMs: number = Date.now()): CertificatesRead {
+/** By certificate file: the hash of all files of its key pair, and what they gave. */
+export type ParsedPairs = Map<
+  string,
+  { readonly hash: string; readonly pair: KeyPairMaterial; readonly warnings: readonly string[] }
+>
+
+/**
+ * Names the file at fault; says nothing of a key.
+ * @param parsed kept between calls, so that only changed key pairs are parsed again
+ */
+export function readCertificates(
+  directory: string,
+  nowEpochMs: number = Date.now(),
+  parsed: ParsedPairs = new Map(),
+): CertificatesRead {
   const warnings: string[] = []
   const keyPairs: KeyPairMaterial[] = []
   const authorities: AuthorityMaterial[] = []
   let ticketKeys: Uint8Array | undefined
   let file = directory
   try {
-    const files = readdirSync(directory)
+    const files = new Set(readdirSync(directory).sort())
+    for (const entry of parsed.keys()) if (!files.has(entry)) parsed.delete(entry)
     const read = (name: string): Buffer => {
       file = join(directory, name)
       const bytes = readFileSync(file)
       if (bytes.length > maxFileBytes) throw new Error('is too large')
       return bytes
     }
-    for (const entry of files.sort()) {
+    for (const entry of files) {
       if (entry === 'ticket.key') {
         ticketKeys = read(entry)
         if (ticketKeys.length !== ticketKeyBytes)
@@ -60,7 +75,15 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
         const name = nameOf(entry, extname(entry))
         let pair: KeyPairMaterial
         try {
-          pair = keyPairOf(name, entry, (wanted) => (files.includes(wanted) ? read(wanted) : undefined), warnings)
+          const readIfThere = (wanted: string): Buffer | undefined => (files.has(wanted) ? read(wanted) : undefined)
+          const contents = [entry, `${name}.key`, `${name}.passphrase`].map((one) => readIfThere(one)?.toString('hex'))
+          const sum = hash('sha256', contents.join())
+          if (parsed.get(entry)?.hash !== sum) {
+            const found: string[] = []
+            parsed.set(entry, { hash: sum, pair: keyPairOf(name, entry, readIfThere, found), warnings: found })
+          }
+          pair = parsed.get(entry)!.pair
+          warnings.push(...parsed.get(entry)!.warnings)
         } catch (error) {
           if (error instanceof Refused) file = join(directory, entry)
           if (entry.endsWith('.pem')) throw error
@@ -68,7 +91,7 @@ export function readCertificates(directory: string, nowEpochMs: number = Date.no
           warnings.push(`${file}: ${(error as Error).message}; it is left out`)
           continue
         }
-        const ocspResponse = files.includes(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
+        const ocspResponse = files.has(`${name}.ocsp`) ? read(`${name}.ocsp`) : undefined
         const check =
           ocspResponse === undefined
             ? undefined
@@ -106,11 +129,11 @@ function nameOf(entry: string, ending: string): string {
   return name
 }
 
-function isCertificateFile(entry: string, files: readonly string[]): boolean {
+function isCertificateFile(entry: string, files: ReadonlySet<string>): boolean {
   if (entry.endsWith('.pem')) return true
   const name = entry.slice(0, -extname(entry).length)
-  if (!isName.test(name) || name === 'ticket' || !files.includes(`${name}.key`)) return false
-  return endings.map((ending) => name + ending).find((one) => files.includes(one)) === entry
+  if (!isName.test(name) || name === 'ticket' || !files.has(`${name}.key`)) return false
+  return endings.map((ending) => name + ending).find((one) => files.has(one)) === entry
 }
 
 function keyPairOf(
