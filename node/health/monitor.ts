@@ -2,6 +2,7 @@
  * The active health checks of a node: probes every member at its interval and says when its health changes. The jitter
  * keeps probes of many members, and of many nodes, from falling into step.
  */
+import { performance } from 'node:perf_hooks'
 import { healthMessages } from '../../messages/en/health.ts'
 import { coded, messageAt, type Coded, type Message } from '../../messages/message.ts'
 import { durationMs } from '../config/values/duration.ts'
@@ -359,8 +360,8 @@ class Monitor implements HealthMonitor {
       if (ofPool.size > 0) this.#waiting.set(pool, ofPool)
       void this.#run(watched, controller)
     }
-    if (this.#waiting.size === 0) return
-    this.#slotTimer ??= setTimeout(() => {
+    if (this.#waiting.size === 0 || this.#slotTimer !== undefined) return
+    this.#slotTimer = setTimeout(() => {
       this.#slotTimer = undefined
       this.#next()
     }, patienceMs).unref()
