@@ -112,6 +112,7 @@ export class TestNode implements NodeContext {
   /** The shared session table, where a test has one. */
   keeper: ReturnType<NodeContext['sessionTable']>
   readonly #rates = new Rates()
+  #sampledMs = 0
   readonly history: History
   readonly forecasts: Forecasts
   #alarms: Alarms | undefined
@@ -290,7 +291,8 @@ export class TestNode implements NodeContext {
   }
 
   overview(history: boolean) {
-    this.#rates.add(Date.now(), new Map([['n1', this.report()]]), performance.now())
+    // A fixed interval, so that the rates do not depend on how fast the test runs.
+    this.#rates.add(Date.now(), new Map([['n1', this.report()]]), (this.#sampledMs += 100))
     const overview = buildOverview({
       self: 'n1',
       clusterId,
