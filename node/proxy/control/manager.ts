@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { Worker } from 'node:worker_threads'
 import { proxyMessages } from '../../../messages/en/proxy.ts'
-import { coded, messageAt, type Message } from '../../../messages/message.ts'
+import type { Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Member } from '../../config/schema/document.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import type {
@@ -21,13 +21,13 @@ import { AuthorityExpiry } from '../tls/authority-expiry.ts'
 import { AbsentWorkers } from './absent-workers.ts'
 import { ServiceChannels } from './channels.ts'
 import { ConcurrencyLimits } from './concurrency-limits.ts'
+import { CounterReader } from './counters/reader.ts'
 import { defaultWorkers } from './default-workers.ts'
 import type { TrafficReport } from '../../observe/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
 import { withHashSeeds } from './hash-seeds.ts'
 import { Http3Statuses } from './http3-status.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
-import { sixteenths } from '../pool/balance/weights.ts'
 import { DynamicWeights } from './dynamic-weights.ts'
 import { differInMembersOnly, memberEdits } from './member-diff.ts'
 import { lookEveryMs, MemberWatch } from './member-watch.ts'
@@ -45,16 +45,13 @@ import { compileTable, type RouteTable } from '../route/table.ts'
 import {
   allocate,
   errorCodes,
-  Factor,
   ListenerField,
   maxListeners,
   maxMembers,
   maxPools,
   maxRoutes,
-  MemberField,
   Shared,
   type SharedBuffers,
-  sharedNowMs,
 } from '../shared/memory.ts'
 import { NamedSlots } from '../shared/slots.ts'
 import { transportWanted } from '../transport/choose.ts'
@@ -68,9 +65,6 @@ export function createProxy(options: ProxyOptions): Proxy {
 }
 
 type Failures = ApplyReport['failures']
-
-/** Routes that a node tells the others of: its report has to stay small. */
-const maxRoutesTold = 4000
 
 /** A worker may die this often within the window before the node is declared unfit. */
 const restartBudget = 5
@@ -119,6 +113,7 @@ class Manager implements Proxy {
   readonly #absent: AbsentWorkers
   readonly #transports: WorkerTransports
   readonly #http3: Http3Statuses
+  readonly #counters: CounterReader
   #table: RouteTable = emptyTable
   /** What `#table` was compiled from. */
   #document: ConfigurationDocument | undefined
@@ -166,6 +161,15 @@ class Manager implements Proxy {
     this.#http3 = new Http3Statuses(options.log)
     const memberWatch = new MemberWatch(shared, options.log)
     this.#memberWatch = memberWatch
+    this.#counters = new CounterReader(shared, {
+      table: () => this.#table,
+      failures: () => this.#failures,
+      memberWatch,
+      http3: this.#http3,
+      transparent: this.#transparent,
+      accessLog: this.#accessLog,
+      traceExport: this.#traceExport,
+    })
     this.#slots = new NamedSlots(
       { listeners: maxListeners, routes: maxRoutes, pools: maxPools, members: maxMembers },
       {
@@ -459,143 +463,35 @@ class Manager implements Proxy {
   }
 
   listeners(): readonly ListenerCounters[] {
-    const errors = new Map(this.#failures.map((failure) => [failure.listener, messageAt(failure, 'error')]))
-    let routesTold = 0
-    return this.#table.listeners.map(({ name, slot, routes, http3, layer4 }) => {
-      const taken = routes.length === 0 || routesTold >= maxRoutesTold ? undefined : this.#routesTaken(routes)
-      routesTold += taken?.length ?? 0
-      const total = (field: number): number => this.#shared.listenerTotal(slot, field)
-      const classes = [0, 1, 2, 3, 4].map((status) =>
-        total(ListenerField.status1 + status),
-      ) as unknown as ListenerCounters['responsesTotal']
-      const counted = errorCodes
-        .map((code, i): [string, number] => [code, total(ListenerField.errors + i)])
-        .filter(([, count]) => count > 0)
-      const http2 = {
-        connectionsTotal: total(ListenerField.http2Connections),
-        requestsTotal: total(ListenerField.http2Requests),
-      }
-      const grpcResponsesTotal = this.#shared.traffic.grpc.read('listeners', slot)
-      return {
-        name,
-        connections: this.#shared.connections(slot),
-        connectionsTotal: total(ListenerField.connectionsTotal),
-        requestsTotal: total(ListenerField.requests),
-        responsesTotal: classes,
-        bytesInTotal: total(ListenerField.bytesIn),
-        bytesOutTotal: total(ListenerField.bytesOut),
-        errorsTotal: Object.fromEntries(counted),
-        routing: {
-          retriesTotal: total(ListenerField.retries),
-          retriesRefusedTotal: total(ListenerField.retriesRefused),
-          copiesTotal: total(ListenerField.copies),
-          copiesSkippedTotal: total(ListenerField.copiesSkipped),
-        },
-        ...(http2.connectionsTotal + http2.requestsTotal === 0 ? {} : { http2 }),
-        ...(http3 ? { http3: this.#http3.countersOf(name, total) } : {}),
-        ...(layer4.transparent ? { transparent: this.#transparent.countersOf(name, total) } : {}),
-        ...(grpcResponsesTotal === undefined ? {} : { grpcResponsesTotal }),
-        ...(taken === undefined ? {} : { routes: taken }),
-        ...coded('error', errors.get(name)),
-      }
-    })
-  }
-
-  #routesTaken(routes: RouteTable['listeners'][number]['routes']): NonNullable<ListenerCounters['routes']> {
-    return routes.flatMap(({ name, slot }) => {
-      const { requests, failures } = this.#shared.traffic.taken('routes', slot)
-      if (requests === 0) return []
-      const serverErrorsTotal = this.#shared.traffic.serverErrors('routes', slot)
-      return [
-        {
-          name,
-          requestsTotal: requests,
-          errorsTotal: failures,
-          ...(serverErrorsTotal === 0 ? {} : { serverErrorsTotal }),
-        },
-      ]
-    })
+    return this.#counters.listeners()
   }
 
   listenerTraffic(): TrafficReport['listeners'] {
-    const { traffic } = this.#shared
-    return this.#table.listeners.map(({ name, slot }) => ({
-      listener: name,
-      counters: traffic.read('listeners', slot),
-    }))
+    return this.#counters.listenerTraffic()
   }
 
   poolTraffic(): TrafficReport['pools'] {
-    return this.#table.pools.map(({ name, slot }) => ({
-      pool: name,
-      waiting: this.#shared.waiting(slot),
-      counters: this.#shared.traffic.read('pools', slot),
-    }))
+    return this.#counters.poolTraffic()
   }
 
   traffic(): TrafficReport {
-    const { traffic } = this.#shared
-    const { listeners, pools } = this.#table
-    return {
-      listeners: listeners.map(({ name, slot }) => traffic.lazy('listeners', slot, { listener: name })),
-      routes: listeners.flatMap(({ name, routes }) =>
-        routes.map((route) => traffic.lazy('routes', route.slot, { listener: name, route: route.name })),
-      ),
-      pools: pools.map(({ name, slot }) =>
-        traffic.lazy('pools', slot, { pool: name, waiting: this.#shared.waiting(slot) }),
-      ),
-      members: pools.flatMap((pool) =>
-        pool.members.map(({ name, slot }) => traffic.lazy('members', slot, { pool: pool.name, member: name })),
-      ),
-      logLinesDroppedTotal: this.#accessLog.dropped,
-      tracing: this.#traceExport.report(),
-    }
+    return this.#counters.traffic()
+  }
+
+  members(): readonly MemberCounters[] {
+    return this.#counters.members()
+  }
+
+  eachMember(): Iterable<MemberCounters> {
+    return this.#counters.eachMember()
+  }
+
+  circuits(): readonly PoolCircuit[] {
+    return this.#counters.circuits()
   }
 
   watchAccessLog(told: (piece: Buffer) => void): () => void {
     return this.#accessLog.watch(told)
-  }
-
-  members(): readonly MemberCounters[] {
-    return [...this.eachMember()]
-  }
-
-  *eachMember(): Generator<MemberCounters> {
-    for (const pool of this.#table.pools) {
-      for (const { name, slot } of pool.members) {
-        const counters = this.#memberCounters(pool.name, name, slot)
-        yield pool.balance === 'adaptive'
-          ? { ...counters, ...this.#shared.estimates.summary(slot, sharedNowMs()) }
-          : counters
-      }
-    }
-  }
-
-  #memberCounters(pool: string, member: string, slot: number): MemberCounters {
-    const shared = this.#shared
-    const ejection = this.#memberWatch.ejection(slot)
-    return {
-      pool,
-      member,
-      active: shared.active(slot),
-      requestsTotal: shared.memberTotal(slot, MemberField.requests),
-      connectFailuresTotal: shared.memberTotal(slot, MemberField.connectFailures),
-      errorsTotal: shared.memberTotal(slot, MemberField.errors),
-      serverErrorsTotal: shared.traffic.serverErrors('members', slot),
-      health: shared.health(slot),
-      healthSinceEpochMs: ejection.sinceEpochMs,
-      ejectionsTotal: ejection.total,
-      weightFactor:
-        (shared.factor(slot, Factor.slowStart) * shared.factor(slot, Factor.dynamic)) / (sixteenths * sixteenths),
-      lastProbe: '',
-    }
-  }
-
-  circuits(): readonly PoolCircuit[] {
-    return this.#table.pools.flatMap((pool) => {
-      const state = this.#memberWatch.circuit(pool)
-      return state === undefined ? [] : [{ pool: pool.name, state }]
-    })
   }
 
   concurrencyLimits(): readonly ConcurrencyCounters[] {
