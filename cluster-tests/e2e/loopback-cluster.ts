@@ -16,17 +16,27 @@ import { until } from './dev-cluster.ts'
 
 const cli = join(import.meta.dirname, '../../node/cli/main.ts')
 
+export interface LoopbackOptions {
+  /** The entry point of the `haechi` command. Default: the source. */
+  readonly program?: string
+  /** Default: 1. */
+  readonly workers?: number
+  readonly env?: NodeJS.ProcessEnv
+}
+
 export class LoopbackCluster {
   readonly directory = mkdtempSync(join(tmpdir(), 'haechi-e2e-'))
   /** The one-time password of `admin`. */
   password = ''
   readonly #host: string
   readonly #ids: readonly string[]
+  readonly #options: LoopbackOptions
   readonly #running = new Map<string, ChildProcess>()
   readonly #lines: string[] = []
 
   /** `host`: a loopback address that no other test uses. The member named `witness` is one. */
-  constructor(host: string, ids: readonly string[] = ['node1', 'node2', 'witness']) {
+  constructor(host: string, ids: readonly string[] = ['node1', 'node2', 'witness'], options: LoopbackOptions = {}) {
+    this.#options = options
     this.#host = host
     this.#ids = ids
   }
@@ -34,6 +44,16 @@ export class LoopbackCluster {
   /** The last lines that the members logged. */
   get log(): string {
     return this.#lines.slice(-80).join('\n')
+  }
+
+  /** Everything that the members logged. */
+  get wholeLog(): string {
+    return this.#lines.join('\n')
+  }
+
+  /** The process id of a running member's control process. */
+  pid(id: string): number {
+    return this.#running.get(id)!.pid!
   }
 
   apiAddress(id: string): string {
@@ -65,8 +85,20 @@ export class LoopbackCluster {
   }
 
   start(id: string): void {
-    const args = [cli, 'start', '--dir', join(this.directory, id), '--workers', '1', '--stop-on-stdin-end']
-    const child = spawn(process.execPath, args, { detached: true, env: { ...process.env, HAECHI_LOG: 'plain' } })
+    const { program = cli, workers = 1, env } = this.#options
+    const args = [
+      program,
+      'start',
+      '--dir',
+      join(this.directory, id),
+      '--workers',
+      String(workers),
+      '--stop-on-stdin-end',
+    ]
+    const child = spawn(process.execPath, args, {
+      detached: true,
+      env: { ...process.env, ...env, HAECHI_LOG: 'plain' },
+    })
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (data: Buffer) => this.#lines.push(`${id}: ${data.toString().trimEnd()}`))
     }
@@ -96,8 +128,14 @@ export class LoopbackCluster {
   }
 
   /** A request over the node's unix socket, as local administrator. */
-  api(id: string, method: string, path: string, body?: unknown): Promise<ApiAnswer> {
-    return apiRequest(join(this.directory, id, 'api.sock'), method, path, body, { timeoutMs: 30_000 })
+  api(
+    id: string,
+    method: string,
+    path: string,
+    body?: unknown,
+    headers: Record<string, string> = {},
+  ): Promise<ApiAnswer> {
+    return apiRequest(join(this.directory, id, 'api.sock'), method, path, body, { headers, timeoutMs: 30_000 })
   }
 
   /** Waits until the status of node `id` meets a condition, and returns it. */

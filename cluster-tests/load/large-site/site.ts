@@ -56,6 +56,7 @@ export function siteDocument(size: SiteSize, checkInterval: string = '2s'): Reco
         vip: 'main',
         port: sitePort,
         protocol: 'https',
+        via: true,
         tls: { certificates: indexes(size.certificates).map(certificateName) },
         routes: indexes(size.hosts).map((host) => ({
           name: `site-${host}`,
