@@ -233,6 +233,7 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => u
 setInterval(() => send({ type: 'alive' }), aliveEveryMs)
 send({ type: 'alive' })
 await plane.proxy.start()
+plane.edge.services.memory.start()
 if (sentinel !== undefined) closeSync(sentinel)
 setInterval(everySecond, reportEveryMs)
 void monitoring.history.open(Date.now())

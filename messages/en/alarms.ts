@@ -16,6 +16,8 @@ export const alarmsMessages = defineMessages('alarms', {
   storageStalled: 'writes do not complete',
   storageFailing: 'the disk is full or reports errors',
   diskSpace: '{{count}} MiB are free',
+  memoryHigh: 'memory use is near the cgroup limit of {{limit}} MiB, so idle connections are closed',
+  memoryCritical: 'memory use is near the cgroup limit of {{limit}} MiB, so new connections are rejected',
   expiry: '{{what}}, {{time}}',
   revocationList: 'revocation list',
 

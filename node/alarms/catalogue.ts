@@ -69,6 +69,12 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     title: (object, detail) => `The disk of node ${object} is nearly full${because(detail)}`,
     next: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
   },
+  'memory-low': {
+    raiseMs: 0,
+    clearMs: 300_000,
+    title: (object, detail) => `Node ${object} is low on memory${because(detail)}`,
+    next: 'Raise its memory limit, or reduce its workers, cache size or connection limits.',
+  },
   'storage-failing': {
     raiseMs: 3000,
     clearMs: 60_000,

@@ -15,7 +15,7 @@ const none = () => []
 const probe = { code: 'test.probe', params: {}, text: 'probed' }
 
 /** The report as another node receives it. `health`: of each member. */
-function received({ vips = [], listeners = [], health = [], edgeProblems = [] }) {
+function received({ vips = [], listeners = [], health = [], edgeProblems = [], memory = { problems: none } }) {
   const members = health.map((one, at) => ({ pool: 'web', member: `m${at}`, active: 0, health: one }))
   const noProblems = { problems: none }
   const proxy = { ...noProblems, absence: () => undefined, circuits: none, concurrencyLimits: none }
@@ -30,7 +30,7 @@ function received({ vips = [], listeners = [], health = [], edgeProblems = [] })
       health: { snapshot: () => members.map((member) => ({ ...member, ...coded('lastProbe', probe) })) },
       activeActive: { report: () => ({ vips: [], problems: [] }) },
       certificates: { problems: [] },
-      edge: { problems: () => edgeProblems, services: { gslb: { listeners: none } } },
+      edge: { problems: () => edgeProblems, services: { gslb: { listeners: none }, memory } },
     },
     readiness: { proxyFailure: '', unreachable: new Map() },
     reconciler: { failure: '', appliedRevision: 1 },
@@ -70,6 +70,14 @@ test('a WAF that cannot run is in the status and raises an alarm that names the 
   const report = received({ edgeProblems: [wafMessages.libraryMissing({ cause: 'not found' })] })
   t.regex(report.degraded, /install the package libmodsecurity3/)
   t.like(report.troubles, [{ condition: 'node-degraded', object: 'n1', detail: report.degraded }])
+})
+
+test('shedding near the memory limit raises its own alarm only', (t) => {
+  const report = received({ edgeProblems: [probe], memory: { isShedding: true, problems: () => [probe] } })
+  t.deepEqual(
+    report.troubles.map(({ condition, severity }) => [condition, severity]),
+    [['memory-low', 'critical']],
+  )
 })
 
 test('a long list of problems is reported in full, without codes', (t) => {

@@ -120,7 +120,9 @@ export function buildSummary(sources: ReportSources): ReportSummary {
   ].filter((problem) => problem !== '')
   // Problems that have an alarm of their own are not repeated.
   const alarmedVips = vipProblems.filter((problem) => isForeignClaim(problem) || isFenceMissing(problem))
-  const alarmed = new Set([workers, catchingUp, storageError, ...alarmedVips].map(textOf))
+  const alarmed = new Set(
+    [workers, catchingUp, storageError, ...alarmedVips, ...plane.edge.services.memory.problems()].map(textOf),
+  )
   const unalarmed = problems.filter((problem) => !alarmed.has(textOf(problem)))
   const shared = monitoring.alarms.shared
   const challengesIndex = sources.acme.challenges.index
@@ -170,11 +172,13 @@ function joined(problems: readonly Reason[]): Reason {
 
 function troublesOf(sources: ReportSources, workers: Reason, others: readonly Reason[]): readonly NodeTrouble[] {
   const { identity, monitoring, replica } = sources
+  const { memory } = sources.plane.edge.services
   const trouble = (severity: Severity, condition: Condition, object: string, detail: Reason): NodeTrouble[] =>
     detail === '' ? [] : [{ condition, object, severity, ...coded('detail', detail) }]
   return [
     ...trouble('critical', 'workers-missing', identity.id, workers),
     ...trouble('warning', 'node-degraded', identity.id, joined(others)),
+    ...trouble(memory.isShedding ? 'critical' : 'warning', 'memory-low', identity.id, memory.problems()[0] ?? ''),
     ...monitoring.disk.troubles(identity.id),
     ...replica.state.schedules.flatMap((schedule) =>
       trouble('warning', 'schedule-refused', schedule.id, messageAt(schedule, 'refusal')),

@@ -212,12 +212,18 @@ function run(script, args) {
     ['--disable-sigusr1', '--disable-warning=ExperimentalWarning', path.join(root, script)].concat(args),
     { stdio: 'inherit', env: env },
   )
-  ;['SIGINT', 'SIGTERM', 'SIGHUP'].forEach(function (signal) {
+  ;['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGUSR2'].forEach(function (signal) {
     process.on(signal, function () {
       // A terminal signals the whole group itself; sending SIGINT twice would read as "at once".
       if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal)
     })
   })
+  // SIGUSR1 would end a child that has only just been started, before Node blocks it.
+  setTimeout(function () {
+    process.on('SIGUSR1', function () {
+      child.kill('SIGUSR1')
+    })
+  }, 500).unref()
   child.on('error', function (error) {
     fail('The pinned Node.js could not be started: ' + error.message)
   })

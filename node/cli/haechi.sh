@@ -1,6 +1,7 @@
 #!/bin/sh
 # The `haechi` command as npm links it. A shell script, because it can replace itself with the pinned Node:
 # the caller's signals and process id then reach Haechi itself, and no second Node stays in memory.
+trap '' USR1 # Log rotation must not end a process that is still starting.
 self=$(readlink -f "$0")
 root=${self%/node/cli/*}
 

@@ -81,7 +81,9 @@ function respond(request: IncomingMessage, response: ServerResponse, options: Me
 function problemsOf({ proxy, edge, state }: MetricsServerOptions): string[] {
   if (state().draining) return ['draining']
   const failed = [...proxy.listeners(), ...edge.services.gslb.listeners()].filter(({ error }) => error !== '')
-  return [...failed.map(({ name, error }) => `listener ${name}: ${error}`), ...proxy.problems().map(({ text }) => text)]
+  const { memory } = edge.services
+  const shortages = [...proxy.problems(), ...(memory.isShedding ? memory.problems() : [])]
+  return [...failed.map(({ name, error }) => `listener ${name}: ${error}`), ...shortages.map(({ text }) => text)]
 }
 
 function* metricsOf(options: MetricsServerOptions): Generator<string> {

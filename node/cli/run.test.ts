@@ -1,6 +1,6 @@
 /** `haechi run` as a process: what it does with its file, and with signals. */
 import { spawn, type ChildProcess } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
@@ -15,14 +15,24 @@ class Running {
   readonly #folder: string
   readonly file: string
 
-  constructor(text: string, more: readonly string[] = []) {
+  constructor(text: string, more: readonly string[] = [], nodeFlags: readonly string[] = []) {
     this.#folder = mkdtempSync(join(tmpdir(), 'haechi-run-test-'))
     this.file = join(this.#folder, 'haechi.yaml')
     this.write(text)
     const main = join(import.meta.dirname, 'main.ts')
     this.child = spawn(
       process.execPath,
-      ['--disable-warning=ExperimentalWarning', main, 'run', '--config', this.file, '--workers', '1', ...more],
+      [
+        ...nodeFlags,
+        '--disable-warning=ExperimentalWarning',
+        main,
+        'run',
+        '--config',
+        this.file,
+        '--workers',
+        '1',
+        ...more,
+      ],
       { stdio: ['ignore', 'pipe', 'pipe'] },
     )
     this.child.stdout!.on('data', (data: Buffer) => (this.output += data.toString()))
@@ -105,7 +115,7 @@ test('SIGHUP takes a changed file over, and keeps the configuration when the fil
   }
 })
 
-test('bug: SIGUSR1 opened the debugger port; it is ignored, also without --disable-sigusr1', async (t) => {
+test('bug: SIGUSR1 opened the debugger port without --disable-sigusr1', async (t) => {
   const running = new Running(config(await freePort(), 9))
   try {
     await running.says('listener front: http on')
@@ -117,6 +127,29 @@ test('bug: SIGUSR1 opened the debugger port; it is ignored, also without --disab
   } finally {
     running.end()
   }
+})
+
+test('SIGUSR1 and SIGHUP reopen the access log, also under --disable-sigusr1', async (t) => {
+  const port = await freePort()
+  const folder = mkdtempSync(join(tmpdir(), 'haechi-run-log-'))
+  const path = join(folder, 'access.log')
+  const listener = `{name: front, address: 127.0.0.1, port: ${port}, accessLog: {format: json, destination: file}}`
+  const running = new Running(`haechi: 1\nlisteners: [${listener}]\n`, ['--access-log', path], ['--disable-sigusr1'])
+  t.teardown(() => {
+    running.end()
+    rmSync(folder, { recursive: true })
+  })
+  await running.says('listener front: http on')
+  for (const signal of ['SIGUSR1', 'SIGHUP'] as const) {
+    await once(port)
+    await until('the line is written', () => existsSync(path) && readFileSync(path).length > 0)
+    renameSync(path, `${path}.old`)
+    running.child.kill(signal)
+    await until(`${signal} creates the file`, () => existsSync(path))
+    t.is(readFileSync(path, 'utf8'), '')
+  }
+  t.notRegex(running.output, /debugger|inspector/i)
+  t.is(running.code, undefined)
 })
 
 test('SIGTERM lets a request finish and takes no new ones; a second signal ends at once', async (t) => {

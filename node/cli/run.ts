@@ -34,6 +34,7 @@ import {
   type ParsedPairs,
 } from './commands/config/certificate-directory.ts'
 import type { StandaloneState } from './run-metrics.ts'
+import { onReopenSignals } from './run-signals.ts'
 import { persistenceSecret } from '../sessions/keys.ts'
 import { raiseThisThread } from '../proxy/worker/thread-priority.ts'
 import { softLimit } from '../proxy/shared/descriptors.ts'
@@ -209,6 +210,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     },
   })
   await proxy.start()
+  edge.services.memory.start()
   let inUse: TlsMaterial | undefined
   const useCertificates = ({ material, warnings }: Exclude<CertificatesRead, { error: string }>): Promise<void> => {
     for (const warning of warnings) log('warn', warning)
@@ -278,6 +280,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   }
   process.on('SIGTERM', () => void stop())
   process.on('SIGINT', () => void stop())
+  onReopenSignals(() => proxy.reopenAccessLog())
   process.on('SIGUSR2', () => {
     void edge.services.cache.purgeLocally(purgeEverything).then(() => log('info', 'cache emptied'))
   })

@@ -13,6 +13,7 @@ import { CompressionService } from './compression/service.ts'
 import { FileService } from './files/service.ts'
 import { GeoService } from './geo/service.ts'
 import { LoginService } from './login/service.ts'
+import { MemoryService } from './memory/service.ts'
 import { QuicService } from './quic/service.ts'
 import { RateService } from './rates/service.ts'
 import { WafService } from './waf/service.ts'
@@ -26,9 +27,11 @@ export interface EdgeOptions extends Omit<EdgeContext, 'key'> {
 function createServices(context: EdgeContext) {
   const files = new FileService(context)
   const geo = new GeoService(context, files)
+  const cache = new CacheService(context)
   return {
     files,
-    cache: new CacheService(context),
+    cache,
+    memory: new MemoryService(context, cache),
     compression: new CompressionService(context),
     auth: new AuthService(context),
     login: new LoginService(context),
@@ -56,7 +59,7 @@ export class Edge {
   }
 
   configure(document: ConfigurationDocument): void {
-    for (const service of this.#all) service.configure(document)
+    for (const service of this.#all) service.configure?.(document)
     // A start or a snapshot replaces the state without a new entry, and is always followed by the document.
     this.stateChanged()
   }

@@ -33,6 +33,7 @@ class Outlet {
   /** One for all pieces: they are written one after the other. Made when there is something to write. */
   #piece: Buffer | undefined
   #running: Promise<void> | undefined
+  #task: (() => Promise<void>) | undefined
 
   constructor(buffers: readonly SharedArrayBuffer[], write: (data: Buffer) => Promise<void>) {
     this.#rings = buffers.map((buffer) => new LineRing(buffer))
@@ -49,10 +50,18 @@ class Outlet {
     return this.#running
   }
 
+  /** Runs `task` between two writes, in the next pump. */
+  betweenWrites(task: () => Promise<void>): void {
+    this.#task = task
+  }
+
   async #all(): Promise<void> {
     // In turns: a worker that logs faster than the disk writes must not keep the others' lines from being written.
     for (let more = true; more;) {
       more = false
+      const task = this.#task
+      this.#task = undefined
+      if (task !== undefined) await task()
       for (const ring of this.#rings) {
         if (ring.empty) continue
         this.#piece ??= Buffer.allocUnsafeSlow(pieceBytes)
@@ -112,6 +121,18 @@ export class AccessLog {
       void this.#stdout.pump()
     }, readEveryMs)
     this.#timer.unref()
+  }
+
+  /** Closes the file, if it is open, and opens its path again, without waiting for the next line. */
+  reopen(): void {
+    this.#file.betweenWrites(async () => {
+      if (this.#handle === undefined) return
+      this.#inode = -1
+      await this.#currentFile().then(
+        () => this.#options.log('info', 'access log reopened'),
+        (error: unknown) => this.#fault('the access log cannot be reopened', error),
+      )
+    })
   }
 
   /** Writes what is left, for at most a second, and closes the file. */

@@ -30,5 +30,6 @@ export const conditions = [
   'pool-latency',
   'listener-errors',
   'listener-latency',
+  'memory-low',
 ] as const
 export type Condition = (typeof conditions)[number]

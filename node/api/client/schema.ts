@@ -3106,7 +3106,7 @@ export interface paths {
         get: {
             parameters: {
                 query?: {
-                    condition?: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                    condition?: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                     /** @description As GET /alarms has it: a name; of members `pool/member`. */
                     object?: string;
                     /** @description Default: all entries. */
@@ -3127,7 +3127,7 @@ export interface paths {
                         "application/json": {
                             entries: {
                                 /** @enum {unknown} */
-                                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                                 object: string;
                                 /** @enum {unknown} */
                                 severity: "info" | "warning" | "critical";
@@ -3197,7 +3197,7 @@ export interface paths {
                 content: {
                     "application/json": {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                         /** @description As GET /alarms has it: a name; of members `pool/member`. */
                         object: string;
                         /** @default  */
@@ -3263,7 +3263,7 @@ export interface paths {
                 content: {
                     "application/json": {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                         /** @description As GET /alarms has it: a name; of members `pool/member`. */
                         object?: string;
                         /** @description Until then nobody is told; at most 30 days. */
@@ -3283,7 +3283,7 @@ export interface paths {
                         "application/json": {
                             id: string;
                             /** @enum {unknown} */
-                            condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                            condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                             /** @description Empty: of all objects. */
                             object: string;
                             /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */
@@ -13433,7 +13433,7 @@ export interface components {
                 degradedCoded?: components["schemas"]["Message"];
                 troubles?: {
                     /** @enum {unknown} */
-                    condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                    condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                     object: string;
                     /** @enum {unknown} */
                     severity: "info" | "warning" | "critical";
@@ -13466,7 +13466,7 @@ export interface components {
                     digest: string;
                     entries: {
                         /** @enum {unknown} */
-                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                        condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                         object: string;
                         /** @enum {unknown} */
                         severity: "info" | "warning" | "critical";
@@ -13753,7 +13753,7 @@ export interface components {
         AlarmsView: {
             present: {
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                 object: string;
                 /** @enum {unknown} */
                 severity: "info" | "warning" | "critical";
@@ -13775,7 +13775,7 @@ export interface components {
             }[];
             recent: {
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                 object: string;
                 /** @enum {unknown} */
                 severity: "info" | "warning" | "critical";
@@ -13798,7 +13798,7 @@ export interface components {
             silences: {
                 id: string;
                 /** @enum {unknown} */
-                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency";
+                condition: "no-quorum" | "witness-gone" | "node-gone" | "node-lagging" | "node-degraded" | "workers-missing" | "fence-missing" | "disk-full" | "clock-off" | "vip-unheld" | "foreign-claim" | "pool-empty" | "member-down" | "certificate-expiring" | "certificate-expired" | "acme-failing" | "destination-failing" | "schedule-refused" | "release-given-up" | "discovery-failing" | "storage-failing" | "pool-errors" | "pool-latency" | "listener-errors" | "listener-latency" | "memory-low";
                 /** @description Empty: of all objects. */
                 object: string;
                 /** @description Milliseconds since the epoch, by the wall clock of the node that says it. */

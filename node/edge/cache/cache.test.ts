@@ -687,3 +687,25 @@ test('settings that cannot work are refused', (t) => {
     '/listeners/0/routes/0/cache',
   ])
 })
+
+test('near the memory limit the cache stops growing; shrinking frees its pages, except those of a download', async (t) => {
+  const site = new Site()
+  const { service } = site
+  const checked = validateDocument(documentOf({}, { cacheStore: { maxBytes: 64 * mebibyte } }))
+  if (checked.ok) service.configure(checked.document)
+  const usedMiBAfter = (prefix: string, roomMiB: number, nowMs: number): number => {
+    service.limitGrowth(roomMiB * mebibyte, nowMs)
+    for (let i = 0; i < 120; i++) site.fill(`/${prefix}/${i}`, [fresh], video)
+    return Math.round(service.status().usedBytes / mebibyte)
+  }
+  t.is(usedMiBAfter('a', 10, 0), 10)
+  const slow = site.download('/a/119')
+  const old = Buffer.from(site.proxy.runtime.channels.get<CacheChannel>('cache').state!.memory.buffer, 0, 11 * mebibyte)
+  service.shrink(0)
+  await until('the pages are freed', () => !old.subarray(5 * mebibyte, 9 * mebibyte).includes('0123456789'))
+  t.true(bodyOf(slow).length < video.length)
+  slow.drains()
+  t.true(bodyOf(slow) === video)
+  t.is(usedMiBAfter('b', 100, 1000), 5)
+  t.is(usedMiBAfter('c', 100, 601_000), 16)
+})

@@ -15,6 +15,7 @@ import { recordsLevel, type RecordWrite } from '../../state/records.ts'
 import type { Submission } from '../../state/types.ts'
 import type { EdgeContext, EdgeService } from '../core/context.ts'
 import { PurgeLog, trimWrites, type Purge } from './purge-log.ts'
+import { releaseUnpinned } from './release.ts'
 
 const statusFields = ['maxBytes', 'usedBytes', 'entries', ...counterNames] as const
 export type CacheStatus = Record<(typeof statusFields)[number], number>
@@ -22,6 +23,11 @@ export type CacheStatus = Record<(typeof statusFields)[number], number>
 /** A purge occupies the main thread for this long at a time. */
 const turnMs = 4
 const confirmationMs = 3000
+/** A lack of memory never takes the cache below this. */
+const minCapacityBytes = 4 * 1024 * 1024
+/** A cache that was shrunk stays small for this long, so that recurring peaks do not empty it each time. */
+const shrunkMs = 600_000
+const lockWaitMs = 2
 
 export class CacheService implements EdgeService {
   readonly #context: EdgeContext
@@ -37,6 +43,9 @@ export class CacheService implements EdgeService {
   #queryFilters: readonly QueryFilter[] = []
   #scanning: Promise<void> | undefined
   #isTrimming = false
+  /** What the memory limit leaves for the cache. */
+  #capacityBytes = Infinity
+  #shrunk = { toBytes: Infinity, untilMs: 0 }
 
   constructor(context: EdgeContext) {
     this.#context = context
@@ -73,6 +82,7 @@ export class CacheService implements EdgeService {
         const seeds = [randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()] as const
         const memory = { buffer: new SharedArrayBuffer(this.#alignedBytes), workers, seeds }
         this.#store = { memory, entries: new Entries(memory, workers) }
+        this.#store.entries.blocks.setCapacity(this.#capacityBytes)
         this.#generation++
       }
       const { maxObjectBytes } = this.#limits
@@ -89,6 +99,34 @@ export class CacheService implements EdgeService {
     blocks.retire()
     for (const name of counterNames) this.#countedBefore[Counter[name]]! += blocks.total(Counter[name])
     this.#store = undefined
+  }
+
+  // — memory pressure —
+
+  /** Lets the cache take at most `roomBytes` more memory. Beyond that, new entries evict old ones. */
+  limitGrowth(roomBytes: number, nowMs: number): void {
+    const blocks = this.#store?.entries.blocks
+    if (blocks?.lock(lockWaitMs) === false) return
+    const ceiling = nowMs < this.#shrunk.untilMs ? this.#shrunk.toBytes : Infinity
+    const affordable = (blocks?.touchedBytes ?? 0) + Math.max(0, roomBytes)
+    this.#capacityBytes = Math.max(minCapacityBytes, Math.min(ceiling, affordable))
+    blocks?.setCapacity(this.#capacityBytes)
+    blocks?.unlock()
+  }
+
+  /** Replaces the cache with an empty one of half its size. Entries share pages, so evicting some would free little. */
+  shrink(nowMs: number): void {
+    const entries = this.#store?.entries
+    if (entries === undefined || entries.blocks.touchedBytes <= minCapacityBytes) return
+    if (!entries.blocks.lock(lockWaitMs)) return
+    const { log } = this.#context
+    const bytes = entries.blocks.touchedBytes
+    this.#shrunk = { toBytes: bytes / 2, untilMs: nowMs + shrunkMs }
+    this.#capacityBytes = minCapacityBytes
+    this.#retire()
+    this.#publish()
+    log('warn', 'the cache was emptied because memory is near the cgroup limit', { bytes })
+    releaseUnpinned(entries).catch((error: unknown) => log('warn', 'the cache’s memory cannot be freed', { error }))
   }
 
   // — purges —
@@ -217,6 +255,9 @@ export class CacheService implements EdgeService {
     if (this.#store === undefined) return
     const status = this.status()
     page.gauge('haechi_cache_max_bytes', 'Size limit of the cache.', [[{}, status.maxBytes]])
+    page.gauge('haechi_cache_capacity_bytes', 'Size that the memory limit allows the cache now.', [
+      [{}, Math.floor(Math.min(status.maxBytes, this.#capacityBytes))],
+    ])
     page.gauge('haechi_cache_used_bytes', 'Memory that cache entries occupy.', [[{}, status.usedBytes]])
     page.gauge('haechi_cache_entries', 'Responses in the cache.', [[{}, status.entries]])
     page.counter('haechi_cache_requests_total', 'Requests on routes with a cache, by result.', [

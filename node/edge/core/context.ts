@@ -44,7 +44,7 @@ export interface EdgeContext {
 /** No hook may throw or block the main thread. A service that the document does not use costs nothing. */
 export interface EdgeService {
   /** Before the table of this document goes to the workers. */
-  configure(document: ConfigurationDocument): void
+  configure?(document: ConfigurationDocument): void
   useCertificates?(material: TlsMaterial): void
   /** The replicated state has changed. Called often, so it compares before it works. */
   stateChanged?(): void

@@ -490,6 +490,10 @@ class Manager implements Proxy {
     return this.#counters.circuits()
   }
 
+  reopenAccessLog(): void {
+    this.#accessLog.reopen()
+  }
+
   watchAccessLog(told: (piece: Buffer) => void): () => void {
     return this.#accessLog.watch(told)
   }

@@ -102,6 +102,8 @@ export interface Proxy {
   traffic(): TrafficReport
   listenerTraffic(): TrafficReport['listeners']
   poolTraffic(): TrafficReport['pools']
+  /** Closes the access log's file, if it is open, and opens its path again. */
+  reopenAccessLog(): void
   /** Lines of the access log from now on, in pieces of whole ones that may not be kept. Returns how to end that. */
   watchAccessLog(told: (piece: Buffer) => void): () => void
   /** For the top lists and the live request view. */

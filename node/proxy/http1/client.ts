@@ -563,7 +563,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
         this.#runtime.error(this.#listener, 'client-timeout')
         this.reset()
       } else if (this.#request === Request.idle) {
-        if (nowMs - this.#headSinceMs >= plan.keepAliveMs) this.connection.close()
+        if (nowMs - this.#headSinceMs >= this.#runtime.memory.keepAliveMs(plan.keepAliveMs)) this.connection.close()
       } else if (this.#request === Request.head && nowMs - this.#headSinceMs >= plan.requestHeadMs)
         this.#refuse('request-timeout')
       return

@@ -191,7 +191,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     } else if (!peer.known && inStateMs >= plan.requestHeadMs) {
       this.#runtime.error(this.#listener, 'request-timeout')
       this.#stopAccepting()
-    } else if (nowMs - this.#activeMs >= plan.keepAliveMs) this.drain()
+    } else if (nowMs - this.#activeMs >= this.#runtime.memory.keepAliveMs(plan.keepAliveMs)) this.drain()
     else if (this.#spares.length > 1 && nowMs - this.#activeMs >= spareMs)
       for (const spare of this.#spares.splice(1)) spare.close()
   }

@@ -153,7 +153,8 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     // The binding limits how long a client may take over the rest of its responses, also after a GOAWAY.
     const { keepAliveMs, requestHeadMs } = this.#listener.plan
     const idleMs = nowMs - this.#activeMs
-    if (idleMs >= keepAliveMs && (this.#hadRequest || idleMs >= requestHeadMs)) this.drain()
+    if (idleMs >= this.#runtime.memory.keepAliveMs(keepAliveMs) && (this.#hadRequest || idleMs >= requestHeadMs))
+      this.drain()
     if (this.#spares.length > 1 && idleMs >= spareMs) this.#closeSpares(1)
   }
 }

@@ -149,7 +149,7 @@ export class Listening {
     // It broke off before it was accepted. What it has sent may still be here, and would be served to nobody knows whom.
     if (connection.remoteAddress === '') return connection.close()
     if (!this.#worker.mayAccept()) {
-      this.#worker.error(this.runtime, 'descriptor-limit')
+      this.#worker.error(this.runtime, this.#worker.shortage)
       connection.close()
       return
     }

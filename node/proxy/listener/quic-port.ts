@@ -92,7 +92,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
     const { shared } = this.#worker
     const { slot, maxConnections, tls } = this.owner.runtime.plan
     // A connection takes no descriptor, but its requests need some for members.
-    if (!this.#worker.mayAccept()) return this.#refuse('descriptor-limit')
+    if (!this.#worker.mayAccept()) return this.#refuse(this.#worker.shortage)
     const place = this.owner.admit(addressText(address))
     if (place === refused) return false
     shared.sources.close(place)

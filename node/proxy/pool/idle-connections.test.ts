@@ -1,6 +1,7 @@
 /** Shortages on the node: idle member connections give way, surplus ones are reset, and no member is blamed. */
 import test from 'ava'
 import { Frame } from '../http2/frames.ts'
+import { Pressure } from '../runtime/memory-pressure.ts'
 import { MemberField } from '../shared/memory.ts'
 import { TcpSession } from '../tcp/session.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
@@ -187,4 +188,25 @@ test('a lack of memory on an established connection counts against no member', a
     t.deepEqual(proxy.errors(), { 'resource-limit': 1 })
     t.deepEqual(blame(proxy), [0, 0])
   }
+})
+
+test('memory pressure closes idle connections, then sheds clients beyond a minimum, and blames no member', (t) => {
+  const proxy = proxyOf(1)
+  const { runtime } = proxy
+  const idle = exchange(proxy)
+  const busy = proxy.client()
+  busy.receives(post)
+  proxy.last.connects()
+  runtime.channels.setState('memory', Pressure.high)
+  runtime.sweep(runtime.nowMs + 1500)
+  t.deepEqual([idle.isClosed, busy.isClosed, resets(proxy)], [true, false, [true, false]])
+  runtime.channels.setState('memory', Pressure.critical)
+  t.true(runtime.mayAccept())
+  for (let i = 0; i < 64; i++) proxy.client()
+  t.deepEqual([runtime.mayAccept(), runtime.shortage], [false, 'resource-limit'])
+  proxy.last.receives(ok)
+  t.regex(busy.sent, /^HTTP\/1\.1 200/)
+  runtime.channels.setState('memory', Pressure.high)
+  t.true(runtime.mayAccept())
+  t.deepEqual([proxy.errors(), runtime.shared.memberTotal(0, MemberField.errors)], [{}, 0])
 })

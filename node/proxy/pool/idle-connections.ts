@@ -41,6 +41,13 @@ export class IdleConnections {
     return excess > 0 && this.#evict(Math.min(excess, maxEvictions), undefined)
   }
 
+  /** Frees memory. @returns whether more idle connections may be left */
+  evictBatch(): boolean {
+    const before = this.evictions
+    this.#evict(maxEvictions, undefined)
+    return this.evictions - before >= maxEvictions
+  }
+
   /** After a local error. @param member whose source ports may have run out; undefined: descriptors have */
   reclaim(member: MemberPlan | undefined): void {
     this.#evict(evictionsPerFailure, member)

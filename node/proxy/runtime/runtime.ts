@@ -10,6 +10,7 @@ import { alpnChallengeResponses, HttpChallengeResponses } from './challenge-resp
 import type { Challenges } from './challenges.ts'
 import { WorkerChannels } from './channels.ts'
 import { ClusterRates } from './cluster-rates.ts'
+import { MemoryPressure } from './memory-pressure.ts'
 import { sharedClockMs } from '../shared/clock.ts'
 import { Observer, ObserverWorker } from '../telemetry/observer.ts'
 import { ascii } from '../http/message/bytes.ts'
@@ -137,6 +138,7 @@ export class Runtime {
   readonly observers: ObserverWorker
   readonly queues: Queues
   readonly idle: IdleConnections
+  readonly memory: MemoryPressure
   readonly #filtering: AdmissionContext
   /** What the sweep under way has not looked at yet. */
   #unswept: Iterator<Timed> | undefined
@@ -156,6 +158,7 @@ export class Runtime {
     this.nowMs = nowMs
     this.queues = new Queues(shared)
     this.idle = new IdleConnections(shared, transport)
+    this.memory = new MemoryPressure(this.channels, this.idle, this.timed)
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))
     this.observers = new ObserverWorker(shared.traffic, shared.logRings, [a!, b!, c!, d! | 1])
     const { clusterRates } = this
@@ -210,6 +213,7 @@ export class Runtime {
     this.observers.flush()
     this.queues.sweep(nowMs)
     this.idle.makeRoom()
+    this.memory.sweep()
     this.#unswept ??= this.timed[Symbol.iterator]()
     return this.sweepOn(turnMs)
   }
@@ -254,8 +258,14 @@ export class Runtime {
 
   /** Whether one more client can be served: the process and this thread have room for it. Idle member connections give way. */
   mayAccept(): boolean {
+    if (this.memory.shedsClients) return false
     const hasEvicted = this.idle.makeRoom()
     return this.shared.mayAccept() && (hasEvicted || this.transport.isCrowded !== true)
+  }
+
+  /** Why `mayAccept` has refused. */
+  get shortage(): ErrorCode {
+    return this.memory.shedsClients ? 'resource-limit' : 'descriptor-limit'
   }
 
   error(listener: ListenerRuntime, code: ErrorCode): void {

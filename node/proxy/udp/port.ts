@@ -99,7 +99,7 @@ export class UdpPort implements DatagramOwner, Timed {
     // A new client: what is left beyond that is for members of those that are there.
     if (!this.runtime.mayAccept()) {
       shared.sources.close(place)
-      this.runtime.error(this.listener, 'descriptor-limit')
+      this.runtime.error(this.listener, this.runtime.shortage)
       return undefined
     }
     if (!shared.openConnection(plan.slot, plan.maxConnections)) {

@@ -50,6 +50,7 @@ const others: ReadonlySet<AlarmCondition> = new Set([
   'workers-missing',
   'fence-missing',
   'disk-full',
+  'memory-low',
   'clock-off',
   'foreign-claim',
   'acme-failing',

@@ -16,6 +16,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   storageStalled: '쓰기가 끝나지 않습니다.',
   storageFailing: '디스크가 가득 찼거나 오류를 보고합니다.',
   diskSpace: '남은 공간 {{count}} MiB',
+  memoryHigh: '메모리 사용량이 cgroup 한도 {{limit}} MiB에 가까워 유휴 연결을 닫습니다',
+  memoryCritical: '메모리 사용량이 cgroup 한도 {{limit}} MiB에 가까워 새 연결을 거부합니다',
   expiry: '{{what}}, {{time}}',
   revocationList: '폐기 목록',
 

@@ -16,6 +16,8 @@ export const Control = {
   serial: 8,
   /** The blocks of all entries that have a pin. */
   pinned: 9,
+  /** Blocks that may not be used because memory is short. */
+  withheld: 10,
 } as const
 
 /** Doubles at the start of the memory, after the words of `Control`. See clock.ts. */
@@ -135,11 +137,25 @@ export class Blocks {
   }
 
   get totalBlocks(): number {
-    return this.#count
+    return this.#count - this.words[Control.withheld]!
+  }
+
+  /** The most that entries have ever occupied. These pages are resident. */
+  get touchedBytes(): number {
+    return this.words[Control.touched]! * this.blockBytes
+  }
+
+  /** Needs the lock. */
+  setCapacity(bytes: number): void {
+    this.words[Control.withheld] = Math.max(0, this.#count - Math.floor(bytes / this.blockBytes))
+  }
+
+  next(block: number): number {
+    return this.#links[block]!
   }
 
   get freeBlocks(): number {
-    return this.#count - this.words[Control.used]!
+    return this.totalBlocks - this.words[Control.used]!
   }
 
   /** Needs the lock and a free block. @param after the end of the chain that the block extends; 0: it begins one */

@@ -209,6 +209,7 @@ export class Entries {
 
   #makeRoom(wanted: number): boolean {
     const words = this.#words
+    if (wanted > this.blocks.totalBlocks) return false
     // After two full rounds, all that is left is pinned.
     for (let rounds = 0; this.blocks.freeBlocks < wanted;) {
       let entry = words[Control.hand]!

@@ -1,0 +1,20 @@
+/** The signals that make `haechi run` reopen its log files. */
+import { constants } from 'node:os'
+import koffi from 'koffi'
+
+/** From <signal.h>. */
+const sigUnblock = 1
+const sigsetBytes = 128
+
+/**
+ * Calls `reopen` on SIGHUP and SIGUSR1. `--disable-sigusr1` keeps Node from opening the inspector, but also leaves the
+ * signal blocked. It is unblocked only once there is a listener, because its default action ends the process.
+ */
+export function onReopenSignals(reopen: () => void): void {
+  process.on('SIGHUP', reopen)
+  process.on('SIGUSR1', reopen)
+  const libc = koffi.load(null)
+  const signals = Buffer.alloc(sigsetBytes)
+  libc.func('int sigaddset(void *set, int signal)')(signals, constants.signals.SIGUSR1)
+  libc.func('int pthread_sigmask(int how, const void *set, void *previous)')(sigUnblock, signals, null)
+}
