@@ -70,7 +70,7 @@ const printRow = (label: string, cells: readonly string[]): void =>
   console.log(label.padEnd(52) + cells.map((cell) => cell.padStart(9)).join(''))
 printRow('scale', [...results.keys(), 'limit'].map(String))
 for (const [name, label, limit] of rows) {
-  printRow(label, [...results.values().map((figures) => figures[name].toFixed(1)), String(limit ?? '')])
+  printRow(label, [...[...results.values()].map((figures) => figures[name].toFixed(1)), String(limit ?? '')])
   const [large = 0, usual = Infinity] = [1, 0.1].map((scale) => results.get(scale)?.[name])
   if (large > (limit ?? Infinity)) faults.push(`${label}: over the limit`)
   if (large > usual * maxGrowth) faults.push(`${label}: grows more than ${maxGrowth} times`)

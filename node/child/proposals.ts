@@ -48,8 +48,6 @@ export class Proposals {
     ).then((result) =>
       result.ok || this.#takeWaiter(id) === undefined ? applied : ({ ok: false, refusal: result } as const),
     )
-    if (command.kind === 'config-edit' && submission.kind === 'config-apply')
-      setImmediate(() => this.#replica.state.foresee(command, submission.document, sha256))
     // An applied command needs no reply: if the leader has failed meanwhile, the reply comes late or never.
     return Promise.race([applied, replied])
   }

@@ -3,9 +3,12 @@ import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { Entry } from '../../consensus/core/types.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { ToChild, ToHeart } from '../ipc/link.ts'
 import { SnapshotFeed } from '../ipc/snapshot-transfer.ts'
 import type { Log } from '../observe/log.ts'
+import { inSlices } from '../slices/slices.ts'
+import type { Steps } from '../slices/steps.ts'
 import { LevelError } from '../state/level.ts'
 import { ClusterState } from '../state/machine/state.ts'
 import type { Outcome } from '../state/types.ts'
@@ -34,6 +37,15 @@ interface Options {
   onOutdated(): void
 }
 
+/**
+ * An edit takes a few bytes of the log, but replaying it takes time for every part of the document. Beyond this many
+ * parts, which is 22 revisions of the large site, the replica asks for a snapshot, so that the next start is quick.
+ */
+const maxReplayParts = 200_000
+
+const partCount = ({ pools, listeners }: ConfigurationDocument): number =>
+  listeners.reduce((sum, { routes }) => sum + 1 + routes.length, pools.length)
+
 export class Replica {
   /** Only this class writes its public fields. */
   state = ClusterState.empty()
@@ -46,6 +58,9 @@ export class Replica {
   readonly #options: Options
   readonly #snapshots = new SnapshotFeed()
   readonly #waitingReads = new Set<{ readonly index: number; readonly resolve: (applied: boolean) => void }>()
+  readonly #pending: ReplicaMessage[] = []
+  /** The parts of all revisions since the last snapshot. */
+  #replayParts = 0
   #restoring: ReturnType<typeof ClusterState.restoration> | undefined
 
   constructor(options: Options) {
@@ -56,22 +71,38 @@ export class Replica {
     return this.caughtUp && this.outdated === ''
   }
 
+  /** Messages are processed in order. A large document or a long replay takes several turns of the event loop. */
   receive(message: ReplicaMessage): void {
+    if (this.#pending.push(message) === 1) void inSlices(this.#processPending())
+  }
+
+  *#processPending(): Steps {
+    for (;;) {
+      yield* this.#process(this.#pending[0]!)
+      this.#pending.shift()
+      if (this.#pending.length === 0) return
+      yield
+    }
+  }
+
+  *#process(message: ReplicaMessage): Steps {
     switch (message.type) {
       case 'restore-begin':
         this.#restoring = ClusterState.restoration()
         return
       case 'restore-chunk':
-        return this.#unlessOutdated(() => this.#restoring?.add(message.data))
+        return yield* this.#unlessOutdated(this.#restore(message.data))
       case 'restore-end':
         if (this.outdated === '' && this.#restoring !== undefined) this.#install(this.#restoring.finish())
         this.#restoring = undefined
         return
-      case 'entries':
-        this.#unlessOutdated(() => message.entries.forEach((entry) => this.#apply(entry)))
-        this.#options.send({ type: 'applied', index: this.state.appliedIndex })
+      case 'entries': {
+        for (const entry of message.entries) yield* this.#unlessOutdated(this.#apply(entry))
+        const snapshot = this.caughtUp && this.#replayParts > maxReplayParts ? { wantsSnapshot: true } : {}
+        this.#options.send({ type: 'applied', index: this.state.appliedIndex, ...snapshot })
         this.#releaseReads()
         return this.#options.onApplied(this.caughtUp)
+      }
       case 'caught-up':
         this.caughtUp = true
         return this.#options.onRevision()
@@ -104,10 +135,10 @@ export class Replica {
   }
 
   /** At a log or snapshot of a newer version the node stops applying, gives up its VIPs and reports why. */
-  #unlessOutdated(apply: () => void): void {
+  *#unlessOutdated(steps: Steps): Steps {
     if (this.outdated !== '') return
     try {
-      apply()
+      yield* steps
     } catch (error) {
       if (!(error instanceof LevelError)) throw error
       this.outdated = error.message
@@ -119,7 +150,13 @@ export class Replica {
     }
   }
 
+  *#restore(chunk: Uint8Array): Steps {
+    yield
+    this.#restoring?.add(chunk)
+  }
+
   #install(state: ClusterState): void {
+    this.#replayParts = 0
     this.state = state
     this.#options.onRestored()
     this.#options.send({ type: 'applied', index: state.appliedIndex })
@@ -129,9 +166,11 @@ export class Replica {
     if (this.caughtUp) this.#options.onRevision()
   }
 
-  #apply(entry: Entry): void {
+  *#apply(entry: Entry): Steps {
+    yield
     const { revision, discovery, level } = this.state
-    const outcome = this.state.apply(entry)
+    const outcome = yield* this.state.applySteps(entry)
+    if (this.state.revision !== revision) this.#replayParts += partCount(this.state.document)
     if (this.state.level !== level && this.caughtUp) this.#options.onLevel()
     if (outcome !== undefined) this.#options.onOutcome(outcome)
     if (entry.type === 'membership') this.#options.onMembership()
@@ -141,6 +180,7 @@ export class Replica {
 
   /** The content is fixed now and encoded in chunks, while further entries are applied. */
   #takeSnapshot(id: number): void {
+    this.#replayParts = 0
     this.#options.send({ type: 'snapshot-begin', id, index: this.state.appliedIndex })
     this.#snapshots.start(id, this.state.snapshot(), (data) =>
       this.#options.send(data === undefined ? { type: 'snapshot-end', id } : { type: 'snapshot-chunk', id, data }),

@@ -89,10 +89,11 @@ function controllerProblems({ discovery }: ConfigurationDocument): Problem[] {
   )
 }
 
-/** Large files are parsed in a thread of their own: health checks go on meanwhile. */
+/** Large files are parsed in a thread of their own. The result shares its unchanged parts with `active`. */
 export async function readConfiguration(
   file: string,
   files?: readonly FileDescription[],
+  active?: ConfigurationDocument,
 ): Promise<{ readonly document: ConfigurationDocument } | { readonly error: string }> {
   let text: YamlText
   try {
@@ -100,7 +101,7 @@ export async function readConfiguration(
   } catch (error) {
     return { error: `${file} cannot be read: ${(error as Error).message}` }
   }
-  const result = await readDocument(text)
+  const result = await readDocument(text, active)
   if (!result.ok) return { error: describe(file, result.problems) }
   if (result.document.acme !== undefined)
     return { error: describe(file, withLines(text, [{ field: '/acme', message: acmeMessages.needsCluster().text }])) }
@@ -111,10 +112,10 @@ export async function readConfiguration(
 }
 
 /** The document and the files that it names are loaded together or not at all. */
-async function readWithFiles(options: RunOptions) {
+async function readWithFiles(options: RunOptions, active?: ConfigurationDocument) {
   const directory = await readFileDirectory(options.files)
   if ('error' in directory) return directory
-  const read = await readConfiguration(options.file, directory.files)
+  const read = await readConfiguration(options.file, directory.files, active)
   return 'error' in read ? read : { ...read, ...directory }
 }
 
@@ -233,8 +234,10 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     void proxy.setTlsMaterial(current)
   }, staleEveryMs).unref()
   let revision = 0
+  let active = first.document
   const apply = (document: ConfigurationDocument): Promise<Applied> => {
     for (const { field, message } of warningsOf(document)) log('warn', `${options.file}: ${field}: ${message}`)
+    active = document
     return discovery.configure(document, applyExpanded)
   }
   const applyExpanded = async (document: ConfigurationDocument): Promise<Applied> => {
@@ -291,7 +294,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     else if (fresh !== undefined) void useCertificates(fresh).then(() => log('info', 'certificates read again'))
     // One after the other: a long file must not come into force after a shorter one that was written later.
     reading = reading
-      .then(() => readWithFiles(options))
+      .then(() => readWithFiles(options, active))
       .then(async (again) => {
         if ('error' in again) {
           const message = `${options.file} was not loaded; the previous configuration stays active`

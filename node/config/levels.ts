@@ -2,12 +2,13 @@
  * Since which command level (`../state/level.ts`) a field may be in a document. A version that does not have the field refuses
  * the document, so until all members have it the others must refuse it, too: else the nodes of one cluster differ for good.
  */
+import { canonicalText } from './schema/canonical.ts'
 import { pointerToken } from './schema/complete.ts'
 import { schemaFields } from './fields.ts'
 import { annotationsOf } from './schema/base/parts.ts'
 import { isHostName } from './values/host-name.ts'
 import { isProtocolCheck } from './schema/protocol-check.ts'
-import type { ConfigurationDocument } from './schema/document.ts'
+import type { ConfigurationDocument, Pool } from './schema/document.ts'
 
 export interface FieldLevel {
   /** JSON pointer; `[]` stands for every entry of a list: `/pools/[]/name`. */
@@ -29,6 +30,11 @@ const isLongerThan =
 
 /** The limits of one listener below level 6. */
 export const level5Limits = { routes: 1024, certificates: 256 } as const
+
+const exceedsLevel5Pools = (pools: readonly Pool[]): boolean =>
+  pools.length > 4096 || pools.reduce((sum, { members }) => sum + members.length, 0) > 20_000
+const exceedsLevel5Bytes = (document: ConfigurationDocument): boolean =>
+  Buffer.byteLength(canonicalText(document)) > 8 * 1024 * 1024
 
 const annotatedLevels = schemaFields().flatMap(({ path, schema }) => {
   const { level } = annotationsOf(schema)
@@ -78,6 +84,8 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners/[]/protocol', value: 'dns', level: 5 },
   { field: '/listeners/[]/via', level: 5 },
   { field: '/listeners/[]/errorPages', level: 5 },
+  { field: '/pools', when: (pools) => exceedsLevel5Pools(pools as readonly Pool[]), level: 6 },
+  { field: '', when: (document) => exceedsLevel5Bytes(document as ConfigurationDocument), level: 6 },
   { field: '/listeners/[]/routes', when: isLongerThan(level5Limits.routes), level: 6 },
   { field: '/listeners/[]/tls/certificates', when: isLongerThan(level5Limits.certificates), level: 6 },
   ...['/listeners/[]', '/listeners/[]/routes/[]'].flatMap((owner) => [

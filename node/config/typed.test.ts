@@ -1,5 +1,6 @@
 /** Configuration as people type it: what is accepted, and what is refused with line and cause. */
 import test from 'ava'
+import { atOnce } from '../slices/steps.ts'
 import fc from 'fast-check'
 import { addressBytes, contains, readNetwork } from './values/cidr.ts'
 import { newerFields } from './levels.ts'
@@ -185,7 +186,7 @@ test('export leaves a typed file alone while it means the same, and keeps its me
 
 test('a part keeps the spelling of its numbers, and replaces an object whose name is a number', (t) => {
   const base = documentOf('pools: [{name: a}, {name: "80"}]')
-  const result = parsePart('pools: [{name: 80, healthCheck: {type: http, expectBody: 1.10}}]', base, [])
+  const result = atOnce(parsePart('pools: [{name: 80, healthCheck: {type: http, expectBody: 1.10}}]', base, []))
   t.deepEqual(result.ok && result.document.pools.map(({ healthCheck }) => healthCheck.expectBody), [undefined, '1.10'])
 })
 

@@ -23,7 +23,10 @@ import {
   typedRouteHost,
   typedStatuses,
 } from './typed-values.ts'
-import { validateDocument, type ValidationResult } from './validate.ts'
+import { atOnce, type Steps } from '../slices/steps.ts'
+import { mapParts, type PartPlace } from './parts.ts'
+import { same } from './values/same.ts'
+import { checkSteps, type ValidationResult } from './validate.ts'
 import { oddSpace } from './yaml-causes.ts'
 import { isFields } from './values/fields.ts'
 import { encodeNonAscii, encodeNonAsciiInPattern } from './values/path.ts'
@@ -31,20 +34,28 @@ import { encodeNonAscii, encodeNonAsciiInPattern } from './values/path.ts'
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
   readonly spelling?: (field: string) => string | undefined
-  /** Validates the normalized value. Default: `validateDocument`. */
-  readonly check?: (value: unknown) => ValidationResult
+  /** A frozen, valid document whose parts the result shares (`checkDocument`). */
+  readonly known?: ConfigurationDocument | undefined
 }
 
 /** Normalizes and validates. Never throws and does not change `value`; problems name the fields of `value`. */
 export function validateInput(value: unknown, options: InputOptions = {}): ValidationResult {
-  const { spelling, check = validateDocument } = options
+  return atOnce(inputSteps(value, options))
+}
+
+/** `validateInput` in steps. */
+export function* inputSteps(value: unknown, { spelling, known }: InputOptions = {}): Steps<ValidationResult> {
   const normalizer = new Normalizer(spelling)
   const document = isFields(value)
     ? Object.fromEntries(Object.entries(value).filter(([key]) => !isExtensionKey(key)))
     : value
-  const result = check(normalizer.value(document, ConfigurationDocument as unknown as SchemaNode, '', ''))
+  const withParts = yield* mapParts(document, known, (part, place) => normalizer.part(part, place))
+  const result = yield* checkSteps(
+    normalizer.value(withParts, ConfigurationDocument as unknown as SchemaNode, '', ''),
+    known,
+  )
   const refused = normalizer.refused.problems
-  if (result.ok && refused.length === 0) return result
+  if (result.ok && refused.length === 0) return { ok: true, document: result.document }
   const explained = new Set(refused.map(({ field }) => field))
   const others = (result.ok ? [] : result.problems)
     .map((problem): Problem => ({ ...problem, field: normalizer.typedField(problem.field) }))
@@ -69,6 +80,8 @@ class Normalizer {
   readonly #spelling: InputOptions['spelling']
   /** For lists that ranges have made longer: the typed index of each entry. */
   readonly #typedIndexes = new Map<string, readonly number[]>()
+  /** The results of `part`, with their schemas. */
+  readonly #normalized = new Map<unknown, SchemaNode>()
   /** Prefixes that ranges may still add to the document: one IPv6 range can stand for 254. */
   #spareNetworks: number = limitsOfLimits.prefixes
 
@@ -81,6 +94,13 @@ class Normalizer {
     const list = field.slice(0, field.lastIndexOf('/'))
     const index = this.#typedIndexes.get(list)?.[Number(field.slice(list.length + 1))]
     return index === undefined ? field : `${list}/${index}`
+  }
+
+  /** Normalizes one part ahead of the document around it. */
+  part(part: Fields, { schema, list, listField, index, before }: PartPlace): unknown {
+    const result = same(before, part) ? before : this.value(part, schema, listField, list, index)
+    this.#normalized.set(result, schema)
+    return result
   }
 
   /** Returns `value` itself where nothing changes. `name`: of the property, which the items of a list share. */
@@ -140,7 +160,9 @@ class Normalizer {
     const typed = typeof value !== 'object' && value !== '' && items.type !== 'object' ? [value] : value
     if (!Array.isArray(typed) || typed.length > schema.maxItems!) return value
     if (networkLists.has(name)) return this.#networks(typed, schema.maxItems!, field)
-    const result = typed.map((item, index) => this.value(item, items, field, name, index))
+    const result = typed.map((item, index) =>
+      this.#normalized.get(item) === items ? item : this.value(item, items, field, name, index),
+    )
     return result.every((item, index) => item === typed[index]) ? typed : result
   }
 

@@ -609,13 +609,13 @@ const bad: readonly (readonly [string, unknown, string, RegExp])[] = [
   [
     'too many members in all',
     {
-      pools: many(6, (p) => ({
+      pools: many(13, (p) => ({
         name: `p${p}`,
         members: many(4000, (m) => ({ name: `m${m}`, address: `10.${p}.${m >> 8}.${m & 255}`, port: 80 })),
       })),
     },
     '/pools',
-    /at most 20000 members in all pools together, found 24000/,
+    /at most 50000 members in all pools together, found 52000/,
   ],
   [
     'too large in all',
@@ -626,12 +626,12 @@ const bad: readonly (readonly [string, unknown, string, RegExp])[] = [
           ...without(listener, 'vip'),
           address: '10.0.0.1',
           port: 8080,
-          routes: many(20, (r) => ({ name: `r${r}`, pool: 'web', paths: many(256, (p) => `/${p}`.padEnd(2048, 'x')) })),
+          routes: many(25, (r) => ({ name: `r${r}`, pool: 'web', paths: many(256, (p) => `/${p}`.padEnd(2048, 'x')) })),
         },
       ],
     },
     '',
-    /at most 8388608 bytes with its defaults/,
+    /at most 12582912 bytes with its defaults/,
   ],
 ]
 

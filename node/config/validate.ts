@@ -2,15 +2,19 @@
  * From any value to a complete configuration document, or to what is wrong with it. Deterministic and pure: the same code
  * runs in the API, in the CLI and, once more, when a revision is applied on each node.
  */
-import { compile, type Known, ProblemList, type SchemaNode } from './schema/complete.ts'
+import { atOnce, type Steps } from '../slices/steps.ts'
+import { mapParts } from './parts.ts'
+import { frozen } from './values/frozen.ts'
+import { compile, ProblemList, type Reader, type SchemaNode } from './schema/complete.ts'
 import { ConfigurationDocument, type Problem } from './schema/document.ts'
-import { canonicalText } from './schema/canonical.ts'
+import { canonicalText, partText } from './schema/canonical.ts'
 import { same } from './values/same.ts'
 import { checkFilters } from './rules/filters/index.ts'
 import { checkGslb } from './rules/gslb/gslb.ts'
 import { checkSemantics } from './rules/semantics.ts'
 
 const reader = compile(ConfigurationDocument as unknown as SchemaNode)
+const partReaders = new Map<SchemaNode, Reader>()
 
 export type ValidationResult =
   /** Complete (every default filled in), keys in the schema's order, addresses and host names in their one spelling. */
@@ -30,36 +34,48 @@ export function validateDocument(value: unknown): ValidationResult {
 }
 
 /**
- * The same for a successor of `known`, a frozen document that came from here: its pools and listeners, where the value has equal ones, are
- * not read again, and are the same objects in the result.
+ * The same for a successor of `known`, a frozen document that came from here. Parts that equal those of `known` are
+ * the same objects in the result, and the others are frozen.
  */
 export function checkDocument(value: unknown, known?: ConfigurationDocument): CheckResult {
-  const out = new ProblemList(known === undefined ? undefined : knownParts(value, known))
-  const document = reader.read(value, '', out) as ConfigurationDocument
+  return atOnce(checkSteps(value, known))
+}
+
+/** `checkDocument` in steps. */
+export function* checkSteps(value: unknown, known?: ConfigurationDocument): Steps<CheckResult> {
+  const out = new ProblemList()
+  const withParts = yield* completeParts(value, known, out)
+  // Faulty parts are read again, so that problems come in the order of the document.
+  out.problems.length = 0
+  const document = reader.read(withParts, '', out) as ConfigurationDocument
   // References between parts that are not even well-formed would only repeat the same complaints.
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
+  yield
   const text = canonicalText(document)
-  checkSemantics(document, text, out)
+  yield* checkSemantics(document, text, out)
   checkFilters(document, out)
+  yield
   checkGslb(document, out)
   return out.problems.length === 0 ? { ok: true, document, text } : { ok: false, problems: out.problems }
 }
 
-/** Entries of the value's lists, and the equal ones of `known` that take their places. */
-function knownParts(value: unknown, known: ConfigurationDocument): Known {
-  const all = new Map<string, ReadonlyMap<unknown, unknown>>()
-  for (const kind of ['pools', 'listeners'] as const) {
-    const parts = (value as Partial<Record<typeof kind, unknown>> | null | undefined)?.[kind]
-    if (!Array.isArray(parts)) continue
-    const found = new Map<unknown, unknown>()
-    all.set(kind, found)
-    const byName = new Map<unknown, unknown>(known[kind].map((part) => [part.name, part]))
-    for (const part of parts as readonly unknown[]) {
-      const before = byName.get((part as { readonly name?: unknown } | null | undefined)?.name)
-      if (before !== undefined && same(before, part)) found.set(part, before)
+/** Replaces each well-formed part by its completed form, and records it in `out`. */
+function completeParts(value: unknown, known: ConfigurationDocument | undefined, out: ProblemList): Steps<unknown> {
+  return mapParts(value, known, (part, { schema, list, before }) => {
+    let result: unknown = before
+    if (!same(before, part)) {
+      const problems = out.problems.length
+      if (!partReaders.has(schema)) partReaders.set(schema, compile(schema, list))
+      result = partReaders.get(schema)!.read(part, '', out)
+      if (out.full || out.problems.length > problems) return part
+      if (same(before, result)) result = before
     }
-  }
-  return all
+    if (result === before) out.unchanged.add(before!)
+    // The text is cached now, one part at a time.
+    if (known !== undefined) partText(frozen(result))
+    out.completed.set(result, schema)
+    return result
+  })
 }
 
 /** A complete document without the values that are the defaults: what a person would have written. */

@@ -32,7 +32,7 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return reply(link, message.id, consensus.propose(message.data, message.priority))
     case 'applied':
       consensus.applied(message.index)
-      return to.snapshots.requestIfDue(link)
+      return to.snapshots.requestIfDue(link, message.wantsSnapshot === true)
     case 'read-index':
       return reply(link, message.id, consensus.readIndex())
     case 'fit':

@@ -17,9 +17,10 @@ export class Snapshots {
     this.#node = node
   }
 
-  requestIfDue(link: ChildLink): void {
+  /** @param isReplaySlow the child wants a snapshot although the log may be short */
+  requestIfDue(link: ChildLink, isReplaySlow: boolean): void {
     if (this.#current !== undefined || performance.now() < this.#notBeforeMs) return
-    if (!this.#node.consensus.wantsSnapshot()) return
+    if (!isReplaySlow && !this.#node.consensus.wantsSnapshot()) return
     const id = this.#nextId++
     this.#current = { id, chunks: new ChunkQueue(() => link.send({ type: 'snapshot-credit', id, ok: true })) }
     link.send({ type: 'take-snapshot', id })

@@ -103,7 +103,7 @@ export interface GroupsMessage {
 /** Child → heart. */
 export type ToHeart =
   | { readonly type: 'propose'; readonly id: number; readonly data: Uint8Array; readonly priority: 'normal' | 'bulk' }
-  | { readonly type: 'applied'; readonly index: number }
+  | { readonly type: 'applied'; readonly index: number; readonly wantsSnapshot?: boolean }
   /** For a linearizable read: up to where must be applied before it may be answered. The reply is a `ReadIndexResult`. */
   | { readonly type: 'read-index'; readonly id: number }
   | { readonly type: 'fit'; readonly fit: boolean; readonly reason: string }

@@ -1,16 +1,15 @@
-/** A change that is proposed as an edit, foreseen or not, leads to what the whole document would have led to. */
-import { createHash } from 'node:crypto'
+/** A change that is proposed as an edit leads to what the whole document would have led to. */
 import test from 'ava'
 import * as fc from 'fast-check'
 import { arbitraryDocument, randomness } from '../config/fixture/documents.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { checkDocument } from '../config/validate.ts'
 import { encodeCommand } from './command.ts'
 import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
 import { inputCount } from '../../testing/input-count.ts'
 
 const base = { actor: { name: 'kim', from: '', node: 'n1' }, atEpochMs: 5 }
-const sha256 = (data: Uint8Array): string => createHash('sha256').update(data).digest('hex')
 type Change = Omit<Extract<Command, { kind: 'config-apply' }>, 'id' | 'atEpochMs'>
 const change = (document: unknown, expectRevision: number, comment = ''): Change => ({
   actor: base.actor,
@@ -19,6 +18,8 @@ const change = (document: unknown, expectRevision: number, comment = ''): Change
   document: document as ConfigurationDocument,
   comment,
 })
+
+const check = (state, value) => checkDocument(value, state.document)
 
 function apply(state: ClusterState, body: object, id: string): Outcome {
   return state.apply({
@@ -63,34 +64,33 @@ const page = (body: string) => ({
   ],
 })
 
-test('whole, as an edit, and as an edit that was foreseen: the same bytes', (t) => {
+test('whole, as an edit, and on the node that proposed it: the same bytes', (t) => {
   let edits = 0
   fc.assert(
     fc.property(fc.array(fc.tuple(arbitraryDocument, fc.boolean()), { minLength: 2, maxLength: 6 }), (steps) => {
-      const [whole, edited, foreseeing] = [started(), started(), started()]
+      const [whole, edited, proposer] = [started(), started(), started()]
       for (const [at, [next, isSmall]] of steps.entries()) {
         // A part of the changes is small: that of one pool.
-        const { document } = foreseeing
+        const { document } = proposer
         const value =
           isSmall && document.pools.length > 0
             ? { ...document, pools: document.pools.map((one, n) => (n === 0 ? { ...one, retries: at % 5 } : one)) }
             : next
-        const checked = foreseeing.check(value)
+        const checked = check(proposer, value)
         if (!checked.ok) return false
-        const body = change(checked.document, foreseeing.revision, `step ${at}`)
-        const short = foreseeing.shortened(body)
+        const body = change(checked.document, proposer.revision, `step ${at}`)
+        const short = proposer.shortened(body)
         if (short.kind === 'config-edit') {
           edits++
-          foreseeing.foresee(short, checked.document, sha256)
         }
         const outcomes = [
           apply(whole, body, `c${at}`),
           apply(edited, short, `c${at}`),
-          apply(foreseeing, short, `c${at}`),
+          apply(proposer, short, `c${at}`),
         ].map((outcome) => JSON.stringify(outcome))
         if (new Set(outcomes).size !== 1) return false
       }
-      return whole.hash() === edited.hash() && new Set([whole, edited, foreseeing].map(bytesOf)).size === 1
+      return whole.hash() === edited.hash() && new Set([whole, edited, proposer].map(bytesOf)).size === 1
     }),
     randomness(t, 60),
   )
@@ -101,7 +101,7 @@ test('a small change of a large document is a small command', (t) => {
   const state = started()
   const pools = Array.from({ length: 500 }, (_, n) => pool(`p${n}`, 1))
   t.is(apply(state, state.shortened(change({ haechi: 1, pools }, 0)), 'one').code, 'ok')
-  const checked = state.check({ haechi: 1, pools: pools.with(250, pool('p250', 4)) })
+  const checked = check(state, { haechi: 1, pools: pools.with(250, pool('p250', 4)) })
   const short = state.shortened(change(checked.ok && checked.document, 1))
   t.is(short.kind, 'config-edit')
   t.true(encodeCommand({ ...base, ...short, id: 'two' } as Command).length < 400)
@@ -113,12 +113,11 @@ test('a small change of a large document is a small command', (t) => {
   t.deepEqual(state.summary(2), ['pool p250: retries 1 → 4'])
 })
 
-test('a foreseen change that comes after another one is refused like any other', (t) => {
+test('an edit that comes after another one is refused like any other', (t) => {
   const state = started()
   apply(state, change(page('one'), 0), 'a')
-  const mine = state.shortened(change((state.check(page('mine')) as { document: ConfigurationDocument }).document, 1))
+  const mine = state.shortened(change((check(state, page('mine')) as { document: ConfigurationDocument }).document, 1))
   if (mine.kind !== 'config-edit') return t.fail()
-  state.foresee(mine, state.document, sha256)
   t.is(apply(state, change(page('theirs'), 1), 'b').code, 'ok')
   t.like(apply(state, mine, 'c'), { code: 'revision-conflict', revision: 2 })
   // The same characters at another revision are another change.
@@ -151,7 +150,7 @@ test('below its level an edit is a whole document, and half a surrogate pair kee
   const state = started()
   apply(state, change(page('some text that is long enough'), 0), 'a')
   const kind = (body: string, revision: number): string => {
-    const checked = state.check(page(body))
+    const checked = check(state, page(body))
     return checked.ok ? state.shortened(change(checked.document, revision)).kind : 'invalid'
   }
   t.is(kind('some text that is long enough!', 1), 'config-edit')

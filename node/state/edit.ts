@@ -5,12 +5,17 @@
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import { coded } from '../../messages/message.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { checkDocument, type CheckResult } from '../config/validate.ts'
-import { applySplice, spliceBetween, type Splice } from './history.ts'
+import { parseSharing } from '../config/parts.ts'
+import type { Steps } from '../slices/steps.ts'
+import { checkSteps, type CheckResult } from '../config/validate.ts'
+import { spliceBetween } from './history.ts'
 import type { Command } from './types.ts'
 
 /** Level of commands from which on there are edits. */
 export const editLevel = 2
+
+/** A longer document always travels as an edit: as text it is decoded many times faster than as MessagePack. */
+const alwaysEditLength = 256 * 1024
 
 type Whole = Omit<Extract<Command, { kind: 'config-apply' }>, 'id' | 'atEpochMs'>
 type Edit = Omit<Extract<Command, { kind: 'config-edit' }>, 'id' | 'atEpochMs'>
@@ -23,18 +28,19 @@ type Edit = Omit<Extract<Command, { kind: 'config-edit' }>, 'id' | 'atEpochMs'>
 export function editOf(change: Whole, text: string, next: string): Whole | Edit {
   if (next.includes('\\ud')) return change
   const splice = spliceBetween(text, next)
-  if (splice.insert.length > next.length / 2) return change
+  if (splice.insert.length > next.length / 2 && next.length < alwaysEditLength) return change
   const { document: _document, ...rest } = change
   return { ...rest, kind: 'config-edit', level: editLevel, splice }
 }
 
-/** The document that an edit of `text` leads to. Whatever the edit says: never throws. */
-export function edited(text: string, splice: Splice, current: ConfigurationDocument): CheckResult {
+/** Validates the JSON text of a successor of `current`. Never throws. */
+export function* checkText(text: string, current: ConfigurationDocument): Steps<CheckResult> {
   let value: unknown
   try {
-    value = JSON.parse(applySplice(text, splice))
+    value = yield* parseSharing(text, current)
   } catch {
     return { ok: false, problems: [{ field: '', ...coded('message', clusterMessages.editMismatch()) }] }
   }
-  return checkDocument(value, current)
+  yield
+  return yield* checkSteps(value, current)
 }

@@ -111,9 +111,7 @@ export class DocumentHistory {
       else high = middle - 1
     }
     const group = this.#groups[low]!
-    let text = group.base
-    for (const splice of group.splices.slice(0, revision - group.first)) text = applySplice(text, splice)
-    return text
+    return applySplices(group.base, group.splices.slice(0, revision - group.first))
   }
 
   /** What is stored, for a snapshot; does not change when revisions are added later. */
@@ -131,26 +129,34 @@ export class DocumentHistory {
       const group: Group = { first, base, splices: [], bytes: base.length }
       history.#push(group)
       history.#newest = first
-      history.#newestText = base
+      let { length } = base
       for (const splice of splices) {
-        if (splice.keepStart + splice.keepEnd > history.#newestText.length)
-          throw new RangeError('a splice does not fit')
+        if (splice.keepStart + splice.keepEnd > length) throw new RangeError('a splice does not fit')
+        length = splice.keepStart + splice.insert.length + splice.keepEnd
         history.#append(group, splice)
         history.#newest++
-        history.#newestText = applySplice(history.#newestText, splice)
       }
     }
+    const last = groups.at(-1)
+    if (last !== undefined) history.#newestText = applySplices(last.base, last.splices)
     return history
   }
 }
+
+/** Comparing blocks is many times faster than comparing characters. */
+const blockLength = 4096
 
 /** Its `insert` is whole characters: half a surrogate pair could not be written. */
 export function spliceBetween(before: string, after: string): Splice {
   const limit = Math.min(before.length, after.length)
   let keepStart = 0
+  const firstBlock = (text: string): string => text.slice(keepStart, keepStart + blockLength)
+  while (keepStart + blockLength <= limit && firstBlock(before) === firstBlock(after)) keepStart += blockLength
   while (keepStart < limit && before.charCodeAt(keepStart) === after.charCodeAt(keepStart)) keepStart++
   if (keepStart > 0 && isFirstHalf(before.charCodeAt(keepStart - 1))) keepStart--
   let keepEnd = 0
+  const lastBlock = (text: string): string => text.slice(-keepEnd - blockLength, text.length - keepEnd)
+  while (keepEnd + blockLength <= limit - keepStart && lastBlock(before) === lastBlock(after)) keepEnd += blockLength
   const fromEnd = (text: string): number => text.charCodeAt(text.length - 1 - keepEnd)
   while (keepEnd < limit - keepStart && fromEnd(before) === fromEnd(after)) keepEnd++
   if (keepEnd > 0 && isSecondHalf(before.charCodeAt(before.length - keepEnd))) keepEnd--
@@ -165,6 +171,25 @@ export function applySplice(text: string, { keepStart, keepEnd, insert }: Splice
   return text.slice(0, keepStart) + insert + text.slice(text.length - keepEnd)
 }
 
+/** Applies splices that fit, and copies the text only once. */
+function applySplices(base: string, splices: readonly Splice[]): string {
+  let pieces = [base]
+  let { length } = base
+  const range = (from: number, to: number): string[] => {
+    let end = 0
+    return pieces.flatMap((piece) => {
+      const start = end
+      end += piece.length
+      return end <= from || start >= to ? [] : piece.slice(Math.max(0, from - start), to - start)
+    })
+  }
+  for (const { keepStart, keepEnd, insert } of splices) {
+    pieces = [...range(0, keepStart), insert, ...range(length - keepEnd, length)]
+    length = keepStart + insert.length + keepEnd
+  }
+  return pieces.join('')
+}
+
 function copied(text: string): string {
-  return new TextDecoder().decode(new TextEncoder().encode(text))
+  return new TextDecoder('utf-8', { ignoreBOM: true }).decode(new TextEncoder().encode(text))
 }

@@ -29,12 +29,3 @@ export class StoredRevision implements Revision {
     return this.#read()
   }
 }
-
-/** Readers share the document: a change by one of them would make nodes differ. */
-export function frozen<T>(value: T): T {
-  if (typeof value === 'object' && value !== null && !Object.isFrozen(value)) {
-    Object.freeze(value)
-    for (const child of Object.values(value)) frozen(child)
-  }
-  return value
-}

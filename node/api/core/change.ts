@@ -59,7 +59,7 @@ async function caughtUp(context: NodeContext, revision: number): Promise<void> {
   }
 }
 
-function conflict(reply: FastifyReply, expected: number, current: number): FastifyReply {
+export function conflict(reply: FastifyReply, expected: number, current: number): FastifyReply {
   const detail =
     expected > current
       ? apiMessages.futureRevision({ expected, current })

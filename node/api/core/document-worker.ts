@@ -1,10 +1,30 @@
-/** The thread that reads one large YAML document for `document.ts`, and ends. */
+/** The thread that reads or writes one large YAML document for `document.ts` and `rendering.ts`, and ends. */
 import { parentPort, workerData } from 'node:worker_threads'
 import { parsePart } from '../../config/change/merge.ts'
-import { parseYaml } from '../../config/yaml/yaml.ts'
+import { planOf, type Plan } from '../../config/change/plan.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ValidationResult } from '../../config/validate.ts'
+import { parseYaml, toYaml } from '../../config/yaml/yaml.ts'
 import { lowerThisThread } from '../../proxy/worker/thread-priority.ts'
-import type { DocumentWork } from './document.ts'
+import { atOnce } from '../../slices/steps.ts'
+import type { DocumentReading, DocumentWork } from './document.ts'
+
+const documentOf = (text: string): ConfigurationDocument => JSON.parse(text) as ConfigurationDocument
+const readingOf = (result: ValidationResult): DocumentReading =>
+  result.ok ? { ok: true, text: JSON.stringify(result.document) } : result
+
+function perform(work: DocumentWork): DocumentReading | Plan | string {
+  switch (work.type) {
+    case 'read':
+      return readingOf(parseYaml(work.text))
+    case 'merge':
+      return readingOf(atOnce(parsePart(work.text, documentOf(work.base), work.prune)))
+    case 'yaml':
+      return toYaml(documentOf(work.text))
+    case 'plan':
+      return planOf(documentOf(work.base), documentOf(work.text), work.fromName, work.toName)
+  }
+}
 
 lowerThisThread()
-const { text, part } = workerData as DocumentWork
-parentPort?.postMessage(part === undefined ? parseYaml(text) : parsePart(text, part.base, part.prune))
+parentPort?.postMessage(perform(workerData as DocumentWork))

@@ -8,11 +8,17 @@ import { apiMessages } from '../../../messages/en/api.ts'
 import { causeOf, type Message, messageAt, MessageError } from '../../../messages/message.ts'
 import { fieldProblem } from '../contract/coded.ts'
 import { decodeText, type DecodedText } from '../../config/values/text.ts'
-import { validateInput } from '../../config/typed.ts'
-import { validateDocument, type ValidationResult } from '../../config/validate.ts'
+import { inputSteps } from '../../config/typed.ts'
+import { withoutManaged } from '../../config/change/managed.ts'
+import { parseSharing } from '../../config/parts.ts'
+import { canonicalText } from '../../config/schema/canonical.ts'
+import { frozen } from '../../config/values/frozen.ts'
+import { inSlices } from '../../slices/slices.ts'
+import type { Steps } from '../../slices/steps.ts'
+import type { ValidationResult } from '../../config/validate.ts'
 import { parsePart, validatePart } from '../../config/change/merge.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
-import { parseYaml, readYaml, refuseOverLimit } from '../../config/yaml/yaml.ts'
+import { limitSteps, parseYaml, readYaml } from '../../config/yaml/yaml.ts'
 
 export const yamlTypes: readonly string[] = ['application/yaml', 'application/x-yaml', 'text/yaml', 'text/x-yaml']
 
@@ -32,19 +38,26 @@ const lookEveryMs = 1000
 /** Large texts that may wait for their turn; they are read one by one. */
 const maxReading = 8
 
-const documentWorker = new URL('./document-worker.ts', import.meta.url)
+export const documentWorker = new URL('./document-worker.ts', import.meta.url)
 
-/** What `document-worker.ts` is told. */
-export interface DocumentWork {
-  readonly text: string
-  /** The text is a part, to be laid over `base`. */
-  readonly part?: { readonly base: ConfigurationDocument; readonly prune: readonly string[] }
-}
+/** What `document-worker.ts` is told. Documents cross threads as JSON text, which is faster than cloning them. */
+export type DocumentWork =
+  | { readonly type: 'read' | 'yaml'; readonly text: string }
+  | { readonly type: 'merge'; readonly text: string; readonly base: string; readonly prune: readonly string[] }
+  | {
+      readonly type: 'plan'
+      readonly text: string
+      readonly base: string
+      readonly fromName: string
+      readonly toName: string
+    }
+
+export type DocumentReading = { readonly ok: true; readonly text: string } | Extract<ValidationResult, { ok: false }>
 
 let lastTurn: Promise<unknown> = Promise.resolve()
 
 /** Work that takes a while here: one after the other, with a turn between two for the word to the heart, however many ask at once. */
-export function inTurn<T>(work: () => T): Promise<T> {
+export function inTurn<T>(work: () => T | Promise<T>): Promise<T> {
   const result = lastTurn.then(() => turn()).then(work)
   lastTurn = result.catch(() => undefined)
   return result
@@ -53,27 +66,30 @@ export function inTurn<T>(work: () => T): Promise<T> {
 let reading = 0
 let last: Promise<unknown> = Promise.resolve()
 
-/**
- * Validates a body as a whole document. Problems of YAML name line and column. Rejects (429) when too many are waiting.
- * @param check how what is no text is validated
- */
-export async function readDocument(
-  body: unknown,
-  check: (value: unknown) => ValidationResult = validateDocument,
-): Promise<ValidationResult> {
-  if (body instanceof YamlText) return readText(body)
-  if (body === null || body === undefined) return { ok: false, problems: [fieldProblem('', apiMessages.emptyBody())] }
-  return inTurn(() => validateInput(body, { check }))
+/** As `inTurn`, for work that takes several turns itself. */
+function inTurns<T>(steps: Steps<T>): Promise<T> {
+  return inTurn(() => inSlices(steps))
 }
 
-/** Validates a body as a part that is laid over `base`. As `readDocument` else. */
+/**
+ * Validates a body as a whole document. Problems of YAML name line and column. Rejects (429) when too many are waiting.
+ * @param known the active document; the result shares its unchanged parts
+ */
+export async function readDocument(body: unknown, known?: ConfigurationDocument): Promise<ValidationResult> {
+  if (body instanceof YamlText) return readText(body, known)
+  if (body === null || body === undefined) return { ok: false, problems: [fieldProblem('', apiMessages.emptyBody())] }
+  return inTurns(inputSteps(body, { known }))
+}
+
+/** Validates a body as a part that is laid over the users' objects of `known`. Otherwise as `readDocument`. */
 export async function readPart(
   body: unknown,
-  base: ConfigurationDocument,
+  known: ConfigurationDocument,
   prune: readonly string[],
 ): Promise<ValidationResult> {
-  if (body instanceof YamlText) return readText(body, { base, prune })
-  return inTurn(() => validatePart(base, body ?? null, prune))
+  const base = withoutManaged(known)
+  if (body instanceof YamlText) return readText(body, known, { base, prune })
+  return inTurns(validatePart(base, body ?? null, prune, known))
 }
 
 /** Adds line and column to problems of a whole document, if it came as YAML that is short enough to read again here. */
@@ -84,18 +100,30 @@ export function withLines(body: unknown, problems: readonly Problem[]): readonly
   return read.ok ? problems.map((problem) => ({ ...problem, ...read.locate(problem) })) : problems
 }
 
-async function readText({ decoded }: YamlText, part?: DocumentWork['part']): Promise<ValidationResult> {
+async function readText(
+  { decoded }: YamlText,
+  known: ConfigurationDocument | undefined,
+  part?: { readonly base: ConfigurationDocument; readonly prune: readonly string[] },
+): Promise<ValidationResult> {
   if (!decoded.ok) {
     const { line, column } = decoded
     return { ok: false, problems: [{ ...fieldProblem('', messageAt(decoded, 'message')), line, column }] }
   }
   const { text } = decoded
-  const work: DocumentWork = part === undefined ? { text } : { text, part }
   if (text.length <= inlineLength) {
-    return inTurn(() => (part === undefined ? parseYaml(text) : parsePart(text, part.base, part.prune)))
+    return part === undefined
+      ? inTurn(() => parseYaml(text, known))
+      : inTurns(parsePart(text, part.base, part.prune, known))
   }
+  const work: DocumentWork =
+    part === undefined
+      ? { type: 'read', text }
+      : { type: 'merge', text, base: canonicalText(part.base), prune: part.prune }
   // Starting a thread costs more than the scan, so a text over a limit gets none.
-  return (await inTurn(() => refuseOverLimit(text))) ?? readApart(documentWorker, work, unread)
+  const read = (await inTurns(limitSteps(text))) ?? (await readApart(documentWorker, work, unread))
+  if (!read.ok) return read
+  const document: unknown = known === undefined ? JSON.parse(read.text) : await inTurns(parseSharing(read.text, known))
+  return { ok: true, document: await inTurn(() => frozen(document as ConfigurationDocument)) }
 }
 
 /**
@@ -127,7 +155,7 @@ function inThread<T>(script: URL, data: unknown, unread: (text: string, message:
     const worker = new Worker(script, {
       workerData: data,
       name: 'document',
-      resourceLimits: { maxOldGenerationSizeMb: 512 },
+      resourceLimits: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 16 },
     })
     const done = (result: T): void => {
       clearInterval(timer)
@@ -149,6 +177,6 @@ function inThread<T>(script: URL, data: unknown, unread: (text: string, message:
   })
 }
 
-function unread(_text: string, message: Message): ValidationResult {
+function unread(_text: string, message: Message): DocumentReading {
   return { ok: false, problems: [{ ...fieldProblem('', message), line: 1, column: 1 }] }
 }

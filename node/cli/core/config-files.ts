@@ -5,7 +5,7 @@ import { mergeParts, type Place } from '../../config/change/merge.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
 import { decodeText } from '../../config/values/text.ts'
 import { validateInput } from '../../config/typed.ts'
-import { readYaml, type YamlReading } from '../../config/yaml/yaml.ts'
+import { readValue, type ValueReading } from '../../config/yaml/yaml.ts'
 import { exit, Failure, printable, type Terminal } from './terminal.ts'
 
 export interface FileProblem extends Problem {
@@ -130,28 +130,24 @@ function readBytes(bytes: Uint8Array): ReturnType<typeof readText> {
 }
 
 /** JSON is YAML too, so that one reader names lines for both. But larger documents are taken as JSON than as YAML. */
-function readText(
-  text: string,
-):
-  | Pick<Extract<YamlReading, { ok: true }>, 'ok' | 'value' | 'locate' | 'spelling'>
-  | Extract<YamlReading, { ok: false }> {
-  if (!/^\s*\{/.test(text)) return readYaml(text)
+function readText(text: string): ValueReading {
+  if (!/^\s*\{/.test(text)) return readValue(text)
   try {
     const value: unknown = JSON.parse(text)
-    let lines: YamlReading | undefined
+    let lines: ValueReading | undefined
     return {
       ok: true,
       value,
       spelling: (field) => {
-        lines ??= readYaml(text)
+        lines ??= readValue(text)
         return lines.ok ? lines.spelling(field) : undefined
       },
       locate: (problem) => {
-        lines ??= readYaml(text)
+        lines ??= readValue(text)
         return lines.ok ? lines.locate(problem) : { line: 1, column: 1 }
       },
     }
   } catch {
-    return readYaml(text)
+    return readValue(text)
   }
 }

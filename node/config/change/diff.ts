@@ -155,6 +155,13 @@ function compareLists(
   found: Changes,
 ): void {
   const named = singular[key]!
+  if (old.length === now.length && old.every(({ name }, index) => name === now[index]!.name)) {
+    for (const [index, item] of old.entries()) {
+      if (!same(item, now[index]))
+        compareFields(item, now[index]!, [...path, key, item.name], [...who, named({ name: item.name })], found)
+    }
+    return
+  }
   const byName = new Map(now.map((item) => [item.name, item]))
   const oldNames = new Set(old.map((item) => item.name))
   for (const item of old) {

@@ -1,5 +1,6 @@
 /** Documents from parts, and files that are brought up to a document without losing what people wrote into them. */
 import test from 'ava'
+import { atOnce } from '../../slices/steps.ts'
 import * as fc from 'fast-check'
 import { canonicalText } from '../schema/canonical.ts'
 import { arbitraryDocument, randomness } from '../fixture/documents.ts'
@@ -26,8 +27,8 @@ test('a document cut into parts is put together again, in whatever order they co
       same(validateDocument(mergeParts({}, parts).value))
       same(validateDocument(mergeParts({}, parts.toReversed()).value))
       // Laid over itself it changes nothing, and whoever owns everything leaves only that.
-      for (const part of parts) same(validatePart(document, part, []))
-      same(validatePart(document, document, ['*']))
+      for (const part of parts) same(atOnce(validatePart(document, part, [])))
+      same(atOnce(validatePart(document, document, ['*'])))
     }),
     randomness(t, 40),
   )
@@ -52,9 +53,9 @@ test('problems of a part have the line of the part, and those of what was there 
   const base = documentOf(
     'haechi: 1\npools: [{ name: web }]\nlisteners: [{ name: front, address: 127.0.0.1, port: 80, pool: web }]\n',
   )
-  const wrong = parsePart('pools:\n  - name: new\n    retries: x\n', base, [])
+  const wrong = atOnce(parsePart('pools:\n  - name: new\n    retries: x\n', base, []))
   t.like(wrong, { ok: false, problems: [{ field: '/pools/1/retries', line: 3 }] })
-  const pruned = parsePart('pools:\n  - name: new\n', base, ['we*'])
+  const pruned = atOnce(parsePart('pools:\n  - name: new\n', base, ['we*']))
   if (pruned.ok) return t.fail()
   t.is(pruned.problems[0]!.line, undefined)
   t.regex(pruned.problems[0]!.field, /^\/listeners\/0/)

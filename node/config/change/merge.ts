@@ -6,12 +6,13 @@
  */
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { pointerToken, ProblemList } from '../schema/complete.ts'
 import { objectLists } from './plan.ts'
-import type { Problem } from '../schema/document.ts'
-import { isExtensionKey, validateInput, type InputOptions } from '../typed.ts'
+import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import { inputSteps, isExtensionKey, type InputOptions } from '../typed.ts'
 import type { ValidationResult } from '../validate.ts'
-import { readYaml } from '../yaml/yaml.ts'
+import { readValue } from '../yaml/yaml.ts'
 
 /** A field of a part. */
 export interface Place {
@@ -92,18 +93,31 @@ export function mergeParts(base: object, parts: readonly unknown[], prune: reado
   }
 }
 
-/** Lays one part over the document in force. Problems name fields of the whole document. */
-export function validatePart(base: object, part: unknown, prune: readonly string[]): ValidationResult {
-  return validateMerged(mergeParts(base, [part], prune))
+/**
+ * Lays one part over the active document. Problems name fields of the whole document.
+ * @param known see `InputOptions`
+ */
+export function validatePart(
+  base: object,
+  part: unknown,
+  prune: readonly string[],
+  known?: ConfigurationDocument,
+): Steps<ValidationResult> {
+  return validateMerged(mergeParts(base, [part], prune), { known })
 }
 
-/** The same for a part as YAML: problems of it have line and column. */
-export function parsePart(text: string, base: object, prune: readonly string[]): ValidationResult {
-  const read = readYaml(text)
+/** The same for a part as YAML: its problems have line and column. */
+export function* parsePart(
+  text: string,
+  base: object,
+  prune: readonly string[],
+  known?: ConfigurationDocument,
+): Steps<ValidationResult> {
+  const read = readValue(text)
   if (!read.ok) return read
   const merged = mergeParts(base, [read.value], prune)
   const spelling = (field: string): string | undefined => read.spelling(merged.origin(field)?.field ?? '')
-  const result = validateMerged(merged, { spelling })
+  const result = yield* validateMerged(merged, { spelling, known })
   if (result.ok) return result
   const located = result.problems.map((problem) => {
     const place = merged.problems.length > 0 ? problem : merged.origin(problem.field)
@@ -112,8 +126,8 @@ export function parsePart(text: string, base: object, prune: readonly string[]):
   return { ok: false, problems: located }
 }
 
-function validateMerged({ value, problems }: Merged, options?: InputOptions): ValidationResult {
-  if (problems.length === 0) return validateInput(value, options)
+function* validateMerged({ value, problems }: Merged, options: InputOptions): Steps<ValidationResult> {
+  if (problems.length === 0) return yield* inputSteps(value, options)
   return {
     ok: false,
     problems: problems

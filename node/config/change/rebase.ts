@@ -70,7 +70,7 @@ function mergeLists(
 }
 
 /** Valid documents have the fields in one order. */
-const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
+const same = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b)
 
 function isNamedList(value: unknown): value is readonly Named[] {
   return (

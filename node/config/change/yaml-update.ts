@@ -4,6 +4,7 @@
  */
 import { isAlias, isCollection, isMap, isNode, isScalar, isSeq, visit } from 'yaml'
 import type { Alias, Document, Node, Pair, YAMLMap, YAMLSeq } from 'yaml'
+import { atOnce } from '../../slices/steps.ts'
 import { parsePart } from './merge.ts'
 import { objectLists } from './plan.ts'
 import { type Fields, isFields } from '../values/fields.ts'
@@ -29,7 +30,7 @@ export function updateYaml(text: string, document: ConfigurationDocument, part =
   if (!isMap(contents))
     return { ok: false, problems: [{ field: '', message: 'expected a configuration document', line: 1, column: 1 }] }
   // Other spellings of the same values, and merge keys, stay as long as nothing has to change.
-  const meant = part ? parsePart(text, document, []) : parseYaml(text)
+  const meant = part ? atOnce(parsePart(text, document, [])) : parseYaml(text)
   if (meant.ok && same(meant.document, document)) return { ok: true, text }
   const now = part ? partOf(document, read.value as Fields) : document
   const { haechi: _, ...said } = withoutDefaults(now as ConfigurationDocument)

@@ -19,8 +19,9 @@ export function hostNamesOf({ pools }: ConfigurationDocument): Set<string> {
 }
 
 export function checkDns(document: ConfigurationDocument, out: ProblemList): void {
-  for (const [index, { members }] of document.pools.entries()) {
-    for (const [position, member] of members.entries()) {
+  for (const [index, pool] of document.pools.entries()) {
+    if (out.unchanged.has(pool)) continue
+    for (const [position, member] of pool.members.entries()) {
       if (isHostName(member.address)) checkNamedMember(member, `/pools/${index}/members/${position}`, out)
       else if (member.overrides !== undefined) {
         out.add(`/pools/${index}/members/${position}/overrides`, rulesMessages.overridesNeedDns())

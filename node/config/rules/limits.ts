@@ -1,5 +1,6 @@
 /** What limits and observation of a document must fulfil beyond their shape. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { checkNetwork } from '../values/cidr.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { limitsOfLimits, type RateLimit } from '../schema/limits.ts'
@@ -29,7 +30,6 @@ const layer4: ReadonlySet<string> = new Set(['tcp', 'udp', 'tls-passthrough'])
 
 /** Adds a problem for every rule that the document breaks. */
 export function checkLimits(document: ConfigurationDocument, out: ProblemList): void {
-  checkAccessLists(document, out)
   checkQueues(document, out)
   checkConcurrencyLimits(document, out)
   let rateLimits = 0
@@ -51,7 +51,7 @@ export function checkLimits(document: ConfigurationDocument, out: ProblemList): 
   }
 }
 
-function checkAccessLists(document: ConfigurationDocument, out: ProblemList): void {
+export function* checkAccessLists(document: ConfigurationDocument, out: ProblemList): Steps {
   const seen = new Map<string, number>()
   let prefixes = 0
   for (const [index, list] of (document.accessLists ?? []).entries()) {
@@ -68,7 +68,9 @@ function checkAccessLists(document: ConfigurationDocument, out: ProblemList): vo
         }),
       )
     prefixes += list.prefixes.length
+    if (out.unchanged.has(list)) continue
     for (let i = 0; i < list.prefixes.length && !out.full; i++) {
+      if (i % 256 === 0) yield
       checkNetwork(list.prefixes[i]!, `${field}/prefixes/${i}`, out)
     }
   }

@@ -4,6 +4,7 @@
  */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { familyOf, kindOf } from '../values/address.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { documentLimits, type ConfigurationDocument, type Listener } from '../schema/document.ts'
@@ -30,37 +31,47 @@ import { checkListenerHttp3 } from './protocols/http3.ts'
 import { checkLayer4, checkPorts, lastPortOf, transportOf } from './layer4.ts'
 import { portLimits } from '../schema/layer4.ts'
 import { checkHeaderEdits, checkRoute, maxPatterns, patternsOfRoute, poolsOfRoute } from './route.ts'
-import { checkLimits } from './limits.ts'
+import { checkAccessLists, checkLimits } from './limits.ts'
 import { checkPersistence } from './persistence.ts'
 import { checkRedirects } from './redirect.ts'
 import { checkListenerTls, checkMemberProtocols, checkPoolTls } from './tls.ts'
 import { addressKinds, unknownName } from './wording.ts'
 
+/** A rule that takes long for a large document returns steps. */
+type Rule = (document: ConfigurationDocument, out: ProblemList) => Steps | void
+
 /** Adds a problem for every rule that the document breaks. `text`: its canonical one. */
-export function checkSemantics(document: ConfigurationDocument, text: string, out: ProblemList): void {
-  uniqueNames(document, out)
-  limits(document, text, out)
-  checkVips(document, out)
-  checkGroups(document, out)
-  checkTaking(document, out)
-  checkPair(document, out)
-  checkPools(document, out)
-  checkListeners(document, out)
-  checkMemberProtocols(document, out)
-  checkHashedInput(document, out)
-  checkPorts(document.listeners, listenerAddresses(document), out)
-  checkLoops(document, out)
-  checkPersistence(document, out)
-  checkForwarding(document, out)
-  checkDirect(document, out)
-  checkLimits(document, out)
-  checkTransparent(document, out)
-  checkAcme(document, out)
-  checkBgp(document, out)
-  checkTracing(document, out)
-  checkDiscovery(document, out)
-  checkDns(document, out)
-  checkAlarms(document, out)
+export function* checkSemantics(document: ConfigurationDocument, text: string, out: ProblemList): Steps {
+  const rules: readonly Rule[] = [
+    uniqueNames,
+    () => limits(document, text, out),
+    checkVips,
+    checkGroups,
+    checkTaking,
+    checkPair,
+    checkPools,
+    checkListeners,
+    checkMemberProtocols,
+    checkHashedInput,
+    () => checkPorts(document.listeners, listenerAddresses(document), out),
+    checkLoops,
+    checkPersistence,
+    checkForwarding,
+    checkDirect,
+    checkAccessLists,
+    checkLimits,
+    checkTransparent,
+    checkAcme,
+    checkBgp,
+    checkTracing,
+    checkDiscovery,
+    checkDns,
+    checkAlarms,
+  ]
+  for (const rule of rules) {
+    yield* rule(document, out) ?? []
+    yield
+  }
 }
 
 /** Names must be unique among these objects; the second one is at fault. */
@@ -78,9 +89,9 @@ function uniqueNames(document: ConfigurationDocument, out: ProblemList): void {
   unique(document.pools, '/pools', rulesMessages.pool(), out)
   unique(document.listeners, '/listeners', rulesMessages.listener(), out)
   for (const [index, pool] of document.pools.entries())
-    unique(pool.members, `/pools/${index}/members`, rulesMessages.member(), out)
+    if (!out.unchanged.has(pool)) unique(pool.members, `/pools/${index}/members`, rulesMessages.member(), out)
   for (const [index, listener] of document.listeners.entries())
-    unique(listener.routes, `/listeners/${index}/routes`, rulesMessages.route(), out)
+    if (!out.unchanged.has(listener)) unique(listener.routes, `/listeners/${index}/routes`, rulesMessages.route(), out)
 }
 
 function limits(document: ConfigurationDocument, text: string, out: ProblemList): void {
@@ -99,8 +110,7 @@ function limits(document: ConfigurationDocument, text: string, out: ProblemList)
   )
   if (patterns > maxPatterns)
     out.add('/listeners', rulesMessages.tooManyPatterns({ max: maxPatterns, count: patterns }))
-  // Only the bodies of fixed answers may have characters that are more than a byte.
-  const bytes = new TextEncoder().encode(text).length
+  const bytes = Buffer.byteLength(text)
   if (bytes > documentLimits.bytes) {
     out.add('', rulesMessages.documentTooLarge({ max: documentLimits.bytes, count: bytes }))
   }
@@ -143,8 +153,10 @@ function checkVips(document: ConfigurationDocument, out: ProblemList): void {
   }
 }
 
-function checkPools(document: ConfigurationDocument, out: ProblemList): void {
+function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
   for (const [index, pool] of document.pools.entries()) {
+    if (out.unchanged.has(pool)) continue
+    yield
     const byTarget = new Map<string, string>()
     for (const [position, member] of pool.members.entries()) {
       const field = `/pools/${index}/members/${position}`
@@ -176,11 +188,12 @@ function checkPools(document: ConfigurationDocument, out: ProblemList): void {
   }
 }
 
-function checkListeners(document: ConfigurationDocument, out: ProblemList): void {
+function* checkListeners(document: ConfigurationDocument, out: ProblemList): Steps {
   const vips = new Map(document.vips.map((vip) => [vip.name, vip]))
   const vipByAddress = new Map(document.vips.map((vip) => [vip.address, vip.name]))
   const pools = new Map(document.pools.map((pool) => [pool.name, pool]))
   for (const [index, listener] of document.listeners.entries()) {
+    yield
     const field = `/listeners/${index}`
     if (listener.vip === undefined && listener.address === undefined) {
       out.add(`${field}/vip`, rulesMessages.listenerAddressMissing())
@@ -211,6 +224,9 @@ function checkListeners(document: ConfigurationDocument, out: ProblemList): void
     checkListenerHttp2(listener, field, out)
     checkListenerHttp3(listener, field, out)
     for (const [position, route] of listener.routes.entries()) {
+      const isUnchanged = out.unchanged.has(listener) || out.unchanged.has(route)
+      if (isUnchanged && poolsOfRoute(route).every((name) => pools.has(name))) continue
+      yield
       checkRoute(
         route,
         `${field}/routes/${position}`,
@@ -227,7 +243,7 @@ interface Names {
 }
 
 function refer(name: string, field: string, kind: Message, names: Names, out: ProblemList): void {
-  if (!names.has(name)) out.add(field, unknownName(kind, name, names.keys()))
+  if (!names.has(name) && !out.full) out.add(field, unknownName(kind, name, names.keys()))
 }
 
 /** The address that a listener takes; undefined when the document does not say (which is another problem). */
@@ -258,6 +274,11 @@ interface Hop {
 function checkLoops(document: ConfigurationDocument, out: ProblemList): void {
   const vipAddresses = vipAddressesOf(document)
   const local = new Set(vipAddresses.values())
+  const own = new Set(listenerAddresses(document))
+  const hasWildcard = own.has('0.0.0.0') || own.has('::')
+  const mayBeListener = ({ address }: { readonly address: string }): boolean =>
+    own.has(address) || (hasWildcard && (local.has(address) || address.startsWith('127.') || address === '::1'))
+  if (!document.pools.some(({ members }) => members.some(mayBeListener))) return
   const listening = new Map<string, number>()
   /** Most members are at a port that no listener has: that is seen without writing their place. */
   const listened = new Set<number>()

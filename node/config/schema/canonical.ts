@@ -3,11 +3,43 @@
  * every default present, numbers and strings as ECMAScript writes them (the rules of RFC 8785, except for the order).
  */
 import type { ConfigurationDocument } from './document.ts'
+import { isFields } from '../values/fields.ts'
 import { sha256Hex } from '../values/sha256.ts'
+
+/** The lists of a document and of a listener whose entries revisions share (`../parts.ts`). */
+export const partLists: readonly string[] = ['pools', 'listeners', 'accessLists', 'routes']
+
+/** The texts of frozen parts, which cannot change. */
+const partTexts = new WeakMap<object, string>()
+
+/** The canonical text of a pool, listener, route or access list. */
+export function partText(part: unknown): string {
+  if (!isFields(part)) return JSON.stringify(part)
+  let text = partTexts.get(part)
+  if (text !== undefined) return text
+  text = 'routes' in part ? joinedText(part) : JSON.stringify(part)
+  if (Object.isFrozen(part)) partTexts.set(part, text)
+  return text
+}
+
+/** The result of `JSON.stringify`, joined from the texts of the parts. */
+function joinedText(owner: object): string {
+  const pieces = ['{']
+  for (const [key, value] of Object.entries(owner)) {
+    if (value === undefined) continue
+    pieces.push(`${pieces.length === 1 ? '' : ','}${JSON.stringify(key)}:`)
+    if (partLists.includes(key) && Array.isArray(value) && value.length > 0) {
+      value.forEach((part, index) => pieces.push(index === 0 ? '[' : ',', partText(part)))
+      pieces.push(']')
+    } else pieces.push(JSON.stringify(value))
+  }
+  pieces.push('}')
+  return pieces.join('')
+}
 
 /** Only for documents from `validateDocument`, which have the order and the defaults. ASCII, apart from the bodies of fixed answers. */
 export function canonicalText(document: ConfigurationDocument): string {
-  return JSON.stringify(document)
+  return joinedText(document)
 }
 
 export function canonicalBytes(document: ConfigurationDocument): Uint8Array {

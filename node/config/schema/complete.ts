@@ -14,18 +14,14 @@ import { readHost } from '../values/host-name.ts'
 import { durationLimits, durationPattern, patternText, type Problem } from './document.ts'
 import { nearest, withSuggestion } from '../values/suggest.ts'
 
-export type Known = ReadonlyMap<string, ReadonlyMap<unknown, unknown>>
-
 /** Problems of one document; a document that is all wrong does not make a million of them. */
 export class ProblemList {
   static readonly limit = 100
   readonly problems: Problem[] = []
-  /** By the name of their list: entries that have been read before, and what came of it. */
-  readonly known: Known | undefined
-
-  constructor(known?: Known) {
-    this.known = known
-  }
+  /** List entries that need not be read again, with the schema that they were read by. */
+  readonly completed = new Map<unknown, SchemaNode>()
+  /** Parts that a valid document has too. A rule that reads nothing but the part may skip them. */
+  readonly unchanged = new Set<object>()
 
   add(field: string, message: Message): undefined {
     if (!this.full) this.problems.push({ field, ...coded('message', message) })
@@ -263,10 +259,9 @@ function compileList(schema: SchemaNode, fieldName: string): Reader {
       if (value.length > maxItems)
         return out.add(field, configMessages.tooManyEntries({ max: maxItems, length: value.length }))
       const result: unknown[] = []
-      const known = out.known?.get(fieldName)
       for (let index = 0; index < value.length && !out.full; index++) {
         const item: unknown = value[index]
-        result.push(known?.get(item) ?? reader.read(item, `${field}/${index}`, out))
+        result.push(out.completed.get(item) === items ? item : reader.read(item, `${field}/${index}`, out))
       }
       return result
     },

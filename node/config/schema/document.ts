@@ -124,13 +124,13 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
 /** Limits of a whole document, beside those of its lists. */
 export const documentLimits = {
   /** Members of all pools together. */
-  members: 20_000,
+  members: 50_000,
   /** Routes of all listeners together. */
   routes: 20_000,
-  /** Canonical JSON, bytes. */
-  bytes: 8 * 1024 * 1024,
+  /** Canonical JSON, bytes. It must fit into a log entry and a snapshot record of 16 MiB. */
+  bytes: 12 * 1024 * 1024,
   /** YAML text, bytes of UTF-8. */
-  yamlBytes: 4 * 1024 * 1024,
+  yamlBytes: 12 * 1024 * 1024,
 } as const
 
 export const Vip = Type.Object(
@@ -402,7 +402,7 @@ export const ConfigurationDocument = Type.Object(
   {
     haechi: Type.Literal(1, { default: 1, description: 'Version of the document format.' }),
     vips: Type.Array(Vip, { maxItems: 256, default: [], description: 'Virtual IP addresses of the cluster.' }),
-    pools: Type.Array(Pool, { maxItems: 4096, default: [], description: 'Groups of backend servers.' }),
+    pools: Type.Array(Pool, { maxItems: 10_000, default: [], description: 'Groups of backend servers.' }),
     listeners: Type.Array(Listener, {
       maxItems: 4096,
       default: [],

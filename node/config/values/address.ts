@@ -38,6 +38,9 @@ export type AddressKind = 'unicast' | 'unspecified' | 'loopback' | 'link-local' 
 
 /** What a canonical address is good for. Only IPv6 link-local counts as `link-local`: it means nothing without a zone. */
 export function kindOf(address: string): AddressKind {
+  // Parsing is slow, and the first octet decides for nearly all members.
+  const firstOctet = ipv4.test(address) ? Number.parseInt(address, 10) : 0
+  if (firstOctet > 0 && firstOctet < 224) return firstOctet === 127 ? 'loopback' : 'unicast'
   const range = ipaddr.parse(address).range()
   if (range === 'unspecified' || range === 'loopback' || range === 'multicast' || range === 'broadcast') return range
   return range === 'linkLocal' && familyOf(address) === 6 ? 'link-local' : 'unicast'

@@ -1,12 +1,13 @@
 /** The limits of YAML texts: refused before parsing, and never applied to what only looks like structure. */
 import test from 'ava'
+import { atOnce } from '../../slices/steps.ts'
 import * as fc from 'fast-check'
 import { parse, parseDocument, stringify } from 'yaml'
 import { randomness } from '../fixture/documents.ts'
 import { resolveAliases } from './yaml-aliases.ts'
 import { findExcess } from './yaml-limits.ts'
 import { updateYaml } from '../change/yaml-update.ts'
-import { parseYaml, readYaml, refuseOverLimit } from './yaml.ts'
+import { parseYaml, readYaml, limitSteps } from './yaml.ts'
 
 const list = (item: string, count: number): string => `[${Array.from({ length: count }, () => item).join()}]`
 const emptyLists = `a: &a []\nb: &b ${list('*a', 1000)}\nc: ${list('*b', 1000)}\n`
@@ -27,7 +28,7 @@ const overLimit: readonly (readonly [what: string, text: string, message: RegExp
 ]
 for (const [what, text, message, line] of overLimit) {
   test(`refused without parsing: ${what}`, (t) => {
-    const refusal = refuseOverLimit(text)
+    const refusal = atOnce(limitSteps(text))
     t.regex(refusal?.problems[0]?.message ?? '', message)
     t.is(refusal?.problems[0]?.line, line)
     t.deepEqual(readYaml(text), refusal)
@@ -77,7 +78,10 @@ test('in any style, the scan accepts a shallow text and finds deep nesting after
       fc.property(value, style, (data, options) => {
         const text = `first:\n${stringify(data, options).replaceAll(/^(?=.)/gm, '  ')}`
         fc.pre(parseDocument(text).errors.length === 0)
-        return findExcess(text) === undefined && (findExcess(`${text}last:\n${deep}`)?.offset ?? 0) > text.length
+        return (
+          atOnce(findExcess(text)) === undefined &&
+          (atOnce(findExcess(`${text}last:\n${deep}`))?.offset ?? 0) > text.length
+        )
       }),
       randomness(t, 300),
     ),

@@ -5,6 +5,7 @@
  */
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
+import type { Steps } from '../../slices/steps.ts'
 
 export const yamlLimits = {
   /** Deeper than any valid document, shallower than any stack. */
@@ -14,8 +15,8 @@ export const yamlLimits = {
   anchors: 10_000,
   /** Keys, scalars and collections as written. This and the next two bound the parser's time better than bytes do. */
   values: 1_000_000,
-  lines: 300_000,
-  brackets: 100_000,
+  lines: 600_000,
+  brackets: 200_000,
 } as const
 
 /** Why a text is refused, and the offset at which it went over the limit. */
@@ -38,10 +39,19 @@ export function scalarWeight(length: number): number {
 }
 
 /** The first limit that the text exceeds. Takes time in proportion to its length, whatever it contains. */
-export function findExcess(text: string): Excess | undefined {
-  return countCharacters(text) ?? new Scan(text).run()
+export function* findExcess(text: string): Steps<Excess | undefined> {
+  const excess = yield* countCharacters(text)
+  if (excess !== undefined) return excess
+  const scan = new Scan(text)
+  for (let start = 0; start < text.length; start += charactersPerStep) {
+    yield
+    const found = scan.runTo(Math.min(start + charactersPerStep, text.length))
+    if (found !== undefined) return found
+  }
+  return undefined
 }
 
+const charactersPerStep = 64 * 1024
 const code = (character: string): number => character.charCodeAt(0)
 const [tab, newline, carriageReturn, space] = [9, 10, 13, 32]
 const [hash, colon, comma, dash, question] = [code('#'), code(':'), code(','), code('-'), code('?')]
@@ -49,11 +59,12 @@ const [ampersand, asterisk, bang, percent, pipe] = [code('&'), code('*'), code('
 const [greater, singleQuote, doubleQuote, backslash] = [code('>'), code("'"), code('"'), code('\\')]
 const [openBracket, closeBracket, openBrace, closeBrace] = [code('['), code(']'), code('{'), code('}')]
 
-function countCharacters(text: string): Excess | undefined {
+function* countCharacters(text: string): Steps<Excess | undefined> {
   const { lines, brackets } = yamlLimits
   let newlines = 0
   let opened = 0
   for (let offset = 0; offset < text.length; offset++) {
+    if (offset % charactersPerStep === 0) yield
     const next = text.charCodeAt(offset)
     if (next === newline && ++newlines > lines) return { message: configMessages.yamlLineLimit({ max: lines }), offset }
     if ((next === openBracket || next === openBrace) && ++opened > brackets) {
@@ -109,10 +120,11 @@ class Scan {
     this.#at = this.#lineStart = text.startsWith('\ufeff') ? 1 : 0
   }
 
-  run(): Excess | undefined {
+  /** Scans the tokens that begin before `end`. */
+  runTo(end: number): Excess | undefined {
     const text = this.#text
     const { depth, aliasValues, anchors, values } = yamlLimits
-    while (this.#at < text.length) {
+    while (this.#at < end) {
       const offset = this.#at
       const next = text.charCodeAt(offset)
       if (next === newline) {

@@ -100,14 +100,14 @@ for (const [what, text, field, message, line, column] of bad) {
 
 /** What would take memory, time or stack without end. */
 const hostile: readonly (readonly [string, () => string, RegExp])[] = [
-  ['too large', () => `# ${'x'.repeat(documentLimits.yamlBytes)}`, /at most 4194304 bytes/],
+  ['too large', () => `# ${'x'.repeat(documentLimits.yamlBytes)}`, /at most 12582912 bytes/],
   [
     'too large in UTF-8 only',
     () => `# ${'한'.repeat(documentLimits.yamlBytes / 3)}`,
-    /at most 4194304 bytes of YAML, found 41943/,
+    /at most 12582912 bytes of YAML, found 125829/,
   ],
   ['deep flow', () => '['.repeat(50_000), /nested deeper than 32/],
-  ['very many brackets', () => '['.repeat(4_000_000), /at most 100000 opening brackets/],
+  ['very many brackets', () => '['.repeat(4_000_000), /at most 200000 opening brackets/],
   ['deep maps in one line', () => '{a: '.repeat(10_000), /nested deeper than 32/],
   ['deep sequences in one line', () => '- '.repeat(20_000), /nested deeper than 32/],
   [
@@ -115,7 +115,7 @@ const hostile: readonly (readonly [string, () => string, RegExp])[] = [
     () => Array.from({ length: 500 }, (_, indent) => `${' '.repeat(indent)}a:`).join('\n'),
     /nested deeper than 32/,
   ],
-  ['very many lines', () => 'a:\n'.repeat(1_000_000), /at most 300000 lines/],
+  ['very many lines', () => 'a:\n'.repeat(1_000_000), /at most 600000 lines/],
   ['very many documents', () => '---\n'.repeat(200_000), /found a second one/],
   ['very many keys', () => Array.from({ length: 20_000 }, (_, i) => `k${i}: 1`).join('\n'), /not a known field/],
   [

@@ -11,6 +11,8 @@ import { isUnknownField, pointerToken, ProblemList } from '../schema/complete.ts
 import { documentLimits, type ConfigurationDocument, type Problem } from '../schema/document.ts'
 import { validateInput } from '../typed.ts'
 import { withoutDefaults, type ValidationResult } from '../validate.ts'
+import { atOnce, type Steps } from '../../slices/steps.ts'
+import { readSimpleYaml, simpleLocator } from './simple-yaml.ts'
 import { followAlias, pairsOf, plainValue, resolveAliases, type AliasTargets } from './yaml-aliases.ts'
 import { syntaxCause } from '../yaml-causes.ts'
 import { syntaxMessage } from '../../../messages/yaml/syntax.ts'
@@ -30,20 +32,38 @@ export type YamlReading =
     }
   | Unread
 
+export type ValueReading = Omit<Extract<YamlReading, { ok: true }>, 'document' | 'aliases'> | Unread
+
+/** The library is fast enough for shorter texts. */
+const simpleFromLength = 32 * 1024
+
 type Unread = Extract<ValidationResult, { ok: false }>
 
 /** Reads, normalizes and validates. Never throws; every problem has a 1-based line and column. */
-export function parseYaml(text: string): ValidationResult {
-  const read = readYaml(text)
+export function parseYaml(text: string, known?: ConfigurationDocument): ValidationResult {
+  const read = readValue(text)
   if (!read.ok) return read
-  const result = validateInput(read.value, { spelling: read.spelling })
+  const result = validateInput(read.value, { spelling: read.spelling, known })
   if (result.ok) return result
   return { ok: false, problems: result.problems.map((problem) => ({ ...problem, ...read.locate(problem) })) }
 }
 
+/** `readYaml` without the syntax tree, and many times faster for a long text that `simple-yaml.ts` can read. */
+export function readValue(text: string): ValueReading {
+  if (text.length < simpleFromLength) return readYaml(text)
+  const overLimit = atOnce(limitSteps(text))
+  if (overLimit !== undefined) return overLimit
+  const value = readSimpleYaml(text)
+  if (value === undefined) return readYaml(text)
+  let offsetOf: ReturnType<typeof simpleLocator> | undefined
+  const locateProblem = (problem: Problem): ReturnType<typeof positionIn> =>
+    positionIn(text, (offsetOf ??= simpleLocator(text))(problem.field, isUnknownField(problem)))
+  return { ok: true, value, spelling: () => undefined, locate: locateProblem }
+}
+
 /** Reads a text that is a document or a part of one. Never throws; every problem has a 1-based line and column. */
 export function readYaml(text: string): YamlReading {
-  const overLimit = refuseOverLimit(text)
+  const overLimit = atOnce(limitSteps(text))
   if (overLimit !== undefined) return overLimit
   const lines = new LineCounter()
   const parsed = parse(text, lines)
@@ -82,23 +102,27 @@ export function readYaml(text: string): YamlReading {
 }
 
 /** The refusal of a text that exceeds a limit, if it does. Does not parse the text, and is fast at any size. */
-export function refuseOverLimit(text: string): Unread | undefined {
-  const bytes = new TextEncoder().encode(text).length
+export function* limitSteps(text: string): Steps<Unread | undefined> {
+  const bytes = Buffer.byteLength(text)
   if (bytes > documentLimits.yamlBytes) {
     return refused(configMessages.yamlTooLarge({ max: documentLimits.yamlBytes, bytes }))
   }
-  const excess = findExcess(text)
+  const excess = yield* findExcess(text)
   return excess === undefined ? undefined : refusedAt(text, excess)
 }
 
 function refusedAt(text: string, { message, offset }: Excess): Unread {
+  return { ok: false, problems: [{ field: '', ...coded('message', message), ...positionIn(text, offset) }] }
+}
+
+function positionIn(text: string, offset: number): { line: number; column: number } {
   let line = 1
   let lineStart = 0
   for (let at = text.indexOf('\n'); at >= 0 && at < offset; at = text.indexOf('\n', at + 1)) {
     line++
     lineStart = at + 1
   }
-  return { ok: false, problems: [{ field: '', ...coded('message', message), line, column: offset - lineStart + 1 }] }
+  return { line, column: offset - lineStart + 1 }
 }
 
 function refused(message: Message): Unread {

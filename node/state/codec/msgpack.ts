@@ -121,6 +121,13 @@ class Reader {
 
   #text(length: number): string {
     const at = this.#take(length)
+    // A large document has hundreds of thousands of short ASCII texts, and a call of the decoder costs more than this.
+    if (length <= 12) {
+      let text = ''
+      for (let index = at; index < at + length && this.#data[index]! < 0x80; index++)
+        text += String.fromCharCode(this.#data[index]!)
+      if (text.length === length) return text
+    }
     try {
       return utf8.decode(this.#data.subarray(at, at + length))
     } catch {

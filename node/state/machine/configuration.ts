@@ -1,6 +1,6 @@
 /**
  * The configuration in the replicated state: the active document, its revisions, and the commands that replace it. Pure.
- * The caches here (summaries, the last check, a precomputed edit) are local to a node and never affect an outcome.
+ * The caches here (summaries, the prepared command) are local to a node and never affect an outcome.
  */
 import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
@@ -12,14 +12,17 @@ import { newerFields, type FieldLevel } from '../../config/levels.ts'
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { checkDocument, validateDocument, type CheckResult, type ValidationResult } from '../../config/validate.ts'
+import { checkSteps, validateDocument, type CheckResult, type ValidationResult } from '../../config/validate.ts'
+import { parseSharing } from '../../config/parts.ts'
+import { frozen } from '../../config/values/frozen.ts'
+import { atOnce, type Steps } from '../../slices/steps.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
 import { done, quotedComment, verdict } from '../audit-content.ts'
-import type { CommandOf } from '../command.ts'
+import type { CommandOf, ReadCommand } from '../command.ts'
 import { withUpdates } from '../discovery.ts'
-import { edited, editLevel, editOf } from '../edit.ts'
-import type { Splice } from '../history.ts'
-import { frozen, StoredRevision } from '../revision.ts'
+import { checkText, editLevel, editOf } from '../edit.ts'
+import { applySplice } from '../history.ts'
+import { StoredRevision } from '../revision.ts'
 import type { Parts, RevisionMeta } from '../snapshot.ts'
 import type { Actor, Applied, Revision, Verdict } from '../types.ts'
 
@@ -39,19 +42,14 @@ interface RevisionOrigin {
   readonly rolledBackTo?: number
 }
 
-/** The canonical text of a document and its hash, where they are already computed. */
-interface KnownText {
-  readonly text: string
-  readonly hash: string | undefined
-}
+/** A command that carries or names a whole document. */
+type DocumentCommand = Extract<ReadCommand, { readonly expectRevision: number }>
 
-/** The result of a proposed edit, computed before its log entry is applied. */
-interface PrecomputedEdit {
-  /** The document that was active then. */
-  readonly base: ConfigurationDocument
-  readonly splice: Splice
+/** The validated document of the command that is applied next. */
+interface Prepared {
+  readonly command: ReadCommand
   readonly result: CheckResult
-  /** SHA-256 of the new text, hex. */
+  /** SHA-256 of its text, hex. */
   readonly hash: string
 }
 
@@ -65,9 +63,7 @@ export class Configuration {
   readonly #fieldLevels: readonly FieldLevel[]
   #document: ConfigurationDocument
   readonly #summaries = new Map<number, readonly Message[]>()
-  /** The last document that `check` found valid. */
-  #checked: Extract<CheckResult, { ok: true }> | undefined
-  #precomputed: PrecomputedEdit | undefined
+  #prepared: Prepared | undefined
 
   /** @param fieldLevels the command level that each newer field needs */
   constructor(parts: ConfigurationParts, fieldLevels: readonly FieldLevel[]) {
@@ -116,7 +112,10 @@ export class Configuration {
 
   #stored(meta: RevisionMeta): Revision {
     const { history } = this.#parts
-    return new StoredRevision(meta, () => JSON.parse(history.text(meta.revision)!) as ConfigurationDocument)
+    return new StoredRevision(
+      meta,
+      () => atOnce(parseSharing(history.text(meta.revision)!, this.#document)) as ConfigurationDocument,
+    )
   }
 
   /** The cached summary of a revision. A revision is cached when this node applies it, or when `summary` is called. */
@@ -143,96 +142,60 @@ export class Configuration {
 
   // — preparing a change on the node that proposes it —
 
-  /** Validates a proposed document. If the returned document is then submitted, it is not parsed or serialized again. */
-  check(value: unknown): CheckResult {
-    const result = checkDocument(value, this.#document)
-    if (result.ok) this.#checked = result
-    return result
-  }
-
   /** The change as an edit, if it expects the active revision and all members understand edits; otherwise unchanged. */
   shortestCommand(change: Parameters<typeof editOf>[0]): ReturnType<typeof editOf> {
     if (this.#parts.level < editLevel || change.expectRevision !== this.revision) return change
-    const { document } = change
-    return editOf(
-      change,
-      this.#parts.history.newestText,
-      document === this.#checked?.document ? this.#checked.text : canonicalText(document),
-    )
-  }
-
-  /**
-   * Computes a proposed edit while the cluster commits it, so that applying it is quick. Has no visible effect.
-   * @param document the proposed document from which the edit was derived
-   * @param sha256 returns hex
-   */
-  precomputeEdit(
-    { expectRevision, splice }: { readonly expectRevision: number; readonly splice: Splice },
-    document: ConfigurationDocument,
-    sha256: (data: Uint8Array) => string,
-  ): void {
-    if (expectRevision !== this.revision) return
-    const checked = this.#checked
-    this.#checked = undefined
-    const result =
-      document === checked?.document ? checked : edited(this.#parts.history.newestText, splice, this.#document)
-    this.#precomputed = {
-      base: this.#document,
-      splice,
-      result,
-      hash: result.ok ? sha256(new TextEncoder().encode(result.text)) : '',
-    }
+    return editOf(change, this.#parts.history.newestText, canonicalText(change.document))
   }
 
   // — commands —
 
+  /** Validates the document of the command that is applied next, so that applying it is quick. Has no visible effect. */
+  *prepare(command: ReadCommand): Steps {
+    this.#prepared = undefined
+    if (!hasDocument(command) || command.expectRevision !== this.revision) return
+    if (command.kind === 'config-rollback' && this.findRevision(command.toRevision) === undefined) return
+    const result = yield* this.#check(command)
+    yield
+    this.#prepared = { command, result, hash: result.ok ? sha256Hex(result.text) : '' }
+    yield
+  }
+
+  #check(command: DocumentCommand): Steps<CheckResult> {
+    const { history } = this.#parts
+    if (command.kind === 'config-edit')
+      return checkText(applySplice(history.newestText, command.splice), this.#document)
+    if (command.kind === 'config-rollback') return checkText(history.text(command.toRevision)!, this.#document)
+    return checkSteps(command.document, this.#document)
+  }
+
   /** Applies one command. A rejected command leaves the replicated state unchanged. */
   apply(command: CommandOf<'config-apply' | 'config-edit' | 'config-rollback'>): Applied {
-    if (command.kind === 'config-apply') {
-      const candidate = this.candidate(command)
-      return candidate.ok ? this.replace(candidate.document, command, '') : candidate.rejection
-    }
-    return (
-      this.#conflict(command.expectRevision) ??
-      (command.kind === 'config-edit' ? this.#edit(command) : this.#rollBack(command))
-    )
+    if (command.kind === 'config-rollback') return this.#conflict(command.expectRevision) ?? this.#rollBack(command)
+    const candidate = this.candidate(command)
+    return candidate.ok ? this.replace(candidate.document, command, '') : candidate.rejection
   }
 
-  #edit(command: CommandOf<'config-edit'>): Applied {
-    const precomputed = this.#precomputed
-    const isPrecomputed =
-      precomputed !== undefined && precomputed.base === this.#document && sameSplice(precomputed.splice, command.splice)
-    const checked = isPrecomputed
-      ? precomputed.result
-      : edited(this.#parts.history.newestText, command.splice, this.#document)
-    this.#precomputed = undefined
-    const result = this.#rejectNewerFields(checked)
-    if (!result.ok) return invalidDocument(result)
-    const known = checked.ok ? { text: checked.text, hash: isPrecomputed ? precomputed.hash : undefined } : undefined
-    return this.replace(result.document, command, '', known)
-  }
-
-  #rollBack({ toRevision, actor, atEpochMs, comment }: CommandOf<'config-rollback'>): Applied {
-    const text = this.#parts.history.text(toRevision)
-    if (text === undefined) return verdict('not-found', clusterMessages.noRevision({ revision: toRevision }))
+  #rollBack(command: CommandOf<'config-rollback'>): Applied {
+    const { toRevision, actor, atEpochMs, comment } = command
+    if (this.findRevision(toRevision) === undefined)
+      return verdict('not-found', clusterMessages.noRevision({ revision: toRevision }))
     // Validation rules that are newer than the document may reject it.
-    const stored = this.#validate(JSON.parse(text))
-    const result = stored.ok ? keepManaged(stored.document, this.#document) : stored
+    const stored = this.candidate(command)
+    if (!stored.ok) return stored.rejection
+    const result = keepManaged(stored.document, this.#document)
     if (!result.ok) return invalidDocument(result)
     const heading = auditMessages.rolledBack({ revision: toRevision })
     return this.replace(result.document, { actor, atEpochMs, comment, rolledBackTo: toRevision }, heading)
   }
 
   /** Checks that a command expects the active revision, and that its document is valid at the cluster's level. */
-  candidate(command: { readonly expectRevision: number; readonly document: unknown }): Candidate {
+  candidate(command: DocumentCommand): Candidate {
     const conflict = this.#conflict(command.expectRevision)
     if (conflict !== undefined) return { ok: false, rejection: conflict }
-    const result = this.#validate(command.document)
+    const checked = this.#prepared?.command === command ? this.#prepared.result : atOnce(this.#check(command))
+    const result = this.#rejectNewerFields(checked)
     return result.ok ? result : { ok: false, rejection: invalidDocument(result) }
-  }
-
-  #validate(document: unknown): ValidationResult {
-    return this.#rejectNewerFields(validateDocument(document))
   }
 
   /** Rejects the fields that older members do not know, with the same outcome code as those members. */
@@ -260,15 +223,10 @@ export class Configuration {
    * Activates a validated document. One that equals the active document creates no revision and no audit entry.
    * @param heading the first line of the audit entry; empty: none
    */
-  replace(
-    document: ConfigurationDocument,
-    origin: RevisionOrigin,
-    heading: Message | string,
-    known?: KnownText,
-  ): Applied {
+  replace(document: ConfigurationDocument, origin: RevisionOrigin, heading: Message | string): Applied {
     const changes = changesOf(this.#document, document)
     if (changes.length === 0) return verdict('ok', clusterMessages.revisionIdentical())
-    this.addRevision(document, origin, known)
+    this.addRevision(document, origin)
     this.#cacheSummary(this.revision, changes)
     const action = origin.rolledBackTo === undefined ? 'config.apply' : 'config.rollback'
     const detail = lines([heading, quotedComment(origin.comment), ...changes])
@@ -276,10 +234,13 @@ export class Configuration {
   }
 
   /** Stores a validated document as the next revision and activates it. The caller returns the audit entry. */
-  addRevision(document: ConfigurationDocument, origin: RevisionOrigin, known?: KnownText): void {
+  addRevision(document: ConfigurationDocument, origin: RevisionOrigin): void {
     const parts = this.#parts
-    const text = known?.text ?? canonicalText(document)
-    const hash = known?.hash ?? sha256Hex(new TextEncoder().encode(text))
+    const { result, hash: preparedHash } = this.#prepared ?? {}
+    this.#prepared = undefined
+    const isPrepared = result?.ok === true && result.document === document
+    const text = isPrepared ? result.text : canonicalText(document)
+    const hash = isPrepared ? preparedHash! : sha256Hex(text)
     parts.history.add(text)
     parts.revisions.push({
       revision: parts.history.newest,
@@ -316,6 +277,6 @@ function emptyDocument(): ConfigurationDocument {
   return result.document
 }
 
-function sameSplice(a: Splice, b: Splice): boolean {
-  return a.keepStart === b.keepStart && a.keepEnd === b.keepEnd && a.insert === b.insert
+function hasDocument(command: ReadCommand): command is DocumentCommand {
+  return 'expectRevision' in command
 }

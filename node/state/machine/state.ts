@@ -9,7 +9,7 @@ import { discoveryKeysOf } from '../../config/rules/discovery.ts'
 import { fieldLevels, type FieldLevel } from '../../config/levels.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
-import { validateDocument, type CheckResult } from '../../config/validate.ts'
+import { validateDocument } from '../../config/validate.ts'
 import type { Entry, Membership } from '../../../consensus/core/types.ts'
 import { applyApiTokenCommand } from '../api-tokens.ts'
 import { done, storedAt, verdict } from '../audit-content.ts'
@@ -20,7 +20,7 @@ import { withUpdates, type DiscoveryResults } from '../discovery.ts'
 import type { Records, RecordTable } from '../records.ts'
 import type { editOf } from '../edit.ts'
 import type { FileStore } from '../files.ts'
-import type { Splice } from '../history.ts'
+import { atOnce, type Steps } from '../../slices/steps.ts'
 import { commandLevel, LevelError, messageLevel } from '../level.ts'
 import { membershipChange, readMembership } from '../membership.ts'
 import { putProvider } from '../provider.ts'
@@ -102,12 +102,18 @@ export class ClusterState {
    * state has come to its end then, and will throw the same again.
    */
   apply(entry: Entry): Outcome | undefined {
+    return atOnce(this.applySteps(entry))
+  }
+
+  /** `apply` in steps. Only the last one changes the state. No other entry may be applied in between. */
+  *applySteps(entry: Entry): Steps<Outcome | undefined> {
     const parts = this.#parts
     if (entry.index <= parts.appliedIndex) return undefined
     if (entry.index !== parts.appliedIndex + 1)
       throw new Error(`entry ${entry.index} after ${parts.appliedIndex}: entries are missing`)
     const decoded = entry.type === 'command' ? decodeCommand(entry.data, this.#understood) : undefined
     if (decoded !== undefined) this.#assertUnderstood(entry.index, decoded)
+    if (decoded?.ok === true) yield* this.#configuration.prepare(decoded.command)
     parts.appliedIndex = entry.index
     if (entry.type === 'membership') this.#applyMembership(entry)
     return decoded === undefined ? undefined : this.#applyCommand(entry.index, decoded)
@@ -123,23 +129,9 @@ export class ClusterState {
     return this.#configuration.summary(revision)
   }
 
-  /** See `Configuration.check`. */
-  check(value: unknown): CheckResult {
-    return this.#configuration.check(value)
-  }
-
   /** See `Configuration.shortestCommand`. */
   shortened(change: Parameters<typeof editOf>[0]): ReturnType<typeof editOf> {
     return this.#configuration.shortestCommand(change)
-  }
-
-  /** See `Configuration.precomputeEdit`. */
-  foresee(
-    edit: { readonly expectRevision: number; readonly splice: Splice },
-    document: ConfigurationDocument,
-    sha256: (data: Uint8Array) => string,
-  ): void {
-    this.#configuration.precomputeEdit(edit, document, sha256)
   }
 
   #assertUnderstood(index: number, decoded: DecodeResult): void {

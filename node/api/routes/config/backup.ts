@@ -14,7 +14,8 @@ import { type Sealer, sealerOf } from '../../../certificates/seal.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { keepManaged } from '../../../config/change/managed.ts'
-import { validateDocument } from '../../../config/validate.ts'
+import { inSlices } from '../../../slices/slices.ts'
+import { checkSteps } from '../../../config/validate.ts'
 import { certificateLevel } from '../../../state/certificates.ts'
 import { filesLevel } from '../../../state/files.ts'
 import { FormatError } from '../../../state/codec/msgpack.ts'
@@ -139,7 +140,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const read = await readBackup(request.body.backup, passphrase, sealer, state.level, reply)
   if (read === undefined) return reply
   const { header, content } = read
-  const stored = validateDocument(content.document)
+  const stored = await inSlices(checkSteps(content.document, state.document))
   const result = stored.ok ? keepManaged(stored.document, state.document, true) : stored
   if (!result.ok) return invalid(reply, result.problems)
   const document = withSealedPasswords(result.document, state.document, context.directory)

@@ -83,10 +83,15 @@ test('YAML in and out', async (t) => {
   )
 })
 
-test('bodies are limited: 4 MiB for the document, 64 KiB else', async (t) => {
+test('a large JSON body that would take seconds to parse is refused unparsed', async (t) => {
+  const response = await putConfig(t.context, { pools: Array(2_000_000).fill([]) }, '"1"')
+  t.regex(problemOf(t, response, 400, 'malformed-body').detail, /at most 200000 opening brackets/)
+})
+
+test('bodies are limited: 12 MiB for the document, 64 KiB else', async (t) => {
   const big = { haechi: 1, filler: 'x'.repeat(3 * 1024 * 1024) }
   problemOf(t, await putConfig(t.context, big, '"1"'), 422, 'invalid-document')
-  problemOf(t, await putConfig(t.context, { filler: 'x'.repeat(5 * 1024 * 1024) }, '"1"'), 413, 'too-large')
+  problemOf(t, await putConfig(t.context, { filler: 'x'.repeat(12 * 1024 * 1024) }, '"1"'), 413, 'too-large')
   problemOf(
     t,
     await call(t.context.api, 'POST', '/session', { body: { name: 'x'.repeat(70_000), password: 'x' } }),

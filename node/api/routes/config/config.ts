@@ -7,24 +7,23 @@ import { type Static, Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { fieldProblem, problemText } from '../../contract/coded.ts'
-import { diffDocuments, unifiedDiff } from '../../../config/change/diff.ts'
-import { keepManaged, protectManaged, withoutManaged } from '../../../config/change/managed.ts'
+import { diffDocuments } from '../../../config/change/diff.ts'
+import { keepManaged, protectManaged } from '../../../config/change/managed.ts'
 import { pairProblems } from '../../../config/rules/pair.ts'
-import { planOf } from '../../../config/change/plan.ts'
-import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { documentLimits, type ConfigurationDocument, type Problem } from '../../../config/schema/document.ts'
 import { sha1HashFields } from '../../../config/submission/secrets.ts'
 import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
 import { storedWarnings } from './warnings.ts'
-import { toYaml } from '../../../config/yaml/yaml.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Revision } from '../../../state/types.ts'
 import { withSealedPasswords } from '../../../certificates/passwords.ts'
 import { forbiddenSection } from './administrator-sections.ts'
 import { unknownFiles } from '../../../edge/files/references.ts'
 import { unknownCertificates } from './certificates.ts'
-import { precondition, submitAsCaller } from '../../core/change.ts'
+import { conflict, precondition, submitAsCaller } from '../../core/change.ts'
 import type { NodeContext, ReadBarrier } from '../../core/context.ts'
 import { inTurn, readDocument, readPart, withLines, YamlText, yamlTypes } from '../../core/document.ts'
+import { renderPlan, renderYaml } from '../../core/rendering.ts'
 import { effectsOf } from './effects.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { type AnswerAgain, idempotencyKeyHeader } from '../../core/idempotency.ts'
@@ -59,7 +58,7 @@ import type {
 } from '../../contract/types.ts'
 
 /** Largest document taken, bytes. */
-export const maxDocumentBytes = 4 * 1024 * 1024
+export const maxDocumentBytes = documentLimits.bytes
 /** For the OpenAPI document. */
 const bodyTypes = ['application/json', 'application/yaml']
 const maxSummaries = 1000
@@ -122,7 +121,7 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
     async (request, reply) => {
       const expected = await precondition(request, reply, context)
       if (expected === undefined) return reply
-      const read = await readDocument(request.body, (value) => state().check(value))
+      const read = await readDocument(request.body, state().document)
       if (!read.ok) return invalid(reply, read.problems)
       return applyDocument(request, reply, options, expected, read.document)
     },
@@ -149,7 +148,7 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       const expected = await precondition(request, reply, context)
       if (expected === undefined) return reply
       const prune = (request.query.prune ?? '').split(',').filter((pattern) => pattern !== '')
-      const read = await readPart(request.body, withoutManaged(state().document), prune)
+      const read = await readPart(request.body, state().document, prune)
       if (!read.ok) return invalid(reply, read.problems)
       return applyDocument(request, reply, options, expected, read.document)
     },
@@ -171,19 +170,19 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
       },
     },
     async (request): Promise<ValidateResultType> => {
-      const written = await readDocument(request.body)
+      const written = await readDocument(request.body, state().document)
       const read = written.ok ? protectManaged(written.document, state().document) : written
       if (!read.ok) return { valid: false, problems: read.problems, changes: [] }
       const unfit = submissionProblems(read.document, context)
       if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), changes: [] }
       // To whoever is no administrator every secret counts as a new one: a guess that changes nothing would be a right one.
       const known = identityOfRequest(request).role !== 'administrator' ? emptyDocument : state().document
+      const sealed = withSealedPasswords(read.document, known, context.directory)
+      const { document, revision } = state()
+      const plan =
+        request.query.plan === true ? { plan: await renderPlan(document, sealed, `revision ${revision}`, 'new') } : {}
       return inTurn(() => {
-        const sealed = withSealedPasswords(read.document, known, context.directory)
-        const { document, revision } = state()
         const effects = effectsOf(document, read.document, context.overview(false))
-        const plan =
-          request.query.plan === true ? { plan: planOf(document, sealed, `revision ${revision}`, 'new') } : {}
         const canonical = request.query.document === true ? { document: read.document } : {}
         const warnings = withLines(request.body, warningsOf(read.document))
         return {
@@ -255,21 +254,18 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
         response: { 200: DiffView },
       },
     },
-    (request, reply): DiffViewType | FastifyReply => {
+    (request, reply): Promise<DiffViewType> | FastifyReply => {
       const to = request.params.revision
       const from = request.query.against ?? to - 1
       const newer = state().revision_(to)
       if (newer === undefined) return noRevision(reply, to)
       const known = from === 0 ? undefined : state().revision_(from)
       if (from !== 0 && known === undefined) return noRevision(reply, from)
-      return diffs.of(`${from} ${to} ${newer.hash}`, () => {
-        const [before, after] = [known?.document ?? emptyDocument, newer.document]
-        return {
-          from,
-          to,
-          changes: diffDocuments(before, after),
-          unified: unifiedDiff(before, after, `revision ${from}`, `revision ${to}`),
-        }
+      return diffs.of(`${from} ${to} ${newer.hash}`, async () => {
+        const before = await inTurn(() => known?.document ?? emptyDocument)
+        const after = await inTurn(() => newer.document)
+        const { unified } = await renderPlan(before, after, `revision ${from}`, `revision ${to}`)
+        return { from, to, changes: diffDocuments(before, after), unified }
       })
     },
   )
@@ -378,9 +374,11 @@ export async function applyDocument(
   document: ConfigurationDocument,
 ): Promise<FastifyReply> {
   const { context } = options
+  const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
+  // Another change may have been applied while this one was validated.
+  if (!dryRun && expected !== context.state().revision) return conflict(reply, expected, context.state().revision)
   const section = forbiddenSection(identityOfRequest(request).role, context.state().document, document)
   if (section !== undefined) return problem(reply, 'forbidden', section.forbidden)
-  const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
   // As in POST /config/validate: a dry run leaves no trace, and must not tell who is no administrator whether a guess is right.
   const known = dryRun && identityOfRequest(request).role !== 'administrator' ? emptyDocument : context.state().document
   const whole = protectManaged(document, context.state().document)
@@ -407,9 +405,9 @@ function applied(reply: FastifyReply, revision: number, changes: readonly Change
 }
 
 /** Answers a dry run. */
-function planned(reply: FastifyReply, context: NodeContext, next: ConfigurationDocument): FastifyReply {
+async function planned(reply: FastifyReply, context: NodeContext, next: ConfigurationDocument): Promise<FastifyReply> {
   const { document, revision } = context.state()
-  const plan = planOf(document, next, `revision ${revision}`, 'new')
+  const plan = await renderPlan(document, next, `revision ${revision}`, 'new')
   const result: ApplyResultType = { revision, changed: false, changes: diffDocuments(document, next), plan }
   return reply.header('etag', `"${revision}"`).send(result)
 }
@@ -449,17 +447,18 @@ function noRevision(reply: FastifyReply, revision: number): FastifyReply {
   return problem(reply, 'not-found', apiMessages.noRevision({ revision }))
 }
 
-function sendRevision(
+async function sendRevision(
   request: FastifyRequest,
   reply: FastifyReply,
   revision: Revision,
   context: NodeContext,
-): FastifyReply {
+): Promise<FastifyReply> {
   const etag = `"${revision.revision}"`
   void reply.header('vary', 'accept').header('etag', etag)
   if (request.headers['if-none-match'] === etag) return reply.code(304).send()
   if (wantsYaml(request.headers.accept)) {
-    return reply.type('application/yaml; charset=utf-8').serializer(String).send(toYaml(revision.document))
+    const yaml = await renderYaml(revision.document)
+    return reply.type('application/yaml; charset=utf-8').serializer(String).send(yaml)
   }
   const { hash, document, author, atEpochMs, comment } = revision
   const view: ConfigViewType = { revision: revision.revision, hash, document, author, atEpochMs, comment }
@@ -477,14 +476,14 @@ function wantsYaml(accept: string | undefined): boolean {
   return false
 }
 
-/** The last differences that were asked for: of large documents one takes 50 ms, and it never changes. */
+/** The last differences that were asked for: one of large documents is costly, and it never changes. */
 class Diffs {
   readonly #made = new Map<string, DiffViewType>()
 
-  of(key: string, make: () => DiffViewType): DiffViewType {
+  async of(key: string, make: () => Promise<DiffViewType>): Promise<DiffViewType> {
     const known = this.#made.get(key)
     if (known !== undefined) return known
-    const view = make()
+    const view = await make()
     if (view.unified.length > maxKeptDiff) return view
     this.#made.set(key, view)
     if (this.#made.size > maxDiffs) this.#made.delete(this.#made.keys().next().value!)

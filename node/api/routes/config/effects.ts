@@ -131,6 +131,7 @@ function poolEffects(before: ConfigurationDocument, after: ConfigurationDocument
   const counters = byName(live.pools)
   return before.pools.flatMap((pool): Effect[] => {
     const next = kept.get(pool.name)
+    if (next === pool) return []
     // A member with a DNS name, or a source, stands for all that it expands to.
     const bySource = Map.groupBy(counters.get(pool.name)?.members ?? [], ({ name }) => configuredNameOf(name))
     const now = new Map(

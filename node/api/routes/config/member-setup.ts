@@ -23,7 +23,8 @@ export function memberSetupRoutes(app: FastifyInstance, { context }: RouteOption
       },
     },
     async ({ body }, reply): Promise<MemberSetupView | FastifyReply> => {
-      const given = body.document === undefined ? undefined : await readDocument(body.document)
+      const given =
+        body.document === undefined ? undefined : await readDocument(body.document, context.state().document)
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
       const { document } = given ?? context.state()

@@ -8,7 +8,7 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { kubernetesMessages } from '../../../../messages/en/kubernetes.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
-import { validateInput } from '../../../config/typed.ts'
+import { readDocument } from '../../core/document.ts'
 import { precondition } from '../../core/change.ts'
 import { appliedBefore, applyDocument, changeHeaders, invalid, maxDocumentBytes } from './config.ts'
 import { problem } from '../../contract/problems.ts'
@@ -99,7 +99,7 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
         return invalid(reply, [fieldProblem(`/${kind}/${index}/name`, apiMessages.nameMismatch({ name }))])
       }
       const typed = { ...state().document, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
-      const changed = validateInput(typed, { check: (document) => state().check(document) })
+      const changed = await readDocument(typed, state().document)
       if (!changed.ok) return invalid(reply, changed.problems)
       return applyDocument(request, reply, options, expected, changed.document)
     },
@@ -127,7 +127,7 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
       const owner = partsNow()[at]!.managedBy
       if (owner !== undefined)
         return invalid(reply, [fieldProblem(`/${kind}/${at}`, kubernetesMessages.readOnly({ name, owner }))])
-      const changed = state().check({ ...state().document, [kind]: partsNow().filter((part) => part.name !== name) })
+      const changed = await readDocument({ ...state().document, [kind]: partsNow().toSpliced(at, 1) }, state().document)
       if (!changed.ok) {
         // The document was valid before: what is wrong now is that something still refers to what is gone.
         return problem(

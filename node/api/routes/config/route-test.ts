@@ -28,7 +28,10 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       },
     },
     async (request, reply): Promise<View | FastifyReply> => {
-      const given = request.body.document === undefined ? undefined : await readDocument(request.body.document)
+      const given =
+        request.body.document === undefined
+          ? undefined
+          : await readDocument(request.body.document, context.state().document)
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
       const { document } = given ?? context.state()

@@ -5,6 +5,8 @@
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { type Message, coded, messageAt } from '../../../../messages/message.ts'
 import { problemText } from '../../contract/coded.ts'
+import { parseSharing } from '../../../config/parts.ts'
+import { atOnce } from '../../../slices/steps.ts'
 import { keepManaged } from '../../../config/change/managed.ts'
 import { carriedOver } from '../../../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
@@ -93,7 +95,7 @@ export function endOf(schedule: Schedule, context: NodeContext, nowEpochMs: numb
 /** Its document, with what has been changed since it was made. */
 export function currentOf(schedule: Schedule, context: NodeContext): End {
   const state = context.state()
-  const document = JSON.parse(schedule.text) as ConfigurationDocument
+  const document = atOnce(parseSharing(schedule.text, state.document)) as ConfigurationDocument
   if (state.revision === schedule.baseRevision) return { document }
   const base = state.revision_(schedule.baseRevision)?.document
   if (base === undefined) return { reason: apiMessages.scheduleBaseGone({ revision: schedule.baseRevision }) }

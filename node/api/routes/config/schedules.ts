@@ -14,7 +14,7 @@ import type { Schedule } from '../../../state/types.ts'
 import { precondition, submitAsCaller } from '../../core/change.ts'
 import { forbiddenSection } from './administrator-sections.ts'
 import { changeHeaders, emptyDocument, invalid, maxDocumentBytes, submissionProblems } from './config.ts'
-import { readDocument } from '../../core/document.ts'
+import { inTurn, readDocument } from '../../core/document.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
@@ -76,7 +76,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
         response: { 200: Type.Array(ScheduleView) },
       },
     },
-    () => state().schedules.map(viewOf),
+    () => Promise.all(state().schedules.map((schedule) => inTurn(() => viewOf(schedule)))),
   )
 
   app.get<{ Params: Static<typeof ScheduleParameter> }>(
@@ -135,7 +135,7 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       }
       const expectRevision = await precondition(request, reply, context)
       if (expectRevision === undefined) return reply
-      const written = await readDocument(request.body)
+      const written = await readDocument(request.body, state().document)
       const read = written.ok ? protectManaged(written.document, state().document) : written
       if (!read.ok) return invalid(reply, read.problems)
       const section = forbiddenSection(identityOfRequest(request).role, state().document, read.document)

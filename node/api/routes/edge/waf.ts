@@ -10,6 +10,8 @@ import { fieldProblem } from '../../contract/coded.ts'
 import { problem } from '../../contract/problems.ts'
 import { ApplyResult, ChangeQuery } from '../../contract/schemas/config.ts'
 import { WafEventsView, WafExclusionRequest, WafStatusView } from '../../contract/schemas/waf.ts'
+import { checkSteps } from '../../../config/validate.ts'
+import { inSlices } from '../../../slices/slices.ts'
 import { precondition } from '../../core/change.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
 import { appliedBefore, applyDocument, changeHeaders, invalid } from '../config/config.ts'
@@ -79,7 +81,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       const document = withExclusion(context.state().document, request.body)
       if ('field' in document)
         return problem(reply, 'invalid-request', document.messageCoded!, { problems: [document] })
-      const checked = context.state().check(document)
+      const checked = await inSlices(checkSteps(document, context.state().document))
       if (!checked.ok) return invalid(reply, checked.problems)
       return applyDocument(request, reply, options, expected, checked.document)
     },

@@ -32,7 +32,7 @@ interface TextProblem extends Coded<'text'> {
   readonly field: string
 }
 
-/** Larger texts are refused before they are parsed, characters. The node takes 4 MiB. */
+/** Larger texts are refused before they are parsed, characters. */
 const textLimit = 4 * 1024 * 1024
 
 export function Configuration() {

@@ -1,0 +1,107 @@
+/**
+ * The parts of a document are its pools, listeners, routes and access lists. A large document has thousands, and a
+ * change touches few. Revisions share their unchanged parts, so that later stages can skip them by identity. Pure.
+ */
+import type { Steps } from '../slices/steps.ts'
+import { canonicalText, partLists, partText } from './schema/canonical.ts'
+import type { SchemaNode } from './schema/complete.ts'
+import { ConfigurationDocument } from './schema/document.ts'
+import { isFields, type Fields } from './values/fields.ts'
+
+export interface PartPlace {
+  readonly schema: SchemaNode
+  /** The name and the JSON pointer of its list. */
+  readonly list: string
+  readonly listField: string
+  readonly index: number
+  /** The part with the same name in the known document. */
+  readonly before: Fields | undefined
+}
+
+/** Parts between two points at which the work may be interrupted. */
+export const partsPerStep = 16
+/** Parts of one name that `parseSharing` compares. Routes of different listeners can have the same name. */
+const maxCandidates = 8
+
+/**
+ * A copy of an unvalidated document in which `map` has replaced each part, routes before their listener. Malformed
+ * and overlong lists stay as they are. The routes of a listener that is the known object itself are not visited.
+ */
+export function* mapParts(
+  value: unknown,
+  known: Fields | undefined,
+  map: (part: Fields, place: PartPlace) => unknown,
+  schema: SchemaNode = ConfigurationDocument as unknown as SchemaNode,
+  field: string = '',
+): Steps<unknown> {
+  if (!isFields(value)) return value
+  const result = { ...value }
+  for (const list of partLists) {
+    const [parts, listSchema] = [result[list], schema.properties![list]]
+    if (listSchema === undefined || !Array.isArray(parts) || parts.length > listSchema.maxItems!) continue
+    const findBefore = finder((known?.[list] ?? []) as readonly Fields[])
+    const [items, listField] = [listSchema.items!, `${field}/${list}`]
+    const mapped = (result[list] = [...(parts as unknown[])])
+    for (let index = 0; index < mapped.length; index++) {
+      let part = mapped[index]
+      if (!isFields(part)) continue
+      const before = findBefore(part['name'], index)
+      const isLarge = part !== before && Array.isArray(part['members']) && part['members'].length > partsPerStep
+      if (list === 'listeners' && part !== before)
+        part = yield* mapParts(part, before, map, items, `${listField}/${index}`)
+      mapped[index] = map(part as Fields, { schema: items, list, listField, index, before })
+      if (isLarge || index % partsPerStep === 0) yield
+    }
+  }
+  return result
+}
+
+/** Finds a part by name. Most parts keep their index, so the lookup table is rarely needed. */
+function finder(parts: readonly Fields[]): (name: unknown, index: number) => Fields | undefined {
+  let byName: Map<unknown, Fields> | undefined
+  return (name, index) => {
+    if (parts[index]?.['name'] === name) return parts[index]
+    byName ??= new Map(parts.map((part) => [part['name'], part]))
+    return byName.get(name)
+  }
+}
+
+/** `JSON.parse` for the text of a document. Parts that the frozen document `known` has are shared instead of parsed. */
+export function* parseSharing(text: string, known: ConfigurationDocument): Steps<unknown> {
+  const { pools, listeners, accessLists = [] } = known
+  const parts = [...pools, ...listeners, ...accessLists, ...listeners.flatMap(({ routes }) => routes)]
+  const byName = Map.groupBy(parts, ({ name }) => name)
+  // The text is parsed with a number in place of each shared part.
+  const shared: object[] = []
+  let skeleton = ''
+  let copied = 0
+  const partStart = /\{"name":"([^"]*)"/g
+  for (let match, count = 0; (match = partStart.exec(text)) !== null; count++) {
+    if (count % partsPerStep === 0) yield
+    const start = match.index
+    const part = byName
+      .get(match[1]!)
+      ?.slice(0, maxCandidates)
+      .find((candidate) => text.slice(start, start + partText(candidate).length) === partText(candidate))
+    if (part === undefined) continue
+    skeleton += text.slice(copied, start) + (shared.push(part) - 1)
+    partStart.lastIndex = copied = start + partText(part).length
+  }
+  const value: unknown = JSON.parse(skeleton + text.slice(copied))
+  if (shared.length === 0) return value
+  yield
+  insertShared(value, shared)
+  // A text that is not canonical, or has numbers of its own in these lists, is parsed in full.
+  return isFields(value) && canonicalText(value as ConfigurationDocument) === text ? value : JSON.parse(text)
+}
+
+function insertShared(owner: unknown, shared: readonly object[]): void {
+  for (const list of partLists) {
+    const parts = isFields(owner) ? owner[list] : undefined
+    if (!Array.isArray(parts)) continue
+    for (const [index, part] of (parts as unknown[]).entries()) {
+      if (typeof part === 'number') parts[index] = shared[part] ?? part
+      else if (list === 'listeners') insertShared(part, shared)
+    }
+  }
+}
