@@ -359,7 +359,7 @@ function limitBodies(app: FastifyInstance): void {
           Object.assign(new Error('the body is late'), { code: 'ERR_HTTP_REQUEST_TIMEOUT' }),
           raw.socket,
         )
-    }, bodyTimeoutMs)
+    }, bodyTimeoutMs).unref()
     const end = (): void => clearTimeout(timer)
     raw.once('end', end).once('close', end)
   })

@@ -3,7 +3,7 @@
  * the document, so until all members have it the others must refuse it, too: else the nodes of one cluster differ for good.
  */
 import { canonicalText } from './schema/canonical.ts'
-import { pointerToken } from './schema/complete.ts'
+import { isFields } from './values/fields.ts'
 import { schemaFields } from './fields.ts'
 import { annotationsOf } from './schema/base/parts.ts'
 import { isHostName } from './values/host-name.ts'
@@ -108,28 +108,18 @@ export function newerFields(
   const found: { field: string; level: number }[] = []
   for (const rule of levels) {
     if (rule.level <= level) continue
-    for (const { field, value } of valuesAt(document, rule.field)) {
-      const isNew = rule.when?.(value) ?? (rule.value === undefined || rule.value === value)
-      if (isNew) found.push({ field, level: rule.level })
+    const steps = rule.field.split('/').slice(1)
+    const keys: (string | number)[] = []
+    const visit = (value: unknown, depth: number): void => {
+      const step = steps[depth]
+      if (step === undefined) {
+        const isNew = value !== undefined && (rule.when?.(value) ?? (rule.value === undefined || rule.value === value))
+        if (isNew) found.push({ field: ['', ...keys].join('/'), level: rule.level })
+      } else if (Array.isArray(value)) {
+        for (let index = 0; index < value.length; index++) visit(value[(keys[depth] = index)], depth + 1)
+      } else if (isFields(value)) visit(value[(keys[depth] = step)], depth + 1)
     }
+    visit(document, 0)
   }
   return found
-}
-
-function valuesAt(
-  document: ConfigurationDocument,
-  path: string,
-): { readonly field: string; readonly value: unknown }[] {
-  let places: { field: string; value: unknown }[] = [{ field: '', value: document }]
-  for (const step of path.split('/').slice(1)) {
-    places = places.flatMap(({ field, value }) => {
-      if (typeof value !== 'object' || value === null) return []
-      const entries =
-        step === '[]' ? Object.entries(value) : [[step, (value as Record<string, unknown>)[step]] as const]
-      return entries
-        .filter(([, item]) => item !== undefined)
-        .map(([key, item]) => ({ field: `${field}/${pointerToken(key)}`, value: item }))
-    })
-  }
-  return places
 }

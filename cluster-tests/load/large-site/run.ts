@@ -75,13 +75,17 @@ export async function runSite(options: RunOptions): Promise<RunResult> {
   }
   const cluster = new LoopbackCluster('127.0.0.1', undefined, { ...options, env })
   const members = startMembers(directory)
+  const logEvents = (): void => {
+    const lines = cluster.wholeLog.split('\n').filter((line) => !/ is up pool=| request method=/.test(line))
+    options.log(lines.slice(-50).join('\n'))
+  }
   try {
     const result = await new Run(options, cluster, new Traffic(options.size, root), directory).perform(certificates)
-    if (result.faults.length > 0) options.log(cluster.log)
+    if (result.faults.length > 0) logEvents()
     await options.inspect?.(cluster)
     return result
   } catch (error) {
-    options.log(cluster.log)
+    logEvents()
     throw error
   } finally {
     members.kill('SIGKILL')
