@@ -8,7 +8,7 @@ import { schemaFields } from './fields.ts'
 import { annotationsOf } from './schema/base/parts.ts'
 import { isHostName } from './values/host-name.ts'
 import { isProtocolCheck } from './schema/protocol-check.ts'
-import type { ConfigurationDocument, Pool } from './schema/document.ts'
+import type { ConfigurationDocument, Listener, Pool } from './schema/document.ts'
 
 export interface FieldLevel {
   /** JSON pointer; `[]` stands for every entry of a list: `/pools/[]/name`. */
@@ -35,6 +35,19 @@ const exceedsLevel5Pools = (pools: readonly Pool[]): boolean =>
   pools.length > 4096 || pools.reduce((sum, { members }) => sum + members.length, 0) > 20_000
 const exceedsLevel5Bytes = (document: ConfigurationDocument): boolean =>
   Buffer.byteLength(canonicalText(document)) > 8 * 1024 * 1024
+function exceedsLevel5Guards(listeners: readonly Listener[]): boolean {
+  let [rateLimits, abuseSettings] = [0, 0]
+  for (const listener of listeners) {
+    for (const { rateLimit, ban, challenge } of [listener, ...listener.routes]) {
+      if (rateLimit !== undefined) rateLimits++
+      if (ban !== undefined && ban.enabled !== false) abuseSettings++
+      if (challenge !== undefined && challenge.enabled !== false) abuseSettings++
+    }
+  }
+  return rateLimits > 256 || abuseSettings > 256
+}
+const exceedsLevel5Sources = (pools: readonly Pool[]): boolean =>
+  pools.reduce((sum, { discover }) => sum + (discover?.length ?? 0), 0) > 1024
 
 const annotatedLevels = schemaFields().flatMap(({ path, schema }) => {
   const { level } = annotationsOf(schema)
@@ -88,6 +101,8 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '', when: (document) => exceedsLevel5Bytes(document as ConfigurationDocument), level: 6 },
   { field: '/listeners/[]/routes', when: isLongerThan(level5Limits.routes), level: 6 },
   { field: '/listeners/[]/tls/certificates', when: isLongerThan(level5Limits.certificates), level: 6 },
+  { field: '/listeners', when: (listeners) => exceedsLevel5Guards(listeners as readonly Listener[]), level: 6 },
+  { field: '/pools', when: (pools) => exceedsLevel5Sources(pools as readonly Pool[]), level: 6 },
   ...['/listeners/[]', '/listeners/[]/routes/[]'].flatMap((owner) => [
     { field: `${owner}/maxRequestBodyBytes`, level: 5 },
     { field: `${owner}/rewriteResponse`, level: 5 },

@@ -1,5 +1,6 @@
 /** The rules for access lists, rate limits, queues, the access log and request ids. */
 import test from 'ava'
+import { newerFields } from './levels.ts'
 import { limitsOfLimits } from './schema/limits.ts'
 import { validateDocument } from './validate.ts'
 
@@ -171,13 +172,14 @@ for (const [what, parts, listener, field, message] of cases) {
 }
 
 test('there is a limit to limits', (t) => {
-  const routes = Array.from({ length: limitsOfLimits.rateLimits }, (_, i) => ({
+  const routes = Array.from({ length: limitsOfLimits.rateLimits / 2 }, (_, i) => ({
     name: `r${i}`,
     pool: 'web',
     rateLimit: { requests: 1 },
   }))
-  t.deepEqual(problemsOf({}, { routes }), [])
-  t.is(problemsOf({}, { routes, rateLimit: { requests: 1 } })[0]!.field, '/listeners')
+  const [a, b] = [80, 81].map((port) => ({ name: `l${port}`, address: '127.0.0.1', port, routes }))
+  t.deepEqual(problemsOf({ listeners: [a, b] }), [])
+  t.is(problemsOf({ listeners: [a, { ...b, rateLimit: { requests: 1 } }] })[0]!.field, '/listeners')
   const prefixes = Array.from(
     { length: limitsOfLimits.prefixes / 2 },
     (_, i) => `${10 + (i >> 16)}.${(i >> 8) & 255}.${i & 255}.0/24`,
@@ -201,4 +203,32 @@ test('there is a limit to limits', (t) => {
     })[0]!.field,
     '/accessLists',
   )
+})
+
+test('more than 256 rate limits or abuse settings, or 1,024 sources, need level 6', (t) => {
+  const named = (length: number, fields: object): object[] =>
+    Array.from({ length }, (_, i) => ({ name: `n${i}`, ...fields }))
+  const levelsOf = (document: object): unknown[] => {
+    const result = validateDocument(document)
+    return result.ok
+      ? newerFields(result.document, 5).map(({ level }) => level)
+      : result.problems.map(({ message }) => message)
+  }
+  for (const guard of [{ rateLimit: { requests: 1 } }, { ban: { requests: 1 } }, { challenge: {} }]) {
+    const levels = [256, 257].map((count) => {
+      const routes = named(count, { respond: { status: 200 }, ...guard })
+      return levelsOf({ listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes }] })
+    })
+    t.deepEqual(levels, [[], [6]])
+  }
+  const discovery = { consul: [{ name: 'dc', url: 'http://127.0.0.1:8500' }] }
+  const sources = (count: number, source: object): unknown[] =>
+    levelsOf({ discovery, pools: named(count, { discover: named(1, source) }) })
+  t.deepEqual(
+    [1024, 1025].map((count) => sources(count, { type: 'registration' })),
+    [[], [6]],
+  )
+  t.deepEqual(sources(1025, { type: 'consul', connection: 'dc', service: 'web' }), [
+    'expected at most 1024 Consul sources, found 1025',
+  ])
 })

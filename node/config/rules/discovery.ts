@@ -42,6 +42,7 @@ const label = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 export function checkDiscovery({ discovery, pools }: ConfigurationDocument, out: ProblemList): void {
   if (discovery !== undefined) checkConnections(discovery, out)
   let count = 0
+  let consulCount = 0
   for (const [index, { members, discover = [] }] of pools.entries()) {
     if (discover.length === 0) continue
     count += discover.length
@@ -50,6 +51,7 @@ export function checkDiscovery({ discovery, pools }: ConfigurationDocument, out:
     for (const [position, source] of discover.entries()) {
       const field = `/pools/${index}/discover/${position}`
       claimName(names, source.name, field, out)
+      if (source.type === 'consul') consulCount++
       checkSource(source, discovery, field, out)
       if (source.type === 'registration' && discover.findIndex(({ type }) => type === source.type) < position)
         out.add(`${field}/type`, rulesMessages.oneRegistration())
@@ -57,6 +59,8 @@ export function checkDiscovery({ discovery, pools }: ConfigurationDocument, out:
   }
   if (count > sourceLimits.sources)
     out.add('/pools', rulesMessages.tooManySources({ limit: sourceLimits.sources, count }))
+  if (consulCount > sourceLimits.consulSources)
+    out.add('/pools', rulesMessages.tooManyConsulSources({ limit: sourceLimits.consulSources, count: consulCount }))
 }
 
 function claimName(names: Map<string, string>, name: string, field: string, out: ProblemList): void {

@@ -20,7 +20,9 @@ export const discoveryDurationLimits = { emptyGrace: { minimumMs: 0, maximumMs: 
 
 export const sourceLimits = {
   /** Entries of `discover` in one document. */
-  sources: 1024,
+  sources: 10_000,
+  /** Those of type `consul`, each of which keeps a request open. */
+  consulSources: 1024,
   /** Members of one source, and of a pool that has a source. */
   members: 10_000,
 } as const

@@ -22,8 +22,8 @@ export const limitsDurationLimits = { per: { minimumMs: 100, maximumMs: 24 * 360
 export const limitsOfLimits = {
   /** Prefixes of all access lists together. */
   prefixes: 200_000,
-  /** Rate limits of listeners and routes together: each has a table of up to 1 MiB on every node. */
-  rateLimits: 256,
+  /** Rate limits of listeners and routes together. */
+  rateLimits: 20_000,
 } as const
 
 export const AccessList = Type.Object(

@@ -1,18 +1,31 @@
 /** The memory of filters that outlives a change of the document: buckets of rate limits, and address sets that did not change. */
 import { buildAddressSet, type AddressSetData } from '../shared/address-set.ts'
 import type { FilterMemory } from '../route/filter-plan.ts'
+import { allocateRatePool, type RateMemory } from '../shared/pooled-rate-table.ts'
 import { allocateRateTable } from '../shared/rate-table.ts'
 
+/** Rate limits and thresholds with a table of their own. Further ones share the pool. */
+const maxOwnTables = 64
+
 export class KeptFilterMemory implements FilterMemory {
-  #tables = new Map<string, SharedArrayBuffer>()
-  #nextTables = new Map<string, SharedArrayBuffer>()
+  #tables = new Map<string, RateMemory>()
+  #nextTables = new Map<string, RateMemory>()
   #sets = new Map<string, { readonly prefixes: readonly string[]; readonly set: AddressSetData }>()
   #nextSets = new Map<string, { readonly prefixes: readonly string[]; readonly set: AddressSetData }>()
+  #ownTables = 0
+  #pool: SharedArrayBuffer | undefined
+  #lastId = 0
 
-  rateTable(name: string): SharedArrayBuffer {
-    const table = this.#nextTables.get(name) ?? this.#tables.get(name) ?? allocateRateTable()
+  rateTable(name: string): RateMemory {
+    const table = this.#nextTables.get(name) ?? this.#tables.get(name) ?? this.#allocate()
     this.#nextTables.set(name, table)
     return table
+  }
+
+  #allocate(): RateMemory {
+    if (this.#ownTables >= maxOwnTables) return { pool: (this.#pool ??= allocateRatePool()), id: ++this.#lastId }
+    this.#ownTables++
+    return allocateRateTable()
   }
 
   addressSet(name: string, prefixes: readonly string[]): AddressSetData {
@@ -27,6 +40,8 @@ export class KeptFilterMemory implements FilterMemory {
   settle(): void {
     this.#tables = this.#nextTables
     this.#nextTables = new Map()
+    this.#ownTables = [...this.#tables.values()].filter((table) => !('pool' in table)).length
+    if (this.#ownTables === this.#tables.size) this.#pool = undefined
     this.#sets = this.#nextSets
     this.#nextSets = new Map()
   }

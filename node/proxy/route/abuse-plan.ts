@@ -3,13 +3,13 @@ import type { Listener } from '../../config/schema/document.ts'
 import type { FilterSettings } from '../../config/schema/filter-settings.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import type { AddressSetData } from '../shared/address-set.ts'
+import type { RateMemory } from '../shared/pooled-rate-table.ts'
 import { rateOf, type Rate } from '../shared/token-bucket.ts'
 
 /** A token bucket per client. */
 export interface Threshold {
   readonly rate: Rate
-  /** `RateTable`. */
-  readonly table: SharedArrayBuffer
+  readonly table: RateMemory
 }
 
 export interface BanRule {
@@ -36,7 +36,7 @@ export interface AbusePlan {
 }
 
 interface Memory {
-  rateTable(name: string): SharedArrayBuffer
+  rateTable(name: string): RateMemory
   addressSet(name: string, prefixes: readonly string[]): AddressSetData
 }
 
@@ -49,6 +49,9 @@ export function neverBannedOf({ ban, trustedSources = [] }: Listener): string[] 
 export function abusePlanOf(listener: Listener, memory: Memory): AbusePlan | undefined {
   const bans = new Map<string, BanRule>()
   const challenges = new Map<string, ChallengeRule>()
+  // Named by its contents, because thousands of routes may have the same one.
+  const exemptSet = (networks: readonly string[]): AddressSetData =>
+    memory.addressSet(`exempt ${networks.join()}`, networks)
   const add = (route: string, { ban, challenge }: FilterSettings): void => {
     // Names in the document have no spaces, so these collide with no rate limit and no access list.
     const nameOf = (purpose: string): string => `${listener.name}/${route} ${purpose}`
@@ -62,7 +65,7 @@ export function abusePlanOf(listener: Listener, memory: Memory): AbusePlan | und
         errors: threshold('ban errors', ban.errors, ban.per),
         errorStatuses: ban.errorStatuses,
         banMs: durationMs(ban.banTime),
-        exempt: memory.addressSet(nameOf('ban'), ban.exempt),
+        exempt: exemptSet(ban.exempt),
       })
     }
     if (challenge !== undefined && challenge.enabled !== false) {
@@ -70,7 +73,7 @@ export function abusePlanOf(listener: Listener, memory: Memory): AbusePlan | und
         requests: threshold('challenge', challenge.requests, challenge.per),
         difficulty: challenge.difficulty,
         clearanceS: Math.floor(durationMs(challenge.clearanceTime) / 1000),
-        exempt: memory.addressSet(nameOf('challenge'), challenge.exempt),
+        exempt: exemptSet(challenge.exempt),
       })
     }
   }

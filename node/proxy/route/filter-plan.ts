@@ -5,6 +5,7 @@ import type { AccessLog } from '../../config/schema/observation.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
 import type { SpanQueue, TraceOrigin } from '../../observe/span-queue.ts'
 import type { AddressSetData } from '../shared/address-set.ts'
+import type { RateMemory } from '../shared/pooled-rate-table.ts'
 import { limitIdOf } from '../shared/rate-usage.ts'
 import { rateOf, withDebt, type Rate } from '../shared/token-bucket.ts'
 import { abusePlanOf, type AbusePlan } from './abuse-plan.ts'
@@ -13,8 +14,7 @@ export interface RateLimitPlan {
   readonly rate: Rate
   /** Name of the header field in lower case whose value is the key; empty: the client's address is. */
   readonly header: string
-  /** `RateTable`. */
-  readonly table: SharedArrayBuffer
+  readonly table: RateMemory
   /** With `scope: cluster`: the number by which all nodes know this limit. */
   readonly clusterId?: number
 }
@@ -52,7 +52,7 @@ export interface QueuePlan {
 /** Memory that outlives tables, by name. */
 export interface FilterMemory {
   /** The buckets of a rate limit. */
-  rateTable(name: string): SharedArrayBuffer
+  rateTable(name: string): RateMemory
   /** The set of a list: the one before, if the prefixes are the same. */
   addressSet(name: string, prefixes: readonly string[]): AddressSetData
 }

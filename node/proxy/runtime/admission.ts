@@ -8,7 +8,8 @@ import type { GeoAccess } from '../geo/access.ts'
 import type { Head } from '../http/message/head.ts'
 import type { ErrorCode } from '../shared/memory.ts'
 import type { FiltersPlan, RateLimitPlan } from '../route/filter-plan.ts'
-import { RateTable, type KeyHash } from '../shared/rate-table.ts'
+import { openBuckets, type RateBuckets } from '../shared/pooled-rate-table.ts'
+import type { KeyHash } from '../shared/rate-table.ts'
 import type { SourceConnections } from '../shared/source-connections.ts'
 import type { ClusterRates } from './cluster-rates.ts'
 
@@ -20,7 +21,7 @@ export const uncounted = -2
 
 export interface Limit {
   readonly plan: RateLimitPlan
-  readonly table: RateTable
+  readonly table: RateBuckets
   readonly header: Uint8Array
 }
 
@@ -169,5 +170,5 @@ export class Admission {
 function limitOf(plan: RateLimitPlan | undefined): Limit | undefined {
   return plan === undefined
     ? undefined
-    : { plan, table: new RateTable(plan.table), header: Buffer.from(plan.header, 'latin1') }
+    : { plan, table: openBuckets(plan.table), header: Buffer.from(plan.header, 'latin1') }
 }

@@ -4,7 +4,7 @@
  */
 import type { FiltersPlan } from '../route/filter-plan.ts'
 import { sharedClockMs } from '../shared/clock.ts'
-import { RateTable } from '../shared/rate-table.ts'
+import { openBuckets, type RateBuckets } from '../shared/pooled-rate-table.ts'
 import { maxBatchKeys, RateUsage, usageEveryMs, usageWords, type RateChannel } from '../shared/rate-usage.ts'
 import type { Rate } from '../shared/token-bucket.ts'
 import type { WorkerChannel, WorkerChannels } from './channels.ts'
@@ -14,7 +14,8 @@ const usageAgeMs = 2 * usageEveryMs
 
 export class ClusterRates {
   readonly #channel: WorkerChannel<RateChannel>
-  readonly #limits = new Map<number, { readonly rate: Rate; readonly table: RateTable }>()
+  /** Among thousands of limits, two can have the same id. Both are charged then, so that neither misses its usage. */
+  readonly #limits = new Map<number, { readonly rate: Rate; readonly table: RateBuckets }[]>()
   #usage: RateUsage | undefined
   #isReportDue = false
 
@@ -27,8 +28,9 @@ export class ClusterRates {
   configure(listeners: readonly { readonly filters: FiltersPlan }[]): void {
     this.#limits.clear()
     for (const limit of listeners.flatMap(({ filters }) => [filters.rate, ...filters.routeRates])) {
-      if (limit?.clusterId !== undefined)
-        this.#limits.set(limit.clusterId, { rate: limit.rate, table: new RateTable(limit.table) })
+      if (limit?.clusterId === undefined) continue
+      const others = this.#limits.get(limit.clusterId) ?? []
+      this.#limits.set(limit.clusterId, [...others, { rate: limit.rate, table: openBuckets(limit.table) }])
     }
   }
 
@@ -48,9 +50,10 @@ export class ClusterRates {
   #charge(batch: Int32Array): void {
     const takenMs = sharedClockMs(performance.now()) - usageAgeMs
     for (let at = 0; at < batch.length; at += usageWords) {
-      const limit = this.#limits.get(batch[at]!)
       const tokens = batch[at + 3]!
-      if (tokens > 0) limit?.table.charge(limit.rate, batch[at + 1]!, batch[at + 2]!, tokens, takenMs)
+      if (tokens <= 0) continue
+      for (const { rate, table } of this.#limits.get(batch[at]!) ?? [])
+        table.charge(rate, batch[at + 1]!, batch[at + 2]!, tokens, takenMs)
     }
   }
 }

@@ -54,7 +54,9 @@ function filledWord(word: number, bits: number): number {
   return bits >= 32 ? word : (word | (0xffffffff >>> bits)) >>> 0
 }
 
+/** A small set is copied to each worker, which costs less than posting thousands of shared buffers. */
 function shared(words: number): Uint32Array {
+  if (words <= 256) return new Uint32Array(words)
   return new Uint32Array(new SharedArrayBuffer(4 * words))
 }
 

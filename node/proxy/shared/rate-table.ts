@@ -25,7 +25,7 @@ export function allocateRateTable(): SharedArrayBuffer {
   return new SharedArrayBuffer(tableBytes)
 }
 
-function longestRefillMs({ burst, intervalMs, maxDebtMs = 0 }: Rate): number {
+export function longestRefillMs({ burst, intervalMs, maxDebtMs = 0 }: Rate): number {
   return burst * intervalMs + maxDebtMs
 }
 

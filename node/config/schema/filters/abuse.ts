@@ -3,8 +3,8 @@ import Type from 'typebox'
 import { FilterField } from '../base/filter-field.ts'
 import { Duration, prefixPattern } from '../base/parts.ts'
 
-/** Listeners and routes with `ban` or `challenge`, together. Each has up to two tables of 1 MiB on every node. */
-export const maxAbuseSettings = 256
+/** `ban` and `challenge` settings of all listeners and routes together. */
+export const maxAbuseSettings = 20_000
 
 export const banDurationLimits = { minimumMs: 1000, maximumMs: 7 * 24 * 3600_000 } as const
 

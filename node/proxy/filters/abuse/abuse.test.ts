@@ -215,6 +215,12 @@ test('settings that cannot work are refused by field', (t) => {
   t.deepEqual(fieldsOf({ protocol: 'tcp', ban: {} }), ['ban'])
   const routes = [{ name: 'r', hosts: ['a.example'], pool: 'p', challenge: {} }]
   t.deepEqual(fieldsOf({ protocol: 'tls-passthrough', routes }), ['routes/0/challenge'])
-  const many = Array.from({ length: 257 }, (_, i) => ({ name: `r${i}`, paths: [`/${i}`], pool: 'p', ban: {} }))
-  t.deepEqual(fieldsOf({ routes: many }), ['/listeners'])
+  const many = Array.from({ length: 10_000 }, (_, i) => ({
+    name: `r${i}`,
+    paths: [`/${i}`],
+    pool: 'p',
+    ban: {},
+    challenge: {},
+  }))
+  t.deepEqual(fieldsOf({ routes: many, ban: {} }), ['/listeners'])
 })

@@ -4,7 +4,8 @@ import { inAddressSet, type AddressSetData } from '../../shared/address-set.ts'
 import { parseAddress } from '../../shared/address.ts'
 import { clientName } from '../../shared/client-name.ts'
 import { sharedClockMs } from '../../shared/clock.ts'
-import { RateTable, type KeyHash } from '../../shared/rate-table.ts'
+import { openBuckets, type RateBuckets } from '../../shared/pooled-rate-table.ts'
+import type { KeyHash } from '../../shared/rate-table.ts'
 import type { Rate } from '../../shared/token-bucket.ts'
 
 const maxCachedClients = 4096
@@ -57,11 +58,11 @@ export class Clients {
 /** Counts events per client, together with the node's other workers. */
 export class ClientCounter {
   readonly #rate: Rate
-  readonly #table: RateTable
+  readonly #table: RateBuckets
 
   constructor({ rate, table }: Threshold) {
     this.#rate = rate
-    this.#table = new RateTable(table)
+    this.#table = openBuckets(table)
   }
 
   /** Counts one event. @param nowMs `performance.now()` @returns whether it is above the threshold */
