@@ -8,6 +8,7 @@ import type { ConfigurationDocument } from '../../node/config/schema/document.ts
 import { validateDocument } from '../../node/config/validate.ts'
 import type { Ingress, Service } from '../../node/kubernetes/controller/objects.ts'
 import { planDocument } from '../../node/kubernetes/controller/plan.ts'
+import { inSlices } from '../../node/slices/slices.ts'
 
 const pathOf = (file: string): string => join(import.meta.dirname, '../../docs/examples', file)
 const read = (file: string): string => readFileSync(pathOf(file), 'utf8')
@@ -31,7 +32,7 @@ test('the controller turns shop.yaml into kubernetes-managed.yaml', async (t) =>
     nodes: [],
     ownAddresses: [],
   }
-  const plan = await planDocument(input, async () => undefined)
+  const plan = await inSlices(planDocument({ ...input, level: 6 }))
   t.deepEqual(plan.document, validated({ ...document, ...parse(read('kubernetes-managed.yaml')) }))
 })
 

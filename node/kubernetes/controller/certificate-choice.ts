@@ -4,6 +4,7 @@
  */
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import type { Message } from '../../../messages/message.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { namespaceOf, wildcardOf } from './rule.ts'
 
 export interface UsableSecret {
@@ -26,7 +27,10 @@ export interface SecretChoice {
  * @param secrets that of the oldest Ingress first
  * @param hostOwners the namespace of each host and wildcard
  */
-export function chooseSecrets(secrets: readonly UsableSecret[], hostOwners: ReadonlyMap<string, string>): SecretChoice {
+export function* chooseSecrets(
+  secrets: readonly UsableSecret[],
+  hostOwners: ReadonlyMap<string, string>,
+): Steps<SecretChoice> {
   const supplied = new Map<string, Set<string>>()
   for (const [namespace, own] of Map.groupBy(secrets, ({ key }) => namespaceOf(key)))
     supplied.set(namespace, new Set(own.flatMap(({ names }) => names)))
@@ -50,11 +54,12 @@ export function chooseSecrets(secrets: readonly UsableSecret[], hostOwners: Read
     refusals.set(key, kubernetesMessages.secretInvalid({ secret: key, cause }))
   }
   const kept = secrets.filter(({ key }) => !refusals.has(key))
-  return { keys: orderSecrets(kept, needed), refusals }
+  return { keys: yield* orderSecrets(kept, needed), refusals }
 }
 
 /** Keeps the given order, except that a Secret follows those of the namespaces that need its names. */
-function orderSecrets(secrets: readonly UsableSecret[], needed: ReadonlySet<string>): string[] {
+function* orderSecrets(secrets: readonly UsableSecret[], needed: ReadonlySet<string>): Steps<string[]> {
+  yield
   const bySeniority = secrets.toSorted((a, b) => (a.position ?? Infinity) - (b.position ?? Infinity) || 0)
   /** By name: the Secret that has to supply it, until a Secret with that name is placed. */
   const suppliers = new Map<string, UsableSecret>()
@@ -66,7 +71,13 @@ function orderSecrets(secrets: readonly UsableSecret[], needed: ReadonlySet<stri
   const pending = new Set(secrets)
   const keys: string[] = []
   while (pending.size > 0) {
-    let next = secrets.find((secret) => pending.has(secret) && awaitedBy(secret).length === 0)
+    yield
+    let next: UsableSecret | undefined
+    for (const secret of pending) {
+      if (awaitedBy(secret).length > 0) continue
+      next = secret
+      break
+    }
     if (next === undefined) {
       // Certificates that name each other's hosts: the one in use stays first.
       const awaited = new Set([...pending].flatMap(awaitedBy))

@@ -8,6 +8,7 @@ import { certificateNamesOf } from '../../config/schema/certificate-names.ts'
 import type { KubernetesController } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
+import { inSlices } from '../../slices/slices.ts'
 import { certificateLevel, misfitOf } from '../../state/certificates.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Actor, Outcome as CommandOutcome, Submission, SubmitResult } from '../../state/types.ts'
@@ -71,7 +72,7 @@ export class Controller {
   async reconcile(settings: KubernetesController, sealer: Sealer): Promise<readonly Outcome[] | 'unlisted' | 'again'> {
     const [host, connection, watches] = [this.#host, this.#connection, this.#watches]
     if (!watches.isSynced) return 'unlisted'
-    const { document, revision, membership } = host.state()
+    const { document, revision, membership, level } = host.state()
     const ingresses = [...watches.ingresses.objects.values()]
     const services = [...watches.services.objects.values()]
     const ports = services
@@ -80,12 +81,15 @@ export class Controller {
     const secretObjects = new Map(watches.secrets.objects)
     const secrets = new Map<string, CheckedSecret>()
     for (const key of new Set(ingresses.filter((one) => isIngressOfClass(one, settings.class)).flatMap(secretKeysOf))) {
+      // A new leader parses every stored certificate.
+      if (secrets.size % 16 === 0) await turn()
       const name = certificateName(connection, key)
       const stored = host.state().certificate(name)
       secrets.set(key, await this.#secrets.check(key, secretObjects.get(key), { name, stored, sealer }))
     }
-    const plan = await planDocument(
-      {
+    const plan = await inSlices(
+      planDocument({
+        level,
         document,
         connection,
         settings,
@@ -95,8 +99,7 @@ export class Controller {
         takenPorts: await takenPorts([...ports, { port: 80 }, { port: 443 }]),
         nodes: [...watches.nodes.objects.values()],
         ownAddresses: ownAddresses(membership),
-      },
-      turn,
+      }),
     )
     const actor = controllerActor(host)
     const named = new Set(certificateNamesOf(plan.document).map(({ name }) => name))

@@ -87,7 +87,10 @@ export const publishedAddresses = ({ status }: Service | Ingress): string[] =>
 /** Sorted by creation time, then by key. */
 export function oldestFirst<T extends { readonly metadata: Metadata }>(objects: readonly T[]): T[] {
   const rank = (object: T): string => `${object.metadata.creationTimestamp ?? ''} ${keyOf(object)}`
-  return objects.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))
+  return objects
+    .map((object) => ({ object, rank: rank(object) }))
+    .sort((a, b) => (a.rank < b.rank ? -1 : 1))
+    .map(({ object }) => object)
 }
 
 export const isServiceOfClass = ({ spec }: Service, name: string): boolean =>

@@ -1,5 +1,6 @@
 /** Decides which namespace a host belongs to. Pure. */
 import type { ConfigurationDocument, Route } from '../../config/schema/document.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { routePrefix, routePrefixOf } from './ingress.ts'
 import { isFallbackName } from './names.ts'
 import type { Ingress } from './objects.ts'
@@ -9,19 +10,24 @@ import { ruleOf, wildcardOf } from './rule.ts'
 export type Serves = (namespace: string, scope: string) => boolean
 
 /** @param routes of the Ingress listener in the current document; some may be of Ingresses that have been deleted */
-export function servedScopes(
+export function* servedScopes(
   routes: readonly Route[],
   pools: ConfigurationDocument['pools'],
   ingresses: readonly Ingress[],
-): Serves {
+): Steps<Serves> {
   const byPool = new Map(pools.map(({ name, managedBy }) => [name, managedBy?.split('/')[3]]))
-  const byPrefix = new Map(ingresses.map((ingress) => [routePrefix(ingress), ingress.metadata.namespace]))
+  const byPrefix = new Map<string, string | undefined>()
+  for (const ingress of ingresses) {
+    yield
+    byPrefix.set(routePrefix(ingress), ingress.metadata.namespace)
+  }
   const byScope = Map.groupBy(
     routes.filter(({ name }) => !isFallbackName(name)),
     (route) => ruleOf(route).scope,
   )
   const holders = new Map<string, { readonly namespace: string | undefined; readonly name: string }>()
   for (const [scope, own] of byScope) {
+    yield
     const known = own.map((route) => byPool.get(route.pool ?? '') ?? byPrefix.get(routePrefixOf(route)))
     holders.set(scope, { namespace: known.find((one) => one !== undefined), name: own[0]!.name })
   }

@@ -203,3 +203,25 @@ test('paths with escapes or non-ASCII text match and conflict in the canonical f
   t.deepEqual(responses(result, 'a.example/%EC%83%81'), ['shop/web'])
   t.regex(summary(result)[1]!, /^second partial .* is already routed by Ingress shop\/first$/)
 })
+
+test('at level 6, Ingresses may have more than 1,024 routes and pools, and more than 256 Secrets', async (t) => {
+  const ingresses = Array.from({ length: 1025 }, (_, i) =>
+    ingress(`shop/i${i}`, 1, [`h${i}.example / Prefix web`], { tls: [{ secretName: `s${i % 300}` }] }),
+  )
+  const secrets = new Map(Array.from({ length: 300 }, (_, i) => [`shop/s${i}`, { isUsable: true }]))
+  const { document, outcomes } = await plan({ services: backends, ingresses, secrets, level: 6 })
+  t.true(outcomes.every(({ state }) => state === 'served'))
+  const { routes, tls } = document.listeners.find(({ port }) => port === 443)!
+  t.deepEqual([routes.length, document.pools.length, tls!.certificates.length], [1025, 1025, 300])
+})
+
+test('at level 5, an Ingress whose pool would need level 6 is refused alone', async (t) => {
+  const pools = Array.from({ length: 1023 }, (_, i) => ({
+    name: `p${i}`,
+    discover: [{ name: 'own', type: 'registration' }],
+  }))
+  const ingresses = [1, 2].map((day) => ingress(`shop/i${day}`, day, [`h${day}.example / Prefix web`]))
+  const [first, second] = summary(await plan({ document: documentOf({}, { pools }), services: backends, ingresses }))
+  t.regex(first!, /^i1 served/)
+  t.regex(second!, /^i2 refused .*upgrade/)
+})

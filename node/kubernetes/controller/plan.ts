@@ -2,6 +2,7 @@
  * Computes the next document from a controller's Kubernetes objects and the current document. It does no I/O.
  * Each Service and Ingress is admitted on its own: in its new form, else in the form that the document has, else not at all.
  */
+import { apiMessages } from '../../../messages/en/api.ts'
 import { about } from '../../../messages/en/common.ts'
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import { configMessages } from '../../../messages/en/config.ts'
@@ -9,10 +10,11 @@ import { causeOf, coded, messageAt, MessageError, type Message } from '../../../
 import { connectionOfOwner, managedObjects, withManaged, type ObjectLists } from '../../config/change/managed.ts'
 import type { KubernetesController } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument, Problem, Route } from '../../config/schema/document.ts'
-import { level5Limits } from '../../config/levels.ts'
-import { checkDocument, type ValidationResult } from '../../config/validate.ts'
+import { level5Limits, newerFields } from '../../config/levels.ts'
+import { checkDocument, checkSteps, type ValidationResult } from '../../config/validate.ts'
 import { familyOf } from '../../config/values/address.ts'
 import { readAddressRange } from '../../config/values/address-range.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { assignAddresses, canonicalAddress, type AddressClaim } from './addresses.ts'
 import { reviewAnnotations } from './annotations.ts'
 import { blockedHostRoutes, blockedPathRoutes, coveringHostsOf, hostsOf, regexHostsOf } from './blocking.ts'
@@ -50,6 +52,8 @@ export interface PlanInput {
   readonly ownAddresses: readonly string[]
   /** The result of `takenPorts`. */
   readonly takenPorts?: ReadonlySet<string>
+  /** The cluster's command level. */
+  readonly level: number
 }
 
 export interface Outcome {
@@ -99,47 +103,51 @@ function admissionRank(candidate: Candidate): number {
   return candidate.servedSize === 0 ? 2 : Number(sizeOf(formOf(candidate)) > candidate.servedSize)
 }
 
-/** @param pause awaited between steps, so that a large plan does not block the event loop */
-export async function planDocument(input: PlanInput, pause: () => Promise<void>): Promise<Plan> {
-  const { candidates, ingressAddress } = await translate(input, pause)
+/** In short steps, so that a large plan does not block the event loop. */
+export function* planDocument(input: PlanInput): Steps<Plan> {
+  const { candidates, ingressAddress } = yield* translate(input)
   const routes = ingressListeners(input)[0]?.routes ?? []
-  const context = { ...input, ingressAddress, serves: servedScopes(routes, input.document.pools, input.ingresses) }
+  const context = {
+    ...input,
+    ingressAddress,
+    serves: yield* servedScopes(routes, input.document.pools, input.ingresses),
+  }
   const admitted = new Set<Candidate>()
-  const assembleWith = (group: readonly Candidate[]): ReturnType<typeof assemble> => {
+  const assembleWith = (group: readonly Candidate[]): Steps<Assembly> => {
     const added = new Set(group)
     const included = candidates.filter((one) => admitted.has(one) || added.has(one))
     return assemble(context, included)
   }
-  let best = assembleWith([])
+  let best = yield* assembleWith([])
   // Shared limits and conflicts with other objects show only in the whole document. Bisection finds the object at fault.
-  const admit = async (group: readonly Candidate[]): Promise<void> => {
-    await pause()
-    const attempt = assembleWith(group)
+  function* admit(group: readonly Candidate[]): Steps {
+    const attempt = yield* assembleWith(group)
     if (attempt.result.ok) {
       for (const candidate of group) admitted.add(candidate)
       best = attempt
     } else if (group.length > 1) {
-      await admit(group.slice(0, group.length >> 1))
-      await admit(group.slice(group.length >> 1))
+      yield* admit(group.slice(0, group.length >> 1))
+      yield* admit(group.slice(group.length >> 1))
     } else {
       const candidate = group[0]!
       if (candidate.wanted === undefined) candidate.lastGood = undefined
       else if (candidate.isBlocked === true) candidate.wanted = undefined
       else [candidate.wanted, candidate.reasons] = [undefined, [reasonOf(attempt.result.problems)]]
-      if (candidate.lastGood !== undefined) await admit(group)
+      if (candidate.lastGood !== undefined) yield* admit(group)
     }
   }
   const usable = candidates.filter((candidate) => formOf(candidate) !== undefined)
-  if (usable.length > 0) await admit(usable.sort((a, b) => admissionRank(a) - admissionRank(b)))
+  if (usable.length > 0) yield* admit(usable.sort((a, b) => admissionRank(a) - admissionRank(b)))
   // A guard without room for its 403 routes removes the routes that its requests would reach. That needs no room.
   const unplaced = candidates.filter((candidate) => candidate.isBlocked === true && !admitted.has(candidate))
   for (const { reasons } of unplaced) reasons.push(kubernetesMessages.noRoomToBlock())
   if (unplaced.length > 0 && [...admitted].some(({ kind }) => kind === 'Ingress')) {
     for (const one of unplaced) one.lastGood = { ...emptyForm, closedHosts: coveringHostsOf(one.object as Ingress) }
-    best = assembleWith(unplaced)
+    best = yield* assembleWith(unplaced)
   }
   const { result, conflictsOf } = best
   if (!result.ok) throw new MessageError(reasonOf(result.problems))
+  yield
   const outcomes = candidates.map((candidate): Outcome => {
     const { kind, object } = candidate
     const form = formOf(candidate)
@@ -162,25 +170,29 @@ function reasonOf(problems: readonly Problem[]): Message {
 }
 
 /** The objects of the controller's class, oldest first, each translated and validated without the others. */
-async function translate(
+function* translate(
   input: PlanInput,
-  pause: () => Promise<void>,
-): Promise<{ readonly candidates: Candidate[]; readonly ingressAddress: string | undefined }> {
+): Steps<{ readonly candidates: Candidate[]; readonly ingressAddress: string | undefined }> {
   const { document, connection, settings } = input
   const lastGood = lastGoodForms(input)
-  const candidates = oldestFirst([
+  yield
+  const objects = oldestFirst([
     ...input.services.filter((one) => isServiceOfClass(one, settings.class)).map((one) => entry('Service', one)),
     ...input.ingresses.filter((one) => isIngressOfClass(one, settings.class)).map((one) => entry('Ingress', one)),
-  ]).map(({ kind, object }): Candidate => {
+  ])
+  const candidates: Candidate[] = []
+  for (const { kind, object } of objects) {
+    yield
     const owner = ownerOf(connection, kind, keyOf(object))
     const form = lastGood(kind, object, owner)
-    return { kind, object, owner, wanted: undefined, lastGood: form, servedSize: sizeOf(form), reasons: [] }
-  })
+    candidates.push({ kind, object, owner, wanted: undefined, lastGood: form, servedSize: sizeOf(form), reasons: [] })
+  }
   const addressesOf = allocate(input, candidates)
   const shared = ownerOf(connection, 'Ingress')
   const ingress = addressesOf(shared)
   const ingressAddress = ingress.addresses[0] ?? document.vips.find(({ managedBy }) => managedBy === shared)?.address
   const targets = { connection, nodes: settings.members === 'node-ports' ? nodeMembers(input.nodes) : undefined }
+  yield
   const services = new Map(input.services.map((service) => [keyOf(service), service]))
   const isRegexHost = regexHostsOf(input.ingresses.filter((one) => isIngressOfClass(one, settings.class)))
   const validated = (lists: object): ConfigurationDocument => {
@@ -189,7 +201,7 @@ async function translate(
     return result.document
   }
   for (const candidate of candidates) {
-    await pause()
+    yield
     const { object, owner } = candidate
     try {
       if (candidate.kind === 'Service') {
@@ -332,36 +344,49 @@ interface AssemblyInput extends PlanInput {
   readonly serves: Serves
 }
 
+interface Assembly {
+  readonly result: ValidationResult
+  readonly conflictsOf: (ingress: Ingress) => Message[]
+}
+
 /** The usable Secrets of these Ingresses, each once. */
-function secretsOf(input: PlanInput, ingresses: readonly Candidate[]): UsableSecret[] {
+function* secretsOf(input: PlanInput, ingresses: readonly Candidate[]): Steps<UsableSecret[]> {
   const inUse = ingressListeners(input).flatMap(({ tls }) => tls?.certificates ?? [])
   const positions = new Map(inUse.map((name, at) => [name, at]))
-  return [...new Set(ingresses.flatMap(({ object }) => secretKeysOf(object as Ingress)))].flatMap((key) => {
+  const usable: UsableSecret[] = []
+  for (const key of new Set(ingresses.flatMap(({ object }) => secretKeysOf(object as Ingress)))) {
+    yield
     const { isUsable = false, names = [], hasNewNames = false } = input.secrets.get(key) ?? {}
     const position = hasNewNames ? undefined : positions.get(certificateName(input.connection, key))
-    return isUsable ? { key, names, position } : []
-  })
+    if (isUsable) usable.push({ key, names, position })
+  }
+  return usable
 }
 
 /**
  * The whole document with these candidates, validated.
  * @param candidates oldest first
  */
-function assemble(input: AssemblyInput, candidates: readonly Candidate[]) {
+function* assemble(input: AssemblyInput, candidates: readonly Candidate[]): Steps<Assembly> {
   const { document, connection, ingressAddress } = input
   const ingresses = candidates.filter(({ kind }) => kind === 'Ingress')
-  const { routes, conflicts, owners, owning } = mergeRoutes(
+  const { routes, conflicts, owners, owning } = yield* mergeRoutes(
     ingresses.map((candidate) => {
       const { routes, closedHosts } = formOf(candidate)!
       return { key: keyOf(candidate.object), routes, closedHosts }
     }),
     input.serves,
   )
+  yield
   const usedPools = new Set(routes.map(({ pool }) => pool))
   // An Ingress whose hosts all belong to other namespaces must not supply a certificate.
   const suppliers = ingresses.filter(({ object }) => owning.has(keyOf(object)))
-  const chosen = chooseSecrets(secretsOf(input, suppliers), owners)
-  const certificates = chosen.keys.map((key) => certificateName(connection, key))
+  const chosen = yield* chooseSecrets(yield* secretsOf(input, suppliers), owners)
+  const certificates: string[] = []
+  for (const key of chosen.keys) {
+    certificates.push(certificateName(connection, key))
+    yield
+  }
   const managedBy = ownerOf(connection, 'Ingress')
   const vip = objectName(managedBy)
   const listener = (protocol: string, port: number): Draft => {
@@ -383,10 +408,16 @@ function assemble(input: AssemblyInput, candidates: readonly Candidate[]) {
     ...(conflicts.get(keyOf(ingress)) ?? []),
     ...secretKeysOf(ingress).flatMap((key) => chosen.refusals.get(key) ?? []),
   ]
-  return { result: overLimit({ routes, certificates }) ?? checkDocument(value, document), conflictsOf }
+  yield
+  // A plan above the cluster's level would be refused as a whole, and no object would be applied during an upgrade.
+  const isUpgrading = input.level < 6
+  const result = (isUpgrading ? overLimit({ routes, certificates }) : undefined) ?? (yield* checkSteps(value, document))
+  const newer = isUpgrading && result.ok ? newerFields(result.document, input.level) : []
+  const problems = newer.map(({ field }) => ({ field, ...coded('message', apiMessages.needsFinish()) }))
+  return { result: problems.length === 0 ? result : { ok: false, problems }, conflictsOf }
 }
 
-/** A plan must be acceptable at every command level, or no object would be applied during an upgrade. */
+/** Checks the limits of a listener below level 6, which is cheaper than validating the document. */
 function overLimit(lists: Record<keyof typeof level5Limits, readonly unknown[]>): ValidationResult | undefined {
   for (const name of ['routes', 'certificates'] as const) {
     const [max, { length }] = [level5Limits[name], lists[name]]

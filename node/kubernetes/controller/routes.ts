@@ -2,6 +2,7 @@
 import { kubernetesMessages } from '../../../messages/en/kubernetes.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Route } from '../../config/schema/document.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { fallbackName } from './names.ts'
 import { ownersOf, type Serves } from './ownership.ts'
 import { namespaceOf, ruleOf, wildcardOf, wildcardRegex, type Rule } from './rule.ts'
@@ -49,13 +50,16 @@ const byPrecedence = (a: Rule, b: Rule): number =>
  * Only the owner of a host has routes for it. Within a namespace, a blocked Ingress wins a path, and then the oldest.
  * @param ingresses oldest first
  */
-export function mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves): MergedRoutes {
-  const rulesByIngress = ingresses.map(({ key, routes }) => {
+export function* mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves): Steps<MergedRoutes> {
+  const rulesByIngress: OwnedRule[][] = []
+  for (const { key, routes } of ingresses) {
+    yield
     const namespace = namespaceOf(key)
-    return routes.map((route): OwnedRule => Object.assign(ruleOf(route), { key, namespace }))
-  })
+    rulesByIngress.push(routes.map((route) => Object.assign(ruleOf(route), { key, namespace })))
+  }
   const all = rulesByIngress.flat()
   const owners = ownersOf(all, serves)
+  yield
   const isOwned = ({ scope, namespace }: OwnedRule): boolean => owners.get(scope) === namespace
   const closedBy = new Map(
     ingresses.flatMap(({ key, closedHosts = [] }) => closedHosts.map((host) => [`${namespaceOf(key)} ${host}`, key])),
@@ -66,6 +70,7 @@ export function mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves)
   const admitted: OwnedRule[] = []
   const conflicts = new Map<string, Message[]>()
   for (const [at, rules] of rulesByIngress.entries()) {
+    yield
     const lost: Message[] = []
     conflicts.set(ingresses[at]!.key, lost)
     for (const rule of rules) {
@@ -82,7 +87,7 @@ export function mergeRoutes(ingresses: readonly IngressRoutes[], serves: Serves)
     }
   }
   const owning = new Set(owned.map(({ key }) => key))
-  return { routes: isolateHosts(admitted.sort(byPrecedence)), conflicts, owners, owning }
+  return { routes: yield* isolateHosts(admitted.sort(byPrecedence)), conflicts, owners, owning }
 }
 
 const labelOf = ({ host, path }: Rule): string => `${host}${path || '/'}`.slice(0, 300)
@@ -92,11 +97,13 @@ const labelOf = ({ host, path }: Rule): string => `${host}${path || '/'}`.slice(
  * such routes, the host's rules are followed by copies of its own namespace's fallbacks, or by 404.
  * @param ranked in order of precedence
  */
-function isolateHosts(ranked: readonly OwnedRule[]): Route[] {
+function* isolateHosts(ranked: readonly OwnedRule[]): Steps<Route[]> {
+  yield
   const tiers: Route[][] = [[], [], [], []]
   for (const rule of ranked) tiers[tierOf(rule)]!.push(rule.route)
   const byHost = Map.groupBy(ranked, ({ host }) => host)
   for (const [host, own] of byHost) {
+    yield
     if (host === '' || own.some(({ route }) => route.paths[0] === '/')) continue
     const sample = own[0]!
     const isWildcard = host.startsWith('*')

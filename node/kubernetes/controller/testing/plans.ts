@@ -3,6 +3,7 @@ import { textOf } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { explainRoute } from '../../../proxy/control/explain.ts'
+import { inSlices } from '../../../slices/slices.ts'
 import type { Ingress, IngressBackend, Service } from '../objects.ts'
 import { planDocument, type Plan, type PlanInput } from '../plan.ts'
 
@@ -14,10 +15,11 @@ export function documentOf(controller: object = {}, rest: object = {}): Configur
   return result.document
 }
 
+/** At level 5 by default, whose limits are cheap to reach. */
 export function plan({ document = documentOf(), ...input }: Partial<PlanInput>): Promise<Plan> {
   const settings = document.discovery!.kubernetes[0]!.controller!
   const empty = { services: [], ingresses: [], nodes: [], secrets: new Map(), ownAddresses: [] }
-  return planDocument({ document, connection: 'prod', settings, ...empty, ...input }, async () => undefined)
+  return inSlices(planDocument({ document, connection: 'prod', settings, level: 5, ...empty, ...input }))
 }
 
 /** A lower `day` is older. */
