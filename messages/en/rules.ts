@@ -57,7 +57,7 @@ export const rulesMessages = defineMessages('rules', {
   dnsLabels: 'expected labels of 1 to 63 characters',
   dnsMemberName: 'a member with a DNS name can have a name of at most {{limit}} characters',
   srvPort: 'must be left out or 0: SRV records give the ports',
-  tooManyConsulSources: 'expected at most {{limit}} Consul sources, found {{count}}',
+  tooManyPollingSources: 'expected at most {{limit}} Consul and registration sources, found {{count}}',
   tooManySources: 'expected at most {{limit}} discovery sources, found {{count}}',
   oneRegistration: 'a pool can have only one source of type registration',
   sourceFieldMissing: 'is required with `type: {{type}}`',

@@ -221,14 +221,16 @@ test('more than 256 rate limits or abuse settings, or 1,024 sources, need level 
     })
     t.deepEqual(levels, [[], [6]])
   }
-  const discovery = { consul: [{ name: 'dc', url: 'http://127.0.0.1:8500' }] }
+  const discovery = { kubernetes: [{ name: 'dc', url: 'https://127.0.0.1:6443' }] }
   const sources = (count: number, source: object): unknown[] =>
     levelsOf({ discovery, pools: named(count, { discover: named(1, source) }) })
   t.deepEqual(
-    [1024, 1025].map((count) => sources(count, { type: 'registration' })),
+    [1024, 1025].map((count) =>
+      sources(count, { type: 'kubernetes', connection: 'dc', namespace: 'shop', service: 'web' }),
+    ),
     [[], [6]],
   )
-  t.deepEqual(sources(1025, { type: 'consul', connection: 'dc', service: 'web' }), [
-    'expected at most 1024 Consul sources, found 1025',
+  t.deepEqual(sources(1025, { type: 'registration' }), [
+    'expected at most 1024 Consul and registration sources, found 1025',
   ])
 })

@@ -1,4 +1,5 @@
 /** Runs a source for each `discover` entry of a document, and publishes in batches how their lists differ from the stored ones. */
+import { hash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { discoveryMessages } from '../../messages/en/discovery.ts'
 import { causeOf, MessageError, type Message } from '../../messages/message.ts'
@@ -49,6 +50,8 @@ const restartMs = { first: 500, last: 5000 } as const
 const checkEveryMs = 1000
 /** A batch is closed at this number of changed endpoints. The changes of one source are never split. */
 const changesPerBatch = 2048
+/** Sources that are started or stopped in one turn of the event loop. */
+const tasksPerTurn = 100
 
 /**
  * The pause after a batch. Each batch costs every node a few passes over all members, so the pause grows with their
@@ -63,6 +66,9 @@ function pauseMs(results: DiscoveryResults): number {
 export class SourceWatcher {
   readonly #options: SourceWatcherOptions
   readonly #watched = new Map<string, Watched>()
+  /** Starts and stops of sources, in order. */
+  readonly #tasks: (() => void)[] = []
+  #nextTasks: NodeJS.Immediate | undefined
   #document: ConfigurationDocument | undefined
   #credentials: Credentials | undefined
   #checkTimer: NodeJS.Timeout | undefined
@@ -80,15 +86,21 @@ export class SourceWatcher {
     this.#document = document
     this.#credentials = credentials
     const obsolete = new Map(this.#watched)
+    const connections = new Map<string, { readonly source: Source<SourceContext>; readonly digest: string }>()
     for (const { name: pool, discover = [] } of document?.pools ?? []) {
       for (const settings of discover) {
         const key = sourceKey(pool, settings.name)
-        const { source, inputs } = this.#prepare(settings, document!, credentials)
+        const connection = `${settings.type} ${settings.connection}`
+        if (!connections.has(connection)) {
+          const { source, inputs } = this.#prepare(settings, document!, credentials)
+          connections.set(connection, { source, digest: hash('sha256', JSON.stringify(inputs)) })
+        }
+        const { source, digest } = connections.get(connection)!
         const { required, optional } = sourceFields[settings.type]
         const signature = JSON.stringify([
           settings.type,
           [...required, ...optional].map((name) => settings[name]),
-          inputs,
+          digest,
         ])
         if (this.#watched.get(key)?.signature === signature) {
           obsolete.delete(key)
@@ -100,19 +112,26 @@ export class SourceWatcher {
           holdsEmptyList: settings.type !== 'registration',
         }
         this.#watched.set(key, watched)
-        void this.#run(watched, source, pool, settings)
+        this.#tasks.push(() => void this.#run(watched, source, pool, settings))
       }
     }
     for (const [key, watched] of obsolete) {
-      watched.controller.abort()
+      this.#tasks.push(() => watched.controller.abort())
       if (this.#watched.get(key) === watched) this.#watched.delete(key)
     }
+    this.#runTasks()
     clearInterval(this.#checkTimer)
     if (this.#watched.size === 0) return
     this.#checkTimer = setInterval(() => {
       this.watch(this.#document)
       this.#publishSoon()
     }, checkEveryMs).unref()
+  }
+
+  #runTasks(): void {
+    clearImmediate(this.#nextTasks)
+    for (const task of this.#tasks.splice(0, tasksPerTurn)) task()
+    this.#nextTasks = this.#tasks.length === 0 ? undefined : setImmediate(() => this.#runTasks())
   }
 
   /** Binds the implementation to its connection. If that is not possible, the source fails with the reason. */

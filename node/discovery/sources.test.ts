@@ -281,3 +281,18 @@ test('a missing certificate is a failure of the source', async (t) => {
   t.is(result()!.error, 'certificate ca is not available')
   t.is(runs.length, 0)
 })
+
+test('many sources open their connection once, and start and stop over several turns', async (t) => {
+  const { watcher, runs, until } = watcherOf(t)
+  const document = documentOf()
+  watcher.watch({
+    ...document,
+    pools: Array.from({ length: 250 }, (_, i) => ({ ...document.pools[0]!, name: `p${i}` })),
+  })
+  t.is(runs.length, 100)
+  await until(() => runs.length === 250)
+  t.is(new Set(runs.map((run) => 'server' in run && run.server)).size, 1)
+  watcher.watch(undefined)
+  t.is(runs.filter(({ signal }) => signal.aborted).length, 100)
+  await until(() => runs.every(({ signal }) => signal.aborted))
+})

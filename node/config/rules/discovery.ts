@@ -42,7 +42,7 @@ const label = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/
 export function checkDiscovery({ discovery, pools }: ConfigurationDocument, out: ProblemList): void {
   if (discovery !== undefined) checkConnections(discovery, out)
   let count = 0
-  let consulCount = 0
+  let pollingCount = 0
   for (const [index, { members, discover = [] }] of pools.entries()) {
     if (discover.length === 0) continue
     count += discover.length
@@ -51,7 +51,7 @@ export function checkDiscovery({ discovery, pools }: ConfigurationDocument, out:
     for (const [position, source] of discover.entries()) {
       const field = `/pools/${index}/discover/${position}`
       claimName(names, source.name, field, out)
-      if (source.type === 'consul') consulCount++
+      if (source.type !== 'kubernetes') pollingCount++
       checkSource(source, discovery, field, out)
       if (source.type === 'registration' && discover.findIndex(({ type }) => type === source.type) < position)
         out.add(`${field}/type`, rulesMessages.oneRegistration())
@@ -59,8 +59,8 @@ export function checkDiscovery({ discovery, pools }: ConfigurationDocument, out:
   }
   if (count > sourceLimits.sources)
     out.add('/pools', rulesMessages.tooManySources({ limit: sourceLimits.sources, count }))
-  if (consulCount > sourceLimits.consulSources)
-    out.add('/pools', rulesMessages.tooManyConsulSources({ limit: sourceLimits.consulSources, count: consulCount }))
+  if (pollingCount > sourceLimits.pollingSources)
+    out.add('/pools', rulesMessages.tooManyPollingSources({ limit: sourceLimits.pollingSources, count: pollingCount }))
 }
 
 function claimName(names: Map<string, string>, name: string, field: string, out: ProblemList): void {

@@ -21,8 +21,8 @@ export const discoveryDurationLimits = { emptyGrace: { minimumMs: 0, maximumMs: 
 export const sourceLimits = {
   /** Entries of `discover` in one document. */
   sources: 10_000,
-  /** Those of type `consul`, each of which keeps a request open. */
-  consulSources: 1024,
+  /** Consul and registration sources. Each polls for itself, whereas Kubernetes sources share their watches. */
+  pollingSources: 1024,
   /** Members of one source, and of a pool that has a source. */
   members: 10_000,
 } as const

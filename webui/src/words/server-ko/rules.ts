@@ -51,7 +51,7 @@ export const rules: Translation<typeof rulesMessages> = {
   dnsLabels: '각 레이블은 1~63자여야 합니다.',
   dnsMemberName: 'DNS 이름으로 지정한 멤버의 이름은 최대 {{limit}}자입니다.',
   srvPort: '생략하거나 0이어야 합니다. 포트는 SRV 레코드에서 가져옵니다.',
-  tooManyConsulSources: 'Consul 소스는 최대 {{limit}}개인데 {{count}}개입니다.',
+  tooManyPollingSources: 'Consul 소스와 등록 소스는 합쳐서 최대 {{limit}}개인데 {{count}}개입니다.',
   tooManySources: '검색 소스는 최대 {{limit}}개인데 {{count}}개입니다.',
   oneRegistration: '풀에는 registration 유형의 소스를 하나만 둘 수 있습니다.',
   sourceFieldMissing: '`type: {{type}}`에는 이 필드가 필요합니다.',
