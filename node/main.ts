@@ -5,6 +5,7 @@
 import { closeSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { loadIdentity } from '../consensus/identity/identity.ts'
@@ -31,7 +32,7 @@ import { aliveEveryMs, Link, type ToChild, type ToHeart } from './ipc/link.ts'
 import { KubernetesControllers } from './kubernetes/controller/controllers.ts'
 import { admit, type AdmissionOptions } from './membership/admission.ts'
 import { IncompleteJoins } from './membership/incomplete-joins.ts'
-import { hasDataPlane } from './observe/gossip.ts'
+import { hasDataPlane } from './observe/gossip/gossip.ts'
 import { createLog } from './observe/log.ts'
 import { RecentLog } from './observe/recent-log.ts'
 import { defaultWorkers } from './proxy/control/default-workers.ts'
@@ -182,8 +183,10 @@ function receive(message: ToChild): void {
 
 plane.edge.services.gslb.useReports(() => [...reports.fresh().values()])
 
-function everySecond(): void {
+/** Runs in several turns of the event loop, because each step takes milliseconds with thousands of pools. */
+async function everySecond(): Promise<void> {
   const own = reports.publish()
+  await nextTurn()
   const others = reports.others()
   readiness.checkReach(reconciler.expansion.document, own, others)
   readiness.checkDegraded()
@@ -203,7 +206,8 @@ function everySecond(): void {
     updates.tick()
   }
   kubernetes.tick(heart.isLeader && replica.isCurrent && !stopping)
-  monitoring.record(own)
+  await nextTurn()
+  await monitoring.record(own)
 }
 
 /** Without the heart, nothing renews this node's lease. */
@@ -235,7 +239,7 @@ send({ type: 'alive' })
 await plane.proxy.start()
 plane.edge.services.memory.start()
 if (sentinel !== undefined) closeSync(sentinel)
-setInterval(everySecond, reportEveryMs)
+setInterval(() => void everySecond(), reportEveryMs)
 void monitoring.history.open(Date.now())
 void loadMailer()
 void lockCode('all', log)

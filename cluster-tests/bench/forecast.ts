@@ -11,7 +11,7 @@ import { accuracyOf, intervalPercent, type Trial } from '../../node/forecast/bac
 import { Forecaster } from '../../node/forecast/forecaster.ts'
 import { median, type Series, stepMs, stepsPerDay, stepsPerHour, stepsPerWeek } from '../../node/forecast/series.ts'
 import { generatedLoad } from '../../node/forecast/testing/generated.ts'
-import { minutesKeptMs } from '../../node/observe/history-series.ts'
+import { minutesKeptMs } from '../../node/observe/history/series.ts'
 
 /** Seven hours between forecasts, so that they start at every time of day. */
 const originSpacing = 7 * stepsPerHour

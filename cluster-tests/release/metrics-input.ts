@@ -58,6 +58,7 @@ export const metricsInput: MetricsInput = {
   heart,
   revision: 1,
   sessions: 1,
+  loopDelayMs: 1,
   sessionTable: {
     pools: [{ pool: name, entries: 1 }],
     evictedTotal: 1,

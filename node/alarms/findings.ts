@@ -53,12 +53,7 @@ export function findingsOf(
     if (isForeignClaim(error)) add('critical', 'foreign-claim', name, error)
     else if (holder === '') add('critical', 'vip-unheld', name, error)
   }
-  for (const { name: pool, members } of overview.pools) {
-    const down = members.filter(({ health }) => health === 'down')
-    if (isPoolEmpty({ members })) add('critical', 'pool-empty', pool, messageAt(down[0]!, 'lastProbe'))
-    else
-      for (const member of down) add('warning', 'member-down', `${pool}/${member.name}`, messageAt(member, 'lastProbe'))
-  }
+  lookAtPools(overview.pools, add)
   for (const { name: pool, discovery = [] } of overview.pools) {
     for (const source of discovery) {
       const { member, state, members } = source
@@ -84,6 +79,26 @@ export function findingsOf(
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .slice(0, maxFindings)
     .map(([, finding]) => finding)
+}
+
+/** Thousands of members can fail together. Only the first ones by name can be among the findings that are kept. */
+function lookAtPools(pools: readonly PoolView[], add: Add): void {
+  const affected = pools.filter(
+    ({ up, members }) => up !== members.length && members.some(({ health }) => health === 'down'),
+  )
+  let emptyPools = 0
+  let downMembers = 0
+  for (const pool of affected.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const isEmpty = isPoolEmpty(pool)
+    if ((isEmpty ? emptyPools++ : downMembers) >= maxFindings) continue
+    const down = pool.members.filter(({ health }) => health === 'down')
+    if (isEmpty) add('critical', 'pool-empty', pool.name, messageAt(down[0]!, 'lastProbe'))
+    else {
+      downMembers += down.length
+      for (const member of down)
+        add('warning', 'member-down', `${pool.name}/${member.name}`, messageAt(member, 'lastProbe'))
+    }
+  }
 }
 
 /** Whether every member that should take traffic is down. */

@@ -1,8 +1,8 @@
 /** Finds pools and listeners with a high error rate or high latency, from the `service` figures of the overview. Pure. */
-import { servingPools } from '../config/rules/route.ts'
 import { type AlarmThresholds, thresholdDefaults } from '../config/schema/alarm-thresholds.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
+import type { ConfigurationDocument, Pool } from '../config/schema/document.ts'
 import type { ClusterOverview, ServiceView } from '../observe/schemas.ts'
+import { poolsOfListener } from '../status/serving-pools.ts'
 import type { Condition } from './catalogue.ts'
 import { type Finding, isPoolEmpty } from './findings.ts'
 
@@ -14,10 +14,29 @@ const minErrors = 5
 /** An active alarm lasts until the value falls below this share of its threshold. */
 const holdShare = { errors: 0.5, latency: 0.8 } as const
 
-interface Sample {
-  readonly atMs: number
-  readonly requests: number
-  readonly errors: number
+/** The requests and errors of one service in the last minute. */
+class Window {
+  ignoreUntilMs = -Infinity
+  /** Instant, requests and errors of each sample, oldest first. Objects would take four times the memory. */
+  readonly #samples: number[] = []
+
+  get isEmpty(): boolean {
+    return this.#samples.length === 0
+  }
+
+  add(atMs: number, requests: number, errors: number): void {
+    this.#samples.push(atMs, requests, errors)
+  }
+
+  dropUntil(untilMs: number): void {
+    while (!this.isEmpty && this.#samples[0]! <= untilMs) this.#samples.splice(0, 3)
+  }
+
+  sum(of: 'requests' | 'errors'): number {
+    let sum = 0
+    for (let at = of === 'requests' ? 1 : 2; at < this.#samples.length; at += 3) sum += this.#samples[at]!
+    return sum
+  }
 }
 
 interface Service {
@@ -38,8 +57,10 @@ interface Excess {
 type IsActive = (condition: Condition, object: string) => boolean
 
 export class TrafficWatch {
-  /** By `kind/name`; only services with recent traffic. */
-  readonly #windows = new Map<string, { samples: Sample[]; ignoreUntilMs: number }>()
+  /** By name; only services with recent traffic. */
+  readonly #windows = { pool: new Map<string, Window>(), listener: new Map<string, Window>() }
+  #pools: readonly Pool[] = []
+  #poolSettings = new Map<string, Pool>()
   #lookedMs: number | undefined
 
   /** Takes a sample and returns the findings. Call at least every 5 s. `nowMs`: monotonic. */
@@ -51,26 +72,32 @@ export class TrafficWatch {
   ): Finding[] {
     const seconds = Math.min(averagedMs, nowMs - (this.#lookedMs ?? nowMs)) / 1000
     this.#lookedMs = nowMs
-    for (const [key, window] of this.#windows) {
-      window.samples = window.samples.filter(({ atMs }) => nowMs - atMs < windowMs)
-      if (window.samples.length === 0 && nowMs > window.ignoreUntilMs) this.#windows.delete(key)
+    for (const windows of Object.values(this.#windows)) {
+      windows.forEach((window, name) => {
+        window.dropUntil(nowMs - windowMs)
+        if (window.isEmpty && nowMs > window.ignoreUntilMs) windows.delete(name)
+      })
     }
     const found: (Finding | undefined)[] = []
     const pools = new Map<string, Excess & Service>()
-    const poolSettings = new Map(document.pools.map((pool) => [pool.name, pool]))
+    if (document.pools !== this.#pools) this.#poolSettings = new Map(document.pools.map((pool) => [pool.name, pool]))
+    this.#pools = document.pools
     for (const pool of overview.pools) {
       const { name, service: view = idle } = pool
-      const settings = poolSettings.get(name)
+      if (view === idle && !this.#windows.pool.has(name)) continue
+      const settings = this.#poolSettings.get(name)
       const isOutage = view.serverErrorsPerSecond > 0 && (isPoolEmpty(pool) || settings?.maintenance?.enabled === true)
       const service: Service = { kind: 'pool', name, thresholds: settings?.alarms, view, isOutage }
       const excess = this.#measure(service, seconds, nowMs, isActive)
-      pools.set(name, { ...service, ...excess })
+      // Only a pool with errors or a finding can explain a listener's finding.
+      if (view.serverErrorsPerSecond === 0 && (excess.errors ?? excess.latency) === undefined) continue
+      pools.set(name, Object.assign(service, excess))
       found.push(excess.errors, excess.latency)
     }
     const views = new Map(overview.listeners.map(({ name, service }) => [name, service]))
     for (const listener of document.listeners) {
       const { name, alarms: thresholds } = listener
-      const behind = servingPools(listener).flatMap((used) => pools.get(used) ?? [])
+      const behind = pools.size === 0 ? [] : poolsOfListener(listener).flatMap((used) => pools.get(used) ?? [])
       const isOutage = behind.some((one) => one.isOutage)
       const service: Service = { kind: 'listener', name, thresholds, view: views.get(name) ?? idle, isOutage }
       const { errors, latency } = this.#measure(service, seconds, nowMs, isActive)
@@ -88,23 +115,19 @@ export class TrafficWatch {
 
   #measure(service: Service, seconds: number, nowMs: number, isActive: IsActive): Excess {
     const { kind, name, thresholds, view, isOutage } = service
-    const key = `${kind}/${name}`
-    if (view === idle && !this.#windows.has(key)) return {}
-    const window = this.#windows.get(key) ?? { samples: [], ignoreUntilMs: -Infinity }
-    this.#windows.set(key, window)
-    const isFailing = isActive(`${kind}-errors`, name)
+    let window = this.#windows[kind].get(name)
+    if (view === idle && window === undefined) return {}
+    if (window === undefined) this.#windows[kind].set(name, (window = new Window()))
     // The averaged rates still show an outage for a while after it has ended.
-    if (isOutage && !isFailing) Object.assign(window, { samples: [], ignoreUntilMs: nowMs + averagedMs })
-    if (nowMs > window.ignoreUntilMs && view.requestsPerSecond > 0) {
-      const { requestsPerSecond, serverErrorsPerSecond } = view
-      window.samples.push({
-        atMs: nowMs,
-        requests: requestsPerSecond * seconds,
-        errors: serverErrorsPerSecond * seconds,
-      })
+    if (isOutage && !isActive(`${kind}-errors`, name)) {
+      window.dropUntil(nowMs)
+      window.ignoreUntilMs = nowMs + averagedMs
     }
-    const requests = window.samples.reduce((sum, sample) => sum + sample.requests, 0)
-    const errors = window.samples.reduce((sum, sample) => sum + sample.errors, 0)
+    if (nowMs > window.ignoreUntilMs && view.requestsPerSecond > 0)
+      window.add(nowMs, view.requestsPerSecond * seconds, view.serverErrorsPerSecond * seconds)
+    const errors = window.sum('errors')
+    if (errors === 0 && thresholds?.latencyMs === undefined) return {}
+    const requests = window.sum('requests')
     const { errorRatePercent, minRequests, severity, latencyMs } = { ...thresholdDefaults, ...thresholds }
     const finding = (what: 'errors' | 'latency', detail: string): Finding => ({
       condition: `${kind}-${what}`,
@@ -115,7 +138,7 @@ export class TrafficWatch {
     })
     const percent = requests === 0 ? 0 : (100 * errors) / requests
     // To raise an alarm, the errors must also continue now: a short burst stays in the window for a minute.
-    const hasErrors = isFailing
+    const hasErrors = isActive(`${kind}-errors`, name)
       ? percent >= errorRatePercent * holdShare.errors
       : requests >= minRequests &&
         errors >= Math.min(minErrors, minRequests) &&

@@ -15,6 +15,7 @@ import { droppedLogLines } from '../observe/log-sink.ts'
 import { metricsPage } from '../observe/metrics.ts'
 import { tailOf, type RecentLog } from '../observe/recent-log.ts'
 import { ClusterRequests } from '../observe/requests/cluster.ts'
+import { watchLoopDelay } from '../observe/scrape/loop-delay.ts'
 import { Scrapes } from '../observe/scrape/scrapes.ts'
 import { version } from '../support/version.ts'
 import { Witnesses } from '../updates/witnesses.ts'
@@ -41,7 +42,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
     | 'edge'
     | 'peerLink'
   >
-  readonly monitoring: Pick<Monitoring, 'overview' | 'history' | 'forecasts' | 'alarms'>
+  readonly monitoring: Pick<Monitoring, 'overview' | 'prepareOverview' | 'history' | 'forecasts' | 'alarms'>
   readonly acme: Pick<Acme, 'metrics'>
   readonly recentLog: RecentLog
   ownSummary(): ReportSummary
@@ -50,6 +51,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
 export function createContext(options: Options): NodeContext {
   const { directory, heart, replica, proposals, plane, monitoring, reports, recentLog, ownSummary } = options
   const { proxy, health, dns } = plane
+  const loopDelayMs = watchLoopDelay()
   const command = async (make: (id: number) => ToHeart): ReturnType<NodeContext['handOver']> => {
     const result = await heart.request(make)
     return result.ok ? { ok: true } : { ok: false, ...coded('detail', messageAt(result, 'detail')) }
@@ -63,6 +65,7 @@ export function createContext(options: Options): NodeContext {
     readBarrier: () => proposals.readBarrier(),
     heart: () => heart.status,
     overview: (history) => monitoring.overview(history),
+    prepareOverview: () => monitoring.prepareOverview(),
     history: monitoring.history,
     forecasts: monitoring.forecasts,
     onChange: (listener) => reports.subscribe(listener),
@@ -117,6 +120,7 @@ export function createContext(options: Options): NodeContext {
         traffic: proxy.traffic(),
         discovery: plane.members.view(replica.state.document, replica.state.discovery).sources,
         droppedLogLines: droppedLogLines(),
+        loopDelayMs: loopDelayMs(),
       }).pieces()
       yield plane.edge.metrics()
       yield options.acme.metrics()

@@ -1,20 +1,23 @@
 /** What this node derives from the status reports: the cluster overview, traffic rates, history, forecasts and alarms. */
 import { join } from 'node:path'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Alarms } from '../alarms/alarms.ts'
 import { DiskWatch } from '../alarms/disk.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 import { sealerOf } from '../certificates/seal.ts'
 import { Forecasts } from '../forecast/service.ts'
-import { History, type HistoryRange } from '../observe/history.ts'
-import { samplesOf } from '../observe/history-series.ts'
-import { PoolLatencies } from '../observe/latency.ts'
-import { buildOverview, Rates } from '../observe/overview.ts'
+import { History, type HistoryRange } from '../observe/history/history.ts'
+import { samplesOf } from '../observe/history/series.ts'
+import { buildOverview, type OverviewInput, Rates, updateViews } from '../observe/overview.ts'
 import { ServiceReporter } from '../observe/services.ts'
+import { PoolViews } from '../observe/pool-views.ts'
+import { inSlices } from '../slices/slices.ts'
 import { EventFile } from '../status/event-file.ts'
 import { ChartEvents } from '../status/events.ts'
 import { withState } from '../status/state.ts'
 import type { DataPlane } from './data-plane.ts'
 import type { Parts } from './parts.ts'
+import { ProbeResults } from './probe-results.ts'
 import type { Reconciler } from './reconciler.ts'
 import { reportValidMs, startupGraceMs } from './reports.ts'
 
@@ -27,19 +30,21 @@ export class Monitoring {
   readonly disk: DiskWatch
   readonly alarms: Alarms
   readonly forecasts: Forecasts
-  readonly latencies = new PoolLatencies()
+  readonly probeResults = new ProbeResults()
   readonly services = new ServiceReporter()
   readonly #options: Options
   readonly #history: History
   readonly #events = new ChartEvents()
   readonly #eventFile: EventFile
   readonly #rates = new Rates()
+  readonly #views = new PoolViews(this.#rates)
   /** CPU time of the process at the last sample. */
   #cpu = { microseconds: 0, atMs: 0 }
   /** When this node last knew a leader, or was deliberately alone; monotonic. */
   #connectedMs = 0
   /** Set during `record`, so that history and alarms share one overview. */
   #recorded: ClusterOverview | undefined
+  #preparing: Promise<void> | undefined
 
   constructor(options: Options) {
     const { directory, identity, log, replica, reports } = options
@@ -84,8 +89,27 @@ export class Monitoring {
 
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview {
+    const input = this.#overviewInput(history)
+    const overview = buildOverview(input, this.#views)
+    return { ...withState(overview, input.document), events: this.#events.live(overview.atEpochMs) }
+  }
+
+  /** Rebuilds the changed pools in short turns, which leaves little work for an `overview` right after it. */
+  prepareOverview(): Promise<void> {
+    return (this.#preparing ??= this.#rebuildViews().finally(() => (this.#preparing = undefined)))
+  }
+
+  async #rebuildViews(): Promise<void> {
+    // The second pass takes the reports that arrived during the first.
+    for (let pass = 0; pass < 2; pass++) {
+      updateViews(this.#overviewInput(false), this.#views)
+      await inSlices(this.#views.rebuild())
+    }
+  }
+
+  #overviewInput(history: boolean): OverviewInput {
     const { identity, heart, replica, reports, reconciler, plane } = this.#options
-    const overview = buildOverview({
+    return {
       self: identity.id,
       clusterId: identity.clusterId,
       atEpochMs: Date.now(),
@@ -96,8 +120,7 @@ export class Monitoring {
       rates: this.#rates,
       expiring: plane.certificates.expiring,
       history,
-    })
-    return { ...withState(overview, reconciler.expansion.document), events: this.#events.live(overview.atEpochMs) }
+    }
   }
 
   /** Updates the traffic rates and the disk usage. Call every second. */
@@ -110,10 +133,13 @@ export class Monitoring {
     this.disk.look()
   }
 
-  /** Adds to the history and evaluates alarms. Call every second. Never throws, so that clients are still served. */
-  record(own: NodeReport): void {
+  /** Adds to the history and evaluates alarms. Call every second. Never rejects, so that clients are still served. */
+  async record(own: NodeReport): Promise<void> {
     try {
+      await this.prepareOverview()
+      await nextTurn()
       this.#sample(own)
+      await nextTurn()
       if (this.#options.replica.caughtUp) this.alarms.tick()
     } catch (error) {
       this.#options.log('error', `history or alarms: ${(error as Error).message}`, { stack: (error as Error).stack })
@@ -135,6 +161,12 @@ export class Monitoring {
     const leaseMs = this.#options.heart.status?.consensus.leaseRemainingMs ?? 0
     if (!isCutOff) this.#events.observe(overview)
     this.#eventFile.saveSoon(atMs)
-    this.#history.add(Date.now(), samplesOf(overview, own, leaseMs, processors, isCutOff))
+    const recorded = this.#history.pools()
+    // An idle pool gets no new series.
+    const pools = overview.pools.filter(
+      ({ name, requestsPerSecond, active, shedPerSecond = 0 }) =>
+        requestsPerSecond + active + shedPerSecond > 0 || recorded.has(name),
+    )
+    this.#history.add(Date.now(), samplesOf({ ...overview, pools }, own, leaseMs, processors, isCutOff))
   }
 }

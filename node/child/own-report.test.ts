@@ -4,11 +4,11 @@ import { wafMessages } from '../../messages/en/filters/waf.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded } from '../../messages/message.ts'
 import { findingsOf } from '../alarms/findings.ts'
-import { ReportReader, ReportWriter } from '../observe/gossip.ts'
+import { ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
 import { buildOverview, Rates } from '../observe/overview.ts'
 import { ClusterState } from '../state/machine/state.ts'
 import { buildReport } from './own-report.ts'
-import { maxCodedProbes } from './probe-results.ts'
+import { maxCodedProbes, ProbeResults } from './probe-results.ts'
 
 const state = ClusterState.empty()
 const none = () => []
@@ -27,7 +27,7 @@ function received({ vips = [], listeners = [], health = [], edgeProblems = [], m
       proxy: { ...proxy, listeners: () => listeners, members: () => members, poolTraffic: none, listenerTraffic: none },
       forwarding: { ...noProblems, listeners: none, active: () => 0 },
       direct: { ...noProblems, listeners: none, activeFlows: () => new Map() },
-      health: { snapshot: () => members.map((member) => ({ ...member, ...coded('lastProbe', probe) })) },
+      health: { statusOf: (_pool, name) => ({ ...members[name.slice(1)], ...coded('lastProbe', probe) }) },
       activeActive: { report: () => ({ vips: [], problems: [] }) },
       certificates: { problems: [] },
       edge: { problems: () => edgeProblems, services: { gslb: { listeners: none }, memory } },
@@ -37,7 +37,7 @@ function received({ vips = [], listeners = [], health = [], edgeProblems = [], m
     monitoring: {
       alarms: { troubles: [] },
       disk: { troubles: none },
-      latencies: { take: none },
+      probeResults: new ProbeResults(),
       services: { take: none },
     },
     acme: { challenges: {}, troubles: none },

@@ -10,6 +10,7 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { strangersIn } from '../failover/active-active.ts'
 import type { MemberCounters } from '../observe/counters.ts'
 import type { Condition, Severity } from '../observe/conditions.ts'
+import { poolLatencies } from '../observe/latency.ts'
 import { maxCodedLength } from '../observe/report.ts'
 import type { HeartStatus } from '../ipc/link.ts'
 import { version } from '../support/version.ts'
@@ -17,7 +18,6 @@ import type { Acme } from './acme.ts'
 import type { DataPlane } from './data-plane.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Parts } from './parts.ts'
-import { withProbeResults } from './probe-results.ts'
 import { sha256 } from './proposals.ts'
 import type { Readiness } from './readiness.ts'
 import type { Reconciler } from './reconciler.ts'
@@ -31,7 +31,7 @@ export interface ReportSources extends Pick<Parts, 'identity' | 'replica'> {
   >
   readonly readiness: Pick<Readiness, 'proxyFailure' | 'unreachable'>
   readonly reconciler: Pick<Reconciler, 'failure' | 'appliedRevision'>
-  readonly monitoring: Pick<Monitoring, 'alarms' | 'disk' | 'latencies' | 'services'>
+  readonly monitoring: Pick<Monitoring, 'alarms' | 'disk' | 'probeResults' | 'services'>
   readonly acme: Pick<Acme, 'challenges' | 'troubles'>
   readonly api: { readonly failure: Reason }
   readonly people: { readonly list: NonNullable<NodeReport['people']> }
@@ -43,13 +43,17 @@ export type ReportSummary = Omit<NodeReport, 'members' | 'latencies' | 'services
 
 export function buildReport(sources: ReportSources): NodeReport {
   const { plane, monitoring } = sources
-  const { proxy } = plane
-  const pools = proxy.poolTraffic()
+  const { proxy, health } = plane
+  const summary = buildSummary(sources)
+  const listeners = proxy.listenerTraffic()
+  // Only listeners outside the proxy can have flows in the kernel.
+  const kernelFlows = summary.listeners.length > listeners.length ? kernelFlowCounter(plane) : undefined
+  const services = monitoring.services.take(listeners, proxy.poolTraffic(), performance.now())
   return {
-    ...buildSummary(sources),
-    members: withProbeResults(proxy.members().map(kernelFlowAdder(plane)), plane.health.snapshot()),
-    latencies: monitoring.latencies.take(pools, performance.now()),
-    services: monitoring.services.take(proxy.listenerTraffic(), pools, performance.now()),
+    ...summary,
+    members: monitoring.probeResults.addTo(proxy.members(), health.statusOf.bind(health), kernelFlows),
+    latencies: poolLatencies(services),
+    services,
   }
 }
 
@@ -57,25 +61,23 @@ export function buildReport(sources: ReportSources): NodeReport {
 export function* eachMember(
   plane: Pick<DataPlane, 'proxy' | 'forwarding' | 'direct' | 'health'>,
 ): Generator<MemberCounters> {
-  const withKernelFlows = kernelFlowAdder(plane)
+  const kernelFlows = kernelFlowCounter(plane)
   for (const one of plane.proxy.eachMember()) {
     // Only the proxy knows the results of passive health checks.
     const health = one.health === 'ejected' ? one.health : (plane.health.healthOf(one.pool, one.member) ?? one.health)
-    yield withKernelFlows(health === one.health ? one : { ...one, health })
+    const active = one.active + kernelFlows(one)
+    yield health === one.health && active === one.active ? one : { ...one, health, active }
   }
 }
 
-/** Returns a function that adds the flows forwarded by the kernel to a member's `active`. */
-function kernelFlowAdder({
+/** Returns a function that counts the flows that the kernel forwards to a member. */
+function kernelFlowCounter({
   forwarding,
   direct,
-}: Pick<DataPlane, 'forwarding' | 'direct'>): (one: MemberCounters) => MemberCounters {
+}: Pick<DataPlane, 'forwarding' | 'direct'>): (one: MemberCounters) => number {
   const flows = direct.activeFlows()
-  return (one) => {
-    const { pool, member } = one
-    const inKernel = forwarding.active(pool, member) + (flows.size === 0 ? 0 : (flows.get(`${pool}/${member}`) ?? 0))
-    return inKernel === 0 ? one : { ...one, active: one.active + inKernel }
-  }
+  return ({ pool, member }) =>
+    forwarding.active(pool, member) + (flows.size === 0 ? 0 : (flows.get(`${pool}/${member}`) ?? 0))
 }
 
 export function buildSummary(sources: ReportSources): ReportSummary {

@@ -1,39 +1,80 @@
-/** Adds the results of health checks to the members of a status report. Pure. */
-import type { Coded } from '../../messages/message.ts'
-import type { MemberCounters, MemberHealth } from '../observe/counters.ts'
-import { MemberFinder } from '../observe/members/finder.ts'
+/** Adds the results of health checks to the members of a status report. Unchanged members stay the same objects. */
+import type { MemberHealthStatus } from '../health/monitor.ts'
+import type { MemberCounters } from '../observe/counters.ts'
+import { isSameData, NextList } from '../observe/rows/diff.ts'
 
 /**
  * Reports and live updates go out every second, and a coded result is several times as long as its text. A node with
  * more members sends codes only for members that are not up, and only for this many.
  */
 export const maxCodedProbes = 200
+/**
+ * The text of a result changes with nearly every probe (`200 in 3 ms`). Each report refreshes it for this many members
+ * in rotation, and for every member whose health or counters have changed.
+ */
+export const refreshedPerReport = 500
 
-type ProbeResult = Coded<'lastProbe'> & {
-  readonly pool: string
-  readonly member: string
-  readonly health: MemberHealth
-  readonly sinceEpochMs: number
+export class ProbeResults {
+  #counters: readonly MemberCounters[] = []
+  #members: readonly MemberCounters[] = []
+  #refreshFrom = 0
+  /** By position, 1: the member has a coded result or flows in the kernel, so each report must look at it. */
+  #isSpecial = new Uint8Array(0)
+
+  /** @param kernelFlows the flows that the kernel forwards to a member, which count as `active`; undefined: none */
+  addTo(
+    counters: readonly MemberCounters[],
+    statusOf: (pool: string, member: string) => MemberHealthStatus | undefined,
+    kernelFlows: ((member: MemberCounters) => number) | undefined,
+  ): readonly MemberCounters[] {
+    const refreshFrom = this.#refreshFrom < counters.length ? this.#refreshFrom : 0
+    const refreshEnd = refreshFrom + refreshedPerReport
+    const shift = this.#counters.length - counters.length
+    const next = new NextList(this.#members)
+    const isSpecial = new Uint8Array(counters.length)
+    let codes = 0
+    for (let at = 0; at < counters.length; at++) {
+      const one = counters[at]!
+      const known = Object.is(this.#counters[at], one) ? at : at + shift
+      const isKnown = Object.is(this.#counters[known], one)
+      const isDue = at >= refreshFrom && at < refreshEnd
+      if (isKnown && !isDue && kernelFlows === undefined && this.#isSpecial[known] === 0) {
+        next.push(this.#members[known]!)
+        continue
+      }
+      const active = one.active + (kernelFlows?.(one) ?? 0)
+      let member = isKnown ? this.#members[known] : undefined
+      const hasSurplusCode = codes >= maxCodedProbes && member?.lastProbeCoded !== undefined
+      if (member?.active !== active || hasSurplusCode || isDue) {
+        const status = statusOf(one.pool, one.member)
+        const wantsCode = counters.length <= maxCodedProbes || (status?.health !== 'up' && codes < maxCodedProbes)
+        const fresh = withStatus(one, active, status, wantsCode)
+        if (member === undefined || !isSameData(fresh, member)) member = fresh
+      }
+      if (member.lastProbeCoded !== undefined) codes++
+      if (member.lastProbeCoded !== undefined || active !== one.active) isSpecial[at] = 1
+      next.push(member)
+    }
+    this.#refreshFrom = refreshEnd
+    this.#isSpecial = isSpecial
+    this.#counters = counters
+    return (this.#members = next.finish())
+  }
 }
 
-export function withProbeResults(
-  members: readonly MemberCounters[],
-  results: readonly ProbeResult[],
-): MemberCounters[] {
-  const finder = new MemberFinder(results)
-  let codes = 0
-  return members.map((member) => {
-    const result = finder.find(member.pool, member.member)
-    if (result === undefined) return member
-    const { health, sinceEpochMs, lastProbe } = result
-    const wantsCode = members.length <= maxCodedProbes || (health !== 'up' && codes < maxCodedProbes)
-    const lastProbeCoded = wantsCode ? result.lastProbeCoded : undefined
-    if (lastProbeCoded !== undefined) codes++
-    // Only the proxy knows the results of passive health checks.
-    const probed =
-      member.health === 'ejected'
-        ? { ...member, lastProbe }
-        : { ...member, health, healthSinceEpochMs: sinceEpochMs, lastProbe }
-    return lastProbeCoded === undefined ? probed : { ...probed, lastProbeCoded }
-  })
+function withStatus(
+  counters: MemberCounters,
+  active: number,
+  status: MemberHealthStatus | undefined,
+  wantsCode: boolean,
+): MemberCounters {
+  const member = { ...counters, active }
+  if (status === undefined) return member
+  member.lastProbe = status.lastProbe
+  if (wantsCode && status.lastProbeCoded !== undefined) member.lastProbeCoded = status.lastProbeCoded
+  // Only the proxy knows the results of passive health checks.
+  if (counters.health === 'ejected') return member
+  member.health = status.health
+  member.healthSinceEpochMs = status.sinceEpochMs
+  return member
 }

@@ -1,7 +1,7 @@
 /** Exchanges status reports with the other nodes, and notifies subscribers when the cluster overview changes. */
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { NodeReport } from '../api/contract/types.ts'
-import { ReportReader, ReportWriter } from '../observe/gossip.ts'
+import { ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
 
 export const reportEveryMs = 1000
 /** An older report is ignored. */
@@ -10,6 +10,10 @@ export const reportValidMs = 3500
 export const startupGraceMs = 5000
 /** Least time between the previous report and one that a configuration change causes. */
 const reportGapMs = 250
+/** Between the messages of one report, so that neither the event loops nor the links get them in one burst. */
+const messageGapMs = 10
+/** Least time between two reports with all rows that other nodes ask for. */
+const snapshotGapMs = 3000
 
 interface Options {
   readonly nodeId: NodeId
@@ -25,6 +29,10 @@ export class Reports {
   readonly #reports = new Map<NodeId, { report: NodeReport; receivedMs: number; aheadMs: number }>()
   readonly #listeners = new Set<() => void>()
   #publishedMs = -Infinity
+  #snapshotMs = -Infinity
+  /** The remaining messages of a large report, and the newest report that waits for them. */
+  #sending: Iterator<Uint8Array> | undefined
+  #waiting: NodeReport | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor(options: Options) {
@@ -35,8 +43,22 @@ export class Reports {
     this.#publishedMs = performance.now()
     const report = this.#options.ownReport()
     this.#reports.set(report.id, { report, receivedMs: performance.now(), aheadMs: 0 })
-    this.#options.broadcast(this.#writer.write(report))
+    this.#waiting = report
+    if (this.#sending === undefined) this.#sendNext()
     return report
+  }
+
+  #sendNext(): void {
+    let message = this.#sending?.next()
+    if (message?.done !== false && this.#waiting !== undefined) {
+      this.#sending = this.#writer.messages(this.#waiting, this.#readers)
+      this.#waiting = undefined
+      message = this.#sending.next()
+    }
+    if (message?.done === false) {
+      this.#options.broadcast(message.value)
+      setTimeout(() => this.#sendNext(), messageGapMs)
+    } else this.#sending = undefined
   }
 
   publishChange(): void {
@@ -44,7 +66,7 @@ export class Reports {
     this.notify()
   }
 
-  /** A report lists all members, so a burst of changes shares one report. */
+  /** A burst of changes shares one report. */
   publishChangeSoon(): void {
     if (this.#timer !== undefined) return
     const delayMs = Math.max(0, this.#publishedMs + reportGapMs - performance.now())
@@ -58,8 +80,15 @@ export class Reports {
   receive(from: NodeId, data: Uint8Array): NodeReport | undefined {
     const reader = this.#readers.get(from) ?? new ReportReader()
     const report = reader.read(from, data)
-    if (report === undefined) return undefined
     this.#readers.set(from, reader)
+    if (report === undefined) return undefined
+    if (
+      reader.wantsSnapshotOf.includes(this.#options.nodeId) &&
+      performance.now() - this.#snapshotMs >= snapshotGapMs
+    ) {
+      this.#snapshotMs = performance.now()
+      this.#writer.sendSnapshot()
+    }
     this.#reports.set(from, { report, receivedMs: performance.now(), aheadMs: report.atEpochMs - Date.now() })
     return report
   }

@@ -8,6 +8,7 @@ import type { HostPort } from '../../consensus/transport/address.ts'
 import type { Edge } from '../edge/edge.ts'
 import type { Log } from '../observe/log.ts'
 import { metricsContentType, metricsPage, type CertificateExpiry, type MetricsInput } from '../observe/metrics.ts'
+import { watchLoopDelay } from '../observe/scrape/loop-delay.ts'
 import { Scrapes } from '../observe/scrape/scrapes.ts'
 import type { Proxy } from '../proxy/control/proxy.ts'
 import { pemBlocks, type TlsMaterial } from '../proxy/tls/material.ts'
@@ -30,6 +31,8 @@ export interface MetricsServerOptions {
   readonly log: Log
 }
 
+type Sources = MetricsServerOptions & { loopDelayMs(): number }
+
 /** The server shares the process's descriptors with the proxy, so its clients get few, and not for long. */
 const maxConnections = 64
 const timeoutMs = 10_000
@@ -40,7 +43,8 @@ const scrapes = new Scrapes()
 export async function serveMetrics(options: MetricsServerOptions): Promise<HostPort> {
   const { address, log } = options
   const timeouts = { headersTimeout: timeoutMs, requestTimeout: timeoutMs, connectionsCheckingInterval: timeoutMs }
-  const server = createServer(timeouts, (request, response) => respond(request, response, options))
+  const sources = { ...options, loopDelayMs: watchLoopDelay() }
+  const server = createServer(timeouts, (request, response) => respond(request, response, sources))
   server.maxConnections = maxConnections
   server.timeout = timeoutMs
   // Like the listeners, so that a new process can start beside this one.
@@ -49,7 +53,7 @@ export async function serveMetrics(options: MetricsServerOptions): Promise<HostP
   return { host: address.host, port: (server.address() as AddressInfo).port }
 }
 
-function respond(request: IncomingMessage, response: ServerResponse, options: MetricsServerOptions): void {
+function respond(request: IncomingMessage, response: ServerResponse, options: Sources): void {
   const send = (status: number, type: string, body: string): void => {
     const length = Buffer.byteLength(body)
     response.writeHead(status, { 'content-type': type, 'content-length': length, 'cache-control': 'no-store' })
@@ -86,7 +90,7 @@ function problemsOf({ proxy, edge, state }: MetricsServerOptions): string[] {
   return [...failed.map(({ name, error }) => `listener ${name}: ${error}`), ...shortages.map(({ text }) => text)]
 }
 
-function* metricsOf(options: MetricsServerOptions): Generator<string> {
+function* metricsOf(options: Sources): Generator<string> {
   const { nodeId, proxy, edge, state } = options
   const { revision, certificates, discovery } = state()
   const sessions = proxy.sessions?.counters
@@ -107,6 +111,7 @@ function* metricsOf(options: MetricsServerOptions): Generator<string> {
       vips: [],
     },
     heart: undefined,
+    loopDelayMs: options.loopDelayMs(),
     revision,
     sessionTable: sessions === undefined ? undefined : { ...sessions, notReplicatedTotal: 0 },
     traffic: proxy.traffic(),

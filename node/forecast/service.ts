@@ -1,8 +1,8 @@
 /** The forecasts of this node: computed on demand, one pool at a time, and cached until the next step begins. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Pool } from '../config/schema/document.ts'
-import { minutesKeptMs } from '../observe/history-series.ts'
-import type { History } from '../observe/history.ts'
+import { minutesKeptMs } from '../observe/history/series.ts'
+import type { History } from '../observe/history/history.ts'
 import { Forecaster } from './forecaster.ts'
 import { forecastMetrics } from './metrics.ts'
 import { recommend } from './recommend.ts'

@@ -74,6 +74,8 @@ export interface HealthMonitor {
   useCertificates(certificates: CheckCertificates): void
   snapshot(): MemberHealthStatus[]
   /** Undefined: the member is not configured. */
+  statusOf(pool: string, member: string): MemberHealthStatus | undefined
+  /** Undefined: the member is not configured. */
   healthOf(pool: string, member: string): MemberHealth | undefined
   /**
    * Probes once as the pool's check would, at once and beside all others: the pool need not be configured, and nothing is remembered.
@@ -183,14 +185,14 @@ class Monitor implements HealthMonitor {
   }
 
   snapshot(): MemberHealthStatus[] {
-    return [...this.#watched.values()].map(({ pool, member, health, sinceEpochMs, lastProbe, transitions }) => ({
-      pool,
-      member: member.name,
-      health,
-      sinceEpochMs,
-      ...coded('lastProbe', lastProbe),
-      turns: transitions.turns,
-    }))
+    return [...this.#watched.values()].map(({ pool, member }) => this.statusOf(pool, member.name)!)
+  }
+
+  statusOf(pool: string, member: string): MemberHealthStatus | undefined {
+    const watched = this.#watched.get(`${pool}/${member}`)
+    if (watched === undefined) return undefined
+    const { health, sinceEpochMs, lastProbe, transitions } = watched
+    return { pool, member, health, sinceEpochMs, turns: transitions.turns, ...coded('lastProbe', lastProbe) }
   }
 
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {

@@ -7,6 +7,8 @@ import type { Message } from '../../messages/message.ts'
 import { durationMs } from '../config/values/duration.ts'
 import type { ConfigurationDocument, Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
+import { MemberMap } from '../observe/rows/member-map.ts'
+import { poolsOfListener } from '../status/serving-pools.ts'
 
 /** One node's verdict on a member. */
 export interface Verdict {
@@ -32,19 +34,20 @@ export class Reach {
     others: readonly (readonly Verdict[])[],
     nowMs: number,
   ): ReadonlyMap<string, Message> {
-    const suspects = own.some(({ health }) => health === 'down') ? document.vips : []
-    const down = suspects.length === 0 ? new Set<string>() : keysOf(own, 'down')
-    const up = suspects.length === 0 ? [] : others.map((verdicts) => keysOf(verdicts, 'up'))
+    const suspects = (own.some(({ health }) => health === 'down') ? document.vips : []).filter(
+      ({ name }) => !reachesSome(document, name, own) && others.some((node) => reachesSome(document, name, node)),
+    )
+    const down = downMembers(suspects.length === 0 ? [] : own)
     const pools = new Map(suspects.length === 0 ? [] : document.pools.map((pool) => [pool.name, pool]))
     const out = new Set<string>()
     const reasons = new Map<string, Message>()
     for (const { name } of suspects) {
-      const used = [...poolsOfVip(document, name)]
-        .flatMap((pool) => pools.get(pool) ?? [])
-        .filter((pool) => enabled(pool).length > 0)
-      const members = used.flatMap(enabled)
-      const isDown = members.length > 0 && members.every((member) => down.has(member))
-      if (!isDown || !up.some((node) => members.some((member) => node.has(member)))) continue
+      const names = poolsOfVip(document, name)
+      const used = [...names].flatMap((pool) => pools.get(pool) ?? []).filter((pool) => enabled(pool).length > 0)
+      const isDown = used.every((pool) => enabled(pool).every((member) => down.get(pool.name, member)))
+      const isUpElsewhere = ({ pool, member, health }: Verdict): boolean =>
+        health === 'up' && names.has(pool) && down.get(pool, member) === true
+      if (used.length === 0 || !isDown || !others.some((node) => node.some(isUpElsewhere))) continue
       out.add(name)
       const sinceMs = this.#sinceMs.get(name) ?? nowMs
       this.#sinceMs.set(name, sinceMs)
@@ -60,11 +63,13 @@ export class Reach {
 /** Whether one of the members behind a VIP is up by these verdicts. */
 export function reachesSome(document: ConfigurationDocument, vip: string, verdicts: readonly Verdict[]): boolean {
   const pools = poolsOfVip(document, vip)
-  return verdicts.some(({ pool, health }) => health === 'up' && pools.has(pool))
+  return pools.size > 0 && verdicts.some(({ pool, health }) => health === 'up' && pools.has(pool))
 }
 
-function keysOf(verdicts: readonly Verdict[], wanted: MemberHealth): Set<string> {
-  return new Set(verdicts.flatMap(({ pool, member, health }) => (health === wanted ? [`${pool}/${member}`] : [])))
+function downMembers(verdicts: readonly Verdict[]): MemberMap<true> {
+  const down = new MemberMap<true>()
+  for (const { pool, member, health } of verdicts) if (health === 'down') down.set(pool, member, true)
+  return down
 }
 
 /** What its clients are served from: a mirror serves nobody. */
@@ -72,14 +77,13 @@ function poolsOfVip({ listeners }: ConfigurationDocument, vip: string): Set<stri
   const names = new Set<string>()
   for (const listener of listeners) {
     if (listener.vip !== vip) continue
-    for (const { pool } of [listener, ...listener.routes, ...listener.routes.flatMap((route) => route.pools ?? [])])
-      if (pool !== undefined) names.add(pool)
+    for (const pool of poolsOfListener(listener)) names.add(pool)
   }
   return names
 }
 
-function enabled({ name, members }: Pool): string[] {
-  return members.flatMap((member) => (member.state === 'enabled' ? [`${name}/${member.name}`] : []))
+function enabled({ members }: Pool): string[] {
+  return members.filter(({ state }) => state === 'enabled').map(({ name }) => name)
 }
 
 /** Longest time between the moments at which two nodes take the same dead member down. */

@@ -98,7 +98,7 @@ export const ListenerCounters = Type.Object({
   direct: Type.Optional(DirectCounters),
   /** gRPC calls by the name of their status. Absent until there is one, and from older versions. */
   grpcResponsesTotal: Type.Optional(Type.Record(Type.String(), Type.Number())),
-  /** Routes that have matched. Absent without routes, beyond the report's limit, and from older versions. */
+  /** Routes that have matched. Absent without routes, and from older versions. */
   routes: Type.Optional(
     List(
       Type.Object({

@@ -2,7 +2,8 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { boundsMs, bucketCount, bucketOf, countOf, quantile, since, type Histogram } from './histogram.ts'
-import { LatencyWindow, PoolLatencies } from './latency.ts'
+import { latencyOf, LatencyWindow, poolLatencies } from './latency.ts'
+import { ServiceReporter } from './services.ts'
 import { allocateTraffic, Traffic } from './traffic.ts'
 
 function histogramOf(values: readonly number[]): Histogram {
@@ -87,23 +88,25 @@ test('rows of workers are summed up; a place with another name begins at zero', 
 
 test('percentiles of late are those of the last half minute', (t) => {
   const window = new LatencyWindow()
-  t.is(window.take(histogramOf([]), 0), undefined)
+  const take = (histogram, nowMs) => latencyOf(window.recent(histogram, nowMs).counts)
+  t.is(take(histogramOf([]), 0), undefined)
   const slow = histogramOf([400, 400, 400])
-  const first = window.take(slow, 1000)!
+  const first = take(slow, 1000)!
   t.true(first.p50Ms > 300 && first.p50Ms <= 500)
-  for (let ms = 2000; ms <= 40_000; ms += 1000) window.take(slow, ms)
-  t.is(window.take(slow, 41_000), undefined, 'nothing came within the window')
+  for (let ms = 2000; ms <= 40_000; ms += 1000) take(slow, ms)
+  t.is(take(slow, 41_000), undefined, 'nothing came within the window')
   const fast = { counts: slow.counts.map((count, i) => count + (i === bucketOf(2) ? 100 : 0)), sumMs: slow.sumMs + 200 }
-  t.true(window.take(fast, 42_000)!.p99Ms <= 2)
+  t.true(take(fast, 42_000)!.p99Ms <= 2)
 })
 
 test('a pool that is gone is forgotten', (t) => {
-  const pools = new PoolLatencies()
+  const reporter = new ServiceReporter()
+  const take = (pools, nowMs) => poolLatencies(reporter.take([], pools, nowMs))
   const sizes = { codes: [], listeners: 2, routes: 1, pools: 1, members: 1 }
   const traffic = new Traffic(allocateTraffic(1, sizes), sizes, 0)
   traffic.add(traffic.row('pools', 0), 200, -1, 1, 1, 3, bucketOf(3), 3, bucketOf(3))
   const counters = traffic.read('pools', 0)
-  t.is(pools.take([{ pool: 'web', waiting: 0, counters }], 0).length, 1)
-  t.is(pools.take([], 1000).length, 0)
-  t.is(pools.take([{ pool: 'web', waiting: 0, counters }], 2000).length, 1, 'as if it were new')
+  t.is(take([{ pool: 'web', waiting: 0, counters }], 0).length, 1)
+  t.is(take([], 1000).length, 0)
+  t.is(take([{ pool: 'web', waiting: 0, counters }], 2000).length, 1, 'as if it were new')
 })

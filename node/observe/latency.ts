@@ -1,6 +1,6 @@
 /** How long requests of a pool took of late, for the overview: percentiles over the last half minute. Pure. */
 import { countOf, isSame, quantile, since, type Histogram } from './histogram.ts'
-import type { TrafficReport } from './traffic.ts'
+import type { ServiceCounters } from './counters.ts'
 
 /** Time to the first byte of an answer over the last half minute or so, milliseconds. */
 export interface Latency {
@@ -9,7 +9,7 @@ export interface Latency {
   readonly p99Ms: number
 }
 
-const keptEveryMs = 5000
+export const keptEveryMs = 5000
 const windowMs = 30_000
 
 /** Remembers the running totals of half a minute. */
@@ -17,17 +17,12 @@ export class LatencyWindow {
   /** The oldest one first. */
   readonly #kept: { readonly atMs: number; readonly histogram: Histogram }[] = []
 
-  /**
-   * Takes the running total as it is now.
-   * @returns undefined when nothing came within the window
-   */
-  take(histogram: Histogram, nowMs: number): Latency | undefined {
-    const recent = this.recent(histogram, nowMs)
-    if (countOf(recent) === 0) return undefined
-    return { p50Ms: quantile(recent, 0.5)!, p90Ms: quantile(recent, 0.9)!, p99Ms: quantile(recent, 0.99)! }
+  /** Without new responses, `recent` need not be called before this instant. */
+  get dueMs(): number {
+    return Math.min((this.#kept.at(-1)?.atMs ?? 0) + keptEveryMs, (this.#kept[1]?.atMs ?? Infinity) + windowMs)
   }
 
-  /** Like `take`, but returns the histogram of the window. */
+  /** Takes the running total as it is now, and returns the histogram of the window. */
   recent(histogram: Histogram, nowMs: number): Histogram {
     const kept = this.#kept
     // The newest of those that are a whole window old is where the window begins.
@@ -47,28 +42,22 @@ export interface PoolLatency extends Latency {
   readonly pool: string
 }
 
-/** Pools that are reported at once: reports travel to all nodes, and have to stay small. */
+/** @param counts by bucket @returns undefined if all are zero */
+export function latencyOf(counts: readonly number[]): Latency | undefined {
+  const recent = { counts, sumMs: 0 }
+  if (countOf(recent) === 0) return undefined
+  return { p50Ms: quantile(recent, 0.5)!, p90Ms: quantile(recent, 0.9)!, p99Ms: quantile(recent, 0.99)! }
+}
+
+/** `NodeReport.latencies` is sent whole each second. The overview takes further pools from `NodeReport.services`. */
 const maxPools = 256
 
-/** The latencies of all pools that have had requests of late. */
-export class PoolLatencies {
-  readonly #windows = new Map<string, LatencyWindow>()
-
-  take(pools: TrafficReport['pools'], nowMs: number): PoolLatency[] {
-    const found: PoolLatency[] = []
-    const names = new Set<string>()
-    for (const { pool, counters } of pools) {
-      names.add(pool)
-      let window = this.#windows.get(pool)
-      if (window === undefined) this.#windows.set(pool, (window = new LatencyWindow()))
-      if (found.length === maxPools) {
-        window.recent(counters.firstByte, nowMs)
-        continue
-      }
-      const latency = window.take(counters.firstByte, nowMs)
-      if (latency !== undefined) found.push({ pool, ...latency })
-    }
-    for (const pool of this.#windows.keys()) if (!names.has(pool)) this.#windows.delete(pool)
-    return found
+/** The latencies of the first pools with recent responses. */
+export function poolLatencies(services: readonly ServiceCounters[]): PoolLatency[] {
+  const found: PoolLatency[] = []
+  for (const { kind, name, latencyBuckets } of services) {
+    const latency = kind === 'pool' && latencyBuckets !== undefined ? latencyOf(latencyBuckets) : undefined
+    if (latency !== undefined && found.push({ pool: name, ...latency }) === maxPools) break
   }
+  return found
 }

@@ -44,6 +44,8 @@ export interface MetricsInput {
   readonly discovery?: ReadonlyMap<string, readonly DiscoveryView[]>
   /** Log lines that this process has dropped; left out when they are not counted. */
   readonly droppedLogLines?: number
+  /** The longest event-loop delay of the main thread in the last minute; left out when it is not measured. */
+  readonly loopDelayMs?: number
   /** Certificates of the store; left out when there is none. */
   readonly certificates?: Iterable<CertificateExpiry>
 }
@@ -81,6 +83,13 @@ export function metricsPage(input: MetricsInput): Page {
   page.gauge('haechi_degraded', '1 when this node does not serve all that it should, else 0.', [
     [{}, report.degraded === '' ? 0 : 1],
   ])
+  if (input.loopDelayMs !== undefined) {
+    page.gauge(
+      'haechi_main_loop_delay_max_seconds',
+      'Longest event-loop delay of the main thread in the last minute.',
+      [[{}, input.loopDelayMs / 1000]],
+    )
+  }
   if (report.transport !== undefined) {
     page.gauge('haechi_transport_info', 'Transport of the proxy workers (io_uring, net or mixed); always 1.', [
       [{ transport: report.transport.name }, 1],

@@ -13,20 +13,16 @@ import type {
   DiscoveryView,
   ExpiringCertificate,
   ListenerView,
-  MemberView,
   NodeView,
-  PoolView,
   RouteView,
-  ServiceView,
   VipView,
 } from './schemas.ts'
 import { maxCodedLength, type NodeReport } from './report.ts'
-import type { ConfigurationDocument, Listener, Member, Pool } from '../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../config/schema/document.ts'
 import type { HeartStatus } from '../ipc/link.ts'
-import type { ConcurrencyCounters, ListenerCounters, MemberCounters, MemberHealth } from './counters.ts'
-import { MemberFinder } from './members/finder.ts'
+import type { ListenerCounters } from './counters.ts'
 import { Rates } from './rates.ts'
-import { mergedLatencies, serviceKey, serviceView, type ServiceKind } from './services.ts'
+import { PoolViews } from './pool-views.ts'
 
 export { Rates }
 
@@ -57,27 +53,29 @@ export interface OverviewInput {
 /** Certificates in one overview: whoever has more of them to renew looks at the list. */
 const maxExpiring = 50
 
-export function buildOverview(input: OverviewInput): ClusterOverview {
-  const { heart, document, rates, expiring = [] } = input
-  const fresh = [...input.reports.values()]
-  const vips = document.vips.map(({ name, address, mode, group }) => ({
+/** Gives `views` the current configuration and reports. Returns the reports, the one whose health results count first. */
+export function updateViews(input: OverviewInput, views: PoolViews): NodeReport[] {
+  // That is the node that takes the traffic, else the leader, else this one.
+  const holder = vipViews(input).find((vip) => vip.holder !== '')?.holder ?? ''
+  const order = [holder, input.heart?.consensus.leader ?? '', input.self]
+  const ranked = [...input.reports.values()].sort((a, b) => rank(order, a.id) - rank(order, b.id))
+  views.update(input.document.pools, input.sources, ranked)
+  return ranked
+}
+
+function vipViews({ document, reports }: OverviewInput): VipView[] {
+  const fresh = [...reports.values()]
+  return document.vips.map(({ name, address, mode, group }) => ({
     ...vipView(name, address, mode, fresh),
     ...(group === undefined ? {} : { group }),
   }))
-  // The node whose word on a member's health counts is the one that takes the traffic, else the leader, else this one.
-  const holder = vips.find((vip) => vip.holder !== '')?.holder ?? ''
-  const order = [holder, heart?.consensus.leader ?? '', input.self]
-  const byWord = fresh.toSorted((a, b) => rank(order, a.id) - rank(order, b.id))
+}
+
+/** @param views pass the same ones each time, so that only changed pools are rebuilt */
+export function buildOverview(input: OverviewInput, views: PoolViews = new PoolViews(input.rates)): ClusterOverview {
+  const { heart, document, rates, expiring = [] } = input
+  const ranked = updateViews(input, views)
   const dynamicQuorum = heart?.consensus.quorum
-  const latencies = mergedLatencies(fresh)
-  const withService = <View extends { readonly name: string }>(
-    kind: ServiceKind,
-    view: View,
-  ): View & { service?: ServiceView } => {
-    const key = serviceKey(kind, view.name)
-    const service = serviceView(rates.service(key), latencies.get(key))
-    return service.requestsPerSecond === 0 && service.latency === null ? view : { ...view, service }
-  }
   return {
     clusterId: input.clusterId,
     self: input.self,
@@ -92,12 +90,12 @@ export function buildOverview(input: OverviewInput): ClusterOverview {
       ? {}
       : { pair: heart.pair }),
     nodes: nodeViews(input),
-    vips,
-    listeners: listenerViews(document.listeners, document, byWord, rates).map((view) => withService('listener', view)),
-    pools: poolViews(document.pools, byWord, rates).map((pool) => {
-      const discovery = input.sources?.get(pool.name)
-      return withService('pool', discovery === undefined ? pool : { ...pool, discovery })
+    vips: vipViews(input),
+    listeners: listenerViews(document.listeners, document, ranked, rates).map((view) => {
+      const service = views.service('listener', view.name)
+      return service === undefined ? view : { ...view, service }
     }),
+    pools: views.all(),
     ...(expiring.length === 0 ? {} : { expiring: expiring.slice(0, maxExpiring).map(expiringView) }),
     traffic: rates.traffic(input.history),
   }
@@ -281,10 +279,14 @@ function totalsOf(
 }
 
 function routeViews(listener: Listener, rates: Rates): RouteView[] {
-  return listener.routes.flatMap(({ name }) => {
-    const now = rates.route(listener.name, name)
-    return now.requestsPerSecond === 0 ? [] : [{ name, ...now }]
-  })
+  const views: RouteView[] = []
+  const taken = rates.routesTaken(listener.name)
+  for (const { name } of taken.size === 0 ? [] : listener.routes) {
+    if (!taken.has(name)) continue
+    const { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond } = rates.route(listener.name, name)
+    if (requestsPerSecond > 0) views.push({ name, requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
+  }
+  return views
 }
 
 /**
@@ -298,99 +300,12 @@ export function withoutCounters(overview: ClusterOverview): ClusterOverview {
   return { ...overview, nodes }
 }
 
-function poolViews(pools: readonly Pool[], reports: readonly NodeReport[], rates: Rates): PoolView[] {
-  const finders = reports.map((report) => new MemberFinder(report.members))
-  const circuits = index(
-    reports,
-    (report) => report.circuits ?? [],
-    (circuit) => circuit.pool,
-  )
-  const limits = index(
-    reports,
-    (report) => report.concurrencyLimits ?? [],
-    (limit) => limit.pool,
-  )
-  const latencies = index(
-    reports,
-    (report) => report.latencies ?? [],
-    (latency) => latency.pool,
-  )
-  return pools.map((pool) => {
-    const latency = latencies.get(pool.name)?.[0]?.item
-    const members = pool.members.map((member) => memberView(pool, member, finders, rates))
-    return {
-      name: pool.name,
-      balance: pool.balance,
-      requestsPerSecond: members.reduce((sum, member) => sum + member.requestsPerSecond, 0),
-      active: members.reduce((sum, member) => sum + member.active, 0),
-      up: members.filter((member) => member.health === 'up').length,
-      circuit: circuits.get(pool.name)?.[0]?.item.state ?? 'none',
-      ...limitView(limits.get(pool.name)?.[0]?.item, rates),
-      latency: latency === undefined ? null : { p50Ms: latency.p50Ms, p90Ms: latency.p90Ms, p99Ms: latency.p99Ms },
-      members,
-    }
-  })
-}
-
-function limitView(
-  counters: ConcurrencyCounters | undefined,
-  rates: Rates,
-): Pick<PoolView, 'concurrencyLimit' | 'shedPerSecond'> {
-  if (counters === undefined) return {}
-  const { pool, ...concurrencyLimit } = counters
-  return { concurrencyLimit, shedPerSecond: rates.shed(pool) }
-}
-
-/** @param finders one for each report, the one whose health counts first */
-function memberView(
-  pool: Pool,
-  member: Member,
-  finders: readonly MemberFinder<MemberCounters>[],
-  rates: Rates,
-): MemberView {
-  let first: MemberCounters | undefined
-  let active = 0
-  for (const finder of finders) {
-    const counters = finder.find(pool.name, member.name)
-    first ??= counters
-    active += counters?.active ?? 0
-  }
-  const { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond } = rates.member(pool.name, member.name)
-  const view: MemberView = {
-    name: member.name,
-    address: member.address,
-    port: member.port,
-    weight: member.weight,
-    health: first?.health ?? unreported(member),
-    healthSinceEpochMs: first?.healthSinceEpochMs ?? 0,
-    lastProbe: first?.lastProbe ?? '',
-    active,
-    requestsPerSecond,
-    errorsPerSecond,
-    serverErrorsPerSecond,
-  }
-  const lastProbeCoded = first?.lastProbeCoded
-  const weightFactor = first?.weightFactor ?? 1
-  // Most members have neither, and a spread costs more than all the rest.
-  if (lastProbeCoded === undefined && weightFactor >= 1) return view
-  return {
-    ...view,
-    ...(lastProbeCoded === undefined ? {} : { lastProbeCoded }),
-    ...(weightFactor < 1 ? { weightFactor } : {}),
-  }
-}
-
-function unreported(member: Member): MemberHealth {
-  if (member.state === 'disabled') return 'disabled'
-  return member.state === 'drain' ? 'draining' : 'checking'
-}
-
 interface Found<T> {
   readonly report: NodeReport
   readonly item: T
 }
 
-/** One pass over the reports, so that an overview of thousands of members stays linear. Keeps the order of `reports`. */
+/** One pass over the reports, so that an overview of thousands of listeners stays linear. Keeps the order of `reports`. */
 function index<T>(
   reports: readonly NodeReport[],
   items: (report: NodeReport) => readonly T[],

@@ -5,9 +5,10 @@
  */
 import type { NodeReport } from './report.ts'
 import type { TrafficPoint } from './schemas.ts'
-import type { ListenerCounters, MemberCounters, RouteCounters } from './counters.ts'
-import { MemberMap } from './members/map.ts'
-import { addTally, noTally, serviceKey, serviceSamples, talliesOf, type Tally } from './services.ts'
+import type { ListenerCounters, MemberCounters, RouteCounters, ServiceCounters } from './counters.ts'
+import { MemberMap } from './rows/member-map.ts'
+import { Totals } from './rows/totals.ts'
+import { addTally, noTally, serviceKey, serviceSamples, servicesOf, tallyOf, type Tally } from './services.ts'
 
 export interface ListenerRates {
   readonly requestsPerSecond: number
@@ -38,12 +39,14 @@ const noListener: ListenerRates = {
 }
 const noMember: MemberRates = { requestsPerSecond: 0, errorsPerSecond: 0, serverErrorsPerSecond: 0 }
 
-/** Updated in place: keeping the objects of a report would move thousands of them to the old heap every second. */
-interface MemberTotals {
-  requests: number
-  errors: number
-  serverErrors: number
-  seenMs: number
+/** The last totals of everything seen since a node's start: what is removed and comes back continues to count there. */
+class NodeTotals {
+  readonly listeners = new Map<string, ListenerCounters>()
+  /** By listener. */
+  readonly routes = new Map<string, Totals<RouteCounters>>()
+  readonly services = new Totals<ServiceCounters>()
+  /** Not kept for ever, because DNS can produce new member names without end. */
+  readonly members = new Totals<MemberCounters>(absentMemberMs)
 }
 
 interface NodeRates {
@@ -58,21 +61,14 @@ interface NodeRates {
   weight: number
   /** By `serviceKey`. */
   services: Map<string, Tally>
-  readonly serviceTotals: Map<string, Tally>
   listeners: Map<string, ListenerRates>
   /** Of members whose totals have grown since the report before. */
   members: MemberMap<MemberRates>
-  /** Of routes that were taken since the report before, by `listener/route`. */
-  routes: Map<string, MemberRates>
+  /** Of routes that were taken since the report before, by listener and route. */
+  routes: MemberMap<MemberRates>
   /** Requests per second that the concurrency limit shed, by pool. */
   shed: Map<string, number>
-  /** Last totals of everything seen since that node's start: what was removed and comes back goes on counting there. */
-  readonly listenerTotals: Map<string, ListenerCounters>
-  readonly routeTotals: Map<string, RouteCounters>
-  /** Likewise, but only for `absentMemberMs`: DNS can produce new member names without end. */
-  readonly memberTotals: MemberMap<MemberTotals>
-  /** Whether totals were dropped. An unknown member may then be one that returns with its old counts. */
-  hasDroppedMembers: boolean
+  readonly totals: NodeTotals
 }
 
 export class Rates {
@@ -80,6 +76,20 @@ export class Rates {
   readonly #ring: TrafficPoint[] = []
   /** The last samples of all services, summed over the nodes; oldest first. */
   readonly #services: Map<string, Tally>[] = []
+  #samples = 0
+  /** The pools whose rates the last sample may have changed. */
+  #changedPools = new Set<string>()
+
+  /** How many samples were taken. */
+  get samples(): number {
+    return this.#samples
+  }
+
+  /** The pools whose rates may have changed since `samples` had this value; undefined: any. */
+  poolsChangedSince(samples: number): Iterable<string> | undefined {
+    if (samples === this.#samples) return []
+    return samples === this.#samples - 1 ? this.#changedPools : undefined
+  }
 
   /**
    * Takes one sample. `atEpochMs`: wall-clock milliseconds, now. `reports`: the newest report of every node by id, this
@@ -92,6 +102,7 @@ export class Rates {
     nowMs: number = atEpochMs,
     sharedVips: readonly string[] = [],
   ): void {
+    const before = [...this.#nodes.values()]
     for (const id of this.#nodes.keys()) if (!reports.has(id)) this.#nodes.delete(id)
     for (const [id, report] of reports) this.#take(id, report, nowMs)
     const nodes = [...this.#nodes.values()]
@@ -101,7 +112,10 @@ export class Rates {
       for (const [key, tally] of node.services) addTally(services, key, tally, node.weight)
     }
     if (nodes.some((node) => node.intervalMs > 0)) this.#services.push(services)
-    if (this.#services.length > serviceSamples) this.#services.shift()
+    // While the number of samples grows, every average changes.
+    const changed = this.#services.length > serviceSamples ? [this.#services.shift()!, services] : this.#services
+    this.#changedPools = poolsIn([...before, ...nodes], changed)
+    this.#samples++
     this.#ring.push(this.#point(nowMs, atEpochMs))
     if (this.#ring.length > trafficPoints) this.#ring.shift()
   }
@@ -121,10 +135,14 @@ export class Rates {
     return this.#summed((node) => node.members.get(pool, member))
   }
 
+  /** The names of a listener's routes that have a rate on some node. */
+  routesTaken(listener: string): Set<string> {
+    return new Set([...this.#nodes.values()].flatMap((node) => [...node.routes.namesIn(listener)]))
+  }
+
   /** Rates of a route, summed over the nodes. */
   route(listener: string, route: string): MemberRates {
-    const key = `${listener}/${route}`
-    return this.#summed((node) => node.routes.get(key))
+    return this.#summed((node) => node.routes.get(listener, route))
   }
 
   /** Requests per second that a pool's concurrency limit sheds, summed over the nodes. */
@@ -136,21 +154,23 @@ export class Rates {
 
   /** Rates of a listener or pool by `serviceKey`, summed over the nodes and averaged over the last samples. */
   service(key: string): Tally {
-    if (!this.#services.some((sample) => sample.has(key))) return noTally
-    const found = this.#services.map((sample) => sample.get(key) ?? noTally)
-    return noTally.map((_, at) => found.reduce((sum, tally) => sum + tally[at]!, 0) / this.#services.length)
+    let sum = noTally
+    for (const sample of this.#services) sum = sample.get(key)?.map((rate, at) => rate + sum[at]!) ?? sum
+    return sum === noTally ? sum : sum.map((rate) => rate / this.#services.length)
   }
 
   #summed(ratesOf: (node: NodeRates) => MemberRates | undefined): MemberRates {
-    let { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond } = noMember
+    let sum = noMember
     for (const node of this.#nodes.values()) {
       const rates = ratesOf(node)
       if (rates === undefined) continue
-      requestsPerSecond += rates.requestsPerSecond * node.weight
-      errorsPerSecond += rates.errorsPerSecond * node.weight
-      serverErrorsPerSecond += rates.serverErrorsPerSecond * node.weight
+      sum = {
+        requestsPerSecond: sum.requestsPerSecond + rates.requestsPerSecond * node.weight,
+        errorsPerSecond: sum.errorsPerSecond + rates.errorsPerSecond * node.weight,
+        serverErrorsPerSecond: sum.serverErrorsPerSecond + rates.serverErrorsPerSecond * node.weight,
+      }
     }
-    return { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond }
+    return sum
   }
 
   /** Traffic of the whole cluster, oldest first; without `history` only the newest point. */
@@ -160,80 +180,27 @@ export class Rates {
 
   #take(id: string, report: NodeReport, nowMs: number): void {
     const known = this.#nodes.get(id)
-    if (known === undefined) {
-      const first: NodeRates = {
-        report,
-        seenMs: nowMs,
-        intervalMs: 0,
-        vips: heldBy(report),
-        weight: 1,
-        services: new Map(),
-        serviceTotals: new Map(),
-        listeners: new Map(),
-        members: new MemberMap(),
-        routes: new Map(),
-        shed: new Map(),
-        listenerTotals: new Map(),
-        memberTotals: new MemberMap(),
-        routeTotals: new Map(),
-        hasDroppedMembers: false,
-      }
-      remember(first, report, talliesOf(report))
-      advanceMembers(first, report, nowMs, 1)
-      this.#nodes.set(id, first)
-      return
-    }
-    if (known.report.atEpochMs === report.atEpochMs && known.report.startedEpochMs === report.startedEpochMs) return
-    const restarted = known.report.startedEpochMs !== report.startedEpochMs
-    const seconds = elapsedMs(known, report, nowMs, restarted) / 1000
-    const listeners = new Map<string, ListenerRates>()
-    if (restarted) {
-      known.listenerTotals.clear()
-      known.memberTotals.clear()
-      known.hasDroppedMembers = false
-      known.routeTotals.clear()
-      known.serviceTotals.clear()
-    }
-    const tallies = talliesOf(report)
-    const services = serviceRates(known.serviceTotals, tallies, seconds)
-    const routes = new Map<string, MemberRates>()
-    for (const listener of report.listeners) {
-      const old = known.listenerTotals.get(listener.name)
-      listeners.set(listener.name, {
-        requestsPerSecond: increase(old?.requestsTotal, listener.requestsTotal) / seconds,
-        bytesInPerSecond: increase(old?.bytesInTotal, listener.bytesInTotal) / seconds,
-        bytesOutPerSecond: increase(old?.bytesOutTotal, listener.bytesOutTotal) / seconds,
-        errorsPerSecond: increase(old && errors(old.errorsTotal), errors(listener.errorsTotal)) / seconds,
-        serverErrorsPerSecond: services.get(serviceKey('listener', listener.name))?.[1] ?? 0,
-      })
-      for (const route of listener.routes ?? []) {
-        const key = `${listener.name}/${route.name}`
-        const before = known.routeTotals.get(key)
-        const requests = increase(before?.requestsTotal, route.requestsTotal)
-        if (requests > 0)
-          routes.set(key, {
-            requestsPerSecond: requests / seconds,
-            errorsPerSecond: increase(before?.errorsTotal, route.errorsTotal) / seconds,
-            serverErrorsPerSecond:
-              increase(before && serverErrorsOf(before, report), serverErrorsOf(route, report)) / seconds,
-          })
-      }
-    }
-    const members = advanceMembers(known, report, nowMs, seconds)
+    const before = known?.report.startedEpochMs === report.startedEpochMs ? known : undefined
+    if (before?.report.atEpochMs === report.atEpochMs) return
+    const intervalMs = known === undefined ? 0 : elapsedMs(known, report, nowMs, before === undefined)
+    const totals = before?.totals ?? new NodeTotals()
+    const wasComplete = known !== undefined && before?.report.incomplete !== true
+    const interval: Interval = { report, totals, nowMs, seconds: intervalMs / 1000, wasComplete }
+    const services = serviceRates(interval)
+    const members = memberRates(interval)
     if (report.services === undefined) estimatePools(services, report, members)
-    const vips = [...new Set([...heldBy(known.report), ...heldBy(report)])]
-    remember(known, report, tallies)
     this.#nodes.set(id, {
-      ...known,
       report,
       seenMs: nowMs,
-      intervalMs: seconds * 1000,
-      vips,
+      intervalMs,
+      vips: [...new Set([...heldBy(known?.report ?? report), ...heldBy(report)])],
+      weight: 1,
       services,
-      listeners,
+      listeners: listenerRates(interval, services),
       members,
-      routes,
-      shed: shedRates(restarted ? undefined : known.report, report, seconds),
+      routes: routeRates(interval),
+      shed: known === undefined ? new Map() : shedRates(before?.report, report, interval.seconds),
+      totals,
     })
   }
 
@@ -283,19 +250,88 @@ function shareBeforeTakeover(node: NodeRates, nodes: readonly NodeRates[], share
   return share
 }
 
-/** Of the listeners and pools that had requests in the interval. */
-function serviceRates(
-  totals: ReadonlyMap<string, Tally>,
-  tallies: ReadonlyMap<string, Tally>,
-  seconds: number,
-): Map<string, Tally> {
-  const services = new Map<string, Tally>()
-  for (const [key, now] of tallies) {
-    const before = totals.get(key)
-    const rates = now.map((total, at) => increase(before?.[at], total) / seconds)
-    if (rates.some((rate) => rate > 0)) services.set(key, rates)
+/** The pools that have a rate on one of the nodes or in one of the samples. */
+function poolsIn(nodes: readonly NodeRates[], samples: readonly ReadonlyMap<string, Tally>[]): Set<string> {
+  const pools = new Set<string>()
+  for (const { members, shed } of nodes) {
+    for (const pool of members.pools()) pools.add(pool)
+    for (const [pool, rate] of shed) if (rate > 0) pools.add(pool)
   }
+  const prefix = serviceKey('pool', '')
+  for (const sample of samples)
+    for (const key of sample.keys()) if (key.startsWith(prefix)) pools.add(key.slice(prefix.length))
+  return pools
+}
+
+/** From one report of a node to its next. The functions that take it store the new totals and return the rates. */
+interface Interval {
+  readonly report: NodeReport
+  readonly totals: NodeTotals
+  readonly nowMs: number
+  /** 0 for the first report. */
+  readonly seconds: number
+  readonly wasComplete: boolean
+}
+
+function serviceRates({ report, totals, nowMs, seconds, wasComplete }: Interval): Map<string, Tally> {
+  const services = new Map<string, Tally>()
+  totals.services.advance(servicesOf(report), nowMs, wasComplete, (row, old) => {
+    const before = old && tallyOf(old)
+    const rates = tallyOf(row).map((total, at) => increase(before?.[at], total) / seconds)
+    if (rates.some((rate) => rate > 0)) services.set(serviceKey(row.kind, row.name), rates)
+  })
   return services
+}
+
+function listenerRates(
+  { report, totals, seconds }: Interval,
+  services: ReadonlyMap<string, Tally>,
+): Map<string, ListenerRates> {
+  const listeners = new Map<string, ListenerRates>()
+  for (const listener of report.listeners) {
+    const old = totals.listeners.get(listener.name)
+    totals.listeners.set(listener.name, listener)
+    if (seconds === 0) continue
+    listeners.set(listener.name, {
+      requestsPerSecond: increase(old?.requestsTotal, listener.requestsTotal) / seconds,
+      bytesInPerSecond: increase(old?.bytesInTotal, listener.bytesInTotal) / seconds,
+      bytesOutPerSecond: increase(old?.bytesOutTotal, listener.bytesOutTotal) / seconds,
+      errorsPerSecond: increase(old && errors(old.errorsTotal), errors(listener.errorsTotal)) / seconds,
+      serverErrorsPerSecond: services.get(serviceKey('listener', listener.name))?.[1] ?? 0,
+    })
+  }
+  return listeners
+}
+
+function routeRates({ report, totals, nowMs, seconds, wasComplete }: Interval): MemberMap<MemberRates> {
+  const rates = new MemberMap<MemberRates>()
+  for (const { name, routes } of report.listeners) {
+    if (routes === undefined) continue
+    if (!totals.routes.has(name)) totals.routes.set(name, new Totals())
+    totals.routes
+      .get(name)!
+      .advance(routes, nowMs, wasComplete, (row, old) =>
+        rates.set(name, row.name, {
+          requestsPerSecond: increase(old?.requestsTotal, row.requestsTotal) / seconds,
+          errorsPerSecond: increase(old?.errorsTotal, row.errorsTotal) / seconds,
+          serverErrorsPerSecond: increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds,
+        }),
+      )
+  }
+  return rates
+}
+
+function memberRates({ report, totals, nowMs, seconds, wasComplete }: Interval): MemberMap<MemberRates> {
+  const rates = new MemberMap<MemberRates>()
+  const failuresOf = (row: MemberCounters): number => row.errorsTotal + row.connectFailuresTotal
+  totals.members.advance(report.members, nowMs, wasComplete, (row, old) => {
+    const requestsPerSecond = increase(old?.requestsTotal, row.requestsTotal) / seconds
+    const errorsPerSecond = increase(old && failuresOf(old), failuresOf(row)) / seconds
+    const serverErrorsPerSecond = increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds
+    if (requestsPerSecond > 0 || errorsPerSecond > 0 || serverErrorsPerSecond > 0)
+      rates.set(row.pool, row.member, { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
+  })
+  return rates
 }
 
 function shedRates(before: NodeReport | undefined, report: NodeReport, seconds: number): Map<string, number> {
@@ -314,41 +350,6 @@ function estimatePools(services: Map<string, Tally>, report: NodeReport, members
     if (requestsPerSecond > 0)
       addTally(services, serviceKey('pool', pool), [requestsPerSecond, errorsPerSecond, 0, 0, 0, 0, 0])
   }
-}
-
-function remember(node: NodeRates, report: NodeReport, tallies: ReadonlyMap<string, Tally>): void {
-  for (const [key, tally] of tallies) node.serviceTotals.set(key, tally)
-  for (const listener of report.listeners) {
-    node.listenerTotals.set(listener.name, listener)
-    for (const route of listener.routes ?? []) node.routeTotals.set(`${listener.name}/${route.name}`, route)
-  }
-}
-
-/** Stores the members' totals, and returns the rates of those that have grown. */
-function advanceMembers(node: NodeRates, report: NodeReport, nowMs: number, seconds: number): MemberMap<MemberRates> {
-  const rates = new MemberMap<MemberRates>()
-  for (const counters of report.members) {
-    const { pool, member, requestsTotal } = counters
-    const errorsTotal = counters.errorsTotal + counters.connectFailuresTotal
-    const serverErrorsTotal = serverErrorsOf(counters, report)
-    let totals = node.memberTotals.get(pool, member)
-    const mayHaveReturned = totals === undefined && node.hasDroppedMembers
-    if (totals === undefined) {
-      totals = { requests: 0, errors: 0, serverErrors: 0, seenMs: nowMs }
-      node.memberTotals.set(pool, member, totals)
-    }
-    const requestsPerSecond = increase(totals.requests, requestsTotal) / seconds
-    const errorsPerSecond = increase(totals.errors, errorsTotal) / seconds
-    const serverErrorsPerSecond = increase(totals.serverErrors, serverErrorsTotal) / seconds
-    if (!mayHaveReturned && (requestsPerSecond > 0 || errorsPerSecond > 0 || serverErrorsPerSecond > 0))
-      rates.set(pool, member, { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
-    totals.requests = requestsTotal
-    totals.errors = errorsTotal
-    totals.serverErrors = serverErrorsTotal
-    totals.seenMs = nowMs
-  }
-  if (node.memberTotals.deleteIf(({ seenMs }) => nowMs - seenMs > absentMemberMs)) node.hasDroppedMembers = true
-  return rates
 }
 
 /** Older versions do not count server errors; their own error counts come closest. */

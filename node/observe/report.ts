@@ -87,7 +87,7 @@ export const Person = Type.Object({
 })
 export type Person = Shape<typeof Person>
 
-/** Gossiped every second; at most 256 KiB. */
+/** Gossiped every second (`gossip/`). */
 export const NodeReport = Type.Object({
   id: Type.String(),
   atEpochMs: EpochMs,
@@ -148,13 +148,18 @@ export const NodeReport = Type.Object({
   /** Filled, like `members`, only in `GET /nodes`; the overview has the sums instead. */
   listeners: List(ListenerCounters),
   members: List(MemberCounters),
+  incomplete: Type.Optional(
+    Type.Boolean({
+      description: 'Some counters of routes, pools and members have not arrived yet, or are out of date.',
+    }),
+  ),
   /** Listeners and pools that have had requests; filled only in `GET /nodes`. Absent from older versions. */
   services: Type.Optional(List(ServiceCounters)),
   /** For pools that have a circuit breaker. Absent from older versions. */
   circuits: Type.Optional(List(Type.Object({ pool: Type.String(), state: OneOf(circuitStates) }))),
   /** For pools that have a concurrency limit. Absent from older versions. */
   concurrencyLimits: Type.Optional(List(ConcurrencyCounters)),
-  /** For pools with requests in the last 30 seconds. Absent from older versions. */
+  /** For the first 256 pools with requests in the last 30 seconds. Absent from older versions. */
   latencies: Type.Optional(List(Type.Object({ pool: Type.String(), ...latencyFields }))),
   /** Absent from witnesses and older versions. */
   transport: Type.Optional(TransportReport),

@@ -2,7 +2,7 @@ import test from 'ava'
 import { bucketOf } from './histogram.ts'
 import { Rates } from './rates.ts'
 import type { NodeReport } from './report.ts'
-import { mergedLatencies, ServiceReporter, serviceSamples, serviceView } from './services.ts'
+import { mergedLatency, ServiceReporter, serviceSamples, serviceView } from './services.ts'
 import { allocateTraffic, Traffic } from './traffic.ts'
 
 const sizes = { codes: [], listeners: 1, routes: 1, pools: 2, members: 1 }
@@ -42,7 +42,10 @@ function nodeOf(id: string) {
 
 function sample(rates: Rates, reports: readonly NodeReport[], key = 'pool/web') {
   rates.add(reports[0]!.atEpochMs, new Map(reports.map((report) => [report.id, report])))
-  return serviceView(rates.service(key), mergedLatencies(reports).get(key))
+  return serviceView(
+    rates.service(key),
+    mergedLatency(reports.map(({ services }) => services?.find(({ kind, name }) => `${kind}/${name}` === key))),
+  )
 }
 
 test('status classes and errors are summed over the nodes, and percentiles come from their merged histograms', (t) => {

@@ -3,8 +3,9 @@
  * of all nodes become the `service` figures of the overview. Pure.
  */
 import type { ServiceCounters } from './counters.ts'
-import { bucketCount, countOf, quantile } from './histogram.ts'
-import { LatencyWindow } from './latency.ts'
+import { bucketCount, countOf, emptyHistogram, type Histogram, quantile } from './histogram.ts'
+import { keptEveryMs, LatencyWindow } from './latency.ts'
+import { diffRows, isSameData } from './rows/diff.ts'
 import type { NodeReport } from './report.ts'
 import type { ServiceView } from './schemas.ts'
 import type { TrafficCounters, TrafficReport } from './traffic.ts'
@@ -13,8 +14,6 @@ export type ServiceKind = ServiceCounters['kind']
 
 /** Rates are averaged over this many samples of one second, so that the error rate of light traffic does not flicker. */
 export const serviceSamples = 5
-/** Latency histograms in one status report. */
-const maxHistograms = 512
 
 export const serviceKey = (kind: ServiceKind, name: string): string => `${kind}/${name}`
 
@@ -22,46 +21,106 @@ export const serviceKey = (kind: ServiceKind, name: string): string => `${kind}/
 export type Tally = readonly number[]
 export const noTally: Tally = [0, 0, 0, 0, 0, 0, 0]
 
-/** Builds `NodeReport.services`. */
+interface Totals {
+  readonly window: LatencyWindow
+  readonly firstByte: Histogram
+  row: ServiceCounters
+}
+
+/** Builds `NodeReport.services`. The counters of a source row that is the same object as before are not read again. */
 export class ServiceReporter {
-  #windows = new Map<string, LatencyWindow>()
+  /** By `serviceKey`, in the order of their first request. */
+  readonly #totals = new Map<string, Totals>()
+  /** Those with recent responses, and when their windows have to move on. Monotonic milliseconds. */
+  readonly #dueMs = new Map<Totals, number>()
+  #listeners: TrafficReport['listeners'] = []
+  #pools: TrafficReport['pools'] = []
+  #rows: readonly ServiceCounters[] | undefined
 
   /** Leaves out listeners and pools that have had no requests. */
-  take(listeners: TrafficReport['listeners'], pools: TrafficReport['pools'], nowMs: number): ServiceCounters[] {
-    const services: ServiceCounters[] = []
-    const windows = new Map<string, LatencyWindow>()
-    let histograms = 0
-    const add = (kind: ServiceKind, name: string, counters: TrafficCounters): void => {
-      const key = serviceKey(kind, name)
-      const window = this.#windows.get(key) ?? new LatencyWindow()
-      windows.set(key, window)
-      const recent = window.recent(counters.firstByte, nowMs)
-      const requestsTotal = countOf(counters.duration)
-      if (requestsTotal === 0) return
-      const { responsesTotal, serverErrorsTotal = 0 } = counters
-      const hasLatency = countOf(recent) > 0 && histograms++ < maxHistograms
-      const latency = hasLatency ? { latencyBuckets: recent.counts } : {}
-      services.push({ kind, name, requestsTotal, serverErrorsTotal, responsesTotal, ...latency })
-    }
-    for (const { pool, counters } of pools) add('pool', pool, counters)
-    for (const { listener, counters } of listeners) add('listener', listener, counters)
-    this.#windows = windows
-    return services
+  take(
+    listeners: TrafficReport['listeners'],
+    pools: TrafficReport['pools'],
+    nowMs: number,
+  ): readonly ServiceCounters[] {
+    diffRows(
+      this.#pools,
+      pools,
+      ({ pool, counters }) => this.#update('pool', pool, counters, nowMs),
+      ({ pool }) => this.#update('pool', pool, undefined, nowMs),
+    )
+    diffRows(
+      this.#listeners,
+      listeners,
+      ({ listener, counters }) => this.#update('listener', listener, counters, nowMs),
+      ({ listener }) => this.#update('listener', listener, undefined, nowMs),
+    )
+    this.#pools = pools
+    this.#listeners = listeners
+    this.#dueMs.forEach((dueMs, totals) => {
+      if (nowMs < dueMs) return
+      moveWindow(totals, nowMs)
+      this.#rows = undefined
+      if (totals.row.latencyBuckets === undefined) this.#dueMs.delete(totals)
+      else this.#dueMs.set(totals, Math.ceil(totals.window.dueMs))
+    })
+    return (this.#rows ??= [...this.#totals.values()].map(({ row }) => row))
+  }
+
+  #update(kind: ServiceKind, name: string, counters: TrafficCounters | undefined, nowMs: number): void {
+    const key = serviceKey(kind, name)
+    const before = this.#totals.get(key)
+    const totals = counters && totalsOf(kind, name, counters, before, nowMs)
+    if (isSameData(totals && tallyOf(totals.row), before && tallyOf(before.row))) return
+    this.#rows = undefined
+    if (before !== undefined) this.#dueMs.delete(before)
+    if (totals === undefined) return void this.#totals.delete(key)
+    this.#totals.set(key, totals)
+    this.#dueMs.set(totals, 0)
   }
 }
 
-/** The totals in a report, by `serviceKey`. For a node of an older version they are estimated from its other counters. */
-export function talliesOf(report: NodeReport): Map<string, Tally> {
-  const tallies = new Map<string, Tally>()
-  if (report.services === undefined) {
-    for (const { name, requestsTotal, responsesTotal } of report.listeners)
-      tallies.set(serviceKey('listener', name), [requestsTotal, responsesTotal[4], ...responsesTotal])
-    return tallies
-  }
-  for (const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal } of report.services)
-    tallies.set(serviceKey(kind, name), [requestsTotal, serverErrorsTotal, ...responsesTotal])
-  return tallies
+function totalsOf(
+  kind: ServiceKind,
+  name: string,
+  counters: TrafficCounters,
+  before: Totals | undefined,
+  nowMs: number,
+): Totals | undefined {
+  const { duration, firstByte, responsesTotal, serverErrorsTotal = 0 } = counters
+  const requestsTotal = countOf(duration)
+  if (requestsTotal === 0) return undefined
+  const window = before?.window ?? new LatencyWindow()
+  if (before === undefined) window.recent(emptyHistogram, nowMs - keptEveryMs)
+  return { window, firstByte, row: { kind, name, requestsTotal, serverErrorsTotal, responsesTotal } }
 }
+
+function moveWindow(totals: Totals, nowMs: number): void {
+  const recent = totals.window.recent(totals.firstByte, nowMs)
+  const latencyBuckets = countOf(recent) === 0 ? undefined : recent.counts
+  if (isSameData(latencyBuckets, totals.row.latencyBuckets)) return
+  const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal } = totals.row
+  totals.row =
+    latencyBuckets === undefined
+      ? { kind, name, requestsTotal, serverErrorsTotal, responsesTotal }
+      : { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, latencyBuckets }
+}
+
+/** The totals in a report. For a node of an older version they are estimated from its listeners. */
+export function servicesOf({ services, listeners }: NodeReport): readonly ServiceCounters[] {
+  return (
+    services ??
+    listeners.map(({ name, requestsTotal, responsesTotal }) => {
+      return { kind: 'listener', name, requestsTotal, serverErrorsTotal: responsesTotal[4], responsesTotal }
+    })
+  )
+}
+
+export const tallyOf = (row: ServiceCounters): Tally => [
+  row.requestsTotal,
+  row.serverErrorsTotal,
+  ...row.responsesTotal,
+]
 
 /** Adds `tally`, times `weight`, to the entry of `key`. */
 export function addTally(sums: Map<string, Tally>, key: string, tally: Tally, weight = 1): void {
@@ -71,20 +130,17 @@ export function addTally(sums: Map<string, Tally>, key: string, tally: Tally, we
   )
 }
 
-/** The latency histograms of all nodes, added up, by `serviceKey`. Percentiles themselves cannot be added. */
-export function mergedLatencies(reports: readonly NodeReport[]): Map<string, readonly number[]> {
-  const merged = new Map<string, readonly number[]>()
-  for (const { services = [] } of reports) {
-    for (const { kind, name, latencyBuckets } of services) {
-      if (latencyBuckets?.length !== bucketCount) continue
-      const key = serviceKey(kind, name)
-      merged.set(key, merged.get(key)?.map((count, at) => count + latencyBuckets[at]!) ?? latencyBuckets)
-    }
+/** The sum of the nodes' latency histograms of one service. Percentiles themselves cannot be added. */
+export function mergedLatency(rows: readonly (ServiceCounters | undefined)[]): readonly number[] | undefined {
+  let merged: readonly number[] | undefined
+  for (const row of rows) {
+    const counts = row?.latencyBuckets
+    if (counts?.length === bucketCount) merged = merged?.map((count, at) => count + counts[at]!) ?? counts
   }
   return merged
 }
 
-/** @param perSecond from `Rates.service` @param counts from `mergedLatencies` */
+/** @param perSecond from `Rates.service` @param counts from `mergedLatency` */
 export function serviceView(perSecond: Tally, counts: readonly number[] | undefined): ServiceView {
   const [requestsPerSecond = 0, serverErrorsPerSecond = 0, ...classes] = perSecond
   const percentile = (share: number): number => quantile({ counts: counts!, sumMs: 0 }, share) ?? 0

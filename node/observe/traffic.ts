@@ -2,6 +2,9 @@
  * What the workers count by listener, route, pool and member: requests by status class, errors, bytes, and how long they took. Rows in memory
  * that all threads share, one writer each: every worker has a row for each of them, and the main thread sums the rows up. Rows
  * cost address space only until they are used.
+ *
+ * The fields of the first rows of each kind are adjacent, which is fastest. All other rows are stored by column: most
+ * buckets and error codes stay zero in all rows, and their pages then need no memory.
  */
 import { grpcCells, GrpcCounters, type GrpcResponses } from './grpc-counters.ts'
 import { bucketCount, emptyHistogram, histogramStride, type Histogram } from './histogram.ts'
@@ -24,10 +27,16 @@ const Field = {
   bytesIn: 5,
   bytesOut: 6,
   serverErrors: 7,
-  firstByte: 8,
-  duration: 8 + histogramStride,
-  failures: 8 + 2 * histogramStride,
+  /** Grows with every write to the row. */
+  version: 8,
+  firstByte: 9,
+  duration: 9 + histogramStride,
+  failures: 9 + 2 * histogramStride,
 } as const
+
+/** Rows of each kind whose fields are adjacent. */
+const adjacentRows = 256
+const kinds = ['listeners', 'routes', 'pools', 'members'] as const
 
 /** Running totals of a listener, route, pool or member on one node (since its child's start). */
 export interface TrafficCounters {
@@ -82,7 +91,13 @@ function strideOf(sizes: TrafficSizes): number {
 }
 
 function rowsOf(sizes: TrafficSizes): number {
-  return sizes.listeners + sizes.routes + sizes.pools + sizes.members
+  return kinds.reduce((sum, kind) => sum + Math.min(adjacentRows, sizes[kind]), columnLength(sizes))
+}
+
+/** An odd number of cache lines, so that the fields of a row do not compete for one cache set. */
+function columnLength(sizes: TrafficSizes): number {
+  const rows = kinds.reduce((sum, kind) => sum + Math.max(0, sizes[kind] - adjacentRows), 0)
+  return rows === 0 ? 0 : 8 * (Math.ceil(rows / 8) | 1)
 }
 
 export class Traffic {
@@ -94,7 +109,11 @@ export class Traffic {
   readonly #workers: number
   readonly #perWorker: number
   readonly #own: number
-  readonly #first: Readonly<Record<TrafficKind, number>>
+  /** Offsets within a worker's part: of each kind's first adjacent row, and of its first row in the columns. */
+  readonly #firstAdjacent: number[] = []
+  readonly #firstInColumn: number[] = []
+  readonly #columnsAt: number
+  readonly #columnLength: number
   /** Main thread: what a place had counted for an earlier name. */
   readonly #base = new Map<number, Float64Array>()
   /** The result of `#sums`, valid until its next call. */
@@ -110,13 +129,36 @@ export class Traffic {
     this.#rows = new Float64Array(buffer, 0, this.#workers * this.#perWorker)
     this.grpc = new GrpcCounters(new Float64Array(buffer, this.#rows.byteLength), sizes, worker)
     this.#own = worker * this.#perWorker
-    const { listeners, routes, pools } = sizes
-    this.#first = { listeners: 0, routes: listeners, pools: listeners + routes, members: listeners + routes + pools }
+    this.#columnLength = columnLength(sizes)
+    let at = 0
+    for (const kind of kinds) {
+      this.#firstAdjacent.push(at)
+      at += Math.min(adjacentRows, sizes[kind]) * this.#stride
+    }
+    this.#columnsAt = at
+    for (const kind of kinds) {
+      this.#firstInColumn.push(at)
+      at += Math.max(0, sizes[kind] - adjacentRows)
+    }
+  }
+
+  /** The offset of a row's first field within a worker's part. */
+  #offset(kind: TrafficKind, slot: number): number {
+    // Several times faster than a lookup by name.
+    const index = kind === 'members' ? 3 : kind === 'pools' ? 2 : kind === 'routes' ? 1 : 0
+    return slot < adjacentRows
+      ? this.#firstAdjacent[index]! + slot * this.#stride
+      : this.#firstInColumn[index]! + slot - adjacentRows
+  }
+
+  /** The distance between the fields of the row at an offset. */
+  #step(offset: number): number {
+    return offset < this.#columnsAt ? 1 : this.#columnLength
   }
 
   /** Where a place's row begins, to be given to `add`. */
   row(kind: TrafficKind, slot: number): number {
-    return this.#own + (this.#first[kind] + slot) * this.#stride
+    return this.#own + this.#offset(kind, slot)
   }
 
   /**
@@ -137,30 +179,34 @@ export class Traffic {
     totalBucket: number,
   ): void {
     const rows = this.#rows
-    if (status >= 100) rows[row + statusClass(status)]! += 1
-    if (failure >= 0) rows[row + Field.failures + failure]! += 1
-    rows[row + Field.bytesIn]! += bytesIn
-    rows[row + Field.bytesOut]! += bytesOut
+    const step = this.#step(row - this.#own)
+    if (status >= 100) rows[row + statusClass(status) * step]! += 1
+    if (failure >= 0) rows[row + (Field.failures + failure) * step]! += 1
+    rows[row + Field.bytesIn * step]! += bytesIn
+    rows[row + Field.bytesOut * step]! += bytesOut
     if (firstByteMs >= 0) {
-      const first = row + Field.firstByte
-      rows[first + firstByteBucket]! += 1
-      rows[first + bucketCount]! += firstByteMs
+      rows[row + (Field.firstByte + firstByteBucket) * step]! += 1
+      rows[row + (Field.firstByte + bucketCount) * step]! += firstByteMs
     }
-    const whole = row + Field.duration
-    rows[whole + totalBucket]! += 1
-    rows[whole + bucketCount]! += totalMs
+    rows[row + (Field.duration + totalBucket) * step]! += 1
+    rows[row + (Field.duration + bucketCount) * step]! += totalMs
+    rows[row + Field.version * step]! += 1
   }
 
   /** Counts the request that was just given to `add` as a server error. */
   addServerError(row: number): void {
-    this.#rows[row + Field.serverErrors]! += 1
+    const step = this.#step(row - this.#own)
+    this.#rows[row + Field.serverErrors * step]! += 1
+    this.#rows[row + Field.version * step]! += 1
+  }
+
+  /** Changes whenever the counters of the row do, apart from its gRPC counters. 0: nothing was counted. */
+  version(kind: TrafficKind, slot: number): number {
+    return this.#sum(this.#offset(kind, slot), Field.version, 1)
   }
 
   read(kind: TrafficKind, slot: number): TrafficCounters {
-    const sums = this.#sums(kind, slot)
-    const base = this.#base.get(this.#first[kind] + slot)
-    if (base !== undefined) for (let i = 0; i < sums.length; i++) sums[i]! -= base[i]!
-    const counters = isZero(sums) ? noTraffic : this.#countersOf(sums)
+    const counters = this.version(kind, slot) === 0 ? noTraffic : this.#countersAt(this.#offset(kind, slot))
     const grpcResponsesTotal = hasGrpc(kind) ? this.grpc.read(kind, slot) : undefined
     return grpcResponsesTotal === undefined ? counters : { ...counters, grpcResponsesTotal }
   }
@@ -174,7 +220,10 @@ export class Traffic {
     return Object.assign(new LazyRow(this, kind, slot), fields)
   }
 
-  #countersOf(sums: Float64Array): TrafficCounters {
+  #countersAt(offset: number): TrafficCounters {
+    const sums = this.#sums(offset)
+    const base = this.#base.get(offset)
+    if (base !== undefined) for (let i = 0; i < sums.length; i++) sums[i]! -= base[i]!
     const failuresTotal: Record<string, number> = {}
     for (let i = 0; i < this.#codes.length; i++) {
       const count = sums[Field.failures + i]!
@@ -194,42 +243,43 @@ export class Traffic {
 
   /** Requests and sessions of a place, and those of them that failed: a few numbers, where `read` makes whole histograms. */
   taken(kind: TrafficKind, slot: number): { readonly requests: number; readonly failures: number } {
-    const place = this.#first[kind] + slot
+    const offset = this.#offset(kind, slot)
     return {
-      requests: this.#sum(place, Field.duration, bucketCount),
-      failures: this.#sum(place, Field.failures, this.#codes.length),
+      requests: this.#sum(offset, Field.duration, bucketCount),
+      failures: this.#sum(offset, Field.failures, this.#codes.length),
     }
   }
 
   serverErrors(kind: TrafficKind, slot: number): number {
-    return this.#sum(this.#first[kind] + slot, Field.serverErrors, 1)
+    return this.#sum(this.#offset(kind, slot), Field.serverErrors, 1)
   }
 
   /** The sum of `count` adjacent fields over all workers. */
-  #sum(place: number, from: number, count: number): number {
-    const base = this.#base.get(place)
+  #sum(offset: number, from: number, count: number): number {
+    const base = this.#base.size === 0 ? undefined : this.#base.get(offset)
     const rows = this.#rows
     let total = 0
-    for (let at = place * this.#stride + from; at < rows.length; at += this.#perWorker)
-      for (let i = 0; i < count; i++) total += rows[at + i]!
+    const step = this.#step(offset)
+    for (let at = offset + from * step; at < rows.length; at += this.#perWorker)
+      for (let i = 0; i < count; i++) total += rows[at + i * step]!
     if (base !== undefined) for (let i = 0; i < count; i++) total -= base[from + i]!
     return total
   }
 
   /** Totals of this place begin at zero again: it has another name now. The rows stay as they are, as each has one writer. */
   renew(kind: TrafficKind, slot: number): void {
-    const sums = this.#sums(kind, slot)
-    if (!isZero(sums)) this.#base.set(this.#first[kind] + slot, sums.slice())
+    const offset = this.#offset(kind, slot)
+    if (this.version(kind, slot) > 0) this.#base.set(offset, this.#sums(offset).slice())
     if (hasGrpc(kind)) this.grpc.renew(kind, slot)
   }
 
-  #sums(kind: TrafficKind, slot: number): Float64Array {
+  #sums(offset: number): Float64Array {
     const stride = this.#stride
     const sums = this.#scratch.fill(0)
-    const first = (this.#first[kind] + slot) * stride
+    const step = this.#step(offset)
     for (let worker = 0; worker < this.#workers; worker++) {
-      const at = worker * this.#perWorker + first
-      for (let i = 0; i < stride; i++) sums[i]! += this.#rows[at + i]!
+      const at = worker * this.#perWorker + offset
+      for (let i = 0; i < stride; i++) sums[i]! += this.#rows[at + i * step]!
     }
     return sums
   }
@@ -249,11 +299,6 @@ class LazyRow {
   get counters(): TrafficCounters {
     return this.#traffic.read(this.#kind, this.#slot)
   }
-}
-
-function isZero(sums: Float64Array): boolean {
-  for (let i = 0; i < sums.length; i++) if (sums[i] !== 0) return false
-  return true
 }
 
 /** Several times faster than `Array.from` of a subarray. */

@@ -1,4 +1,5 @@
 /** The events that charts mark: revisions, failovers and member state changes, found by comparing overviews. Pure. */
+import { diffRows } from '../observe/rows/diff.ts'
 import type { ChartEvent, ClusterOverview, PoolView } from '../observe/schemas.ts'
 
 /** Each kind has its own limit, so that flapping members do not push out the failovers. */
@@ -13,7 +14,8 @@ export class ChartEvents {
   /** The last revision and VIP holders, by kind and object. */
   #values = new Map<string, string>()
   /** The last health other than `checking`, by pool and member; `checking` if there was none. */
-  #health = new Map<string, ReadonlyMap<string, string>>()
+  readonly #health = new Map<string, ReadonlyMap<string, string>>()
+  #pools: readonly PoolView[] = []
 
   get all(): readonly ChartEvent[] {
     return this.#events
@@ -32,9 +34,15 @@ export class ChartEvents {
     }
     watch('revision', '', String(revision))
     for (const { name, holder, holders } of vips) watch('failover', name, holders?.join(', ') ?? holder)
-    const health = new Map<string, ReadonlyMap<string, string>>()
-    for (const pool of pools) health.set(pool.name, this.#observePool(pool, atEpochMs, found))
-    this.#health = health
+    const ofMembers: ChartEvent[] = []
+    diffRows(
+      this.#pools,
+      pools,
+      (pool) => this.#health.set(pool.name, this.#observePool(pool, atEpochMs, ofMembers)),
+      (pool) => this.#health.delete(pool.name),
+    )
+    this.#pools = pools
+    found.push(...ofMembers.slice(-maxEventsPerKind))
     this.#values = values
     if (found.length > 0) this.add(found)
   }

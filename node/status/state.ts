@@ -1,7 +1,7 @@
 /** The two states of a cluster: whether traffic is served, and whether it would survive the failure of a node. Pure. */
-import { servingPools } from '../config/rules/route.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { ClusterOverview, OverviewState, NodeView, PoolView, ServiceView } from '../observe/schemas.ts'
+import { viewsByListener } from './serving-pools.ts'
 
 type Traffic = OverviewState['traffic']
 type Redundancy = OverviewState['redundancy']
@@ -13,13 +13,7 @@ const maxReasons = 20
 
 /** Adds `state`, and to each listener the members of its pools. */
 export function withState(overview: ClusterOverview, document: ConfigurationDocument): ClusterOverview {
-  const pools = new Map(overview.pools.map((pool) => [pool.name, pool]))
-  const poolsByListener = new Map(
-    document.listeners.map((listener) => [
-      listener.name,
-      servingPools(listener).flatMap((name) => pools.get(name) ?? []),
-    ]),
-  )
+  const poolsByListener = viewsByListener(document.listeners, overview.pools)
   const listeners = overview.listeners.map((listener) => {
     const members = { up: 0, total: 0 }
     for (const pool of poolsByListener.get(listener.name) ?? []) {
@@ -41,7 +35,8 @@ function isFailing(service: ServiceView | undefined): boolean {
   )
 }
 
-function isDown({ members, circuit, service }: PoolView): boolean {
+function isDown({ up, members, circuit, service }: PoolView): boolean {
+  if (up > 0 && circuit !== 'open') return false
   // Real traffic outweighs the health checks: a pool may be configured to use members that fail them.
   if (service !== undefined && service.requestsPerSecond > 0 && service.errorRatio === 0) return false
   return circuit === 'open' || !members.some(({ health }) => health === 'up' || health === 'checking')
@@ -57,8 +52,14 @@ function trafficOf(
   const reporting = dataNodes.filter(({ report }) => report !== null).map(({ id }) => id)
   const vips = new Map(overview.vips.map((vip) => [vip.name, vip]))
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
-  const used = new Set([...poolsByListener.values()].flat())
-  const down = new Set([...used].filter(isDown))
+  const down = new Set<PoolView>()
+  const failing = new Set<PoolView>()
+  for (const pools of poolsByListener.values()) {
+    for (const pool of pools) {
+      if (isDown(pool)) down.add(pool)
+      else if (isFailing(pool.service)) failing.add(pool)
+    }
+  }
   const unheld = new Set<string>()
   const reasons: Traffic['reasons'][number][] = []
   let unavailable = 0
@@ -74,8 +75,9 @@ function trafficOf(
     if (closed > 0) reasons.push({ code: 'listener-down', object: name })
     else if (isFailing(service) && !pools.some((pool) => down.has(pool) || isFailing(pool.service)))
       reasons.push({ code: 'listener-errors', object: name })
-    const hasLocalRoute = listener.routes.some((route) => route.pool === undefined && route.pools === undefined)
-    const hasNoPool = !hasLocalRoute && pools.length > 0 && pools.every((pool) => down.has(pool))
+    const hasLocalRoute = (): boolean =>
+      listener.routes.some((route) => route.pool === undefined && route.pools === undefined)
+    const hasNoPool = pools.length > 0 && pools.every((pool) => down.has(pool)) && !hasLocalRoute()
     if (vip?.holder === '' || (closed > 0 && closed === serving.length) || hasNoPool) unavailable++
   }
   // A node that is cut off cannot know whether the others hold the VIPs.
@@ -84,9 +86,7 @@ function trafficOf(
   const all: Traffic['reasons'] = [
     ...[...unheld].map((object) => ({ code: 'vip-unheld', object }) as const),
     ...[...down].map(({ name }) => ({ code: 'pool-down', object: name }) as const),
-    ...[...used]
-      .filter((pool) => !down.has(pool) && isFailing(pool.service))
-      .map(({ name }) => ({ code: 'pool-errors', object: name }) as const),
+    ...[...failing].map(({ name }) => ({ code: 'pool-errors', object: name }) as const),
     ...reasons,
   ]
   const state = unavailable === document.listeners.length ? 'down' : all.length > 0 ? 'impaired' : 'served'

@@ -13616,6 +13616,8 @@ export interface components {
                     lastProbe: string;
                     lastProbeCoded?: components["schemas"]["Message"];
                 }[];
+                /** @description Some counters of routes, pools and members have not arrived yet, or are out of date. */
+                incomplete?: boolean;
                 services?: {
                     kind: "listener" | "pool";
                     name: string;

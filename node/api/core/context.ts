@@ -7,7 +7,7 @@ import type { EdgeServices } from '../../edge/edge.ts'
 import type { Forecasts } from '../../forecast/service.ts'
 import type { ProbeResult } from '../../health/probes.ts'
 import type { HeartStatus } from '../../ipc/link.ts'
-import type { History } from '../../observe/history.ts'
+import type { History } from '../../observe/history/history.ts'
 import type { ClusterRequests } from '../../observe/requests/cluster.ts'
 import type { Scrapes } from '../../observe/scrape/scrapes.ts'
 import type { SessionKeeper } from '../../sessions/keeper.ts'
@@ -43,6 +43,8 @@ export interface NodeContext {
   heart(): HeartStatus | undefined
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview
+  /** Does most of the work of the next `overview` in slices. Frequent callers await it first. */
+  prepareOverview?(): Promise<void>
   /** What this node has recorded on its disk. */
   readonly history: Pick<History, 'has' | 'read'>
   readonly forecasts: Pick<Forecasts, 'view'>

@@ -143,3 +143,17 @@ test('events: a stream ends with the session', async (t) => {
   await listener.end()
   t.true(listener.ended)
 })
+
+test('events: a first state that is larger than the buffer limit arrives in full', async (t) => {
+  await t.context.start({ ...apiLimits, events: { ...apiLimits.events, leastMs: 1, maxBufferedBytes: 1000 } })
+  const members = Array.from({ length: 600 }, (_, at) => ({ name: `m${at}`, address: '192.0.2.10', port: at + 1 }))
+  await putConfig(t.context, { haechi: 1, pools: [{ name: 'web', members }] }, '"1"')
+  const listener = new Listener()
+  await listener.open(t, '?types=member')
+  await listener.until(() => listener.has('ready'))
+  t.is(listener.events.length, 601)
+  const status = await call(t.context.api, 'GET', '/status', { token: await t.context.token('viewer') })
+  t.is(status.body.pools[0].members.length, 600)
+  await putConfig(t.context, { haechi: 1, pools: [{ name: 'web', members: members.slice(1) }] }, '"2"')
+  await listener.until(() => listener.has('member', { name: 'm0', gone: true }))
+})

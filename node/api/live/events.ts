@@ -6,15 +6,18 @@
  * A client that does not keep up loses its connection, not its place.
  */
 import type { ServerResponse } from 'node:http'
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
+import { inSlices } from '../../slices/slices.ts'
 import type { Revision } from '../../state/types.ts'
 import { clientAddress, type Identity, identityOfRequest, isStillWelcome } from '../auth/guard.ts'
 import { problem } from '../contract/problems.ts'
 import type { RouteOptions } from '../core/route-kit.ts'
 import { EventsQuery } from '../contract/schemas/monitoring.ts'
-import type { AlarmsView, ClusterOverview, EventData, EventType } from '../contract/types.ts'
+import type { EventData, EventType } from '../contract/types.ts'
+import { emptyEventState, eventsBetween, type EventState, eventStateOf, type StateEvent } from './event-changes.ts'
 
 export interface EventLimits {
   readonly everyMs: number
@@ -23,7 +26,7 @@ export interface EventLimits {
   readonly maxStreams: number
   /** Of one user from one address. */
   readonly maxStreamsOfClient: number
-  /** A stream with this much unread is ended. Bytes. */
+  /** A stream with this much unread gets no more events, and is ended if that lasts. Bytes. */
   readonly maxBufferedBytes: number
   /** Then it ends and the client comes back: who was signed in an hour ago may not be any more. */
   readonly maxMs: number
@@ -41,6 +44,8 @@ export const eventLimits: EventLimits = {
 /** Most revisions that are told again. */
 const maxMissed = 200
 const commentEveryMs = 15_000
+const maxBehindMs = 10_000
+const eventsPerTurn = 200
 
 interface Stream {
   readonly raw: ServerResponse
@@ -50,23 +55,22 @@ interface Stream {
   readonly sinceMs: number
   wroteMs: number
   revision: number
+  /** What its events add up to. */
+  known: EventState
+  isWriting: boolean
 }
-
-/** By type and name, as JSON. */
-type Things = ReadonlyMap<string, { readonly type: EventType; readonly data: string }>
 
 export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits: EventLimits = eventLimits): void {
   const { context, now, log } = options
   const streams = new Set<Stream>()
-  let things: Things = new Map()
   let lastMs = -Infinity
   let soon: NodeJS.Timeout | undefined
   let every: NodeJS.Timeout | undefined
   let unsubscribe: (() => void) | undefined
 
-  function write(stream: Stream, type: EventType, data: string, id?: number): void {
-    if (stream.types.size > 0 && !stream.types.has(type) && type !== 'ready') return
-    stream.raw.write(`event: ${type}\n${id === undefined ? '' : `id: ${id}\n`}data: ${data}\n\n`)
+  function write(stream: Stream, text: string): void {
+    if (text === '' || !isOpen(stream)) return
+    stream.raw.write(text)
     stream.wroteMs = now()
   }
 
@@ -80,7 +84,7 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
     const { revision } = context.state()
     if (revision <= stream.revision) return
     const missed = context.state().revisions(undefined, Math.min(maxMissed, revision - stream.revision))
-    for (const one of missed.toReversed()) write(stream, 'revision', JSON.stringify(revisionOf(one)), one.revision)
+    for (const one of missed.toReversed()) write(stream, eventText(stream, 'revision', revisionOf(one), one.revision))
     stream.revision = revision
   }
 
@@ -88,27 +92,55 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
     clearTimeout(soon)
     soon = undefined
     lastMs = now()
-    const next = thingsOf(context.overview(false), context.alarms())
-    const changes = changesOf(things, next)
-    things = next
     for (const stream of streams) {
-      if (stream.raw.writableLength > limits.maxBufferedBytes) {
+      if (isStillWelcome(stream.identity, options) && now() - stream.sinceMs <= limits.maxMs) continue
+      if (stream.isWriting) stream.raw.destroy()
+      else stream.raw.end()
+    }
+    void update([...streams].filter((stream) => isOpen(stream) && !stream.isWriting))
+  }
+
+  /** Brings streams up to date. Those that know the same state share one comparison. Never rejects. */
+  async function update(due: readonly Stream[]): Promise<void> {
+    for (const stream of due) stream.isWriting = true
+    try {
+      await context.prepareOverview?.()
+      const state = eventStateOf(context.overview(false), context.alarms())
+      for (const stream of due) tellRevisions(stream)
+      for (const [known, group] of Map.groupBy(due, (stream) => stream.known)) {
+        const events = await inSlices(eventsBetween(known, state))
+        for (const stream of group) void writeEvents(stream, events, state)
+      }
+    } catch (error) {
+      log('error', `event streams: ${(error as Error).message}`, { stack: (error as Error).stack })
+      for (const stream of due) stream.raw.destroy()
+    }
+  }
+
+  async function writeEvents(stream: Stream, events: readonly StateEvent[], state: EventState): Promise<void> {
+    for (let at = 0; (await waitForRoom(stream)) && at < events.length; at += eventsPerTurn) {
+      if (at > 0) await nextTurn()
+      const texts = events.slice(at, at + eventsPerTurn).map(({ type, data }) => eventText(stream, type, data))
+      write(stream, texts.join(''))
+    }
+    if (stream.known === emptyEventState) write(stream, eventText(stream, 'ready', { revision: stream.revision }))
+    // Proxies on the way close a silent connection.
+    if (now() - stream.wroteMs > commentEveryMs) write(stream, ':\n\n')
+    stream.known = state
+    stream.isWriting = false
+  }
+
+  /** Resolves with whether the stream is still open. Ends one that stays behind. */
+  async function waitForRoom(stream: Stream): Promise<boolean> {
+    const sinceMs = now()
+    while (isOpen(stream) && stream.raw.writableLength > limits.maxBufferedBytes) {
+      if (now() - sinceMs <= maxBehindMs) await sleep(limits.leastMs)
+      else {
         log('info', 'a stream of events did not keep up and was ended', { bufferedBytes: stream.raw.writableLength })
         stream.raw.destroy()
-        continue
-      }
-      if (!isStillWelcome(stream.identity, options) || now() - stream.sinceMs > limits.maxMs) {
-        stream.raw.end()
-        continue
-      }
-      tellRevisions(stream)
-      for (const { type, data } of changes) write(stream, type, data)
-      // Proxies on the way end what is silent.
-      if (now() - stream.wroteMs > commentEveryMs) {
-        stream.raw.write(':\n\n')
-        stream.wroteMs = now()
       }
     }
+    return isOpen(stream)
   }
 
   function changed(): void {
@@ -116,7 +148,6 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
   }
 
   function start(): void {
-    things = thingsOf(context.overview(false), context.alarms())
     every = setInterval(look, limits.everyMs)
     unsubscribe = context.onChange(changed)
   }
@@ -178,14 +209,14 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
         sinceMs: now(),
         wroteMs: now(),
         revision: knownRevision(request, revision),
+        known: emptyEventState,
+        isWriting: false,
       }
       raw.on('error', (error) => log('debug', 'a stream of events failed', { reason: error.message }))
       raw.on('close', () => end(stream))
       if (streams.size === 0) start()
       streams.add(stream)
-      tellRevisions(stream)
-      for (const { type, data } of things.values()) write(stream, type, data)
-      write(stream, 'ready', JSON.stringify({ revision }))
+      void update([stream])
       return undefined
     },
   )
@@ -207,38 +238,12 @@ function revisionOf({ revision, author, comment, atEpochMs, rolledBackTo }: Revi
   return { revision, author, comment, atEpochMs, rolledBackTo }
 }
 
-/** Everything that has a state of its own. What moves all the time, such as counters, is not in it. */
-function thingsOf(overview: ClusterOverview, alarms: AlarmsView): Things {
-  const things = new Map<string, { type: EventType; data: string }>()
-  const add = <T extends EventType>(type: T, name: string, data: EventData[T]): void =>
-    void things.set(`${type} ${name}`, { type, data: JSON.stringify(data) })
-  for (const { id, role, reachable, leader } of overview.nodes) add('node', id, { id, role, reachable, leader })
-  for (const { name, address, holder, holders, error } of overview.vips)
-    add('vip', name, { name, address, holders: holders ?? (holder === '' ? [] : [holder]), error })
-  for (const pool of overview.pools) {
-    for (const { name, health, healthSinceEpochMs } of pool.members)
-      add('member', `${pool.name}/${name}`, { pool: pool.name, name, health, sinceEpochMs: healthSinceEpochMs })
-  }
-  for (const { condition, object, severity, title, next, sinceEpochMs, acknowledged, silenced } of alarms.present) {
-    add('alarm', `${condition} ${object}`, {
-      condition,
-      object,
-      severity,
-      title,
-      next,
-      sinceEpochMs,
-      acknowledged: acknowledged !== null,
-      silenced,
-    })
-  }
-  return things
+function isOpen({ raw }: Stream): boolean {
+  return !raw.destroyed && !raw.writableEnded
 }
 
-/** What is new or different, and what is gone. */
-function changesOf(before: Things, after: Things): { readonly type: EventType; readonly data: string }[] {
-  const changes = [...after].filter(([name, { data }]) => before.get(name)?.data !== data).map(([, thing]) => thing)
-  for (const [name, { type, data }] of before) {
-    if (!after.has(name)) changes.push({ type, data: JSON.stringify({ ...(JSON.parse(data) as object), gone: true }) })
-  }
-  return changes
+/** Empty if the client has not asked for the type. */
+function eventText({ types }: Stream, type: EventType, data: object, id?: number): string {
+  if (types.size > 0 && !types.has(type) && type !== 'ready') return ''
+  return `event: ${type}\n${id === undefined ? '' : `id: ${id}\n`}data: ${JSON.stringify(data)}\n\n`
 }

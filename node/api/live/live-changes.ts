@@ -1,32 +1,26 @@
 /**
- * Which listeners and pools have to be told of again: with thousands of members most stay as they are from one second to the next. Each is
- * told of every ten messages in any case, so that what was lost or compared wrongly does not stay. Pure but for what it remembers.
+ * The listeners and pools that a live client needs again. A few unchanged ones are repeated in rotation, so that a
+ * client that has missed a change recovers. Pure.
  */
+import { isSameData } from '../../observe/rows/diff.ts'
 import type { ClusterOverview } from '../contract/types.ts'
 
-const messagesAtMost = 10
+/** A rotation takes this many messages, or more if one would otherwise repeat more than `maxRepeated` items. */
+const rotationMessages = 10
+const maxRepeated = 50
 
-export class OverviewChanges {
-  #revision = -1
-  #listeners: readonly string[] = []
-  #pools: readonly string[] = []
-  #turn = 0
-
-  /** The overview with only what changed since the last call; undefined when the configuration did: then all of it has to be told. */
-  since(overview: ClusterOverview): ClusterOverview | undefined {
-    const { revision, listeners, pools } = overview
-    const [listenersBefore, poolsBefore, isSame] = [this.#listeners, this.#pools, revision === this.#revision]
-    this.#revision = revision
-    this.#listeners = listeners.map((listener) => JSON.stringify(listener))
-    this.#pools = pools.map((pool) => JSON.stringify(pool))
-    this.#turn = (this.#turn + 1) % messagesAtMost
-    if (!isSame) return undefined
-    const isNews = (now: readonly string[], before: readonly string[]) => (_: unknown, at: number) =>
-      now[at] !== before[at] || at % messagesAtMost === this.#turn
-    return {
-      ...overview,
-      listeners: listeners.filter(isNews(this.#listeners, listenersBefore)),
-      pools: pools.filter(isNews(this.#pools, poolsBefore)),
-    }
+/**
+ * `overview` without the listeners and pools that are the same in `before`, which must be of the same revision.
+ * @param turn counts the messages
+ */
+export function changesSince(before: ClusterOverview, overview: ClusterOverview, turn: number): ClusterOverview {
+  const changed = <Item>(old: readonly Item[], items: readonly Item[]): Item[] => {
+    const period = Math.max(rotationMessages, Math.ceil(items.length / maxRepeated))
+    return items.filter((item, at) => at % period === turn % period || !isSameData(item, old[at]))
+  }
+  return {
+    ...overview,
+    listeners: changed(before.listeners, overview.listeners),
+    pools: changed(before.pools, overview.pools),
   }
 }

@@ -74,7 +74,7 @@ test('live: many changes make few messages', async (t) => {
   t.is(connection.messages.length, 3)
 })
 
-test('live: who asks for changes gets two whole overviews, then what changed, and all of it again with a new revision', async (t) => {
+test('live: who asks for changes gets one whole overview, then what changed, and all of it again with a new revision', async (t) => {
   await t.context.start({ ...apiLimits, live: { ...apiLimits.live, everyMs: 60_000, leastMs: 5 } })
   const token = await t.context.token('operator')
   const many = Array.from({ length: 40 }, (_, index) => ({
@@ -93,7 +93,7 @@ test('live: who asks for changes gets two whole overviews, then what changed, an
       : message.type
   }
   await connection.until(() => connection.messages.length === 1)
-  t.is(await next(), 'overview 40')
+  t.is(connection.messages[0].overview.pools.length, 40)
   const seen = new Set<string>()
   let whole = 0
   for (let some = 0; some < 10;) {

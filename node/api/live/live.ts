@@ -8,13 +8,15 @@ import type { Static } from 'typebox'
 import type { WebSocket } from 'ws'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { withoutCounters } from '../../observe/overview.ts'
+import { jsonBytes } from '../../slices/json.ts'
+import { inSlices } from '../../slices/slices.ts'
 import { clientAddress, type Identity, identityOfRequest, isStillWelcome } from '../auth/guard.ts'
-import { OverviewChanges } from './live-changes.ts'
+import { changesSince } from './live-changes.ts'
 import { readPerson } from '../core/presence.ts'
 import { problem } from '../contract/problems.ts'
 import type { RouteOptions } from '../core/route-kit.ts'
 import { LiveQuery } from '../contract/schemas/monitoring.ts'
-import type { LiveMessage } from '../contract/types.ts'
+import type { ClusterOverview, LiveMessage } from '../contract/types.ts'
 
 export interface LiveLimits {
   readonly everyMs: number
@@ -51,10 +53,8 @@ interface Client {
   /** Of a browser: where it is. */
   readonly address: string | undefined
   readonly wantsChanges: boolean
-  /** It has had every message since a whole overview that others had, too: changes are enough for it. */
-  followed: boolean
-  /** What it was sent at first is not what the others had last. */
-  isNew: boolean
+  /** What the messages to it add up to; undefined before the first. */
+  known: ClusterOverview | undefined
   answered: boolean
   notices: number
   behindSinceMs: number | undefined
@@ -63,7 +63,10 @@ interface Client {
 export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: LiveLimits = liveLimits): void {
   const { context, now, log } = options
   const clients = new Set<Client>()
-  const changes = new OverviewChanges()
+  /** Overviews are serialized in slices, one after the other. */
+  let queue = Promise.resolve()
+  let isBroadcastQueued = false
+  let turn = 0
   let revision = 0
   let lastMs = -Infinity
   let soon: NodeJS.Timeout | undefined
@@ -71,26 +74,54 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
   let ping: NodeJS.Timeout | undefined
   let unsubscribe: (() => void) | undefined
 
-  function send(client: Client, text: string): void {
+  /** Closes a connection that has been behind for too long. */
+  function canTakeMore(client: Client): boolean {
     const { socket } = client
-    client.followed = false
-    if (socket.readyState !== socket.OPEN) return
+    if (socket.readyState !== socket.OPEN) return false
     if (socket.bufferedAmount <= limits.maxBufferedBytes) {
       client.behindSinceMs = undefined
-      client.followed = true
-      socket.send(text)
-      return
+      return true
     }
     client.behindSinceMs ??= now()
-    if (now() - client.behindSinceMs <= limits.maxBehindMs) return
+    if (now() - client.behindSinceMs <= limits.maxBehindMs) return false
     log('info', 'a live connection did not keep up and was closed', { bufferedBytes: socket.bufferedAmount })
     clients.delete(client)
     socket.terminate()
+    return false
+  }
+
+  function enqueue(work: () => Promise<void>): void {
+    queue = queue.then(work).catch(({ message, stack }: Error) => log('error', `live updates: ${message}`, { stack }))
+  }
+
+  /** @param before what all `receivers` know; undefined: they get the whole overview */
+  async function sendOverview(
+    receivers: readonly Client[],
+    overview: ClusterOverview,
+    before?: ClusterOverview,
+  ): Promise<void> {
+    const message: LiveMessage =
+      before === undefined
+        ? { type: 'overview', overview }
+        : { type: 'changes', overview: changesSince(before, overview, turn) }
+    const bytes = await inSlices(jsonBytes(message))
+    for (const client of receivers) {
+      client.known = overview
+      client.socket.send(bytes, { binary: false })
+    }
+  }
+
+  /** Clients that connect at the same time share one message. */
+  async function greetNewClients(): Promise<void> {
+    await context.prepareOverview?.()
+    const receivers = [...clients].filter(({ known }) => known === undefined)
+    if (receivers.length > 0) await sendOverview(receivers, withoutCounters(context.overview(true)))
+    for (const client of receivers) void sendPass(client)
   }
 
   function signedOut(client: Client): boolean {
     if (isStillWelcome(client.identity, options)) return false
-    send(client, text({ type: 'signed-out' }))
+    if (canTakeMore(client)) client.socket.send(text({ type: 'signed-out' }))
     client.socket.close(signedOutCode, 'signed out')
     clients.delete(client)
     return true
@@ -100,29 +131,29 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
     clearTimeout(soon)
     soon = undefined
     lastMs = now()
-    for (const client of clients) signedOut(client)
-    if (clients.size === 0) return
+    if (!isBroadcastQueued) enqueue(updateClients)
+    isBroadcastQueued = true
+  }
+
+  async function updateClients(): Promise<void> {
+    isBroadcastQueued = false
+    await context.prepareOverview?.()
+    const receivers = [...clients].filter(
+      (client) => !signedOut(client) && client.known !== undefined && canTakeMore(client),
+    )
+    if (receivers.length === 0) return
     const current = context.state().current
     const overview = withoutCounters(context.overview(false))
-    const changed = changes.since(overview)
-    // Written when the first client needs it.
-    let whole: string | undefined
-    let part: string | undefined
-    const messageFor = ({ wantsChanges, followed, isNew }: Client): string =>
-      wantsChanges && followed && !isNew && changed !== undefined
-        ? (part ??= text({ type: 'changes', overview: changed }))
-        : (whole ??= text({ type: 'overview', overview }))
-    let announcement: string | undefined
     if (current !== undefined && current.revision !== revision) {
       revision = current.revision
-      announcement = text({ type: 'revision', revision, author: current.author, comment: current.comment })
+      const announcement = text({ type: 'revision', revision, author: current.author, comment: current.comment })
+      for (const { socket } of receivers) socket.send(announcement)
     }
-    for (const client of clients) {
-      const message = messageFor(client)
-      client.isNew = false
-      if (announcement !== undefined) send(client, announcement)
-      send(client, message)
-    }
+    turn++
+    const groups = Map.groupBy(receivers, ({ wantsChanges, known }) =>
+      wantsChanges && known?.revision === overview.revision ? known : undefined,
+    )
+    for (const [before, group] of groups) await sendOverview(group, overview, before)
   }
 
   /** At once if nothing was sent just now, else as soon as that is long enough ago: many changes make one message. */
@@ -150,7 +181,6 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
     if (session === undefined || client.address === undefined) return
     const pass = await options.sessions.pass(session, client.address)
     const { socket } = client
-    // Not by send(): that it gets through says nothing of the overviews before.
     if (pass !== undefined && socket.readyState === socket.OPEN && socket.bufferedAmount <= limits.maxBufferedBytes)
       socket.send(text({ type: 'pass', pass }))
   }
@@ -190,8 +220,7 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
         identity: identityOfRequest(request),
         address: identityOfRequest(request).via === 'cookie' ? clientAddress(request) : undefined,
         wantsChanges: request.query.changes === true,
-        followed: false,
-        isNew: true,
+        known: undefined,
         answered: true,
         notices: 0,
         behindSinceMs: undefined,
@@ -212,8 +241,7 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
       })
       if (clients.size === 0) start()
       clients.add(client)
-      send(client, text({ type: 'overview', overview: withoutCounters(context.overview(true)) }))
-      void sendPass(client)
+      enqueue(greetNewClients)
     },
   )
 

@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
-import { minutesKeptMs } from '../../observe/history-series.ts'
-import { fileBytes } from '../../observe/history.ts'
+import { minutesKeptMs } from '../../observe/history/series.ts'
+import { fileBytes } from '../../observe/history/history.ts'
 import { type Series, stepMs } from '../series.ts'
 
 const recordBytes = 32

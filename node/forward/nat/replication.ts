@@ -8,7 +8,7 @@
 import { Packr } from 'msgpackr'
 import { addressBytes, isFlow, isKey, type Flow } from './flow.ts'
 
-/** Begins each message: no report of a node (`node/observe/gossip.ts`) begins like that. */
+/** Begins each message: no report of a node (`node/observe/gossip/`) begins like that. */
 const magic = Buffer.from('HFL1')
 /** Of everything, one message each turn: the hearts pass it on, and must not notice. */
 const flowsPerMessage = 500

@@ -2,7 +2,7 @@
 import { mock } from 'node:test'
 import test from 'ava'
 import { TestRequestFeed } from '../../api/testing/request-feed.ts'
-import { ReportReader } from '../gossip.ts'
+import { ReportReader } from '../gossip/gossip.ts'
 import { ClusterRequests } from './cluster.ts'
 import { encode, type Message } from './messages.ts'
 import type { LiveRequestBatch } from './schemas.ts'

@@ -101,6 +101,7 @@ export interface Proxy {
   /** What is counted by route, pool and member, with histograms. The counters of a row are read when they are accessed. */
   traffic(): TrafficReport
   listenerTraffic(): TrafficReport['listeners']
+  /** A row stays the same object until its counters change. */
   poolTraffic(): TrafficReport['pools']
   /** Closes the access log's file, if it is open, and opens its path again. */
   reopenAccessLog(): void

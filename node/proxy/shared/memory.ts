@@ -349,6 +349,15 @@ export class Shared {
       sum += this.#members[(worker * maxMembers + slot) * memberStride + field]!
     return sum - (this.#memberBase.get(slot)?.[field] ?? 0)
   }
+  /** Grows with every request, connect failure and error of the member. */
+  memberEvents(slot: number): number {
+    const cells = this.#members
+    let sum = 0
+    for (let at = slot * memberStride; at < cells.length; at += maxMembers * memberStride)
+      sum +=
+        cells[at + MemberField.requests]! + cells[at + MemberField.connectFailures]! + cells[at + MemberField.errors]!
+    return sum
+  }
   /** Totals of this place begin at zero again. The rows stay as they are: each has one writer, and that is a worker. */
   renewListener(slot: number): void {
     const base = this.#listenerBase.get(slot)

@@ -10,6 +10,7 @@ import { readHeldIfPresent } from '../../../../consensus/storage/held-files.ts'
 import { encodeJoinToken } from '../../../../consensus/identity/token.ts'
 import { metricsContentType } from '../../../observe/metrics.ts'
 import { withoutCounters } from '../../../observe/overview.ts'
+import { jsonBody } from '../../../slices/json.ts'
 import type { Outcome } from '../../../state/types.ts'
 import { refused } from '../../contract/refusal.ts'
 import { submit, submitAsCaller } from '../../core/change.ts'
@@ -19,6 +20,8 @@ import type { RouteOptions } from '../../core/route-kit.ts'
 import { ClusterOverview, NodeView } from '../../../observe/schemas.ts'
 import { Health, JoinToken, NodeParameter, TokenBody } from '../../contract/schemas/cluster.ts'
 import type { JoinToken as JoinTokenType } from '../../contract/types.ts'
+
+const jsonType = 'application/json; charset=utf-8'
 
 export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void {
   const { context, log } = options
@@ -39,7 +42,10 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       config: { access: 'viewer' },
       schema: { tags: ['cluster'], summary: 'Overview of the cluster', response: { 200: ClusterOverview } },
     },
-    () => withoutCounters(context.overview(true)),
+    async (_request, reply) => {
+      await context.prepareOverview?.()
+      return reply.type(jsonType).send(jsonBody(withoutCounters(context.overview(true))))
+    },
   )
 
   app.get(
@@ -65,7 +71,10 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       config: { access: 'viewer' },
       schema: { tags: ['cluster'], summary: 'All nodes', response: { 200: Type.Array(NodeView) } },
     },
-    () => context.overview(false).nodes,
+    async (_request, reply) => {
+      await context.prepareOverview?.()
+      return reply.type(jsonType).send(jsonBody(context.overview(false).nodes))
+    },
   )
 
   app.post<{ Body: Static<typeof TokenBody> }>(

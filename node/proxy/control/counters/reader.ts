@@ -1,34 +1,69 @@
-/** Reads the workers' counters from shared memory, for status reports and metrics. */
-import { coded, messageAt } from '../../../../messages/message.ts'
+/**
+ * Reads the workers' counters from shared memory, for status reports and metrics. The lists of routes, pools and
+ * members keep their unchanged rows, so that those cause no garbage and no further work.
+ */
+import { coded, type Coded, messageAt } from '../../../../messages/message.ts'
 import type { AccessLog } from '../../../observe/access-log.ts'
-import type { ListenerCounters, MemberCounters, PoolCircuit } from '../../../observe/counters.ts'
+import type { ListenerCounters, MemberCounters, PoolCircuit, RouteCounters } from '../../../observe/counters.ts'
+import { isSameData } from '../../../observe/rows/diff.ts'
 import type { TrafficReport } from '../../../observe/traffic.ts'
 import { sixteenths } from '../../pool/balance/weights.ts'
-import type { RouteTable } from '../../route/table.ts'
+import type { MemberPlan, PoolPlan, RouteTable } from '../../route/table.ts'
 import { errorCodes, Factor, ListenerField, MemberField, type Shared, sharedNowMs } from '../../shared/memory.ts'
-import type { Http3Statuses } from '../http3-status.ts'
-import type { MemberWatch } from '../member-watch.ts'
-import type { ApplyReport } from '../proxy.ts'
-import type { TraceExport } from '../trace-export.ts'
-import type { TransparentListeners } from '../transparent-listeners.ts'
+import { SlotRows } from './slot-rows.ts'
 
-/** Routes that a node tells the others of: its report has to stay small. */
-const maxRoutesTold = 4000
+type RoutePlan = RouteTable['listeners'][number]['routes'][number]
+type PoolRow = TrafficReport['pools'][number]
+
+/** A row as of a version of its traffic counters. */
+interface Versioned<Row> {
+  readonly version: number
+  readonly row: Row
+}
+
+interface ListenerFeature<Field extends keyof ListenerCounters> {
+  countersOf(listener: string, total: (field: number) => number): NonNullable<ListenerCounters[Field]>
+}
 
 interface Sources {
   table(): RouteTable
-  failures(): ApplyReport['failures']
-  readonly memberWatch: Pick<MemberWatch, 'ejection' | 'circuit'>
-  readonly http3: Pick<Http3Statuses, 'countersOf'>
-  readonly transparent: Pick<TransparentListeners, 'countersOf'>
+  failures(): readonly ({ readonly listener: string } & Coded<'error'>)[]
+  readonly memberWatch: {
+    ejection(slot: number): { readonly sinceEpochMs: number; readonly total: number }
+    circuit(pool: PoolPlan): PoolCircuit['state'] | undefined
+  }
+  readonly http3: ListenerFeature<'http3'>
+  readonly transparent: ListenerFeature<'transparent'>
   readonly accessLog: Pick<AccessLog, 'dropped'>
-  readonly traceExport: Pick<TraceExport, 'report'>
+  readonly traceExport: { report(): TrafficReport['tracing'] }
+}
+
+interface RouteList {
+  readonly slots: SlotRows<RoutePlan, RouteCounters | undefined>
+  all: readonly (RouteCounters | undefined)[]
+  taken: readonly RouteCounters[]
+}
+
+interface PoolLists {
+  readonly plans: readonly PoolPlan[]
+  readonly pools: SlotRows<PoolPlan, PoolRow>
+  readonly members: SlotRows<MemberPlan, MemberCounters>
+  /** The positions of the members of adaptive pools, whose estimates also change with time. */
+  readonly adaptive: readonly (readonly [start: number, end: number])[]
 }
 
 /** `Proxy` documents the methods. */
 export class CounterReader {
   readonly #shared: Shared
   readonly #sources: Sources
+  /** The last row of each slot. A slot can get another name, so names are compared too. */
+  readonly #routeRows: (Versioned<RouteCounters> | undefined)[] = []
+  readonly #poolRows: (Versioned<PoolRow> | undefined)[] = []
+  readonly #memberRows: (MemberCounters | undefined)[] = []
+  readonly #adaptiveRows: ({ counters: MemberCounters; estimates: object; row: MemberCounters } | undefined)[] = []
+  readonly #routeLists = new WeakMap<readonly RoutePlan[], RouteList>()
+  #lists: PoolLists | undefined
+  #healthVersion = 0
 
   constructor(shared: Shared, sources: Sources) {
     this.#shared = shared
@@ -37,10 +72,8 @@ export class CounterReader {
 
   listeners(): readonly ListenerCounters[] {
     const errors = new Map(this.#sources.failures().map((failure) => [failure.listener, messageAt(failure, 'error')]))
-    let routesTold = 0
     return this.#sources.table().listeners.map(({ name, slot, routes, http3, layer4 }) => {
-      const taken = routes.length === 0 || routesTold >= maxRoutesTold ? undefined : this.#routesTaken(routes)
-      routesTold += taken?.length ?? 0
+      const taken = routes.length === 0 ? undefined : this.#routesTaken(routes)
       const total = (field: number): number => this.#shared.listenerTotal(slot, field)
       const classes = [0, 1, 2, 3, 4].map((status) =>
         total(ListenerField.status1 + status),
@@ -78,20 +111,63 @@ export class CounterReader {
     })
   }
 
-  #routesTaken(routes: RouteTable['listeners'][number]['routes']): NonNullable<ListenerCounters['routes']> {
-    return routes.flatMap(({ name, slot }) => {
-      const { requests, failures } = this.#shared.traffic.taken('routes', slot)
-      if (requests === 0) return []
-      const serverErrorsTotal = this.#shared.traffic.serverErrors('routes', slot)
-      return [
-        {
-          name,
-          requestsTotal: requests,
-          errorsTotal: failures,
-          ...(serverErrorsTotal === 0 ? {} : { serverErrorsTotal }),
-        },
-      ]
+  #routesTaken(routes: readonly RoutePlan[]): readonly RouteCounters[] {
+    let list = this.#routeLists.get(routes)
+    if (list === undefined) {
+      const slots = new SlotRows(routes, {
+        total: (slot) => this.#shared.traffic.version('routes', slot),
+        gauge: () => 0,
+        read: (route) => this.#route(route),
+      })
+      this.#routeLists.set(routes, (list = { slots, all: [], taken: [] }))
+    }
+    const all = list.slots.rows()
+    if (all !== list.all) list.taken = all.filter((row) => row !== undefined)
+    list.all = all
+    return list.taken
+  }
+
+  #route({ name, slot }: RoutePlan): RouteCounters | undefined {
+    const { traffic } = this.#shared
+    const version = traffic.version('routes', slot)
+    if (version === 0) return (this.#routeRows[slot] = undefined)
+    const known = this.#routeRows[slot]
+    if (known?.version === version && known.row.name === name) return known.row
+    const { requests: requestsTotal, failures: errorsTotal } = traffic.taken('routes', slot)
+    const serverErrorsTotal = traffic.serverErrors('routes', slot)
+    const row =
+      serverErrorsTotal === 0
+        ? { name, requestsTotal, errorsTotal }
+        : { name, requestsTotal, errorsTotal, serverErrorsTotal }
+    this.#routeRows[slot] = { version, row }
+    return row
+  }
+
+  #poolLists(): PoolLists {
+    const plans = this.#sources.table().pools
+    if (this.#lists?.plans === plans) return this.#lists
+    const shared = this.#shared
+    const memberPlans: MemberPlan[] = []
+    const owners: PoolPlan[] = []
+    const adaptive: [number, number][] = []
+    for (const pool of plans) {
+      if (pool.balance === 'adaptive') adaptive.push([owners.length, owners.length + pool.members.length])
+      for (const member of pool.members) {
+        memberPlans.push(member)
+        owners.push(pool)
+      }
+    }
+    const pools = new SlotRows(plans, {
+      total: (slot) => shared.traffic.version('pools', slot),
+      gauge: (slot) => shared.waiting(slot),
+      read: (pool, waiting) => this.#pool(pool, waiting),
     })
+    const members = new SlotRows(memberPlans, {
+      total: (slot) => shared.memberEvents(slot) + shared.traffic.version('members', slot),
+      gauge: (slot) => shared.active(slot),
+      read: ({ name, slot }, active, at) => this.#member(owners[at]!, name, slot, active),
+    })
+    return (this.#lists = { plans, pools, members, adaptive })
   }
 
   listenerTraffic(): TrafficReport['listeners'] {
@@ -102,13 +178,15 @@ export class CounterReader {
   }
 
   poolTraffic(): TrafficReport['pools'] {
-    return this.#sources
-      .table()
-      .pools.map(({ name, slot }) => ({
-        pool: name,
-        waiting: this.#shared.waiting(slot),
-        counters: this.#shared.traffic.read('pools', slot),
-      }))
+    return this.#poolLists().pools.rows()
+  }
+
+  #pool({ name, slot }: PoolPlan, waiting: number): PoolRow {
+    const { traffic } = this.#shared
+    const version = traffic.version('pools', slot)
+    const known = this.#poolRows[slot]
+    if (known?.version === version && known.row.pool === name && known.row.waiting === waiting) return known.row
+    return (this.#poolRows[slot] = { version, row: traffic.lazy('pools', slot, { pool: name, waiting }) }).row
   }
 
   traffic(): TrafficReport {
@@ -119,9 +197,7 @@ export class CounterReader {
       routes: listeners.flatMap(({ name, routes }) =>
         routes.map((route) => traffic.lazy('routes', route.slot, { listener: name, route: route.name })),
       ),
-      pools: pools.map(({ name, slot }) =>
-        traffic.lazy('pools', slot, { pool: name, waiting: this.#shared.waiting(slot) }),
-      ),
+      pools: this.poolTraffic(),
       members: pools.flatMap((pool) =>
         pool.members.map(({ name, slot }) => traffic.lazy('members', slot, { pool: pool.name, member: name })),
       ),
@@ -131,38 +207,65 @@ export class CounterReader {
   }
 
   members(): readonly MemberCounters[] {
-    return [...this.eachMember()]
+    const { members, adaptive } = this.#poolLists()
+    const healthVersion = this.#shared.healthVersion()
+    if (healthVersion !== this.#healthVersion) members.invalidate()
+    this.#healthVersion = healthVersion
+    for (const [start, end] of adaptive) members.invalidate(start, end)
+    return members.rows()
   }
 
   *eachMember(): Generator<MemberCounters> {
-    for (const pool of this.#sources.table().pools) {
-      for (const { name, slot } of pool.members) {
-        const counters = this.#memberCounters(pool.name, name, slot)
-        yield pool.balance === 'adaptive'
-          ? { ...counters, ...this.#shared.estimates.summary(slot, sharedNowMs()) }
-          : counters
-      }
-    }
+    for (const pool of this.#sources.table().pools)
+      for (const { name, slot } of pool.members) yield this.#member(pool, name, slot, this.#shared.active(slot))
   }
 
-  #memberCounters(pool: string, member: string, slot: number): MemberCounters {
+  #member(pool: PoolPlan, name: string, slot: number, active: number): MemberCounters {
+    const counters = this.#memberCounters(pool.name, name, slot, active)
+    if (pool.balance !== 'adaptive') return counters
+    const estimates = this.#shared.estimates.summary(slot, sharedNowMs())
+    const known = this.#adaptiveRows[slot]
+    if (known?.counters === counters && isSameData(known.estimates, estimates)) return known.row
+    return (this.#adaptiveRows[slot] = { counters, estimates, row: { ...counters, ...estimates } }).row
+  }
+
+  #memberCounters(pool: string, member: string, slot: number, active: number): MemberCounters {
     const shared = this.#shared
+    const requestsTotal = shared.memberTotal(slot, MemberField.requests)
+    const connectFailuresTotal = shared.memberTotal(slot, MemberField.connectFailures)
+    const errorsTotal = shared.memberTotal(slot, MemberField.errors)
+    const serverErrorsTotal = shared.traffic.serverErrors('members', slot)
+    const known = this.#memberRows[slot]
+    const hasSameTraffic =
+      known?.member === member &&
+      known.pool === pool &&
+      known.active === active &&
+      known.requestsTotal === requestsTotal &&
+      known.connectFailuresTotal === connectFailuresTotal &&
+      known.errorsTotal === errorsTotal &&
+      known.serverErrorsTotal === serverErrorsTotal
+    const health = shared.health(slot)
+    const weightFactor =
+      (shared.factor(slot, Factor.slowStart) * shared.factor(slot, Factor.dynamic)) / (sixteenths * sixteenths)
+    const isSame = hasSameTraffic && known.health === health && known.weightFactor === weightFactor
+    // A member without failures cannot have been ejected.
+    if (isSame && connectFailuresTotal + errorsTotal + serverErrorsTotal + known.ejectionsTotal! === 0) return known
     const ejection = this.#sources.memberWatch.ejection(slot)
-    return {
+    if (isSame && known.ejectionsTotal === ejection.total) return known
+    return (this.#memberRows[slot] = {
       pool,
       member,
-      active: shared.active(slot),
-      requestsTotal: shared.memberTotal(slot, MemberField.requests),
-      connectFailuresTotal: shared.memberTotal(slot, MemberField.connectFailures),
-      errorsTotal: shared.memberTotal(slot, MemberField.errors),
-      serverErrorsTotal: shared.traffic.serverErrors('members', slot),
-      health: shared.health(slot),
+      active,
+      requestsTotal,
+      connectFailuresTotal,
+      errorsTotal,
+      serverErrorsTotal,
+      health,
       healthSinceEpochMs: ejection.sinceEpochMs,
       ejectionsTotal: ejection.total,
-      weightFactor:
-        (shared.factor(slot, Factor.slowStart) * shared.factor(slot, Factor.dynamic)) / (sixteenths * sixteenths),
+      weightFactor,
       lastProbe: '',
-    }
+    })
   }
 
   circuits(): readonly PoolCircuit[] {

@@ -1,6 +1,6 @@
 import test from 'ava'
-import { maxGossipBytes } from '../../consensus/transport/wire.ts'
-import type { NodeReport } from '../api/contract/types.ts'
+import { maxGossipBytes } from '../../../consensus/transport/wire.ts'
+import type { NodeReport } from '../../api/contract/types.ts'
 import { hasDataPlane, membersPerPage, ReportReader, ReportWriter } from './gossip.ts'
 
 function report(members: number, revisionInForce = 1): NodeReport {

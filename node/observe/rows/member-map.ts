@@ -12,17 +12,16 @@ export class MemberMap<Value> {
     else members.set(member, value)
   }
 
-  clear(): void {
-    this.#pools.clear()
+  delete(pool: string, member: string): void {
+    const members = this.#pools.get(pool)
+    if (members?.delete(member) === true && members.size === 0) this.#pools.delete(pool)
   }
 
-  /** Returns whether anything was deleted. */
-  deleteIf(test: (value: Value) => boolean): boolean {
-    let hasDeleted = false
-    for (const [pool, members] of this.#pools) {
-      for (const [member, value] of members) if (test(value)) hasDeleted = members.delete(member)
-      if (members.size === 0) this.#pools.delete(pool)
-    }
-    return hasDeleted
+  namesIn(pool: string): Iterable<string> {
+    return this.#pools.get(pool)?.keys() ?? []
+  }
+
+  pools(): Iterable<string> {
+    return this.#pools.keys()
   }
 }

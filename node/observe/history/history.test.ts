@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync,
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileBytes, History, type HistoryOptions, maxSeries } from './history.ts'
-import type { Sample } from './history-series.ts'
+import type { Sample } from './series.ts'
 
 /** The beginning of a minute. */
 const start = 1_766_000_040_000

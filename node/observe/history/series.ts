@@ -2,8 +2,8 @@
  * What the history keeps: a sample a second of the cluster, of this node, and of listeners and pools; and how many samples become one.
  * Pure.
  */
-import type { ClusterOverview } from './schemas.ts'
-import type { NodeReport } from './report.ts'
+import type { ClusterOverview } from '../schemas.ts'
+import type { NodeReport } from '../report.ts'
 
 /** How several values become one. Rates: the average, so that the total stays true. What has to be enough for the worst moment: the maximum. */
 type Rollup = 'average' | 'maximum' | 'minimum'

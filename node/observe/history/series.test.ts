@@ -1,8 +1,8 @@
 import test from 'ava'
 import { tmpdir } from 'node:os'
-import type { ClusterOverview } from '../api/contract/types.ts'
-import { TestNode } from '../api/testing/node.ts'
-import { quantities, sampleValues, samplesOf, stepFor } from './history-series.ts'
+import type { ClusterOverview } from '../../api/contract/types.ts'
+import { TestNode } from '../../api/testing/node.ts'
+import { quantities, sampleValues, samplesOf, stepFor } from './series.ts'
 
 const rates = {
   requestsPerSecond: 10,

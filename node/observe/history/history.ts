@@ -9,17 +9,8 @@ import { mkdir, open, readdir, rm, statfs, type FileHandle } from 'node:fs/promi
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
-import {
-  isBusy,
-  kindOf,
-  minutesKeptMs,
-  Points,
-  quantities,
-  sampleValues,
-  stepFor,
-  type Sample,
-} from './history-series.ts'
-import type { HistoryView } from './schemas.ts'
+import { isBusy, kindOf, minutesKeptMs, Points, quantities, sampleValues, stepFor, type Sample } from './series.ts'
+import type { HistoryView } from '../schemas.ts'
 
 /** Series that have a file. With 1.41 MiB each they take 255 MiB, whatever the configuration. */
 export const maxSeries = 180
@@ -261,6 +252,12 @@ export class History {
     } finally {
       await file.close()
     }
+  }
+
+  /** The names of the pools that have a series. */
+  pools(): Set<string> {
+    const series = [...this.#series.keys()].filter((name) => kindOf(name) === 'pool' || kindOf(name) === 'demand')
+    return new Set(series.map((name) => name.slice(name.indexOf('/') + 1)))
   }
 
   /** Whether there are data of a series. */

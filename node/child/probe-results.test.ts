@@ -1,0 +1,23 @@
+import test from 'ava'
+import { ProbeResults, refreshedPerReport } from './probe-results.ts'
+
+const counters = Array.from({ length: 4 * refreshedPerReport }, (_, at) => ({
+  pool: 'web',
+  member: `m${at}`,
+  active: 0,
+}))
+
+test('a changed member gets its result at once, and the others in rotation', (t) => {
+  const results = new ProbeResults()
+  const add = (rows, lastProbe) => results.addTo(rows, () => ({ health: 'up', lastProbe }), undefined)
+  t.true(add(counters, 'old') === add(counters, 'old'))
+  const changed = counters.with(0, { ...counters[0] })
+  const refreshed = () => add(changed, 'new').filter(({ lastProbe }) => lastProbe === 'new').length
+  t.deepEqual([refreshed(), refreshed(), refreshed(), refreshed()], [501, 1001, 1500, 2000])
+})
+
+test('flows in the kernel count as active until kernel forwarding ends', (t) => {
+  const results = new ProbeResults()
+  const active = (flows) => results.addTo(counters, () => undefined, flows)[0].active
+  t.deepEqual([active(undefined), active(() => 3), active(undefined)], [0, 3, 0])
+})

@@ -1,0 +1,15 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import test from 'ava'
+import { watchLoopDelay } from './loop-delay.ts'
+
+test('the longest delay is kept for a minute', async (t) => {
+  const instants = [0, 40_025, 40_050, 70_075, 100_090]
+  let readings = 0
+  const seen = []
+  const longest = watchLoopDelay(() => {
+    if (readings > 0 && seen.length < 5) seen.push(longest())
+    return instants[readings++] ?? instants.at(-1)
+  })
+  while (seen.length < 5) await sleep(10)
+  t.deepEqual(seen, [0, 40_000, 40_000, 40_000, 30_000])
+})

@@ -1,0 +1,31 @@
+/** A listener's pools, computed once for each listener: it may have thousands of routes. Pure. */
+import { servingPools } from '../config/rules/route.ts'
+import type { Listener } from '../config/schema/document.ts'
+import type { PoolView } from '../observe/schemas.ts'
+
+const known = new WeakMap<Listener, readonly string[]>()
+
+export function poolsOfListener(listener: Listener): readonly string[] {
+  let pools = known.get(listener)
+  if (pools === undefined) known.set(listener, (pools = servingPools(listener)))
+  return pools
+}
+
+/** Where the pools of a listener were in the last overview. */
+const positions = new WeakMap<Listener, number[]>()
+
+/** The views of each listener's pools, by its name. */
+export function viewsByListener(listeners: readonly Listener[], views: readonly PoolView[]): Map<string, PoolView[]> {
+  let byName: Map<string, number> | undefined
+  const viewsOf = (listener: Listener): PoolView[] => {
+    const last = positions.get(listener) ?? []
+    positions.set(listener, last)
+    const found = poolsOfListener(listener).map((name, at) => {
+      if (last[at] === undefined || views[last[at]]?.name !== name)
+        last[at] = (byName ??= new Map(views.map((view, position) => [view.name, position]))).get(name) ?? -1
+      return views[last[at]]
+    })
+    return found.filter((view) => view !== undefined)
+  }
+  return new Map(listeners.map((listener) => [listener.name, viewsOf(listener)]))
+}
