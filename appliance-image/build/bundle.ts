@@ -24,6 +24,7 @@ export const nodePrograms: readonly string[] = [
   'node/edge/auth/hash-thread.ts',
   'node/edge/waf/engine/main.ts',
   'node/gslb/service/dns-thread.ts',
+  'node/health/thread/main.ts',
   'node/tracing/export-thread.ts',
 ]
 

@@ -27,7 +27,7 @@ function loadedBy(entry: string, patterns: readonly RegExp[]): Map<string, strin
 const chainsTo = (loaded: Map<string, string>, target: RegExp): string[] =>
   [...loaded].filter(([name]) => target.test(name)).map(([, chain]) => chain)
 
-for (const entry of ['node/heart-process.ts', 'node/proxy/worker/worker.ts']) {
+for (const entry of ['node/heart-process.ts', 'node/proxy/worker/worker.ts', 'node/health/thread/main.ts']) {
   test(`${entry} never loads typebox`, (t) => {
     t.deepEqual(chainsTo(loadedBy(entry, [staticImport, dynamicImport]), /typebox/), [])
   })

@@ -18,6 +18,7 @@ import { Peers } from '../edge/core/peers.ts'
 import { Edge } from '../edge/edge.ts'
 import { ActiveActive } from '../failover/active-active.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
+import { startHealthThread } from '../health/thread/supervisor.ts'
 import { DirectForwarding } from '../forward/direct/forwarding.ts'
 import { VipChecks } from '../health/vip/checks.ts'
 import { PacketProber } from '../health/vip/prober.ts'
@@ -111,6 +112,7 @@ export function createDataPlane(options: Options) {
     },
   })
   const health = createHealthMonitor({
+    startScheduler: startHealthThread,
     descriptors: softLimit(),
     afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
     openPassword: (password) => openPassword(password, sealer, 'check-password'),

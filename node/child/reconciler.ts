@@ -121,8 +121,9 @@ export class Reconciler {
     await plane.forwarding.apply(document)
     await plane.edge.services.gslb.listen(document, this.#heldAddresses(document))
     if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
-    plane.health.configure(expanded.pools)
     plane.vipChecks.configure(expanded)
+    plane.health.configure(expanded.pools, plane.vipChecks.pools)
+    await plane.health.configured()
     await plane.direct.apply(expanded)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
@@ -141,8 +142,9 @@ export class Reconciler {
     if (revision !== this.appliedRevision || isStopping()) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
-    plane.health.configure(expanded.pools)
     plane.vipChecks.configure(expanded)
+    plane.health.configure(expanded.pools, plane.vipChecks.pools)
+    await plane.health.configured()
     await plane.direct.apply(expanded)
   }
 

@@ -22,6 +22,7 @@ import { readFileDirectory } from '../edge/files/directory.ts'
 import { unknownFiles } from '../edge/files/references.ts'
 import type { FileDescription } from '../state/files.ts'
 import { createHealthMonitor } from '../health/monitor.ts'
+import { startHealthThread } from '../health/thread/supervisor.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../forward/shared/listeners.ts'
 import { KernelInterception } from '../forward/transparent/interception.ts'
@@ -190,6 +191,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     edge.everySecond()
   }, 1000).unref()
   const health = createHealthMonitor({
+    startScheduler: startHealthThread,
     descriptors: softLimit(),
     log,
     openPassword: (password) => openPassword(password, undefined, 'check-password'),
@@ -208,6 +210,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     apply: async (document) => {
       await proxy.applyMembers(forProxy(document))
       health.configure(document.pools)
+      await health.configured()
     },
   })
   await proxy.start()
@@ -248,6 +251,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     const dnsFailures = gslb.listeners().flatMap(({ name, error }) => (error === '' ? [] : [{ listener: name, error }]))
     const failures = [...report.failures, ...dnsFailures]
     health.configure(document.pools)
+    await health.configured()
     for (const { name, forward } of document.listeners.filter((listener) => !served.includes(listener))) {
       log('error', `listener ${name} is inactive: \`forward: ${forward}\` needs a cluster; remove it to use the proxy`)
     }

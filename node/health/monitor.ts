@@ -1,52 +1,41 @@
 /**
- * The active health checks of a node: probes every member at its interval and says when its health changes. The jitter
- * keeps probes of many members, and of many nodes, from falling into step.
+ * The health of every member, as the main thread knows it. Turns the configuration into orders for a scheduler, which
+ * runs the probes, and passes on the changes that the scheduler reports.
  */
 import { performance } from 'node:perf_hooks'
-import { healthMessages } from '../../messages/en/health.ts'
-import { coded, messageAt, type Coded, type Message } from '../../messages/message.ts'
-import { durationMs } from '../config/values/duration.ts'
-import { checkUsesTls } from '../config/rules/http2-check.ts'
-import { patternsOfCheck } from '../config/rules/protocol-check.ts'
-import { listEdit } from '../config/values/list-edit.ts'
-import { regexOf, type Regex } from '../config/values/regex.ts'
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { coded, textOf, type Coded, type Message } from '../../messages/message.ts'
 import type { ExpandedMember, HealthCheck, Member, Pool } from '../config/schema/document.ts'
+import { listEdit } from '../config/values/list-edit.ts'
 import type { MemberHealth } from '../observe/counters.ts'
-import { bytesOf } from './probe/payload.ts'
-import { patienceMs, ProbeSlots } from './probe-slots.ts'
-import { createProbe, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
-import { protocolSettings, type OpenPassword } from './probe/settings.ts'
-import { afterProbe, afterWrongRole, unchecked, type Transitions } from './transitions.ts'
+import { ChangeLog, type HealthLog } from './change-log.ts'
+import type { JobKey, Order, Report, Scheduler, SchedulerOwner } from './orders.ts'
+import { withDuration } from './probe/detail.ts'
+import { targetOf } from './probe/job.ts'
+import { endpointOf, planFields, Planner, type CheckCertificates } from './probe/plan.ts'
+import type { OpenPassword } from './probe/settings.ts'
+import { createProbe, type Probe, type ProbeResult } from './probes.ts'
+import { ProbeScheduler, type SchedulerSettings } from './scheduler.ts'
+import type { Verdict } from './transitions.ts'
 
-export interface HealthMonitorOptions {
-  /** A member has another health than before, or is new. Called synchronously, also from within `configure`. */
+export interface HealthMonitorOptions extends SchedulerSettings {
+  /** A member has another health than before, or is new. Also called from within `configure`. */
   readonly onChange: (pool: string, member: string, health: MemberHealth, detail: string) => void
-  /** After each probe. `durationMs`: milliseconds. */
-  readonly onProbe?: (pool: string, member: string, result: ProbeResult) => void
-  readonly log?: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
+  /** After a probe that changed the verdict, or whose result differs from the last one in more than its duration. */
+  readonly onProbe?: (pool: string, member: string, result: Pick<Report, 'success' | 'detail'>) => void
+  readonly log?: HealthLog
   /** Wall clock for people, milliseconds since the epoch. */
   readonly now?: () => number
-  /** Monotonic milliseconds. */
-  readonly monotonic?: () => number
-  /** 0 ≤ x < 1. */
-  readonly random?: () => number
-  readonly probe?: Probe
-  /** A further check after each passed probe. Its result replaces the probe's. Must not reject. */
+  /** A further check after each passed probe of `followUpPools`. Its result replaces the probe's. Must not reject. */
   readonly afterSuccess?: (
     subject: { readonly pool: string; readonly member: Member; readonly check: HealthCheck },
     result: ProbeResult,
     signal: AbortSignal,
   ) => Promise<ProbeResult>
-  /** Where the programs of script checks are. Without it such checks fail. */
-  readonly checksDirectory?: string
   /** Decrypts the password of a check. Left out: passwords are used as they are written. */
   readonly openPassword?: OpenPassword
-  /** Probes at once. Default 64. */
-  readonly concurrency?: number
-  /** The descriptor limit of the process. Beyond `concurrency`, an eighth of it may wait for the network. Default: none may. */
-  readonly descriptors?: number
-  /** Milliseconds for which the event loop has been idle. */
-  readonly idleMs?: () => number
+  /** Called for the first member that has a check. Left out: probes run on the calling thread. */
+  readonly startScheduler?: (owner: SchedulerOwner, options: HealthMonitorOptions) => Scheduler
 }
 
 /** `lastProbe` is the result of the last probe; empty before the first. */
@@ -59,17 +48,14 @@ export interface MemberHealthStatus extends Coded<'lastProbe'> {
   readonly turns: number
 }
 
-/** What TLS checks need beside the configuration, which only names it (`tls` of the pool). */
-export interface CheckCertificates {
-  /** `certificates`: PEM. */
-  readonly authorities: readonly { readonly name: string; readonly certificates: string }[]
-  /** PEM. */
-  readonly keyPairs: readonly { readonly name: string; readonly chain: string; readonly key: string }[]
-}
-
 export interface HealthMonitor {
-  /** The pools as they are from now on. What is known of a member is kept as long as it is the same server. */
-  configure(pools: readonly Pool[]): void
+  /**
+   * Sets the pools. A member keeps its state as long as it is the same server. A small change takes effect at once, and
+   * a large one in slices. `followUpPools`: names of the pools to which `afterSuccess` applies.
+   */
+  configure(pools: readonly Pool[], followUpPools?: ReadonlySet<string>): void
+  /** Resolves when the last slice of `configure` has run. */
+  configured(): Promise<void>
   /** For the probes from now on. */
   useCertificates(certificates: CheckCertificates): void
   snapshot(): MemberHealthStatus[]
@@ -86,367 +72,309 @@ export interface HealthMonitor {
   stop(): void
 }
 
+interface WatchedPool {
+  config: Pool
+  readonly members: Map<string, Watched>
+}
+
 interface Watched {
-  readonly pool: string
+  readonly pool: WatchedPool
+  readonly id: number
+  /** Of its job; 0 while it is not probed. */
+  serial: number
   member: ExpandedMember
-  check: HealthCheck
-  tls: Pool['tls']
-  protocol: Pool['protocol']
-  proxyProtocol: Pool['sendProxyProtocol']
-  transitions: Transitions
+  verdict: Verdict
+  turns: number
   health: MemberHealth
   sinceEpochMs: number
   lastProbe: Message | string
-  timer: NodeJS.Timeout | undefined
-  /** A probe waits for its turn or runs; aborting it forgets its result. */
-  running: AbortController | undefined
 }
 
-/** The fields of a pool that probes depend on. */
-const probeSettings = ['healthCheck', 'tls', 'protocol', 'sendProxyProtocol'] as const
-
-/** Of the interval, to either side. */
-const jitter = 0.1
-const maxWaitingProbes = 8192
+/** A slice of `configure` ends with the pool that brings it to this many members. */
+const sliceMembers = 500
+/** Reserved address space for `durationsMs`, far above the limits on members. */
+const maxDurationBytes = 16 * 2 ** 20
 
 export function createHealthMonitor(options: HealthMonitorOptions): HealthMonitor {
   return new Monitor(options)
 }
 
-class Monitor implements HealthMonitor {
+class Monitor implements HealthMonitor, SchedulerOwner {
+  readonly durationsMs = new Int32Array(new SharedArrayBuffer(4096, { maxByteLength: maxDurationBytes }))
   readonly #options: HealthMonitorOptions
   readonly #now: () => number
-  readonly #monotonic: () => number
-  readonly #random: () => number
-  readonly #slots: ProbeSlots<AbortController>
   readonly #probe: Probe
-  readonly #watched = new Map<string, Watched>()
-  #pools = new Map<string, Pool>()
+  readonly #log: ChangeLog
+  readonly #pools = new Map<string, WatchedPool>()
+  readonly #byId: (Watched | undefined)[] = []
+  readonly #freeIds: number[] = []
+  /** Pools that wait for a slice; undefined removes one. */
+  readonly #pending = new Map<string, Pool | undefined>()
+  /** Ids whose order the scheduler does not have yet. */
+  readonly #unsent = new Set<number>()
+  #followUpPools: ReadonlySet<string> = new Set()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
-  /** By their text: compiled once for all probes. */
-  readonly #patterns = new Map<string, Regex>()
-  #slotTimer: NodeJS.Timeout | undefined
-  /** By pool, so that each has its turn: one whose many members do not answer must not delay the others' probes. */
-  readonly #waiting = new Map<string, Map<Watched, AbortController>>()
+  #scheduler: Scheduler | undefined
+  #lastSerial = 0
+  #slices = Promise.resolve()
+  #isSlicing = false
   #stopped = false
 
   constructor(options: HealthMonitorOptions) {
     this.#options = options
     this.#now = options.now ?? Date.now
-    this.#monotonic = options.monotonic ?? (() => performance.now())
-    this.#random = options.random ?? Math.random
-    this.#slots = new ProbeSlots(
-      options.concurrency ?? 64,
-      Math.min(maxWaitingProbes, Math.floor((options.descriptors ?? 0) / 8)),
-      options.idleMs ?? (() => performance.nodeTiming.idleTime),
-    )
     this.#probe = options.probe ?? createProbe(options.checksDirectory)
+    this.#log = new ChangeLog(options.log)
   }
 
-  configure(pools: readonly Pool[]): void {
+  configure(pools: readonly Pool[], followUpPools: ReadonlySet<string> = new Set()): void {
     if (this.#stopped) return
-    const patterns = new Set(pools.flatMap(({ healthCheck }) => patternsOfCheck(healthCheck)))
-    for (const text of this.#patterns.keys()) if (!patterns.has(text)) this.#patterns.delete(text)
-    const before = this.#pools
-    this.#pools = new Map(pools.map((pool) => [pool.name, pool]))
-    for (const pool of pools) this.#configurePool(pool, before.get(pool.name))
-    for (const { name, members } of before.values())
-      if (!this.#pools.has(name)) for (const member of members) this.#remove(name, member)
-  }
-
-  /** Members that are the same objects under the same settings are skipped: discovery changes a few of thousands. */
-  #configurePool(pool: Pool, before: Pool | undefined): void {
-    const known = before?.members ?? []
-    const { removed, inserted } = listEdit(known, pool.members)
-    const hasSameSettings = probeSettings.every((name) => before?.[name] === pool[name])
-    const changed = hasSameSettings ? inserted.map(([, member]) => member) : pool.members
-    for (const member of changed) {
-      const key = `${pool.name}/${member.name}`
-      const watched = this.#watched.get(key)
-      if (watched === undefined) this.#add(key, pool, member)
-      else this.#update(watched, pool, member)
+    this.#pending.clear()
+    let kept = 0
+    for (const pool of pools) {
+      const known = this.#pools.get(pool.name)
+      if (known !== undefined) kept++
+      if (known?.config !== pool) this.#pending.set(pool.name, pool)
     }
-    const staying = new Set(changed.map(({ name }) => name))
-    for (const index of removed) if (!staying.has(known[index]!.name)) this.#remove(pool.name, known[index]!)
+    if (kept < this.#pools.size) {
+      const names = new Set(pools.map(({ name }) => name))
+      for (const name of this.#pools.keys()) if (!names.has(name)) this.#pending.set(name, undefined)
+    }
+    for (const name of [...followUpPools, ...this.#followUpPools])
+      if (followUpPools.has(name) !== this.#followUpPools.has(name)) this.#resend(name)
+    this.#followUpPools = followUpPools
+    this.#startSlices()
   }
 
-  #remove(pool: string, { name }: Member): void {
-    const watched = this.#watched.get(`${pool}/${name}`)
-    if (watched !== undefined) this.#rest(watched)
-    this.#watched.delete(`${pool}/${name}`)
-  }
-
-  healthOf(pool: string, member: string): MemberHealth | undefined {
-    return this.#watched.get(`${pool}/${member}`)?.health
+  configured(): Promise<void> {
+    return this.#slices
   }
 
   useCertificates(certificates: CheckCertificates): void {
     this.#certificates = certificates
+    for (const { config } of this.#pools.values())
+      if ((config.tls?.authority ?? config.tls?.certificate) !== undefined) this.#resend(config.name)
+    this.#startSlices()
   }
 
-  snapshot(): MemberHealthStatus[] {
-    return [...this.#watched.values()].map(({ pool, member }) => this.statusOf(pool, member.name)!)
+  healthOf(pool: string, member: string): MemberHealth | undefined {
+    return this.#pools.get(pool)?.members.get(member)?.health
   }
 
   statusOf(pool: string, member: string): MemberHealthStatus | undefined {
-    const watched = this.#watched.get(`${pool}/${member}`)
-    if (watched === undefined) return undefined
-    const { health, sinceEpochMs, lastProbe, transitions } = watched
-    return { pool, member, health, sinceEpochMs, turns: transitions.turns, ...coded('lastProbe', lastProbe) }
+    const watched = this.#pools.get(pool)?.members.get(member)
+    return watched && this.#status(watched)
+  }
+
+  snapshot(): MemberHealthStatus[] {
+    return [...this.#pools.values()].flatMap(({ members }) => [...members.values()].map((one) => this.#status(one)))
   }
 
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
-    const { healthCheck: check, tls, sendProxyProtocol: proxyProtocol } = pool
-    const target = targetOf(
-      { member, check, tls, proxyProtocol },
-      this.#certificates,
-      check.expectBodyPattern === undefined ? undefined : regexOf(check.expectBodyPattern),
-    )
-    const settings = protocolSettings(check, pool, member, regexOf, this.#options.openPassword)
+    const plan = new Planner(this.#certificates, this.#options.openPassword).planOf(pool, member)
+    const target = targetOf(plan, endpointOf(pool, member))
     // The time that a program waits for its turn does not count against its own.
     return this.#probe(
-      { ...target, ...settings, timeoutMs: Math.min(target.timeoutMs, limitMs) },
-      this.#monotonic,
+      { ...target, timeoutMs: Math.min(target.timeoutMs, limitMs) },
+      () => performance.now(),
       AbortSignal.timeout(2 * limitMs),
     )
   }
 
   stop(): void {
     this.#stopped = true
-    for (const watched of this.#watched.values()) this.#rest(watched)
-    this.#watched.clear()
+    this.#scheduler?.stop()
+    this.#log.flush()
+    this.#pools.clear()
+    this.#pending.clear()
+    this.#unsent.clear()
+    this.#byId.length = 0
   }
 
-  #add(key: string, pool: Pool, member: Member): void {
+  report(report: Report): void {
+    const watched = this.#byId[report.id]
+    if (watched?.serial !== report.serial) return
+    watched.verdict = report.verdict
+    watched.turns = report.turns
+    watched.lastProbe = report.detail
+    this.#options.onProbe?.(watched.pool.config.name, watched.member.name, report)
+    this.#publish(watched, textOf(report.detail))
+  }
+
+  followUp({ id, serial }: JobKey, result: ProbeResult, signal: AbortSignal): Promise<ProbeResult> {
+    const watched = this.#byId[id]
+    const { afterSuccess } = this.#options
+    if (watched?.serial !== serial || afterSuccess === undefined) return Promise.resolve(result)
+    const { name, healthCheck } = watched.pool.config
+    return afterSuccess({ pool: name, member: watched.member, check: healthCheck }, result, signal)
+  }
+
+  resendOrders(): void {
+    for (const name of this.#pools.keys()) this.#resend(name)
+    this.#startSlices()
+  }
+
+  #resend(pool: string): void {
+    for (const { id, serial } of this.#pools.get(pool)?.members.values() ?? []) if (serial !== 0) this.#unsent.add(id)
+  }
+
+  #startSlices(): void {
+    if (!this.#isSlicing) this.#slices = this.#runSlices()
+  }
+
+  async #runSlices(): Promise<void> {
+    this.#isSlicing = true
+    try {
+      while (this.#runSlice()) await nextTurn()
+    } finally {
+      this.#isSlicing = false
+    }
+  }
+
+  /** Returns whether work is left. */
+  #runSlice(): boolean {
+    let members = 0
+    for (const [name, pool] of this.#pending) {
+      this.#pending.delete(name)
+      members += pool === undefined ? this.#removePool(name) : this.#configurePool(pool)
+      if (members >= sliceMembers) break
+    }
+    if (this.#stopped) return false
+    if (this.#unsent.size > 0) this.#sendOrders()
+    return this.#pending.size + this.#unsent.size > 0
+  }
+
+  #sendOrders(): void {
+    const planner = new Planner(this.#certificates, this.#options.openPassword)
+    const orders: Order[] = []
+    const cancelled: number[] = []
+    for (const id of this.#unsent) {
+      this.#unsent.delete(id)
+      const watched = this.#byId[id]
+      if (watched === undefined || watched.serial === 0) cancelled.push(id)
+      else orders.push(this.#orderOf(watched, planner))
+      if (orders.length + cancelled.length === sliceMembers) break
+    }
+    this.#scheduler ??= this.#options.startScheduler?.(this, this.#options) ?? new ProbeScheduler(this, this.#options)
+    this.#scheduler.update(orders, cancelled)
+  }
+
+  #orderOf({ id, serial, verdict, turns, member, pool: { config } }: Watched, planner: Planner): Order {
+    const { address, port, hostName } = endpointOf(config, member)
+    const plan = planner.planOf(config, member)
+    const hasFollowUp = this.#followUpPools.has(config.name)
+    return { id, serial, verdict, turns, address, port, hostName, plan, hasFollowUp, pool: config.name }
+  }
+
+  /** Skips members that are the same objects under the same settings. Returns how many it handled. */
+  #configurePool(config: Pool): number {
+    const pool = this.#pools.get(config.name) ?? {
+      config: { ...config, members: [] },
+      members: new Map<string, Watched>(),
+    }
+    const before = pool.config
+    pool.config = config
+    this.#pools.set(config.name, pool)
+    const changedFields = planFields.filter(
+      (name) => before[name] !== config[name] && JSON.stringify(before[name]) !== JSON.stringify(config[name]),
+    )
+    const replacedCheck = changedFields.includes('healthCheck') ? before.healthCheck : undefined
+    const { removed, inserted } = listEdit(before.members, config.members)
+    const changed = replacedCheck === undefined ? inserted.map(([, member]) => member) : config.members
+    for (const member of changed) {
+      const watched = pool.members.get(member.name)
+      if (watched === undefined) this.#add(pool, member)
+      else this.#update(watched, member, replacedCheck)
+    }
+    const staying = new Set(changed.map(({ name }) => name))
+    for (const index of removed) {
+      const { name } = before.members[index]!
+      if (!staying.has(name)) this.#remove(pool.members.get(name)!)
+    }
+    if (changedFields.length > 0) this.#resend(config.name)
+    return Math.max(1, changed.length, removed.length)
+  }
+
+  #removePool(name: string): number {
+    const { config, members } = this.#pools.get(name)!
+    for (const watched of members.values()) this.#remove(watched)
+    this.#pools.delete(name)
+    return config.members.length
+  }
+
+  #add(pool: WatchedPool, member: Member): void {
+    const id = this.#freeIds.pop() ?? this.#byId.length
+    if (id === this.durationsMs.length) this.durationsMs.buffer.grow(2 * this.durationsMs.byteLength)
     const watched: Watched = {
-      pool: pool.name,
+      pool,
+      id,
+      serial: 0,
       member,
-      check: pool.healthCheck,
-      tls: pool.tls,
-      protocol: pool.protocol,
-      proxyProtocol: pool.sendProxyProtocol,
-      transitions: unchecked,
-      health: healthOf(member, pool.healthCheck, unchecked),
+      verdict: 'checking',
+      turns: 0,
+      health: healthOf(member, pool.config.healthCheck, 'checking'),
       sinceEpochMs: this.#now(),
       lastProbe: '',
-      timer: undefined,
-      running: undefined,
     }
-    this.#watched.set(key, watched)
-    this.#options.onChange(watched.pool, member.name, watched.health, '')
-    this.#start(watched)
+    this.#byId[id] = watched
+    pool.members.set(member.name, watched)
+    this.#replaceJob(watched)
+    this.#options.onChange(pool.config.name, member.name, watched.health, '')
   }
 
-  #update(watched: Watched, pool: Pool, member: Member): void {
-    const moved = member.address !== watched.member.address || member.port !== watched.member.port
-    const otherPort = member.checkPort !== watched.member.checkPort
-    const otherCheck = otherPort || JSON.stringify(pool.healthCheck) !== JSON.stringify(watched.check)
-    const unprobedBefore = watched.check.type === 'none'
-    const disabled = member.state === 'disabled'
-    const enabledAgain = watched.member.state === 'disabled' && !disabled
+  #update(watched: Watched, member: ExpandedMember, replacedCheck: HealthCheck | undefined): void {
+    const before = watched.member
     watched.member = member
-    watched.check = pool.healthCheck
-    watched.tls = pool.tls
-    watched.protocol = pool.protocol
-    watched.proxyProtocol = pool.sendProxyProtocol
-    // Another server, or one that was not looked at: what was known says nothing about now.
-    if (moved || enabledAgain) {
-      watched.transitions = unchecked
+    const moved = member.address !== before.address || member.port !== before.port
+    const disabled = member.state === 'disabled'
+    const startsOver = moved || (before.state === 'disabled' && !disabled)
+    if (startsOver) {
+      watched.verdict = 'checking'
+      watched.turns = 0
       watched.lastProbe = ''
-    } else if (otherCheck) {
-      // The same server, looked at in another way: it keeps its standing until the new probes have spoken, so that a
-      // changed path does not take a whole pool out of service for a moment.
-      watched.transitions = {
-        ...watched.transitions,
-        verdict: unprobedBefore ? 'up' : watched.transitions.verdict,
-        against: 0,
-      }
+    } else if (replacedCheck?.type === 'none') {
+      // A server keeps its health until a new check has decided, so that the change does not take its pool down.
+      watched.verdict = 'up'
     }
-    if (moved || otherCheck || disabled) this.#rest(watched)
-    this.#show(watched, 'configured')
-    if (watched.timer === undefined && watched.running === undefined) this.#start(watched)
+    if (startsOver || disabled || replacedCheck !== undefined || member.checkPort !== before.checkPort)
+      this.#replaceJob(watched)
+    else if (member.hostName !== before.hostName && watched.serial !== 0) this.#unsent.add(watched.id)
+    this.#publish(watched, 'configured')
   }
 
-  #start(watched: Watched): void {
-    if (!probed(watched)) return
-    // The first verdict should be there soon: up to half a second, or less when the interval is shorter.
-    this.#schedule(watched, this.#random() * Math.min(500, durationMs(watched.check.interval)))
+  #remove({ id, serial, pool, member }: Watched): void {
+    pool.members.delete(member.name)
+    this.#byId[id] = undefined
+    this.#freeIds.push(id)
+    if (serial !== 0) this.#unsent.add(id)
   }
 
-  #rest(watched: Watched): void {
-    clearTimeout(watched.timer)
-    watched.timer = undefined
-    const { running } = watched
-    watched.running = undefined
-    this.#leave(watched)
-    running?.abort()
+  /** Reports of the previous job are ignored from now on. */
+  #replaceJob(watched: Watched): void {
+    const isProbed = watched.member.state !== 'disabled' && watched.pool.config.healthCheck.type !== 'none'
+    if (isProbed || watched.serial !== 0) this.#unsent.add(watched.id)
+    watched.serial = isProbed ? ++this.#lastSerial : 0
   }
 
-  #schedule(watched: Watched, delayMs: number): void {
-    watched.timer = setTimeout(() => {
-      watched.timer = undefined
-      const controller = new AbortController()
-      watched.running = controller
-      if (!countsAsProbe(watched)) return void this.#run(watched, controller)
-      this.#wait(watched, controller)
-      this.#next()
-    }, delayMs)
+  #status({ id, pool, member, health, sinceEpochMs, lastProbe, turns }: Watched): MemberHealthStatus {
+    const detail = coded('lastProbe', withDuration(lastProbe, this.durationsMs[id]!))
+    return { pool: pool.config.name, member: member.name, health, sinceEpochMs, turns, ...detail }
   }
 
-  #wait(watched: Watched, controller: AbortController): void {
-    let ofPool = this.#waiting.get(watched.pool)
-    if (ofPool === undefined) this.#waiting.set(watched.pool, (ofPool = new Map()))
-    ofPool.set(watched, controller)
-  }
-
-  #leave(watched: Watched): void {
-    const ofPool = this.#waiting.get(watched.pool)
-    if (ofPool?.delete(watched) === true && ofPool.size === 0) this.#waiting.delete(watched.pool)
-  }
-
-  async #run(watched: Watched, controller: AbortController): Promise<void> {
-    const counts = countsAsProbe(watched)
-    if (counts) this.#slots.start(controller)
-    const startedMs = this.#monotonic()
-    const { expectBodyPattern } = watched.check
-    const target = targetOf(
-      watched,
-      this.#certificates,
-      expectBodyPattern === undefined ? undefined : this.#patternOf(expectBodyPattern),
-    )
-    const compile = (text: string): Regex => this.#patternOf(text)
-    const settings = protocolSettings(watched.check, watched, watched.member, compile, this.#options.openPassword)
-    let result = await this.#probe({ ...target, ...settings }, this.#monotonic, controller.signal)
-    const { afterSuccess } = this.#options
-    if (result.success && afterSuccess !== undefined) result = await afterSuccess(watched, result, controller.signal)
-    if (counts) this.#slots.finish(controller)
-    this.#next()
-    if (watched.running !== controller) return
-    watched.running = undefined
-    watched.lastProbe = messageAt(result, 'detail')
-    if (result.wrongRole === true) watched.transitions = afterWrongRole(watched.transitions, watched.check)
-    else if (result.inconclusive !== true) {
-      watched.transitions = afterProbe(watched.transitions, result.success, watched.check)
-    }
-    const { pool, member } = watched
-    this.#options.onProbe?.(pool, member.name, result)
-    this.#show(watched, result.detail)
-    // A callback may have reconfigured or stopped the monitor.
-    const busy = watched.timer !== undefined || watched.running !== undefined
-    if (this.#stopped || busy || !this.#isWatched(watched) || !probed(watched)) return
-    const { interval, downInterval = interval } = watched.check
-    const intervalMs =
-      durationMs(watched.transitions.verdict === 'down' ? downInterval : interval) *
-      (1 - jitter + 2 * jitter * this.#random())
-    this.#schedule(watched, Math.max(1, intervalMs - (this.#monotonic() - startedMs)))
-  }
-
-  #patternOf(text: string): Regex {
-    let pattern = this.#patterns.get(text)
-    if (pattern === undefined) this.#patterns.set(text, (pattern = regexOf(text)))
-    return pattern
-  }
-
-  #isWatched(watched: Watched): boolean {
-    return this.#watched.get(`${watched.pool}/${watched.member.name}`) === watched
-  }
-
-  /** Starts queued probes while there is room. */
-  #next(): void {
-    while (this.#waiting.size > 0 && this.#slots.hasRoom()) {
-      const [pool, ofPool] = this.#waiting.entries().next().value!
-      const [watched, controller] = ofPool.entries().next().value!
-      ofPool.delete(watched)
-      // The pool goes behind the others.
-      this.#waiting.delete(pool)
-      if (ofPool.size > 0) this.#waiting.set(pool, ofPool)
-      void this.#run(watched, controller)
-    }
-    if (this.#waiting.size === 0 || this.#slotTimer !== undefined) return
-    this.#slotTimer = setTimeout(() => {
-      this.#slotTimer = undefined
-      this.#next()
-    }, patienceMs).unref()
-  }
-
-  #show(watched: Watched, detail: string): void {
-    const health = healthOf(watched.member, watched.check, watched.transitions)
-    if (health === watched.health) return
-    const before = watched.health
+  #publish(watched: Watched, detail: string): void {
+    const { name: pool, healthCheck } = watched.pool.config
+    const { member, health: before } = watched
+    const health = healthOf(member, healthCheck, watched.verdict)
+    if (health === before || this.#stopped) return
     watched.health = health
     watched.sinceEpochMs = this.#now()
-    const { pool, member } = watched
-    const fields = { pool, member: member.name, before, detail }
-    this.#options.log?.(health === 'down' ? 'warn' : 'info', `member ${pool}/${member.name} is ${health}`, fields)
+    this.#log.add(health, { pool, member: member.name, before, detail })
     this.#options.onChange(pool, member.name, health, detail)
   }
 }
 
-function healthOf(member: Member, check: HealthCheck, { verdict }: Transitions): MemberHealth {
+function healthOf(member: Member, check: HealthCheck, verdict: Verdict): MemberHealth {
   if (member.state === 'disabled') return 'disabled'
   if (member.state === 'drain') return 'draining'
   return check.type === 'none' ? 'up' : verdict
-}
-
-function probed({ member, check }: Watched): boolean {
-  return member.state !== 'disabled' && check.type !== 'none'
-}
-
-/** Programs wait for a turn of their own (`script-probe.ts`), and must not wait in the place of others. */
-function countsAsProbe({ check }: Watched): boolean {
-  return check.type !== 'script'
-}
-
-function targetOf(
-  { member, check, tls, proxyProtocol = 'off' }: Pick<Watched, 'member' | 'check' | 'tls' | 'proxyProtocol'>,
-  certificates: CheckCertificates,
-  expectBodyPattern: Regex | undefined,
-): ProbeTarget {
-  const { maxLatency, method, headers, expectBody, verify, sni, send, expect, script } = check
-  const checkPort = member.checkPort ?? check.port
-  return {
-    ...(member.hostName === undefined || check.address !== undefined ? {} : { hostName: member.hostName }),
-    ...(checkUsesTls(check, tls) ? trustOf(tls, verify ?? false, certificates) : {}),
-    // A member without a check is not probed.
-    type: check.type === 'none' ? 'tcp' : check.type,
-    address: check.address ?? member.address,
-    port: checkPort ?? member.port,
-    // A port of its own for checks is not the one that expects the header.
-    ...(proxyProtocol === 'off' || checkPort !== undefined || check.address !== undefined ? {} : { proxyProtocol }),
-    path: check.path,
-    host: check.host,
-    expectStatus: check.expectStatus,
-    timeoutMs: durationMs(check.timeout),
-    ...(maxLatency === undefined ? {} : { maxLatencyMs: durationMs(maxLatency) }),
-    ...(method === undefined ? {} : { method }),
-    ...(headers === undefined ? {} : { headers }),
-    ...(expectBody === undefined ? {} : { expectBody }),
-    ...(expectBodyPattern === undefined ? {} : { expectBodyPattern }),
-    ...(verify === undefined ? {} : { verify }),
-    ...(sni === undefined ? {} : { sni }),
-    ...(send === undefined ? {} : { send: bytesOf(send) }),
-    ...(expect === undefined ? {} : { expect: bytesOf(expect) }),
-    ...(script === undefined ? {} : { script }),
-  }
-}
-
-/** What the pool's own TLS says about whom to believe, and what to show. */
-function trustOf(
-  tls: Pool['tls'],
-  verify: boolean,
-  { authorities, keyPairs }: CheckCertificates,
-): Partial<ProbeTarget> {
-  if (tls === undefined) return {}
-  const authority = authorities.find(({ name }) => name === tls.authority)
-  const keyPair = keyPairs.find(({ name }) => name === tls.certificate)
-  if (verify && tls.authority !== undefined && authority === undefined)
-    return { fault: healthMessages.unknownAuthority({ name: tls.authority }) }
-  if (tls.certificate !== undefined && keyPair === undefined)
-    return { fault: healthMessages.unknownCertificate({ name: tls.certificate }) }
-  return {
-    // A check that names its own comes after this.
-    ...(tls.serverName === '' ? {} : { sni: tls.serverName }),
-    ...(authority === undefined ? {} : { authorities: authority.certificates }),
-    ...(keyPair === undefined ? {} : { keyPair: { chain: keyPair.chain, key: keyPair.key } }),
-  }
 }

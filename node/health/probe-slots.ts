@@ -4,37 +4,56 @@
  */
 
 /** Idle milliseconds after which a probe counts as waiting. */
-export const patienceMs = 25
+const patienceMs = 25
 
-export class ProbeSlots<Probe> {
-  readonly #slots: number
+/** What `ProbeSlots` keeps about a running probe. */
+export interface Slot {
+  /** 0 once the probe has given the slot up or has finished. */
+  share: number
+  readonly startIdleMs: number
+}
+
+export class ProbeSlots {
   readonly #maxWaiting: number
-  readonly #idleMs: () => number
-  /** Probes that have a slot, with the idle time at their start, oldest first. */
-  readonly #working = new Map<Probe, number>()
+  /** Oldest first. Finished probes stay until the next tick. */
+  #working: Slot[] = []
+  #free: number
   #waiting = 0
+  #idleMs = 0
 
   /** @param maxWaiting how many probes may run without a slot */
-  constructor(slots: number, maxWaiting: number, idleMs: () => number) {
-    this.#slots = slots
+  constructor(slots: number, maxWaiting: number) {
+    this.#free = slots
     this.#maxWaiting = maxWaiting
+  }
+
+  get hasRoom(): boolean {
+    return this.#free > 0
+  }
+
+  /** Takes the slots of probes that have waited long enough. `idleMs`: total idle time of the event loop. */
+  tick(idleMs: number): void {
     this.#idleMs = idleMs
+    this.#working = this.#working.filter((slot) => {
+      if (slot.share > 0 && this.#waiting < this.#maxWaiting && idleMs - slot.startIdleMs >= patienceMs) {
+        this.finish(slot)
+        this.#waiting++
+      }
+      return slot.share > 0
+    })
   }
 
-  hasRoom(): boolean {
-    if (this.#working.size < this.#slots) return true
-    const [probe, startMs] = this.#working.entries().next().value!
-    if (this.#waiting >= this.#maxWaiting || this.#idleMs() - startMs < patienceMs) return false
-    this.#working.delete(probe)
-    this.#waiting++
-    return true
+  /** @param share the part of a slot that the probe takes, above 0 */
+  start(share: number): Slot {
+    const slot = { share, startIdleMs: this.#idleMs }
+    this.#free -= share
+    this.#working.push(slot)
+    return slot
   }
 
-  start(probe: Probe): void {
-    this.#working.set(probe, this.#idleMs())
-  }
-
-  finish(probe: Probe): void {
-    if (!this.#working.delete(probe)) this.#waiting--
+  finish(slot: Slot): void {
+    if (slot.share === 0) this.#waiting--
+    this.#free += slot.share
+    slot.share = 0
   }
 }

@@ -8,7 +8,7 @@ import { healthMessages } from '../../messages/en/health.ts'
 import { coded, messageAt, type Message } from '../../messages/message.ts'
 import { AnswerReader, type AnswerResult } from './answer.ts'
 import { probeHttp2 } from './http2/probe.ts'
-import { authorityOf, endWithStatus, fieldsOf } from './probe/request.ts'
+import { endWithStatus, requestOf } from './probe/request.ts'
 import { beginsWith } from './probe/payload.ts'
 import { probeProtocol } from './protocols/probe.ts'
 import { isShortage, shortageText } from './probe/shortage.ts'
@@ -28,13 +28,15 @@ export type Probe = (target: ProbeTarget, now: () => number, signal: AbortSignal
 /** @param checksDirectory where the programs of script checks are; undefined: there are none */
 export function createProbe(checksDirectory: string | undefined): Probe {
   const scripts = new ScriptProbes(checksDirectory)
-  return async (target, now, signal) => {
-    const result = await probeOnce(target, now, signal, scripts)
-    const { maxLatencyMs = Infinity } = target
-    if (!result.success || result.durationMs <= maxLatencyMs) return result
-    const detail = healthMessages.tooSlow({ result: messageAt(result, 'detail'), ms: maxLatencyMs })
-    return { ...result, success: false, ...coded('detail', detail) }
-  }
+  return async (target, now, signal) =>
+    withLatencyLimit(await probeOnce(target, now, signal, scripts), target.maxLatencyMs)
+}
+
+/** Turns a success that took longer than `maxLatencyMs` into a failure. */
+export function withLatencyLimit(result: ProbeResult, maxLatencyMs = Infinity): ProbeResult {
+  if (!result.success || result.durationMs <= maxLatencyMs) return result
+  const detail = healthMessages.tooSlow({ result: messageAt(result, 'detail'), ms: maxLatencyMs })
+  return { ...result, success: false, ...coded('detail', detail) }
 }
 
 const storageStalled: ProbeResult = {
@@ -84,6 +86,7 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
   return new Promise((resolve) => {
     const startedMs = now()
     let settled = false
+    let timer: NodeJS.Timeout | undefined
     let cleanUp: (() => void) | undefined
     const abort = (): void => one.end(false, healthMessages.cancelled())
     const one: Attempt = {
@@ -91,9 +94,16 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
         return settled
       },
       elapsedMs: () => Math.max(1, Math.round(now() - startedMs)),
+      setTimeout(expire, ms) {
+        clearTimeout(timer)
+        if (settled) return
+        const dueMs = now() + ms
+        timer = setTimeout(() => (now() < dueMs ? one.setTimeout(expire, dueMs - now()) : expire()), Math.ceil(ms))
+      },
       end(success, detail, wrongRole = false) {
         if (settled) return
         settled = true
+        clearTimeout(timer)
         signal.removeEventListener('abort', abort)
         cleanUp?.()
         resolve({
@@ -135,7 +145,7 @@ function probeStream(target: ProbeTarget, one: Attempt): () => void {
   let connected = false
   let ready = false
   let beforeClose: (() => void) | undefined
-  const timer = setTimeout(() => one.end(false, timeoutText(target, connected, ready)), target.timeoutMs)
+  one.setTimeout(() => one.end(false, timeoutText(target, connected, ready)), target.timeoutMs)
   socket.on('error', (error: NodeJS.ErrnoException) => one.end(false, errorText(error, connected, secure && !ready)))
   socket.on('connect', () => (connected = true))
   socket.on(secure ? 'secureConnect' : 'connect', () => {
@@ -154,7 +164,6 @@ function probeStream(target: ProbeTarget, one: Attempt): () => void {
   else if ((target.expect ?? nothing).length > 0) readBanner(socket, target.expect!, one)
   else socket.on('close', () => one.end(false, healthMessages.connectionClosed()))
   return () => {
-    clearTimeout(timer)
     beforeClose?.()
     socket.destroy()
   }
@@ -201,12 +210,6 @@ function readBanner(socket: Socket, expected: Uint8Array, one: Attempt): void {
     )
   socket.on('end', ended)
   socket.on('close', ended)
-}
-
-function requestOf(target: ProbeTarget): string {
-  const fields = [['Host', authorityOf(target)], ...fieldsOf(target), ['Connection', 'close']]
-  const lines = fields.map(([name, value]) => `${name}: ${value}\r\n`)
-  return `${target.method ?? 'GET'} ${target.path} HTTP/1.1\r\n${lines.join('')}\r\n`
 }
 
 function timeoutText(target: ProbeTarget, connected: boolean, ready: boolean): Message {

@@ -82,10 +82,7 @@ export class ScriptProbes {
       // It has ended already, or may not be touched.
     }
     let over = false
-    const timer = setTimeout(
-      () => one.end(false, healthMessages.scriptTimeout({ ms: target.timeoutMs })),
-      target.timeoutMs,
-    )
+    one.setTimeout(() => one.end(false, healthMessages.scriptTimeout({ ms: target.timeoutMs })), target.timeoutMs)
     child.on('error', (error: NodeJS.ErrnoException) => {
       over = true
       const cause = error.code ?? error.message.slice(0, 100)
@@ -104,7 +101,6 @@ export class ScriptProbes {
       )
     })
     return () => {
-      clearTimeout(timer)
       // Before it has been waited for its id cannot belong to another.
       if (!over && child.pid !== undefined) kill(child.pid)
     }

@@ -18,6 +18,14 @@ const maxBytes = 16 * 1024
 
 const more: StatusResult = { kind: 'more' }
 
+/** The status if the first `length` bytes begin with a short, whole, final status line. Otherwise 0: use the reader. */
+export function finalStatusAtStart(data: Uint8Array, length: number): number {
+  const codes: number[] = []
+  for (let at = 0; at < Math.min(length, 64) && codes.at(-1) !== 0x0a; at++) codes.push(data[at]!)
+  const status = statusOf(String.fromCharCode(...codes)) ?? 0
+  return status >= 200 ? status : 0
+}
+
 export class StatusReader {
   #text = ''
   #bytes = 0

@@ -12,10 +12,9 @@ const silenceMs = 1000
 export function probeUdp(target: ProbeTarget, one: Attempt): () => void {
   const expected = target.expect ?? new Uint8Array(0)
   const socket = createSocket(target.address.includes(':') ? 'udp6' : 'udp4')
-  const timer =
-    expected.length > 0
-      ? setTimeout(() => one.end(false, healthMessages.responseTimeout({ ms: target.timeoutMs })), target.timeoutMs)
-      : setTimeout(() => one.end(true, healthMessages.datagramSent()), Math.min(silenceMs, target.timeoutMs))
+  if (expected.length > 0)
+    one.setTimeout(() => one.end(false, healthMessages.responseTimeout({ ms: target.timeoutMs })), target.timeoutMs)
+  else one.setTimeout(() => one.end(true, healthMessages.datagramSent()), Math.min(silenceMs, target.timeoutMs))
   const failed = (error: NodeJS.ErrnoException): void => {
     if (error.code === 'ECONNREFUSED') one.end(false, healthMessages.portClosed())
     else one.end(false, shortageText(error) ?? error.code ?? error.message.slice(0, 100))
@@ -33,8 +32,5 @@ export function probeUdp(target: ProbeTarget, one: Attempt): () => void {
       if (error !== null && error !== undefined) failed(error)
     })
   })
-  return () => {
-    clearTimeout(timer)
-    socket.close()
-  }
+  return () => socket.close()
 }

@@ -4,19 +4,23 @@
  */
 import { constants } from 'node:fs'
 import { open } from 'node:fs/promises'
+import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
 
-let isKnownStalled = false
+/** 1 while the storage is stalled. Threads inherit the cell, because script checks run in one. */
+const stalled =
+  (getEnvironmentData('storage-stalled') as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(4))
+setEnvironmentData('storage-stalled', stalled)
 /** Reads by path. They run one after the other, so that a stalled disk holds a single thread. */
 const reads = new Map<string, Promise<void>>()
 let queue = Promise.resolve()
 
 /** Records what the heart's write probe (`watch.ts`) has found. */
 export function setStorageStalled(isStalled: boolean): void {
-  isKnownStalled = isStalled
+  Atomics.store(stalled, 0, Number(isStalled))
 }
 
 /** Whether the heart reports this node's storage as stalled. */
-export const isStorageStalled = (): boolean => isKnownStalled
+export const isStorageStalled = (): boolean => Atomics.load(stalled, 0) === 1
 
 /** Whether opening and reading the file completes within `limitMs`. An error, such as a missing file, is a response. */
 export function fileResponds(path: string, limitMs: number): Promise<boolean> {

@@ -1,6 +1,6 @@
 /** Probes targets with the health checks of pools. Targets with the same address, port and check share one probe. */
 import { hash } from 'node:crypto'
-import { messageAt, type Message } from '../../../messages/message.ts'
+import type { Message } from '../../../messages/message.ts'
 import type { HealthCheck, Pool } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { createHealthMonitor, type HealthMonitor, type HealthMonitorOptions } from '../../health/monitor.ts'
@@ -47,7 +47,7 @@ export class Probes {
       onProbe: (pool, _member, result) => {
         if (result.success) return
         const isFirst = !this.#details.has(pool)
-        this.#details.set(pool, messageAt(result, 'detail'))
+        this.#details.set(pool, result.detail)
         if (isFirst) onChange()
       },
     })

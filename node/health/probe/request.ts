@@ -30,8 +30,20 @@ export function fieldsOf({ type, method, headers = [], timeoutMs }: ProbeTarget)
   ]
 }
 
+/** The whole HTTP/1.1 request. */
+export function requestOf(target: ProbeTarget): string {
+  const fields = [['Host', authorityOf(target)], ...fieldsOf(target), ['Connection', 'close']]
+  const lines = fields.map(([name, value]) => `${name}: ${value}\r\n`)
+  return `${target.method ?? 'GET'} ${target.path} HTTP/1.1\r\n${lines.join('')}\r\n`
+}
+
 /** Settles an attempt with a response. `found`: whether its body has what the check expects. */
-export function endWithStatus(one: Attempt, target: ProbeTarget, status: number, found: boolean): void {
+export function endWithStatus(
+  one: Pick<Attempt, 'elapsedMs' | 'end'>,
+  target: Pick<ProbeTarget, 'expectStatus' | 'expectBodyPattern'>,
+  status: number,
+  found: boolean,
+): void {
   const expected = statusExpected(status, target.expectStatus)
   const params = { status, ms: one.elapsedMs() }
   if (!expected || found) one.end(expected, healthMessages.status(params))

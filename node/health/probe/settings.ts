@@ -10,15 +10,15 @@ import { bytesOf } from './payload.ts'
 
 export type Role = NonNullable<HealthCheck['role']>
 
-export interface Step {
+export interface Step<Pattern = Regex> {
   readonly send?: Uint8Array | undefined
   readonly expect?: Uint8Array | undefined
   readonly contains?: Uint8Array | undefined
-  readonly pattern?: Regex | undefined
+  readonly pattern?: Pattern | undefined
 }
 
-export interface ProtocolSettings {
-  readonly steps?: readonly Step[]
+export interface ProtocolSettings<Pattern = Regex> {
+  readonly steps?: readonly Step<Pattern>[]
   readonly user?: string | undefined
   /** In clear. */
   readonly password?: string | undefined
@@ -36,13 +36,13 @@ export interface ProtocolSettings {
 export type OpenPassword = (password: string) => string | undefined
 
 /** With `fault`, the probe fails without connecting. */
-export function protocolSettings(
+export function protocolSettings<Pattern>(
   check: HealthCheck,
   { tls: poolTls, protocol }: { readonly tls?: Pool['tls']; readonly protocol?: Pool['protocol'] },
   member: Member,
-  compile: (pattern: string) => Regex,
+  compile: (pattern: string) => Pattern,
   open: OpenPassword = (password) => password,
-): ProtocolSettings & { readonly fault?: Message } {
+): ProtocolSettings<Pattern> & { readonly fault?: Message } {
   const { type, steps = [], user, database, role } = check
   if (type === 'http' || type === 'https') return { protocol: checkProtocolOf(check, protocol, member) }
   if (type === 'grpc')

@@ -8,7 +8,7 @@ import { shortageText } from './shortage.ts'
 import type { ProbeTarget } from './target.ts'
 
 /** UNKNOWN and LOCAL (PROXY protocol §2.1, §2.2): receivers then take the connection's own address. */
-const proxyHeaders = {
+export const proxyHeaders = {
   v1: Buffer.from('PROXY UNKNOWN\r\n'),
   v2: Buffer.from('0d0a0d0a000d0a515549540a20000000', 'hex'),
 }

@@ -4,7 +4,7 @@ import type { ProtocolCheckType } from '../../config/schema/protocol-check.ts'
 import type { Regex } from '../../config/values/regex.ts'
 import type { ProtocolSettings } from './settings.ts'
 
-export interface ProbeTarget extends ProtocolSettings {
+export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> {
   readonly type: 'http' | 'https' | 'grpc' | 'tcp' | 'tls' | 'udp' | 'script' | ProtocolCheckType
   readonly address: string
   readonly port: number
@@ -27,7 +27,7 @@ export interface ProbeTarget extends ProtocolSettings {
   /** http: text that the first 16 KiB of the body must contain; empty: none. */
   readonly expectBody?: string
   /** http: what the first 16 KiB of the body must match. */
-  readonly expectBodyPattern?: Regex
+  readonly expectBodyPattern?: Pattern
   /** TLS: whether the certificate must be valid. */
   readonly verify?: boolean
   /** TLS: PEM of the authorities that may have issued it; absent: those that the machine trusts. */
@@ -61,6 +61,8 @@ export interface Attempt {
   readonly settled: boolean
   /** Whole milliseconds since the start, at least 1. */
   elapsedMs(): number
+  /** Calls `expire` after `ms` on the probe's clock, unless the attempt ends first. Replaces an earlier timeout. */
+  setTimeout(expire: () => void, ms: number): void
   /** A string as `detail` is an error of the system, such as `EACCES`. */
   end(success: boolean, detail: Message | string, wrongRole?: boolean): void
 }

@@ -32,7 +32,7 @@ let lingering = 0
 /** Returns the function that cleans up once the attempt is settled. */
 export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
   const channel = new Channel(target)
-  const timer = setTimeout(() => one.end(false, timeoutText(channel, target)), target.timeoutMs)
+  one.setTimeout(() => one.end(false, timeoutText(channel, target)), target.timeoutMs)
   let finished = false
   const outcome = converse(channel, target, one).catch((error: unknown): Outcome => ({
     success: false,
@@ -43,7 +43,6 @@ export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
     one.end(success, detail, wrongRole)
   })
   return () => {
-    clearTimeout(timer)
     // MySQL counts every interrupted handshake towards `max_connect_errors`, and then blocks this host and all its traffic.
     const mayLinger = finished || (target.type === 'mysql' && channel.state !== 'connecting')
     if (!mayLinger || lingering >= maxLingering) return channel.destroy()

@@ -48,7 +48,7 @@ export class VipChecks {
     this.#pools = vipsByPool(document)
     const before = this.#verdicts
     this.#verdicts = new Map()
-    for (const { name, members, healthCheck } of document.pools) {
+    for (const { name, members, healthCheck } of this.#pools.size === 0 ? [] : document.pools) {
       if (healthCheck.type === 'none') this.#pools.delete(name)
       for (const target of this.#pools.get(name)?.targets ?? []) {
         for (const member of members) {
@@ -66,6 +66,11 @@ export class VipChecks {
       [...new Set(probed)],
       document.vips.map(({ address }) => address),
     )
+  }
+
+  /** The names of the pools that need `afterSuccess`. */
+  get pools(): ReadonlySet<string> {
+    return new Set(this.#pools.keys())
   }
 
   /** Why the listener must not use the member; undefined if it may. */

@@ -40,12 +40,12 @@ export function vipsByPool({ listeners, vips, authProviders }: ConfigurationDocu
   const pools = new Map<string, PoolVips>()
   const direct = listeners.filter(({ forward }) => forward === 'direct')
   if (direct.length === 0) return pools
-  const shared = new Set(poolNamesIn([listeners.filter(({ forward }) => forward !== 'direct'), authProviders]))
+  const shared = [...listeners.filter(({ forward }) => forward !== 'direct'), authProviders ?? {}].map(poolNamesOf)
   for (const listener of direct) {
     const { name, pool, port } = listener
     const vip = vips.find((one) => one.name === listener.vip)?.address
     if (pool === undefined || vip === undefined) continue
-    const entry = pools.get(pool) ?? { targets: [], isShared: shared.has(pool) }
+    const entry = pools.get(pool) ?? { targets: [], isShared: shared.some((names) => names.has(pool)) }
     const protocol = listener.protocol === 'udp' ? 'udp' : 'tcp'
     entry.targets.push({ listener: name, vip, protocol, port, tunneled: listener.direct?.encapsulation === 'ipip' })
     pools.set(pool, entry)
@@ -53,10 +53,19 @@ export function vipsByPool({ listeners, vips, authProviders }: ConfigurationDocu
   return pools
 }
 
+/** Pool names by listener, or for all providers. An unchanged listener is the same object in the next revision. */
+const poolNames = new WeakMap<object, ReadonlySet<string>>()
+
+function poolNamesOf(user: object): ReadonlySet<string> {
+  const names = poolNames.get(user) ?? addPoolNames(user, new Set())
+  if (Object.isFrozen(user)) poolNames.set(user, names)
+  return names
+}
+
 /** Every reference to a pool is a field named `pool`: of a listener, route, share, mirror or provider. */
-function poolNamesIn(value: unknown): string[] {
-  if (typeof value !== 'object' || value === null) return []
-  return Object.entries(value).flatMap(([key, inner]) =>
-    key === 'pool' && typeof inner === 'string' ? [inner] : poolNamesIn(inner),
-  )
+function addPoolNames(value: object, names: Set<string>): Set<string> {
+  if ('pool' in value && typeof value.pool === 'string') names.add(value.pool)
+  for (const inner of Object.values(value) as unknown[])
+    if (typeof inner === 'object' && inner !== null) addPoolNames(inner, names)
+  return names
 }

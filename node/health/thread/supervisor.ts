@@ -1,0 +1,135 @@
+/** Runs the health-check thread, and replaces it when it ends or hangs. Members keep their health meanwhile. */
+import { closeSync } from 'node:fs'
+import { Worker } from 'node:worker_threads'
+import type { HealthMonitorOptions } from '../monitor.ts'
+import type { JobKey, Order, Scheduler, SchedulerOwner } from '../orders.ts'
+import type { ProbeResult } from '../probe/target.ts'
+import { maxWaitingProbes } from '../scheduler.ts'
+import type { FromThread, ThreadData, ToThread } from './messages.ts'
+
+type Options = Pick<HealthMonitorOptions, 'log' | 'checksDirectory' | 'descriptors'>
+
+/** Counted in rounds, so that a pause of the whole process uses up only one. */
+const watchdog = { intervalMs: 5000, maxSilentRounds: 6 }
+const restartDelay = { firstMs: 100, maxMs: 5000 }
+const stopWaitMs = 200
+
+const sharedCells = (count: number): Int32Array => new Int32Array(new SharedArrayBuffer(4 * count))
+
+/** For `HealthMonitorOptions.startScheduler`. */
+export function startHealthThread(owner: SchedulerOwner, options: Options): Scheduler {
+  return new Supervisor(owner, options)
+}
+
+class Supervisor implements Scheduler {
+  readonly #owner: SchedulerOwner
+  readonly #log: Options['log']
+  readonly #data: ThreadData
+  /** By serial. */
+  readonly #followUps = new Map<number, AbortController>()
+  #thread: Worker | undefined
+  /** The watchdog while the thread runs, else the delay before its restart. */
+  #timer: NodeJS.Timeout | undefined
+  #restartDelayMs = restartDelay.firstMs
+  #hasScripts = false
+  #stopped = false
+
+  constructor(owner: SchedulerOwner, { log, checksDirectory, descriptors }: Options) {
+    this.#owner = owner
+    this.#log = log
+    this.#data = {
+      checksDirectory,
+      descriptors,
+      durations: owner.durationsMs.buffer,
+      sockets: sharedCells(2 * maxWaitingProbes),
+      heartbeat: sharedCells(1),
+      stopped: sharedCells(1),
+    }
+    this.#start()
+  }
+
+  update(orders: readonly Order[], cancelled: readonly number[]): void {
+    this.#hasScripts ||= orders.some(({ plan }) => plan.target.type === 'script')
+    send(this.#thread, { kind: 'update', orders, cancelled, sentSeconds: process.uptime() })
+  }
+
+  stop(): void {
+    this.#stopped = true
+    clearTimeout(this.#timer)
+    send(this.#thread, { kind: 'stop' })
+    // The process may exit next, and the thread has to kill running scripts first.
+    if (this.#hasScripts) Atomics.wait(this.#data.stopped, 0, 0, stopWaitMs)
+  }
+
+  #start(): void {
+    let thread: Worker
+    try {
+      thread = new Worker(new URL('./main.ts', import.meta.url), {
+        name: 'health',
+        workerData: this.#data,
+        // V8 grows a heap more slowly under a low limit.
+        resourceLimits: { maxYoungGenerationSizeMb: 3, maxOldGenerationSizeMb: 512 },
+      })
+    } catch (error) {
+      return this.#onExit(String(error))
+    }
+    this.#thread = thread
+    let cause: string | undefined
+    thread.on('message', (message: FromThread) => this.#receive(thread, message))
+    thread.on('error', (error: Error) => (cause = error.stack))
+    thread.on('exit', (code) => this.#onExit(cause ?? `exit code ${code}`))
+    let silentRounds = 0
+    this.#timer = setInterval(() => {
+      silentRounds = Atomics.exchange(this.#data.heartbeat, 0, 0) === 0 ? silentRounds + 1 : 0
+      if (silentRounds === 0) this.#restartDelayMs = restartDelay.firstMs
+      if (silentRounds !== watchdog.maxSilentRounds) return
+      this.#log?.('error', 'the health-check thread does not respond')
+      void thread.terminate()
+    }, watchdog.intervalMs)
+  }
+
+  #onExit(cause: string): void {
+    clearTimeout(this.#timer)
+    this.#thread = undefined
+    for (const controller of this.#followUps.values()) controller.abort()
+    for (const descriptor of this.#data.sockets) if (descriptor !== 0) closeSync(descriptor)
+    this.#data.sockets.fill(0)
+    if (this.#stopped) return
+    this.#log?.('error', `the health-check thread ended and restarts in ${this.#restartDelayMs} ms`, { cause })
+    this.#timer = setTimeout(() => {
+      this.#start()
+      this.#owner.resendOrders()
+    }, this.#restartDelayMs)
+    this.#restartDelayMs = Math.min(2 * this.#restartDelayMs, restartDelay.maxMs)
+  }
+
+  #receive(thread: Worker, message: FromThread): void {
+    switch (message.kind) {
+      case 'reports':
+        // Not at once: Node would handle the next batch in this same turn of the event loop.
+        setImmediate(() => send(thread, { kind: 'acknowledge' }))
+        for (const report of message.reports) this.#owner.report(report)
+        break
+      case 'follow-up':
+        void this.#followUp(thread, message.job, message.result)
+        break
+      case 'cancel-follow-up':
+        this.#followUps.get(message.serial)?.abort()
+        break
+      case 'warning':
+        this.#log?.('warn', message.text)
+    }
+  }
+
+  async #followUp(thread: Worker, job: JobKey, passed: ProbeResult): Promise<void> {
+    const controller = new AbortController()
+    this.#followUps.set(job.serial, controller)
+    const result = await this.#owner.followUp(job, passed, controller.signal)
+    this.#followUps.delete(job.serial)
+    send(thread, { kind: 'followed-up', serial: job.serial, result })
+  }
+}
+
+function send(thread: Worker | undefined, message: ToThread): void {
+  thread?.postMessage(message)
+}
