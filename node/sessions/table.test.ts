@@ -1,6 +1,8 @@
 import { Worker } from 'node:worker_threads'
 import test from 'ava'
 import fc from 'fast-check'
+import { maxMembers, maxPools } from '../proxy/shared/memory.ts'
+import { readUpdates, SessionUpdates, wasNone } from './updates.ts'
 import { allocateSessions, SessionTable, SessionTableWriter } from './table.ts'
 
 type Step =
@@ -105,6 +107,18 @@ test('a full table gives the places of what expires first, and counts it', (t) =
   writer.put(60, 61, 2, 9, 100)
   t.is(writer.evicted, 1)
   t.is(writer.size, 8)
+})
+
+test('the highest pool and member slots pass through an update into the table', (t) => {
+  const writer = new SessionTableWriter(allocateSessions(100, 1))
+  const updates = new SessionUpdates(writer, 0, (batch) =>
+    readUpdates(batch, ({ low, high, pool, member }) => writer.put(low, high, pool, member, 100)),
+  )
+  updates.add(maxPools - 1, maxMembers - 1, wasNone, 1, 2, new Uint8Array(0))
+  updates.flush()
+  updates.stop()
+  t.true(writer.find(1, 2))
+  t.deepEqual([writer.pool, writer.member, writer.entriesOf(maxPools - 1)], [maxPools - 1, maxMembers - 1, 1])
 })
 
 test('clear empties the table', (t) => {

@@ -15,6 +15,8 @@ const placeWords = 5
 /** Places per entry that fits for sure. */
 const slack = 1.5
 const Word = { version: 0, low: 1, high: 2, target: 3, expiry: 4 } as const
+/** The target word has the member's slot in its low bits, and the pool's slot above them. */
+const memberBits = 17
 
 /** Of the clock in the table. */
 export const ticksPerSecond = 10
@@ -80,8 +82,8 @@ export class SessionTable {
         if ((version & 1) !== 0 || Atomics.load(words, at) !== version) continue
         const remaining = expiry - this.ticks
         if (!sameKey || expiry === 0 || remaining <= 0) break
-        this.member = target & 0xffff
-        this.pool = target >>> 16
+        this.member = target & ((1 << memberBits) - 1)
+        this.pool = target >>> memberBits
         this.remaining = remaining
         return true
       }
@@ -150,14 +152,14 @@ export class SessionTableWriter extends SessionTable {
       at = this.#free(low, high)
       if (words[at + Word.expiry] !== 0) {
         if (words[at + Word.expiry]! > this.ticks) this.#evicted++
-        this.#count(words[at + Word.target]! >>> 16, -1)
+        this.#count(words[at + Word.target]! >>> memberBits, -1)
       }
       this.#count(pool, 1)
-    } else if (words[at + Word.target]! >>> 16 !== pool) {
-      this.#count(words[at + Word.target]! >>> 16, -1)
+    } else if (words[at + Word.target]! >>> memberBits !== pool) {
+      this.#count(words[at + Word.target]! >>> memberBits, -1)
       this.#count(pool, 1)
     }
-    this.#write(at, low, high, (pool << 16) | member, expiry)
+    this.#write(at, low, high, (pool << memberBits) | member, expiry)
   }
 
   /** @returns whether there was one, live or not */
@@ -194,7 +196,7 @@ export class SessionTableWriter extends SessionTable {
   clearPool(pool: number): void {
     const { words } = this
     for (let at = this.first; at < words.length && this.entriesOf(pool) > 0; at += placeWords) {
-      if (words[at + Word.expiry] !== 0 && words[at + Word.target]! >>> 16 === pool) this.#clear(at)
+      if (words[at + Word.expiry] !== 0 && words[at + Word.target]! >>> memberBits === pool) this.#clear(at)
     }
   }
 
@@ -250,7 +252,7 @@ export class SessionTableWriter extends SessionTable {
   }
 
   #clear(at: number): void {
-    this.#count(this.words[at + Word.target]! >>> 16, -1)
+    this.#count(this.words[at + Word.target]! >>> memberBits, -1)
     this.#write(at, 0, 0, 0, 0)
   }
 

@@ -2,7 +2,7 @@
  * From a worker to the main thread: which clients it has put on which members. Gathered for a moment, never one message for each, and
  * bounded: while the main thread does not keep up, further updates are dropped and counted; their clients are served all the same.
  *
- * A batch is one update after the other: pool and member (u16 each), what the client was on before (u32), two halves of the hash, the
+ * A batch is one update after the other: pool (u16), member (u32), what the client was on before (u32), two halves of the hash, the
  * length of the text (u8), the text. Little-endian.
  */
 import type { SessionTable } from './table.ts'
@@ -14,7 +14,7 @@ export const wasNone = 0xffff_ffff
 /** The member itself has said that this client is its own. */
 export const wasTold = 0xffff_fffe
 
-const headBytes = 17
+const headBytes = 19
 const batchBytes = 32 * 1024
 /** Batches that the main thread has not taken yet. */
 const maxOutstanding = 4
@@ -74,7 +74,7 @@ export class SessionUpdates {
     const batch = this.#batch
     let at = this.#length
     at = batch.writeUInt16LE(pool, at)
-    at = batch.writeUInt16LE(member, at)
+    at = batch.writeUInt32LE(member, at)
     at = batch.writeUInt32LE(was, at)
     at = batch.writeInt32LE(low, at)
     at = batch.writeInt32LE(high, at)
@@ -121,14 +121,14 @@ function keyOf(low: number, high: number): number {
 export function readUpdates(batch: Uint8Array, each: (update: SessionUpdateRecord) => void): void {
   const data = Buffer.from(batch.buffer, batch.byteOffset, batch.byteLength)
   for (let at = 0; at + headBytes <= data.length;) {
-    const length = data.readUInt8(at + 16)
+    const length = data.readUInt8(at + 18)
     const end = at + headBytes + length
     each({
       pool: data.readUInt16LE(at),
-      member: data.readUInt16LE(at + 2),
-      was: data.readUInt32LE(at + 4),
-      low: data.readInt32LE(at + 8),
-      high: data.readInt32LE(at + 12),
+      member: data.readUInt32LE(at + 2),
+      was: data.readUInt32LE(at + 6),
+      low: data.readInt32LE(at + 10),
+      high: data.readInt32LE(at + 14),
       text: data.toString('latin1', at + headBytes, end),
     })
     at = end

@@ -16,8 +16,8 @@ import { sixteenths } from '../pool/balance/weights.ts'
 
 /** Twice what a document may have, so that a new document finds places beside those of the one before. */
 export const maxListeners = 8192
-export const maxMembers = 40_960
-export const maxPools = 8192
+export const maxMembers = 102_400
+export const maxPools = 20_480
 export const maxRoutes = 40_960
 
 /** What a listener's QUIC sockets count, as `../transport/quic/quic.ts` names it. */
