@@ -1,12 +1,14 @@
 /**
- * Holds connections: `holder.ts PORT COUNT [once]`. Each sends one request and waits for its answer, `held` is printed; on SIGUSR2
+ * Holds connections: `holder.ts PORT COUNT [once|tls]`. Each sends one request and waits for its answer, `held` is printed; on SIGUSR2
  * each sends another one, `again N, failed M` is printed. With `once` it ends after the first.
  */
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls, createSecureContext } from 'node:tls'
 
 const [port, countText, mode] = process.argv.slice(2)
 const count = Number(countText)
 const request = 'GET / HTTP/1.1\r\nHost: load.example\r\n\r\n'
+const tlsOptions = { secureContext: createSecureContext(), rejectUnauthorized: false }
 const sockets = new Set<Socket>()
 let failed = 0
 
@@ -27,7 +29,8 @@ function ask(socket: Socket): Promise<boolean> {
 }
 
 async function open(): Promise<void> {
-  const socket = connect(Number(port), '127.0.0.1')
+  const socket: Socket =
+    mode === 'tls' ? connectTls(Number(port), '127.0.0.1', tlsOptions) : connect(Number(port), '127.0.0.1')
   socket.setNoDelay(true)
   socket.on('error', () => undefined)
   socket.on('close', () => sockets.delete(socket))

@@ -18,7 +18,8 @@ export async function until(what: string, condition: () => boolean | Promise<boo
 }
 
 const started = new Set<ChildProcess>()
-const folder = mkdtempSync(join(tmpdir(), 'haechi-load-'))
+/** Removed at the end of the run. */
+export const folder = mkdtempSync(join(tmpdir(), 'haechi-load-'))
 process.on('exit', () => {
   for (const child of started) child.kill('SIGKILL')
   rmSync(folder, { recursive: true, force: true })
