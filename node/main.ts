@@ -206,7 +206,6 @@ async function everySecond(): Promise<void> {
     updates.tick()
   }
   kubernetes.tick(heart.isLeader && replica.isCurrent && !stopping)
-  await nextTurn()
   await monitoring.record(own)
 }
 

@@ -83,14 +83,13 @@ export function findingsOf(
 
 /** Thousands of members can fail together. Only the first ones by name can be among the findings that are kept. */
 function lookAtPools(pools: readonly PoolView[], add: Add): void {
-  const affected = pools.filter(
-    ({ up, members }) => up !== members.length && members.some(({ health }) => health === 'down'),
-  )
+  const affected = pools.filter(({ up, members }) => up !== members.length)
   let emptyPools = 0
   let downMembers = 0
   for (const pool of affected.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const isEmpty = isPoolEmpty(pool)
-    if ((isEmpty ? emptyPools++ : downMembers) >= maxFindings) continue
+    if (isEmpty && emptyPools++ === maxFindings) return
+    if (!isEmpty && downMembers >= maxFindings) continue
     const down = pool.members.filter(({ health }) => health === 'down')
     if (isEmpty) add('critical', 'pool-empty', pool.name, messageAt(down[0]!, 'lastProbe'))
     else {

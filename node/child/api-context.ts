@@ -42,7 +42,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
     | 'edge'
     | 'peerLink'
   >
-  readonly monitoring: Pick<Monitoring, 'overview' | 'prepareOverview' | 'history' | 'forecasts' | 'alarms'>
+  readonly monitoring: Pick<Monitoring, 'overview' | 'overviewInSlices' | 'history' | 'forecasts' | 'alarms'>
   readonly acme: Pick<Acme, 'metrics'>
   readonly recentLog: RecentLog
   ownSummary(): ReportSummary
@@ -65,7 +65,7 @@ export function createContext(options: Options): NodeContext {
     readBarrier: () => proposals.readBarrier(),
     heart: () => heart.status,
     overview: (history) => monitoring.overview(history),
-    prepareOverview: () => monitoring.prepareOverview(),
+    overviewInSlices: (history) => monitoring.overviewInSlices(history),
     history: monitoring.history,
     forecasts: monitoring.forecasts,
     onChange: (listener) => reports.subscribe(listener),

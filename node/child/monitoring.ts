@@ -44,7 +44,9 @@ export class Monitoring {
   #connectedMs = 0
   /** Set during `record`, so that history and alarms share one overview. */
   #recorded: ClusterOverview | undefined
-  #preparing: Promise<void> | undefined
+  /** The overview that is being built in slices, and the one that starts after it. */
+  #building: Promise<unknown> = Promise.resolve()
+  #next: Promise<ClusterOverview> | undefined
 
   constructor(options: Options) {
     const { directory, identity, log, replica, reports } = options
@@ -89,22 +91,32 @@ export class Monitoring {
 
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview {
-    const input = this.#overviewInput(history)
-    const overview = buildOverview(input, this.#views)
+    return this.#build(this.#overviewInput(history))
+  }
+
+  /** Like `overview`, in short turns. The result is no older than the call; callers that wait together share it. */
+  async overviewInSlices(history: boolean): Promise<ClusterOverview> {
+    this.#next ??= this.#building.then(() => this.#buildInSlices())
+    this.#building = this.#next.catch(() => undefined)
+    const overview = await this.#next
+    return history ? { ...overview, traffic: this.#rates.traffic(true) } : overview
+  }
+
+  async #buildInSlices(): Promise<ClusterOverview> {
+    await nextTurn()
+    this.#next = undefined
+    const input = this.#overviewInput(false)
+    const ranked = updateViews(input, this.#views)
+    await nextTurn()
+    await inSlices(this.#views.rebuild())
+    // A call of `overview` may have given the views a newer document.
+    const isCurrent = input.document === this.#options.reconciler.expansion.document
+    return nextTurn(isCurrent ? this.#build(input, ranked) : this.overview(false))
+  }
+
+  #build(input: OverviewInput, ranked?: readonly NodeReport[]): ClusterOverview {
+    const overview = buildOverview(input, this.#views, ranked)
     return { ...withState(overview, input.document), events: this.#events.live(overview.atEpochMs) }
-  }
-
-  /** Rebuilds the changed pools in short turns, which leaves little work for an `overview` right after it. */
-  prepareOverview(): Promise<void> {
-    return (this.#preparing ??= this.#rebuildViews().finally(() => (this.#preparing = undefined)))
-  }
-
-  async #rebuildViews(): Promise<void> {
-    // The second pass takes the reports that arrived during the first.
-    for (let pass = 0; pass < 2; pass++) {
-      updateViews(this.#overviewInput(false), this.#views)
-      await inSlices(this.#views.rebuild())
-    }
   }
 
   #overviewInput(history: boolean): OverviewInput {
@@ -136,26 +148,25 @@ export class Monitoring {
   /** Adds to the history and evaluates alarms. Call every second. Never rejects, so that clients are still served. */
   async record(own: NodeReport): Promise<void> {
     try {
-      await this.prepareOverview()
+      if (!this.#options.replica.caughtUp) return
+      const overview = await this.overviewInSlices(false)
+      this.#sample(own, overview)
       await nextTurn()
-      this.#sample(own)
-      await nextTurn()
-      if (this.#options.replica.caughtUp) this.alarms.tick()
+      this.#recorded = overview
+      this.alarms.tick()
     } catch (error) {
       this.#options.log('error', `history or alarms: ${(error as Error).message}`, { stack: (error as Error).stack })
     }
     this.#recorded = undefined
   }
 
-  #sample(own: NodeReport): void {
+  #sample(own: NodeReport, overview: ClusterOverview): void {
     const [{ user, system }, atMs] = [process.cpuUsage(), performance.now()]
     const before = this.#cpu
     this.#cpu = { microseconds: user + system, atMs }
     // Traffic would appear to be zero until every node has reported twice.
-    if (!this.#options.replica.caughtUp || atMs < startupGraceMs) return
+    if (atMs < startupGraceMs) return
     const processors = (user + system - before.microseconds) / 1000 / (atMs - before.atMs)
-    const overview = this.overview(false)
-    this.#recorded = overview
     if (overview.leader !== '' || overview.pair?.state === 'alone') this.#connectedMs = atMs
     const isCutOff = atMs - this.#connectedMs > reportValidMs
     const leaseMs = this.#options.heart.status?.consensus.leaseRemainingMs ?? 0

@@ -71,10 +71,16 @@ function vipViews({ document, reports }: OverviewInput): VipView[] {
   }))
 }
 
-/** @param views pass the same ones each time, so that only changed pools are rebuilt */
-export function buildOverview(input: OverviewInput, views: PoolViews = new PoolViews(input.rates)): ClusterOverview {
+/**
+ * @param views pass the same ones each time, so that only changed pools are rebuilt
+ * @param ranked the result of `updateViews`, if that has been called for `input`
+ */
+export function buildOverview(
+  input: OverviewInput,
+  views: PoolViews = new PoolViews(input.rates),
+  ranked: readonly NodeReport[] = updateViews(input, views),
+): ClusterOverview {
   const { heart, document, rates, expiring = [] } = input
-  const ranked = updateViews(input, views)
   const dynamicQuorum = heart?.consensus.quorum
   return {
     clusterId: input.clusterId,

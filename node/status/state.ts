@@ -11,22 +11,48 @@ const failingRatio = 0.05
 const minErrorsPerSecond = 0.5
 const maxReasons = 20
 
+/** The state of the pools that listeners use. The maps are by listener. */
+interface PoolSummary {
+  readonly listeners: ConfigurationDocument['listeners']
+  readonly poolsByListener: ReadonlyMap<string, readonly PoolView[]>
+  readonly members: ReadonlyMap<string, { readonly up: number; readonly total: number }>
+  readonly down: ReadonlySet<PoolView>
+  readonly failing: ReadonlySet<PoolView>
+}
+
+/** Overviews between two reports share their list of pools. */
+const summaries = new WeakMap<readonly PoolView[], PoolSummary>()
+
 /** Adds `state`, and to each listener the members of its pools. */
 export function withState(overview: ClusterOverview, document: ConfigurationDocument): ClusterOverview {
-  const poolsByListener = viewsByListener(document.listeners, overview.pools)
-  const listeners = overview.listeners.map((listener) => {
-    const members = { up: 0, total: 0 }
-    for (const pool of poolsByListener.get(listener.name) ?? []) {
-      members.up += pool.up
-      members.total += pool.members.length
-    }
-    return { ...listener, members }
-  })
-  const state = {
-    traffic: trafficOf(overview, document, poolsByListener),
-    redundancy: redundancyOf(overview, document),
-  }
+  let summary = summaries.get(overview.pools)
+  if (summary?.listeners !== document.listeners)
+    summaries.set(overview.pools, (summary = summarize(document.listeners, overview.pools)))
+  const { members } = summary
+  const listeners = overview.listeners.map((view) => ({
+    ...view,
+    members: members.get(view.name) ?? { up: 0, total: 0 },
+  }))
+  const state = { traffic: trafficOf(overview, document, summary), redundancy: redundancyOf(overview, document) }
   return { ...overview, listeners, state }
+}
+
+function summarize(listeners: PoolSummary['listeners'], views: readonly PoolView[]): PoolSummary {
+  const poolsByListener = viewsByListener(listeners, views)
+  const members = new Map<string, { up: number; total: number }>()
+  const down = new Set<PoolView>()
+  const failing = new Set<PoolView>()
+  for (const [listener, pools] of poolsByListener) {
+    const counts = { up: 0, total: 0 }
+    members.set(listener, counts)
+    for (const pool of pools) {
+      counts.up += pool.up
+      counts.total += pool.members.length
+      if (isDown(pool)) down.add(pool)
+      else if (isFailing(pool.service)) failing.add(pool)
+    }
+  }
+  return { listeners, poolsByListener, members, down, failing }
 }
 
 function isFailing(service: ServiceView | undefined): boolean {
@@ -45,21 +71,13 @@ function isDown({ up, members, circuit, service }: PoolView): boolean {
 function trafficOf(
   overview: ClusterOverview,
   document: ConfigurationDocument,
-  poolsByListener: ReadonlyMap<string, readonly PoolView[]>,
+  { poolsByListener, down, failing }: PoolSummary,
 ): Traffic {
   if (document.listeners.length === 0) return { state: 'idle', reasons: [] }
   const dataNodes = overview.nodes.filter(({ role }) => role === 'node')
   const reporting = dataNodes.filter(({ report }) => report !== null).map(({ id }) => id)
   const vips = new Map(overview.vips.map((vip) => [vip.name, vip]))
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
-  const down = new Set<PoolView>()
-  const failing = new Set<PoolView>()
-  for (const pools of poolsByListener.values()) {
-    for (const pool of pools) {
-      if (isDown(pool)) down.add(pool)
-      else if (isFailing(pool.service)) failing.add(pool)
-    }
-  }
   const unheld = new Set<string>()
   const reasons: Traffic['reasons'][number][] = []
   let unavailable = 0
@@ -85,7 +103,7 @@ function trafficOf(
     return { state: 'unknown', reasons: [] }
   const all: Traffic['reasons'] = [
     ...[...unheld].map((object) => ({ code: 'vip-unheld', object }) as const),
-    ...[...down].map(({ name }) => ({ code: 'pool-down', object: name }) as const),
+    ...[...down].slice(0, maxReasons).map(({ name }) => ({ code: 'pool-down', object: name }) as const),
     ...[...failing].map(({ name }) => ({ code: 'pool-errors', object: name }) as const),
     ...reasons,
   ]

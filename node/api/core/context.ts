@@ -43,8 +43,8 @@ export interface NodeContext {
   heart(): HeartStatus | undefined
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview
-  /** Does most of the work of the next `overview` in slices. Frequent callers await it first. */
-  prepareOverview?(): Promise<void>
+  /** Like `overview`, without blocking the event loop. For frequent callers. */
+  overviewInSlices(history: boolean): Promise<ClusterOverview>
   /** What this node has recorded on its disk. */
   readonly history: Pick<History, 'has' | 'read'>
   readonly forecasts: Pick<Forecasts, 'view'>

@@ -102,10 +102,10 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
 
   /** Brings streams up to date. Those that know the same state share one comparison. Never rejects. */
   async function update(due: readonly Stream[]): Promise<void> {
+    if (due.length === 0) return
     for (const stream of due) stream.isWriting = true
     try {
-      await context.prepareOverview?.()
-      const state = eventStateOf(context.overview(false), context.alarms())
+      const state = eventStateOf(await context.overviewInSlices(false), context.alarms())
       for (const stream of due) tellRevisions(stream)
       for (const [known, group] of Map.groupBy(due, (stream) => stream.known)) {
         const events = await inSlices(eventsBetween(known, state))

@@ -113,9 +113,8 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
 
   /** Clients that connect at the same time share one message. */
   async function greetNewClients(): Promise<void> {
-    await context.prepareOverview?.()
     const receivers = [...clients].filter(({ known }) => known === undefined)
-    if (receivers.length > 0) await sendOverview(receivers, withoutCounters(context.overview(true)))
+    if (receivers.length > 0) await sendOverview(receivers, withoutCounters(await context.overviewInSlices(true)))
     for (const client of receivers) void sendPass(client)
   }
 
@@ -137,13 +136,12 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
 
   async function updateClients(): Promise<void> {
     isBroadcastQueued = false
-    await context.prepareOverview?.()
+    const overview = withoutCounters(await context.overviewInSlices(false))
     const receivers = [...clients].filter(
       (client) => !signedOut(client) && client.known !== undefined && canTakeMore(client),
     )
     if (receivers.length === 0) return
     const current = context.state().current
-    const overview = withoutCounters(context.overview(false))
     if (current !== undefined && current.revision !== revision) {
       revision = current.revision
       const announcement = text({ type: 'revision', revision, author: current.author, comment: current.comment })

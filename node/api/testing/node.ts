@@ -290,6 +290,10 @@ export class TestNode implements NodeContext {
     }
   }
 
+  async overviewInSlices(history: boolean) {
+    return this.overview(history)
+  }
+
   overview(history: boolean) {
     // A fixed interval, so that the rates do not depend on how fast the test runs.
     this.#rates.add(Date.now(), new Map([['n1', this.report()]]), (this.#sampledMs += 100))

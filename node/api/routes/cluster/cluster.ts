@@ -43,8 +43,8 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       schema: { tags: ['cluster'], summary: 'Overview of the cluster', response: { 200: ClusterOverview } },
     },
     async (_request, reply) => {
-      await context.prepareOverview?.()
-      return reply.type(jsonType).send(jsonBody(withoutCounters(context.overview(true))))
+      const overview = await context.overviewInSlices(true)
+      return reply.type(jsonType).send(jsonBody(withoutCounters(overview)))
     },
   )
 
@@ -72,8 +72,8 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       schema: { tags: ['cluster'], summary: 'All nodes', response: { 200: Type.Array(NodeView) } },
     },
     async (_request, reply) => {
-      await context.prepareOverview?.()
-      return reply.type(jsonType).send(jsonBody(context.overview(false).nodes))
+      const overview = await context.overviewInSlices(false)
+      return reply.type(jsonType).send(jsonBody(overview.nodes))
     },
   )
 
