@@ -3,11 +3,13 @@
  * the heart replays snapshot and log to it. When the link to the heart closes, it closes the fence and exits.
  */
 import { closeSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
+import { setFlagsFromString } from 'node:v8'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { holdFiles } from '../consensus/storage/held-files.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
@@ -40,6 +42,9 @@ import { raiseThisThread } from './proxy/worker/thread-priority.ts'
 import { setStorageStalled } from './storage/disk-access.ts'
 import { lockCode } from './storage/locked-code.ts'
 import { NodeUpdates } from './updates/node.ts'
+
+// The limit in `childFlags` is for this thread. It would override the `resourceLimits` of the others.
+setFlagsFromString('--max-semi-space-size=0')
 
 const drainMs = 5000
 const text = { type: 'string' } as const
@@ -250,6 +255,7 @@ await api.open({
   keyPair: plane.keyPair,
   isStopping,
   afterAttempt: () => {
+    flushCompileCache() // Node.js writes it only at a clean exit, and a restart after a crash needs it most.
     raiseThisThread() // Not earlier: the start uses much CPU time, which other nodes on this machine may need.
     send({ type: 'up' })
   },

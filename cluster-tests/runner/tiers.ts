@@ -20,6 +20,7 @@ const leaseFiles: readonly string[] = [
   'cluster-tests/interop/{acme,direct-return,gslb}.test.ts',
   'cluster-tests/{lab/*,drills/measure/probe}.test.ts',
   'cluster-tests/interop/kubernetes.test.ts',
+  'cluster-tests/load/large-site/run.system.test.ts',
   'node/{updates/cluster,forward/nat/forwarding,api/routes/config/address-probe}.test.ts',
   'vip/{kernel,virtual-mac,handover/syn-relay-kernel}.test.ts',
   'vip/{bgp/{bird,stray-packets},conflict/{detection-kernel,probes}}.test.ts',

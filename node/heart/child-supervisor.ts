@@ -11,7 +11,7 @@ import { isToHeart, Link, type ToHeart } from '../ipc/link.ts'
 import { dies, sentinelDescriptor } from '../proxy/worker/parent-death.ts'
 import type { ChildChannel, ChildLink } from './child-channel.ts'
 import { lowerChild } from './priority.ts'
-import { environmentOfChild, type HeartOptions } from './settings.ts'
+import { childFlags, environmentOfChild, type HeartOptions } from './settings.ts'
 
 /** Restart delays of a child that keeps dying. The first leaves time for the hand-over. */
 const restartDelaysMs = [100, 250, 500, 1000, 2000, 5000]
@@ -58,7 +58,7 @@ export class ChildSupervisor {
     if (options.workers !== undefined) args.push('--workers', String(options.workers))
     const inherited = this.leaseMap === undefined ? [] : [this.leaseMap.descriptor]
     if (inherited.length > 0) args.push('--lease-map', String(leaseMapDescriptor))
-    const child = spawn(process.execPath, ['--disable-sigusr1', '--disable-warning=ExperimentalWarning', ...args], {
+    const child = spawn(process.execPath, [...childFlags, ...args], {
       stdio: ['ignore', 'inherit', 'inherit', 'pipe', 'pipe', ...inherited],
       env: environmentOfChild(),
     })

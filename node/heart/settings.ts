@@ -32,6 +32,14 @@ export const heartFlags = {
   witness: [...nodeFlags, '--max-semi-space-size=1', '--v8-pool-size=1'],
 } as const
 
+/** For the child. With V8's defaults, garbage takes most of its memory at the large site. */
+export const childFlags: readonly string[] = [
+  '--disable-sigusr1',
+  '--disable-warning=ExperimentalWarning',
+  '--max-semi-space-size=4',
+  '--heap-growing-percent=40',
+]
+
 /**
  * For glibc: few arenas, and blocks of the size of a session batch or a snapshot chunk go back to the kernel when they are
  * freed; by itself it raises the threshold for that at the first large block, up to 32 MiB, and keeps them. The threshold is

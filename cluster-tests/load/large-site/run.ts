@@ -180,10 +180,9 @@ class Run {
   async #operate(): Promise<void> {
     const { seconds, scrapeEveryMs, changeEveryMs, log } = this.#options
     log('traffic, scrapes and changes')
-    const endMs = performance.now() + seconds * 500
     const repeat = async (everyMs: number, action: () => Promise<void>): Promise<void> => {
-      while (performance.now() < endMs)
-        await Promise.all([action(), sleep(Math.min(everyMs, endMs - performance.now()))])
+      for (let leftMs = seconds * 500; leftMs > 0; leftMs -= everyMs)
+        await Promise.all([action(), sleep(Math.min(everyMs, leftMs))])
     }
     await Promise.all([repeat(scrapeEveryMs, () => this.#scrape()), repeat(changeEveryMs, () => this.#change())])
   }
