@@ -36,7 +36,7 @@ export function createProbe(checksDirectory: string | undefined): Probe {
 export function withLatencyLimit(result: ProbeResult, maxLatencyMs = Infinity): ProbeResult {
   if (!result.success || result.durationMs <= maxLatencyMs) return result
   const detail = healthMessages.tooSlow({ result: messageAt(result, 'detail'), ms: maxLatencyMs })
-  return { ...result, success: false, ...coded('detail', detail) }
+  return { ...result, success: false, lateSuccess: result, ...coded('detail', detail) }
 }
 
 const storageStalled: ProbeResult = {

@@ -8,6 +8,7 @@ import { ChangeLog } from './change-log.ts'
 import { createHealthMonitor } from './monitor.ts'
 import type { Order, Report } from './orders.ts'
 import { withDuration } from './probe/detail.ts'
+import { withLatencyLimit } from './probes.ts'
 import { copiesOf, poolOf } from './testing/pools.ts'
 import { Outbox } from './thread/outbox.ts'
 import { ProbeClock } from './timing.ts'
@@ -120,4 +121,23 @@ test('a pause of the node that is longer than the timeout does not mark a member
     monitor.configure([poolOf((server.address() as AddressInfo).port, check)])
   })
   t.is(verdict, 'up')
+})
+
+test('maxLatency counts against a member only if the thread was waiting for it', async (t) => {
+  const verdictAfter = (waitedMs: number) =>
+    new Promise((resolve) => {
+      let idleMs = 1000
+      const monitor = createHealthMonitor({
+        random: () => 0,
+        idleMs: () => idleMs,
+        probe: ({ maxLatencyMs }) => {
+          idleMs += waitedMs
+          return Promise.resolve(withLatencyLimit({ success: true, detail: '', durationMs: 200 }, maxLatencyMs))
+        },
+        onChange: (_pool, _member, health) => health !== 'checking' && resolve(health),
+      })
+      t.teardown(() => monitor.stop())
+      monitor.configure([poolOf(1, { maxLatency: '50ms', fall: 1 })])
+    })
+  t.deepEqual([await verdictAfter(5), await verdictAfter(60)], ['up', 'down'])
 })

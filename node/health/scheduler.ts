@@ -56,6 +56,8 @@ interface Job {
   /** The `PlainOutcome` of the last probe if it left the member up with a success, else -1. */
   steadyStatus: number
   startedMs: number
+  /** The event loop's idle time at the start; kept only for checks with `maxLatency`. */
+  startIdleMs: number
   slot: Slot | undefined
   controller: AbortController | undefined
 }
@@ -132,6 +134,7 @@ export class ProbeScheduler implements Scheduler {
       outcome: undefined,
       steadyStatus: -1,
       startedMs: orderedMs,
+      startIdleMs: 0,
       slot: undefined,
       controller: undefined,
     }
@@ -186,6 +189,7 @@ export class ProbeScheduler implements Scheduler {
     const { order } = job
     this.#running++
     job.startedMs = performance.now()
+    if (order.plan.target.maxLatencyMs !== undefined) job.startIdleMs = this.#idleMs()
     job.prepared ??= this.#plain?.prepare(targetOf(order.plan, order)) ?? ''
     if (job.prepared !== '') {
       job.slot = this.#slots.start(order.hasFollowUp ? 1 : this.#plainShare)
@@ -215,7 +219,14 @@ export class ProbeScheduler implements Scheduler {
     if (result.success && !hasFollowUp && job.transitions.verdict === 'up') job.steadyStatus = outcome
   }
 
+  /** Whether this thread's own work explains a late response: it was busy for most of the probe. */
+  #wasBacklogged(job: Job, durationMs: number): boolean {
+    return this.#idleMs() - job.startIdleMs < Math.min(durationMs / 2, job.order.plan.target.maxLatencyMs ?? 0)
+  }
+
   #finish(job: Job, result: ProbeResult): void {
+    if (result.lateSuccess !== undefined && this.#wasBacklogged(job, result.durationMs))
+      return this.#finish(job, result.lateSuccess)
     if (!result.success || !job.order.hasFollowUp || !this.#isActive(job)) return this.#record(job, result)
     job.controller ??= new AbortController()
     void this.#owner.followUp(job.order, result, job.controller.signal).then((final) => this.#record(job, final))

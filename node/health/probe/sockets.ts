@@ -1,6 +1,6 @@
 /** Opens the TCP and TLS connections of probes, and describes their errors. */
 import { connect, isIP, type Socket } from 'node:net'
-import { connect as connectTls, type TLSSocket } from 'node:tls'
+import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls'
 import { about } from '../../../messages/en/common.ts'
 import { healthMessages } from '../../../messages/en/health.ts'
 import type { Message } from '../../../messages/message.ts'
@@ -29,6 +29,9 @@ export function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket
   return socket
 }
 
+/** Shared by probes that have neither an authority nor a client certificate, because a context is slow to build. */
+let defaultContext: SecureContext | undefined
+
 /** @param open a connection that changes to TLS; left out: a new one is made */
 export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   const servername = serverName(target)
@@ -36,6 +39,9 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   const socket = connectTls({
     ...(raw === undefined ? { host: target.address, port: target.port } : { host: target.address, socket: raw }),
     rejectUnauthorized: target.verify === true,
+    ...((target.authorities ?? target.keyPair) === undefined
+      ? { secureContext: (defaultContext ??= createSecureContext()) }
+      : {}),
     ...(target.authorities === undefined ? {} : { ca: target.authorities }),
     ...(target.keyPair === undefined ? {} : { cert: target.keyPair.chain, key: target.keyPair.key }),
     ...(isRequest(target.type) ? { ALPNProtocols: alpnOffers[target.protocol ?? 'http1'] } : {}),

@@ -54,6 +54,8 @@ export interface ProbeResult extends Coded<'detail'> {
   readonly wrongRole?: true
   /** The probe could not run on this node, and says nothing about the server. */
   readonly inconclusive?: true
+  /** The success that `maxLatencyMs` has turned into this failure. */
+  readonly lateSuccess?: ProbeResult
 }
 
 /** A probe in progress. Only the first call of `end` counts. */
