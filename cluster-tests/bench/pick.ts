@@ -28,7 +28,7 @@ function measure(size: number, settings: object): number {
     pools: [{ name: 'p', healthCheck: { type: 'none' }, members, ...settings }],
     listeners: [{ name: 'l', address: '127.0.0.1', port: 80, pool: 'p' }],
   })
-  const pool = listener.pools[0]!
+  const pool = listener.pools.get(0)!
   for (const [at, { slot }] of pool.plan.members.entries()) {
     const latencyUs = 5000 + 1000 * (at % 7)
     shared.recordLatency(slot, latencyUs)

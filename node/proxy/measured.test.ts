@@ -77,7 +77,7 @@ test('a pool that does not ask is not measured', async (t) => {
 test('dynamic weights follow the counters, and end when they are not asked for any more', (t) => {
   const proxy = FakeProxy.with(3, {}, { dynamicWeights: true })
   const { shared } = proxy
-  const { plan } = proxy.listener.pools[0]!
+  const { plan } = proxy.listener.pools.get(0)!
   const table = { revision: 1, listeners: [], pools: [plan] }
   const weights = new DynamicWeights(shared)
   const factors = (): number[] => plan.members.map(({ slot }) => shared.factor(slot, Factor.dynamic))
@@ -104,7 +104,7 @@ test('dynamic weights follow the counters, and end when they are not asked for a
 test('what was counted before a pool asked does not count', (t) => {
   const proxy = FakeProxy.with(2, {}, { dynamicWeights: true })
   const { shared } = proxy
-  const { plan } = proxy.listener.pools[0]!
+  const { plan } = proxy.listener.pools.get(0)!
   for (let i = 0; i < 1000; i++) shared.addMember(plan.members[0]!.slot, MemberField.connectFailures, 1)
   const weights = new DynamicWeights(shared)
   for (let second = 0; second < 5; second++) weights.update({ revision: 1, listeners: [], pools: [plan] })

@@ -81,14 +81,15 @@ export class SessionKeeper {
     for (const pool of pools) {
       const known = before.get(pool.name)
       const same = known !== undefined && known.type === pool.type && known.slot === pool.slot
+      const hasSameMembers = known?.members === pool.members
       const kept: Pool = {
         ...pool,
         ttlTicks: Math.ceil(pool.ttlMs / tickMs),
         hashing: same ? known.hashing : hashKey(this.#options.secret, pool.name, pool.type),
-        names: new Map(pool.members.map(({ name, slot }) => [slot, name])),
-        slots: new Map(pool.members.map(({ name, slot }) => [name, slot])),
+        names: hasSameMembers ? known.names : new Map(pool.members.map(({ name, slot }) => [slot, name])),
+        slots: hasSameMembers ? known.slots : new Map(pool.members.map(({ name, slot }) => [name, slot])),
       }
-      fresh ||= !same || pool.members.some(({ name }) => !known.slots.has(name))
+      fresh ||= !same || (!hasSameMembers && pool.members.some(({ name }) => !known.slots.has(name)))
       this.#bySlot.set(pool.slot, kept)
       this.#byName.set(pool.name, kept)
     }

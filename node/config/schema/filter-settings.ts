@@ -27,11 +27,12 @@ export interface FilterUse<Name extends FilterName> {
 export function usesOf<Name extends FilterName>(document: ConfigurationDocument, name: Name): FilterUse<Name>[] {
   const uses: FilterUse<Name>[] = []
   for (const [i, listener] of document.listeners.entries()) {
-    for (const [j, route] of [undefined, ...listener.routes].entries()) {
+    for (let j = -1; j < listener.routes.length; j++) {
+      const route = j < 0 ? undefined : listener.routes[j]
       const owner: FilterSettings = route ?? listener
       const settings = owner[name]
       if (settings === undefined || settings.enabled === false) continue
-      const field = route === undefined ? `/listeners/${i}/${name}` : `/listeners/${i}/routes/${j - 1}/${name}`
+      const field = route === undefined ? `/listeners/${i}/${name}` : `/listeners/${i}/routes/${j}/${name}`
       uses.push({ settings, listener, route, field })
     }
   }

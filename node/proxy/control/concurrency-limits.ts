@@ -4,7 +4,7 @@ import type { ConcurrencyCounters } from '../../observe/counters.ts'
 import { LimitLaw } from '../pool/limit/law.ts'
 import { allocateLimiter, Limiter } from '../pool/limit/limiter.ts'
 import { Priority } from '../route/filter-plan.ts'
-import type { RouteTable } from '../route/table.ts'
+import type { PoolPlan, RouteTable } from '../route/table.ts'
 
 const updateEveryMs = 50
 /** Until the baseline is known, a client that gives up sooner than this is no sign of overload. */
@@ -19,6 +19,8 @@ interface Limited {
 export class ConcurrencyLimits {
   readonly #workers: number
   #pools = new Map<string, Limited>()
+  /** An unchanged pool keeps its plan object. */
+  readonly #plans = new WeakMap<PoolPlan, PoolPlan>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(workers: number) {
@@ -35,7 +37,7 @@ export class ConcurrencyLimits {
       const memory = before.get(name)?.memory ?? allocateLimiter(this.#workers)
       const law = before.get(name)?.law ?? new LimitLaw(settings, performance.now())
       law.settings = settings
-      this.#pools.set(name, { memory, law, limiter: new Limiter(memory, 0) })
+      this.#pools.set(name, { memory, law, limiter: before.get(name)?.limiter ?? new Limiter(memory, 0) })
     }
     if (this.#pools.size === 0) {
       this.stop()
@@ -45,7 +47,9 @@ export class ConcurrencyLimits {
     this.#timer ??= setInterval(() => this.#update(), updateEveryMs).unref()
     const pools = table.pools.map((pool) => {
       const limited = this.#pools.get(pool.name)
-      return limited === undefined ? pool : { ...pool, limiter: limited.memory }
+      if (limited === undefined) return pool
+      if (this.#plans.get(pool)?.limiter !== limited.memory) this.#plans.set(pool, { ...pool, limiter: limited.memory })
+      return this.#plans.get(pool)!
     })
     return { ...table, pools }
   }

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto'
 import { Worker } from 'node:worker_threads'
 import { proxyMessages } from '../../../messages/en/proxy.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { ConfigurationDocument, Member } from '../../config/schema/document.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { isDiscoveredName } from '../../config/values/host-name.ts'
 import type {
   ConcurrencyCounters,
@@ -29,7 +29,8 @@ import { withHashSeeds } from './hash-seeds.ts'
 import { Http3Statuses } from './http3-status.ts'
 import { DescriptorAlarm, descriptorLimits, noneLeft, softLimit } from '../shared/descriptors.ts'
 import { DynamicWeights } from './dynamic-weights.ts'
-import { differInMembersOnly, memberEdits } from './member-diff.ts'
+import { releaseDeparted } from './departed-slots.ts'
+import { differInMembersOnly } from './member-diff.ts'
 import { lookEveryMs, MemberWatch } from './member-watch.ts'
 import type { SessionKeeper } from '../../sessions/keeper.ts'
 import { WorkerRequestFeed } from './request-feed.ts'
@@ -40,8 +41,11 @@ import { TraceExport } from './trace-export.ts'
 import { warmUpTable } from './warm-up-table.ts'
 import { WorkerTransports } from './worker-transports.ts'
 import { noChallenges, type Challenges } from '../runtime/challenges.ts'
-import { departedMembers, editedTable } from '../route/member-edits.ts'
-import { compileTable, type RouteTable } from '../route/table.ts'
+import { inSlices } from '../../slices/slices.ts'
+import type { Steps } from '../../slices/steps.ts'
+import { TableCompiler, type ChangedMember } from '../route/compiler.ts'
+import { editBatches } from '../route/table-edits.ts'
+import type { RouteTable } from '../route/table.ts'
 import {
   allocate,
   errorCodes,
@@ -82,6 +86,8 @@ interface Thread {
   worker: Worker
   readonly index: number
   readonly waiting: Map<number, (failures: Failures) => void>
+  /** The table that it was sent last. */
+  table: RouteTable
   /** At the last check, and for how many checks it has not changed. */
   turns: number
   silence: number
@@ -100,6 +106,7 @@ class Manager implements Proxy {
   readonly #buffers: SharedBuffers
   readonly #shared: Shared
   readonly #slots: NamedSlots
+  readonly #compiler: TableCompiler
   readonly #dynamicWeights: DynamicWeights
   readonly #memberWatch: MemberWatch
   readonly #filterMemory = new KeptFilterMemory()
@@ -127,6 +134,8 @@ class Manager implements Proxy {
   #checksToRetry = retryChecks
   #nextId = 1
   #working: Promise<unknown> = Promise.resolve()
+  /** Keeps the edits of two tables apart: a restarted worker gets its table outside `#working`. */
+  #sending: Promise<unknown> = Promise.resolve()
   #newest = 0
   #stopping = false
   readonly #transparent: TransparentListeners
@@ -185,12 +194,13 @@ class Manager implements Proxy {
         },
       },
     )
+    this.#compiler = new TableCompiler(this.#slots, this.#filterMemory)
   }
 
   async start(): Promise<void> {
     for (let index = 0; index < this.#buffers.workers; index++)
       this.#spawn(index, index === 0 ? this.#options.sentinelDescriptor : undefined)
-    await Promise.all(this.#threads.map((thread) => this.#tell(thread)))
+    await this.#tell(this.#threads, 'apply')
     this.#watch = setInterval(() => {
       this.#watchWorkers()
       this.#retryListeners()
@@ -251,7 +261,7 @@ class Manager implements Proxy {
       sentinelDescriptor,
     }
     const worker = new Worker(new URL('../worker/worker.ts', import.meta.url), { workerData, name: `proxy-${index}` })
-    const thread: Thread = { worker, index, waiting: new Map(), turns: -1, silence: 0, dead: false }
+    const thread: Thread = { worker, index, waiting: new Map(), table: emptyTable, turns: -1, silence: 0, dead: false }
     this.#threads[index] = thread
     worker.on('message', (message: FromWorker) => {
       if (message.type === 'channel') this.channels.get(message.name).onMessage?.(index, message.message)
@@ -314,7 +324,7 @@ class Manager implements Proxy {
     }
     const fresh = this.#spawn(thread.index)
     this.#absent.ended(thread.index, now)
-    void this.#tell(fresh).then(() => {
+    void this.#tell([fresh], 'apply').then(() => {
       if (!fresh.dead) this.#absent.serves(thread.index)
       this.#options.workersChanged?.()
     })
@@ -325,10 +335,30 @@ class Manager implements Proxy {
     return this.#absent.problem(performance.now())
   }
 
-  /** Sends the table in force; resolves when the worker has it, or has died (its successor gets it anew). */
-  #tell(thread: Thread): Promise<Failures> {
+  /** Sends the active table. Resolves when each worker has applied it or has died. */
+  async #tell(threads: readonly Thread[], type: 'apply' | 'members'): Promise<Failures[]> {
+    const sent = this.#sending.then(() => inSlices(this.#sendTable([...threads], type)))
+    this.#sending = sent.catch(() => undefined)
+    return Promise.all(await sent)
+  }
+
+  *#sendTable(threads: readonly Thread[], type: 'apply' | 'members'): Steps<Promise<Failures>[]> {
     const table = this.#transparent.served(this.#table)
-    return this.#send(thread, { type: 'apply', id: this.#nextId++, table, held: this.#held })
+    for (const [before, group] of Map.groupBy(threads, (thread) => thread.table)) {
+      for (const edits of editBatches(before, table)) {
+        for (const { worker, dead } of group) {
+          if (!dead) worker.postMessage({ type: 'edits', edits } satisfies ToWorker)
+          yield
+        }
+      }
+    }
+    return threads.map((thread) => {
+      // The first table of a restarted worker has listeners too.
+      const isFirst = thread.table === emptyTable
+      const id = this.#nextId++
+      thread.table = table
+      return this.#send(thread, type === 'members' && !isFirst ? { type, id } : { type: 'apply', id, held: this.#held })
+    })
   }
 
   #send(thread: Thread, message: Extract<ToWorker, { type: 'apply' | 'members' }>): Promise<Failures> {
@@ -343,7 +373,7 @@ class Manager implements Proxy {
     const { revision } = this.#table
     const prepared = this.#transparent.prepare(this.#table)
     if (prepared !== undefined) await prepared
-    const all = await Promise.all(this.#threads.map((thread) => this.#tell(thread)))
+    const all = await this.#tell(this.#threads, 'apply')
     const byListener = new Map(all.flat().map((failure) => [failure.listener, failure]))
     this.#failures = [...byListener.values(), ...this.#transparent.failures(this.#table)]
     return { revision, failures: this.#failures }
@@ -354,30 +384,30 @@ class Manager implements Proxy {
     const work = this.#working.then(async () => {
       // A newer one waits behind: it will report for this one too.
       if (mine !== this.#newest) return { revision: this.#table.revision, failures: this.#failures }
-      return this.#compile(revision, document)
+      await inSlices(this.#compile(revision, document, false))
+      return this.#tellAll()
     })
     this.#working = work.catch(() => undefined)
     return work
   }
 
-  #compile(revision: number, document: ConfigurationDocument): Promise<ApplyReport> {
-    const known = new Set(this.#table.pools.flatMap(({ members }) => members.map(({ slot }) => slot)))
-    this.#slots.begin()
-    this.#table = compileTable(revision, document, this.#slots, this.#filterMemory)
-    this.#document = document
-    this.#table = this.#traceExport.configure(document.tracing, this.#table)
-    this.#table = this.#concurrencyLimits.configure(document, this.#table)
-    this.#slots.settle()
-    this.#options.onDocument?.(document)
-    this.#configureSessions()
-    this.#memberWatch.configure(this.#table, performance.now())
+  /** Makes the document's table the active one, in the last step. `isEdit`: only members have changed. */
+  *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps {
+    const { table: compiled, members } = yield* this.#compiler.compile(revision, document)
     this.#filterMemory.settle()
-    if (this.#table.listeners.some(({ filters }) => filters.accessLog !== undefined)) this.#accessLog.start()
-    for (const pool of document.pools) for (const member of pool.members) this.#setState(pool.name, member, known)
-    return this.#tellAll()
+    yield
+    const table = this.#concurrencyLimits.configure(document, this.#traceExport.configure(document.tracing, compiled))
+    yield* this.#memberWatch.configure(table, performance.now())
+    for (const member of members) yield this.#setState(member)
+    yield* releaseDeparted(this.#slots, this.#table, table)
+    this.#table = table
+    this.#document = document
+    if (!isEdit) this.#options.onDocument?.(document)
+    this.#configureSessions(isEdit)
+    if (table.listeners.some(({ filters }) => filters.accessLog !== undefined)) this.#accessLog.start()
   }
 
-  #configureSessions(isEdit = false): void {
+  #configureSessions(isEdit: boolean): void {
     const made = (buffer: SharedArrayBuffer): void => {
       for (const { worker, dead } of this.#threads)
         if (!dead) worker.postMessage({ type: 'sessions', buffer } satisfies ToWorker)
@@ -385,36 +415,20 @@ class Manager implements Proxy {
     this.#sessions.configure(this.#table, made, isEdit)
   }
 
-  /** Publishes the administrative state of a member. `known` has its slot if it was in the previous table. */
-  #setState(pool: string, { name, state }: Member, known: ReadonlySet<number>): void {
-    if (state !== 'enabled') return this.setMemberHealth(pool, name, state === 'drain' ? 'draining' : 'disabled')
-    const slot = this.#slots.member(pool, name)
+  /** Publishes the administrative state of a member. */
+  #setState({ member: { name, state }, slot, isNew }: ChangedMember): void {
+    const set = (health: MemberHealth): void => this.#memberWatch.setHealth(slot, health, performance.now())
+    if (state !== 'enabled') return set(state === 'drain' ? 'draining' : 'disabled')
     const before = this.#shared.health(slot)
     // A discovered member that returns must not start with the health it had when it left.
-    const isDiscovered = isDiscoveredName(name) && !known.has(slot)
-    if (before === 'draining' || before === 'disabled' || isDiscovered) this.setMemberHealth(pool, name, 'checking')
+    if (before === 'draining' || before === 'disabled' || (isNew && isDiscoveredName(name))) set('checking')
   }
 
   applyMembers(document: ConfigurationDocument): Promise<unknown> {
-    const work = this.#working.then((): Promise<unknown> | undefined => {
-      const before = this.#document
-      const { revision, pools } = this.#table
-      if (before === undefined || !differInMembersOnly(before, document)) return this.#compile(revision, document)
-      const edits = memberEdits(before, document, this.#slots)
-      this.#document = document
-      if (edits.length === 0) return undefined
-      this.#table = editedTable(this.#table, edits)
-      this.#configureSessions(true)
-      this.#memberWatch.edit(this.#table, edits, performance.now())
-      for (const edit of edits) {
-        const plan = pools[edit.pool]!
-        const { members } = document.pools[edit.pool]!
-        const known = new Set(edit.removed.map((index) => plan.members[index]!.slot))
-        for (const { name } of departedMembers(plan, edit)) this.#slots.releaseMember(plan.name, name)
-        for (const [index] of edit.inserted) this.#setState(plan.name, members[index]!, known)
-      }
-      const id = this.#nextId++
-      return Promise.all(this.#threads.map((thread) => this.#send(thread, { type: 'members', id, edits })))
+    const work = this.#working.then(async (): Promise<unknown> => {
+      const isEdit = this.#document !== undefined && differInMembersOnly(this.#document, document)
+      await inSlices(this.#compile(this.#table.revision, document, isEdit))
+      return isEdit ? this.#tell(this.#threads, 'members') : this.#tellAll()
     })
     this.#working = work.catch(() => undefined)
     return work
@@ -453,9 +467,9 @@ class Manager implements Proxy {
   }
 
   setMemberHealth(pool: string, member: string, health: MemberHealth): void {
-    // A late probe of a removed member must not keep its slot in use.
+    // A late probe of a removed member must not be watched again.
     if (isDiscoveredName(member) && this.#slots.isMemberGone(pool, member)) return
-    this.#memberWatch.setHealth(this.#slots.member(pool, member), health, performance.now())
+    this.#memberWatch.setHealth(this.#slots.borrowMember(pool, member), health, performance.now())
   }
 
   get sessions(): SessionKeeper | undefined {

@@ -1,8 +1,5 @@
-/** Finds the changed members between two expansions of a document. Pure. */
+/** Tells a change of discovered members from a change of the configuration. Pure. */
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { listEdit } from '../../config/values/list-edit.ts'
-import type { MemberEdit } from '../route/member-edits.ts'
-import { memberPlansOf, type Slots } from '../route/table.ts'
 
 /** Whether all fields but those in `except` are the same objects. */
 function sameBut<T extends object>(a: T, b: T, ...except: (keyof T)[]): boolean {
@@ -18,14 +15,4 @@ export function differInMembersOnly(before: ConfigurationDocument, after: Config
     before.pools.length === after.pools.length &&
     before.pools.every((pool, index) => pool === after.pools[index] || sameBut(pool, after.pools[index]!, 'members'))
   )
-}
-
-/** One edit for each changed pool. */
-export function memberEdits(before: ConfigurationDocument, after: ConfigurationDocument, slots: Slots): MemberEdit[] {
-  return after.pools.flatMap((pool, index) => {
-    const { removed, inserted } = listEdit(before.pools[index]!.members, pool.members)
-    if (removed.length + inserted.length === 0) return []
-    const planOf = memberPlansOf(pool, slots)
-    return [{ pool: index, removed, inserted: inserted.map(([at, member]) => [at, planOf(member)] as const) }]
-  })
 }

@@ -1,6 +1,7 @@
 /** What live traffic and time make of members: ejection, slow start, drain deadline, circuit breaker, maintenance. On fakes. */
 import test from 'ava'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
+import { atOnce } from '../../slices/steps.ts'
 import { MemberWatch } from './member-watch.ts'
 import { Factor } from '../shared/memory.ts'
 import { TcpSession } from '../tcp/session.ts'
@@ -19,7 +20,7 @@ class Bench {
   constructor(members: number, pool: object, listener: object = {}) {
     this.proxy = FakeProxy.with(members, listener, pool)
     this.watch = new MemberWatch(this.proxy.shared, (level, message) => this.logged.push(`${level} ${message}`))
-    this.watch.configure(this.proxy.table, this.nowMs)
+    atOnce(this.watch.configure(this.proxy.table, this.nowMs))
     for (let slot = 0; slot < members; slot++) this.watch.setHealth(slot, 'up', this.nowMs)
   }
 
@@ -192,7 +193,7 @@ test('switching passive health off ends an ejection', (t) => {
   for (let i = 0; i < 3; i++) bench.answers(500)
   bench.passes(250)
   t.is(bench.health, 'eu')
-  bench.watch.configure(FakeProxy.with(2).table, bench.nowMs)
+  atOnce(bench.watch.configure(FakeProxy.with(2).table, bench.nowMs))
   t.is(bench.health, 'uu')
 })
 
@@ -274,7 +275,7 @@ test('members that come up together share at once; a configuration without slow 
   bench.watch.setHealth(0, 'down', bench.nowMs)
   bench.watch.setHealth(0, 'up', bench.nowMs)
   t.is(bench.proxy.shared.factor(0, Factor.slowStart), 2)
-  bench.watch.configure(FakeProxy.with(2).table, bench.nowMs)
+  atOnce(bench.watch.configure(FakeProxy.with(2).table, bench.nowMs))
   t.is(bench.proxy.shared.factor(0, Factor.slowStart), 16)
 })
 
@@ -282,7 +283,7 @@ test('bug: after a start of the node no member starts slowly, however late its f
   const bench = new Bench(3, { ...base, slowStart: '16s' })
   const fresh = new MemberWatch(bench.proxy.shared, () => undefined)
   const factors = (): number[] => [0, 1, 2].map((slot) => bench.proxy.shared.factor(slot, Factor.slowStart))
-  fresh.configure(bench.proxy.table, 1000)
+  atOnce(fresh.configure(bench.proxy.table, 1000))
   for (const slot of [0, 1, 2]) fresh.setHealth(slot, 'checking', 1000)
   fresh.setHealth(0, 'up', 1100)
   fresh.look(7000)
@@ -294,9 +295,9 @@ test('bug: after a start of the node no member starts slowly, however late its f
   t.deepEqual(factors(), [16, 16, 2])
   const pool = bench.proxy.table.pools[0]!
   const joined = new MemberWatch(bench.proxy.shared, () => undefined)
-  joined.configure({ ...bench.proxy.table, pools: [{ ...pool, members: pool.members.slice(0, 2) }] }, 1000)
+  atOnce(joined.configure({ ...bench.proxy.table, pools: [{ ...pool, members: pool.members.slice(0, 2) }] }, 1000))
   for (const slot of [0, 1]) joined.setHealth(slot, 'up', 1000)
-  joined.configure(bench.proxy.table, 50_000)
+  atOnce(joined.configure(bench.proxy.table, 50_000))
   joined.setHealth(2, 'checking', 50_000)
   joined.setHealth(2, 'up', 50_100)
   t.deepEqual(factors(), [16, 16, 2])
@@ -404,7 +405,7 @@ test('closeOnDown: a waiting request gets 503, and the member serves again when 
 test('bug: with a role check, a member that is checking gets neither new nor persistent clients', (t) => {
   const bench = new Bench(1, { ...base, healthCheck: { type: 'redis', role: 'primary' } })
   const { proxy } = bench
-  const pool = proxy.listener.pools[0]!
+  const pool = proxy.listener.pools.get(0)!
   bench.watch.setHealth(0, 'checking', bench.nowMs)
   t.regex(bench.answers(200), /^HTTP\/1\.1 503 /)
   t.is(proxy.connections.length, 0)
@@ -418,10 +419,12 @@ test('bug: closeOnDown closes the connections of a member that discovery removes
     const bench = new Bench(1, { ...base, ...settings }, { protocol: 'tcp' })
     const { proxy, watch } = bench
     const pool = proxy.table.pools[0]!
-    watch.configure({ ...proxy.table, pools: [{ ...pool, members: [{ ...pool.members[0]!, name }] }] }, bench.nowMs)
+    atOnce(
+      watch.configure({ ...proxy.table, pools: [{ ...pool, members: [{ ...pool.members[0]!, name }] }] }, bench.nowMs),
+    )
     const client = bench.tcpClient()
     proxy.last.connects()
-    watch.configure({ ...proxy.table, pools: [{ ...pool, members: [] }] }, bench.nowMs)
+    atOnce(watch.configure({ ...proxy.table, pools: [{ ...pool, members: [] }] }, bench.nowMs))
     for (let ms = 250; ms <= 2000; ms += 250) {
       bench.passes(250)
       proxy.passes(100)
@@ -444,7 +447,7 @@ test('drain: the deadline holds for disabled members, and goes away with its set
   bench.watch.setHealth(0, 'disabled', bench.nowMs)
   bench.passes(4000)
   t.true(bench.proxy.shared.isCut(0))
-  bench.watch.configure(FakeProxy.with(1, {}, base).table, bench.nowMs)
+  atOnce(bench.watch.configure(FakeProxy.with(1, {}, base).table, bench.nowMs))
   bench.passes(250)
   t.false(bench.proxy.shared.isCut(0))
 })
@@ -456,7 +459,7 @@ test('drain: the deadline holds for members that are taken out of the configurat
   client.receives(request)
   proxy.last.connects()
   const slot = proxy.last.address === '192.0.2.10:80' ? 0 : 1
-  bench.watch.configure({ ...proxy.table, pools: [] }, bench.nowMs)
+  atOnce(bench.watch.configure({ ...proxy.table, pools: [] }, bench.nowMs))
   bench.passes(9999)
   proxy.passes(100)
   t.is(client.sent, '')
@@ -474,13 +477,13 @@ test('bug: a member that was cut off when it left the configuration, and comes b
   const { proxy } = bench
   const { slot } = proxy.table.pools[0]!.members[0]!
   proxy.client().receives(request)
-  bench.watch.configure({ ...proxy.table, pools: [] }, bench.nowMs)
+  atOnce(bench.watch.configure({ ...proxy.table, pools: [] }, bench.nowMs))
   bench.passes(10_000)
   t.true(proxy.shared.isCut(slot))
   proxy.passes(100)
   t.is(proxy.active(), 0)
   bench.passes(250)
-  bench.watch.configure(proxy.table, bench.nowMs)
+  atOnce(bench.watch.configure(proxy.table, bench.nowMs))
   bench.watch.setHealth(slot, 'up', bench.nowMs)
   t.false(proxy.shared.isCut(slot))
   t.true(proxy.shared.keepsClients(slot))
@@ -493,15 +496,15 @@ test('bug: a drained member that was cut off, left the configuration idle, and c
   watch.setHealth(slot, 'draining', bench.nowMs)
   bench.passes(10_000)
   t.true(proxy.shared.isCut(slot))
-  watch.configure({ ...proxy.table, pools: [] }, bench.nowMs)
+  atOnce(watch.configure({ ...proxy.table, pools: [] }, bench.nowMs))
   bench.passes(250)
-  watch.configure(proxy.table, bench.nowMs)
+  atOnce(watch.configure(proxy.table, bench.nowMs))
   watch.setHealth(slot, 'up', bench.nowMs)
   t.false(proxy.shared.isCut(slot))
   // One that drains still stays cut through changes of something else.
   watch.setHealth(slot, 'draining', bench.nowMs)
   bench.passes(10_000)
-  watch.configure(proxy.table, bench.nowMs)
+  atOnce(watch.configure(proxy.table, bench.nowMs))
   t.true(proxy.shared.isCut(slot))
 })
 

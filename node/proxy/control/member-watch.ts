@@ -4,11 +4,13 @@
  * a few times a second; what it decides is in shared memory for the workers' next choice.
  */
 import { isDiscoveredName } from '../../config/values/host-name.ts'
+import { same } from '../../config/values/same.ts'
 import { circuitCells, resetCircuit, watchCircuit, type CircuitState, type CircuitWatch } from '../../health/circuit.ts'
 import { ejectMembers, failsTooOften, neverEjected, type Ejection } from '../../health/ejection.ts'
 import { slowStartFactors } from '../../health/slow-start.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
-import { departedMembers, type MemberEdit } from '../route/member-edits.ts'
+import type { Steps } from '../../slices/steps.ts'
+import { changedPlans } from '../route/changes.ts'
 import type { MemberPlan, PoolPlan, RouteTable } from '../route/table.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 import { sameMember } from '../runtime/runtime.ts'
@@ -45,8 +47,11 @@ export class MemberWatch {
   readonly #log: Log
   readonly #members = new Map<number, Watched>()
   #pools: readonly PoolPlan[] = []
-  /** Indexes into `#pools`, by a member's slot. */
-  #poolIndexes = new Map<number, number>()
+  readonly #poolsBySlot = new Map<number, PoolPlan>()
+  /** The slot of each member's pool, by the member's slot. */
+  readonly #poolSlots = new Map<number, number>()
+  /** Slots of the pools that the next look visits. A healthy pool is not among them. */
+  readonly #unsettled = new Set<number>()
   /** What needs a look, so that one at thousands of healthy members costs next to nothing: members that drain or are disabled; and
    *  pools, by slot, with members whose weight grows, or that were ejected lately. */
   readonly #draining = new Set<number>()
@@ -69,74 +74,65 @@ export class MemberWatch {
   }
 
   /** Another table is about to come into force. */
-  configure({ pools }: RouteTable, nowMs: number): void {
-    const wanted = new Set(pools.flatMap((pool) => pool.members.map((member) => member.slot)))
-    const closing = new Set(pools.filter(({ health }) => health.closeOnDown).map(({ slot }) => slot))
-    for (const pool of this.#pools) {
-      for (const member of pool.members)
-        if (!wanted.has(member.slot)) this.#leave(member, pool, closing.has(pool.slot), nowMs)
+  *configure({ pools }: RouteTable, nowMs: number): Steps {
+    for (const [before, pool] of changedPlans(this.#pools, pools)) {
+      if (pool === undefined) this.#removePool(before!, nowMs)
+      else this.#updatePool(before, pool, nowMs)
+      yield
     }
-    for (const pool of pools) for (const member of pool.members) this.#stay(member, pool)
-    const before = new Map(this.#pools.map((pool) => [pool.slot, pool]))
-    for (const { slot, health, members } of pools) {
-      if (!before.has(slot)) for (const member of members) this.#firstVerdicts.set(member.slot, nowMs)
-      // Other limits, or a name that is new: what was counted says nothing.
-      if (JSON.stringify(before.get(slot)?.health.circuit) !== JSON.stringify(health.circuit)) {
-        resetCircuit(this.#shared.circuits, slot * circuitCells)
-        this.#circuits.delete(slot)
-      }
-    }
-    const known = new Map(this.#pools.flatMap((pool) => pool.members.map((member) => [member.slot, member])))
-    this.#oldestUp.clear()
     this.#pools = pools
-    this.#poolIndexes = new Map(pools.flatMap(({ members }, index) => members.map(({ slot }) => [slot, index])))
-    for (const { slot, health } of pools) {
-      if (health.slowStartMs > 0) this.#growing.add(slot)
-      if (health.ejection !== undefined) this.#ejecting.add(slot)
-    }
-    for (const { members, health } of pools) {
-      for (const member of members) {
-        const { slot } = member
-        const one = this.#members.get(slot)
-        const was = known.get(slot)
-        // Switched off, or another server: what live traffic said is over.
-        if (
-          one !== undefined &&
-          one.ejection !== neverEjected &&
-          (health.ejection === undefined || (was !== undefined && !sameMember(was, member)))
-        ) {
-          one.ejection = neverEjected
-          Atomics.store(this.#shared.failures, slot, 0)
-          this.#show(slot, one)
-        }
-        if (health.slowStartMs === 0) this.#shared.setFactor(slot, Factor.slowStart, sixteenths)
-      }
-    }
   }
 
-  /** Like `configure`, for a table that differs from the last one by `edits`. A discovered member never changes its address. */
-  edit(table: RouteTable, edits: readonly MemberEdit[], nowMs: number): void {
-    const isDiscovered = ({ inserted }: MemberEdit): boolean => inserted.every(([, { name }]) => isDiscoveredName(name))
-    if (!edits.every(isDiscovered)) return this.configure(table, nowMs)
-    for (const edit of edits) {
-      const pool = this.#pools[edit.pool]!
-      const { closeOnDown, slowStartMs } = pool.health
-      for (const member of departedMembers(pool, edit)) {
-        this.#leave(member, pool, closeOnDown, nowMs)
-        this.#poolIndexes.delete(member.slot)
+  #removePool(pool: PoolPlan, nowMs: number): void {
+    for (const member of pool.members) this.#leave(member, pool, false, nowMs)
+    for (const bySlot of [
+      this.#poolsBySlot,
+      this.#growing,
+      this.#ejecting,
+      this.#oldestUp,
+      this.#circuits,
+      this.#windows,
+    ])
+      bySlot.delete(pool.slot)
+  }
+
+  #updatePool(before: PoolPlan | undefined, pool: PoolPlan, nowMs: number): void {
+    const { slot, health } = pool
+    const hasSameSettings = same(before?.health, health)
+    this.#poolsBySlot.set(slot, pool)
+    for (const [old, member] of changedPlans(before?.members, pool.members)) {
+      if (member === undefined) {
+        this.#leave(old!, before!, health.closeOnDown, nowMs)
+        continue
       }
-      for (const [, member] of edit.inserted) {
-        this.#stay(member, pool)
-        this.#poolIndexes.set(member.slot, edit.pool)
-        if (slowStartMs === 0) this.#shared.setFactor(member.slot, Factor.slowStart, sixteenths)
-      }
-      this.#oldestUp.delete(pool.slot)
-      if (slowStartMs > 0) this.#growing.add(pool.slot)
+      this.#poolSlots.set(member.slot, slot)
+      if (before === undefined) this.#firstVerdicts.set(member.slot, nowMs)
+      if (old !== undefined && !sameMember(old, member)) this.#endEjection(member.slot)
+      if (hasSameSettings) this.#stay(member, pool)
     }
-    this.#pools = table.pools
+    if (!hasSameSettings) for (const member of pool.members) this.#stay(member, pool)
+    // Counts under other limits, or for another name, do not apply.
+    if (!same(before?.health.circuit, health.circuit)) {
+      resetCircuit(this.#shared.circuits, slot * circuitCells)
+      this.#circuits.delete(slot)
+    }
+    this.#oldestUp.delete(slot)
+    if (health.slowStartMs > 0) this.#growing.add(slot)
+    else this.#growing.delete(slot)
+    if (health.ejection !== undefined || health.circuit !== undefined) this.#unsettled.add(slot)
+  }
+
+  /** For a member that is another server now, or whose pool no longer ejects. */
+  #endEjection(slot: number): void {
+    const one = this.#members.get(slot)
+    if (one === undefined || one.ejection === neverEjected) return
+    one.ejection = neverEjected
+    Atomics.store(this.#shared.failures, slot, 0)
+    this.#show(slot, one)
   }
 
   #leave({ slot, name }: MemberPlan, { health }: PoolPlan, closeOnDown: boolean, nowMs: number): void {
+    this.#poolSlots.delete(slot)
     this.#members.delete(slot)
     this.#firstVerdicts.delete(slot)
     this.#draining.delete(slot)
@@ -149,11 +145,12 @@ export class MemberWatch {
     // Also one that was cut off when it left, and had nothing any more since then.
     if (!this.#draining.has(slot))
       this.#shared.cut(slot, health.closeOnDown && this.#members.get(slot)?.base === 'down')
+    if (health.ejection === undefined) this.#endEjection(slot)
+    if (health.slowStartMs === 0) this.#shared.setFactor(slot, Factor.slowStart, sixteenths)
   }
 
   #poolOf(slot: number): PoolPlan | undefined {
-    const index = this.#poolIndexes.get(slot)
-    return index === undefined ? undefined : this.#pools[index]
+    return this.#poolsBySlot.get(this.#poolSlots.get(slot) ?? -1)
   }
 
   /** A place in shared memory has another name from now on. */
@@ -187,14 +184,16 @@ export class MemberWatch {
     if (health === 'down' && this.#poolOf(slot)?.health.closeOnDown === true) this.#shared.cut(slot, true)
   }
 
-  /** One look at everything. */
+  /** Visits the pools and members that have failed or that wait for a deadline. */
   look(nowMs: number): void {
-    for (const pool of this.#pools) {
-      const { ejection, slowStartMs, circuit } = pool.health
-      if (ejection !== undefined) this.#eject(pool, nowMs)
-      if (slowStartMs > 0 && this.#growing.has(pool.slot)) this.#slowStart(pool, nowMs)
-      if (circuit !== undefined) this.#circuit(pool, nowMs)
+    for (const slot of this.#shared.takeFailedPools()) this.#unsettled.add(slot)
+    for (const slot of this.#unsettled) {
+      const pool = this.#poolsBySlot.get(slot)
+      const isEjecting = pool?.health.ejection !== undefined && this.#eject(pool, nowMs)
+      if (pool?.health.circuit !== undefined) this.#circuit(pool, nowMs)
+      if (!isEjecting && (this.#circuits.get(slot)?.state ?? 'closed') === 'closed') this.#unsettled.delete(slot)
     }
+    for (const slot of this.#growing) this.#slowStart(this.#poolsBySlot.get(slot)!, nowMs)
     for (const slot of this.#draining) {
       const { drainMs } = this.#poolOf(slot)?.health ?? noDrain
       const since = this.#members.get(slot)?.drainingMs ?? Infinity
@@ -244,7 +243,8 @@ export class MemberWatch {
     if (this.#shared.health(slot) !== health) this.#shared.setHealth(slot, health)
   }
 
-  #eject(pool: PoolPlan, nowMs: number): void {
+  /** @returns whether the pool needs another look even if nothing more fails */
+  #eject(pool: PoolPlan, nowMs: number): boolean {
     const policy = pool.health.ejection!
     const { failures } = this.#shared
     const failing = this.#failing(pool, nowMs)
@@ -254,7 +254,7 @@ export class MemberWatch {
       !this.#ejecting.has(pool.slot) &&
       !pool.members.some(({ slot }) => Atomics.load(failures, slot) >= policy.failures)
     )
-      return
+      return pool.health.errorRate !== undefined
     const watched = pool.members.map(({ slot }) => this.#watched(slot))
     const after = ejectMembers(
       watched.map((one) => one.ejection),
@@ -272,6 +272,7 @@ export class MemberWatch {
     pool.members.forEach((member, at) => this.#ejected(pool, member, watched[at]!, after[at]!, nowMs))
     if (after.some(({ times }) => times > 0)) this.#ejecting.add(pool.slot)
     else this.#ejecting.delete(pool.slot)
+    return true
   }
 
   /** Slots of the members whose error rate in the window that has just ended was too high. */

@@ -11,7 +11,7 @@ import {
   type ToExporter,
   type TraceReport,
 } from '../../observe/span-queue.ts'
-import type { RouteTable } from '../route/table.ts'
+import type { ListenerPlan, RouteTable } from '../route/table.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import type { ProxyOptions } from './proxy.ts'
 
@@ -24,6 +24,8 @@ export class TraceExport {
   readonly #workers: number
   #counters: TraceCounters | undefined
   #active: { tracing: Tracing; readonly queue: SpanQueue } | undefined
+  /** While `tracing` is unchanged, an unchanged listener keeps its plan object. */
+  #plans = new WeakMap<ListenerPlan, ListenerPlan>()
   #material: TlsMaterial | undefined
   #thread: Worker | undefined
   #restart: NodeJS.Timeout | undefined
@@ -40,13 +42,18 @@ export class TraceExport {
       return table
     }
     const queue = this.#active?.queue ?? allocateSpanQueue(this.#workers, (this.#counters ??= new TraceCounters()))
-    this.#active = { tracing, queue }
-    this.#update()
+    if (tracing !== this.#active?.tracing) {
+      this.#plans = new WeakMap()
+      this.#active = { tracing, queue }
+      this.#update()
+    }
     const perSecond = { new: tracing.maxNewTracesPerSecond ?? 1000, client: tracing.maxClientTracesPerSecond ?? 100 }
     const spans = { queue, perSecond }
-    const listeners = table.listeners.map((plan) =>
-      plan.filters.traceShare === undefined ? plan : { ...plan, filters: { ...plan.filters, spans } },
-    )
+    const listeners = table.listeners.map((plan) => {
+      if (plan.filters.traceShare === undefined) return plan
+      if (!this.#plans.has(plan)) this.#plans.set(plan, { ...plan, filters: { ...plan.filters, spans } })
+      return this.#plans.get(plan)!
+    })
     return { ...table, listeners }
   }
 

@@ -3,7 +3,7 @@ import { coded, type Message } from '../../../messages/message.ts'
 import { ReturnPathReport, type MemberSamples } from '../../health/return-path-report.ts'
 import type { ReturnPathSample } from '../../health/return-path.ts'
 import type { TransparentCounters } from '../../observe/counters.ts'
-import type { RouteTable } from '../route/table.ts'
+import type { PoolPlan, RouteTable } from '../route/table.ts'
 import { ListenerField, MemberField, type Shared } from '../shared/memory.ts'
 import type { ApplyReport, ProxyOptions } from './proxy.ts'
 
@@ -56,7 +56,8 @@ export class TransparentListeners {
   update(table: RouteTable, nowMs: number): void {
     if (this.#inUse.size === 0) return
     const listeners = table.listeners.filter(isTransparent)
-    this.#report.update(new Map(listeners.map((plan) => [plan.name, this.#samples(plan, table)])), nowMs)
+    const pools = new Map(table.pools.map((pool) => [pool.slot, pool]))
+    this.#report.update(new Map(listeners.map((plan) => [plan.name, this.#samples(plan, pools)])), nowMs)
     for (const listener of listeners) this.#warnOfAddresses(listener)
     if (listeners.length > 0 || [...this.#inUse].some((slot) => this.#shared.connections(slot) > 0)) {
       this.#lastUseMs = nowMs
@@ -66,10 +67,10 @@ export class TransparentListeners {
     }
   }
 
-  #samples({ pool, routes }: ListenerPlan, table: RouteTable): MemberSamples {
-    const indexes = new Set([pool, ...routes.flatMap((route) => [route.pool, ...route.pools.map((one) => one.pool)])])
+  #samples({ pool, routes }: ListenerPlan, pools: ReadonlyMap<number, PoolPlan>): MemberSamples {
+    const slots = new Set([pool, ...routes.flatMap((route) => [route.pool, ...route.pools.map((one) => one.pool)])])
     const samples = new Map<string, ReturnPathSample>()
-    for (const { name, members, health } of [...indexes].flatMap((index) => table.pools[index] ?? [])) {
+    for (const { name, members, health } of [...slots].flatMap((slot) => pools.get(slot) ?? [])) {
       for (const member of members) {
         samples.set(`${name}/${member.name}`, {
           unanswered: this.#shared.memberTotal(member.slot, MemberField.transparentTimeouts),

@@ -1,7 +1,8 @@
 /** What workers play at their start (`../worker/warm-up.ts`), made where documents are read. */
 import { validateDocument } from '../../config/validate.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
-import { compileTable, type RouteTable } from '../route/table.ts'
+import { compileTable } from '../route/compiler.ts'
+import type { RouteTable } from '../route/table.ts'
 
 /** One listener and one member on loopback. Ports are put in when it is played. */
 export function warmUpTable(): RouteTable {

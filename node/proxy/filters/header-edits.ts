@@ -46,6 +46,7 @@ export const setHeaders: FilterFactory = (context) => {
 export const removeHeaders: FilterFactory = (context) => {
   const { remove: ofRequest } = editsOf(context, 'Request')
   const { remove: ofResponse } = editsOf(context, 'Response')
+  if (ofRequest.length + ofResponse.length === 0) return undefined
   return {
     ...(ofRequest.length > 0 && { onRequestHead: (_exchange, head) => removeFields(head, ofRequest) }),
     ...(ofRequest.length > 0 && { requestBody: removeTrailers(ofRequest) }),

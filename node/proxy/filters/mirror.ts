@@ -13,7 +13,7 @@ const underWay = new WeakMap<Runtime, { count: number }>()
 
 export const mirror: FilterFactory = (context) => {
   const { runtime, listener, route } = context
-  const pool = route?.mirror === undefined ? undefined : listener.pools[route.mirror.pool]
+  const pool = route?.mirror === undefined ? undefined : listener.pools.get(route.mirror.pool)
   if (route?.mirror === undefined || pool === undefined) return undefined
   const { percent, maxBodyBytes } = route.mirror
   const { slot } = listener.plan

@@ -1,6 +1,7 @@
-/** What a route does with its requests, prepared when a table is applied: filters, pools, timeouts and retries. */
+/** What a route does with its requests, prepared at its first request: filters, pools, timeouts and retries. */
 import type { RetryPolicy } from '../pool/attempts.ts'
 import { schedule } from '../pool/balance/schedule.ts'
+import type { PoolSet } from '../pool/pool-set.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RetriesPlan } from '../route/plan.ts'
@@ -10,6 +11,7 @@ import { compileFilters, type FilterChain, type FilterContext, type FilterFactor
 
 /** Statuses from here to 599 can be retried. */
 const firstStatus = 500
+const noOrder = new Uint32Array(0)
 
 export class Action implements RetryPolicy {
   /** The route's name; empty for the listener's default. */
@@ -35,12 +37,17 @@ export class Action implements RetryPolicy {
 
   readonly #pool: PoolRuntime | undefined
   readonly #pools: readonly (PoolRuntime | undefined)[]
+  readonly #shadow: PoolRuntime | undefined
   readonly #order: Uint32Array
   readonly #bySource: boolean
   #cursor: number
 
-  /** @param before the action of the same route in the previous table: its retry budget carries over */
-  constructor(context: Omit<FilterContext, 'pools'>, filters: readonly FilterFactory[], before: Action | undefined) {
+  /** @param budget the retry budget that the route had in an earlier table */
+  constructor(
+    context: Omit<FilterContext, 'pools'>,
+    filters: readonly FilterFactory[],
+    budget: RetryBudget | undefined,
+  ) {
     const { route, runtime } = context
     const { plan: listener, pools, matcher } = context.listener
     this.name = route?.name ?? ''
@@ -50,7 +57,7 @@ export class Action implements RetryPolicy {
     this.maxRequestBodyBytes = route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes
     this.retries = route?.retries
     if (this.retries !== undefined) {
-      this.budget = before?.budget ?? new RetryBudget(this.retries.budgetPercent)
+      this.budget = budget ?? new RetryBudget(this.retries.budgetPercent)
       this.budget.percent = this.retries.budgetPercent
       if (this.retries.statuses.length > 0) {
         this.#retried = new Uint8Array(100)
@@ -58,19 +65,26 @@ export class Action implements RetryPolicy {
       }
     }
     this.replayBytes = Math.max(this.retries?.maxBodyBytes ?? 0, route?.mirror?.maxBodyBytes ?? 0)
-    const shadow = route?.mirror === undefined ? undefined : pools[route.mirror.pool]
+    const shadow = route?.mirror === undefined ? undefined : pools.get(route.mirror.pool)
+    this.#shadow = shadow
     this.relaysChunks = shadow === undefined || shadow.plan.protocol === MemberProtocol.http1
     this.requestMs = route?.requestMs ?? 0
     this.serverIdleMs = route?.serverIdleMs ?? 0
     this.tunnelMs = route?.tunnelMs ?? 0
-    this.#pool = pools[route === undefined ? listener.pool : route.pool]
-    this.#pools = (route?.pools ?? []).map(({ pool }) => pools[pool])
-    this.#order = schedule((route?.pools ?? []).map(({ weight }) => weight))
+    this.#pool = pools.get(route === undefined ? listener.pool : route.pool)
+    this.#pools = (route?.pools ?? []).map(({ pool }) => pools.get(pool))
+    this.#order =
+      route === undefined || route.pools.length === 0 ? noOrder : schedule(route.pools.map(({ weight }) => weight))
     this.#bySource = route?.bySource ?? false
     // Workers begin at different positions, so that they do not all send to the same pool at once.
     this.#cursor = this.#order.length === 0 ? 0 : runtime.randomOffset() % this.#order.length
     const targets = [this.#pool, ...this.#pools].filter((pool) => pool !== undefined)
     this.filters = compileFilters(filters, { ...context, pools: targets })
+  }
+
+  /** Whether all pools that it sends requests to are unchanged in `pools`. */
+  isCurrent(pools: PoolSet): boolean {
+    return isIn(pools, this.#pool) && isIn(pools, this.#shadow) && this.#pools.every((pool) => isIn(pools, pool))
   }
 
   /**
@@ -95,6 +109,10 @@ export class Action implements RetryPolicy {
   retriesStatus(status: number): boolean {
     return this.#retried !== undefined && status >= firstStatus && this.#retried[status - firstStatus] === 1
   }
+}
+
+function isIn(pools: PoolSet, pool: PoolRuntime | undefined): boolean {
+  return pool === undefined || pools.planOf(pool.plan.slot) === pool.plan
 }
 
 /** FNV-1a, 32 bits, with a last mix, as few bits of an address differ. */

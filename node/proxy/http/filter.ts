@@ -47,7 +47,7 @@ export interface Filter {
   readonly onFinish?: (exchange: Exchange, code: ErrorCode | '') => void
 }
 
-/** One route of the table that is being applied. */
+/** One route of the active table. */
 export interface FilterContext {
   readonly runtime: Runtime
   readonly listener: ListenerRuntime
@@ -75,9 +75,16 @@ export type FilterChain = { readonly [H in Hook]: readonly NonNullable<Filter[H]
   readonly [H in ServingHook as `${H}Entries`]: readonly EntryPoint[]
 } & { usesVariables: boolean }
 
+/** Shared by all routes without filters. */
+const emptyChain = chainOf([])
+
 /** Requests pass the filters in their order, responses in reverse. Arrays of functions keep property lookups out of the loops. */
 export function compileFilters(factories: readonly FilterFactory[], context: FilterContext): FilterChain {
   const filters = factories.flatMap((factory) => factory(context) ?? [])
+  return filters.length === 0 ? emptyChain : chainOf(filters)
+}
+
+function chainOf(filters: readonly Filter[]): FilterChain {
   const hooks = <H extends Hook>(hook: H): NonNullable<Filter[H]>[] =>
     filters.map((filter) => filter[hook]).filter((one): one is NonNullable<Filter[H]> => one !== undefined)
   const entries = (hook: ServingHook): EntryPoint[] => {

@@ -154,7 +154,7 @@ test('a connection that is open follows changed settings of its pool', (t) => {
   const { proxy, client } = start()
   client.receives(headers(1, requestFields()))
   accept(proxy.last)
-  const pool = proxy.listener.pools[0]
+  const pool = proxy.listener.pools.get(0)
   Object.assign(pool, { plan: { ...pool.plan, connectionReuse: 'never' } })
   client.receives(headers(3, requestFields()))
   t.is(proxy.connections.length, 2)

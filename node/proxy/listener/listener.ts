@@ -12,7 +12,7 @@ import { filters } from '../filters/chain.ts'
 import { Router } from '../http/router.ts'
 import { HttpClient, type PrefaceHandler } from '../http1/client.ts'
 import { Http2Client } from '../http2/client.ts'
-import type { PoolRuntime } from '../pool/pool.ts'
+import type { PoolSet } from '../pool/pool-set.ts'
 import { noEntry, LinkedList, type Entry } from '../shared/linked-list.ts'
 import { ListenerRuntime, type Runtime } from '../runtime/runtime.ts'
 import type { ListenerPlan } from '../route/table.ts'
@@ -51,13 +51,7 @@ export class Listening {
   #deadlineMs = Infinity
   readonly #words = new Uint32Array(4)
 
-  constructor(
-    plan: ListenerPlan,
-    pools: readonly PoolRuntime[],
-    worker: Runtime,
-    members: MemberPool,
-    datagrams: DatagramTransport,
-  ) {
+  constructor(plan: ListenerPlan, pools: PoolSet, worker: Runtime, members: MemberPool, datagrams: DatagramTransport) {
     this.runtime = new ListenerRuntime(plan, pools, worker)
     this.#worker = worker
     this.router = new Router(worker, this.runtime, members, filters)

@@ -111,7 +111,7 @@ test('a member in slow start gets a small share, and a backup none', (t) => {
   }))
   const { shared, listener } = FakeProxy.with(3, {}, { ...adaptive, members })
   shared.setFactor(0, Factor.slowStart, 2)
-  for (let i = 0; i < 90; i++) listener.pools[0]!.pick([], 0)
+  for (let i = 0; i < 90; i++) listener.pools.get(0)!.pick([], 0)
   t.true(shared.active(0) >= 5 && shared.active(0) <= 15, String(shared.active(0)))
   t.is(shared.active(2), 0)
 })

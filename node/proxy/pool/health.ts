@@ -22,6 +22,7 @@ export class PoolHealth {
   /** Whether `refuses` has to be asked before a member is chosen. */
   readonly gated: boolean
   readonly #shared: Shared
+  readonly #poolSlot: number
   readonly #ejects: boolean
   readonly #failing: readonly number[]
   readonly #circuit: Circuit | undefined
@@ -32,6 +33,7 @@ export class PoolHealth {
   constructor({ health, slot }: PoolPlan, shared: Shared) {
     const { circuit, maintenance } = health
     this.#shared = shared
+    this.#poolSlot = slot
     this.#ejects = health.ejection !== undefined
     this.#failing = health.failing
     this.#circuit = circuit === undefined ? undefined : new Circuit(shared.circuits, slot * circuitCells, circuit)
@@ -79,5 +81,6 @@ export class PoolHealth {
       Atomics.add(this.#shared.failuresTotal, slot, 1)
     }
     this.#circuit?.failed()
+    this.#shared.markFailed(this.#poolSlot)
   }
 }

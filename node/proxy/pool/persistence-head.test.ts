@@ -30,7 +30,7 @@ function persistence(removed: boolean) {
     },
   } as unknown as PoolPlan
   const pool = { plan, persistence: undefined } as unknown as PoolRuntime
-  new WorkerPersistence(secret, 0, () => undefined).equip([pool])
+  new WorkerPersistence(secret, 0, () => undefined).equip(pool)
   return pool.persistence!
 }
 

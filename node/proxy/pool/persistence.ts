@@ -91,9 +91,10 @@ export class WorkerPersistence {
     this.#updates = new SessionUpdates(this.#table, this.#worker, this.#post)
   }
 
-  /** Gives the pools of a new table what keeps their clients. */
-  equip(pools: readonly PoolRuntime[]): void {
-    for (const pool of pools) pool.persistence = this.#of(pool.plan)
+  /** Gives a new pool its persistence. */
+  equip(pool: PoolRuntime): PoolRuntime {
+    pool.persistence = this.#of(pool.plan)
+    return pool
   }
 
   #of(plan: PoolPlan): PoolPersistence | undefined {

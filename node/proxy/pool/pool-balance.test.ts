@@ -24,7 +24,7 @@ function poolOf(
     ],
     listeners: [{ name: 'l', address: '127.0.0.1', port: 80, pool: 'p' }],
   })
-  const pool = proxy.listener.pools[0]!
+  const pool = proxy.listener.pools.get(0)!
   return { pool, shared: proxy.shared, slot: (member) => pool.plan.members[member]!.slot }
 }
 

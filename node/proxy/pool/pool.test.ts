@@ -3,7 +3,7 @@ import { FakeProxy } from '../testing/fake-transport.ts'
 import { PoolRuntime } from './pool.ts'
 import { allocate, Shared } from '../shared/memory.ts'
 
-const plan = FakeProxy.with(2, {}, { balance: 'least-connections' }).listener.pools[0]!.plan
+const plan = FakeProxy.with(2, {}, { balance: 'least-connections' }).listener.pools.get(0)!.plan
 
 // Bug: the place was claimed against the count at the claim, not against the one that the choice was made on.
 test('bug: two workers that chose at the same moment both took the same member', (t) => {

@@ -20,7 +20,7 @@ import type { PoolPersistence } from './persistence.ts'
 import { PoolHealth } from './health.ts'
 import { Limiter } from './limit/limiter.ts'
 import { PoolQueue } from './queue.ts'
-import type { PoolPlan, RouteTable } from '../route/table.ts'
+import type { PoolPlan } from '../route/table.ts'
 import { Factor, type Shared } from '../shared/memory.ts'
 
 /** Longest schedule while factors change it: it is made anew each time. */
@@ -37,6 +37,8 @@ const manyMembers = 1024
 const restPerDiscoveredMemberMs = 0.05
 
 const nothing = new Uint16Array(0)
+const noOrder = new Uint32Array(0)
+const noName = ascii('')
 
 /** A pool at run time, with what depends on the members' health and factors cached until those change. */
 export class PoolRuntime {
@@ -61,7 +63,7 @@ export class PoolRuntime {
   #totalWeight = 0
   /** Eligible, but on standby (later priorities, backups): for requests that failed on all active members. */
   #spares: number[] = []
-  #order: Uint32Array = new Uint32Array(0)
+  #order: Uint32Array = noOrder
   /** Where requests go on that another member has failed. They take nobody's turn: with two members every request would begin at the failing one. */
   #again = 0
   /** `hash`: the member of each place, and with the ineligible ones passed over. Made at the first use. */
@@ -70,7 +72,7 @@ export class PoolRuntime {
   readonly #tableKey: string
   readonly #hashName: Uint8Array
   /** Active exchanges per member as they were when the last choice was made. */
-  readonly #seen: Int32Array
+  readonly #seen: number[]
   /** Current load of all active members, for bounded loads. */
   #total = 0
   readonly #look: (member: number) => number
@@ -89,8 +91,8 @@ export class PoolRuntime {
     this.health = new PoolHealth(plan, shared)
     this.isAdaptive = plan.balance === 'adaptive'
     this.measures = this.isAdaptive || plan.balance === 'least-response-time' || plan.dynamicWeights
-    this.#hashName = ascii(plan.hashName)
-    this.#seen = new Int32Array(members.length)
+    this.#hashName = plan.hashName === '' ? noName : ascii(plan.hashName)
+    this.#seen = members.map(() => 0)
     this.#look = (member) => {
       const { slot, maxConnections } = members[member]!
       const active = (this.#seen[member] = shared.active(slot))
@@ -160,7 +162,7 @@ export class PoolRuntime {
     this.#adaptive?.setWeights(this.#weights)
     this.#totalWeight = 0
     this.#spares = []
-    this.#order = new Uint32Array(0)
+    this.#order = noOrder
     this.#table = this.#resolved = nothing
   }
 
@@ -345,10 +347,4 @@ export class PoolRuntime {
       ? schedule(weights, Math.max(factoredScheduleLength, factoredPlacesPerMember * members.length))
       : schedule(weights)
   }
-}
-
-/** `before`: the pools of the previous route table. */
-export function poolsOf(table: RouteTable, shared: Shared, before: readonly PoolRuntime[] = []): PoolRuntime[] {
-  const known = new Map(before.map((pool) => [pool.plan.name, pool]))
-  return table.pools.map((plan) => new PoolRuntime(plan, shared, known.get(plan.name)))
 }

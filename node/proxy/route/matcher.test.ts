@@ -7,7 +7,8 @@ import { KeptFilterMemory } from '../control/filter-memory.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { Head } from '../http/message/head.ts'
 import { Matcher } from './matcher.ts'
-import { compileTable, type ListenerPlan } from './table.ts'
+import { compileTable } from './compiler.ts'
+import type { ListenerPlan } from './table.ts'
 
 function planOf(routes: readonly object[], listener: object = {}): ListenerPlan {
   const checked = validateDocument({

@@ -24,6 +24,8 @@ export const refusedPath = -2
 /** One route's rules. */
 class Rules {
   readonly anyHost: boolean
+  /** The exact hosts of a route that also has wildcards or a pattern. Other routes are found by their hosts. */
+  readonly exactHosts: ReadonlySet<string> | undefined
   readonly suffixes: readonly string[]
   readonly hostRegex: Regex | undefined
   readonly anyPath: boolean
@@ -44,6 +46,10 @@ class Rules {
     this.suffixes = route.hostSuffixes
     this.hostRegex = route.hostRegex === '' ? undefined : regexOf(route.hostRegex, true)
     this.anyHost = route.exactHosts.length === 0 && route.hostSuffixes.length === 0 && this.hostRegex === undefined
+    this.exactHosts =
+      route.exactHosts.length > 0 && (this.suffixes.length > 0 || this.hostRegex !== undefined)
+        ? new Set(route.exactHosts)
+        : undefined
     this.paths = new PathRules(route, mode, bytes)
     this.anyPath = this.paths.matchesAll
     const known = route.methods.map((name) => methodNames.indexOf(name)).filter((method) => method > 0)
@@ -59,6 +65,28 @@ class Rules {
       this.methods !== 0 ||
       route.sources.length + route.countries.length + route.asns.length > 0 ||
       route.headers.length + route.cookies.length + route.query.length > 0
+  }
+}
+
+/** Keeps rules as long as their route's plan, so that a change of one route does not compile the others again. */
+export class RuleCache {
+  readonly #byMode: Record<PathMode, WeakMap<RoutePlan, Rules>> = {
+    match: new WeakMap(),
+    forward: new WeakMap(),
+    off: new WeakMap(),
+  }
+  /** Shared by all routes whose only condition is a list of exact hosts. */
+  #exactHostRules: Rules | undefined
+
+  rulesOf(route: RoutePlan, mode: PathMode, bytes: Bytes): Rules {
+    const known = this.#byMode[mode].get(route)
+    if (known !== undefined) return known
+    let rules = new Rules(route, mode, bytes)
+    const hasOnlyExactHosts = route.exactHosts.length > 0 && rules.exactHosts === undefined
+    if (hasOnlyExactHosts && rules.anyPath && !rules.more && route.rewrite === undefined)
+      rules = this.#exactHostRules ??= rules
+    this.#byMode[mode].set(route, rules)
+    return rules
   }
 }
 
@@ -103,10 +131,10 @@ export class Matcher {
   /** The path that members get is not the one that came. */
   pathChanged = false
 
-  constructor(listener: MatchedListener, bytes: Bytes, locator = noLocator) {
+  constructor(listener: MatchedListener, bytes: Bytes, locator = noLocator, cache = new RuleCache()) {
     this.#listener = listener
     this.#locator = locator
-    this.#rules = listener.routes.map((route) => new Rules(route, listener.normalizePath, bytes))
+    this.#rules = listener.routes.map((route) => cache.rulesOf(route, listener.normalizePath, bytes))
     this.#mode = listener.normalizePath
     const any: number[] = []
     for (const [index, route] of listener.routes.entries()) {
@@ -120,10 +148,6 @@ export class Matcher {
         }
       }
     }
-    // A route with exact hosts and others is in the second list, and is asked for the exact ones there.
-    this.#exactBeside = listener.routes.map((route, index) =>
-      any.includes(index) && route.exactHosts.length > 0 ? new Set(route.exactHosts) : undefined,
-    )
     this.#anyHost = any
     this.#needsHost = this.#rules.some((rules) => !rules.anyHost)
     this.#needsPath =
@@ -133,7 +157,6 @@ export class Matcher {
           !this.#rules[index]!.anyPath || route.rewrite !== undefined || route.redirect?.prefix !== undefined,
       )
   }
-  readonly #exactBeside: readonly (ReadonlySet<string> | undefined)[]
 
   /**
    * The first route that matches decides. The host is compared without case, port and trailing dot; prefixes by whole segments.
@@ -206,8 +229,7 @@ export class Matcher {
         hostMatches = true
       } else index = any[j++]!
       const rules = this.#rules[index]!
-      if (!hostMatches && !rules.anyHost && !this.#hostMatches(index, rules, host, buffer, head.hostStart, hostEnd))
-        continue
+      if (!hostMatches && !rules.anyHost && !this.#hostMatches(rules, host, buffer, head.hostStart, hostEnd)) continue
       const prefixLength = rules.anyPath ? 0 : rules.paths.match(this.#requestPath)
       if (prefixLength < 0) continue
       if (rules.more && !this.#moreMatches(rules, head, buffer, source)) continue
@@ -217,8 +239,8 @@ export class Matcher {
     return noRoute
   }
 
-  #hostMatches(index: number, rules: Rules, host: string, buffer: Buffer, start: number, end: number): boolean {
-    if (this.#exactBeside[index]?.has(host) === true || hasSuffix(host, rules.suffixes)) return true
+  #hostMatches(rules: Rules, host: string, buffer: Buffer, start: number, end: number): boolean {
+    if (rules.exactHosts?.has(host) === true || hasSuffix(host, rules.suffixes)) return true
     return rules.hostRegex !== undefined && rules.hostRegex.test(buffer, start, end)
   }
 

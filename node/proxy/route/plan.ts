@@ -35,7 +35,7 @@ export interface RoutePlan {
   /** In upper case. */
   readonly countries: readonly string[]
   readonly asns: readonly number[]
-  /** Index into the table's pools; -1: the route answers itself, or has `pools`. */
+  /** The pool's slot; -1: the route answers itself, or has `pools`. */
   readonly pool: number
   /** Several pools, by weight; empty: there is one. */
   readonly pools: readonly { readonly pool: number; readonly weight: number }[]
@@ -101,34 +101,47 @@ export interface RetriesPlan {
   readonly maxBodyBytes: number
 }
 
-export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<string, number>): RoutePlan {
+// Most routes leave most fields empty. They share these values, also in the copies that workers get.
+const emptyList: readonly never[] = []
+const noSettings = filterSettingsOf({})
+
+function compact<Item>(list: readonly Item[] = emptyList): readonly Item[] {
+  return list.length === 0 ? emptyList : list
+}
+
+export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<string, number>): RoutePlan {
   const { match, rewrite, mirror, timeouts, retries } = route
+  const settings = filterSettingsOf(route)
   const ignoreCase = match?.ignoreCase === true
-  const indexOf = (pool: string | undefined): number => (pool === undefined ? -1 : (poolIndex.get(pool) ?? -1))
+  const slotOf = (pool: string | undefined): number => (pool === undefined ? -1 : (poolSlots.get(pool) ?? -1))
   return {
     name: route.name,
     slot,
     priority: Priority[route.priority ?? 'normal'],
-    exactHosts: route.hosts.filter((host) => !host.startsWith('*.')).map((host) => host.toLowerCase()),
-    hostSuffixes: route.hosts.filter((host) => host.startsWith('*.')).map((host) => host.slice(1).toLowerCase()),
+    exactHosts: compact(route.hosts.filter((host) => !host.startsWith('*.')).map((host) => host.toLowerCase())),
+    hostSuffixes: compact(
+      route.hosts.filter((host) => host.startsWith('*.')).map((host) => host.slice(1).toLowerCase()),
+    ),
     hostRegex: match?.hostRegex ?? '',
-    paths: route.paths.map(withoutSlash),
-    exactPaths: match?.pathsExact ?? [],
+    paths: compact(route.paths.map(withoutSlash)),
+    exactPaths: compact(match?.pathsExact),
     pathRegex: match?.pathRegex ?? '',
     ignoreCase,
     hasRateLimit: route.rateLimit !== undefined,
-    methods: match?.methods ?? [],
-    headers: (match?.headers ?? []).map((rule) => valueRuleOf(rule, rule.name.toLowerCase())),
-    cookies: (match?.cookies ?? []).map((rule) => valueRuleOf(rule, rule.name)),
-    query: (match?.query ?? []).map((rule) => valueRuleOf(rule, rule.name)),
-    countries: (match?.countries ?? []).map((code) => code.toUpperCase()),
-    asns: match?.asns ?? [],
-    sources: (match?.sources ?? []).flatMap((source) => {
-      const read = readNetwork(source)
-      return read.ok ? [read.network] : []
-    }),
-    pool: indexOf(route.pool),
-    pools: (route.pools ?? []).map(({ pool, weight }) => ({ pool: indexOf(pool), weight })),
+    methods: compact(match?.methods),
+    headers: compact(match?.headers?.map((rule) => valueRuleOf(rule, rule.name.toLowerCase()))),
+    cookies: compact(match?.cookies?.map((rule) => valueRuleOf(rule, rule.name))),
+    query: compact(match?.query?.map((rule) => valueRuleOf(rule, rule.name))),
+    countries: compact(match?.countries?.map((code) => code.toUpperCase())),
+    asns: compact(match?.asns),
+    sources: compact(
+      match?.sources?.flatMap((source) => {
+        const read = readNetwork(source)
+        return read.ok ? [read.network] : []
+      }),
+    ),
+    pool: slotOf(route.pool),
+    pools: compact(route.pools?.map(({ pool, weight }) => ({ pool: slotOf(pool), weight }))),
     bySource: route.split === 'source',
     redirect: route.redirect === undefined ? undefined : redirectOf(route.redirect),
     respond: route.respond,
@@ -147,8 +160,8 @@ export function routePlanOf(route: Route, slot: number, poolIndex: ReadonlyMap<s
     mirror:
       mirror === undefined
         ? undefined
-        : { pool: indexOf(mirror.pool), percent: mirror.percent, maxBodyBytes: mirror.maxBodyBytes },
-    settings: filterSettingsOf(route),
+        : { pool: slotOf(mirror.pool), percent: mirror.percent, maxBodyBytes: mirror.maxBodyBytes },
+    settings: Object.values(settings).every((value) => value === undefined) ? noSettings : settings,
     requestMs: msOf(timeouts?.request),
     serverIdleMs: msOf(timeouts?.serverIdle),
     tunnelMs: msOf(timeouts?.tunnel),

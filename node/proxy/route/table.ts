@@ -3,18 +3,18 @@
  * choice of a route is in `matcher.ts`. Pure.
  */
 import type { Balance, HashOn } from '../../config/schema/balance.ts'
-import type { ConfigurationDocument, ExpandedMember, Pool } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../../config/schema/document.ts'
 import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import type { ErrorPage, RewriteResponse } from '../../config/schema/http.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { authPlanOf, type AuthPlan } from './auth-plan.ts'
-import { healthPlan, type HealthPlan } from './health-plan.ts'
+import type { HealthPlan } from './health-plan.ts'
 import { MemberProtocol } from './member-protocol.ts'
 import { persistencePlan, type PersistencePlan } from './persistence-plan.ts'
 import { filtersOf, queueOf, type FilterMemory, type FiltersPlan, type QueuePlan } from './filter-plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
 import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
-import { headerEditsOf, routePlanOf, type HeaderEditsPlan, type RoutePlan } from './plan.ts'
+import { headerEditsOf, type HeaderEditsPlan, type RoutePlan } from './plan.ts'
 
 export interface RouteTable {
   readonly revision: number
@@ -41,7 +41,7 @@ export interface ListenerPlan {
   /** Port of https that everything is redirected to; 0: none. */
   readonly redirectToHttps: number
   readonly headerEdits: HeaderEditsPlan | undefined
-  /** Index into `pools`, -1: none. */
+  /** The slot of the default pool; -1: none. */
   readonly pool: number
   readonly requestHeadMs: number
   readonly keepAliveMs: number
@@ -144,75 +144,73 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
   })
 }
 
-export function compileTable(
-  revision: number,
-  document: ConfigurationDocument,
-  slots: Slots,
-  memory: FilterMemory,
-): RouteTable {
-  const poolIndex = new Map(document.pools.map((pool, index) => [pool.name, index]))
-  const vips = new Map(document.vips.map((vip) => [vip.name, vip.address]))
+export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPlan[], health: HealthPlan): PoolPlan {
   return {
-    revision,
-    pools: document.pools.map((pool) => ({
-      name: pool.name,
-      slot: slots.pool(pool.name),
-      balance: pool.balance,
-      hashOn: pool.hash?.on ?? 'source',
-      hashName: hashName(pool.hash),
-      loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
-      dynamicWeights: pool.dynamicWeights ?? false,
-      minimumMembers: pool.minimumMembers ?? 1,
-      members: pool.members.map(memberPlansOf(pool, slots)),
-      connectMs: durationMs(pool.connectTimeout),
-      serverIdleMs: durationMs(pool.serverIdleTimeout),
-      keepAliveMs: durationMs(pool.keepAlive),
-      retries: pool.retries,
-      maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
-      protocol: MemberProtocol[pool.protocol ?? 'http1'],
-      connectionReuse: pool.connectionReuse ?? 'safe',
-      proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
-      maxConnections: pool.maxConnections ?? 0,
-      queue: queueOf(pool),
-      persistence: persistencePlan(pool),
-      health: healthPlan(pool),
-    })),
-    listeners: document.listeners.map((listener) => ({
-      name: listener.name,
-      slot: slots.listener(listener.name),
-      address: listener.address ?? vips.get(listener.vip ?? '') ?? '',
-      port: listener.port,
-      portEnd: listener.portEnd ?? listener.port,
-      vip: listener.vip !== undefined,
-      // Workers never get a `dns` listener. For a route test it has no routes, like a tcp listener.
-      protocol: listener.protocol === 'https' ? 'http' : listener.protocol === 'dns' ? 'tcp' : listener.protocol,
-      tls: listenerTlsOf(listener, document),
-      routes: listener.routes.map((route) => routePlanOf(route, slots.route(listener.name, route.name), poolIndex)),
-      normalizePath: listener.normalizePath ?? 'match',
-      redirectToHttps: listener.redirectToHttps ?? 0,
-      headerEdits: headerEditsOf(listener.headers),
-      pool: listener.pool === undefined ? -1 : (poolIndex.get(listener.pool) ?? -1),
-      requestHeadMs: durationMs(listener.requestHeadTimeout),
-      keepAliveMs: durationMs(listener.clientKeepAlive),
-      clientIdleMs: durationMs(listener.clientIdleTimeout),
-      tunnelMs: durationMs(listener.tunnelTimeout),
-      maxConnections: listener.maxConnections,
-      maxHeadBytes: listener.maxHeadBytes,
-      maxHeaders: listener.maxHeaders,
-      replaceForwarded: listener.forwardedHeaders === 'replace',
-      via: listener.via ?? false,
-      maxRequestBodyBytes: listener.maxRequestBodyBytes ?? 0,
-      rewriteResponse: listener.rewriteResponse,
-      errorPages: listener.errorPages ?? [],
-      http2: {
-        cleartext: listener.protocol === 'http' && listener.http2?.cleartext === true,
-        maxStreams: listener.http2?.maxConcurrentStreams ?? 100,
-      },
-      http3: listener.http3 === true,
-      layer4: layer4Of(listener),
-      filters: filtersOf(listener, document, memory),
-      auth: authPlanOf(listener, document),
-      settings: filterSettingsOf(listener),
-    })),
+    name: pool.name,
+    slot,
+    balance: pool.balance,
+    hashOn: pool.hash?.on ?? 'source',
+    hashName: hashName(pool.hash),
+    loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
+    dynamicWeights: pool.dynamicWeights ?? false,
+    minimumMembers: pool.minimumMembers ?? 1,
+    members,
+    connectMs: durationMs(pool.connectTimeout),
+    serverIdleMs: durationMs(pool.serverIdleTimeout),
+    keepAliveMs: durationMs(pool.keepAlive),
+    retries: pool.retries,
+    maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
+    protocol: MemberProtocol[pool.protocol ?? 'http1'],
+    connectionReuse: pool.connectionReuse ?? 'safe',
+    proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
+    maxConnections: pool.maxConnections ?? 0,
+    queue: queueOf(pool),
+    persistence: persistencePlan(pool),
+    health,
+  }
+}
+
+export function listenerPlanOf(
+  listener: Listener,
+  { slot, pool, routes }: Pick<ListenerPlan, 'slot' | 'pool' | 'routes'>,
+  document: ConfigurationDocument,
+  memory: FilterMemory,
+): ListenerPlan {
+  return {
+    name: listener.name,
+    slot,
+    address: listener.address ?? document.vips.find(({ name }) => name === listener.vip)?.address ?? '',
+    port: listener.port,
+    portEnd: listener.portEnd ?? listener.port,
+    vip: listener.vip !== undefined,
+    // Workers never get a `dns` listener. For a route test it has no routes, like a tcp listener.
+    protocol: listener.protocol === 'https' ? 'http' : listener.protocol === 'dns' ? 'tcp' : listener.protocol,
+    tls: listenerTlsOf(listener, document),
+    routes,
+    normalizePath: listener.normalizePath ?? 'match',
+    redirectToHttps: listener.redirectToHttps ?? 0,
+    headerEdits: headerEditsOf(listener.headers),
+    pool,
+    requestHeadMs: durationMs(listener.requestHeadTimeout),
+    keepAliveMs: durationMs(listener.clientKeepAlive),
+    clientIdleMs: durationMs(listener.clientIdleTimeout),
+    tunnelMs: durationMs(listener.tunnelTimeout),
+    maxConnections: listener.maxConnections,
+    maxHeadBytes: listener.maxHeadBytes,
+    maxHeaders: listener.maxHeaders,
+    replaceForwarded: listener.forwardedHeaders === 'replace',
+    via: listener.via ?? false,
+    maxRequestBodyBytes: listener.maxRequestBodyBytes ?? 0,
+    rewriteResponse: listener.rewriteResponse,
+    errorPages: listener.errorPages ?? [],
+    http2: {
+      cleartext: listener.protocol === 'http' && listener.http2?.cleartext === true,
+      maxStreams: listener.http2?.maxConcurrentStreams ?? 100,
+    },
+    http3: listener.http3 === true,
+    layer4: layer4Of(listener),
+    filters: filtersOf(listener, document, memory),
+    auth: authPlanOf(listener, document),
+    settings: filterSettingsOf(listener),
   }
 }

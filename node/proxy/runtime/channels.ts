@@ -23,6 +23,8 @@ export class WorkerChannel<Types extends ChannelTypes> {
 export class WorkerChannels {
   /** Set by the worker thread. */
   post: (name: string, message: unknown) => void = () => undefined
+  /** Counts the states that have been published, on all channels. */
+  version = 0
   readonly #channels = new Map<string, WorkerChannel<ChannelTypes>>()
 
   /** Always the same object for a name. */
@@ -34,6 +36,7 @@ export class WorkerChannels {
 
   setState(name: string, state: unknown): void {
     const channel = this.get(name)
+    if (state !== channel.state) this.version++
     channel.state = state
     channel.onState?.()
   }

@@ -18,10 +18,10 @@ import { ErrorPages } from '../http/message/errors.ts'
 import { FailureLog } from '../telemetry/failure-log.ts'
 import { Head } from '../http/message/head.ts'
 import { IdleConnections } from '../pool/idle-connections.ts'
-import type { PoolRuntime } from '../pool/pool.ts'
+import type { PoolSet } from '../pool/pool-set.ts'
 import { Queues } from '../pool/queue.ts'
 import { LinkedList } from '../shared/linked-list.ts'
-import { Matcher } from '../route/matcher.ts'
+import { Matcher, RuleCache } from '../route/matcher.ts'
 import { ServerNames } from '../route/server-names.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
 import type { ErrorCode, Shared } from '../shared/memory.ts'
@@ -52,7 +52,7 @@ export class ListenerRuntime {
   matcher: Matcher
   /** Of a tls-passthrough listener, in place of `matcher`. */
   serverNames: ServerNames | undefined
-  pools: readonly PoolRuntime[]
+  pools: PoolSet
   /** Access lists and limits, and what is counted and logged; they follow the table too. */
   admission: Admission
   observer: Observer
@@ -71,32 +71,33 @@ export class ListenerRuntime {
   /** Called after each `update`. */
   onUpdate: (() => void) | undefined
 
-  constructor(plan: ListenerPlan, pools: readonly PoolRuntime[], runtime: Runtime) {
+  constructor(plan: ListenerPlan, pools: PoolSet, runtime: Runtime) {
     this.#runtime = runtime
     this.admission = runtime.admissionOf(plan)
     this.observer = new Observer(plan, runtime.observers)
     this.errorPages = new ErrorPages(plan.errorPages)
     this.plan = plan
     this.pools = pools
-    this.matcher = new Matcher(plan, ascii, runtime.locator)
+    this.matcher = new Matcher(plan, ascii, runtime.locator, runtime.rules)
     this.serverNames = serverNamesOf(plan)
     this.#prepareTls()
   }
 
-  update(plan: ListenerPlan, pools: readonly PoolRuntime[]): void {
-    this.admission = this.#runtime.admissionOf(plan)
-    this.observer = new Observer(plan, this.#runtime.observers)
-    this.errorPages = new ErrorPages(plan.errorPages)
-    this.plan = plan
-    this.pools = pools
-    this.matcher = new Matcher(plan, ascii, this.#runtime.locator)
-    this.serverNames = serverNamesOf(plan)
-    this.onUpdate?.()
+  update(plan: ListenerPlan, pools: PoolSet): void {
+    if (plan !== this.plan) {
+      this.admission = this.#runtime.admissionOf(plan)
+      this.observer = new Observer(plan, this.#runtime.observers)
+      this.errorPages = new ErrorPages(plan.errorPages)
+      this.plan = plan
+      this.matcher = new Matcher(plan, ascii, this.#runtime.locator, this.#runtime.rules)
+      this.serverNames = serverNamesOf(plan)
+    }
+    this.usePools(pools)
     this.#prepareTls()
   }
 
-  /** The same pools in the same order, with other members. */
-  usePools(pools: readonly PoolRuntime[]): void {
+  /** Replaces the pools and keeps the plan. */
+  usePools(pools: PoolSet): void {
     this.pools = pools
     this.onUpdate?.()
   }
@@ -124,6 +125,7 @@ export class Runtime {
   nowMs: number
   readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts()
+  readonly rules = new RuleCache()
   readonly channels = new WorkerChannels()
   readonly clusterRates = new ClusterRates(this.channels)
   readonly locator = new Locator(this.channels.get<GeoChannel>('geo'))

@@ -185,6 +185,8 @@ export interface SharedBuffers {
   readonly cuts: SharedArrayBuffer
   /** Per pool: the cells of its circuit breaker. */
   readonly circuits: SharedArrayBuffer
+  /** Per pool, 1: a member has failed since the main thread last looked. */
+  readonly failedPools: SharedArrayBuffer
 }
 
 /** What the weight of a member is multiplied by; written by the main thread. */
@@ -240,6 +242,7 @@ export function allocate(
     failures: new SharedArrayBuffer(2 * 4 * maxMembers),
     cuts: new SharedArrayBuffer(maxMembers),
     circuits: new SharedArrayBuffer(4 * circuitCells * maxPools),
+    failedPools: new SharedArrayBuffer(maxPools),
   }
 }
 
@@ -275,6 +278,7 @@ export class Shared {
   /** Failures in all per member. Goes round: only differences are looked at. */
   readonly failuresTotal: Int32Array
   readonly circuits: Int32Array
+  readonly #failedPools: Buffer
   readonly #cuts: Uint8Array
   /** Coarse, of the clock that all threads share. */
   #nowMs = sharedNowMs()
@@ -313,6 +317,7 @@ export class Shared {
     this.failures = new Int32Array(buffers.failures, 0, maxMembers)
     this.failuresTotal = new Int32Array(buffers.failures, 4 * maxMembers)
     this.circuits = new Int32Array(buffers.circuits)
+    this.#failedPools = Buffer.from(buffers.failedPools)
     this.#cuts = new Uint8Array(buffers.cuts)
     this.traffic = new Traffic(buffers.traffic, buffers.trafficSizes, worker)
     this.sources = new SourceConnections(buffers.sources, worker)
@@ -497,6 +502,18 @@ export class Shared {
   /** Whether there is a descriptor for a member. */
   mayConnect(): boolean {
     return Atomics.load(this.#descriptors, 0) < this.#descriptorLimits.connect
+  }
+
+  /** Asks the main thread to look at the pool's failure counts and its circuit breaker. */
+  markFailed(poolSlot: number): void {
+    Atomics.store(this.#failedPools, poolSlot, 1)
+  }
+  /** The slots of the pools that were marked since the last call. */
+  *takeFailedPools(): Generator<number> {
+    for (let slot = this.#failedPools.indexOf(1); slot >= 0; slot = this.#failedPools.indexOf(1, slot + 1)) {
+      Atomics.store(this.#failedPools, slot, 0)
+      yield slot
+    }
   }
 
   nextCursor(poolSlot: number): number {

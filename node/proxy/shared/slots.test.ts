@@ -9,10 +9,9 @@ test('a name keeps its place over changes, and another name does not get it whil
     { listeners: idle, routes: idle, pools: idle, members: idle },
   )
   t.deepEqual([slots.listener('a'), slots.listener('b')], [0, 1])
-  slots.settle()
+  slots.releaseListener('a')
   t.is(slots.listener('b'), 1)
   t.is(slots.listener('c'), 2)
-  slots.settle()
   t.is(slots.listener('a'), 0)
 })
 
@@ -27,17 +26,17 @@ test('names can come and go without end; the place gone longest that is idle is 
   )
   for (let i = 0; i < 6; i++) {
     slots.member('p', `m${i}`)
-    slots.settle()
+    slots.releaseMember('p', `m${i}`)
   }
   busy.add(0)
   t.is(slots.member('p', 'new'), 1)
   t.deepEqual(renewed, [1])
-  slots.settle()
+  slots.releaseMember('p', 'new')
   for (let i = 0; i < 1000; i++) {
     const one = slots.member('p', `x${i}`)
     const two = slots.member('p', `y${i}`)
     if (one === two || one === 0 || two === 0) t.fail(`${one} ${two}`)
-    slots.settle()
+    for (const name of [`x${i - 1}`, `y${i - 1}`]) slots.releaseMember('p', name)
   }
   // A name in force never loses its place within one document.
   const all = ['a', 'b', 'c', 'd'].map((name) => slots.member('q', name))
@@ -51,9 +50,13 @@ test('names asked for between documents do not outlive their document', (t) => {
     { listeners: idle, routes: idle, pools: idle, members: idle },
   )
   for (let document = 0; document < 5; document++) {
-    slots.begin()
-    const places = [slots.member('p', `${document}a`), slots.member('p', `${document}b`)]
-    slots.settle()
-    t.deepEqual([slots.member('p', `${document}a`), slots.member('p', `${document}b`)], places)
+    const names = [`${document}a`, `${document}b`]
+    const places = names.map((name) => slots.member('p', name))
+    for (const name of names) slots.releaseMember('p', name)
+    t.deepEqual(
+      names.map((name) => slots.borrowMember('p', name)),
+      places,
+    )
+    t.false(places.includes(slots.borrowMember('p', `${document}-unknown`)))
   }
 })

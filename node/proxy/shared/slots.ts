@@ -14,7 +14,6 @@ class Places {
   readonly #byName = new Map<string, number>()
   /** Names of earlier documents, the one gone longest first. */
   readonly #gone = new Map<string, number>()
-  #current = new Set<string>()
   #next = 0
 
   constructor(limit: number, use: SlotUse) {
@@ -27,7 +26,6 @@ class Places {
    * that is idle: late counts of an old name must not become a new one's.
    */
   of(name: string): number {
-    this.#current.add(name)
     const known = this.#byName.get(name)
     if (known !== undefined) {
       this.#gone.delete(name)
@@ -58,22 +56,19 @@ class Places {
   release(name: string): void {
     const slot = this.#byName.get(name)
     if (slot !== undefined) this.#gone.set(name, slot)
-    this.#current.delete(name)
   }
 
   isGone(name: string): boolean {
     return this.#gone.has(name)
   }
 
-  begin(): void {
-    this.#current = new Set()
-  }
-
-  /** The names asked for since `begin` are those in force; all others are gone. */
-  settle(): void {
-    for (const [name, slot] of this.#byName)
-      if (!this.#current.has(name) && !this.#gone.has(name)) this.#gone.set(name, slot)
-    this.#current = new Set()
+  /** Like `of`, but a name that no document has stays free to be recycled. */
+  borrow(name: string): number {
+    const known = this.#byName.get(name)
+    if (known !== undefined) return known
+    const slot = this.of(name)
+    this.release(name)
+    return slot
   }
 }
 
@@ -112,25 +107,23 @@ export class NamedSlots {
   member(pool: string, name: string): number {
     return this.#members.of(`${pool}/${name}`)
   }
-  /** The member is gone, without a new document. */
+  /** The slot for a member's health, which may be reported before the member is in a table or after it has left. */
+  borrowMember(pool: string, name: string): number {
+    return this.#members.borrow(`${pool}/${name}`)
+  }
+  releaseListener(name: string): void {
+    this.#listeners.release(name)
+  }
+  releaseRoute(listener: string, name: string): void {
+    this.#routes.release(`${listener}/${name}`)
+  }
+  releasePool(name: string): void {
+    this.#pools.release(name)
+  }
   releaseMember(pool: string, name: string): void {
     this.#members.release(`${pool}/${name}`)
   }
   isMemberGone(pool: string, name: string): boolean {
     return this.#members.isGone(`${pool}/${name}`)
-  }
-  /** Before a document is named: what was asked for since the last one (health of its members) keeps no name of it alive. */
-  begin(): void {
-    this.#listeners.begin()
-    this.#routes.begin()
-    this.#pools.begin()
-    this.#members.begin()
-  }
-  /** After a whole document has been named: what it does not name is gone. */
-  settle(): void {
-    this.#listeners.settle()
-    this.#routes.settle()
-    this.#pools.settle()
-    this.#members.settle()
   }
 }

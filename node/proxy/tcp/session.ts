@@ -58,7 +58,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     this.#client = client
     this.#port = port
     this.#gone = gone
-    const pool = named === undefined ? listener.pools[listener.plan.pool] : named.pool
+    const pool = named === undefined ? listener.pools.get(listener.plan.pool) : named.pool
     const route = named === undefined ? undefined : listener.plan.routes[named.route]
     this.#tunnelMs = route === undefined || route.tunnelMs === 0 ? listener.plan.tunnelMs : route.tunnelMs
     this.#answerMs =

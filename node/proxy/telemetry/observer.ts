@@ -174,7 +174,8 @@ export class Observer {
   readonly #worker: ObserverWorker
   readonly #plan: ListenerPlan
   readonly #name: Uint8Array
-  readonly #routeNames: readonly Uint8Array[]
+  /** Filled as routes are logged. */
+  readonly #routeNames: (Uint8Array | undefined)[]
   readonly #row: number
   readonly #routeRows: readonly number[]
   /** Names of pools and their members, as bytes. */
@@ -185,7 +186,7 @@ export class Observer {
     this.#worker = worker
     this.notes = plan.filters.accessLog !== undefined || plan.filters.requestId?.respond === true
     this.#name = ascii(plan.name)
-    this.#routeNames = plan.routes.map((route) => ascii(route.name))
+    this.#routeNames = plan.routes.map(() => undefined)
     this.#row = worker.traffic.row('listeners', plan.slot)
     this.#routeRows = plan.routes.map((route) => worker.traffic.row('routes', route.slot))
   }
@@ -284,7 +285,8 @@ export class Observer {
     record.protocol = protocol
     record.listener = this.#name
     record.client = client
-    record.route = what.route < 0 ? none : (this.#routeNames[what.route] ?? none)
+    const route = what.route < 0 ? undefined : this.#plan.routes[what.route]
+    record.route = route === undefined ? none : (this.#routeNames[what.route] ??= ascii(route.name))
     record.pool = this.#nameOf(what.pool?.plan)
     record.member = this.#nameOf(what.member < 0 ? undefined : what.pool?.plan.members[what.member])
     record.note = what.note

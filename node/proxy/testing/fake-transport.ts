@@ -11,9 +11,10 @@ import { Http2Client } from '../http2/client.ts'
 import { MemberPool } from '../listener/upstreams.ts'
 import { ConcurrencyLimits } from '../control/concurrency-limits.ts'
 import { KeptFilterMemory } from '../control/filter-memory.ts'
-import { poolsOf } from '../pool/pool.ts'
+import { poolsOf } from '../pool/pool-set.ts'
 import { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
-import { compileTable, type RouteTable } from '../route/table.ts'
+import { compileTable } from '../route/compiler.ts'
+import type { RouteTable } from '../route/table.ts'
 import type { DescriptorLimits } from '../shared/descriptors.ts'
 import { allocate, errorCodes, ListenerField, Shared, type ErrorCode } from '../shared/memory.ts'
 import type { Connection, ConnectionOwner, Endpoints, Transport } from '../transport/transport.ts'
@@ -129,10 +130,11 @@ export class FakeProxy {
     const checked = validateDocument(input)
     if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
     let next = 0
+    let pools = 0
     const compiled = compileTable(
       1,
       checked.document,
-      { listener: () => 0, route: () => 0, pool: () => 0, member: () => next++ },
+      { listener: () => 0, route: () => 0, pool: () => pools++, member: () => next++ },
       new KeptFilterMemory(),
     )
     const limits = new ConcurrencyLimits(1)
@@ -141,7 +143,7 @@ export class FakeProxy {
     limits.stop()
     this.table = table
     // Only the rows that the table uses: the full set takes 100 MB, and randomized tests make thousands of fakes.
-    const trafficSizes = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: next }
+    const trafficSizes = { codes: errorCodes, listeners: 1, routes: 1, pools, members: next }
     this.shared = new Shared(allocate(1, descriptorLimits, trafficSizes), 0)
     for (let slot = 0; slot < next; slot++) this.shared.setHealth(slot, 'up')
     const transport: Transport = {
@@ -158,7 +160,7 @@ export class FakeProxy {
       },
     }
     this.runtime = new Runtime(transport, this.shared, 'test', 0, 'which-member')
-    this.listener = new ListenerRuntime(table.listeners[0]!, poolsOf(table, this.shared), this.runtime)
+    this.listener = new ListenerRuntime(table.listeners[0]!, poolsOf(table.pools, this.shared), this.runtime)
     this.members = new MemberPool(this.runtime)
     this.router = new Router(this.runtime, this.listener, this.members, [...extraFilters, ...filters])
   }

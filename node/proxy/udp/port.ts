@@ -6,7 +6,7 @@
  */
 import { uncounted } from '../runtime/admission.ts'
 import { ListenerField } from '../shared/memory.ts'
-import type { PoolRuntime } from '../pool/pool.ts'
+import type { PoolPlan } from '../route/table.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import { sameMember, type ListenerRuntime, type Runtime, type Timed } from '../runtime/runtime.ts'
 import {
@@ -35,7 +35,7 @@ export class UdpPort implements DatagramOwner, Timed {
   #deadlineMs = Infinity
   #lookMs = 0
   #healthVersion = -1
-  #pools: readonly PoolRuntime[]
+  #pool: PoolPlan | undefined
 
   /** `gone` is called once, when the socket is closed. */
   constructor(
@@ -50,7 +50,7 @@ export class UdpPort implements DatagramOwner, Timed {
     this.datagrams = datagrams
     this.#port = port
     this.#gone = gone
-    this.#pools = listener.pools
+    this.#pool = listener.pools.planOf(listener.plan.pool)
   }
 
   /** Rejects with the system's error. */
@@ -154,11 +154,12 @@ export class UdpPort implements DatagramOwner, Timed {
     const { shared } = this.runtime
     const { pools, plan } = this.listener
     const version = shared.healthVersion()
-    const changed = pools !== this.#pools
+    const pool = pools.planOf(plan.pool)
+    const changed = pool !== this.#pool
     if (version === this.#healthVersion && !changed) return
     this.#healthVersion = version
-    this.#pools = pools
-    const members = changed ? new Map(pools[plan.pool]?.plan.members.map((one) => [one.slot, one])) : undefined
+    this.#pool = pool
+    const members = changed ? new Map(pool?.members.map((one) => [one.slot, one])) : undefined
     for (const session of this.#sessions.values()) {
       const { member } = session
       if (member === undefined) continue

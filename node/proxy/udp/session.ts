@@ -40,7 +40,7 @@ export class UdpSession implements DatagramOwner {
     this.#client = client
     this.#address = ascii(plain)
     this.activeMs = runtime.nowMs
-    const pool = listener.pools[listener.plan.pool]
+    const pool = listener.pools.get(listener.plan.pool)
     this.#facts = new SessionFacts(pool, listener.observer)
     this.#attempts = new Attempts(runtime)
     if (pool === undefined) return

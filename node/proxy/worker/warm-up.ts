@@ -5,7 +5,7 @@
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import { Listening } from '../listener/listener.ts'
 import { MemberPool } from '../listener/upstreams.ts'
-import { poolsOf } from '../pool/pool.ts'
+import { poolsOf } from '../pool/pool-set.ts'
 import type { RouteTable } from '../route/table.ts'
 import { Runtime } from '../runtime/runtime.ts'
 import { allocate, Shared } from '../shared/memory.ts'
@@ -31,11 +31,7 @@ export async function warmUp(table: RouteTable, transport: TransportName, timeou
   }
 }
 
-async function play(
-  { revision, listeners, pools }: RouteTable,
-  transport: TransportName,
-  timeoutMs: number,
-): Promise<number> {
+async function play({ listeners, pools }: RouteTable, transport: TransportName, timeoutMs: number): Promise<number> {
   const response = Buffer.from('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')
   const accepted = new Set<Socket>()
   const member = createServer((socket) => {
@@ -54,11 +50,7 @@ async function play(
     const [memberPort, port] = [await portOf(member), await portOf(free)]
     await new Promise((resolve) => free.close(resolve))
     const plan = { ...listeners[0]!, port, portEnd: port }
-    const real = {
-      revision,
-      listeners: [plan],
-      pools: pools.map((pool) => ({ ...pool, members: pool.members.map((one) => ({ ...one, port: memberPort })) })),
-    }
+    const real = pools.map((pool) => ({ ...pool, members: pool.members.map((one) => ({ ...one, port: memberPort })) }))
     listening = new Listening(plan, poolsOf(real, shared), runtime, members, datagrams)
     await listening.listen(plan)
     answered = await ask(port, kept, timeoutMs)

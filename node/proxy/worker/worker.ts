@@ -6,7 +6,9 @@ import { postSentinel } from './parent-death.ts'
 import type { FailureLine } from '../telemetry/failure-log.ts'
 import type { Watch } from '../../observe/requests/feed.ts'
 import type { TapBatch } from '../telemetry/request-tap.ts'
-import { poolsOf, PoolRuntime } from '../pool/pool.ts'
+import { inSlices } from '../../slices/slices.ts'
+import { PoolSet } from '../pool/pool-set.ts'
+import { PoolRuntime } from '../pool/pool.ts'
 import { Listening } from '../listener/listener.ts'
 import type { Http3Status, QuicPorts } from '../listener/quic-ports.ts'
 import { MemberPool } from '../listener/upstreams.ts'
@@ -15,7 +17,8 @@ import type { Challenges } from '../runtime/challenges.ts'
 import type { WorkerChannels } from '../runtime/channels.ts'
 import { WorkerPersistence } from '../pool/persistence.ts'
 import { warmUp } from './warm-up.ts'
-import { departedMembers, editedPool, type MemberEdit } from '../route/member-edits.ts'
+import { WorkerTable } from './worker-table.ts'
+import type { TableEdit } from '../route/table-edits.ts'
 import type { ListenerPlan, MemberPlan, RouteTable } from '../route/table.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import { Shared, type SharedBuffers } from '../shared/memory.ts'
@@ -38,14 +41,11 @@ export interface WorkerData {
 }
 /** To the worker. `held`: VIP addresses that may be listened on; undefined: all. */
 export type ToWorker =
-  | {
-      readonly type: 'apply'
-      readonly id: number
-      readonly table: RouteTable
-      readonly held: readonly string[] | undefined
-    }
-  /** Changes the members of the last table. The response is `applied`, without failures. */
-  | { readonly type: 'members'; readonly id: number; readonly edits: readonly MemberEdit[] }
+  /** Changes of the table. They take effect together, with the next `apply` or `members`. */
+  | { readonly type: 'edits'; readonly edits: readonly TableEdit[] }
+  | { readonly type: 'apply'; readonly id: number; readonly held: readonly string[] | undefined }
+  /** Like `apply`, when only members have changed. The response is `applied`, without failures. */
+  | { readonly type: 'members'; readonly id: number }
   /** Certificates and keys; comes before the first table, and again when they change, with a table behind it. */
   | { readonly type: 'tls'; readonly material: TlsMaterial }
   /** The pending ACME challenges; confirmed with `finished`. */
@@ -100,8 +100,7 @@ class ProxyWorker {
   /** Undefined until a listener has `http3`. */
   #quicPorts: QuicPorts | undefined
   #applying: Promise<unknown> = Promise.resolve()
-  /** In force. */
-  #pools: readonly PoolRuntime[] = []
+  readonly #table: WorkerTable
 
   constructor(data: WorkerData) {
     const shared = new Shared(data.buffers, data.worker)
@@ -120,6 +119,10 @@ class ProxyWorker {
     this.#members = new MemberPool(this.#runtime)
     this.#persistence = new WorkerPersistence(data.persistenceSecret, data.worker, (batch) =>
       post({ type: 'session-updates', batch }),
+    )
+    this.#table = new WorkerTable(
+      this.#runtime.rules,
+      new PoolSet((plan, before) => this.#persistence.equip(new PoolRuntime(plan, shared, before))),
     )
     if (data.sessions !== undefined) this.#persistence.useTable(data.sessions)
     this.#timer = setInterval(() => this.#sweep(performance.now()), sweepEveryMs)
@@ -152,39 +155,44 @@ class ProxyWorker {
     post({ type: 'finished', id })
   }
 
-  apply(id: number, table: RouteTable, held: readonly string[] | undefined): void {
+  stage(edits: readonly TableEdit[]): void {
+    // Node delivers many messages before the timer gets its turn, and the watchdog must not take that for a hang.
+    this.#runtime.shared.turn()
+    this.#applying = this.#applying.then(() => this.#table.stage(edits))
+  }
+
+  apply(id: number, held: readonly string[] | undefined): void {
     this.#applying = this.#applying.then(async () => {
-      const failures = await this.#apply(table, held)
+      const table = this.#table
+      const { listeners } = table
+      const departed = await inSlices(table.commit())
+      if (table.listeners !== listeners) this.#runtime.clusterRates.configure(table.listeners)
+      const failures = await this.#updateListeners(table, held)
+      this.#closeIdle(departed)
       post({ type: 'applied', id, failures })
     })
   }
 
   /** Replaces the changed pools only. As with a new table, requests under way keep the pool that they began with. */
-  editMembers(id: number, edits: readonly MemberEdit[]): void {
-    this.#applying = this.#applying.then(() => {
-      const pools = [...this.#pools]
-      const departed = new Set<number>()
-      for (const edit of edits) {
-        const before = pools[edit.pool]!
-        pools[edit.pool] = new PoolRuntime(editedPool(before.plan, edit), this.#runtime.shared, before)
-        before.retire()
-        for (const { slot } of departedMembers(before.plan, edit)) departed.add(slot)
-        for (const [, member] of edit.inserted) this.#runtime.memberTls(member)
-      }
-      this.#persistence.equip(edits.map(({ pool }) => pools[pool]!))
-      // A listener whose move has failed still has an older table, with other indexes.
-      for (const { runtime } of this.#listeners.values()) if (runtime.pools === this.#pools) runtime.usePools(pools)
-      this.#pools = pools
-      if (departed.size > 0) this.#members.keepOnly(({ slot }) => !departed.has(slot))
+  applyMembers(id: number): void {
+    this.#applying = this.#applying.then(async () => {
+      const before = this.#table.pools
+      const departed = await inSlices(this.#table.commit())
+      // A listener whose move has failed keeps its older table.
+      for (const { runtime } of this.#listeners.values())
+        if (runtime.pools === before) runtime.usePools(this.#table.pools)
+      this.#closeIdle(departed)
       post({ type: 'applied', id, failures: [] })
     })
   }
 
-  async #apply(table: RouteTable, held: readonly string[] | undefined): Promise<ListenerFailure[]> {
-    const pools = poolsOf(table, this.#runtime.shared, this.#pools)
-    this.#pools = pools
-    this.#persistence.equip(pools)
-    this.#runtime.clusterRates.configure(table.listeners)
+  #closeIdle(departed: ReadonlyMap<number, MemberPlan>): void {
+    if (departed.size === 0) return
+    this.#members.keepOnly((member) => !departed.has(member.slot) || !sameMember(departed.get(member.slot)!, member))
+  }
+
+  async #updateListeners(table: WorkerTable, held: readonly string[] | undefined): Promise<ListenerFailure[]> {
+    const { pools } = table
     const failures: ListenerFailure[] = []
     const isHeld = (plan: ListenerPlan): boolean => !plan.vip || held === undefined || held.includes(plan.address)
     const wanted = new Map<string, ListenerPlan>()
@@ -204,6 +212,8 @@ class ProxyWorker {
       else this.#remove(key, listening, !isHeld(plan))
     }
     for (const [key, plan] of wanted) {
+      // Binding thousands of listeners is progress, although the timer may not get a turn.
+      this.#runtime.shared.turn()
       const before = this.#listeners.get(key)
       const listening = before ?? new Listening(plan, pools, this.#runtime, this.#members, this.#datagrams)
       const moves = before !== undefined && !samePorts(before.runtime.plan, plan)
@@ -227,21 +237,12 @@ class ProxyWorker {
       if (error === undefined && old !== undefined) this.#remove(...old, false)
     }
     if (this.#quicPorts !== undefined || table.listeners.some(({ http3 }) => http3)) await this.#applyHttp3(table)
-    // Prepared now, not when a request waits for it.
-    for (const { members } of table.pools) for (const member of members) this.#runtime.memberTls(member)
     this.#runtime.tls.settle()
     this.#clearLeaving()
-    const members = new Map<number, MemberPlan>(
-      table.pools.flatMap((pool) => pool.members.map((member): [number, MemberPlan] => [member.slot, member])),
-    )
-    this.#members.keepOnly((member) => {
-      const now = members.get(member.slot)
-      return now !== undefined && sameMember(now, member)
-    })
     return failures
   }
 
-  async #applyHttp3({ listeners }: RouteTable): Promise<void> {
+  async #applyHttp3({ listeners }: WorkerTable): Promise<void> {
     this.#quicPorts ??= (await import('../listener/load-quic.ts')).loadQuicPorts()
     post({ type: 'http3', statuses: this.#quicPorts.update(listeners, [...this.#listeners.values()]) })
   }
@@ -338,8 +339,9 @@ const { sentinelDescriptor } = workerData as WorkerData
 if (sentinelDescriptor !== undefined) postSentinel(sentinelDescriptor)
 const worker = new ProxyWorker(workerData as WorkerData)
 parentPort?.on('message', (message: ToWorker) => {
-  if (message.type === 'apply') worker.apply(message.id, message.table, message.held)
-  else if (message.type === 'members') worker.editMembers(message.id, message.edits)
+  if (message.type === 'apply') worker.apply(message.id, message.held)
+  else if (message.type === 'edits') worker.stage(message.edits)
+  else if (message.type === 'members') worker.applyMembers(message.id)
   else if (message.type === 'sessions') worker.useSessions(message.buffer)
   else if (message.type === 'channel') worker.channels.get(message.name).onMessage?.(message.message)
   else if (message.type === 'channel-state') worker.channels.setState(message.name, message.state)

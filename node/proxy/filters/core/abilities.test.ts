@@ -355,7 +355,7 @@ test('a subrequest reconnects, hands over the decoded response, times out and ca
         onEnd: (code) => void events.push(`end ${code}`),
       },
     )
-    t.is(subrequest.send(proxy.listener.pools[0]!, head, { timeoutMs: 1000 }), '')
+    t.is(subrequest.send(proxy.listener.pools.get(0)!, head, { timeoutMs: 1000 }), '')
     return subrequest
   }
   send()

@@ -55,7 +55,7 @@ interface Guard {
 export const forwardGuard: GuardFactory = (context, gate) => {
   const { runtime, listener } = context
   const provider = runtime.channels.get<LoginChannel>(loginChannel).state?.forward.get(gate.provider)
-  const pool = listener.pools.find(({ plan }) => plan.name === provider?.pool)
+  const pool = provider === undefined ? undefined : listener.pools.named(provider.pool)
   if (provider === undefined || pool === undefined) return unavailableGuard(gate)
   const identityNames = provider.identityHeaders.map((name) => ascii(name.toLowerCase()))
   const guard: Guard = { context, gate, provider, identityNames, load: loadOf(runtime, provider.name) }

@@ -25,7 +25,7 @@ test('workers share the limit, lower priorities do not count against higher ones
 function limited(pool: object = {}): { proxy: FakeProxy; limiter: Limiter; send: (head: string) => FakeConnection } {
   const routes = [{ name: 'urgent', paths: ['/urgent'], pool: 'web', priority: 'high' }]
   const proxy = FakeProxy.with(2, { routes }, { concurrencyLimit: {}, ...pool })
-  const limiter = proxy.listener.pools[0]!.limiter!
+  const limiter = proxy.listener.pools.get(0)!.limiter!
   limiter.publish(1, 100, 1e6)
   const send = (head: string): FakeConnection => {
     const client = proxy.client()
