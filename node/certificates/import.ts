@@ -12,6 +12,9 @@ const limitMs = 15_000
 /** Inputs that may be read at the same time; more are refused. */
 const maxReading = 4
 let reading = 0
+/** Starting a thread costs far more than reading a certificate, so a thread waits this long for the next input. */
+const idleMs = 2000
+const idle = new Map<Worker, NodeJS.Timeout>()
 
 /** Rejects (429) when too many are being read. `limit`: milliseconds that it may take. */
 export async function importCertificate(input: ReadInput, limit = limitMs): Promise<ReadResult> {
@@ -25,24 +28,49 @@ function apart(input: ReadInput, limit: number): Promise<ReadResult> {
   const field = input.kind === 'authority' ? '/certificates' : input.pkcs12 === undefined ? '/certificate' : '/pkcs12'
   const refused = (message: Message): ReadResult => ({ ok: false, faults: [{ field, ...coded('message', message) }] })
   return new Promise((resolve) => {
-    const worker = new Worker(new URL('./import-worker.ts', import.meta.url), {
-      workerData: input,
-      name: 'certificate',
-      resourceLimits: { maxOldGenerationSizeMb: 128 },
-    })
+    const worker = acquireThread()
     reading++
-    const done = (result: ReadResult): void => {
+    const fail = (message: Message): void => {
       clearTimeout(timer)
-      resolve(result)
-      void worker.terminate()
+      resolve(refused(message))
+      void worker.off('message', onResult).terminate()
     }
-    const timer = setTimeout(() => done(refused(certificatesMessages.readTimeout({ seconds: limit / 1000 }))), limit)
-    worker.once('message', done)
-    worker.once('error', (error) => done(refused(certificatesMessages.readFailed({ reason: reasonOf(error) }))))
-    worker.once('exit', () => {
-      // Only now: a thread that is told to end finishes first what OpenSSL is at.
+    const onError = (error: unknown): void => fail(certificatesMessages.readFailed({ reason: reasonOf(error) }))
+    const onExit = (): void => {
+      // Only now: a terminated thread first finishes its call into OpenSSL.
       reading--
-      done(refused(certificatesMessages.unreadable()))
-    })
+      fail(certificatesMessages.unreadable())
+    }
+    const onResult = (result: ReadResult): void => {
+      clearTimeout(timer)
+      reading--
+      releaseThread(worker.off('error', onError).off('exit', onExit))
+      resolve(result)
+    }
+    const timer = setTimeout(() => fail(certificatesMessages.readTimeout({ seconds: limit / 1000 })), limit)
+    worker.once('message', onResult).once('error', onError).once('exit', onExit).postMessage(input)
   })
+}
+
+function acquireThread(): Worker {
+  const [waiting] = idle.keys()
+  if (waiting !== undefined) {
+    clearTimeout(idle.get(waiting))
+    idle.delete(waiting)
+    return waiting
+  }
+  const worker = new Worker(new URL('./import-worker.ts', import.meta.url), {
+    name: 'certificate',
+    resourceLimits: { maxOldGenerationSizeMb: 128, maxYoungGenerationSizeMb: 3 },
+  })
+  return worker.on('error', () => idle.delete(worker))
+}
+
+function releaseThread(worker: Worker): void {
+  const end = (): void => {
+    idle.delete(worker)
+    void worker.terminate()
+  }
+  worker.unref()
+  idle.set(worker, setTimeout(end, idleMs).unref())
 }

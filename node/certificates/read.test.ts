@@ -381,3 +381,13 @@ test.serial('bug: a reader whose time was over was not counted while it went on'
   while ((await free()) === undefined) await new Promise((resolve) => setTimeout(resolve, 20))
   t.pass()
 })
+
+test.serial('consecutive uploads share one thread', async (t) => {
+  let started = 0
+  const count = (): number => started++
+  process.on('worker', count)
+  const input = { kind: 'key-pair', certificate: leaf.pem, key: leaf.keyPem, nowEpochMs: Date.now() } as const
+  for (let upload = 0; upload < 5; upload++) t.true((await importCertificate(input)).ok)
+  process.off('worker', count)
+  t.true(started <= 1)
+})

@@ -99,6 +99,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners/[]/errorPages', level: 5 },
   { field: '/pools', when: (pools) => exceedsLevel5Pools(pools as readonly Pool[]), level: 6 },
   { field: '', when: (document) => exceedsLevel5Bytes(document as ConfigurationDocument), level: 6 },
+  { field: '/acme/certificates', when: isLongerThan(500), level: 6 },
   { field: '/listeners/[]/routes', when: isLongerThan(level5Limits.routes), level: 6 },
   { field: '/listeners/[]/tls/certificates', when: isLongerThan(level5Limits.certificates), level: 6 },
   { field: '/listeners', when: (listeners) => exceedsLevel5Guards(listeners as readonly Listener[]), level: 6 },

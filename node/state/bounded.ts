@@ -18,10 +18,12 @@ export const stateLimits = {
   tokens: 1000,
   apiTokens: 5000,
   apiTokensOfUser: 100,
-  certificates: 2000,
+  certificates: 5000,
   /** Of one certificate: chain, sealed key, revocations. */
   certificateBytes: 256 * 1024,
-  certificatesBytes: 16 * 1024 * 1024,
+  certificatesBytes: 48 * 1024 * 1024,
+  /** Previous versions of certificates, together. */
+  replacedCertificatesBytes: 16 * 1024 * 1024,
   /** Scheduled changes, and the texts of their documents together, UTF-16 code units. */
   schedules: 100,
   scheduleCharacters: 8 * 1024 * 1024,

@@ -2,6 +2,7 @@
 import test from 'ava'
 import { createHash } from 'node:crypto'
 import { stateLimits } from './bounded.ts'
+import { certificateLimitsAt, CertificateStore } from './certificates.ts'
 import { encode, encodeCommand } from './command.ts'
 import { ClusterState } from './machine/state.ts'
 import type { CertificateContent, Command, Outcome } from './types.ts'
@@ -149,13 +150,13 @@ test('number and size are bounded', (t) => {
     /it has \d+ bytes; the limit is 262144/,
   )
   const large = 'x'.repeat(stateLimits.certificateBytes)
-  for (let i = 0; i < stateLimits.certificatesBytes / stateLimits.certificateBytes; i++)
+  for (let i = 0; i < certificateLimitsAt(5).bytes / stateLimits.certificateBytes; i++)
     t.is(cluster.put(authority(`a${i}`, large)).code, 'ok')
   t.regex(cluster.put(authority('more')).detail, /all certificates together/)
   t.is(cluster.put(authority('a0', 'x')).code, 'ok', 'what it replaces does not count')
   t.is(cluster.put(authority('more')).code, 'ok')
   const many = new Cluster()
-  for (let i = 0; i < stateLimits.certificates; i++) many.put(authority(`a${i}`))
+  for (let i = 0; i < certificateLimitsAt(5).count; i++) many.put(authority(`a${i}`))
   t.like(many.put(authority('more')), { code: 'invalid', detail: 'there are 2000 certificates already' })
   t.is(many.put(authority('a7', 'again')).code, 'ok')
 })
@@ -287,7 +288,7 @@ test('the same certificate once more, and other stapling, leave what it has repl
 test('replaced versions are bounded: the oldest go, and no replacement is refused for them', (t) => {
   const cluster = newest()
   const large = 'x'.repeat(stateLimits.certificateBytes)
-  const most = stateLimits.certificatesBytes / stateLimits.certificateBytes
+  const most = certificateLimitsAt(5).bytes / stateLimits.certificateBytes
   for (let i = 0; i <= most; i++) {
     t.is(cluster.put(authority(`a${i}`, large)).code, 'ok')
     t.is(cluster.put(authority(`a${i}`, 'small')).code, 'ok')
@@ -423,4 +424,18 @@ test('a restore is one change: document, certificates and users, or nothing of i
     detail: 'identical to the current state',
     revision: 1,
   })
+})
+
+test('level 6 stores 5,000 certificates of the size of an RSA 4096 chain with its key, in order', (t) => {
+  const store = new CertificateStore()
+  const chain = 'x'.repeat(9500)
+  for (let index = 0; index < 5000; index++) {
+    const content = pair(`c${index}`, chain)
+    if (index === 1900) t.regex(store.refusal(content, 5).text, /all certificates together/)
+    if (index === 4990) t.is(store.list.length, index)
+    if (store.refusal(content, 6) === undefined) store.put({ ...content, index, atEpochMs: 0 })
+  }
+  t.is(store.refusal(pair('more', 'x'), 6).text, 'there are 5000 certificates already')
+  store.put({ ...store.get('c7'), index: 9000 })
+  t.true(store.copy().list.every((stored, at) => stored === store.list[at]))
 })

@@ -17,6 +17,12 @@ export const certificateLevel = 2
 /** Level from which on what a certificate has replaced is kept. */
 export const replacedLevel = 3
 
+/** The capacity of the store at a command level. */
+export function certificateLimitsAt(level: number): { readonly count: number; readonly bytes: number } {
+  if (level < 6) return { count: 2000, bytes: 16 * 1024 * 1024 }
+  return { count: stateLimits.certificates, bytes: stateLimits.certificatesBytes }
+}
+
 /** A sealed private key or ticket key, bytes: far more than any needs. */
 const maxSealedBytes = 32 * 1024
 /** Names as in the configuration document. */
@@ -65,7 +71,8 @@ export class CertificateStore {
   }
 
   /** Why it cannot be taken, or undefined when it can. */
-  refusal(content: CertificateContent): Message | undefined {
+  refusal(content: CertificateContent, level: number): Message | undefined {
+    const limits = certificateLimitsAt(level)
     const bytes = bytesOf(content)
     const known = this.#entries.get(content.name)
     if (known !== undefined && known.kind !== content.kind)
@@ -74,20 +81,19 @@ export class CertificateStore {
         kind: words[known.kind],
         other: words[content.kind],
       })
-    if (known === undefined && this.#entries.size >= stateLimits.certificates)
-      return clusterMessages.tooManyCertificates({ max: stateLimits.certificates })
+    if (known === undefined && this.#entries.size >= limits.count)
+      return clusterMessages.tooManyCertificates({ max: limits.count })
     const misfit = misfitOf(content)
     if (misfit !== undefined) return misfit
     const total = this.#bytes - (known === undefined ? 0 : bytesOf(known)) + bytes
-    if (total > stateLimits.certificatesBytes)
-      return clusterMessages.certificatesTooLarge({ bytes: total, max: stateLimits.certificatesBytes })
+    if (total > limits.bytes) return clusterMessages.certificatesTooLarge({ bytes: total, max: limits.bytes })
     return undefined
   }
 
   put(stored: StoredCertificate): void {
     this.#bytes += bytesOf(stored) - bytesOfAny(this.#entries.get(stored.name))
     this.#entries.set(stored.name, stored)
-    this.#list = undefined
+    this.#list &&= withEntry(this.#list, stored)
   }
 
   /** Puts it in the place of the one that is there, which is kept. `level`: of the state. */
@@ -104,7 +110,7 @@ export class CertificateStore {
     this.#replaced.set(stored.name, stored)
     this.#replacedBytes += bytesOf(stored)
     for (const name of this.#replaced.keys()) {
-      if (this.#replacedBytes <= stateLimits.certificatesBytes) return
+      if (this.#replacedBytes <= stateLimits.replacedCertificatesBytes) return
       this.#forget(name)
     }
   }
@@ -165,7 +171,7 @@ export function applyCertificateCommand(parts: Parts, command: CertificateComman
     )
   }
   if (command.kind === 'certificate-put') {
-    const refusal = certificates.refusal(command.certificate)
+    const refusal = certificates.refusal(command.certificate, parts.level)
     if (refusal !== undefined) return verdict('invalid', refusal)
     certificates.replace({ ...command.certificate, index, atEpochMs: command.atEpochMs }, parts.level)
     const params = { kind: words[command.certificate.kind], name }
@@ -181,7 +187,7 @@ export function applyCertificateCommand(parts: Parts, command: CertificateComman
   if (command.kind === 'certificate-rollback') {
     const before = certificates.replaced(name)
     if (before === undefined) return verdict('not-found', clusterMessages.noEarlierCertificate({ name }))
-    const refusal = certificates.refusal(before)
+    const refusal = certificates.refusal(before, parts.level)
     if (refusal !== undefined) return verdict('invalid', refusal)
     certificates.replace({ ...before, index, atEpochMs: command.atEpochMs }, parts.level)
     return done(
@@ -192,7 +198,7 @@ export function applyCertificateCommand(parts: Parts, command: CertificateComman
   if (known.kind !== 'key-pair')
     return verdict('invalid', clusterMessages.certificateKind({ name, kind: words[known.kind] }))
   const fresh = { ...known, ocspResponse: command.response }
-  const refusal = certificates.refusal(fresh)
+  const refusal = certificates.refusal(fresh, parts.level)
   if (refusal !== undefined) return verdict('invalid', refusal)
   certificates.put(fresh)
   return { code: 'ok', detail: '' }
@@ -280,8 +286,12 @@ export function readExpectation(fields: Fields): { readonly expect?: number } {
   return (fields.any('expect') ?? undefined) === undefined ? {} : { expect: fields.number('expect') }
 }
 
+/** A copy of a sorted list, with the entry added or replaced. */
+function withEntry(list: readonly StoredCertificate[], stored: StoredCertificate): StoredCertificate[] {
+  const at = list.findLastIndex(({ name }) => name < stored.name) + 1
+  return list.toSpliced(at, list[at]?.name === stored.name ? 1 : 0, stored)
+}
+
 function hex(bytes: Uint8Array): string {
-  let text = ''
-  for (const byte of bytes) text += byte.toString(16).padStart(2, '0')
-  return text
+  return Buffer.from(bytes).toString('hex')
 }

@@ -1,7 +1,14 @@
 /** Commands as bytes in the log: writing them, and reading them without trusting them. */
 import { Packr } from 'msgpackr'
 import { apiTokenLevel, poolTokenLevel, readApiToken } from './api-tokens.ts'
-import { certificateLevel, readCertificate, readExpectation, readSealed, replacedLevel } from './certificates.ts'
+import {
+  certificateLevel,
+  certificateLimitsAt,
+  readCertificate,
+  readExpectation,
+  readSealed,
+  replacedLevel,
+} from './certificates.ts'
 import { Fields, maxProse, withPackedMessages } from './codec/fields.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
 import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from './files.ts'
@@ -344,7 +351,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
         expectRevision: fields.number('expectRevision'),
         document: fields.any('document'),
         comment: fields.prose('comment'),
-        certificates: fields.list('certificates', stateLimits.certificates).map((item) => {
+        certificates: fields.list('certificates', certificateLimitsAt(level).count).map((item) => {
           const one = new Fields(item, 'certificate')
           return { ...readCertificate(one), expect: one.number('expect') }
         }),

@@ -155,7 +155,7 @@ export const AcmeSettings = Type.Object(
       default: [],
       description: 'DNS providers for DNS-01. Only administrators can change them.',
     }),
-    certificates: Type.Array(AcmeCertificate, { maxItems: 500, default: [], description: 'Managed certificates.' }),
+    certificates: Type.Array(AcmeCertificate, { maxItems: 4000, default: [], description: 'Managed certificates.' }),
   },
   { ...closed, description: 'Certificates that the cluster orders and renews by ACME. Left out: none.' },
 )

@@ -33,7 +33,7 @@ export function restoreBackup(
     const { name } = certificate
     if (expect !== (certificates.get(name)?.index ?? 0))
       return verdict('certificate-changed', clusterMessages.certificateChanged({ name }))
-    const refusal = certificates.refusal(certificate)
+    const refusal = certificates.refusal(certificate, parts.level)
     if (refusal !== undefined) return verdict('invalid', clusterMessages.aboutCertificate({ name, reason: refusal }))
     certificates.replace({ ...certificate, index, atEpochMs: command.atEpochMs }, parts.level)
   }
