@@ -6,7 +6,7 @@ import { closeSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
 import { Socket } from 'node:net'
 import { join } from 'node:path'
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { setFlagsFromString } from 'node:v8'
@@ -191,7 +191,7 @@ plane.edge.services.gslb.useReports(() => [...reports.fresh().values()])
 /** Runs in several turns of the event loop, because each step takes milliseconds with thousands of pools. */
 async function everySecond(): Promise<void> {
   const own = reports.publish()
-  await nextTurn()
+  await sleep(1)
   const others = reports.others()
   readiness.checkReach(reconciler.expansion.document, own, others)
   readiness.checkDegraded()

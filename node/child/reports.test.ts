@@ -14,6 +14,7 @@ test('a node that starts late asks for the members that it has missed, and gets 
   const nextReport = () =>
     new Promise((resolve) => (deliver = (data) => late.receive('a', data) && resolve(late.others()[0])))
   early.publish()
+  await new Promise((resolve) => (deliver = resolve)) // The first message is lost.
   t.true((await nextReport()).incomplete)
   late.publish()
   const next = nextReport()

@@ -1,7 +1,7 @@
 /** Exchanges status reports with the other nodes, and notifies subscribers when the cluster overview changes. */
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { NodeReport } from '../api/contract/types.ts'
-import { ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
+import { isLarge, ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
 
 export const reportEveryMs = 1000
 /** An older report is ignored. */
@@ -32,6 +32,7 @@ export class Reports {
   #snapshotMs = -Infinity
   /** The remaining messages of a large report, and the newest report that waits for them. */
   #sending: Iterator<Uint8Array> | undefined
+  #sendTimer: NodeJS.Timeout | undefined
   #waiting: NodeReport | undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -44,7 +45,10 @@ export class Reports {
     const report = this.#options.ownReport()
     this.#reports.set(report.id, { report, receivedMs: performance.now(), aheadMs: 0 })
     this.#waiting = report
-    if (this.#sending === undefined) this.#sendNext()
+    if (this.#sendTimer !== undefined) return report
+    // Building and encoding a large report take a turn each.
+    if (isLarge(report)) this.#sendTimer = setTimeout(() => this.#sendNext(), messageGapMs)
+    else this.#sendNext()
     return report
   }
 
@@ -57,8 +61,8 @@ export class Reports {
     }
     if (message?.done === false) {
       this.#options.broadcast(message.value)
-      setTimeout(() => this.#sendNext(), messageGapMs)
-    } else this.#sending = undefined
+      this.#sendTimer = setTimeout(() => this.#sendNext(), messageGapMs)
+    } else this.#sending = this.#sendTimer = undefined
   }
 
   publishChange(): void {

@@ -7,6 +7,7 @@ import type { Message } from '../../messages/message.ts'
 import { durationMs } from '../config/values/duration.ts'
 import type { ConfigurationDocument, Pool } from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
+import { diffRows } from '../observe/rows/diff.ts'
 import { MemberMap } from '../observe/rows/member-map.ts'
 import { poolsOfListener } from '../status/serving-pools.ts'
 
@@ -23,6 +24,9 @@ const tellingMs = 1500
 export class Reach {
   /** Since when each VIP has had only members that others reach and this node does not. */
   readonly #sinceMs = new Map<string, number>()
+  #own: readonly Verdict[] = []
+  /** How many of `#own` are down. */
+  #down = 0
 
   /**
    * VIPs that another node would serve better, by name, each with the reason: every member of all its pools is down here, and elsewhere
@@ -34,7 +38,8 @@ export class Reach {
     others: readonly (readonly Verdict[])[],
     nowMs: number,
   ): ReadonlyMap<string, Message> {
-    const suspects = (own.some(({ health }) => health === 'down') ? document.vips : []).filter(
+    this.#countDown(own)
+    const suspects = (this.#down > 0 ? document.vips : []).filter(
       ({ name }) => !reachesSome(document, name, own) && others.some((node) => reachesSome(document, name, node)),
     )
     const down = downMembers(suspects.length === 0 ? [] : own)
@@ -57,6 +62,17 @@ export class Reach {
     }
     for (const name of this.#sinceMs.keys()) if (!out.has(name)) this.#sinceMs.delete(name)
     return reasons
+  }
+
+  #countDown(own: readonly Verdict[]): void {
+    const count = (verdict: Verdict | undefined): number => Number(verdict?.health === 'down')
+    diffRows(
+      this.#own,
+      own,
+      (row, old) => (this.#down += count(row) - count(old)),
+      (old) => (this.#down -= count(old)),
+    )
+    this.#own = own
   }
 }
 

@@ -36,6 +36,8 @@ const packr = (useRecords: boolean): Packr => new Packr({ useRecords, mapsAsObje
 const encode = (by: Packr, envelope: Envelope): Uint8Array =>
   deflateRawSync(by.pack(envelope), { level: constants.Z_BEST_SPEED })
 
+export const isLarge = (report: NodeReport): boolean => countRows(report) > maxWholeRows
+
 export class ReportWriter {
   readonly #pagePackr = packr(false)
   /** Records name the fields once for all rows of a message. */
@@ -51,7 +53,7 @@ export class ReportWriter {
   /** The messages of a report, in a format that the nodes of `readers` understand. Take all before the next call. */
   *messages(report: NodeReport, readers: ReadonlyMap<string, ReportReader>): Generator<Uint8Array> {
     const wantsSnapshotOf = [...readers].filter(([, reader]) => reader.needsSnapshot).map(([id]) => id)
-    if (countRows(report) <= maxWholeRows || [...readers.values()].some((reader) => reader.isFromOlderVersion))
+    if (!isLarge(report) || [...readers.values()].some((reader) => reader.isFromOlderVersion))
       yield this.write(report, wantsSnapshotOf)
     else
       yield* this.#deltas.write(report, (part) => encode(this.#partPackr, { part, wantsSnapshotOf }), maxMessageBytes)
