@@ -1,6 +1,6 @@
 /** What a certificate or a revocation list says of itself, as people read it. */
 import { X509Certificate, type KeyObject } from 'node:crypto'
-import { inside, readTime, tags } from './der.ts'
+import { inside, readTime, tags } from '../x509/der.ts'
 import type { CertificateFacts } from './schemas.ts'
 
 export type { CertificateFacts }

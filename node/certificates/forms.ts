@@ -1,5 +1,5 @@
 /** The forms in which certificates, keys and revocation lists come (PEM, DER as base64, P7B), as plain PEM blocks. */
-import { hexOf, inside, readDer, tags, type DerValue } from './der.ts'
+import { hexOf, inside, readDer, tags, type DerValue } from '../x509/der.ts'
 import { derOf, pemBlocks, type PemBlock } from './facts.ts'
 
 /** RFC 2315 §14. */

@@ -7,7 +7,7 @@ import { createPrivateKey, X509Certificate, type KeyObject } from 'node:crypto'
 import { verbatim } from '../../messages/en/common.ts'
 import { certificatesMessages } from '../../messages/en/certificates.ts'
 import { MessageError, type Message } from '../../messages/message.ts'
-import { hexOf, inside, tags, walk, type DerValue } from './der.ts'
+import { hexOf, inside, tags, walk, type DerValue } from '../x509/der.ts'
 import { derOf, factsOf, type PemBlock } from './facts.ts'
 import { blocksOf } from './forms.ts'
 

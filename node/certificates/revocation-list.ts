@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { certificatesMessages } from '../../messages/en/certificates.ts'
 import type { Message } from '../../messages/message.ts'
-import { hexOf, inside, readDer, readTime, tags, type DerValue } from './der.ts'
+import { hexOf, inside, readDer, readTime, tags, type DerValue } from '../x509/der.ts'
 import { derOf } from './facts.ts'
 import { blocksOf } from './forms.ts'
 import { isSignedWith, isSupported, type Signed } from './signature.ts'
