@@ -30,11 +30,11 @@ const rules = [
     to: { path: '^(node|consensus|vip|webui|cluster-tests)/', pathNot: '^node/hpack/' },
   },
   {
-    name: 'node/proxy imports config, health, hpack, sessions, slices and observe only',
+    name: 'node/proxy imports config, health, hpack, sessions, slices, x509 and observe only',
     from: { path: '^node/proxy/' },
     to: {
       path: '^(node|consensus|vip|webui|cluster-tests)/',
-      pathNot: '^node/(proxy|config|health|hpack|sessions|slices|observe)/',
+      pathNot: '^node/(proxy|config|health|hpack|sessions|slices|x509|observe)/',
     },
   },
   {

@@ -1,4 +1,5 @@
 /** A stored certificate as people and metrics see it: names, issuer, validity. Each is read once. */
+import { summariesOf } from '../x509/summary.ts'
 import { pemBlocks, certificatesOf, factsOf, nextUpdateOf, type CertificateFacts } from './facts.ts'
 import { daysLeft, expiryOf, type ExpiryState, type Validity } from './expiry.ts'
 import { ocspFactsOf, type OcspFacts } from './ocsp.ts'
@@ -29,7 +30,8 @@ const known = new WeakMap<StoredCertificate, Description>()
 export function describe(stored: StoredCertificate): Description {
   const before = known.get(stored)
   if (before !== undefined) return before
-  const certificates = certificatesOf(stored.kind === 'key-pair' ? stored.chain : stored.certificates).map(factsOf)
+  const certificates =
+    stored.kind === 'key-pair' ? factsOfChain(stored.chain) : certificatesOf(stored.certificates).map(factsOf)
   const first = certificates[0]
   const description: Description = {
     certificates,
@@ -47,16 +49,46 @@ export function describe(stored: StoredCertificate): Description {
   return description
 }
 
-/** Whether `describe` costs nothing any more. */
-export function isDescribed(stored: StoredCertificate): boolean {
-  return known.has(stored)
+/** By PEM text. Most chains share a few intermediates. */
+const intermediates = new Map<string, CertificateFacts[]>()
+const maxIntermediates = 64
+
+function factsOfChain(chain: string): CertificateFacts[] {
+  if (intermediates.size >= maxIntermediates) intermediates.clear()
+  return pemBlocks(chain).flatMap(({ text }, at) => {
+    const facts = intermediates.get(text) ?? certificatesOf(text).map(factsOf)
+    if (at > 0) intermediates.set(text, facts)
+    return facts
+  })
+}
+
+const validities = new WeakMap<StoredCertificate, Validity>()
+
+/** The same times as `describe` gives, at a fraction of its cost. */
+export function validityOf(stored: StoredCertificate): Validity {
+  if (!validities.has(stored)) validities.set(stored, readValidity(stored))
+  return validities.get(stored)!
+}
+
+function readValidity(stored: StoredCertificate): Validity {
+  const chain = stored.kind === 'key-pair' ? [...summariesOf(stored.chain)] : []
+  if (chain.length === 0 || !chain.every((summary) => summary !== undefined)) return describe(stored)
+  return {
+    notBeforeEpochMs: chain[0]!.notBeforeEpochMs,
+    notAfterEpochMs: Math.min(...chain.map(({ notAfterEpochMs }) => notAfterEpochMs)),
+  }
+}
+
+/** Whether `expiring` has nothing left to parse for this entry. */
+export function isExpiryKnown(stored: StoredCertificate, nowEpochMs: number): boolean {
+  return known.has(stored) || (validities.has(stored) && expiryOf(validityOf(stored), nowEpochMs) === 'ok')
 }
 
 /** When each expires, for metrics. */
 export function* expiries(
   stored: readonly StoredCertificate[],
 ): Generator<{ readonly name: string; readonly kind: StoredCertificate['kind']; readonly notAfterEpochMs: number }> {
-  for (const one of stored) yield { name: one.name, kind: one.kind, notAfterEpochMs: describe(one).notAfterEpochMs }
+  for (const one of stored) yield { name: one.name, kind: one.kind, notAfterEpochMs: validityOf(one).notAfterEpochMs }
 }
 
 /** All that expire soon or have expired, the first to expire first. Revocation lists only once they are overdue: they are short-lived. */
@@ -64,6 +96,7 @@ export function expiring(stored: readonly StoredCertificate[], nowEpochMs: numbe
   const found: Expiring[] = []
   for (const one of stored) {
     const { name, kind } = one
+    if (kind === 'key-pair' && expiryOf(validityOf(one), nowEpochMs) === 'ok') continue
     const { certificates, revocationsNextUpdateEpochMs: lists, ...validity } = describe(one)
     const state = expiryOf(validity, nowEpochMs)
     if (state !== 'ok' && state !== 'not-yet-valid')

@@ -4,7 +4,7 @@ import test from 'ava'
 import type { Submission, SubmitResult } from '../api/core/context.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
 import type { StoredCertificate, StoredTicketKeys } from '../state/types.ts'
-import { isDescribed } from './describe.ts'
+import { isExpiryKnown } from './describe.ts'
 import { CertificateFeed, type CertificateState } from './feed.ts'
 import { Sealer } from './seal.ts'
 import { dayMs, makeCertificate } from './testing/chain.ts'
@@ -195,7 +195,7 @@ test('bug: two thousand certificates were read at once on the main thread: a hun
   const now = state({ certificates })
   for (const read of [100, 200, 250]) {
     world.feed.tick(now, false)
-    t.is(certificates.filter(isDescribed).length, read)
+    t.is(certificates.filter((one) => isExpiryKnown(one, world.nowEpochMs)).length, read)
   }
 })
 
@@ -245,4 +245,18 @@ test('a responder at the address of a VIP or of a member is not asked', async (t
     while (!refused() && performance.now() - started < 15_000) await new Promise((resolve) => setTimeout(resolve, 5))
     t.true(refused(), `${host}: ${world.lines.join('; ')}`)
   }
+})
+
+test('changes that arrive together are delivered once, and unchanged entries stay the same objects', async (t) => {
+  const world = new World()
+  const certificates = [authority, stored('web')]
+  await world.feed.feed(state({ certificates }))
+  await Promise.all(
+    ['a', 'b', 'c'].map((name) => world.feed.feed(state({ certificates: [...certificates, stored(name)] }))),
+  )
+  const [before, after] = world.used
+  t.is(world.used.length, 2)
+  t.is(after.keyPairs[1].name, 'c')
+  t.is(after.keyPairs[0], before.keyPairs[0])
+  t.is(after.authorities[0], before.authorities[0])
 })

@@ -8,13 +8,15 @@ import { causeOf, type Message } from '../../messages/message.ts'
 import type { Membership } from '../../consensus/core/types.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
 import type { Submission, SubmitResult } from '../state/types.ts'
-import { certificateNamesOf } from '../config/schema/certificate-names.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Log } from '../observe/log.ts'
 import type { AuthorityMaterial, KeyPairMaterial, TlsMaterial } from '../proxy/tls/material.ts'
 import { certificateLevel } from '../state/certificates.ts'
 import type { StoredCertificate, StoredTicketKeys } from '../state/types.ts'
-import { describe, expiring, expiringText, isDescribed, type Expiring } from './describe.ts'
+import { inSlices } from '../slices/slices.ts'
+import type { Steps } from '../slices/steps.ts'
+import { ocspFactsOf } from './ocsp.ts'
+import { expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import type { Sealer } from './seal.ts'
 import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
@@ -50,17 +52,24 @@ const maxFresh = 100
 /** After a proposal that came to nothing. */
 const retryMs = 10_000
 
+interface OpenedPair {
+  /** Undefined: the key cannot be decrypted. */
+  readonly material: KeyPairMaterial | undefined
+  /** When its OCSP response becomes too old. */
+  readonly staleEpochMs: number
+}
+
 export class CertificateFeed {
   readonly #options: FeedOptions
   readonly #nowEpochMs: () => number
   readonly #nowMs: () => number
-  readonly #pairs = new Map<
-    string,
-    { readonly of: StoredCertificate; readonly material: KeyPairMaterial | undefined }
-  >()
+  readonly #pairs = new WeakMap<StoredCertificate, OpenedPair>()
+  readonly #authorities = new WeakMap<StoredCertificate, AuthorityMaterial>()
   #fed:
     | { readonly certificates: readonly StoredCertificate[]; readonly ticketKeys: StoredTicketKeys | undefined }
     | undefined
+  /** A delivery is waiting to start. It takes the latest state then. */
+  #isQueued = false
   #feeding: Promise<void> = Promise.resolve()
   /** When the first OCSP response in use becomes too old, wall clock. */
   #staleEpochMs = Infinity
@@ -103,9 +112,18 @@ export class CertificateFeed {
     if (this.#fed?.certificates === certificates && this.#fed.ticketKeys === ticketKeys) return this.#feeding
     this.#fed = { certificates, ticketKeys }
     this.#notice(ticketKeys)
-    const material = this.#material(certificates, ticketKeys)
+    return this.#deliver()
+  }
+
+  #deliver(): Promise<void> {
+    if (this.#isQueued) return this.#feeding
+    this.#isQueued = true
     this.#feeding = this.#feeding
-      .then(() => this.#options.use(material))
+      .then(async () => {
+        this.#isQueued = false
+        const { certificates, ticketKeys } = this.#fed!
+        await this.#options.use(await inSlices(this.#material(certificates, ticketKeys)))
+      })
       .catch((error: Error) => {
         this.#problems = [...this.#problems, certificatesMessages.notInUse({ reason: causeOf(error) })]
         this.#options.log('error', 'certificates are not in use', { error: error.message })
@@ -115,11 +133,7 @@ export class CertificateFeed {
 
   /** Once a second. `leader`: this node leads, and knows what has been committed. */
   tick(state: CertificateState, leader: boolean): void {
-    if (this.#nowEpochMs() >= this.#staleEpochMs && this.#fed !== undefined) {
-      this.#fed = undefined
-      this.#pairs.clear()
-      void this.feed(state)
-    }
+    if (this.#nowEpochMs() >= this.#staleEpochMs) void this.#deliver()
     this.#lookAtExpiry(state.certificates)
     if (!leader || state.level < certificateLevel || this.#fed === undefined) return
     void this.#rotate(state)
@@ -128,22 +142,32 @@ export class CertificateFeed {
 
   // — what the proxy gets —
 
-  #material(certificates: readonly StoredCertificate[], ticketKeys: StoredTicketKeys | undefined): TlsMaterial {
+  *#material(certificates: readonly StoredCertificate[], ticketKeys: StoredTicketKeys | undefined): Steps<TlsMaterial> {
     const keyPairs: KeyPairMaterial[] = []
     const authorities: AuthorityMaterial[] = []
     const problems: Message[] = []
+    const nowEpochMs = this.#nowEpochMs()
     this.#staleEpochMs = Infinity
     for (const stored of certificates) {
       if (stored.kind === 'authority') {
-        authorities.push({ name: stored.name, certificates: stored.certificates, revocations: stored.revocations })
+        const authority = this.#authorities.get(stored) ?? {
+          name: stored.name,
+          certificates: stored.certificates,
+          revocations: stored.revocations,
+        }
+        this.#authorities.set(stored, authority)
+        authorities.push(authority)
         continue
       }
-      const pair = this.#pair(stored)
-      if (pair === undefined) problems.push(certificatesMessages.keyNotOpened({ name: stored.name }))
-      else keyPairs.push(pair)
+      let pair = this.#pairs.get(stored)
+      if (pair === undefined || pair.staleEpochMs <= nowEpochMs) {
+        this.#pairs.set(stored, (pair = this.#open(stored)))
+        yield
+      }
+      this.#staleEpochMs = Math.min(this.#staleEpochMs, pair.staleEpochMs)
+      if (pair.material === undefined) problems.push(certificatesMessages.keyNotOpened({ name: stored.name }))
+      else keyPairs.push(pair.material)
     }
-    const known = new Set(certificates.map(({ name }) => name))
-    for (const name of this.#pairs.keys()) if (!known.has(name)) this.#pairs.delete(name)
     const opened =
       ticketKeys === undefined
         ? undefined
@@ -156,37 +180,20 @@ export class CertificateFeed {
     return { keyPairs, authorities, ticketKeys: opened?.length === ticketKeyBytes ? opened : undefined }
   }
 
-  #pair(stored: Extract<StoredCertificate, { kind: 'key-pair' }>): KeyPairMaterial | undefined {
-    const before = this.#pairs.get(stored.name)
-    const stapled = this.#stapled(stored)
-    if (before?.of === stored) return before.material
-    const { name, chain, sealedKey } = stored
+  #open({ name, chain, sealedKey, ocspResponse }: Extract<StoredCertificate, { kind: 'key-pair' }>): OpenedPair {
     const key = this.#options.sealer?.open({ keyPair: name }, sealedKey)
-    const material =
-      key === undefined
-        ? undefined
-        : { name, chain, key: Buffer.from(key).toString(), ...(stapled ? { ocspResponse: stored.ocspResponse } : {}) }
-    this.#pairs.set(name, { of: stored, material })
-    return material
-  }
-
-  /** An old response is worse than none: clients refuse it. */
-  #stapled(stored: Extract<StoredCertificate, { kind: 'key-pair' }>): boolean {
-    if (stored.ocspResponse.length === 0) return false
-    const { nextUpdateEpochMs = Infinity } = describe(stored).ocsp ?? {}
-    if (nextUpdateEpochMs <= this.#nowEpochMs()) return false
-    this.#staleEpochMs = Math.min(this.#staleEpochMs, nextUpdateEpochMs)
-    return true
+    const material = key && { name, chain, key: Buffer.from(key).toString() }
+    const staleEpochMs =
+      ocspResponse.length === 0 ? -Infinity : (ocspFactsOf(ocspResponse)?.nextUpdateEpochMs ?? Infinity)
+    // An old response is worse than none: clients refuse it.
+    if (material === undefined || staleEpochMs <= this.#nowEpochMs()) return { material, staleEpochMs: Infinity }
+    return { material: { ...material, ocspResponse }, staleEpochMs }
   }
 
   /** About those that listeners show. */
   #askForOcsp({ certificates, document, membership }: CertificateState): void {
     this.#asked = this.#nowMs()
-    const shown = new Set(
-      certificateNamesOf(document)
-        .filter(({ field }) => field.startsWith('/listeners/'))
-        .map(({ name }) => name),
-    )
+    const shown = new Set(document.listeners.flatMap(({ tls }) => tls?.certificates ?? []))
     this.#ocsp.look(
       certificates
         .filter((stored) => stored.kind === 'key-pair')
@@ -219,9 +226,7 @@ export class CertificateFeed {
     const { sealer, submit, nodeId, log } = this.#options
     const nowMs = this.#nowMs()
     if (this.#proposing || nowMs < this.#retryAtMs || sealer === undefined) return
-    const needed = certificateNamesOf(document).some(
-      ({ field, kind }) => kind === 'key-pair' && field.startsWith('/listeners/'),
-    )
+    const needed = document.listeners.some(({ tls }) => tls !== undefined && tls.certificates.length > 0)
     const seenMs = this.#keysSeen === undefined ? undefined : nowMs - this.#keysSeen.atMs
     if (!ticketKeysDue({ keys: ticketKeys, needed, seenMs: seenMs ?? 0, nowEpochMs: this.#nowEpochMs() })) return
     this.#proposing = true
@@ -250,16 +255,16 @@ export class CertificateFeed {
   #lookAtExpiry(certificates: readonly StoredCertificate[]): void {
     const nowMs = this.#nowMs()
     if (certificates === this.#expiringOf && nowMs - this.#expiringAtMs < expiryEveryMs) return
+    const nowEpochMs = this.#nowEpochMs()
     let fresh = 0
     for (const one of certificates) {
-      if (isDescribed(one)) continue
+      if (isExpiryKnown(one, nowEpochMs)) continue
       // The others at the next look, a second later.
       if (++fresh > maxFresh) return
-      describe(one)
+      expiring([one], nowEpochMs)
     }
     this.#expiringOf = certificates
     this.#expiringAtMs = nowMs
-    const nowEpochMs = this.#nowEpochMs()
     this.#expiring = expiring(certificates, nowEpochMs)
     const said = new Set<string>()
     for (const one of this.#expiring) {

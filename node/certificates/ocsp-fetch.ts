@@ -2,9 +2,11 @@
  * Asks OCSP responders (RFC 6960 Appendix A: HTTP POST) for the responses that all nodes staple. Only the leader's node asks;
  * what it gets is checked, replicated, and asked for anew when half of its time has passed.
  */
+import { X509Certificate } from 'node:crypto'
 import { type ClientRequest, request } from 'node:http'
 import type { Log } from '../observe/log.ts'
 import type { StoredCertificate } from '../state/types.ts'
+import { summariesOf } from '../x509/summary.ts'
 import { certificatesOf } from './facts.ts'
 import { checkOcspResponse, ocspFactsOf, ocspRequest, responderOf, type OcspCheck } from './ocsp.ts'
 import { checkLiteral, responderRule, ruledLookup, type ResponderRule } from './responder-address.ts'
@@ -26,10 +28,18 @@ export interface OcspAskerOptions {
 const timeoutMs = 10_000
 const maxResponseBytes = 64 * 1024
 const maxAsking = 4
+/** Certificates that one call of `look` parses. The others follow at the next calls. */
+const maxParsed = 100
 const retryMs = 60_000
 const maxRetryMs = 3600_000
 /** Of responses that do not say when they are replaced. */
 const unlimitedMs = 12 * 3600_000
+
+interface Schedule {
+  /** Undefined: the certificate has no responder. */
+  readonly url: string | undefined
+  readonly dueEpochMs: number
+}
 
 interface Attempt {
   readonly of: KeyPair
@@ -41,11 +51,22 @@ interface Attempt {
   revokedEpochMs?: number
 }
 
+function scheduleOf({ chain, ocspResponse }: KeyPair): Schedule {
+  const [leaf, issuer] = summariesOf(chain)
+  const url =
+    leaf?.hasAuthorityInfoAccess === true && issuer !== undefined
+      ? responderOf(new X509Certificate(leaf.der))
+      : undefined
+  const facts = ocspResponse.length === 0 ? undefined : ocspFactsOf(ocspResponse)
+  if (facts === undefined) return { url, dueEpochMs: -Infinity }
+  const { thisUpdateEpochMs, nextUpdateEpochMs = thisUpdateEpochMs + 2 * unlimitedMs } = facts
+  return { url, dueEpochMs: (thisUpdateEpochMs + nextUpdateEpochMs) / 2 }
+}
+
 export class OcspAsker {
   readonly #options: OcspAskerOptions
   readonly #attempts = new Map<string, Attempt>()
-  /** Responder by certificate: reading certificates every second would be waste. */
-  readonly #responders = new WeakMap<KeyPair, string | null>()
+  readonly #schedules = new WeakMap<KeyPair, Schedule>()
   #asking = 0
 
   constructor(options: OcspAskerOptions) {
@@ -56,10 +77,16 @@ export class OcspAsker {
   look(pairs: readonly KeyPair[], own: readonly string[] = []): void {
     const names = new Set(pairs.map(({ name }) => name))
     for (const name of this.#attempts.keys()) if (!names.has(name)) this.#attempts.delete(name)
+    const nowEpochMs = this.#options.nowEpochMs()
+    let parsed = 0
     for (const pair of pairs) {
       if (this.#asking >= maxAsking) return
-      const url = this.#responder(pair)
-      if (url === null) continue
+      if (!this.#schedules.has(pair)) {
+        if (++parsed > maxParsed) return
+        this.#schedules.set(pair, scheduleOf(pair))
+      }
+      const { url, dueEpochMs } = this.#schedules.get(pair)!
+      if (url === undefined || nowEpochMs < dueEpochMs) continue
       const known = this.#attempts.get(pair.name)
       // A replaced certificate has a responder of its own, and nothing of it has failed yet.
       const attempt =
@@ -67,25 +94,9 @@ export class OcspAsker {
           ? known
           : { of: pair, asking: false, failures: 0, againMs: -Infinity, said: '' }
       this.#attempts.set(pair.name, attempt)
-      if (attempt.asking || this.#options.nowMs() < attempt.againMs || !this.#due(pair)) continue
+      if (attempt.asking || this.#options.nowMs() < attempt.againMs) continue
       void this.#ask(pair, url, attempt, own)
     }
-  }
-
-  #responder(pair: KeyPair): string | null {
-    const known = this.#responders.get(pair)
-    if (known !== undefined) return known
-    const chain = certificatesOf(pair.chain)
-    const url = chain.length < 2 ? null : (responderOf(chain[0]!) ?? null)
-    this.#responders.set(pair, url)
-    return url
-  }
-
-  #due({ ocspResponse }: KeyPair): boolean {
-    const facts = ocspResponse.length === 0 ? undefined : ocspFactsOf(ocspResponse)
-    if (facts === undefined) return true
-    const { thisUpdateEpochMs, nextUpdateEpochMs = thisUpdateEpochMs + 2 * unlimitedMs } = facts
-    return this.#options.nowEpochMs() >= thisUpdateEpochMs + (nextUpdateEpochMs - thisUpdateEpochMs) / 2
   }
 
   async #ask(pair: KeyPair, url: string, attempt: Attempt, own: readonly string[]): Promise<void> {

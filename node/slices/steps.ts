@@ -10,3 +10,13 @@ export function atOnce<Result>(steps: Steps<Result>): Result {
     if (step.done === true) return step.value
   }
 }
+
+/** `Array.from(items, transform)`, one item per step. */
+export function* mapSteps<Item, Result>(items: Iterable<Item>, transform: (item: Item) => Result): Steps<Result[]> {
+  const results: Result[] = []
+  for (const item of items) {
+    results.push(transform(item))
+    yield
+  }
+  return results
+}

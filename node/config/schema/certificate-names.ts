@@ -29,8 +29,9 @@ export function certificateNamesOf(
   }
   for (const [at, pool] of document.pools.entries()) {
     const { tls } = pool
-    add(`/pools/${at}/tls/authority`, tls?.authority, 'authority')
-    add(`/pools/${at}/tls/certificate`, tls?.certificate, 'key-pair')
+    if (tls === undefined) continue
+    add(`/pools/${at}/tls/authority`, tls.authority, 'authority')
+    add(`/pools/${at}/tls/certificate`, tls.certificate, 'key-pair')
   }
   for (const type of ['consul', 'kubernetes'] as const) {
     for (const [at, { authority, certificate }] of (document.discovery?.[type] ?? []).entries()) {

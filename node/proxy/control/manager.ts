@@ -62,6 +62,7 @@ import { transportWanted } from '../transport/choose.ts'
 import type { TransportName } from '../transport/names.ts'
 import { maxCrowd } from '../transport/uring/ring.ts'
 import type { TlsMaterial } from '../tls/material.ts'
+import { SharedMaterial, type TlsUpdate } from '../tls/shared-material.ts'
 import type { FromWorker, ToWorker, WorkerData } from '../worker/worker.ts'
 
 export function createProxy(options: ProxyOptions): Proxy {
@@ -126,8 +127,7 @@ class Manager implements Proxy {
   #document: ConfigurationDocument | undefined
   #held: readonly string[] | undefined
   /** Without keys from outside, sessions are resumed on this process alone. */
-  readonly #ownTicketKeys = randomBytes(48)
-  #tls: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: this.#ownTicketKeys }
+  readonly #tls = new SharedMaterial(randomBytes(48))
   readonly #authorityExpiry = new AuthorityExpiry()
   #challenges = noChallenges
   #failures: Failures = []
@@ -278,7 +278,7 @@ class Manager implements Proxy {
       this.#options.log('error', `proxy worker ${index} failed: ${error.message}`, { stack: error.stack }),
     )
     worker.on('exit', (code) => this.#exited(thread, code))
-    worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
+    worker.postMessage({ type: 'tls', update: this.#tls.snapshot() } satisfies ToWorker)
     worker.postMessage({ type: 'challenges', id: 0, challenges: this.#challenges } satisfies ToWorker)
     worker.postMessage({ type: 'watch', watches: this.requests.watches } satisfies ToWorker)
     this.channels.workerStarted(index)
@@ -447,13 +447,15 @@ class Manager implements Proxy {
 
   setTlsMaterial(material: TlsMaterial): Promise<void> {
     const work = this.#working.then(async () => {
-      this.#tls = { ...material, ticketKeys: material.ticketKeys ?? this.#ownTicketKeys }
       this.#traceExport.setTlsMaterial(material)
       this.#authorityExpiry.watch(material.authorities, () => {
         this.#working = this.#working.then(() => this.#tellAll()).catch(() => undefined)
       })
-      for (const { worker, dead } of this.#threads)
-        if (!dead) worker.postMessage({ type: 'tls', material: this.#tls } satisfies ToWorker)
+      const send = (update: TlsUpdate): void => {
+        for (const { worker, dead } of this.#threads)
+          if (!dead) worker.postMessage({ type: 'tls', update } satisfies ToWorker)
+      }
+      await inSlices(this.#tls.update(material, send))
       // The same table again: a listener that lacked its certificate may have it by now.
       await this.#tellAll()
     })

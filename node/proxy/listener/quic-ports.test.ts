@@ -7,7 +7,7 @@ import type { ListenerPlan } from '../route/table.ts'
 import { ListenerField, quicFields } from '../shared/memory.ts'
 import { FakeEndpoint } from '../testing/fake-quic.ts'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
-import { materialOf } from '../testing/tls.ts'
+import { materialOf, setMaterial } from '../testing/tls.ts'
 import type { DatagramTransport } from '../transport/datagrams.ts'
 import { H3Code } from '../transport/quic/quic.ts'
 import { Listening } from './listener.ts'
@@ -36,7 +36,7 @@ class Site {
       pools: [{ name: 'web', members: [{ name: 'a', address: '192.0.2.10', port: 80 }] }],
       listeners: [{ ...https, pool: 'web', http3: true, ...listener }],
     })
-    this.proxy.runtime.tls.setMaterial(material)
+    setMaterial(this.proxy.runtime.tls, material)
     this.listening = this.another({})
     this.failure = failure
     this.apply()

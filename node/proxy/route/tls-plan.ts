@@ -34,11 +34,12 @@ export interface PoolTlsPlan {
 export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocument): ListenerTlsPlan | undefined {
   const { tls } = listener
   if (tls === undefined || (listener.protocol !== 'https' && listener.protocol !== 'tcp')) return undefined
+  const names = new Set(acme === undefined ? [] : tls.certificates)
   const offersHttp2 = listener.http2?.enabled ?? tls.alpn.length === 0
   return {
     certificates: tls.certificates,
     managed: (acme?.certificates ?? [])
-      .filter(({ name }) => tls.certificates.includes(name))
+      .filter(({ name }) => names.has(name))
       .map(({ name, hosts }) => ({ name, hosts: hosts.map((host) => host.toLowerCase()) })),
     strict: tls.strictSni,
     modern: tls.profile === 'modern',

@@ -2,6 +2,9 @@
 import { connect, createServer, type ConnectionOptions, type TLSSocket } from 'node:tls'
 import { until } from './proxy.ts'
 import type { KeyPairMaterial, TlsMaterial } from '../tls/material.ts'
+import { atOnce } from '../../slices/steps.ts'
+import type { TlsContexts } from '../tls/contexts.ts'
+import { SharedMaterial, type TlsUpdate } from '../tls/shared-material.ts'
 import { TestAuthority } from './certificates.ts'
 
 export const authority = await TestAuthority.create('one')
@@ -14,6 +17,17 @@ const ticketKeys = new Uint8Array(48).map((_, i) => i * 5)
 
 export async function materialOf(more: Partial<TlsMaterial> = {}): Promise<TlsMaterial> {
   return { keyPairs: Object.values(pairs), authorities: [await authority.material()], ticketKeys, ...more }
+}
+
+const senders = new WeakMap<TlsContexts, SharedMaterial>()
+
+/** Delivers the material as the manager does, and returns the updates. */
+export function setMaterial(contexts: TlsContexts, material: TlsMaterial): TlsUpdate[] {
+  if (!senders.has(contexts)) senders.set(contexts, new SharedMaterial(new Uint8Array(48)))
+  const updates: TlsUpdate[] = []
+  atOnce(senders.get(contexts)!.update(material, (update) => updates.push(structuredClone(update))))
+  for (const update of updates) contexts.update(update)
+  return updates
 }
 
 /** A TLS client: what came back, who answered, how it ended. */

@@ -9,8 +9,15 @@ import { pemBlocks, type AuthorityMaterial } from './material.ts'
 /** The wall clock can be set while a timer runs. */
 const checkIntervalMs = 60_000
 
+const known = new WeakMap<AuthorityMaterial, readonly number[]>()
+
 /** When each certificate expires, in milliseconds since the epoch. */
-export function expiriesOf({ certificates }: AuthorityMaterial): number[] {
+export function expiriesOf(authority: AuthorityMaterial): readonly number[] {
+  if (!known.has(authority)) known.set(authority, readExpiries(authority))
+  return known.get(authority)!
+}
+
+function readExpiries({ certificates }: AuthorityMaterial): number[] {
   return pemBlocks(certificates, 'CERTIFICATE').flatMap((pem) => {
     try {
       return [expiryMsOf(new X509Certificate(pem))]

@@ -1,17 +1,26 @@
 /**
- * Certificates and keys made ready for handshakes. A listener's first certificate gets its context at once, which shows that the
- * listener's settings work, and any other when a client first asks for it. Contexts are kept by their content, so that a change of
- * one certificate leaves all the others as they are.
+ * A worker's TLS contexts. A listener has one context with its settings, authority, ticket keys and first certificate,
+ * in which all its handshakes run. Its other certificates are loaded when a client asks for them (`lazy-context.ts`).
  */
-import { constants, createHash, X509Certificate } from 'node:crypto'
+import { constants, X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import { isDeepStrictEqual } from 'node:util'
 import { proxyMessages } from '../../../messages/en/proxy.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
 import type { ListenerTlsPlan, PoolTlsPlan } from '../route/tls-plan.ts'
 import type { ClientTls, ServerCertificate, ServerTls } from '../transport/transport.ts'
 import { expiriesOf } from './authority-expiry.ts'
-import { LazyCertificate, LazyContext } from './lazy-context.ts'
-import { pemBlocks, type AuthorityMaterial, type KeyPairMaterial, type TlsMaterial } from './material.ts'
+import { ContextCache, LazyCertificate } from './lazy-context.ts'
+import { pemBlocks } from './material.ts'
+import {
+  hash,
+  ocspResponseOf,
+  pemOf,
+  type Changes,
+  type SharedAuthority,
+  type SharedKeyPair,
+  type TlsUpdate,
+} from './shared-material.ts'
 
 /**
  * TLS 1.3, and of TLS 1.2 what has forward secrecy and authenticated encryption (RFC 9325 §4.2), in the order in which the server wants
@@ -39,43 +48,58 @@ const quicGroups = 'X25519MLKEM768/X25519:P-256:X448:P-384:P-521'
 const sessionSeconds = 2 * 3600
 /** Sessions with members kept by each profile: one for each address and port. */
 const maxSessions = 20_000
-
-const noMaterial: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: undefined }
+/** Memory for the contexts of certificates that are selected by SNI. */
+const defaultCacheBytes = 12 * 1024 * 1024
 
 export type Prepared<T> = { readonly ok: true; readonly tls: T } | { readonly ok: false; readonly error: Message }
 
 /** `server`: TLS over TCP. */
 type ServerUse = 'server' | 'quic'
 
+interface PreparedListener {
+  readonly plan: ListenerTlsPlan
+  /** Of the material. */
+  readonly version: number
+  /** The number of expired CA certificates. */
+  readonly expired: number
+  /** The ticket keys, the authority and the key pairs. */
+  readonly inputs: readonly unknown[]
+  readonly result: Prepared<ServerTls>
+}
+
 export class TlsContexts {
-  #pairs = new Map<string, KeyPairMaterial>()
-  #authorities = new Map<string, AuthorityMaterial>()
+  readonly #pairs = new Map<string, SharedKeyPair>()
+  readonly #authorities = new Map<string, SharedAuthority>()
   #ticketKeys: Uint8Array | undefined
-  /** By a hash of all that went in. */
-  readonly #contexts = new Map<string, LazyContext>()
-  readonly #clients = new Map<string, ClientTls>()
-  readonly #namesOf = new Map<string, readonly string[]>()
-  /** What was asked for since the last `settle`. */
+  /** Grows with every update. */
+  #version = 0
+  readonly #cache: ContextCache
+  /** By a hash of their inputs, for as long as a listener or pool uses them. */
+  readonly #contexts = new Map<string, WeakRef<SecureContext>>()
+  readonly #clients = new Map<string, WeakRef<ClientTls>>()
+  readonly #clientOf = new WeakMap<PoolTlsPlan, { readonly version: number; readonly client: ClientTls }>()
+  readonly #listeners = new Map<string, PreparedListener>()
+  /** The listeners that were prepared since the last `settle`. */
   readonly #used = new Set<string>()
-  #clientOf = new WeakMap<PoolTlsPlan, ClientTls>()
   #unusable: ClientTls | undefined
 
-  constructor() {
-    this.setMaterial(noMaterial)
+  constructor(cacheBytes = defaultCacheBytes) {
+    this.#cache = new ContextCache((pair, authority) => buildContext(pair, authority, false, {}), cacheBytes)
   }
 
-  setMaterial(material: TlsMaterial): void {
-    this.#pairs = new Map(material.keyPairs.map((pair) => [pair.name, pair]))
-    this.#authorities = new Map(material.authorities.map((authority) => [authority.name, authority]))
-    this.#ticketKeys = material.ticketKeys
-    this.#clientOf = new WeakMap()
+  update({ keyPairs = [], authorities = [], ticketKeys = this.#ticketKeys }: TlsUpdate): void {
+    applyChanges(this.#pairs, keyPairs)
+    applyChanges(this.#authorities, authorities)
+    this.#ticketKeys = ticketKeys
+    this.#version++
   }
 
-  /** Forgets what no listener or pool has asked for since the last time. */
+  /** Forgets the listeners that were not prepared since the last call, and contexts that nothing uses. */
   settle(): void {
-    for (const cache of [this.#contexts, this.#clients, this.#namesOf])
-      for (const key of cache.keys()) if (!this.#used.has(key)) cache.delete(key)
+    for (const key of this.#listeners.keys()) if (!this.#used.has(key)) this.#listeners.delete(key)
     this.#used.clear()
+    for (const cache of [this.#contexts, this.#clients])
+      for (const [key, reference] of cache) if (reference.deref() === undefined) cache.delete(key)
   }
 
   /**
@@ -83,10 +107,26 @@ export class TlsContexts {
    * @param use QUIC has contexts of its own, because each user sets its callbacks on them, and sessions of its own
    */
   forListener(plan: ListenerTlsPlan, scope: string, use: ServerUse = 'server'): Prepared<ServerTls> {
+    const key = `${use} ${scope}`
+    this.#used.add(key)
+    const authority = this.#authorities.get(plan.authority)
+    const expired = pastExpiriesOf(authority).length
+    const known = this.#listeners.get(key)
+    const hasSameSettings = known?.expired === expired && isDeepStrictEqual(known.plan, plan)
+    if (hasSameSettings && known.version === this.#version) return known.result
+    const inputs = [this.#ticketKeys, authority, ...plan.certificates.map((name) => this.#pairs.get(name))]
+    const isUnchanged = hasSameSettings && inputs.every((input, at) => input === known.inputs[at])
+    const result = isUnchanged ? known.result : this.#prepareListener(plan, scope, use)
+    this.#listeners.set(key, { plan, version: this.#version, expired, inputs, result })
+    return result
+  }
+
+  #prepareListener(plan: ListenerTlsPlan, scope: string, use: ServerUse): Prepared<ServerTls> {
     const authority = this.#authorities.get(plan.authority)
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
     const trusted = plan.clientCertificate === 'none' ? undefined : authority
-    const contextOf = this.#contextsWith(use, trusted, plan.modern, this.#serverOptions(plan, scope, use, authority))
+    const options = this.#serverOptions(plan, scope, use, authority)
+    const managedHosts = new Map(plan.managed.map(({ name, hosts }) => [name, hosts]))
     const exact = new Map<string, ServerCertificate>()
     const wildcard = new Map<string, ServerCertificate>()
     /** Hosts of ACME certificates that have not been issued yet; a wildcard without its `*`. */
@@ -95,20 +135,22 @@ export class TlsContexts {
     for (const name of plan.certificates) {
       const pair = this.#pairs.get(name)
       if (pair === undefined) {
-        const managed = plan.managed.find((certificate) => certificate.name === name)
+        const managed = managedHosts.get(name)
         if (managed === undefined) return missing('certificate', name)
-        for (const host of managed.hosts) awaited.add(host.startsWith('*.') ? host.slice(1) : host)
+        for (const host of managed) awaited.add(host.startsWith('*.') ? host.slice(1) : host)
         continue
       }
-      const context = contextOf(pair)
+      let certificate: ServerCertificate
       let names: readonly string[]
       try {
-        names = this.#names(pair)
-        if (first === undefined) context.build()
+        names = pair.hosts ?? parsedNamesOf(pair)
+        certificate =
+          first === undefined
+            ? { context: this.#context(use, pair, trusted, plan.modern, options), ocspResponse: ocspResponseOf(pair) }
+            : new LazyCertificate(this.#cache, pair, trusted)
       } catch (error) {
         return { ok: false, error: proxyMessages.certificateUnusable({ name, cause: causeOf(error) }) }
       }
-      const certificate = new LazyCertificate(context, pair.ocspResponse)
       first ??= certificate
       for (const host of names) {
         const [map, key] = host.startsWith('*.') ? [wildcard, host.slice(1)] : [exact, host]
@@ -140,9 +182,8 @@ export class TlsContexts {
     plan: ListenerTlsPlan,
     scope: string,
     use: ServerUse,
-    authority: AuthorityMaterial | undefined,
+    authority: SharedAuthority | undefined,
   ): SecureContextOptions {
-    const expired = authority === undefined ? [] : expiriesOf(authority).filter((expiryMs) => expiryMs <= Date.now())
     return {
       ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
       sessionTimeout: sessionSeconds,
@@ -152,7 +193,7 @@ export class TlsContexts {
         plan.clientCertificate,
         authority?.certificates ?? '',
         authority?.revocations ?? '',
-        ...expired.map(String),
+        ...pastExpiriesOf(authority).map(String),
       ]).slice(0, 32),
       honorCipherOrder: true,
       ...(use === 'quic' ? { ecdhCurve: quicGroups } : {}),
@@ -166,10 +207,7 @@ export class TlsContexts {
   /** Refuses every handshake: for a listener that waits for its first certificate. */
   #withoutCertificate(plan: ListenerTlsPlan, use: ServerUse): ServerTls {
     return {
-      default: {
-        context: this.#contextsWith(use, undefined, plan.modern, {})(undefined).build(),
-        ocspResponse: undefined,
-      },
+      default: { context: this.#context(use, undefined, undefined, plan.modern, {}), ocspResponse: undefined },
       select: () => undefined,
       needsName: true,
       clientCertificate: 'none',
@@ -179,8 +217,10 @@ export class TlsContexts {
 
   /** For connections to members. Where something that the pool names is missing, every handshake fails. */
   forPool(plan: PoolTlsPlan): ClientTls {
-    let client = this.#clientOf.get(plan)
-    if (client === undefined) this.#clientOf.set(plan, (client = this.#forPool(plan)))
+    const known = this.#clientOf.get(plan)
+    if (known?.version === this.#version) return known.client
+    const client = this.#forPool(plan)
+    this.#clientOf.set(plan, { version: this.#version, client })
     return client
   }
 
@@ -189,16 +229,15 @@ export class TlsContexts {
     const authority = this.#authorities.get(plan.authority)
     if ((plan.certificate !== '' && pair === undefined) || (plan.authority !== '' && authority === undefined))
       return this.#refusing()
-    const key = hash([JSON.stringify(plan), fingerprintOf(pair), fingerprintOf(authority)])
-    this.#used.add(key)
-    let client = this.#clients.get(key)
+    const key = hash([JSON.stringify(plan), pair?.fingerprint ?? '', authority?.fingerprint ?? ''])
+    let client = this.#clients.get(key)?.deref()
     if (client === undefined) {
       try {
-        client = clientOf(plan, this.#contextsWith('client', authority, plan.modern, {})(pair).build())
+        client = clientOf(plan, this.#context('client', pair, authority, plan.modern, {}))
       } catch {
         return this.#refusing()
       }
-      this.#clients.set(key, client)
+      this.#clients.set(key, new WeakRef(client))
     }
     return client
   }
@@ -215,37 +254,35 @@ export class TlsContexts {
     })
   }
 
-  /** @returns the context of a key pair under these settings */
-  #contextsWith(
+  /** @throws if the material is unusable */
+  #context(
     use: ServerUse | 'client',
-    authority: AuthorityMaterial | undefined,
+    pair: SharedKeyPair | undefined,
+    authority: SharedAuthority | undefined,
     modern: boolean,
     more: SecureContextOptions,
-  ): (pair: KeyPairMaterial | undefined) => LazyContext {
-    const settings = hash([use, fingerprintOf(authority), String(modern), JSON.stringify(more)])
-    return (pair) => {
-      const key = settings + fingerprintOf(pair)
-      this.#used.add(key)
-      let context = this.#contexts.get(key)
-      if (context === undefined)
-        this.#contexts.set(key, (context = new LazyContext(() => buildContext(pair, authority, modern, more))))
-      return context
-    }
-  }
-
-  /** The names that a certificate is for, in lower case. */
-  #names(pair: KeyPairMaterial): readonly string[] {
-    const key = fingerprintOf(pair)
-    this.#used.add(key)
-    let names = this.#namesOf.get(key)
-    if (names === undefined) this.#namesOf.set(key, (names = namesOf(new X509Certificate(pair.chain))))
-    return names
+  ): SecureContext {
+    const key = hash([JSON.stringify([use, pair?.fingerprint, authority?.fingerprint, modern, more])])
+    const context = this.#contexts.get(key)?.deref() ?? buildContext(pair, authority, modern, more)
+    this.#contexts.set(key, new WeakRef(context))
+    return context
   }
 }
 
+function applyChanges<Entry>(entries: Map<string, Entry>, changes: Changes<Entry>): void {
+  for (const [name, entry] of changes) {
+    if (entry === undefined) entries.delete(name)
+    else entries.set(name, entry)
+  }
+}
+
+function pastExpiriesOf(authority: SharedAuthority | undefined): number[] {
+  return authority === undefined ? [] : expiriesOf(authority).filter((expiryMs) => expiryMs <= Date.now())
+}
+
 function buildContext(
-  pair: KeyPairMaterial | undefined,
-  authority: AuthorityMaterial | undefined,
+  pair: SharedKeyPair | undefined,
+  authority: SharedAuthority | undefined,
   modern: boolean,
   more: SecureContextOptions,
 ): SecureContext {
@@ -256,23 +293,19 @@ function buildContext(
   return createSecureContext({
     minVersion: modern ? 'TLSv1.3' : 'TLSv1.2',
     ciphers,
-    ...(pair === undefined ? {} : { cert: pair.chain, key: pair.key }),
+    ...(pair === undefined ? {} : pemOf(pair)),
     ...(authority === undefined ? {} : { ca: authority.certificates }),
     ...(lists.length === 0 ? {} : { crl: lists }),
     ...more,
   })
 }
 
-const fingerprints = new WeakMap<KeyPairMaterial | AuthorityMaterial, string>()
+const parsedNames = new WeakMap<SharedKeyPair, readonly string[]>()
 
-/** A hash of the content. It is computed once, however many listeners and pools use the material. */
-function fingerprintOf(material: KeyPairMaterial | AuthorityMaterial | undefined): string {
-  if (material === undefined) return ''
-  if (!fingerprints.has(material)) {
-    const parts = 'chain' in material ? [material.chain, material.key] : [material.certificates, material.revocations]
-    fingerprints.set(material, hash(parts))
-  }
-  return fingerprints.get(material)!
+/** For a certificate without a readable subjectAltName extension. Throws if OpenSSL cannot read it either. */
+function parsedNamesOf(pair: SharedKeyPair): readonly string[] {
+  if (!parsedNames.has(pair)) parsedNames.set(pair, namesOf(new X509Certificate(pemOf(pair).cert)))
+  return parsedNames.get(pair)!
 }
 
 function clientOf(plan: PoolTlsPlan, context: SecureContext): ClientTls {
@@ -311,10 +344,4 @@ function missing(what: 'certificate' | 'authority', name: string): { ok: false; 
   const error =
     what === 'certificate' ? proxyMessages.unknownCertificate({ name }) : proxyMessages.unknownAuthority({ name })
   return { ok: false, error }
-}
-
-function hash(parts: readonly string[]): string {
-  const sum = createHash('sha256')
-  for (const part of parts) sum.update(`${part.length} `).update(part)
-  return sum.digest('hex')
 }

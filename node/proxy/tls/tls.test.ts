@@ -308,6 +308,26 @@ test('a client whose certificate is revoked after its session began cannot go on
   )
 })
 
+test('a certificate selected by SNI has the authority, revocation list and tickets of its listener', async (t) => {
+  const clients = await TestAuthority.create('clients')
+  const good = await clients.issue('good', ['good.test'])
+  const revoked = await clients.issue('revoked', ['revoked.test'])
+  clients.revoke(revoked.serial)
+  await running(
+    async ({ client, errors }) => {
+      for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+        const as = ({ chain, key }: KeyPairMaterial) => ({ servername: 'two.test', maxVersion, cert: chain, key })
+        const session = await sessionOf(client(as(good)))
+        t.true((await client({ ...as(good), session }).ready()).socket.isSessionReused())
+        for (const bad of [revoked, pairs.wild]) await client(as(bad)).refused()
+      }
+      await until('four are refused', () => errors()['tls-certificate-refused'] === 4)
+    },
+    { clientAuth: { mode: 'required', authority: 'clients' } },
+    { material: await materialOf({ authorities: [await clients.material()] }) },
+  )
+})
+
 test('certificates swap for new handshakes without dropping a connection', async (t) => {
   await running(async ({ client, proxy }) => {
     const before = await client().ready()

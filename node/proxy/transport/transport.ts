@@ -89,6 +89,8 @@ export interface TlsFacts {
 
 /** A certificate prepared for handshakes. */
 export interface ServerCertificate {
+  /** Only the chain and the key. The addons copy them from here, or from `context` if this is absent. */
+  readonly keyPairContext?: SecureContext
   readonly context: SecureContext
   /** Stapled for clients that ask; undefined: none. */
   readonly ocspResponse: Buffer | undefined

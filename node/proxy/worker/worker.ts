@@ -20,7 +20,7 @@ import { warmUp } from './warm-up.ts'
 import { WorkerTable } from './worker-table.ts'
 import type { TableEdit } from '../route/table-edits.ts'
 import type { ListenerPlan, MemberPlan, RouteTable } from '../route/table.ts'
-import type { TlsMaterial } from '../tls/material.ts'
+import type { TlsUpdate } from '../tls/shared-material.ts'
 import { Shared, type SharedBuffers } from '../shared/memory.ts'
 import type { DatagramTransport } from '../transport/datagrams.ts'
 import { chooseTransport } from '../transport/choose.ts'
@@ -47,7 +47,7 @@ export type ToWorker =
   /** Like `apply`, when only members have changed. The response is `applied`, without failures. */
   | { readonly type: 'members'; readonly id: number }
   /** Certificates and keys; comes before the first table, and again when they change, with a table behind it. */
-  | { readonly type: 'tls'; readonly material: TlsMaterial }
+  | { readonly type: 'tls'; readonly update: TlsUpdate }
   /** The pending ACME challenges; confirmed with `finished`. */
   | { readonly type: 'challenges'; readonly id: number; readonly challenges: Challenges }
   /** The session table has been made; comes before the first table that needs it. */
@@ -146,8 +146,8 @@ class ProxyWorker {
   }
 
   /** In force with the next table. */
-  setTlsMaterial(material: TlsMaterial): void {
-    this.#applying = this.#applying.then(() => this.#runtime.tls.setMaterial(material))
+  updateTls(update: TlsUpdate): void {
+    this.#applying = this.#applying.then(() => this.#runtime.tls.update(update))
   }
 
   setChallenges(id: number, challenges: Challenges): void {
@@ -346,7 +346,7 @@ parentPort?.on('message', (message: ToWorker) => {
   else if (message.type === 'channel') worker.channels.get(message.name).onMessage?.(message.message)
   else if (message.type === 'channel-state') worker.channels.setState(message.name, message.state)
   else if (message.type === 'watch') worker.watch(message.watches)
-  else if (message.type === 'tls') worker.setTlsMaterial(message.material)
+  else if (message.type === 'tls') worker.updateTls(message.update)
   else if (message.type === 'challenges') worker.setChallenges(message.id, message.challenges)
   else if (message.type === 'warm-up') worker.warmUp(message.table)
   else if (message.type === 'close-http3') worker.closeHttp3(message.id, message.address)

@@ -74,6 +74,7 @@ export function changedReference(before: ConfigurationDocument, after: Configura
   )
   if (changed !== undefined) return references.get(changed.name)
   const certificates = administratorCertificates(before)
+  if (certificates.size === 0) return undefined
   const known = new Set(keyPairUses(before).map((use) => use.join(' ')))
   for (const [user, name] of keyPairUses(after)) {
     const field = certificates.get(name)

@@ -2,6 +2,7 @@
  * The certificate store: what listeners and pools name in the configuration. Private keys go in and never come out: the node
  * that takes one encrypts it before it is proposed (`../../../certificates/seal.ts`).
  */
+import { X509Certificate } from 'node:crypto'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { auditMessages, lines } from '../../../../messages/en/audit.ts'
@@ -23,6 +24,9 @@ import { type Sealer, sealerOf } from '../../../certificates/seal.ts'
 import { isManagedCertificate } from '../../../config/change/managed.ts'
 import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { jsonBody } from '../../../slices/json.ts'
+import { inSlices } from '../../../slices/slices.ts'
+import { mapSteps } from '../../../slices/steps.ts'
 import { certificateLevel, isSameCertificate, misfitOf, replacedLevel } from '../../../state/certificates.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { CertificateContent, StoredCertificate } from '../../../state/types.ts'
@@ -61,9 +65,10 @@ export function certificateRoutes(app: FastifyInstance, options: RouteOptions): 
       config: { access: 'viewer' },
       schema: { tags, summary: 'All certificates, without their keys', response: { 200: Type.Array(CertificateView) } },
     },
-    () => {
+    async (_request, reply) => {
       const users = usersOf(context.state())
-      return context.state().certificates.map((stored) => viewOf(stored, users))
+      const views = await inSlices(mapSteps(context.state().certificates, (stored) => viewOf(stored, users)))
+      return reply.type('application/json; charset=utf-8').send(jsonBody(views))
     },
   )
 
@@ -198,7 +203,7 @@ async function put(
   const { content, warnings } = read
   const misfit = misfitOf(content)
   if (misfit !== undefined) return faulty(reply, [fieldProblem('', apiMessages.cannotStore({ cause: misfit }))])
-  const said = { ...codedList('warnings', warnings), ...effectsOf(known, content, context.state()) }
+  const said = { ...codedList('warnings', warnings), ...(await effectsOf(known, content, context.state())) }
   if (request.query.dryRun === true) return planned(reply, known, content, said, context)
   const outcome = await submitAsCaller(reply, context, {
     kind: 'certificate-put',
@@ -233,7 +238,7 @@ async function rollBack(
   if (known === undefined) return missing(reply, name)
   const before = state.replacedCertificate(name)
   if (before === undefined) return problem(reply, 'not-found', apiMessages.noEarlierVersion({ name }))
-  const said = { ...codedList('warnings', currentWarnings(before)), ...effectsOf(known, before, state) }
+  const said = { ...codedList('warnings', currentWarnings(before)), ...(await effectsOf(known, before, state)) }
   if (isDry) return planned(reply, known, before, said, context)
   const outcome = await submitAsCaller(reply, context, {
     kind: 'certificate-rollback',
@@ -270,13 +275,15 @@ function planned(
 }
 
 /** What it does to those who use the certificate when `next` takes the place of `known`. */
-function effectsOf(
+async function effectsOf(
   known: StoredCertificate | undefined,
   next: CertificateContent,
   state: ClusterState,
-): Pick<Said, 'lostHosts' | 'endsEarlier' | 'isFinal'> {
+): Promise<Pick<Said, 'lostHosts' | 'endsEarlier' | 'isFinal'>> {
   if (known === undefined) return { lostHosts: [], endsEarlier: false, isFinal: false }
   const endsEarlier = describe({ ...next, index: 0, atEpochMs: 0 }).notAfterEpochMs < describe(known).notAfterEpochMs
+  // If a host is dropped, the hosts of the other certificates are needed.
+  if (!hostsOf(known).isSubsetOf(hostsOf(next))) await inSlices(mapSteps(state.certificates, hostsOf))
   const namesOf = (name: string): ReadonlySet<string> => hostsOf(state.certificate(name))
   return {
     lostHosts: lostHosts(state.document, known.name, hostsOf(known), hostsOf(next), namesOf),
@@ -285,9 +292,12 @@ function effectsOf(
   }
 }
 
+const knownHosts = new WeakMap<CertificateContent, ReadonlySet<string>>()
+
 function hostsOf(content: CertificateContent | undefined): ReadonlySet<string> {
-  const first = content?.kind === 'key-pair' ? certificatesOf(content.chain)[0] : undefined
-  return first === undefined ? new Set() : hostNamesOf(first)
+  if (content?.kind !== 'key-pair') return new Set()
+  if (!knownHosts.has(content)) knownHosts.set(content, hostNamesOf(new X509Certificate(content.chain)))
+  return knownHosts.get(content)!
 }
 
 /** Of one that was checked when it came, which may be long ago. */
@@ -501,7 +511,10 @@ function usersOf({
   provider,
 }: Pick<ClusterState, 'document' | 'provider'>): ReadonlyMap<string, readonly string[]> {
   const users = new Map<string, string[]>()
-  const add = (name: string, field: string): void => void users.set(name, [...(users.get(name) ?? []), field])
+  const add = (name: string, field: string): void => {
+    if (!users.has(name)) users.set(name, [])
+    users.get(name)!.push(field)
+  }
   for (const { field, name } of certificateNamesOf(document)) add(name, field)
   const authority = settingsOf(provider)?.authority ?? ''
   if (authority !== '') add(authority, '/provider/authority')
@@ -571,10 +584,11 @@ export function unknownCertificates(
       ? [fieldProblem(`/acme/certificates/${at}/name`, acmeMessages.nameOfAuthority({ name }))]
       : [],
   )
+  const managedNames = new Set(managed)
   const unknown = certificateNamesOf(document).flatMap(({ field, name, kind }): Problem[] => {
     const stored = state.certificate(name)
     // Listeners and the console start before their managed certificate is issued.
-    const mayWait = kind === 'key-pair' && /^\/(listeners|console)\//.test(field) && managed.includes(name)
+    const mayWait = kind === 'key-pair' && managedNames.has(name) && /^\/(listeners|console)\//.test(field)
     if (stored === undefined && mayWait) return []
     if (stored === undefined) return [fieldProblem(field, apiMessages.unknownCertificate({ name }))]
     if (stored.kind === kind) return []

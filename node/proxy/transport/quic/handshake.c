@@ -13,6 +13,7 @@
 
 /* ../uring/context.cc */
 SSL_CTX *openssl_context(napi_value value);
+int openssl_use_key_pair(napi_env env, SSL *ssl, napi_value certificate);
 
 /* OpenSSL allocates whatever length a ClientHello claims, up to 128 KiB, before the client's address is validated. */
 enum { MAX_CLIENT_HELLO_BYTES = 16384, MESSAGE_HEADER_BYTES = 4 };
@@ -95,7 +96,7 @@ static int staple(SSL *ssl, void *unused) {
 
 static int choose_certificate(SSL *ssl, int *alert, void *unused);
 
-/* The context of a `ServerCertificate`, with our callbacks. node:tls and the ring set their own, so QUIC shares no context with them. */
+/* The listener's context, with our callbacks. node:tls and the ring set their own, so QUIC cannot share it. */
 static SSL_CTX *context_of(napi_env env, napi_value certificate) {
 	napi_value value = property(env, certificate, "context", napi_object);
 	SSL_CTX *context = value == NULL ? NULL : openssl_context(value);
@@ -111,8 +112,7 @@ static SSL_CTX *context_of(napi_env env, napi_value certificate) {
 }
 
 static int use_certificate(napi_env env, SSL *ssl, napi_value certificate) {
-	SSL_CTX *context = context_of(env, certificate);
-	if (context == NULL || SSL_set_SSL_CTX(ssl, context) == NULL) return 0;
+	if (!openssl_use_key_pair(env, ssl, certificate)) return 0;
 	napi_value response = property(env, certificate, "ocspResponse", napi_object);
 	void *data, *copy;
 	size_t length;

@@ -15,6 +15,7 @@
 #include "ring.h"
 
 SSL_CTX *openssl_context(napi_value value);
+int openssl_use_key_pair(napi_env env, SSL *ssl, napi_value certificate);
 
 struct bytes {
 	char *data;
@@ -469,7 +470,7 @@ static int choose_certificate(SSL *ssl, void *data) {
 	const char *name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
 	if (tls->choose == NULL || name == NULL) return 1;
 	napi_handle_scope scope;
-	napi_value choose, argument, global, chosen, context, response;
+	napi_value choose, argument, global, chosen, response;
 	napi_valuetype type = napi_undefined;
 	if (napi_open_handle_scope(env, &scope) != napi_ok) return 0;
 	napi_get_reference_value(env, tls->choose, &choose);
@@ -477,12 +478,8 @@ static int choose_certificate(SSL *ssl, void *data) {
 	napi_create_string_latin1(env, name, NAPI_AUTO_LENGTH, &argument);
 	int is_chosen = 0;
 	if (napi_call_function(env, global, choose, 1, &argument, &chosen) == napi_ok && napi_typeof(env, chosen, &type) == napi_ok && type == napi_object) {
-		napi_get_named_property(env, chosen, "context", &context);
 		napi_get_named_property(env, chosen, "ocspResponse", &response);
-		SSL_CTX *other = openssl_context(context);
-		if (other != NULL) {
-			equip(other, 0);
-			SSL_set_SSL_CTX(ssl, other);
+		if (openssl_use_key_pair(env, ssl, chosen)) {
 			copy_buffer(env, response, &tls->ocsp);
 			is_chosen = 1;
 		}
