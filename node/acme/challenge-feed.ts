@@ -1,5 +1,7 @@
 /** Gives the pending challenges of the replicated records to this node's proxy and DNS server. Runs on every node. */
 import { noChallenges } from '../proxy/runtime/challenges.ts'
+import { inSlices } from '../slices/slices.ts'
+import { mapSteps, type Steps } from '../slices/steps.ts'
 import type { Records } from '../state/records.ts'
 import type { AcmeRecords, NodeChallenges } from './records.ts'
 
@@ -26,11 +28,11 @@ export class ChallengeFeed {
     if (this.#seen?.table === table && this.#seen.changes === table.changes) return
     this.#seen = { table, changes: table.changes }
     const { appliedIndex } = state
-    const challenges = this.#pending()
-    const text = JSON.stringify(challenges)
-    const hasChanged = text !== this.#fed
-    this.#fed = text
     this.#feeding = this.#feeding.then(async () => {
+      const challenges = await inSlices(this.#pending())
+      const text = JSON.stringify(challenges)
+      const hasChanged = text !== this.#fed
+      this.#fed = text
       if (hasChanged) await this.#use(challenges)
       const { http, alpn, dns = [] } = challenges
       this.index = http.length + alpn.length + dns.length === 0 ? undefined : appliedIndex
@@ -38,10 +40,12 @@ export class ChallengeFeed {
     })
   }
 
-  #pending(): NodeChallenges {
-    const all = this.#records
-      .names('certificate')
-      .map((name) => this.#records.read('certificate', name))
+  *#pending(): Steps<NodeChallenges> {
+    const records = yield* mapSteps(this.#records.names('certificate'), (name) =>
+      this.#records.read('certificate', name),
+    )
+    const all = records
+      .filter(({ value }) => value?.order !== undefined)
       .toSorted((a, b) => a.version - b.version)
       .flatMap(({ value }) => value?.order?.challenges ?? [])
     // A host can have only one TLS-ALPN-01 certificate: that of the order that was worked on last.

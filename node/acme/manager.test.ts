@@ -3,8 +3,9 @@ import test from 'ava'
 import { dayMs } from '../certificates/testing/chain.ts'
 import { maxJobs } from './manager.ts'
 import type { Failure, FailureKind } from './protocol/types.ts'
+import { maxChecksPerTick } from './rotation.ts'
 import { backoffMs } from './schedule.ts'
-import { troublesOf } from './status.ts'
+import { acmeMetrics, AcmeTroubles } from './status.ts'
 import { reason, World } from './testing/world.ts'
 
 const [minuteMs, hourMs] = [60_000, 3600_000]
@@ -127,17 +128,18 @@ test('a failed renewal keeps the certificate, backs off, and is critical shortly
   await world.run(61 * dayMs)
   const lastError = 'the CA could not validate shop.example.test: no response'
   t.like(world.status(), { state: 'failed', failures: 1, lastError })
-  t.like(troublesOf(world.records, world.nowEpochMs), [{ condition: 'acme-failing', severity: 'warning' }])
+  const troubles = new AcmeTroubles(world.records)
+  t.like(troubles.check(world.nowEpochMs), [{ condition: 'acme-failing', severity: 'warning' }])
   for (let minute = 0; minute < 59; minute++) await world.run(minuteMs)
   t.is(world.status().failures, 5)
   t.is(world.store.get('shop'), before)
-  t.like(troublesOf(world.records, world.nowEpochMs + 25 * dayMs), [{ severity: 'critical' }])
+  t.like(troubles.check(world.nowEpochMs + 25 * dayMs), [{ severity: 'critical' }])
 
   world.faults.clear()
   await world.requestRenewal()
   await world.run()
   t.like(world.status(), { state: 'valid', failures: 0, lastError: '' })
-  t.deepEqual(troublesOf(world.records, world.nowEpochMs), [])
+  t.deepEqual(troubles.check(world.nowEpochMs), [])
 })
 
 test('the backoff doubles, and its limit shrinks with the remaining lifetime', (t) => {
@@ -236,4 +238,15 @@ test('many certificates share one registration, and only a few orders are open a
   await world.run()
   t.deepEqual([world.store.list.length, count(world, 'register')], [10, 1])
   t.true(most <= maxJobs)
+})
+
+test('4,000 certificates are checked in rotation, and their metrics come in small pieces', async (t) => {
+  const world = new World(Array.from({ length: 4000 }, (_, at) => ({ name: `c${at}`, hosts: [`c${at}.example.test`] })))
+  await world.upload('c3999')
+  const troubles = new AcmeTroubles(world.records)
+  for (let tick = 1; tick < 4000 / maxChecksPerTick; tick++) t.deepEqual(troubles.check(world.nowEpochMs), [])
+  for (let tick = 0; tick < 2; tick++) t.like(troubles.check(world.nowEpochMs), [{ object: 'c3999' }])
+  const pieces = [...acmeMetrics(world.records, world.nowEpochMs)]
+  t.true(pieces.every(({ length }) => length < 1000))
+  t.true(pieces.join('').includes('haechi_acme_certificate_state{name="c3999",state="failed"} 1\n'))
 })

@@ -3,6 +3,7 @@ import { recordLimits } from '../state/records.ts'
 import { Accounts } from './accounts.ts'
 import { hasWork, runJob } from './job.ts'
 import { plansOf, type Plan } from './plan.ts'
+import { Rotation } from './rotation.ts'
 import { commitRecords, Interrupted, Session, type Environment } from './session.ts'
 
 /** Certificates that are worked on at once. */
@@ -22,11 +23,16 @@ export class AcmeManager {
   readonly #jobs = new Map<string, Job>()
   /** By certificate: no job starts before this time. */
   readonly #pauses = new Map<string, number>()
+  readonly #rotation: Rotation<string>
   #isSweeping = false
 
   constructor(environment: Environment) {
     this.#environment = environment
     this.#accounts = new Accounts(environment)
+    const { records } = environment
+    this.#rotation = new Rotation(
+      () => new Set([...plansOf(records.state().document).keys(), ...records.names('certificate')]),
+    )
   }
 
   get isIdle(): boolean {
@@ -41,13 +47,21 @@ export class AcmeManager {
       if (!leads() || plan?.settingsDigest !== plans.get(name)?.settingsDigest) abort.abort()
     if (!leads()) return
     for (const [name, untilEpochMs] of this.#pauses) if (untilEpochMs <= nowEpochMs()) this.#pauses.delete(name)
-    for (const name of new Set([...plans.keys(), ...records.names('certificate'), ...records.names('request')])) {
-      if (this.#jobs.size >= maxJobs) break
+    this.#startJobs(records.names('request'), plans)
+    this.#startJobs(this.#rotation.take(), plans)
+    if (!this.#isSweeping) void this.#sweep()
+  }
+
+  /** Takes no more names than it can start jobs for. */
+  #startJobs(names: Iterable<string>, plans: ReadonlyMap<string, Plan>): void {
+    const { records, nowEpochMs } = this.#environment
+    if (this.#jobs.size >= maxJobs) return
+    for (const name of names) {
       const plan = plans.get(name)
       if (this.#jobs.has(name) || this.#pauses.has(name) || !hasWork(name, plan, records, nowEpochMs())) continue
       if (!this.#sharesHost(plan)) void this.#run(name, plan)
+      if (this.#jobs.size >= maxJobs) return
     }
-    if (!this.#isSweeping) void this.#sweep()
   }
 
   /** Orders for the same host run one after the other: they can share an authorization, and the TLS-ALPN-01 certificate. */

@@ -4,17 +4,44 @@ import { challengeOf, chosen, usesOwnZones } from '../config/rules/acme.ts'
 import type { AcmeAccount, AcmeCertificate, AcmeChallengeType, AcmeDnsProvider } from '../config/schema/acme.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 
-export interface Plan extends Pick<AcmeCertificate, 'name' | 'hosts' | 'keyType'> {
+/** The digests are computed on first use, so that a new revision does not hash every certificate at once. */
+export class Plan {
+  readonly name: string
+  readonly hosts: AcmeCertificate['hosts']
+  readonly keyType: AcmeCertificate['keyType']
   readonly account: AcmeAccount
   readonly challenge: AcmeChallengeType
   /** Only for DNS-01 outside the zones of `gslb`. */
   readonly provider: AcmeDnsProvider | undefined
+  #certificateDigest: string | undefined
+  #orderDigest: string | undefined
+  #settingsDigest: string | undefined
+
+  constructor(certificate: AcmeCertificate, document: ConfigurationDocument) {
+    const { accounts, dnsProviders } = document.acme!
+    this.name = certificate.name
+    this.hosts = certificate.hosts
+    this.keyType = certificate.keyType
+    this.account = chosen(accounts, certificate.account)!
+    this.challenge = challengeOf(certificate, document.listeners)!
+    const needsProvider = this.challenge === 'dns-01' && !usesOwnZones(certificate, document)
+    this.provider = needsProvider ? chosen(dnsProviders, certificate.dnsProvider) : undefined
+  }
+
   /** A certificate that was issued with another digest is replaced. */
-  readonly certificateDigest: string
+  get certificateDigest(): string {
+    return (this.#certificateDigest ??= digest(this.account.directory, this.hosts.toSorted(), this.keyType))
+  }
+
   /** An order that was started with another digest is abandoned. */
-  readonly orderDigest: string
+  get orderDigest(): string {
+    return (this.#orderDigest ??= digest(this.certificateDigest, accountIdOf(this.account), this.challenge))
+  }
+
   /** Failures with another digest no longer delay the next attempt. */
-  readonly settingsDigest: string
+  get settingsDigest(): string {
+    return (this.#settingsDigest ??= digest(this.orderDigest, this.account, this.provider))
+  }
 }
 
 const digest = (...parts: readonly unknown[]): string =>
@@ -31,19 +58,9 @@ const known = new WeakMap<ConfigurationDocument, ReadonlyMap<string, Plan>>()
 export function plansOf(document: ConfigurationDocument): ReadonlyMap<string, Plan> {
   const before = known.get(document)
   if (before !== undefined) return before
-  const { accounts = [], dnsProviders = [], certificates = [] } = document.acme ?? {}
-  const plans = new Map<string, Plan>()
-  for (const certificate of certificates) {
-    const { name, hosts, keyType } = certificate
-    const account = chosen(accounts, certificate.account)!
-    const challenge = challengeOf(certificate, document.listeners)!
-    const needsProvider = challenge === 'dns-01' && !usesOwnZones(certificate, document)
-    const provider = needsProvider ? chosen(dnsProviders, certificate.dnsProvider) : undefined
-    const certificateDigest = digest(account.directory, hosts.toSorted(), keyType)
-    const orderDigest = digest(certificateDigest, accountIdOf(account), challenge)
-    const digests = { certificateDigest, orderDigest, settingsDigest: digest(orderDigest, account, provider) }
-    plans.set(name, { name, hosts, keyType, account, challenge, provider, ...digests })
-  }
+  const plans = new Map(
+    document.acme?.certificates.map((certificate) => [certificate.name, new Plan(certificate, document)]),
+  )
   known.set(document, plans)
   return plans
 }

@@ -3,7 +3,7 @@ import type { Message } from '../../messages/message.ts'
 import type { Sealer } from '../certificates/seal.ts'
 import type { AcmeDnsProvider } from '../config/schema/acme.ts'
 import type { Challenges } from '../proxy/runtime/challenges.ts'
-import type { RecordWrite, StoredRecord } from '../state/records.ts'
+import type { Records, RecordWrite, StoredRecord } from '../state/records.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import type { TxtRecord } from './dns/types.ts'
 import type { RenewalWindow } from './protocol/types.ts'
@@ -85,15 +85,23 @@ const opened = new WeakMap<StoredRecord, unknown>()
 export class AcmeRecords {
   readonly state: () => AcmeState
   readonly sealer: Sealer
+  readonly #names = new Map<Kind, { table: Records; changes: number; names: readonly string[] }>()
 
   constructor(state: () => AcmeState, sealer: Sealer) {
     this.state = state
     this.sealer = sealer
   }
 
-  names(kind: Kind): string[] {
-    const keys = [...this.state().records('acme').entries.keys()]
-    return keys.filter((key) => key.startsWith(`${kind}/`)).map((key) => key.slice(kind.length + 1))
+  names(kind: Kind): readonly string[] {
+    const table = this.state().records('acme')
+    const known = this.#names.get(kind)
+    if (known?.table === table && known.changes === table.changes) return known.names
+    const prefix = `${kind}/`
+    const names = [...table.entries.keys()]
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => key.slice(prefix.length))
+    this.#names.set(kind, { table, changes: table.changes, names })
+    return names
   }
 
   read<K extends Kind>(kind: K, name: string): Versioned<Formats[K]> {

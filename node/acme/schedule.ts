@@ -1,7 +1,9 @@
 /** When a managed certificate is due, and how long a failure delays the next attempt. */
-import { describe } from '../certificates/describe.ts'
+import { createHash } from 'node:crypto'
+import { validityOf } from '../certificates/describe.ts'
 import type { Validity } from '../certificates/expiry.ts'
 import type { StoredCertificate } from '../state/types.ts'
+import { summariesOf } from '../x509/summary.ts'
 import { originOf, type Origin } from './origin.ts'
 import type { Plan } from './plan.ts'
 import { renewalTime } from './protocol/renewal-time.ts'
@@ -43,18 +45,34 @@ export function standingOf(plan: Plan, records: AcmeRecords, nowEpochMs: number)
   const failure = isDue && record.failure?.settingsDigest === plan.settingsDigest ? record.failure : undefined
   const backoffUntilEpochMs = request === undefined ? (failure?.backoffUntilEpochMs ?? 0) : 0
   const attemptEpochMs = Math.max(backoffUntilEpochMs, failure?.retryAfterEpochMs ?? 0)
-  const validity = stored && describe(stored)
+  const validity = stored && validityOf(stored)
   return { record, stored, validity, origin, isBlocked, isDue, renewal, failure, attemptEpochMs }
 }
 
+const fractions = new WeakMap<StoredCertificate, number>()
+
+/** From 0 to 1, from the fingerprint: random across certificates, and the same on every node. */
+function fractionOf(stored: StoredCertificate): number {
+  if (!fractions.has(stored)) {
+    const [leaf] = summariesOf(stored.kind === 'key-pair' ? stored.chain : '')
+    fractions.set(
+      stored,
+      createHash('sha256')
+        .update(leaf?.der ?? '')
+        .digest()
+        .readUInt32BE() /
+        2 ** 32,
+    )
+  }
+  return fractions.get(stored)!
+}
+
 function renewalOf(stored: StoredCertificate, origin: Origin, { ari }: CertificateRecord): Standing['renewal'] {
-  const description = describe(stored)
+  const validity = validityOf(stored)
   const window = ari?.certificateId === origin.certificateId ? ari?.window : undefined
-  // Random across certificates, and the same on every node.
-  const fraction = Number.parseInt(description.certificates[0]?.fingerprint.slice(0, 8) ?? '0', 16) / 2 ** 32
   // A certificate that is due on arrival must not cause a loop of orders.
-  const earliestEpochMs = stored.atEpochMs + Math.min(hourMs, (description.notAfterEpochMs - stored.atEpochMs) / 3)
-  const atEpochMs = Math.round(Math.max(renewalTime(description, window, fraction), earliestEpochMs))
+  const earliestEpochMs = stored.atEpochMs + Math.min(hourMs, (validity.notAfterEpochMs - stored.atEpochMs) / 3)
+  const atEpochMs = Math.round(Math.max(renewalTime(validity, window, fractionOf(stored)), earliestEpochMs))
   return { atEpochMs, source: window === undefined ? 'lifetime' : 'ari' }
 }
 

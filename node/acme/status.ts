@@ -4,8 +4,11 @@ import { coded, type Message } from '../../messages/message.ts'
 import { expiryOf } from '../certificates/expiry.ts'
 import { Page } from '../observe/metrics.ts'
 import type { NodeTrouble } from '../observe/report.ts'
+import { inSlices } from '../slices/slices.ts'
+import { mapSteps } from '../slices/steps.ts'
 import { plansOf, type Plan } from './plan.ts'
 import type { AcmeRecords } from './records.ts'
+import { Rotation } from './rotation.ts'
 import { standingOf, type Standing } from './schedule.ts'
 import type { ManagedCertificate } from './schemas.ts'
 
@@ -30,8 +33,8 @@ export function statusOf(plan: Plan, records: AcmeRecords, nowEpochMs: number): 
   }
 }
 
-export function statusOfAll(records: AcmeRecords, nowEpochMs: number): ManagedCertificate[] {
-  return [...plansOf(records.state().document).values()].map((plan) => statusOf(plan, records, nowEpochMs))
+export function statusOfAll(records: AcmeRecords, nowEpochMs: number): Promise<ManagedCertificate[]> {
+  return inSlices(mapSteps(plansOf(records.state().document).values(), (plan) => statusOf(plan, records, nowEpochMs)))
 }
 
 function stateOf(standing: Standing, nowEpochMs: number): ManagedCertificate['state'] {
@@ -45,41 +48,66 @@ function errorOf({ name }: Plan, { isBlocked, failure }: Standing): Message | un
   return isBlocked ? acmeMessages.uploaded({ name }) : failure?.reason
 }
 
-/** Critical if the certificate is missing or about to expire. The critical ones come first. */
-export function troublesOf(records: AcmeRecords, nowEpochMs: number): NodeTrouble[] {
-  const troubles = [...plansOf(records.state().document).values()].flatMap((plan): NodeTrouble[] => {
-    const standing = standingOf(plan, records, nowEpochMs)
-    const error = errorOf(plan, standing)
-    if (error === undefined) return []
-    const expiry = standing.validity === undefined ? 'expired' : expiryOf(standing.validity, nowEpochMs)
-    const severity = expiry === 'urgent' || expiry === 'expired' ? 'critical' : 'warning'
-    return [{ condition: 'acme-failing', object: plan.name, severity, ...coded('detail', error) }]
-  })
-  return troubles.toSorted((a, b) => a.severity.localeCompare(b.severity)).slice(0, maxTroubles)
+/** Critical if the certificate is missing or about to expire. */
+function troubleOf(plan: Plan, records: AcmeRecords, nowEpochMs: number): NodeTrouble | undefined {
+  const standing = standingOf(plan, records, nowEpochMs)
+  const error = errorOf(plan, standing)
+  if (error === undefined) return undefined
+  const expiry = standing.validity === undefined ? 'expired' : expiryOf(standing.validity, nowEpochMs)
+  const severity = expiry === 'urgent' || expiry === 'expired' ? 'critical' : 'warning'
+  return { condition: 'acme-failing', object: plan.name, severity, ...coded('detail', error) }
 }
 
-/** Prometheus text; empty without managed certificates. */
-export function acmeMetrics(certificates: readonly ManagedCertificate[]): string {
-  if (certificates.length === 0) return ''
+/** The failing certificates, for the node's report. */
+export class AcmeTroubles {
+  readonly #records: AcmeRecords
+  readonly #found = new Map<string, NodeTrouble>()
+  readonly #rotation: Rotation<string>
+
+  constructor(records: AcmeRecords) {
+    this.#records = records
+    this.#rotation = new Rotation(() => new Set([...plansOf(records.state().document).keys(), ...this.#found.keys()]))
+  }
+
+  /** Checks the next certificates in rotation, and returns the known troubles, the critical ones first. */
+  check(nowEpochMs: number): NodeTrouble[] {
+    const plans = plansOf(this.#records.state().document)
+    for (const name of this.#rotation.take()) {
+      const plan = plans.get(name)
+      const trouble = plan && troubleOf(plan, this.#records, nowEpochMs)
+      if (trouble === undefined) this.#found.delete(name)
+      else this.#found.set(name, trouble)
+    }
+    const { critical = [], warning = [] } = Object.groupBy(this.#found.values(), ({ severity }) => severity)
+    return [...critical, ...warning].slice(0, maxTroubles)
+  }
+}
+
+/** Prometheus text in pieces; none without managed certificates. */
+export function acmeMetrics(records: AcmeRecords, nowEpochMs: number): Iterable<string> {
   const page = new Page()
-  page.gauge(
+  const certificates: ManagedCertificate[] = []
+  page.snapshot(plansOf(records.state().document).values(), (plan) =>
+    certificates.push(statusOf(plan, records, nowEpochMs)),
+  )
+  const rows = page.rows(certificates)
+  rows.gauge(
     'haechi_acme_certificate_state',
     '1 for the current state of a managed certificate, else 0.',
-    certificates.flatMap(({ name, state: current }) =>
+    ({ name, state: current }) =>
       ['pending', 'ordering', 'valid', 'renewing', 'failed'].map(
         (state) => [{ name, state }, Number(state === current)] as const,
       ),
-    ),
   )
-  page.gauge(
+  rows.gauge(
     'haechi_acme_consecutive_failures',
     'Failed attempts to obtain a managed certificate since the last success.',
-    certificates.map(({ name, failures }) => [{ name }, failures]),
+    ({ name, failures }) => [[{ name }, failures]],
   )
-  page.gauge(
+  rows.gauge(
     'haechi_acme_renewal_time_seconds',
     'When a managed certificate is due for renewal, seconds since the epoch.',
-    certificates.flatMap(({ name, nextRenewalEpochMs: at }) => (at === null ? [] : [[{ name }, at / 1000] as const])),
+    ({ name, nextRenewalEpochMs: at }) => (at === null ? [] : [[{ name }, at / 1000] as const]),
   )
-  return page.text()
+  return page.pieces()
 }

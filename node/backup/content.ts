@@ -5,6 +5,9 @@
 import { promisify } from 'node:util'
 import { gunzip, gzip } from 'node:zlib'
 import { describe } from '../certificates/describe.ts'
+import { jsonBytes } from '../slices/json.ts'
+import { inSlices } from '../slices/slices.ts'
+import { mapSteps } from '../slices/steps.ts'
 import { withOpenedPasswords } from '../certificates/passwords.ts'
 import type { Sealer } from '../certificates/seal.ts'
 import { chunksOf, type PackedFile } from '../edge/files/upload.ts'
@@ -53,7 +56,7 @@ export async function contentOf(
   sealer: Sealer,
 ): Promise<{ readonly bytes: Uint8Array; readonly unreadable: readonly string[] }> {
   const unreadable: string[] = []
-  const certificates = state.certificates.flatMap(({ index: _index, atEpochMs: _at, ...certificate }): object[] => {
+  const certificates = mapSteps(state.certificates, ({ index: _index, atEpochMs: _at, ...certificate }): object[] => {
     if (certificate.kind === 'authority') return [certificate]
     const { sealedKey, ocspResponse: _response, ...rest } = certificate
     const key = sealer.open({ keyPair: certificate.name }, sealedKey)
@@ -70,17 +73,18 @@ export async function contentOf(
     if (secret === undefined) unreadable.push(`second factor of ${name}`)
     return [{ ...factor, sealedSecret: undefined, secret: Buffer.from(secret ?? []).toString('base64') }]
   })
-  const text = JSON.stringify({
+  const content = {
     document,
-    certificates,
     files: state.files.list.map(({ chunks, atEpochMs: _at, ...file }) => ({ ...file, storedBytes: sizeOf(chunks) })),
     users: state.users,
     secondFactors,
     provider: providerOf(state, sealer),
-  })
+  }
   // Files follow the JSON and a NUL byte: as base64 inside it, they would block the main thread for too long.
   const chunks = state.files.list.flatMap((file) => file.chunks)
-  const plain = chunks.length === 0 ? text : Buffer.concat([Buffer.from(`${text}\0`), ...chunks])
+  // The state can change from here on, so everything is taken from it above.
+  const json = await inSlices(jsonBytes({ ...content, certificates: (await inSlices(certificates)).flat() }))
+  const plain = chunks.length === 0 ? json : Buffer.concat([json, Buffer.of(0), ...chunks])
   return { bytes: await promisify(gzip)(plain), unreadable }
 }
 
@@ -113,7 +117,7 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
     throw new FormatError(`the content cannot be read: ${(error as Error).message}`)
   }
   const fields = new Fields(value, 'backup')
-  const certificates = fields.list('certificates', 100_000).map((item) => {
+  const readEntry = (item: unknown): CertificateContent => {
     const one = new Fields(item, 'certificate')
     if (one.any('kind') !== 'key-pair') return checked(readCertificate(one))
     const name = one.text('name', 63, 1)
@@ -122,7 +126,8 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
     return checked(
       readCertificate(new Fields({ ...(item as object), sealedKey, ocspResponse: new Uint8Array() }, 'certificate')),
     )
-  })
+  }
+  const certificates = await inSlices(mapSteps(fields.list('certificates', 100_000), readEntry))
   const secondFactors = fields.list('secondFactors', 100_000).map((item) => {
     const one = new Fields(item, 'secondFactor')
     const sealedSecret = sealer.seal(

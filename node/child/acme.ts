@@ -3,7 +3,7 @@ import { ChallengeFeed } from '../acme/challenge-feed.ts'
 import { AcmeManager } from '../acme/manager.ts'
 import { createOutside } from '../acme/outside.ts'
 import { AcmeRecords } from '../acme/records.ts'
-import { acmeMetrics, statusOfAll, troublesOf } from '../acme/status.ts'
+import { acmeMetrics, AcmeTroubles } from '../acme/status.ts'
 import { sealerOf } from '../certificates/seal.ts'
 import type { DataPlane } from './data-plane.ts'
 import type { Parts } from './parts.ts'
@@ -35,6 +35,7 @@ export function createAcme({ directory, log, heart, replica, proposals, reports,
     reports: () => [...reports.fresh().values()],
     nowEpochMs: () => Date.now(),
   })
+  const troubles = new AcmeTroubles(records)
   return {
     challenges,
     /** Call every second. */
@@ -42,7 +43,7 @@ export function createAcme({ directory, log, heart, replica, proposals, reports,
       if (replica.isCurrent) challenges.feed()
       manager.tick()
     },
-    troubles: () => (replica.isCurrent ? troublesOf(records, Date.now()) : []),
-    metrics: () => acmeMetrics(statusOfAll(records, Date.now())),
+    troubles: () => (replica.isCurrent ? troubles.check(Date.now()) : []),
+    metrics: () => acmeMetrics(records, Date.now()),
   }
 }

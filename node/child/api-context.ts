@@ -123,7 +123,7 @@ export function createContext(options: Options): NodeContext {
         loopDelayMs: loopDelayMs(),
       }).pieces()
       yield plane.edge.metrics()
-      yield options.acme.metrics()
+      yield* options.acme.metrics()
       yield monitoring.forecasts.metrics()
       yield kubernetesMetrics(replica.state)
     },

@@ -212,7 +212,7 @@ function changed(detail: Message): Applied {
 const words = { 'key-pair': auditMessages.keyPair(), authority: auditMessages.authority() }
 
 /** What an entry counts for: its texts (ASCII) and bytes. */
-function bytesOf(content: CertificateContent): number {
+export function bytesOf(content: CertificateContent): number {
   return content.kind === 'key-pair'
     ? content.chain.length + content.sealedKey.length + content.ocspResponse.length
     : content.certificates.length + content.revocations.length

@@ -10,6 +10,8 @@ import { type Pack, pack } from 'tar-stream'
 import { stringify } from 'yaml'
 import type { AlarmsView } from '../alarms/schemas.ts'
 import { describe } from '../certificates/describe.ts'
+import { inSlices } from '../slices/slices.ts'
+import { mapSteps } from '../slices/steps.ts'
 import { withOpenedPasswords } from '../certificates/passwords.ts'
 import { sealerOf } from '../certificates/seal.ts'
 import { diffDocuments } from '../config/change/diff.ts'
@@ -136,7 +138,12 @@ function partsOf(context: BundleSources, configuration: unknown): readonly Part[
     ['cluster/revisions.json', async () => json(await revisionsOf(context))],
     [
       'cluster/certificates.json',
-      () => json(state.certificates.map((stored) => certificateOf(stored, state.replacedCertificate(stored.name)))),
+      async () =>
+        json(
+          await inSlices(
+            mapSteps(state.certificates, (stored) => certificateOf(stored, state.replacedCertificate(stored.name))),
+          ),
+        ),
     ],
     [
       'cluster/users.json',

@@ -247,3 +247,26 @@ test('a wrong passphrase, a damaged file and other roles are refused, and nothin
   t.false(world.node.commands.some(({ kind }) => kind === 'restore'))
   t.false(world.log.join().includes(passphrase))
 })
+
+test('a backup with more certificates than one log entry holds is restored in several entries', async (t) => {
+  const { node, api, token } = t.context
+  await ready(node)
+  const common = { level: commandLevel, actor: { name: 'anna', from: '', node: 'n1' } }
+  const certificates = (await makeCertificate('CA', { ca: true })).pem.padEnd(250_000, '\n')
+  const names = Array.from({ length: 70 }, (_, at) => `ca${at}`)
+  for (const name of names) {
+    const certificate = { kind: 'authority', name, certificates, revocations: '' } as const
+    await node.submit({ ...common, kind: 'certificate-put', certificate, summary: '' })
+  }
+  const { file } = await backupOf(t.context)
+  for (const name of names) await node.submit({ ...common, kind: 'certificate-remove', name })
+  const { revision } = node.state()
+  const done = await call(api, 'POST', '/restore', {
+    body: { backup: file.toString('base64'), passphrase },
+    token: await token('administrator'),
+    headers: { 'if-match': `"${revision}"` },
+  })
+  t.like(done.body, { applied: true, revision })
+  t.is(node.state().certificates.length, 70)
+  t.is(new Set(node.state().certificates.map(({ index }) => index)).size, 6)
+})

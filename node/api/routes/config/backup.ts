@@ -8,7 +8,9 @@ import { fieldProblem } from '../../contract/coded.ts'
 import { type BackupContent, contentOf, readContent } from '../../../backup/content.ts'
 import { type BackupHeader, openBackup, sealBackup } from '../../../backup/envelope.ts'
 import { planRestore, type RestorePlan } from '../../../backup/plan.ts'
-import { describe } from '../../../certificates/describe.ts'
+import { batchesOf } from '../../../backup/batches.ts'
+import { mapSteps } from '../../../slices/steps.ts'
+import { validityOf } from '../../../certificates/describe.ts'
 import { withSealedPasswords } from '../../../certificates/passwords.ts'
 import { type Sealer, sealerOf } from '../../../certificates/seal.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
@@ -28,8 +30,8 @@ import type { RouteOptions } from '../../core/route-kit.ts'
 import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 
-/** As base64: the largest entry of the log, all uploaded files, and what base64 adds. */
-const maxRestoreBytes = 58 * 1024 * 1024
+/** As base64: the largest document, all certificates compressed, all uploaded files, and what base64 adds. */
+const maxRestoreBytes = 96 * 1024 * 1024
 const tags = ['backup']
 
 export function backupRoutes(app: FastifyInstance, options: RouteOptions): void {
@@ -149,12 +151,13 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
   const noRoom = state.files.refusal(newFiles)
   if (noRoom !== undefined) return problem(reply, 'invalid-backup', apiMessages.unchanged({ cause: noRoom }))
+  const broughtByName = new Map(brought.map((one) => [one.certificate.name, one]))
   const unfit = unfitHere(
     document,
     context,
     {
       certificate: (name) => {
-        const found = brought.find(({ certificate }) => certificate.name === name)
+        const found = broughtByName.get(name)
         return found === undefined ? state.certificate(name) : { ...found.certificate, index: 0, atEpochMs: 0 }
       },
     },
@@ -174,7 +177,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     return { name, action: known === undefined ? 'added' : known.sha256 === sha256 ? 'same' : 'kept' } as const
   })
   const view = {
-    ...viewOf(header, document, state.document, plan),
+    ...(await viewOf(header, document, state.document, plan)),
     ...(files.length > 0 && { files }),
     provider,
   } as const
@@ -185,25 +188,33 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     (view.changes.length + brought.length + newFiles.length + newUsers.length === 0 && newProvider === null)
   )
     return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
+  const summary = auditMessages.backupRestored({
+    id: header.clusterId.slice(0, 8),
+    revision: header.revision,
+    time: new Date(header.atEpochMs).toISOString(),
+  })
+  const common = {
+    kind: 'restore',
+    level: Math.max(state.level, certificateLevel),
+    expectRevision: expected,
+    comment,
+    ...coded('summary', summary),
+  } as const
+  const certificates = brought.map(({ certificate, expect }) => ({ ...certificate, expect }))
+  const batches = batchesOf(certificates, Buffer.byteLength(JSON.stringify(document)))
+  const unchanged = { document: context.state().document, users: [], secondFactors: [], provider: null }
+  for (const batch of batches)
+    if ((await submitAsCaller(reply, context, { ...common, ...unchanged, certificates: batch })) === undefined)
+      return reply
   const outcome = await withUploads(reply, context, newFiles, (uploads) =>
     submitAsCaller(reply, context, {
-      kind: 'restore',
-      ...(uploads.length === 0 ? { level: certificateLevel } : { level: filesLevel, files: uploads }),
-      expectRevision: expected,
+      ...common,
+      ...(uploads.length === 0 ? {} : { level: Math.max(common.level, filesLevel), files: uploads }),
       document,
-      comment,
-      certificates: brought.map(({ certificate, expect }) => ({ ...certificate, expect })),
+      certificates: batches.length === 0 ? certificates : [],
       users: newUsers.map(({ user }) => user),
       secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
       provider: newProvider,
-      ...coded(
-        'summary',
-        auditMessages.backupRestored({
-          id: header.clusterId.slice(0, 8),
-          revision: header.revision,
-          time: new Date(header.atEpochMs).toISOString(),
-        }),
-      ),
     }),
   )
   if (outcome === undefined) return reply
@@ -245,22 +256,24 @@ async function readBackup(
   }
 }
 
-function viewOf(
+async function viewOf(
   header: BackupHeader,
   document: ConfigurationDocument,
   before: ConfigurationDocument,
   plan: RestorePlan,
-): Omit<RestoreViewType, 'provider' | 'revision' | 'applied'> {
+): Promise<Omit<RestoreViewType, 'provider' | 'revision' | 'applied'>> {
   const { madeBy, clusterId, revision, atEpochMs } = header
   return {
     backup: { madeBy, clusterId, revision, atEpochMs },
     changes: diffDocuments(before, document),
-    certificates: plan.certificates.map(({ certificate, action }) => ({
-      name: certificate.name,
-      kind: certificate.kind,
-      action,
-      notAfterEpochMs: describe({ ...certificate, index: 0, atEpochMs: 0 }).notAfterEpochMs,
-    })),
+    certificates: await inSlices(
+      mapSteps(plan.certificates, ({ certificate, action }) => ({
+        name: certificate.name,
+        kind: certificate.kind,
+        action,
+        notAfterEpochMs: validityOf({ ...certificate, index: 0, atEpochMs: 0 }).notAfterEpochMs,
+      })),
+    ),
     users: plan.users.map(({ user, action }) => ({ name: user.name, role: user.role, action })),
   }
 }
