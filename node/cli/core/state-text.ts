@@ -1,5 +1,5 @@
 /** The traffic and redundancy states and the figures of a service, as `haechi status` and `haechi top` print them. */
-import type { OverviewState, ServiceView } from '../../api/contract/types.ts'
+import type { MemberView, OverviewState, ServiceView } from '../../api/contract/types.ts'
 import { paint, printable, type Terminal } from './terminal.ts'
 
 type Part = OverviewState[keyof OverviewState]
@@ -46,10 +46,14 @@ export function errorsOf(row: { readonly errorsPerSecond: number; readonly serve
   return row.serverErrorsPerSecond ?? row.errorsPerSecond
 }
 
+export const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
+
+export const isFailing = ({ health }: MemberView): boolean => health === 'down' || health === 'ejected'
+
 export function errorRateText(terminal: Terminal, service: ServiceView | undefined): string {
   if (service === undefined || service.requestsPerSecond === 0) return '-'
   const text = `${(service.errorRatio * 100).toFixed(1)} %`
-  return service.errorRatio >= 0.01 ? paint(terminal, 'red', text) : text
+  return hasHighErrorRate(service) ? paint(terminal, 'red', text) : text
 }
 
 /** A negative value is unknown. */

@@ -2,7 +2,7 @@ import test from 'ava'
 import type { ClusterOverview, MemberView, PoolView } from '../../api/contract/types.ts'
 import { textWidth, type Terminal } from '../core/terminal.ts'
 import { cut, firstView, frame, type View } from './frame.ts'
-import { pressed } from './top.ts'
+import { pressed, quits } from './top.ts'
 
 const plain = { colour: false } as Terminal
 const coloured = { colour: true } as Terminal
@@ -132,4 +132,18 @@ test('a line is cut by the columns that it takes, and its colours end', (t) => {
   t.is(cut('가나다라', 5), '가나')
   t.is(cut('\u001b[31mabcdef\u001b[39m', 3), '\u001b[31mabc\u001b[0m')
   t.is(cut('abc', 3), 'abc')
+})
+
+test('/ searches and p shows only problems; q is a letter while a search is typed', (t) => {
+  const pools = Array.from({ length: 100 }, (_, at) => pool(`pool-${at}`, 5))
+  const many = overview([...pools, pool('pool-q', 1), pool('pool-bad', 0, [member('a', { health: 'down' })])])
+  const press = (...keys: string[]): View => keys.reduce((view, key) => pressed(view, key, size.rows, 102), firstView)
+  const names = (view: View): string[] => draw(many, view).flatMap((line) => /^pool-\S+/.exec(line) ?? [])
+  t.deepEqual(names(press('/', 'q', 'x', 'backspace', 'left')), ['pool-q'])
+  t.deepEqual(names(press('/', '4', '2', 'return', 'tab')), ['pool-42/a'])
+  t.deepEqual(names(press('p')), ['pool-bad'])
+  t.is(names(press('end')).at(-1), 'pool-bad')
+  t.false(quits(press('/'), 'q'))
+  t.false(quits(press('/', 'q', 'return'), 'escape'))
+  t.true(quits(press('/', 'q', 'return', 'escape'), 'escape'))
 })

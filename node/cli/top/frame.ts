@@ -11,7 +11,8 @@ import {
   type Terminal,
   healthColours,
 } from '../core/terminal.ts'
-import { errorRateText, errorsOf, latencyText, stateText } from '../core/state-text.ts'
+import { errorRateText, errorsOf, hasHighErrorRate, isFailing, latencyText, stateText } from '../core/state-text.ts'
+import { searchRows } from '../core/paging.ts'
 
 export const tables = ['listeners', 'pools', 'members'] as const
 
@@ -24,6 +25,10 @@ export interface View {
   readonly isReversed: boolean
   /** Rows that are scrolled away above. */
   readonly skipped: number
+  readonly search: string
+  /** Keys go into `search`. */
+  readonly isTyping: boolean
+  readonly problemsOnly: boolean
 }
 
 export interface Size {
@@ -144,6 +149,9 @@ export const firstView: View = {
   },
   isReversed: false,
   skipped: 0,
+  search: '',
+  isTyping: false,
+  problemsOnly: false,
 }
 
 function named(columns: readonly { readonly name: string }[], wanted: string): number {
@@ -171,7 +179,11 @@ export function frame(
     `${paint(terminal, 'dim', 'Down ')}  ${downText(terminal, overview)}`,
     '',
   ]
-  const keys = paint(terminal, 'dim', 'q quit   Tab other table   ←→ sort by   r reverse   ↑↓ scroll')
+  const keys = view.isTyping
+    ? `/${view.search}_   ${paint(terminal, 'dim', 'Enter done   Esc clear')}`
+    : paint(terminal, 'dim', 'q quit  Tab table  ←→ sort  r reverse  ↑↓ PgUp PgDn scroll  / search  p problems')
+  const filters =
+    (view.search === '' ? '' : `   search: ${view.search}`) + (view.problemsOnly ? '   problems only' : '')
   const room = Math.max(0, size.rows - head.length - 3)
   const { lines, count } = tableLines(terminal, overview, view, room)
   const tabs = tables
@@ -185,7 +197,7 @@ export function frame(
           'dim',
           `   ${firstShown(view, count, room) + 1} to ${Math.min(count, firstShown(view, count, room) + room)} of ${count}`,
         )
-  const body = [...head, tabs + shown, ...lines]
+  const body = [...head, tabs + shown + paint(terminal, 'yellow', filters), ...lines]
   const all = [
     ...body.slice(0, Math.max(0, size.rows - 1)),
     ...Array.from({ length: Math.max(0, size.rows - 1 - body.length) }, () => ''),
@@ -278,17 +290,20 @@ function nodeText(terminal: Terminal, node: NodeView): string {
     : paint(terminal, 'yellow', `${node.id} ${printable(degraded)}`)
 }
 
+/** More than fit on a line. */
+const maxDownNamed = 40
+
 function downText(terminal: Terminal, { pools, atEpochMs }: ClusterOverview): string {
   const members = membersOf(pools)
-  const down = members
-    .filter(({ health }) => health === 'down' || health === 'ejected')
-    .sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)
+  const down = members.filter(isFailing).sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)
   if (down.length === 0)
     return members.length === 0 ? 'there are no members' : paint(terminal, 'green', `none of ${members.length} members`)
-  const each = down.map(
-    ({ pool, name, lastProbe, healthSinceEpochMs }) =>
-      `${pool}/${name} for ${duration(atEpochMs - healthSinceEpochMs)}${lastProbe === '' ? '' : ` (${printable(lastProbe)})`}`,
-  )
+  const each = down
+    .slice(0, maxDownNamed)
+    .map(
+      ({ pool, name, lastProbe, healthSinceEpochMs }) =>
+        `${pool}/${name} for ${duration(atEpochMs - healthSinceEpochMs)}${lastProbe === '' ? '' : ` (${printable(lastProbe)})`}`,
+    )
   return paint(terminal, 'red', `${down.length} of ${members.length}: ${each.join(', ')}`)
 }
 
@@ -298,6 +313,25 @@ const membersOf = (pools: readonly PoolView[]): MemberRow[] =>
 const firstShown = ({ skipped }: View, count: number, room: number): number =>
   Math.max(0, Math.min(skipped, count - room))
 
+/** The rows of each table that the search and the problem filter leave. */
+export const matching = {
+  listeners: ({ listeners }: ClusterOverview, { search, problemsOnly }: View): readonly ListenerView[] =>
+    searchRows(listeners, search, ({ name, address, port }) => `${name} ${place(address, port)}`).filter(
+      ({ problems, service }) => !problemsOnly || problems.length > 0 || hasHighErrorRate(service),
+    ),
+  pools: ({ pools }: ClusterOverview, { search, problemsOnly }: View): readonly PoolView[] =>
+    searchRows(pools, search, ({ name }) => `${name}/`).filter(
+      ({ members, circuit, service }) =>
+        !problemsOnly || members.some(isFailing) || circuit === 'open' || hasHighErrorRate(service),
+    ),
+  members: ({ pools }: ClusterOverview, { search, problemsOnly }: View): readonly MemberRow[] =>
+    searchRows(
+      membersOf(pools),
+      search,
+      ({ pool, name, address, port, health }) => `${pool}/${name} ${place(address, port)} ${health}`,
+    ).filter((member) => !problemsOnly || isFailing(member)),
+} as const
+
 function tableLines(
   terminal: Terminal,
   overview: ClusterOverview,
@@ -305,9 +339,10 @@ function tableLines(
   room: number,
 ): { readonly lines: string[]; readonly count: number } {
   if (view.table === 'listeners')
-    return rowsOf(terminal, listenerColumns, overview.listeners, view, room, overview.atEpochMs)
-  if (view.table === 'pools') return rowsOf(terminal, poolColumns, overview.pools, view, room, overview.atEpochMs)
-  return rowsOf(terminal, memberColumns, membersOf(overview.pools), view, room, overview.atEpochMs)
+    return rowsOf(terminal, listenerColumns, matching.listeners(overview, view), view, room, overview.atEpochMs)
+  if (view.table === 'pools')
+    return rowsOf(terminal, poolColumns, matching.pools(overview, view), view, room, overview.atEpochMs)
+  return rowsOf(terminal, memberColumns, matching.members(overview, view), view, room, overview.atEpochMs)
 }
 
 function rowsOf<Row>(
@@ -321,16 +356,13 @@ function rowsOf<Row>(
   const at = view.sortedBy[view.table]
   const by = columns[at]!
   const sign = (by.isNumber === true ? -1 : 1) * (view.isReversed ? -1 : 1)
+  // `localeCompare` with options would build a collator for each comparison.
+  const collator = new Intl.Collator('en', { numeric: true })
   const compare = (a: Row, b: Row): number => {
     const [x, y] = [by.value(a), by.value(b)]
-    const order =
-      typeof x === 'number' && typeof y === 'number'
-        ? x - y
-        : String(x).localeCompare(String(y), 'en', { numeric: true })
+    const order = typeof x === 'number' && typeof y === 'number' ? x - y : collator.compare(String(x), String(y))
     // Equal ones keep their places from one second to the next.
-    return order === 0
-      ? String(columns[0]!.value(a)).localeCompare(String(columns[0]!.value(b)), 'en', { numeric: true })
-      : order * sign
+    return order === 0 ? collator.compare(String(columns[0]!.value(a)), String(columns[0]!.value(b))) : order * sign
   }
   const first = firstShown(view, rows.length, room)
   const shown = [...rows].sort(compare).slice(first, first + room)

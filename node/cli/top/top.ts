@@ -5,11 +5,13 @@ import { Connection } from '../core/connection.ts'
 import type { CommandContext, GlobalOptions } from '../core/context.ts'
 import type { Screen } from '../core/screen.ts'
 import { exit, Failure } from '../core/terminal.ts'
-import { columnsOf, firstView, frame, tables, type Trouble, type View } from './frame.ts'
+import { columnsOf, firstView, frame, matching, tables, type Trouble, type View } from './frame.ts'
 
 const everyMs = 1000
 /** A node that does not answer for so long is left for another one. */
 const patienceMs = 1500
+/** The status of thousands of pools has megabytes. */
+const patiencePerPoolMs = 1
 
 export function addTopCommand(program: Command, context: CommandContext): void {
   const { terminal } = context
@@ -22,10 +24,10 @@ export function addTopCommand(program: Command, context: CommandContext): void {
       }
       let api = await context.connect(command)
       // Before the screen is taken: what is wrong with the connection is said as by every other command.
-      const first = await readStatus(api)
+      const first = await api.call<ClusterOverview>('GET', '/status')
       await watch(terminal.openScreen(), first, async (last) => {
         try {
-          return await readStatus(api)
+          return await readStatus(api, last)
         } catch (error) {
           if (!(error instanceof Failure)) throw error
           const other = await another(api, last, () => context.connect(command))
@@ -49,9 +51,9 @@ export function addTopCommand(program: Command, context: CommandContext): void {
     const draw = () => screen.show(frame(terminal, overview, view, screen.size(), trouble, Date.now()))
     screen.onResize(draw)
     screen.onKey((key) => {
-      isOver ||= key === 'q' || key === 'escape' || key === 'interrupt'
+      isOver ||= quits(view, key)
       if (isOver) return wake()
-      view = pressed(view, key, screen.size().rows, rowsOf(overview, view.table))
+      view = pressed(view, key, screen.size().rows, matching[view.table](overview, view).length)
       draw()
     })
     try {
@@ -81,15 +83,8 @@ export function addTopCommand(program: Command, context: CommandContext): void {
   }
 }
 
-const rowsOf = ({ listeners, pools }: ClusterOverview, table: View['table']): number =>
-  table === 'listeners'
-    ? listeners.length
-    : table === 'pools'
-      ? pools.length
-      : pools.reduce((count, pool) => count + pool.members.length, 0)
-
-const readStatus = (api: Connection): Promise<ClusterOverview> =>
-  api.call<ClusterOverview>('GET', '/status', { timeoutMs: patienceMs })
+const readStatus = (api: Connection, last: ClusterOverview): Promise<ClusterOverview> =>
+  api.call<ClusterOverview>('GET', '/status', { timeoutMs: patienceMs + last.pools.length * patiencePerPoolMs })
 
 /** Another node that answers: by the addresses that the cluster told last, with the same sign-in; or another one on this machine. */
 async function another(
@@ -110,7 +105,7 @@ async function another(
   for (const other of others) {
     try {
       const found = await other()
-      return { api: found, overview: await readStatus(found) }
+      return { api: found, overview: await readStatus(found, last) }
     } catch (error) {
       if (!(error instanceof Failure)) throw error
     }
@@ -118,8 +113,22 @@ async function another(
   return undefined
 }
 
+/** Escape clears a search before it quits. */
+export function quits({ isTyping, search }: View, key: string): boolean {
+  return key === 'interrupt' || (!isTyping && (key === 'q' || (key === 'escape' && search === '')))
+}
+
+function typed(view: View, key: string): View {
+  if (key === 'return' || key === 'enter') return { ...view, isTyping: false }
+  if (key === 'backspace') return { ...view, skipped: 0, search: view.search.replace(/.$/u, '') }
+  const character = key === 'space' ? ' ' : key
+  return /^\P{C}$/u.test(character) ? { ...view, skipped: 0, search: view.search + character } : view
+}
+
 /** What a key makes of the view; `rows`: of the screen, `count`: of the table. */
 export function pressed(view: View, key: string, rows: number, count: number): View {
+  if (key === 'escape') return { ...view, skipped: 0, search: '', isTyping: false }
+  if (view.isTyping) return typed(view, key)
   const scrolled = (by: number): View => ({ ...view, skipped: Math.max(0, Math.min(count - 1, view.skipped + by)) })
   const sorted = (by: number): View => {
     const columns = columnsOf[view.table].length
@@ -154,6 +163,12 @@ export function pressed(view: View, key: string, rows: number, count: number): V
       return scrolled(Math.floor(rows / 2))
     case 'home':
       return { ...view, skipped: 0 }
+    case 'end':
+      return scrolled(count)
+    case '/':
+      return { ...view, isTyping: true }
+    case 'p':
+      return { ...view, skipped: 0, problemsOnly: !view.problemsOnly }
     default:
       return view
   }

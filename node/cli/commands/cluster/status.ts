@@ -1,21 +1,29 @@
 /** `haechi status`, `haechi vip`: what the cluster does. */
 import type { Command } from 'commander'
-import type { ClusterOverview, NodeView, VipView } from '../../../api/contract/types.ts'
+import type {
+  ClusterOverview,
+  ListenerView,
+  MemberView,
+  NodeView,
+  PoolView,
+  VipView,
+} from '../../../api/contract/types.ts'
 import { drainText } from '../../../failover/draining.ts'
 import type { CommandContext } from '../../core/context.ts'
-import { errorRateText, errorsOf, latencyText, stateText } from '../../core/state-text.ts'
+import { errorRateText, errorsOf, hasHighErrorRate, isFailing, latencyText, stateText } from '../../core/state-text.ts'
 import { anchorLines } from './quorum.ts'
 import { bytes, duration, paint, printable, rate, table, type Terminal, healthColours } from '../../core/terminal.ts'
+import { Pager, withPagingOptions } from '../../core/paging.ts'
 
 export function addStatusCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
 
-  program
-    .command('status')
+  withPagingOptions(program.command('status'))
     .description('whether traffic is served and redundant; nodes, VIPs, listeners and pools')
     .action(async (_options: unknown, command: Command) => {
+      const pager = new Pager(terminal, command)
       const overview = await (await context.connect(command)).call<ClusterOverview>('GET', '/status')
-      context.print(command, overview, () => statusText(terminal, overview))
+      context.print(command, overview, () => statusText(terminal, overview, pager) + pager.footer())
     })
 
   const vip = program.command('vip').description('virtual IP addresses')
@@ -107,7 +115,45 @@ async function settled(
   }
 }
 
-function statusText(terminal: Terminal, overview: ClusterOverview): string {
+/** The rows of the tables that grow with the configuration. */
+function selectRows({ listeners, pools }: ClusterOverview, pager: Pager) {
+  const memberText = (pool: PoolView, { name, address, port, health }: MemberView): string =>
+    `${pool.name}/${name} ${hostPort(address, port)} ${health}`
+  return {
+    listeners: pager.select({
+      noun: 'listeners',
+      rows: listeners,
+      searchText: ({ name, address, port, protocol }) => `${name} ${hostPort(address, port)} ${protocol}`,
+      severity: ({ problems, service }) => (problems.length > 0 ? 2 : Number(hasHighErrorRate(service))),
+    }),
+    busyPools: pager.select({
+      noun: 'pools with traffic',
+      rows: pools.filter(({ service }) => service !== undefined),
+      searchText: ({ name }) => `${name}/`,
+      severity: ({ service, members }) => (hasHighErrorRate(service) ? 2 : Number(members.some(isFailing))),
+    }),
+    poolMembers: pager.select({
+      noun: 'members',
+      rows: pools.flatMap((pool) => pool.members.map((member) => ({ pool, member }))),
+      searchText: ({ pool, member }) => memberText(pool, member),
+      severity: ({ pool, member }) => (!isFailing(member) ? 0 : pool.up === 0 ? 2 : 1),
+    }),
+    sources: pager.select({
+      noun: 'DNS names and sources',
+      rows: pools.flatMap((pool) => (pool.discovery ?? []).map((source) => ({ ...source, pool }))),
+      searchText: ({ pool, member, name }) => `${pool.name}/${member} ${name}`,
+      severity: ({ state }) => Number(state === 'failing'),
+    }),
+    limitedPools: pager.select({
+      noun: 'concurrency limits',
+      rows: pools.filter(({ concurrencyLimit }) => concurrencyLimit !== undefined),
+      searchText: ({ name }) => `${name}/`,
+      severity: ({ concurrencyLimit }) => Number(concurrencyLimit?.limiting),
+    }),
+  }
+}
+
+function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager): string {
   const { traffic } = overview
   const newest = traffic.at(-1)
   const quorum = overview.quorum
@@ -149,11 +195,12 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   let text = `${lines.join('\n')}\n\n${nodeTable(terminal, overview)}`
   if (overview.vips.length > 0)
     text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
-  if (overview.listeners.length > 0) {
+  const { listeners, busyPools, poolMembers, sources, limitedPools } = selectRows(overview, pager)
+  if (listeners.length > 0) {
     text += `\n${table(
       terminal,
       ['LISTENER', 'ADDRESS', 'PROTOCOL', '>CONNECTIONS', '>REQUESTS/S', '>ERRORS/S', 'STATE'],
-      overview.listeners.map((listener) => [
+      listeners.map((listener) => [
         listener.name,
         hostPort(listener.address, listener.port) + (listener.portEnd === undefined ? '' : `-${listener.portEnd}`),
         listener.protocol +
@@ -171,43 +218,39 @@ function statusText(terminal: Terminal, overview: ClusterOverview): string {
   for (const { name, http3 } of overview.listeners)
     for (const problem of http3?.problems ?? [])
       text += `${paint(terminal, 'yellow', printable(`Listener ${name} does not serve HTTP/3 on ${problem}`))}\n`
-  text += serviceTable(terminal, overview)
-  text += directTables(terminal, overview)
-  const calls = overview.listeners.flatMap(({ name, grpcResponsesTotal = {} }) =>
+  text += serviceTable(terminal, listeners, busyPools)
+  text += directTables(terminal, listeners)
+  const calls = listeners.flatMap(({ name, grpcResponsesTotal = {} }) =>
     Object.entries(grpcResponsesTotal).map(([status, count]) => [name, printable(status), String(count)]),
   )
   if (calls.length > 0) text += `\n${table(terminal, ['LISTENER', 'GRPC STATUS', '>CALLS'], calls)}`
-  const members = overview.pools.flatMap((pool) =>
-    pool.members.map((member) => [
-      pool.name,
-      member.name,
-      hostPort(member.address, member.port),
-      paint(
-        terminal,
-        healthColours[member.health] ?? 'dim',
-        member.health + (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
-      ),
-      String(member.active),
-      rate(member.requestsPerSecond),
-      rate(errorsOf(member)),
-      printable(member.lastProbe),
-    ]),
-  )
+  const members = poolMembers.map(({ pool, member }) => [
+    pool.name,
+    member.name,
+    hostPort(member.address, member.port),
+    paint(
+      terminal,
+      healthColours[member.health] ?? 'dim',
+      member.health + (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
+    ),
+    String(member.active),
+    rate(member.requestsPerSecond),
+    rate(errorsOf(member)),
+    printable(member.lastProbe),
+  ])
   if (members.length > 0) {
     text += `\n${table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE', '>REQUESTS/S', '>ERRORS/S', 'LAST PROBE'], members)}`
   }
-  const names = overview.pools.flatMap((pool) =>
-    (pool.discovery ?? []).map(({ member, name, members: count, state: lookup, error, type }) => [
-      pool.name,
-      member,
-      type === undefined || type === name ? name : `${type} ${name}`,
-      String(count),
-      lookup === 'failing' ? paint(terminal, 'red', `failing: ${printable(error)}`) : lookup,
-    ]),
-  )
+  const names = sources.map(({ pool, member, name, members: count, state: lookup, error, type }) => [
+    pool.name,
+    member,
+    type === undefined || type === name ? name : `${type} ${name}`,
+    String(count),
+    lookup === 'failing' ? paint(terminal, 'red', `failing: ${printable(error)}`) : lookup,
+  ])
   if (names.length > 0)
     text += `\n${table(terminal, ['POOL', 'MEMBER', 'DNS NAME OR SOURCE', '>MEMBERS', 'STATE'], names)}`
-  for (const { name, concurrencyLimit } of overview.pools) {
+  for (const { name, concurrencyLimit } of limitedPools) {
     if (concurrencyLimit === undefined) continue
     const { limiting, limit, inFlight, shedTotal: shed } = concurrencyLimit
     const line = `Concurrency limit of pool ${name}: ${limiting ? limit : 'not limiting'}, ${inFlight} in flight; shed ${shed.high} high, ${shed.normal} normal, ${shed.low} low.`
@@ -232,7 +275,7 @@ function stateLines(terminal: Terminal, { state }: ClusterOverview): string[] {
 }
 
 /** Forwarded and dropped packets of the listeners with `forward: direct`. */
-function directTables(terminal: Terminal, { listeners }: ClusterOverview): string {
+function directTables(terminal: Terminal, listeners: readonly ListenerView[]): string {
   const members = listeners.flatMap(({ name, direct }) =>
     (direct?.members ?? []).map((member) => [
       name,
@@ -258,7 +301,7 @@ function directTables(terminal: Terminal, { listeners }: ClusterOverview): strin
 }
 
 /** The listeners and pools that have traffic. */
-function serviceTable(terminal: Terminal, { listeners, pools }: ClusterOverview): string {
+function serviceTable(terminal: Terminal, listeners: readonly ListenerView[], pools: readonly PoolView[]): string {
   const rows = [
     ...listeners.map(({ name, service, members }) => ({ name: `listener ${name}`, service, members })),
     ...pools.map(({ name, service, up, members }) => ({

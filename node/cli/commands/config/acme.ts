@@ -3,16 +3,17 @@ import type { Command } from 'commander'
 import type { ManagedCertificate } from '../../../acme/schemas.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
+import { Pager, withPagingOptions } from '../../core/paging.ts'
 
 export function addAcmeCommands(program: Command, context: CommandContext): void {
   const acme = program.command('acme').description('certificates that the cluster orders and renews by ACME')
 
-  acme
-    .command('status', { isDefault: true })
+  withPagingOptions(acme.command('status', { isDefault: true }))
     .description('list managed certificates with their state, next renewal and last error')
     .action(async (_options: unknown, command: Command) => {
+      const pager = new Pager(context.terminal, command)
       const all = await (await context.connect(command)).call<ManagedCertificate[]>('GET', '/acme/certificates')
-      context.print(command, all, () => statusText(context.terminal, all))
+      context.print(command, all, () => statusText(context.terminal, all, pager) + pager.footer())
     })
 
   acme
@@ -31,9 +32,15 @@ export function addAcmeCommands(program: Command, context: CommandContext): void
 const colours = { pending: 'yellow', ordering: 'yellow', valid: 'green', renewing: 'yellow', failed: 'red' } as const
 const timeText = (epochMs: number | null): string => (epochMs === null ? '-' : localTime(epochMs))
 
-function statusText(terminal: Terminal, all: readonly ManagedCertificate[]): string {
+function statusText(terminal: Terminal, all: readonly ManagedCertificate[], pager: Pager): string {
   if (all.length === 0) return 'No managed certificates. Add them to `acme.certificates` in the configuration.\n'
-  const rows = all.map(({ name, state, hosts, challenge, notAfterEpochMs, nextRenewalEpochMs }) => [
+  const shown = pager.select({
+    noun: 'managed certificates',
+    rows: all,
+    searchText: ({ name, state, hosts }) => [name, state, ...hosts].join(' '),
+    severity: ({ state, lastError }) => Number(state === 'failed' || lastError !== ''),
+  })
+  const rows = shown.map(({ name, state, hosts, challenge, notAfterEpochMs, nextRenewalEpochMs }) => [
     name,
     paint(terminal, colours[state], state),
     hosts.length > 2 ? `${hosts[0]} and ${hosts.length - 1} more` : hosts.join(', '),
@@ -41,7 +48,7 @@ function statusText(terminal: Terminal, all: readonly ManagedCertificate[]): str
     timeText(notAfterEpochMs),
     timeText(nextRenewalEpochMs),
   ])
-  const errors = all
+  const errors = shown
     .filter(({ lastError }) => lastError !== '')
     .map(({ name, lastError, nextAttemptEpochMs: at }) => {
       return `\n${name}: ${printable(lastError)}\n${at === null ? '' : `  Next attempt: ${localTime(at)}\n`}`

@@ -6,6 +6,7 @@ import type { CertificateDetail, CertificateResult, CertificateView } from '../.
 import { textOfFile } from '../../../certificates/file-text.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { type Colour, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
+import { Pager, withPagingOptions } from '../../core/paging.ts'
 
 interface PutOptions {
   readonly key?: string
@@ -26,15 +27,15 @@ export function addCertificateCommands(program: Command, context: CommandContext
   const { terminal } = context
   const certificate = program.command('certificate').description('TLS certificates for listeners and pools')
 
-  certificate
-    .command('list')
+  withPagingOptions(certificate.command('list'))
     .description('all certificates, and when they expire')
     .action(async (_options: unknown, command: Command) => {
+      const pager = new Pager(terminal, command)
       const all = await (await context.connect(command)).call<CertificateView[]>('GET', '/certificates')
       context.print(command, all, () =>
         all.length === 0
           ? 'There are no certificates. Add one with haechi certificate put NAME FILE.\n'
-          : listText(terminal, all),
+          : listText(terminal, all, pager) + pager.footer(),
       )
     })
 
@@ -214,11 +215,20 @@ function leftText(terminal: Terminal, { state, notAfterEpochMs }: CertificateVie
   return colour === undefined ? text : paint(terminal, colour, text)
 }
 
-function listText(terminal: Terminal, all: readonly CertificateView[]): string {
+const severities = { ok: 0, 'not-yet-valid': 1, soon: 1, urgent: 2, expired: 3 } as const
+
+function listText(terminal: Terminal, all: readonly CertificateView[], pager: Pager): string {
+  const rows = pager.select({
+    noun: 'certificates',
+    rows: all,
+    searchText: ({ name, certificates: [first] }) =>
+      [name, first?.subject, first?.issuer, ...(first?.names ?? [])].join(' '),
+    severity: ({ state }) => severities[state],
+  })
   return table(
     terminal,
     ['NAME', 'KIND', 'FOR', 'ISSUER', 'EXPIRES', 'LEFT', 'USED BY'],
-    all.map((one) => {
+    rows.map((one) => {
       const [first, ...more] = one.certificates
       const names = first?.names ?? []
       const shown =
