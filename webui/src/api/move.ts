@@ -95,6 +95,7 @@ export async function goOnElsewhere(
       // A draft that is too large to be carried is not left behind by itself.
       if (address.length <= longestAddress) {
         sayWhereFrom()
+        moving = true
         location.replace(address)
       }
       return
@@ -123,6 +124,7 @@ async function packed(luggage: Luggage): Promise<string> {
 }
 
 let arrived: Luggage | undefined
+let moving = false
 
 /** What this page was given when it was left for this node; the session goes on. Undefined: it was opened as any other, or the pass is void. */
 export async function arrive(): Promise<SessionInfo | undefined> {
@@ -174,3 +176,6 @@ export async function carriedWork(): Promise<Carried | undefined> {
           },
   }
 }
+
+/** Whether the page is leaving for another node's console, with the draft. */
+export const isMoving = (): boolean => moving

@@ -5,6 +5,7 @@ import { useTranslation } from 'react-i18next'
 import { NumberInput, Select, Switch, TagsInput, Textarea, TextInput } from '@mantine/core'
 import { useEditing, useProblem } from './document.tsx'
 import { metadataAt } from './model/metadata.ts'
+import { useLongChoices } from '../display/long-choices.ts'
 
 /** A catalog key that has a hint: `probe.rise` for `probe.rise` and `probe.riseHint`. */
 type Hinted<Key> = Key extends `${infer Label}Hint` ? Label : never
@@ -151,6 +152,7 @@ export function ChoiceField(
 ) {
   const { t } = useTranslation()
   const { readOnly, ...bound } = useBound(props)
+  const longChoices = useLongChoices()
   // Options are in the page also while nobody sees them: of hundreds of pools in each field only the chosen one then.
   const [isOpen, setOpen] = useState(false)
   const data =
@@ -166,6 +168,7 @@ export function ChoiceField(
       value={props.value}
       disabled={readOnly}
       searchable={props.searchable === true}
+      {...longChoices(props.choices.length)}
       nothingFoundMessage={t('table.noMatch')}
       {...(props.placeholder === undefined ? {} : { placeholder: props.placeholder })}
       onChange={(value) => value !== null && value !== props.value && props.onChange(value)}

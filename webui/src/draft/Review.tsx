@@ -19,10 +19,11 @@ import { Status } from '../display/Status.tsx'
 import { Instant, useNow } from '../display/Values.tsx'
 import { Conflict } from './Conflict.tsx'
 import { discardDraft } from './model/draft.ts'
-import { useEditing } from './document.tsx'
+import { documentKey, useEditing } from './document.tsx'
 import { placeOf } from './model/places.ts'
 import { localize } from '../words/localize.ts'
 import { Warnings } from '../display/Warnings.tsx'
+import { abridge } from './model/abridge.ts'
 
 export const commentLimit = 500
 
@@ -263,29 +264,37 @@ function DraftDiff({ isSplit }: { readonly isSplit: boolean }) {
   const { t } = useTranslation()
   const { draft } = useEditing()
   const diff = useQuery({
-    queryKey: ['draft-diff', draft?.base.revision, draft?.document],
+    queryKey: ['draft-diff', draft?.base.revision, draft && documentKey(draft.document)],
     queryFn: async () => {
       const [{ createTwoFilesPatch }, { stringify }] = await Promise.all([import('diff'), import('yaml')])
-      if (draft === undefined) return ''
-      return createTwoFilesPatch(
+      if (draft === undefined) return { text: '', omitted: 0 }
+      const { before, after, omitted } = abridge(draft.base.document, draft.document)
+      const text = createTwoFilesPatch(
         t('diff.revision', { revision: draft.base.revision }),
         t('draft.word'),
-        stringify(draft.base.document),
-        stringify(draft.document),
+        stringify(before),
+        stringify(after),
         '',
         '',
         { context: 3 },
       )
+      return { text, omitted }
     },
     enabled: draft !== undefined,
     gcTime: 0,
   })
   if (diff.error !== null) return <FailureNote error={diff.error} />
   if (diff.data === undefined) return <Waiting />
-  return isSplit ? (
-    <SideBySide text={diff.data} label={t('diff.split')} />
-  ) : (
-    <UnifiedDiff text={diff.data} label={t('diff.yaml')} />
+  const { text, omitted } = diff.data
+  return (
+    <>
+      {isSplit ? (
+        <SideBySide text={text} label={t('diff.split')} />
+      ) : (
+        <UnifiedDiff text={text} label={t('diff.yaml')} />
+      )}
+      {omitted > 0 && <Text c="dimmed">{t('review.abridged')}</Text>}
+    </>
   )
 }
 

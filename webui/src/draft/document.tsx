@@ -61,6 +61,15 @@ function useCheck(isNeeded: boolean): Check | undefined {
   return check
 }
 
+const documentIds = new WeakMap<ConfigurationDocument, number>()
+let lastDocumentId = 0
+
+/** Stands for a document in a query key. A key is serialized at every render, and a document can have megabytes. */
+export function documentKey(document: ConfigurationDocument): number {
+  if (!documentIds.has(document)) documentIds.set(document, ++lastDocumentId)
+  return documentIds.get(document)!
+}
+
 export function EditingProvider({ children }: { readonly children: ReactNode }) {
   const { t } = useTranslation()
   const config = useConfig()
@@ -82,7 +91,7 @@ export function EditingProvider({ children }: { readonly children: ReactNode }) 
   // The node is asked when the typing pauses.
   const [settled] = useDebouncedValue(changed ? draft.document : undefined, 350)
   const validation = useQuery({
-    queryKey: ['validate', newestRevision, settled],
+    queryKey: ['validate', newestRevision, settled && documentKey(settled)],
     queryFn: ({ signal }) => validate(settled!, signal),
     enabled: settled !== undefined && mayEdit,
     staleTime: Number.POSITIVE_INFINITY,
@@ -185,4 +194,10 @@ export function useEditing(): Editing {
 export function useProblem(): (pointer: string) => string | undefined {
   const { problems } = useEditing()
   return useCallback((pointer: string) => problems.find((problem) => problem.field === pointer)?.text, [problems])
+}
+
+/** The indexes of the items of the list at `pointer` that have a problem. */
+export function invalidIndexes(problems: readonly FieldProblem[], pointer: string): ReadonlySet<number> {
+  const inside = problems.filter(({ field }) => field.startsWith(`${pointer}/`))
+  return new Set(inside.map(({ field }) => Number.parseInt(field.slice(pointer.length + 1))))
 }

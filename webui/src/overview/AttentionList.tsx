@@ -9,6 +9,7 @@ import { useFormat } from '../display/format.ts'
 import { Panel } from '../display/Panel.tsx'
 import { StatusIcon } from '../display/Status.tsx'
 import { attentionOf, type AlarmCondition, type Attention } from './attention.ts'
+import { usePaging } from '../display/use-paging.tsx'
 
 function AlarmText({ condition, object = '', detail = '' }: Attention['values']) {
   const { t } = useTranslation()
@@ -22,12 +23,18 @@ function AlarmText({ condition, object = '', detail = '' }: Attention['values'])
 }
 
 const attentionShown = 6
+const pageSize = 25
+
+const keyOf = ({ code, href, values }: Attention): string =>
+  `${code} ${href} ${Object.values({ ...values, ms: 0, percent: 0 }).join()}`
 
 export function AttentionList({ overview }: { readonly overview: ClusterOverview }) {
   const { t } = useTranslation()
   const format = useFormat()
   const [all, setAll] = useState(false)
   const found = attentionOf(overview, useAlarms().data?.present ?? [])
+  const searchText = found.length > pageSize ? ({ values }: Attention) => Object.values(values).join(' ') : undefined
+  const { rows, header, footer } = usePaging({ rows: found, rowKey: keyOf, searchText, pageSize })
   if (found.length === 0) return null
   return (
     <Panel
@@ -37,15 +44,16 @@ export function AttentionList({ overview }: { readonly overview: ClusterOverview
       className="h-attention"
       testId="attention"
     >
+      {all && header}
       <ul>
-        {found.slice(0, all ? undefined : attentionShown).map((item) => {
+        {(all ? rows : found.slice(0, attentionShown)).map((item) => {
           const { ms } = item.values
           const values = {
             ...item.values,
             ago: typeof ms !== 'number' ? '' : ms < 0 ? t('attention.never') : format.span(ms),
           }
           return (
-            <li key={`${item.code} ${item.href} ${Object.values({ ...item.values, ms: 0, percent: 0 }).join()}`}>
+            <li key={keyOf(item)}>
               <StatusIcon kind={item.severity} size={16} />
               <div>
                 {item.code === 'alarm' ? (
@@ -66,6 +74,7 @@ export function AttentionList({ overview }: { readonly overview: ClusterOverview
           )
         })}
       </ul>
+      {all && footer}
       {found.length > attentionShown && (
         <Button variant="subtle" size="compact-xs" m={6} onClick={() => setAll(!all)}>
           {all ? t('attention.fewer') : t('attention.more', { count: found.length - attentionShown })}

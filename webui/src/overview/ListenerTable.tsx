@@ -10,6 +10,7 @@ import { Status } from '../display/Status.tsx'
 import { localizeAll } from '../words/localize.ts'
 import { PoolState } from './health.tsx'
 import { useServiceColumns } from './service-columns.tsx'
+import { listenerSeverity } from './severity.ts'
 
 export function ListenerTable({
   listeners,
@@ -58,6 +59,7 @@ export function ListenerTable({
           rows={listeners}
           rowKey={(listener) => listener.name}
           searchText={(listener) => `${listener.name} ${listener.address} ${listener.port} ${listener.protocol}`}
+          severity={listenerSeverity}
           pageSize={10}
           below={({ problems, problemsCoded }) =>
             problems.length > 0 && <Status kind="bad">{localizeAll(problems, problemsCoded).join(' · ')}</Status>

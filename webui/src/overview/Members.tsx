@@ -8,6 +8,7 @@ import { Rate, Since, ServerErrors } from '../display/Values.tsx'
 import { MemberActions } from '../members/MemberActions.tsx'
 import { localize } from '../words/localize.ts'
 import { Health } from './health.tsx'
+import { memberSeverity } from './severity.ts'
 
 const membersShown = 50
 /** The rows are rendered every second; their menus need not be. */
@@ -94,6 +95,7 @@ export function Members({ pool }: { readonly pool: PoolView }) {
       {...(pool.members.length > membersShown
         ? { searchText: ({ name, address }: MemberView) => `${name} ${address}` }
         : {})}
+      severity={memberSeverity}
       pageSize={membersShown}
       testId={`members-${pool.name}`}
     />

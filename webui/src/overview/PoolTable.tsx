@@ -10,6 +10,7 @@ import { EmptyState, Panel } from '../display/Panel.tsx'
 import { PoolState } from './health.tsx'
 import { Members } from './Members.tsx'
 import { useServiceColumns } from './service-columns.tsx'
+import { poolSeverity } from './severity.ts'
 
 export function PoolTable({ pools }: { readonly pools: readonly PoolView[] }) {
   const { t } = useTranslation()
@@ -65,6 +66,7 @@ export function PoolTable({ pools }: { readonly pools: readonly PoolView[] }) {
           searchText={(pool) =>
             `${pool.name} ${pool.members.map((member) => `${member.name} ${member.address}`).join(' ')}`
           }
+          severity={poolSeverity}
           pageSize={20}
           below={(pool) => opened(pool) && <Members pool={pool} />}
         />

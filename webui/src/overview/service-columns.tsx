@@ -4,6 +4,7 @@ import type { ServiceView } from '../../../node/api/contract/types.ts'
 import type { Column } from '../display/DataTable.tsx'
 import { useFormat } from '../display/format.ts'
 import { Rate, Unit } from '../display/Values.tsx'
+import { highErrorRatio } from './severity.ts'
 
 interface Service {
   readonly requestsPerSecond: number
@@ -13,7 +14,7 @@ interface Service {
 /** A share of 0 to 1 as a percentage, in red from 1 % on. */
 export function ErrorRate({ ratio }: { readonly ratio: number }) {
   return (
-    <span className={ratio >= 0.01 ? 'h-status-bad' : ''} data-testid="error-rate">
+    <span className={ratio >= highErrorRatio ? 'h-status-bad' : ''} data-testid="error-rate">
       <Unit value={useFormat().rate(ratio * 100)} unit="%" />
     </span>
   )

@@ -1,5 +1,5 @@
 /** Ctrl+K: finds pages and actions by name or synonym, and objects by name or address. */
-import { useState } from 'react'
+import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Spotlight, spotlight } from '@mantine/spotlight'
 import '@mantine/spotlight/styles.css'
@@ -26,6 +26,7 @@ import { changeLanguage } from '../words/words.ts'
 import {
   commandTerms,
   kindTerms,
+  linkToRow,
   objectsOf,
   pageTerms,
   search,
@@ -137,15 +138,16 @@ function useObjects(wanted: boolean): FoundObject[] {
   const { document } = useEditing()
   const certificates = useCertificates().data ?? []
   const nodes = useOverviewPart((overview) => overview.nodes.map(({ id }) => id)) ?? []
+  const configured = useMemo(() => (wanted && document !== undefined ? objectsOf(document) : []), [wanted, document])
   if (!wanted) return []
   return [
-    ...(document === undefined ? [] : objectsOf(document)),
+    ...configured,
     ...certificates.map(({ name, certificates: [leaf] }): FoundObject => ({
       kind: 'certificate',
       name,
       parent: '',
       detail: leaf?.names.join(' ') ?? '',
-      href: '/certificates',
+      href: linkToRow('/certificates', name, certificates.length),
     })),
     ...nodes.map((name): FoundObject => ({ kind: 'node', name, parent: '', detail: '', href: '/nodes' })),
   ]

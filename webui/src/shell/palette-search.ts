@@ -1,5 +1,6 @@
 /** What the command palette finds for a query, and in which order. Pure. */
 import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
+import { defaultPageSize } from '../display/paging.ts'
 
 export type ObjectKind = 'vip' | 'listener' | 'route' | 'pool' | 'member' | 'certificate' | 'node'
 export type Command = 'setup' | 'certificate' | 'handover' | 'light' | 'dark' | 'language' | 'signOut'
@@ -65,6 +66,11 @@ export interface FoundObject {
   readonly href: string
 }
 
+/** The link to the page at `href`. If its list of `count` rows has several pages, the link searches for `name`. */
+export function linkToRow(href: string, name: string, count: number): string {
+  return count > defaultPageSize ? `${href}?search=${encodeURIComponent(name)}` : href
+}
+
 /** The named objects of a document. Routes and members link to the page that edits them. */
 export function objectsOf({ vips, listeners, pools }: ConfigurationDocument): FoundObject[] {
   const object = (kind: ObjectKind, page: string, name: string, detail: string, parent = ''): FoundObject => ({
@@ -81,7 +87,10 @@ export function objectsOf({ vips, listeners, pools }: ConfigurationDocument): Fo
     ),
     ...pools.map(({ name }) => object('pool', 'pools', name, '')),
     ...listeners.flatMap(({ name, routes }) =>
-      routes.map((route) => object('route', 'listeners', route.name, [...route.hosts, ...route.paths].join(' '), name)),
+      routes.map((route) => {
+        const found = object('route', 'listeners', route.name, [...route.hosts, ...route.paths].join(' '), name)
+        return { ...found, href: linkToRow(found.href, route.name, routes.length) }
+      }),
     ),
     ...pools.flatMap(({ name, members }) =>
       members.map((member) => object('member', 'pools', member.name, member.address, name)),

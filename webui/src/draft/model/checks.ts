@@ -113,12 +113,17 @@ function faultOf({ type, min = 0, max = Number.MAX_SAFE_INTEGER }: FieldMetadata
   }
 }
 
+/** Objects without a finding, each with its schema path. An edit keeps the objects that it does not change. */
+const validAt = new WeakMap<object, string>()
+
 /** Checks the type and range of every field below `value`, which is at `path` in the schema and at `pointer` in the draft. */
-function checkFields(path: string, pointer: string, value: unknown, found: Finding[]): void {
+function checkFields(path: string, pointer: string, value: object, found: Finding[]): void {
+  if (validAt.get(value) === path) return
+  const countBefore = found.length
   for (const property of propertiesOf(path)) {
     // Only the node checks free text, of which an access list can have 150,000 entries.
     if (property.type === 'text') continue
-    const keys = property.name === '[]' ? Object.keys(value as object) : [property.name]
+    const keys = property.name === '[]' ? Object.keys(value) : [property.name]
     for (const key of keys) {
       const child = (value as Readonly<Record<string, unknown>>)[key]
       if (child === undefined) continue
@@ -128,6 +133,7 @@ function checkFields(path: string, pointer: string, value: unknown, found: Findi
         checkFields(property.path, `${pointer}/${key}`, child, found)
     }
   }
+  if (found.length === countBefore) validAt.set(value, path)
 }
 
 /** At most one finding for each field. */

@@ -72,10 +72,11 @@ function mergeLists(
   choices: ReadonlyMap<string, Side>,
   overlaps: Overlap[],
 ): unknown {
-  const find = (list: readonly NamedFields[], name: string) => list.find((item) => item.name === name)
+  const byName = (list: readonly NamedFields[]) => new Map(list.map((item) => [item.name, item]))
+  const [b, m, t] = [byName(base), byName(mine), byName(theirs)]
   const merged = new Map<string, unknown>()
   for (const name of new Set([...theirs, ...mine].map((item) => item.name))) {
-    const value = merge(`${path}/${name}`, find(base, name), find(mine, name), find(theirs, name), choices, overlaps)
+    const value = merge(`${path}/${name}`, b.get(name), m.get(name), t.get(name), choices, overlaps)
     if (value !== undefined) merged.set(name, value)
   }
   const order = mergeOrder(path, base, mine, theirs, choices, overlaps)
@@ -93,8 +94,8 @@ function mergeOrder(
 ): string[] {
   const names = (list: readonly Named[]) => list.map((item) => item.name)
   const [b, m, t] = [names(base), names(mine), names(theirs)]
-  const everywhere = (list: readonly string[]) =>
-    list.filter((name) => b.includes(name) && m.includes(name) && t.includes(name))
+  const common = new Set(b).intersection(new Set(m)).intersection(new Set(t))
+  const everywhere = (list: readonly string[]) => list.filter((name) => common.has(name))
   const mineMoved = !sameValue(everywhere(b), everywhere(m))
   const theirsMoved = !sameValue(everywhere(b), everywhere(t))
   let side: Side = mineMoved ? 'mine' : 'theirs'
@@ -105,10 +106,11 @@ function mergeOrder(
   }
   const [lead, follow] = side === 'mine' ? [m, t] : [t, m]
   const order = [...lead]
+  const leading = new Set(lead)
   // What only the other side has goes behind the neighbour that it had there.
   follow.forEach((name, at) => {
-    if (order.includes(name)) return
-    const neighbour = follow.slice(0, at).findLast((other) => order.includes(other))
+    if (leading.has(name)) return
+    const neighbour = follow[at - 1]
     order.splice(neighbour === undefined ? 0 : order.indexOf(neighbour) + 1, 0, name)
   })
   return order

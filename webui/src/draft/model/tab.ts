@@ -1,5 +1,6 @@
 /** What one user works on in this browser tab. It outlives reloads and sessions that end; a user who signs in after him is not shown it. */
 import { currentUserName } from '../../api/session.ts'
+import { isMoving } from '../../api/move.ts'
 
 /** It is kept in the browser's storage when nothing was changed for so long, milliseconds. */
 const keepAfterMs = 300
@@ -13,6 +14,7 @@ export class TabValue<T> {
   readonly #key: string
   #kept: Kept<T> | undefined
   #keeping: ReturnType<typeof setTimeout> | undefined
+  #isStored = true
   readonly #listeners = new Set<() => void>()
 
   /** `key`: in the browser's storage. */
@@ -25,6 +27,10 @@ export class TabValue<T> {
       // Storage may be forbidden; then it lives as long as the page.
     }
     globalThis.addEventListener?.('pagehide', () => this.#keep())
+    globalThis.addEventListener?.('beforeunload', (event) => {
+      this.#keep()
+      if (!this.#isStored && this.#kept !== undefined && !isMoving()) event.preventDefault()
+    })
   }
 
   /** Undefined also when it is another user's. */
@@ -51,10 +57,13 @@ export class TabValue<T> {
     clearTimeout(this.#keeping)
     this.#keeping = undefined
     try {
-      if (this.#kept === undefined) sessionStorage.removeItem(this.#key)
-      else sessionStorage.setItem(this.#key, JSON.stringify(this.#kept))
+      // If the new value does not fit, a reload must not bring back an older one.
+      sessionStorage.removeItem(this.#key)
+      if (this.#kept !== undefined) sessionStorage.setItem(this.#key, JSON.stringify(this.#kept))
+      this.#isStored = true
     } catch {
-      // Too large for the browser's storage.
+      // Too large for the browser's storage, so the browser asks before it leaves the page.
+      this.#isStored = false
     }
   }
 }

@@ -27,7 +27,7 @@ import { Dialog, DialogActions, DialogForm } from '../../display/Dialog.tsx'
 import { notify } from '../../display/notify.ts'
 import { useFormat } from '../../display/format.ts'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
-import { Status, type StatusKind } from '../../display/Status.tsx'
+import { Status } from '../../display/Status.tsx'
 import { Copy } from '../../display/Values.tsx'
 import { useEditing } from '../../draft/document.tsx'
 import { placeOf } from '../../draft/model/places.ts'
@@ -38,24 +38,19 @@ import { Names } from './Names.tsx'
 import { CertificateChange, CertificateRollBack, namesOf } from './CertificateChange.tsx'
 import { certificateText } from '../../display/chosen-file.ts'
 import { useAction } from '../../display/use-action.ts'
+import { TimeLeft } from './TimeLeft.tsx'
+import { certificateSeverity } from '../../overview/severity.ts'
+import { useUrlFilter } from '../../display/url-filter.ts'
 
 type OpenDialog =
   | { readonly kind: 'put'; readonly known: CertificateView | undefined }
   | { readonly kind: 'remove' | 'rollBack'; readonly known: CertificateView }
 
-const dayMs = 86_400_000
-const kinds: Readonly<Record<CertificateView['state'], StatusKind>> = {
-  ok: 'ok',
-  'not-yet-valid': 'info',
-  soon: 'warn',
-  urgent: 'bad',
-  expired: 'bad',
-}
-
 export function Certificates() {
   const { t } = useTranslation()
   const format = useFormat()
   const certificates = useCertificates()
+  const [{ search }] = useUrlFilter(['search'])
   const [dialog, setDialog] = useState<OpenDialog>()
   /** Names of those whose chain is shown. */
   const [opened, setOpened] = useState<ReadonlySet<string>>(new Set())
@@ -90,7 +85,7 @@ export function Certificates() {
     {
       key: 'left',
       title: t('certificate.left'),
-      cell: (one) => <Left certificate={one} now={certificates.dataUpdatedAt} />,
+      cell: (one) => <TimeLeft certificate={one} now={certificates.dataUpdatedAt} />,
     },
     {
       key: 'until',
@@ -152,6 +147,8 @@ export function Certificates() {
             rows={certificates.data}
             rowKey={({ name }) => name}
             searchText={(one) => `${one.name} ${namesOf(one.kind, one).join(' ')} ${one.certificates[0]?.issuer ?? ''}`}
+            search={search}
+            severity={(one) => certificateSeverity(one, certificates.dataUpdatedAt)}
             minWidth={820}
             below={(one) =>
               opened.has(one.name) && (
@@ -208,33 +205,6 @@ export function Certificates() {
 
 function refresh(): void {
   for (const key of ['certificates', 'audit']) void queries.invalidateQueries({ queryKey: [key] })
-}
-
-function Left({
-  certificate: { state, notAfterEpochMs, revocationsNextUpdateEpochMs },
-  now,
-}: {
-  readonly certificate: CertificateView
-  readonly now: number
-}) {
-  const { t } = useTranslation()
-  const days = Math.floor((notAfterEpochMs - now) / dayMs)
-  const text =
-    state === 'expired'
-      ? t('certificate.expired')
-      : state === 'not-yet-valid'
-        ? t('certificate.notYet')
-        : t('certificate.days', { count: days })
-  return (
-    <>
-      <span className="h-nowrap">
-        <Status kind={kinds[state]}>{text}</Status>
-      </span>
-      {revocationsNextUpdateEpochMs !== null && revocationsNextUpdateEpochMs <= now && (
-        <Status kind="bad">{t('certificate.listOld')}</Status>
-      )}
-    </>
-  )
 }
 
 /** The listeners, pools and other parts that name a certificate. */

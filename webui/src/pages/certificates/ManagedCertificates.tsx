@@ -14,7 +14,7 @@ import { FailureNote, Panel } from '../../display/Panel.tsx'
 import { Status, type StatusKind } from '../../display/Status.tsx'
 import { useAction } from '../../display/use-action.ts'
 import { Instant } from '../../display/Values.tsx'
-import { useEditing } from '../../draft/document.tsx'
+import { invalidIndexes, useEditing } from '../../draft/document.tsx'
 import { removeAcmeItem, type AcmeItem } from '../../draft/model/acme.ts'
 import { DraftMark } from '../../draft/ObjectPage.tsx'
 import { localize } from '../../words/localize.ts'
@@ -51,8 +51,8 @@ export function ManagedCertificates() {
     const isApplied = applied.has(one.name)
     return { ...one, at, isApplied, status: isApplied ? byName.get(one.name) : undefined }
   })
-  const isOpen = (at: number): boolean =>
-    at === openedAt || problems.some(({ field }) => field.startsWith(`/acme/certificates/${at}/`))
+  const invalid = invalidIndexes(problems, '/acme/certificates')
+  const isOpen = (at: number): boolean => at === openedAt || invalid.has(at)
   const renew = (name: string) =>
     renewal.run(async () => {
       await renewCertificate(name)
@@ -126,6 +126,7 @@ export function ManagedCertificates() {
           rows={rows}
           rowKey={({ at }) => String(at)}
           searchText={({ name, hosts }) => `${name} ${hosts.join(' ')}`}
+          severity={({ at, status }) => (invalid.has(at) ? 2 : Number(status?.state === 'failed'))}
           minWidth={820}
           below={({ at }) =>
             isOpen(at) && (

@@ -33,7 +33,7 @@ interface TextProblem extends Coded<'text'> {
 }
 
 /** Larger texts are refused before they are parsed, characters. */
-const textLimit = 4 * 1024 * 1024
+const textLimit = 12 * 1024 * 1024
 
 export function Configuration() {
   const { t } = useTranslation()

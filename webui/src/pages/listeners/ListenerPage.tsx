@@ -11,7 +11,7 @@ import { useFormat } from '../../display/format.ts'
 import { EmptyState, Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { Rate, Speed, ServerErrors } from '../../display/Values.tsx'
-import { useEditing, useProblem } from '../../draft/document.tsx'
+import { invalidIndexes, useEditing, useProblem } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, ListField, NumberField, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel } from '../../draft/Fold.tsx'
@@ -39,12 +39,15 @@ import {
   freeName,
   newListener,
   newRoute,
+  poolsOfRoute,
   removeListener,
   renameListener,
 } from '../../draft/model/operations.ts'
 import { localizeAll } from '../../words/localize.ts'
 import type { ListenerPart } from './part.ts'
 import { IconButton } from '../../display/IconButton.tsx'
+import { useUrlFilter } from '../../display/url-filter.ts'
+import { defaultPageSize } from '../../display/paging.ts'
 
 export function ListenerPage({ name }: { readonly name: string }) {
   const { t } = useTranslation()
@@ -410,6 +413,9 @@ function Place({ listener, pointer, set, document }: ListenerPart & { readonly d
 /** Fields of a route that stand in its row. */
 const inRow = /\/routes\/\d+\/(name|hosts|paths|pool)(\/\d+)?$/
 
+const routeSearchText = ({ route }: { readonly route: Route }): string =>
+  [route.name, ...route.hosts, ...route.paths, ...poolsOfRoute(route)].join(' ')
+
 function Routes({ listener, pointer, set, document }: ListenerPart & { readonly document: ConfigurationDocument }) {
   const { t } = useTranslation()
   const { mayEdit, problems } = useEditing()
@@ -417,9 +423,13 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
   const requests = isHttp(listener)
   /** The route whose details are shown: its index, -1: none. A problem that the row cannot show opens them. */
   const [chosen, setOpen] = useState(-1)
-  const hidden = listener.routes.findIndex((_, at) =>
-    problems.some(({ field }) => field.startsWith(`${pointer}/routes/${at}/`) && !inRow.test(field)),
-  )
+  const [reveal, setReveal] = useState<{ readonly index: number }>()
+  const [{ search }] = useUrlFilter(['search'])
+  const invalid = invalidIndexes(problems, `${pointer}/routes`)
+  const detailProblems = problems.filter(({ field }) => /\/routes\/\d+\//.test(field) && !inRow.test(field))
+  const invalidDetails = invalidIndexes(detailProblems, `${pointer}/routes`)
+  const hidden = listener.routes.findIndex((_, at) => invalidDetails.has(at))
+  const poolChoices = document.pools.map(({ name }) => ({ value: name, label: name }))
   const open = chosen < 0 ? hidden : chosen
   const put = (field: string, routes: readonly Route[]) => set(field, (old) => ({ ...old, routes: [...routes] }))
   const change = (at: number, field: keyof Route, value: Route[keyof Route]) =>
@@ -432,6 +442,7 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
     const [moved] = routes.splice(at, 1)
     if (moved !== undefined) routes.splice(at + by, 0, moved)
     put('', routes)
+    setReveal({ index: at + by })
     if (open === at) setOpen(at + by)
     else if (open === at + by) setOpen(at)
   }
@@ -506,7 +517,7 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
               pointer={`${pointer}/routes/${at}/pool`}
               label={t('route.poolOf', { name: route.name })}
               value={route.pool ?? ''}
-              choices={document.pools.map((pool) => ({ value: pool.name, label: pool.name }))}
+              choices={poolChoices}
               onChange={(value) => change(at, 'pool', value)}
             />
           ) : (
@@ -561,7 +572,8 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
       compact
       role="operator"
       blocked={document.pools.length === 0 ? t('route.poolFirst') : undefined}
-      onClick={() =>
+      onClick={() => {
+        setReveal({ index: listener.routes.length })
         put('', [
           ...listener.routes,
           newRoute(
@@ -569,7 +581,7 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
             listener.pool ?? document.pools[0]?.name ?? '',
           ),
         ])
-      }
+      }}
       testId="add-route"
     >
       {t('route.add')}
@@ -596,6 +608,10 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
           columns={columns}
           rows={rows}
           rowKey={({ at }) => String(at)}
+          {...(rows.length > defaultPageSize && { searchText: routeSearchText, search, pageSize: 15 })}
+          severity={({ at }) => Number(invalid.has(at))}
+          keepOrder
+          reveal={reveal}
           minWidth={860}
           testId="route-editor"
         />

@@ -21,6 +21,7 @@ import { AccessLists } from './AccessLists.tsx'
 import { AuthProviders } from './filters/AuthProviders.tsx'
 import { SharedFilterSettings } from './filters/SharedSettings.tsx'
 import { localizeAll } from '../../words/localize.ts'
+import { listenerSeverity } from '../../overview/severity.ts'
 
 /** A new listener is on the first VIP and a free port. It has no pool: a guess could publish the wrong service. */
 function proposedListener(name: string, document: ConfigurationDocument): Listener {
@@ -153,6 +154,7 @@ export function Listeners() {
                   searchText={(listener) =>
                     `${listener.name} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port} ${listener.pool ?? ''}`
                   }
+                  severity={({ name }) => listenerSeverity(live.get(name))}
                   minWidth={800}
                   testId="listener-list"
                 />

@@ -16,6 +16,7 @@ import { useEditing } from '../../draft/document.tsx'
 import { isAddress } from '../../draft/model/checks.ts'
 import { fieldsOf } from '../../draft/model/lines.ts'
 import { shareOf } from './RouteDetails.tsx'
+import { defaultPageSize } from '../../display/paging.ts'
 
 interface Question {
   readonly method: string
@@ -244,6 +245,7 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
           columns={columns}
           rows={view.routes.map((route, at) => ({ ...route, at }))}
           rowKey={({ name }) => name}
+          searchText={view.routes.length > defaultPageSize ? ({ name }) => name : undefined}
           testId="route-test-routes"
         />
       )}

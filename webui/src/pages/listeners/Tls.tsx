@@ -1,12 +1,12 @@
 /** Parts of the editors of listeners and pools: TLS that ends at a listener, and TLS to members. */
 import { useTranslation } from 'react-i18next'
-import { Anchor, MultiSelect, SimpleGrid, Text } from '@mantine/core'
+import { Anchor, SimpleGrid, Text } from '@mantine/core'
 import { Link } from 'wouter'
 import type { Listener, Pool } from '../../../../node/api/contract/types.ts'
 import { useManagedCertificates } from '../../api/acme.ts'
 import { useCertificates } from '../../api/queries.ts'
 import { Panel } from '../../display/Panel.tsx'
-import { useEditing, useProblem } from '../../draft/document.tsx'
+import { useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, ListField, NumberField, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { FoldingPanel } from '../../draft/Fold.tsx'
@@ -14,12 +14,14 @@ import { editPool, newListenerTls, withOptional } from '../../draft/model/operat
 import { AutomaticCertificate } from '../certificates/AutomaticCertificate.tsx'
 import type { ListenerPart } from './part.ts'
 import { withDefaults } from '../../draft/model/metadata.ts'
+import { CertificatesField } from './CertificatesField.tsx'
 
 type ListenerTls = NonNullable<Listener['tls']>
 type PoolTls = NonNullable<Pool['tls']>
 
 const newPoolTls: PoolTls = withDefaults('/pools/[]/tls')
 const profiles = ['modern', 'compatible'] as const
+const maxNotIssued = 5
 const none = ''
 
 /** Names in the store; one that is not there stays to be seen. */
@@ -66,17 +68,24 @@ export function ListenerTlsPanel({ listener, pointer, set }: ListenerPart) {
 /** Tells which of the listener's managed certificates do not exist yet. */
 function NotIssued({ names }: { readonly names: readonly string[] }) {
   const { t } = useTranslation('acme')
+  const { t: common } = useTranslation()
   const { data = [] } = useManagedCertificates(useEditing().current)
-  return data
-    .filter(({ name, notAfterEpochMs }) => notAfterEpochMs === null && names.includes(name))
-    .map(({ name }) => (
-      <Text key={name} size="sm" mb="sm" data-testid="acme-not-issued">
-        {t('notIssued', { name })}{' '}
-        <Anchor component={Link} href="/certificates" underline="always" inherit>
-          {t('showState')}
-        </Anchor>
-      </Text>
-    ))
+  const used = new Set(names)
+  const missing = data
+    .filter(({ name, notAfterEpochMs }) => notAfterEpochMs === null && used.has(name))
+    .map(({ name }) => name)
+  const lines =
+    missing.length <= maxNotIssued
+      ? missing
+      : [`${missing[0]} ${common('certificate.more', { count: missing.length - 1 })}`]
+  return lines.map((name) => (
+    <Text key={name} size="sm" mb="sm" data-testid="acme-not-issued">
+      {t('notIssued', { name })}{' '}
+      <Anchor component={Link} href="/certificates" underline="always" inherit>
+        {t('showState')}
+      </Anchor>
+    </Text>
+  ))
 }
 
 function Termination({
@@ -91,8 +100,7 @@ function Termination({
   readonly put: (field: string, tls: ListenerTls) => void
 }) {
   const { t } = useTranslation()
-  const { mayEdit, document } = useEditing()
-  const problemOf = useProblem()
+  const { document } = useEditing()
   const managed = document?.acme?.certificates.map(({ name }) => name) ?? []
   const pairs = useNames('key-pair', [...tls.certificates, ...managed])
   const authorities = useNames('authority', [tls.clientAuth.authority ?? none])
@@ -100,23 +108,14 @@ function Termination({
   const { clientAuth } = tls
   const auth = (field: string, next: ListenerTls['clientAuth']) =>
     put(`clientAuth/${field}`, { ...tls, clientAuth: next })
-  const fault =
-    problemOf(`${pointer}/certificates`) ??
-    tls.certificates.map((_, at) => problemOf(`${pointer}/certificates/${at}`)).find((text) => text !== undefined)
   const bind = bindFields(pointer, tls, (key, value) => put(key, { ...tls, [key]: value }))
   return (
     <>
-      <MultiSelect
-        label={t('tls.certificates')}
-        description={t('tls.certificatesHint')}
-        data={pairs}
-        value={[...tls.certificates]}
-        error={fault}
-        disabled={!mayEdit}
-        searchable
-        nothingFoundMessage={t('table.noMatch')}
+      <CertificatesField
+        pointer={`${pointer}/certificates`}
+        names={tls.certificates}
+        choices={pairs}
         onChange={(certificates) => put('certificates', { ...tls, certificates })}
-        data-testid="tls-certificates"
       />
       <ChoiceField
         pointer={`${pointer}/profile`}

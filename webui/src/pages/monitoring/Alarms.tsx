@@ -23,6 +23,7 @@ import { Instant, Since } from '../../display/Values.tsx'
 import { AlarmDestinations } from './AlarmDestinations.tsx'
 import { AlarmThresholds } from './AlarmThresholds.tsx'
 import { localize } from '../../words/localize.ts'
+import { defaultPageSize } from '../../display/paging.ts'
 import '../../words/alarms.ts'
 
 const kinds: Readonly<Record<AlarmSeverity, StatusKind>> = { critical: 'bad', warning: 'warn', info: 'info' }
@@ -160,6 +161,11 @@ function Present({
       caption={t('alarm.present')}
       columns={columns}
       rows={alarms}
+      searchText={
+        alarms.length > defaultPageSize
+          ? ({ condition, object }) => `${t(`alarm.what.${condition}`, { object })} ${condition}`
+          : undefined
+      }
       rowKey={keyOf}
       top
       minWidth={900}

@@ -18,6 +18,7 @@ import { chosenOf, graphOf, type Graph, type Part } from '../../topology/graph.t
 import { livePartsOf, rateOf, type LiveParts } from '../../topology/live.ts'
 import { waysOf, type Way } from '../../topology/rows.ts'
 import { urgentOf } from '../../topology/urgent.ts'
+import { poolSeverity } from '../../overview/severity.ts'
 
 /** Nobody finds anything in a larger picture, and browsers take their time. */
 const partsDrawn = 150
@@ -44,10 +45,9 @@ function Loaded({ document }: { readonly document: ConfigurationDocument }) {
   const filter = useDeferredValue(typed)
   const overview = useOverview().data
   const live = useMemo(() => livePartsOf(overview), [overview])
-  const graph = useMemo(
-    () => chosenOf(graphOf(document, focus.startsWith('pool/') ? focus.slice('pool/'.length) : ''), focus, filter),
-    [document, focus, filter],
-  )
+  const expandedPool = focus.startsWith('pool/') ? focus.slice('pool/'.length) : ''
+  const whole = useMemo(() => graphOf(document, expandedPool), [document, expandedPool])
+  const graph = useMemo(() => chosenOf(whole, focus, filter), [whole, focus, filter])
   const show = (next: { readonly focus?: string; readonly filter?: string }, replace = false) => {
     const search = new URLSearchParams()
     for (const [key, value] of Object.entries({ focus, filter: typed, ...next }))
@@ -210,6 +210,7 @@ function Ways({ graph, live }: { readonly graph: Graph; readonly live: LiveParts
         columns={columns}
         rows={ways}
         rowKey={({ id }) => id}
+        severity={({ pool }) => poolSeverity(pool && live.pools.get(pool.name))}
         pageSize={25}
         minWidth={760}
         testId="topology-ways"

@@ -10,6 +10,7 @@ import { Health } from '../../overview/health.tsx'
 import '../../words/discovery.ts'
 import { NameState } from './Dns.tsx'
 import { SourceState } from './PoolSources.tsx'
+import { memberSeverity } from '../../overview/severity.ts'
 
 /** `pool`: as it is applied. */
 export function MemberSteps({ pool, live }: { readonly pool: Pool; readonly live: PoolView }) {
@@ -74,6 +75,7 @@ export function MemberSteps({ pool, live }: { readonly pool: Pool; readonly live
       rows={rows}
       rowKey={(member) => member.name}
       searchText={(member) => `${member.name} ${member.address}`}
+      severity={({ name }) => memberSeverity(now.get(name))}
       pageSize={20}
       testId={`members-${pool.name}`}
     />

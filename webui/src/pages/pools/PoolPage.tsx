@@ -10,7 +10,7 @@ import { EmptyState, Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
 import { Rate } from '../../display/Values.tsx'
 import { liveMembersOf, withMemberField } from '../../draft/model/discovered.ts'
-import { useEditing } from '../../draft/document.tsx'
+import { invalidIndexes, useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { ChoiceField, DurationField, NumberField, TextField } from '../../draft/Fields.tsx'
 import { ObjectPage } from '../../draft/ObjectPage.tsx'
@@ -41,6 +41,7 @@ import { localize } from '../../words/localize.ts'
 import { IconButton } from '../../display/IconButton.tsx'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { impliedAt } from '../../draft/model/metadata.ts'
+import { memberSeverity } from '../../overview/severity.ts'
 
 export function PoolPage({ name }: { readonly name: string }) {
   const { t } = useTranslation()
@@ -131,7 +132,8 @@ function Discovered({ name }: { readonly name: string }) {
 
 function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: string }) {
   const { t } = useTranslation()
-  const { edit, mayEdit } = useEditing()
+  const { edit, mayEdit, problems } = useEditing()
+  const invalid = invalidIndexes(problems, `${pointer}/members`)
   const livePool = useOverviewPart((overview) => overview.pools.find((candidate) => candidate.name === pool.name))
   const live = new Map<string, MemberView>((livePool?.members ?? []).map((member) => [member.name, member]))
   const put = (field: string, members: readonly Member[]) =>
@@ -353,6 +355,8 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
           rows={indexed}
           rowKey={({ at }) => String(at)}
           searchText={({ member }) => `${member.name} ${member.address}:${member.port} ${member.state}`}
+          severity={({ member, at }) => (invalid.has(at) ? 1 : memberSeverity(live.get(member.name)))}
+          keepOrder
           minWidth={860}
           testId="member-editor"
         />

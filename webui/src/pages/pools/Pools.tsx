@@ -20,6 +20,7 @@ import { PoolState } from '../../overview/health.tsx'
 import { DiscoveryConnections } from './DiscoveryConnections.tsx'
 import { DnsSettings } from './Dns.tsx'
 import { MemberSteps } from './MemberSteps.tsx'
+import { poolSeverity } from '../../overview/severity.ts'
 
 export function Pools() {
   const { t } = useTranslation()
@@ -159,15 +160,13 @@ export function Pools() {
                   searchText={(pool) =>
                     `${pool.name} ${[...pool.members, ...(live.get(pool.name)?.members ?? [])].map((member) => `${member.name} ${member.address}`).join(' ')}`
                   }
+                  severity={({ name }) => poolSeverity(live.get(name))}
                   minWidth={760}
                   pageSize={25}
                   below={({ name }) => {
+                    if (!opened.has(name)) return false
                     const [inForce, now] = [current?.document.pools.find((pool) => pool.name === name), live.get(name)]
-                    return (
-                      opened.has(name) &&
-                      inForce !== undefined &&
-                      now !== undefined && <MemberSteps pool={inForce} live={now} />
-                    )
+                    return inForce !== undefined && now !== undefined && <MemberSteps pool={inForce} live={now} />
                   }}
                   testId="pool-list"
                 />

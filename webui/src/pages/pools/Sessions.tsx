@@ -13,6 +13,7 @@ import { DataTable, type Column, LoadMore } from '../../display/DataTable.tsx'
 import { useFormat } from '../../display/format.ts'
 import { notify } from '../../display/notify.ts'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../display/Panel.tsx'
+import { useLongChoices } from '../../display/long-choices.ts'
 
 /** What is to be forgotten: one client, or what the search shows. */
 interface Purge {
@@ -23,6 +24,7 @@ interface Purge {
 export function Sessions() {
   const { t } = useTranslation()
   const format = useFormat()
+  const longChoices = useLongChoices()
   const config = useConfig()
   const [pool, setPool] = useState(new URLSearchParams(useSearch()).get('pool') ?? '')
   const [member, setMember] = useState('')
@@ -102,6 +104,7 @@ export function Sessions() {
         <Group p="sm" gap="sm" align="end">
           <Select
             label={t('word.pool')}
+            {...longChoices(pools.length)}
             data={pools.map(({ name }) => name)}
             value={pool === '' ? null : pool}
             placeholder={t('sessions.everyPool')}
@@ -115,6 +118,7 @@ export function Sessions() {
           />
           <Select
             label={t('sessions.member')}
+            {...longChoices(members.length)}
             data={members}
             value={member === '' ? null : member}
             placeholder={t('sessions.everyMember')}

@@ -12,6 +12,7 @@ import { useUrlFilter } from '../../display/url-filter.ts'
 import { isValid, type TypedFilter, typedFilters } from './filter.ts'
 import { maxRows, type Row, useLiveRequests } from './live-stream.ts'
 import { MissingNodes } from './MissingNodes.tsx'
+import { useLongChoices } from '../../display/long-choices.ts'
 
 const filterNames = ['listener', 'pool', 'member', 'errors', ...typedFilters] as const
 const labels = {
@@ -44,12 +45,14 @@ export function LiveRequests() {
   const valid = Object.entries(filter).filter(([name]) => !invalid.includes(name as TypedFilter))
   const [query] = useDebouncedValue(new URLSearchParams(valid).toString(), 300)
   const { rows, skipped, missingNodes, isConnected } = useLiveRequests(query, !isPaused)
+  const longChoices = useLongChoices()
   const choice = (name: 'listener' | 'pool' | 'member', names: readonly string[] = []) => (
     <Select
       label={t(name)}
       placeholder={t('all')}
       w={120}
       searchable
+      {...longChoices(names.length)}
       value={filter[name] ?? null}
       data={[...new Set([...names, ...(filter[name] === undefined ? [] : [filter[name]])])]}
       disabled={name === 'member' && filter.pool === undefined && filter.member === undefined}

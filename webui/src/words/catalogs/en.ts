@@ -43,6 +43,10 @@ export const en = {
   table: {
     filter: 'Filter',
     shown: '{{shown}} of {{all}} shown',
+    range: '{{first}}–{{last}} of {{all}}',
+    problemsFirst: 'problems first',
+    problemsOnly: 'Problems only ({{problems}})',
+    moreOptions: '{{more}} more. Type to search.',
     noMatch: 'No matches.',
     older: 'Show older',
     first: 'First page',
@@ -1759,6 +1763,7 @@ export const en = {
   review: {
     title: 'Review and apply',
     doneTitle: 'Applied',
+    abridged: 'Unchanged items of long lists are left out, also from the line numbers.',
     against: 'Compared with active revision {{revision}}.',
     view: 'View',
     problems_one: '{{count}} problem to fix first',

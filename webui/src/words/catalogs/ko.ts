@@ -37,6 +37,10 @@ export const ko: Translation = {
   table: {
     filter: '검색',
     shown: '전체 {{all}}건 중 {{shown}}건',
+    range: '{{all}}건 중 {{first}}–{{last}}',
+    problemsFirst: '문제 항목 우선',
+    problemsOnly: '문제 항목만 ({{problems}})',
+    moreOptions: '{{more}}개 더 있습니다. 검색어를 입력하세요.',
     noMatch: '일치하는 항목이 없습니다.',
     older: '이전 기록 더 보기',
     first: '첫 페이지',
@@ -1735,6 +1739,7 @@ export const ko: Translation = {
   review: {
     title: '검토 후 적용',
     doneTitle: '적용 결과',
+    abridged: '긴 목록에서 변경되지 않은 항목은 생략했으며, 줄 번호에도 포함하지 않습니다.',
     against: '현재 적용된 리비전 {{revision}}과(와) 비교한 내용입니다.',
     view: '보기 방식',
     problems_other: '먼저 해결할 문제 {{count}}건',

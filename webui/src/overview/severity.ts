@@ -1,0 +1,31 @@
+/** How urgent a row is, for lists that show problems first: 0 is no problem. Pure. */
+import type { CertificateView, ListenerView, MemberView, PoolView } from '../../../node/api/contract/types.ts'
+
+/** From this share of server errors on, an error rate is a problem. */
+export const highErrorRatio = 0.01
+
+const hasErrors = ({ service }: Pick<PoolView, 'service'>): boolean => (service?.errorRatio ?? 0) >= highErrorRatio
+
+/** Draining and disabled members are intended, so they are no problem. */
+export function memberSeverity(member: Pick<MemberView, 'health'> | undefined): number {
+  return member?.health === 'down' || member?.health === 'ejected' ? 1 : 0
+}
+
+export function poolSeverity(pool: PoolView | undefined): number {
+  if (pool === undefined) return 0
+  const hasFailedMember = pool.members.some((member) => memberSeverity(member) > 0)
+  if (pool.circuit === 'open' || (hasFailedMember && pool.up === 0)) return 2
+  return hasFailedMember || hasErrors(pool) || pool.discovery?.some(({ state }) => state === 'failing') ? 1 : 0
+}
+
+export function listenerSeverity(listener: ListenerView | undefined): number {
+  if (listener === undefined) return 0
+  return listener.problems.length > 0 ? 2 : hasErrors(listener) ? 1 : 0
+}
+
+const certificateStates = { ok: 0, 'not-yet-valid': 1, soon: 1, urgent: 2, expired: 3 } as const
+
+export function certificateSeverity(certificate: CertificateView, nowEpochMs: number): number {
+  const hasOldRevocations = (certificate.revocationsNextUpdateEpochMs ?? Infinity) <= nowEpochMs
+  return certificateStates[hasOldRevocations ? 'expired' : certificate.state]
+}
