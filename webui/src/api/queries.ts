@@ -1,5 +1,5 @@
 /** What the pages ask for. The overview comes from the live connection; everything else is fetched when it is shown. */
-import { keepPreviousData, QueryClient, useInfiniteQuery, useQuery } from '@tanstack/react-query'
+import { keepPreviousData, QueryClient, replaceEqualDeep, useInfiniteQuery, useQuery } from '@tanstack/react-query'
 import type {
   AlarmsView,
   AuditView,
@@ -60,8 +60,15 @@ export function rememberOverview(news: ClusterOverview, isPart: boolean): void {
   })
 }
 
+/** Comparing a larger overview with the previous one costs more than rendering. Selected parts are still compared. */
+const maxComparedPools = 500
+
 const overviewQuery = {
   queryKey: ['status'],
+  structuralSharing: (before: unknown, next: unknown): unknown =>
+    ((next as Partial<ClusterOverview> | undefined)?.pools?.length ?? 0) > maxComparedPools
+      ? next
+      : replaceEqualDeep(before, next),
   queryFn: ({ signal }: { readonly signal: AbortSignal }) => call<ClusterOverview>('GET', '/status', { signal }),
 }
 

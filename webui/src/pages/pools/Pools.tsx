@@ -5,7 +5,7 @@ import { Anchor, UnstyledButton } from '@mantine/core'
 import { IconChevronDown, IconChevronRight } from '@tabler/icons-react'
 import { Link, useLocation } from 'wouter'
 import type { Pool } from '../../../../node/api/contract/types.ts'
-import { useOverviewPart } from '../../api/queries.ts'
+import { useOverview } from '../../api/queries.ts'
 import { AddButton } from '../../display/Allowed.tsx'
 import { DataTable, type Column } from '../../display/DataTable.tsx'
 import { useFormat } from '../../display/format.ts'
@@ -30,7 +30,7 @@ export function Pools() {
   const [, navigate] = useLocation()
   const [creating, setCreating] = useState(false)
   const [opened, setOpened] = useState<ReadonlySet<string>>(new Set())
-  const live = new Map((useOverviewPart((overview) => overview.pools) ?? []).map((pool) => [pool.name, pool]))
+  const live = new Map((useOverview().data?.pools ?? []).map((pool) => [pool.name, pool]))
   const create = (
     <AddButton role="operator" onClick={() => setCreating(true)} testId="new-pool">
       {t('pool.create')}

@@ -1,0 +1,24 @@
+/**
+ * A page whose code is loaded on first use. React's `lazy` renders at the lowest priority and starts again after each
+ * live update, so on a slow machine a page of a large configuration would never appear.
+ */
+import { useEffect, useState, type ComponentType } from 'react'
+import { Waiting } from '../display/Panel.tsx'
+
+/** A failure to load goes to the error boundary. */
+export function lazyPage<Props extends object>(load: () => Promise<ComponentType<Props>>): ComponentType<Props> {
+  let loaded: ComponentType<Props> | undefined
+  const loadOnce = async (): Promise<ComponentType<Props>> => (loaded ??= await load())
+  return function LazyPage(props: Props) {
+    const [{ Page, error }, setState] = useState<{ Page?: typeof loaded; error?: unknown }>({ Page: loaded })
+    useEffect(() => {
+      if (Page !== undefined) return
+      loadOnce().then(
+        (page) => setState({ Page: page }),
+        (cause: unknown) => setState({ error: cause }),
+      )
+    }, [Page])
+    if (error !== undefined) throw error
+    return Page === undefined ? <Waiting /> : <Page {...props} />
+  }
+}
