@@ -1,11 +1,14 @@
 /**
  * `npm run load -- large-site [--scale 0.1,1] [--seconds 300] [--workers 2] [--check-interval 10s] [--profile DIRECTORY]`
  * runs a cluster from the package at the large site and at a tenth of it. Needs root and nginx.
+ * With `--console DIRECTORY` it also times the console in Chromium, and saves screenshots there.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { build } from 'vite'
+import { measureClusterConsole } from './large-site/console.ts'
 import { buildPackage, packageProgram } from './large-site/package.ts'
 import { runSite, type Figures } from './large-site/run.ts'
 import { siteSize } from './large-site/site.ts'
@@ -19,6 +22,7 @@ const { values } = parseArgs({
     // Both nodes and all members share this machine's cores.
     'check-interval': { type: 'string', default: '10s' },
     profile: { type: 'string' },
+    console: { type: 'string' },
     isolated: { type: 'boolean', default: false },
   },
 })
@@ -36,8 +40,11 @@ const rows: readonly (readonly [name: keyof Figures, label: string, limit?: numb
 ]
 /** How many times its value at a tenth of the size a figure may be. */
 const maxGrowth = 12
+const maxPageMs = 2000
 
 if (!values.isolated) {
+  if (values.console !== undefined)
+    await build({ root: resolve(import.meta.dirname, '../../webui'), logLevel: 'error' })
   buildPackage()
   const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--isolated']
   process.exit(spawnSync('unshare', ['--net', ...command], { stdio: 'inherit' }).status ?? 1)
@@ -58,6 +65,14 @@ for (const scale of values.scale.split(',').map(Number)) {
     workers: Number(values.workers),
     program: packageProgram,
     profileDirectory: values.profile === undefined ? undefined : resolve(values.profile),
+    inspect: async (cluster) => {
+      if (values.console === undefined) return
+      const times = await measureClusterConsole(cluster, resolve(values.console, `scale-${scale}`))
+      for (const [page, ms] of Object.entries(times)) {
+        say(`scale ${scale}: the console draws ${page} in ${ms} ms`)
+        if (ms > maxPageMs) faults.push(`scale ${scale}: ${page} takes over ${maxPageMs} ms`)
+      }
+    },
     log: say,
   })
   const { requests, scrapes, changes } = result.counts
