@@ -67,3 +67,14 @@ withBrowser('the browser asks before it leaves a draft that does not fit its sto
     t.is(await page.evaluate(() => sessionStorage.getItem('haechi.draft')), null)
   })
 })
+
+withBrowser('the YAML diff of a long list is abridged, and its Korean header is readable', async (t) => {
+  await opened({ language: 'ko' }, async ({ page, fixture }) => {
+    await addManySites(fixture, 220)
+    await page.goto('/pools/pool-219')
+    await page.getByLabel('member-0 가중치').fill('7')
+    await page.getByTestId('draft-review').click()
+    await page.getByText('YAML 비교').click()
+    t.regex(await page.getByTestId('unified-diff').innerText(), /--- 리비전 7.*@@ -\d\d,.*\+ +weight: 7/s)
+  })
+})

@@ -269,15 +269,10 @@ function DraftDiff({ isSplit }: { readonly isSplit: boolean }) {
       const [{ createTwoFilesPatch }, { stringify }] = await Promise.all([import('diff'), import('yaml')])
       if (draft === undefined) return { text: '', omitted: 0 }
       const { before, after, omitted } = abridge(draft.base.document, draft.document)
-      const text = createTwoFilesPatch(
-        t('diff.revision', { revision: draft.base.revision }),
-        t('draft.word'),
-        stringify(before),
-        stringify(after),
-        '',
-        '',
-        { context: 3 },
-      )
+      // The library would write names that are not ASCII as octal escapes.
+      const text = createTwoFilesPatch('a', 'b', stringify(before), stringify(after), '', '', { context: 3 })
+        .replace('--- a', `--- ${t('diff.revision', { revision: draft.base.revision })}`)
+        .replace('+++ b', `+++ ${t('draft.word')}`)
       return { text, omitted }
     },
     enabled: draft !== undefined,
