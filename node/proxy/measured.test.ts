@@ -110,3 +110,16 @@ test('what was counted before a pool asked does not count', (t) => {
   for (let second = 0; second < 5; second++) weights.update({ revision: 1, listeners: [], pools: [plan] })
   t.is(shared.factor(plan.members[0]!.slot, Factor.dynamic), 16)
 })
+
+test('an idle pool is not weighed until it has traffic again', (t) => {
+  const { shared, table } = FakeProxy.with(2, {}, { dynamicWeights: true })
+  const weights = new DynamicWeights(shared)
+  weights.update(table)
+  const factors: number[] = []
+  shared.setFactor = (_slot, _factor, value) => void factors.push(value)
+  weights.update(table)
+  t.is(factors.length, 0)
+  shared.addMember(0, MemberField.connectFailures, 1000)
+  weights.update(table)
+  t.deepEqual(factors, [14, 16])
+})

@@ -7,13 +7,21 @@ import { Priority } from '../route/filter-plan.ts'
 import type { PoolPlan, RouteTable } from '../route/table.ts'
 
 const updateEveryMs = 50
+/** A pool without requests for this long is updated only this often, or when it has one in flight. */
+const idleMs = 1000
 /** Until the baseline is known, a client that gives up sooner than this is no sign of overload. */
 const initialSlowMs = 100
 
 interface Limited {
+  /** The settings in the document. */
+  readonly source: object
   readonly memory: SharedArrayBuffer
   readonly limiter: Limiter
   readonly law: LimitLaw
+  /** Completed requests at the last update, and when that number last changed. */
+  completed: number
+  activeMs: number
+  nextUpdateMs: number
 }
 
 export class ConcurrencyLimits {
@@ -33,11 +41,23 @@ export class ConcurrencyLimits {
     this.#pools = new Map()
     for (const { name, concurrencyLimit } of document.pools) {
       if (concurrencyLimit === undefined) continue
+      if (before.get(name)?.source === concurrencyLimit) {
+        this.#pools.set(name, before.get(name)!)
+        continue
+      }
       const settings = { ...concurrencyLimit, tolerance: concurrencyLimit.tolerance / 100 }
       const memory = before.get(name)?.memory ?? allocateLimiter(this.#workers)
       const law = before.get(name)?.law ?? new LimitLaw(settings, performance.now())
       law.settings = settings
-      this.#pools.set(name, { memory, law, limiter: before.get(name)?.limiter ?? new Limiter(memory, 0) })
+      this.#pools.set(name, {
+        source: concurrencyLimit,
+        memory,
+        law,
+        limiter: before.get(name)?.limiter ?? new Limiter(memory, 0),
+        completed: -1,
+        activeMs: 0,
+        nextUpdateMs: 0,
+      })
     }
     if (this.#pools.size === 0) {
       this.stop()
@@ -56,8 +76,15 @@ export class ConcurrencyLimits {
 
   #update(): void {
     const nowMs = performance.now()
-    for (const { law, limiter } of this.#pools.values()) {
-      law.update(nowMs, limiter.totals(), limiter.inFlight)
+    for (const pool of this.#pools.values()) {
+      const { law, limiter } = pool
+      if (nowMs < pool.nextUpdateMs && limiter.inFlight === 0) continue
+      const totals = limiter.totals()
+      law.update(nowMs, totals, limiter.inFlight)
+      const completed = totals.successes + totals.failures
+      if (completed !== pool.completed || law.isLimiting) pool.activeMs = nowMs
+      pool.completed = completed
+      pool.nextUpdateMs = nowMs - pool.activeMs < idleMs ? 0 : nowMs + idleMs
       limiter.publish(law.limit, law.settings.maximum, law.baselineMs * law.settings.tolerance || initialSlowMs)
     }
   }

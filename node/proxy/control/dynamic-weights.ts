@@ -3,7 +3,8 @@
  * writes each one's factor, so that all workers weigh the same.
  */
 import { dynamicFactors, measureSecond, sixteenths, unmeasured, type Measure } from '../pool/balance/weights.ts'
-import type { RouteTable } from '../route/table.ts'
+import { changedPlans } from '../route/changes.ts'
+import type { PoolPlan, RouteTable } from '../route/table.ts'
 import { Factor, MemberField, type Shared } from '../shared/memory.ts'
 
 interface Watched {
@@ -11,10 +12,17 @@ interface Watched {
   measure: Measure
 }
 
+/** A measure that has faded below this many requests no longer matters. */
+const negligible = 0.01
+const activityFields = [MemberField.answers, MemberField.errors, MemberField.connectFailures]
+
 export class DynamicWeights {
   readonly #shared: Shared
   /** By slot. */
-  #watched = new Map<number, Watched>()
+  readonly #watched = new Map<number, Watched>()
+  #pools: readonly PoolPlan[] = []
+  /** The pools with dynamic weights, each with its `#activity` when it became idle, or -1. */
+  readonly #idleAt = new Map<PoolPlan, number>()
 
   constructor(shared: Shared) {
     this.#shared = shared
@@ -22,26 +30,51 @@ export class DynamicWeights {
 
   /** Once a second. */
   update({ pools }: RouteTable): void {
-    const before = this.#watched
-    const watched = new Map<number, Watched>()
-    for (const { members, dynamicWeights } of pools) {
-      if (!dynamicWeights) continue
-      const measures = members.map(({ slot }) => {
-        const totals = this.#totals(slot)
-        const known = before.get(slot)
-        const measure = known === undefined ? unmeasured : measureSecond(known.measure, since(known.totals, totals))
-        watched.set(slot, { totals, measure })
-        return measure
-      })
-      const factors = dynamicFactors(
-        measures,
-        members.map(({ slot }) => this.#shared.factor(slot, Factor.dynamic)),
-      )
-      members.forEach(({ slot }, member) => this.#shared.setFactor(slot, Factor.dynamic, factors[member]!))
+    for (const [before, pool] of changedPlans(this.#pools, pools))
+      this.#replace(before, pool?.dynamicWeights === true ? pool : undefined)
+    this.#pools = pools
+    for (const [pool, idleAt] of this.#idleAt) {
+      const activity = this.#activity(pool)
+      if (activity !== idleAt) this.#idleAt.set(pool, this.#weigh(pool) ? activity : -1)
     }
-    // What is not measured any more has its whole weight again.
-    for (const slot of before.keys()) if (!watched.has(slot)) this.#shared.setFactor(slot, Factor.dynamic, sixteenths)
-    this.#watched = watched
+  }
+
+  #replace(before: PoolPlan | undefined, pool: PoolPlan | undefined): void {
+    if (pool !== undefined) this.#idleAt.set(pool, -1)
+    if (before === undefined || !this.#idleAt.delete(before)) return
+    for (const [member, next] of changedPlans(before.members, pool?.members)) {
+      if (next !== undefined) continue
+      // A member that is no longer measured gets its full weight back.
+      this.#watched.delete(member!.slot)
+      this.#shared.setFactor(member!.slot, Factor.dynamic, sixteenths)
+    }
+  }
+
+  /** A number that grows with every response and every failure of a member. */
+  #activity({ members }: PoolPlan): number {
+    let sum = 0
+    for (const { slot } of members) for (const field of activityFields) sum += this.#shared.memberTotal(slot, field)
+    return sum
+  }
+
+  /** @returns whether nothing will change until the pool has traffic again */
+  #weigh({ members }: PoolPlan): boolean {
+    const measures = members.map(({ slot }) => {
+      const totals = this.#totals(slot)
+      const known = this.#watched.get(slot)
+      const measure = known === undefined ? unmeasured : measureSecond(known.measure, since(known.totals, totals))
+      this.#watched.set(slot, { totals, measure })
+      return measure
+    })
+    const factors = dynamicFactors(
+      measures,
+      members.map(({ slot }) => this.#shared.factor(slot, Factor.dynamic)),
+    )
+    members.forEach(({ slot }, member) => this.#shared.setFactor(slot, Factor.dynamic, factors[member]!))
+    return (
+      factors.every((factor) => factor === sixteenths) &&
+      measures.every(({ requests, answers, errors }) => requests + answers + errors < negligible)
+    )
   }
 
   #totals(slot: number): Measure {
