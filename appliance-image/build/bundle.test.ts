@@ -11,7 +11,7 @@ import { promisify } from 'node:util'
 import test from 'ava'
 import { waitFor } from '../../cluster-tests/lab/wait.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { bundlePrograms, placed, plainPaths } from './bundle.ts'
+import { bundlePrograms, placed, plainPaths, withAsciiSource } from './bundle.ts'
 import { addProduct } from './product.ts'
 import { currentRelease } from './release.ts'
 
@@ -117,3 +117,9 @@ testBuilt(
     }
   },
 )
+
+test('rare non-ASCII characters are escaped, unless that could change the code', (t) => {
+  const padding = ' '.repeat(100)
+  t.is(withAsciiSource(`${padding}'가'`), `${padding}'\\uac00'`)
+  for (const code of [`${padding}String.raw\`가\``, `${padding}'\\가'`, "'가나다'"]) t.is(withAsciiSource(code), code)
+})

@@ -71,6 +71,16 @@ export function placed(code: string, path: string): string {
     .replaceAll('import.meta.url', `${url(path)}.href`)
 }
 
+/**
+ * Escapes the few non-ASCII characters of a chunk, because a single one can make V8 keep two bytes for each character.
+ * A chunk stays as it is if it has many, or if an escape could change its meaning.
+ */
+export function withAsciiSource(code: string): string {
+  if (/String\.raw|\\[\u0080-\uffff]/.test(code)) return code
+  const escaped = code.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+  return escaped.length < 1.1 * code.length ? escaped : code
+}
+
 /** A unit or script, with the paths of programs that it starts. */
 export function plainPaths(text: string): string {
   return text.replace(/(\/usr\/lib\/haechi\/[\w./-]*)\.ts\b/g, '$1.js')
@@ -95,6 +105,9 @@ export async function bundle(source: string, entries: readonly string[], output:
         },
         renderChunk: (code, { fileName }) =>
           code.replaceAll(rootPlaceholder, `new URL('${relative(dirname(fileName), '.') || '.'}/', import.meta.url)`),
+        generateBundle: (_options, files) => {
+          for (const file of Object.values(files)) if (file.type === 'chunk') file.code = withAsciiSource(file.code)
+        },
       },
     ],
     onLog: (level, log) => {
@@ -107,6 +120,8 @@ export async function bundle(source: string, entries: readonly string[], output:
     format: 'esm',
     entryFileNames: '[name].js',
     chunkFileNames: 'chunks/[name]-[hash].js',
+    // Each thread keeps its source in memory.
+    comments: { legal: true, annotation: false, jsdoc: false },
   })
   await build.close()
 }

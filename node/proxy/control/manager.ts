@@ -81,6 +81,9 @@ const silentChecks = 4
 /** Listeners that do not listen are tried again at every so many checks: an address may come late, a port become free. */
 const retryChecks = 2
 
+/** Semi-spaces of 4 MiB. With V8's default, a large table grows them by tens of MiB that requests do not need. */
+const resourceLimits = { maxYoungGenerationSizeMb: 12 }
+
 const emptyTable: RouteTable = { revision: 0, listeners: [], pools: [] }
 
 interface Thread {
@@ -260,7 +263,11 @@ class Manager implements Proxy {
       sessions: this.#sessions.buffer,
       sentinelDescriptor,
     }
-    const worker = new Worker(new URL('../worker/worker.ts', import.meta.url), { workerData, name: `proxy-${index}` })
+    const worker = new Worker(new URL('../worker/worker.ts', import.meta.url), {
+      workerData,
+      name: `proxy-${index}`,
+      resourceLimits,
+    })
     const thread: Thread = { worker, index, waiting: new Map(), table: emptyTable, turns: -1, silence: 0, dead: false }
     this.#threads[index] = thread
     worker.on('message', (message: FromWorker) => {

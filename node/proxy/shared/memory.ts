@@ -208,23 +208,25 @@ function addBelow(counts: Int32Array, at: number, limit: number): boolean {
   }
 }
 
+/** @param slots fewer slots than the limits are only for a single worker */
 export function allocate(
   workers: number,
   limits: DescriptorLimits = descriptorLimits(Infinity, workers),
   trafficSizes: TrafficSizes = fullTrafficSizes,
+  slots: TrafficSizes = fullTrafficSizes,
 ): SharedBuffers {
   return {
     workers,
-    listeners: new SharedArrayBuffer(8 * workers * maxListeners * listenerStride),
-    members: new SharedArrayBuffer(8 * workers * maxMembers * memberStride),
-    connections: new SharedArrayBuffer(4 * maxListeners),
-    active: new SharedArrayBuffer(4 * maxMembers),
-    connectionParts: new SharedArrayBuffer(4 * workers * maxListeners),
-    activeParts: new SharedArrayBuffer(4 * workers * maxMembers),
-    poolActive: new SharedArrayBuffer(4 * maxPools),
-    poolActiveParts: new SharedArrayBuffer(4 * workers * maxPools),
-    health: new SharedArrayBuffer(maxMembers),
-    cursors: new SharedArrayBuffer(4 * maxPools),
+    listeners: new SharedArrayBuffer(8 * workers * slots.listeners * listenerStride),
+    members: new SharedArrayBuffer(8 * workers * slots.members * memberStride),
+    connections: new SharedArrayBuffer(4 * slots.listeners),
+    active: new SharedArrayBuffer(4 * slots.members),
+    connectionParts: new SharedArrayBuffer(4 * workers * slots.listeners),
+    activeParts: new SharedArrayBuffer(4 * workers * slots.members),
+    poolActive: new SharedArrayBuffer(4 * slots.pools),
+    poolActiveParts: new SharedArrayBuffer(4 * workers * slots.pools),
+    health: new SharedArrayBuffer(slots.members),
+    cursors: new SharedArrayBuffer(4 * slots.pools),
     versions: new SharedArrayBuffer(4),
     turns: new SharedArrayBuffer(4 * workers),
     descriptors: new SharedArrayBuffer(4 * (workers + 1)),
@@ -236,13 +238,13 @@ export function allocate(
     logToFile: Array.from({ length: workers }, allocateRing),
     logToStdout: Array.from({ length: workers }, allocateRing),
     hashSeeds: [randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()],
-    latencies: new SharedArrayBuffer(2 * 4 * maxMembers),
-    estimates: new SharedArrayBuffer(estimateBytesPerMember * maxMembers),
-    reductions: new SharedArrayBuffer(2 * maxMembers),
-    failures: new SharedArrayBuffer(2 * 4 * maxMembers),
-    cuts: new SharedArrayBuffer(maxMembers),
-    circuits: new SharedArrayBuffer(4 * circuitCells * maxPools),
-    failedPools: new SharedArrayBuffer(maxPools),
+    latencies: new SharedArrayBuffer(2 * 4 * slots.members),
+    estimates: new SharedArrayBuffer(estimateBytesPerMember * slots.members),
+    reductions: new SharedArrayBuffer(2 * slots.members),
+    failures: new SharedArrayBuffer(2 * 4 * slots.members),
+    cuts: new SharedArrayBuffer(slots.members),
+    circuits: new SharedArrayBuffer(4 * circuitCells * slots.pools),
+    failedPools: new SharedArrayBuffer(slots.pools),
   }
 }
 
@@ -314,8 +316,8 @@ export class Shared {
     this.#latencies = new Int32Array(buffers.latencies)
     this.estimates = new Estimates(buffers.estimates)
     this.#reductions = new Uint8Array(buffers.reductions)
-    this.failures = new Int32Array(buffers.failures, 0, maxMembers)
-    this.failuresTotal = new Int32Array(buffers.failures, 4 * maxMembers)
+    this.failures = new Int32Array(buffers.failures, 0, this.#active.length)
+    this.failuresTotal = new Int32Array(buffers.failures, 4 * this.#active.length)
     this.circuits = new Int32Array(buffers.circuits)
     this.#failedPools = Buffer.from(buffers.failedPools)
     this.#cuts = new Uint8Array(buffers.cuts)

@@ -4,7 +4,6 @@
  * within 4, and a pipe that it alone holds ends with it. The last thread of a process gives back the memory before that: the one that starts
  * the sentinel is a proxy's, which is among the first.
  */
-import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -13,6 +12,8 @@ export const sentinelDescriptor = 4
 
 /** Whoever calls it closes `descriptor` afterwards. Without `setpriv` (util-linux) nothing is lost but time. */
 export function postSentinel(descriptor: number): void {
+  // Loaded here, because only the first worker needs it.
+  const { spawn } = process.getBuiltinModule('node:child_process')
   // `cat` ends by itself if the child dies before the kernel has been told.
   const sentinel = spawn('setpriv', ['--pdeathsig', 'KILL', 'cat'], {
     stdio: ['pipe', 'ignore', 'ignore', descriptor],

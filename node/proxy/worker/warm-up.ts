@@ -8,7 +8,7 @@ import { MemberPool } from '../listener/upstreams.ts'
 import { poolsOf } from '../pool/pool-set.ts'
 import type { RouteTable } from '../route/table.ts'
 import { Runtime } from '../runtime/runtime.ts'
-import { allocate, Shared } from '../shared/memory.ts'
+import { allocate, errorCodes, Shared } from '../shared/memory.ts'
 import { chooseTransport } from '../transport/choose.ts'
 import type { TransportName } from '../transport/names.ts'
 
@@ -16,6 +16,7 @@ const host = '127.0.0.1'
 /** Requests on one connection, and connections of one request each. */
 const kept = 20
 const single = 10
+const oneSlotEach = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: 1 }
 
 /**
  * Never rejects: the proxy also works without a warm-up.
@@ -39,7 +40,7 @@ async function play({ listeners, pools }: RouteTable, transport: TransportName, 
     socket.on('error', () => undefined).on('data', () => socket.write(response))
   })
   const free = createServer()
-  const shared = new Shared(allocate(1), 0)
+  const shared = new Shared(allocate(1, undefined, oneSlotEach, oneSlotEach), 0)
   shared.setHealth(0, 'up')
   const { transport: way, datagrams } = chooseTransport(transport)
   const runtime = new Runtime(way, shared, 'rehearsal', performance.now())

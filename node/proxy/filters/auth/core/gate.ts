@@ -10,7 +10,7 @@ import { maxIdentityBytes, satisfies, type Claims } from './claims.ts'
 import { results, resultsChannel, type Result, type ResultsChannel } from './results.ts'
 
 /**
- * Makes the filter of one provider for one route. It runs for every table, so state belongs in a WeakMap by `Runtime`.
+ * Makes the filter of one provider for one route. It runs again after a change, so state belongs in a WeakMap by `Runtime`.
  * The filter ends every request with `gate.allow` or `gate.deny`, and denies with `unavailable` while its state is missing.
  */
 export type GuardFactory = (context: FilterContext, gate: Gate) => Filter
