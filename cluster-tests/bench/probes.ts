@@ -4,7 +4,7 @@
  * plays every member and counts the probes. Everything runs in a network namespace of its own.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -19,7 +19,7 @@ import { cpuUs, onCore, output, residentBytes } from './proxy/loads.ts'
 import { killAll, ready, start, stop } from './proxy/processes.ts'
 
 const targetRatio = 1.5
-const warmUpMs = 5000
+const maxWarmUpMs = 60_000
 const haproxyPort = 9002
 
 const { values } = parseArgs({
@@ -68,6 +68,16 @@ async function sample(pid: number): Promise<{ probes: number; us: number; atMs: 
   return { probes: Number(/\d+ \d+ (\d+)/.exec(status)![1]), us: user + system, atMs: performance.now() }
 }
 
+/** Waits for three probes per member. The first costs more than the others, and a busy machine needs longer for it. */
+async function warmUp(): Promise<void> {
+  const first = await sample(process.pid)
+  const wanted = 3 * pools.length * pools[0]!.members.length
+  for (let last = first; last.probes - first.probes < wanted; last = await sample(process.pid)) {
+    if (last.atMs - first.atMs > maxWarmUpMs) throw new Error('too few probes arrive; try a lower --pools')
+    await sleep(1000)
+  }
+}
+
 type Figures = Readonly<Record<string, number>> & { readonly usPerProbe: number }
 
 async function measure(pid: number): Promise<Figures> {
@@ -75,11 +85,7 @@ async function measure(pid: number): Promise<Figures> {
   await sleep(1000 * count('seconds'))
   const after = await sample(pid)
   const probes = after.probes - before.probes
-  return {
-    usPerProbe: (after.us - before.us) / probes,
-    probesPerSecond: (1000 * probes) / (after.atMs - before.atMs),
-    timeWait: Number(/ tw (\d+)/.exec(readFileSync('/proc/net/sockstat', 'utf8'))![1]),
-  }
+  return { usPerProbe: (after.us - before.us) / probes, probesPerSecond: (1000 * probes) / (after.atMs - before.atMs) }
 }
 
 /** The most CPU time that this thread uses between two timer callbacks during `work`. */
@@ -107,7 +113,7 @@ async function measureHaechi(): Promise<Figures> {
   })
   const longestMainTurnMs = await longestTurnMs(() => {
     monitor.configure(pools)
-    return sleep(warmUpMs)
+    return warmUp()
   })
   const figures = await measure(process.pid)
   const addedMiB = (residentBytes(process.pid) - bytesBefore) / 2 ** 20
@@ -128,7 +134,7 @@ async function measureHaproxy(): Promise<Figures> {
   ])
   const haproxy = start(0, [program('haproxy'), '-db', '-f', config])
   await ready('127.0.0.1', haproxyPort, 'HAProxy')
-  await sleep(warmUpMs)
+  await warmUp()
   const figures = await measure(haproxy.pid!)
   await stop(haproxy)
   return figures
