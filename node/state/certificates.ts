@@ -6,6 +6,7 @@
 import { auditMessages, lines } from '../../messages/en/audit.ts'
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import type { Message } from '../../messages/message.ts'
+import { sha256Hex } from '../config/values/sha256.ts'
 import { stateLimits } from './bounded.ts'
 import { Fields } from './codec/fields.ts'
 import { FormatError } from './codec/msgpack.ts'
@@ -91,6 +92,7 @@ export class CertificateStore {
   }
 
   put(stored: StoredCertificate): void {
+    this.#hash(stored)
     this.#bytes += bytesOf(stored) - bytesOfAny(this.#entries.get(stored.name))
     this.#entries.set(stored.name, stored)
     this.#list &&= withEntry(this.#list, stored)
@@ -106,6 +108,7 @@ export class CertificateStore {
 
   /** Keeps a version that was replaced, instead of the one before it. When all of them together are too large the oldest go: no replacement is refused for them. */
   keep(stored: StoredCertificate): void {
+    this.#hash(stored)
     this.#forget(stored.name)
     this.#replaced.set(stored.name, stored)
     this.#replacedBytes += bytesOf(stored)
@@ -129,18 +132,15 @@ export class CertificateStore {
   }
 
   /** Covers every byte of every entry, and of what they have replaced; each is read once. */
-  digest(sha256: (data: Uint8Array) => string): readonly string[] {
-    return [...this.list, ...this.#replaced.values()].map((stored) => {
-      const known = this.#digests.get(stored)
-      if (known !== undefined) return known
-      const digest = sha256(
-        new TextEncoder().encode(
-          JSON.stringify(stored, (_key, value: unknown) => (value instanceof Uint8Array ? hex(value) : value)),
-        ),
-      )
-      this.#digests.set(stored, digest)
-      return digest
-    })
+  digest(): readonly string[] {
+    return [...this.list, ...this.#replaced.values()].map((stored) => this.#digests.get(stored)!)
+  }
+
+  /** On arrival, so that the first `digest` after a start does not hash thousands of entries at once. */
+  #hash(stored: StoredCertificate): void {
+    if (this.#digests.has(stored)) return
+    const text = JSON.stringify(stored, (_key, value: unknown) => (value instanceof Uint8Array ? hex(value) : value))
+    this.#digests.set(stored, sha256Hex(text))
   }
 }
 

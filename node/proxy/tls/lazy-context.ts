@@ -9,7 +9,7 @@ import { ocspResponseOf, type SharedAuthority, type SharedKeyPair } from './shar
 type Build = (pair: SharedKeyPair, authority: SharedAuthority | undefined) => SecureContext
 
 /** An estimate of OpenSSL's memory: for an empty context, and for each byte of PEM that it has parsed. */
-const contextBytes = 24 * 1024
+const contextBytes = 32 * 1024
 const bytesPerPemByte = 6
 
 /** Builds contexts on first use, and frees the least recently used ones above a memory limit. */

@@ -28,7 +28,7 @@ export function stateHash(parts: Parts, sha256: (data: Uint8Array) => string): s
     level < certificateLevel
       ? []
       : [
-          certificates.digest(sha256),
+          certificates.digest(),
           ticketKeys?.index ?? 0,
           apiTokens.agreed(),
           [...secondFactors.keys()],
