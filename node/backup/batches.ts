@@ -1,5 +1,7 @@
 /** Splits the certificates of a restore that does not fit into one log entry of 16 MiB. Pure. */
-import { bytesOf } from '../state/certificates.ts'
+import { clusterMessages } from '../../messages/en/cluster.ts'
+import type { Message } from '../../messages/message.ts'
+import { bytesOf, certificateLimitsAt } from '../state/certificates.ts'
 import type { CertificateContent } from '../state/types.ts'
 
 /** Leaves room for the users. */
@@ -18,4 +20,17 @@ export function batchesOf<Entry extends CertificateContent>(
   if (sizes.reduce((sum, size) => sum + size, documentBytes) <= maxCommandBytes) return []
   let offset = 0
   return [...Map.groupBy(certificates, (_, at) => Math.floor((offset += sizes[at]!) / maxBatchBytes)).values()]
+}
+
+/** Why the store has no room for the restored certificates. The state machine would notice only in a later batch. */
+export function capacityRefusal(
+  stored: readonly CertificateContent[],
+  restored: readonly CertificateContent[],
+  level: number,
+): Message | undefined {
+  const limits = certificateLimitsAt(level)
+  const sizes = new Map([...stored, ...restored].map((certificate) => [certificate.name, bytesOf(certificate)]))
+  if (sizes.size > limits.count) return clusterMessages.tooManyCertificates({ max: limits.count })
+  const bytes = [...sizes.values()].reduce((sum, size) => sum + size, 0)
+  return bytes > limits.bytes ? clusterMessages.certificatesTooLarge({ bytes, max: limits.bytes }) : undefined
 }

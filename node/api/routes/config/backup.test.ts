@@ -9,6 +9,7 @@ import { contentOf } from '../../../backup/content.ts'
 import { openPassword } from '../../../certificates/passwords.ts'
 import { Sealer } from '../../../certificates/seal.ts'
 import { makeCertificate } from '../../../certificates/testing/chain.ts'
+import { certificateLimitsAt } from '../../../state/certificates.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { createApi } from '../../server.ts'
 import { passwords, TestNode } from '../../testing/node.ts'
@@ -18,7 +19,7 @@ import type { AuditView, RestoreView, SessionInfo } from '../../contract/types.t
 const passphrase = 'correct horse battery'
 
 /** As after `haechi init`. */
-async function ready(node: TestNode): Promise<Sealer> {
+async function ready(node: TestNode, level = commandLevel): Promise<Sealer> {
   const caKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({
     type: 'pkcs8',
     format: 'pem',
@@ -27,7 +28,7 @@ async function ready(node: TestNode): Promise<Sealer> {
   await node.submit({
     kind: 'raise-level',
     actor: { name: 'system', from: '', node: 'n1' },
-    to: commandLevel,
+    to: level,
     support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
   })
   return new Sealer(caKey)
@@ -269,4 +270,28 @@ test('a backup with more certificates than one log entry holds is restored in se
   t.like(done.body, { applied: true, revision })
   t.is(node.state().certificates.length, 70)
   t.is(new Set(node.state().certificates.map(({ index }) => index)).size, 6)
+})
+
+test('a backup that would overfill the certificate store is refused before any command', async (t) => {
+  const { node, api, token } = t.context
+  await ready(node, 5)
+  const common = { level: 5, actor: { name: 'anna', from: '', node: 'n1' } }
+  const put = (name: string, certificates: string) => {
+    const certificate = { kind: 'authority', name, certificates, revocations: '' } as const
+    return node.submit({ ...common, kind: 'certificate-put', certificate, summary: '' })
+  }
+  const certificates = (await makeCertificate('CA', { ca: true })).pem.padEnd(250_000)
+  await put('saved', certificates)
+  const { file } = await backupOf(t.context)
+  await node.submit({ ...common, kind: 'certificate-remove', name: 'saved' })
+  for (let at = 1; at * certificates.length <= certificateLimitsAt(5).bytes; at++) await put(`ca${at}`, certificates)
+  for (const path of ['/restore?dryRun=true', '/restore']) {
+    const refused = await call(api, 'POST', path, {
+      body: { backup: file.toString('base64'), passphrase },
+      token: await token('administrator'),
+      headers: { 'if-match': `"${node.state().revision}"` },
+    })
+    t.like(refused.body, { code: 'invalid-document' })
+  }
+  t.false(node.commands.some(({ kind }) => kind === 'restore'))
 })

@@ -8,7 +8,7 @@ import { fieldProblem } from '../../contract/coded.ts'
 import { type BackupContent, contentOf, readContent } from '../../../backup/content.ts'
 import { type BackupHeader, openBackup, sealBackup } from '../../../backup/envelope.ts'
 import { planRestore, type RestorePlan } from '../../../backup/plan.ts'
-import { batchesOf } from '../../../backup/batches.ts'
+import { batchesOf, capacityRefusal } from '../../../backup/batches.ts'
 import { mapSteps } from '../../../slices/steps.ts'
 import { validityOf } from '../../../certificates/describe.ts'
 import { withSealedPasswords } from '../../../certificates/passwords.ts'
@@ -151,6 +151,9 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
   const noRoom = state.files.refusal(newFiles)
   if (noRoom !== undefined) return problem(reply, 'invalid-backup', apiMessages.unchanged({ cause: noRoom }))
+  const certificates = brought.map(({ certificate, expect }) => ({ ...certificate, expect }))
+  const overflow = capacityRefusal(state.certificates, certificates, state.level)
+  if (overflow !== undefined) return problem(reply, 'invalid-document', apiMessages.unchanged({ cause: overflow }))
   const broughtByName = new Map(brought.map((one) => [one.certificate.name, one]))
   const unfit = unfitHere(
     document,
@@ -200,7 +203,6 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     comment,
     ...coded('summary', summary),
   } as const
-  const certificates = brought.map(({ certificate, expect }) => ({ ...certificate, expect }))
   const batches = batchesOf(certificates, Buffer.byteLength(JSON.stringify(document)))
   const unchanged = { document: context.state().document, users: [], secondFactors: [], provider: null }
   for (const batch of batches)
