@@ -27,6 +27,7 @@ test('the table of size limits has the values of the code', (t) => {
   t.deepEqual(Object.fromEntries(rows), {
     'configuration as JSON, with all defaults': documentLimits.bytes,
     'configuration as [YAML](#yaml-input)': documentLimits.yamlBytes,
+    'configurations of all scheduled changes together, as JSON': stateLimits.scheduleCharacters,
     VIPs: maxItems('/vips'),
     listeners: maxItems('/listeners'),
     'routes of one listener, or of all Ingresses': maxItems('/listeners/[]/routes'),
