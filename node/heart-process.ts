@@ -34,11 +34,9 @@ async function main(): Promise<void> {
   const { role } = loadIdentity(directory)
   if (role === 'node')
     await Promise.all([import('../vip/manager.ts'), import('../vip/prepare.ts'), import('./heart/optional.ts')])
+  flushCompileCache()
   // The first start of this version has filled the cache, at the price of the compiler; start over from it.
-  if (compilerIsLoaded() && values.compiled !== true) {
-    flushCompileCache()
-    run(role, process.env, [...args, '--compiled'])
-  }
+  if (compilerIsLoaded() && values.compiled !== true) run(role, process.env, [...args, '--compiled'])
   await runHeart({
     directory,
     ...(listen === undefined ? {} : { listen }),

@@ -9,7 +9,6 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { setFlagsFromString } from 'node:v8'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { holdFiles } from '../consensus/storage/held-files.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
@@ -21,6 +20,7 @@ import { createContext } from './child/api-context.ts'
 import { ApiListener } from './child/api-listener.ts'
 import { createDataPlane, type DataPlane } from './child/data-plane.ts'
 import { FailoverSettings } from './child/failover-settings.ts'
+import { configureHeap } from './child/heap.ts'
 import { HeartClient } from './child/heart-client.ts'
 import { Monitoring } from './child/monitoring.ts'
 import { buildReport, buildSummary, type ReportSources } from './child/own-report.ts'
@@ -43,8 +43,7 @@ import { setStorageStalled } from './storage/disk-access.ts'
 import { lockCode } from './storage/locked-code.ts'
 import { NodeUpdates } from './updates/node.ts'
 
-// The limit in `childFlags` is for this thread. It would override the `resourceLimits` of the others.
-setFlagsFromString('--max-semi-space-size=0')
+configureHeap()
 
 const drainMs = 5000
 const text = { type: 'string' } as const

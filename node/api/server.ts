@@ -365,8 +365,14 @@ function limitBodies(app: FastifyInstance): void {
   })
 }
 
-// One pair for all servers of the process: each instance compiles the meta-schema before its first check.
-const ajvOptions = { allErrors: true, useDefaults: true, strict: false, addUsedSchema: false } as const
+// One pair for all servers of the process. Tests validate the schemas: compiling the meta-schema would stall a request.
+const ajvOptions = {
+  allErrors: true,
+  useDefaults: true,
+  strict: false,
+  addUsedSchema: false,
+  validateSchema: false,
+} as const
 const strict = new Ajv(ajvOptions)
 const lenient = new Ajv({ ...ajvOptions, coerceTypes: true })
 

@@ -10,6 +10,7 @@ import type { HostPort } from '../../consensus/transport/address.ts'
 import { kubernetesMessages } from '../../messages/en/kubernetes.ts'
 import { readDocument, withLines, YamlText } from '../api/core/document.ts'
 import { openPassword } from '../certificates/passwords.ts'
+import { configureHeap } from '../child/heap.ts'
 import { passwordProblems } from '../config/submission/secrets.ts'
 import { warningsOf } from '../config/submission/submission.ts'
 import { pathProblems } from '../config/submission/route-paths.ts'
@@ -122,6 +123,7 @@ async function readWithFiles(options: RunOptions, active?: ConfigurationDocument
 
 /** Resolves when it serves; then runs until a signal ends it. A file that is not valid ends the process with code 1. */
 export async function runStandalone(options: RunOptions): Promise<void> {
+  configureHeap()
   raiseThisThread()
   const log = options.log ?? createLog('haechi')
   const first = await readWithFiles(options)

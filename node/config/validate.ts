@@ -15,6 +15,8 @@ import { checkSemantics } from './rules/semantics.ts'
 
 const reader = compile(ConfigurationDocument as unknown as SchemaNode)
 const partReaders = new Map<SchemaNode, Reader>()
+/** Frozen results of `checkSteps`. */
+const validated = new WeakSet<ConfigurationDocument>()
 
 export type ValidationResult =
   /** Complete (every default filled in), keys in the schema's order, addresses and host names in their one spelling. */
@@ -35,7 +37,7 @@ export function validateDocument(value: unknown): ValidationResult {
 
 /**
  * The same for a successor of `known`, a frozen document that came from here. Parts that equal those of `known` are
- * the same objects in the result, and the others are frozen.
+ * the same objects in the result, which is frozen too.
  */
 export function checkDocument(value: unknown, known?: ConfigurationDocument): CheckResult {
   return atOnce(checkSteps(value, known))
@@ -56,7 +58,14 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   checkFilters(document, out)
   yield
   checkGslb(document, out)
-  return out.problems.length === 0 ? { ok: true, document, text } : { ok: false, problems: out.problems }
+  if (out.problems.length > 0) return { ok: false, problems: out.problems }
+  if (known !== undefined) validated.add(frozen(document))
+  return { ok: true, document, text }
+}
+
+/** Whether this very object has passed `checkDocument` as the successor of a known document. */
+export function isValidated(document: ConfigurationDocument): boolean {
+  return validated.has(document)
 }
 
 /** Replaces each well-formed part by its completed form, and records it in `out`. */

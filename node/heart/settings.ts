@@ -32,12 +32,14 @@ export const heartFlags = {
   witness: [...nodeFlags, '--max-semi-space-size=1', '--v8-pool-size=1'],
 } as const
 
-/** For the child. With V8's defaults, garbage takes most of its memory at the large site. */
+/** For the child. `../child/heap.ts` has its other heap settings. */
 export const childFlags: readonly string[] = [
   '--disable-sigusr1',
   '--disable-warning=ExperimentalWarning',
   '--max-semi-space-size=4',
-  '--heap-growing-percent=40',
+  '--min-semi-space-size=4',
+  // On a busy machine, a thread would wait for helper threads that get no core.
+  '--no-parallel-scavenge',
 ]
 
 /**

@@ -160,6 +160,7 @@ class Run {
     this.#revision = (await this.#api<ConfigView>('node1', 'GET', '/config')).revision
     await this.#put('node1', '/config', siteDocument(size, checkInterval))
     for (const node of nodes) await this.#untilApplied(node)
+    log('waiting for the health checks')
     for (const node of nodes) await this.#untilMembersAreUp(node)
     await until('a response from the VIP', () => this.#traffic.visit(0, () => false))
     this.#traffic.failures.length = 0

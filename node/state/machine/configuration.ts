@@ -12,7 +12,13 @@ import { newerFields, type FieldLevel } from '../../config/levels.ts'
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { checkSteps, validateDocument, type CheckResult, type ValidationResult } from '../../config/validate.ts'
+import {
+  checkSteps,
+  isValidated,
+  validateDocument,
+  type CheckResult,
+  type ValidationResult,
+} from '../../config/validate.ts'
 import { parseSharing } from '../../config/parts.ts'
 import { frozen } from '../../config/values/frozen.ts'
 import { atOnce, type Steps } from '../../slices/steps.ts'
@@ -63,6 +69,8 @@ export class Configuration {
   readonly #fieldLevels: readonly FieldLevel[]
   #document: ConfigurationDocument
   readonly #summaries = new Map<number, readonly Message[]>()
+  /** The last document that this node has validated and proposed. It is not validated again when it is applied. */
+  #proposed: Extract<CheckResult, { ok: true }> | undefined
   #prepared: Prepared | undefined
 
   /** @param fieldLevels the command level that each newer field needs */
@@ -145,7 +153,10 @@ export class Configuration {
   /** The change as an edit, if it expects the active revision and all members understand edits; otherwise unchanged. */
   shortestCommand(change: Parameters<typeof editOf>[0]): ReturnType<typeof editOf> {
     if (this.#parts.level < editLevel || change.expectRevision !== this.revision) return change
-    return editOf(change, this.#parts.history.newestText, canonicalText(change.document))
+    const { document } = change
+    const text = canonicalText(document)
+    if (isValidated(document)) this.#proposed = { ok: true, document, text }
+    return editOf(change, this.#parts.history.newestText, text)
   }
 
   // — commands —
@@ -161,12 +172,14 @@ export class Configuration {
     yield
   }
 
-  #check(command: DocumentCommand): Steps<CheckResult> {
+  *#check(command: DocumentCommand): Steps<CheckResult> {
+    if ('document' in command) return yield* checkSteps(command.document, this.#document)
     const { history } = this.#parts
-    if (command.kind === 'config-edit')
-      return checkText(applySplice(history.newestText, command.splice), this.#document)
-    if (command.kind === 'config-rollback') return checkText(history.text(command.toRevision)!, this.#document)
-    return checkSteps(command.document, this.#document)
+    const text =
+      command.kind === 'config-edit'
+        ? applySplice(history.newestText, command.splice)
+        : history.text(command.toRevision)!
+    return text === this.#proposed?.text ? this.#proposed : yield* checkText(text, this.#document)
   }
 
   /** Applies one command. A rejected command leaves the replicated state unchanged. */
@@ -237,7 +250,7 @@ export class Configuration {
   addRevision(document: ConfigurationDocument, origin: RevisionOrigin): void {
     const parts = this.#parts
     const { result, hash: preparedHash } = this.#prepared ?? {}
-    this.#prepared = undefined
+    this.#prepared = this.#proposed = undefined
     const isPrepared = result?.ok === true && result.document === document
     const text = isPrepared ? result.text : canonicalText(document)
     const hash = isPrepared ? preparedHash! : sha256Hex(text)

@@ -1,0 +1,14 @@
+/** V8's heap settings in a data plane. With the defaults, garbage takes most of the memory at the large site. */
+import { setFlagsFromString } from 'node:v8'
+
+/** A start allocates much that stays, so early collections would be wasted. */
+const startMs = 10_000
+
+/** Call it before any thread starts. */
+export function configureHeap(): void {
+  // The sizes in `childFlags` are for the main thread. They would override the `resourceLimits` of the others.
+  setFlagsFromString('--max-semi-space-size=0')
+  setFlagsFromString('--min-semi-space-size=0')
+  // Not on the command line: this flag invalidates the code cache of Node.js, which costs each new thread 50 ms.
+  setTimeout(() => setFlagsFromString('--heap-growing-percent=40'), startMs).unref()
+}
