@@ -54,7 +54,7 @@ export async function measureClusterConsole(cluster: LoopbackCluster, directory:
     mustChangePassword: false,
   })
   if (status >= 300) throw new Error(`the console's user was refused with status ${status}`)
-  return measureConsole({ url: `https://${cluster.apiAddress('node1')}`, user, password, directory })
+  return measureConsole({ url: `http://${cluster.apiAddress('node1')}`, user, password, directory })
 }
 
 async function load(page: Page, path: string, table: string): Promise<number> {
