@@ -20,7 +20,6 @@ const leaseFiles: readonly string[] = [
   'cluster-tests/interop/{acme,direct-return,gslb}.test.ts',
   'cluster-tests/{lab/*,drills/measure/probe}.test.ts',
   'cluster-tests/interop/kubernetes.test.ts',
-  'cluster-tests/load/large-site/run.system.test.ts',
   'node/{updates/cluster,forward/nat/forwarding,api/routes/config/address-probe}.test.ts',
   'vip/{kernel,virtual-mac,handover/syn-relay-kernel}.test.ts',
   'vip/{bgp/{bird,stray-packets},conflict/{detection-kernel,probes}}.test.ts',
@@ -47,6 +46,9 @@ const slowFiles: readonly string[] = [
 
 /** The console's tests. They keep both cores busy, while the other system tests mostly wait. */
 const browserFiles = 'webui/**'
+
+/** Its nodes keep both cores busy, so nothing runs beside it. */
+const largeSite = 'cluster-tests/load/large-site/run.system.test.ts'
 
 /** They install packages from the registry, or read the machine's network cards, so they cannot run in a network namespace. */
 const hostNetworkFiles = '{cluster-tests/{package,release,image},appliance-image/menu}/**'
@@ -190,8 +192,9 @@ function fastTier(files: readonly string[], { env: bundled, runsAllInputs }: Tie
 function systemTier(files: readonly string[], { env }: TierOptions): Step[] {
   const holdsLeases = (file: string): boolean => leaseFiles.some((pattern) => matchesGlob(file, pattern))
   const browser = files.filter((file) => matchesGlob(file, browserFiles))
-  const others = files.filter((file) => !holdsLeases(file) && !browser.includes(file))
+  const others = files.filter((file) => !holdsLeases(file) && !browser.includes(file) && file !== largeSite)
   return [
+    processPerFile('the large site', [largeSite], 1, env),
     inParallel(
       processPerFile('lab and kernel tests', files.filter(holdsLeases), 2, env),
       // Both write little to the disk, so they do not delay the Raft logs of the labs.

@@ -2,7 +2,7 @@
  * One run of a cluster at a site size: set-up, an idle period, then traffic with scrapes, changes and one failover.
  * It needs a network namespace of its own.
  */
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -48,7 +48,7 @@ export interface Figures {
   documentChangeMs: number
   /** Peak resident memory of the data plane. */
   memoryMib: number
-  /** Of both processes, until the restarted node has applied the newest revision. */
+  /** Of both processes, until the restarted node is ready to serve. */
   startCpuSeconds: number
   failoverMs: number
 }
@@ -214,6 +214,7 @@ class Run {
     const body = JSON.stringify(document ?? pool)
     const startMs = performance.now()
     await this.#put(node, path, body)
+    const responseMs = performance.now() - startMs
     // With equal weights, one member never responds three times in a row.
     let inARow = 0
     await this.#traffic.visit(index, (member) => {
@@ -222,7 +223,9 @@ class Run {
       return inARow < 3
     })
     const ms = performance.now() - startMs
-    this.#options.log(`PUT ${path} on ${node} was active after ${ms.toFixed(0)} ms`)
+    this.#options.log(
+      `PUT ${path} on ${node} took ${responseMs.toFixed(0)} ms, and was active after ${ms.toFixed(0)} ms`,
+    )
     this.#record(isWhole ? 'documentChangeMs' : 'changeMs', ms)
   }
 
@@ -236,9 +239,12 @@ class Run {
     await until('a response from the other node', () => this.#traffic.visit(0, () => false))
     const toMs = performance.now()
     this.#record('failoverMs', toMs - fromMs)
+    const logged = this.#cluster.wholeLog.length
     this.#cluster.start(holder)
-    await this.#untilApplied(holder)
+    const isReady = (): boolean => /heart +fit to serve/.test(this.#cluster.wholeLog.slice(logged))
+    await until(`the start of ${holder}`, () => sleep(75, isReady()))
     this.#record('startCpuSeconds', cpuSeconds(this.#cluster.pid(holder)) + cpuSeconds(this.#dataPlane(holder)))
+    await this.#untilApplied(holder)
     await this.#untilMembersAreUp(holder)
     await this.#loaded(holder)
     return [fromMs, toMs]
@@ -250,6 +256,9 @@ class Run {
       const views = await this.#api<ClusterOverview['nodes']>(node, 'GET', '/nodes')
       return views.find(({ self }) => self)?.report?.revisionInForce === this.#revision
     })
+    // A node raises the priority of its session. Here that would starve the members and clients on the same cores.
+    const autogroup = `/proc/${this.#cluster.pid(node)}/autogroup`
+    if (existsSync(autogroup)) writeFileSync(autogroup, '0')
   }
 
   async #untilMembersAreUp(node: string): Promise<void> {
