@@ -12,6 +12,7 @@ import type { ClusterOverview, JoinToken } from '../../node/api/contract/types.t
 import { initNode } from '../../node/cli/commands/cluster/init.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { apiRequest, type ApiAnswer } from '../lab/api.ts'
+import { signalTree } from '../lab/processes.ts'
 import { until } from './dev-cluster.ts'
 
 const cli = join(import.meta.dirname, '../../node/cli/main.ts')
@@ -22,6 +23,11 @@ export interface LoopbackOptions {
   /** Default: 1. */
   readonly workers?: number
   readonly env?: NodeJS.ProcessEnv
+  /**
+   * The nodes run in the caller's session, and cannot be frozen. A node raises the priority of a session of its own, so
+   * that under load even its background threads would starve the clients and members on the same cores.
+   */
+  readonly sharesSession?: boolean
 }
 
 export class LoopbackCluster {
@@ -85,7 +91,7 @@ export class LoopbackCluster {
   }
 
   start(id: string): void {
-    const { program = cli, workers = 1, env } = this.#options
+    const { program = cli, workers = 1, env, sharesSession = false } = this.#options
     const args = [
       program,
       'start',
@@ -96,7 +102,7 @@ export class LoopbackCluster {
       '--stop-on-stdin-end',
     ]
     const child = spawn(process.execPath, args, {
-      detached: true,
+      detached: !sharesSession,
       env: { ...process.env, ...env, HAECHI_LOG: 'plain' },
     })
     for (const stream of [child.stdout, child.stderr]) {
@@ -109,7 +115,8 @@ export class LoopbackCluster {
   /** Kills the member's whole process group, like a power failure. */
   async kill(id: string): Promise<void> {
     const child = this.#running.get(id)!
-    process.kill(-child.pid!, 'SIGKILL')
+    if (this.#options.sharesSession === true) signalTree(child.pid!, 'SIGKILL')
+    else process.kill(-child.pid!, 'SIGKILL')
     await once(child, 'exit')
   }
 

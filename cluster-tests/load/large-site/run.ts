@@ -2,7 +2,7 @@
  * One run of a cluster at a site size: set-up, an idle period, then traffic with scrapes, changes and one failover.
  * It needs a network namespace of its own.
  */
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { get, type IncomingMessage } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -73,7 +73,7 @@ export async function runSite(options: RunOptions): Promise<RunResult> {
     STALL_PROBE_DIRECTORY: directory,
     STALL_PROBE_PROFILE: options.profileDirectory ?? '',
   }
-  const cluster = new LoopbackCluster('127.0.0.1', undefined, { ...options, env })
+  const cluster = new LoopbackCluster('127.0.0.1', undefined, { ...options, env, sharesSession: true })
   const members = startMembers(directory)
   const logEvents = (): void => {
     const lines = cluster.wholeLog.split('\n').filter((line) => !/ is up pool=| request method=/.test(line))
@@ -143,6 +143,8 @@ class Run {
     const faults = this.#cluster.wholeLog.split('\n').filter((line) => watchdogPattern.test(line))
     faults.splice(10)
     if (failed.length > 0) faults.push(`${failed.length} requests failed outside the failover: ${failed[0]!.reason}`)
+    const elections = this.#cluster.wholeLog.match(/heart +leader in term .* leader=node/g)?.length
+    if (elections !== 2) faults.push(`a node became the leader ${elections} times instead of twice`)
     if (holders.length !== 2) faults.push(`the VIP was served by ${holders.join(', then ')}`)
     return { figures: this.#figures, counts: { requests, scrapes: this.#scrapes, changes: this.#changes }, faults }
   }
@@ -256,9 +258,6 @@ class Run {
       const views = await this.#api<ClusterOverview['nodes']>(node, 'GET', '/nodes')
       return views.find(({ self }) => self)?.report?.revisionInForce === this.#revision
     })
-    // A node raises the priority of its session. Here that would starve the members and clients on the same cores.
-    const autogroup = `/proc/${this.#cluster.pid(node)}/autogroup`
-    if (existsSync(autogroup)) writeFileSync(autogroup, '0')
   }
 
   async #untilMembersAreUp(node: string): Promise<void> {
