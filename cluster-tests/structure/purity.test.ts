@@ -47,8 +47,8 @@ const pure = [
 ]
 
 const forbidden: readonly [RegExp, string][] = [
-  // A hash depends on its input alone, so `createHash` is allowed.
-  [/(?<!import \{ createHash \} )from 'node:/, 'imports from node:'],
+  // Hashing and decompression depend on their input alone, so these two functions are allowed.
+  [/(?<!import \{ (?:createHash|inflateRawSync) \} )from 'node:/, 'imports from node:'],
   [/\bimport\('node:/, 'imports from node:'],
   [/\bDate\.now\b|\bnew Date\(\)|\bperformance\b/, 'reads a clock'],
   [/\bMath\.random\b|\brandomUUID\b|\bcrypto\.getRandomValues\b/, 'makes randomness'],

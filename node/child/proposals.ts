@@ -3,9 +3,12 @@ import { clusterMessages } from '../../messages/en/cluster.ts'
 import { coded, messageAt, type Message } from '../../messages/message.ts'
 import { createHash, randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
+import { deflateRaw } from 'node:zlib'
 import type { ProposeResult, ReadIndexResult } from '../../consensus/contract/consensus.ts'
 import type { ReadBarrier, Submission, SubmitResult } from '../api/core/context.ts'
-import { atLevel, encodeCommand } from '../state/command.ts'
+import { compressionLevel, shouldCompress } from '../state/codec/compressed.ts'
+import { atLevel, encode, encodeCommand } from '../state/command.ts'
 import type { Actor, Command, Outcome, SessionUpdate } from '../state/types.ts'
 import type { HeartClient } from './heart-client.ts'
 import type { Replica } from './replica.ts'
@@ -92,8 +95,12 @@ export class Proposals {
     for (const id of this.#waiters.keys()) this.#takeWaiter(id)?.resolve(unknownResult(reason))
   }
 
-  #propose(command: Command, priority: 'normal' | 'bulk'): Promise<ProposeResult> {
-    const data = encodeCommand(command)
+  async #propose(command: Command, priority: 'normal' | 'bulk'): Promise<ProposeResult> {
+    let data = encodeCommand(command)
+    if (priority === 'normal' && shouldCompress(data, this.#replica.state.level)) {
+      const level = Math.max(command.level ?? 1, compressionLevel)
+      data = encode({ level, deflated: await promisify(deflateRaw)(data) })
+    }
     return this.#heart.request((id) => ({ type: 'propose', id, data, priority })) as Promise<ProposeResult>
   }
 

@@ -10,6 +10,7 @@ import {
   replacedLevel,
 } from './certificates.ts'
 import { Fields, maxProse, withPackedMessages } from './codec/fields.ts'
+import { compressionLevel, inflateCommand } from './codec/compressed.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
 import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from './files.ts'
 import { readRecordWrite, recordLimits, recordsLevel, recordTables } from './records.ts'
@@ -121,7 +122,9 @@ export function decodeCommand(data: Uint8Array, understood: number = commandLeve
     // Before anything else: of a command of a later level nothing but this field is known.
     const level = fields.any('level') === undefined ? 1 : fields.number('level')
     if (level > understood) return { ok: false, detail: `it is of level ${level}`, level }
-    return { ok: true, command: readCommand(fields, level) }
+    const isCompressed = level >= compressionLevel && fields.any('deflated') !== undefined
+    const content = isCompressed ? new Fields(decodeMsgpack(inflateCommand(fields)), 'command') : fields
+    return { ok: true, command: readCommand(content, level) }
   } catch (error) {
     if (error instanceof FormatError) return { ok: false, detail: error.message }
     throw error
