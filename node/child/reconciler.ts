@@ -32,6 +32,7 @@ export class Reconciler {
   readonly #options: Options
   #queue: Promise<void> = Promise.resolve()
   #isMemberRefreshQueued = false
+  #served: ConfigurationDocument | undefined
   #loggedFailures = new Set<string>()
   /** VIP addresses that the heart holds in bind mode. */
   #boundVips: readonly string[] = []
@@ -117,10 +118,14 @@ export class Reconciler {
     // Certificates first, so that no listener starts without those that it names.
     await plane.certificates.feed(replica.state)
     const expanded = plane.members.update(document, discovery)
+    const hasBoundVips = document.vips.some((vip) => isLoopback(vip.address))
+    // Until it is told otherwise the proxy listens on every VIP, and no fence guards those in bind mode.
+    if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(this.#served ?? document))
     const report = await plane.proxy.apply(revision, forProxy(expanded))
+    this.#served = document
     await plane.forwarding.apply(document)
     await plane.edge.services.gslb.listen(document, this.#heldAddresses(document))
-    if (document.vips.some((vip) => isLoopback(vip.address))) await plane.proxy.setHeld(this.#heldAddresses(document))
+    if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(document))
     plane.vipChecks.configure(expanded)
     plane.health.configure(expanded.pools, plane.vipChecks.pools)
     await plane.health.configured()
