@@ -22,13 +22,11 @@ import fastify, {
 } from 'fastify'
 import ipaddr from 'ipaddr.js'
 import { apiMessages } from '../../messages/en/api.ts'
-import { messageAt, MessageError } from '../../messages/message.ts'
+import { MessageError } from '../../messages/message.ts'
 import { hostNamesOf } from '../certificates/facts.ts'
 import { covers } from '../certificates/hosts.ts'
 import type { Log } from '../observe/log.ts'
-import { findExcess } from '../config/yaml/yaml-limits.ts'
-import { inSlices } from '../slices/slices.ts'
-import { decodeText } from '../config/values/text.ts'
+import { addJsonParser } from './core/json-parser.ts'
 import { ApiTokens } from './auth/api-token.ts'
 import { apiTokenRoutes } from './routes/users/api-tokens.ts'
 import { acmeRoutes } from './routes/config/acme.ts'
@@ -117,8 +115,6 @@ export const apiLimits: ApiLimits = {
 
 /** The body limit of a route that sets none. */
 export const maxBodyBytes = 64 * 1024
-/** Parsing JSON cannot be interrupted, so a longer body must be within the limits of YAML input. */
-const maxUnscannedBytes = 4 * 1024 * 1024
 const maxConnections = 1000
 /** A request has to be there within this time, milliseconds. */
 const bodyTimeoutMs = 30_000
@@ -214,22 +210,7 @@ export async function build(
   app.server.headersTimeout = bodyTimeoutMs
   if (!options.local) limitConnections(app.server, limits.connectionsOfOne)
   limitBodies(app)
-  app.removeContentTypeParser(['text/plain', 'application/json'])
-  const parseJson = app.getDefaultJsonParser('error', 'error')
-  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
-    const body = decodeText(bytes)
-    if (!body.ok) {
-      const message = apiMessages.unreadableLine({ line: body.line, cause: messageAt(body, 'message') })
-      return done(Object.assign(new MessageError(message), { statusCode: 400 }))
-    }
-    // Clients name a content type for a DELETE too; an empty body is no body.
-    if (body.text === '') return done(null, undefined)
-    if (bytes.length <= maxUnscannedBytes) return parseJson(request, body.text, done)
-    void inSlices(findExcess(body.text)).then((excess) => {
-      if (excess === undefined) parseJson(request, body.text, done)
-      else done(Object.assign(new MessageError(excess.message), { statusCode: 400 }))
-    })
-  })
+  addJsonParser(app, () => options.context.state().document)
   app.setErrorHandler(errorHandler(options.log))
   app.setValidatorCompiler(validatorCompiler())
   app.setSerializerCompiler(() => (value) => JSON.stringify(value))

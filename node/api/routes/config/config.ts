@@ -10,6 +10,7 @@ import { fieldProblem, problemText } from '../../contract/coded.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import { keepManaged, protectManaged } from '../../../config/change/managed.ts'
 import { pairProblems } from '../../../config/rules/pair.ts'
+import { canonicalText } from '../../../config/schema/canonical.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from '../../../config/schema/document.ts'
 import { sha1HashFields } from '../../../config/submission/secrets.ts'
 import { submissionErrors, warningsOf } from '../../../config/submission/submission.ts'
@@ -461,9 +462,14 @@ async function sendRevision(
     return reply.type('application/yaml; charset=utf-8').serializer(String).send(yaml)
   }
   const { hash, document, author, atEpochMs, comment } = revision
-  const view: ConfigViewType = { revision: revision.revision, hash, document, author, atEpochMs, comment }
+  const view: Omit<ConfigViewType, 'document'> = { revision: revision.revision, hash, author, atEpochMs, comment }
   const warnings = storedWarnings(document, identityOfRequest(request).role, context.directory)
-  return reply.send(warnings.length === 0 ? view : { ...view, warnings })
+  const head = JSON.stringify(warnings.length === 0 ? view : { ...view, warnings }).slice(0, -1)
+  // The texts of the document's parts are cached.
+  return reply
+    .type('application/json; charset=utf-8')
+    .serializer(String)
+    .send(`${head},"document":${canonicalText(document)}}`)
 }
 
 /** YAML when it is named and JSON is not named before it. */

@@ -1,0 +1,42 @@
+/** Parses JSON bodies. `JSON.parse` cannot be interrupted, so large bodies need care. */
+import type { FastifyInstance } from 'fastify'
+import { apiMessages } from '../../../messages/en/api.ts'
+import { messageAt, MessageError, type Message } from '../../../messages/message.ts'
+import { parseSharing } from '../../config/parts.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { decodeText } from '../../config/values/text.ts'
+import { findExcess } from '../../config/yaml/yaml-limits.ts'
+import { inSlices } from '../../slices/slices.ts'
+
+const maxInlineBytes = 256 * 1024
+/** A longer body must be within the limits of YAML input. */
+const maxUnscannedBytes = 4 * 1024 * 1024
+/** Texts that Fastify's parser must check for prototype poisoning. */
+const suspect = /"__proto__"|"constructor"|\\u00/
+
+const malformed = (message: Message): Error => Object.assign(new MessageError(message), { statusCode: 400 })
+
+/** @param active the active document; a body that repeats its parts shares them */
+export function addJsonParser(app: FastifyInstance, active: () => ConfigurationDocument): void {
+  app.removeContentTypeParser(['text/plain', 'application/json'])
+  const parseJson = app.getDefaultJsonParser('error', 'error')
+  app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
+    const body = decodeText(bytes)
+    if (!body.ok)
+      return done(malformed(apiMessages.unreadableLine({ line: body.line, cause: messageAt(body, 'message') })))
+    const { text } = body
+    const parseLarge = async (): Promise<void> => {
+      const excess = bytes.length > maxUnscannedBytes ? await inSlices(findExcess(text)) : undefined
+      if (excess !== undefined) return done(malformed(excess.message))
+      const isDocument = text.startsWith('{"haechi":') && !suspect.test(text)
+      // Fastify's parser reports a syntax error.
+      const value = isDocument ? await inSlices(parseSharing(text, active())).catch(() => undefined) : undefined
+      if (value === undefined) parseJson(request, text, done)
+      else done(null, value)
+    }
+    // Clients name a content type for a DELETE too; an empty body is no body.
+    if (text === '') done(null, undefined)
+    else if (bytes.length <= maxInlineBytes) parseJson(request, text, done)
+    else void parseLarge()
+  })
+}
