@@ -49,6 +49,13 @@ export function describe(stored: StoredCertificate): Description {
   return description
 }
 
+/** Describes up to `limit` entries that are not described yet, and returns whether that was all of them. */
+export function describeSome(stored: readonly StoredCertificate[], limit: number): boolean {
+  const pending = stored.filter((one) => !known.has(one))
+  for (const one of pending.slice(0, limit)) describe(one)
+  return pending.length <= limit
+}
+
 /** By PEM text. Most chains share a few intermediates. */
 const intermediates = new Map<string, CertificateFacts[]>()
 const maxIntermediates = 64

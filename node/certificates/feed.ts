@@ -16,7 +16,7 @@ import type { StoredCertificate, StoredTicketKeys } from '../state/types.ts'
 import { inSlices } from '../slices/slices.ts'
 import type { Steps } from '../slices/steps.ts'
 import { ocspFactsOf } from './ocsp.ts'
-import { expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
+import { describeSome, expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import type { Sealer } from './seal.ts'
 import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
@@ -49,6 +49,8 @@ const ocspEveryMs = 5000
 const logEveryMs = 24 * 3600_000
 /** Certificates that are read for the first time at one look: 2,000 at once would keep the main thread for a second or more. */
 const maxFresh = 100
+/** Certificates are parsed ahead, so that the first list of thousands is quick. */
+const describedPerTick = 20
 /** After a proposal that came to nothing. */
 const retryMs = 10_000
 
@@ -69,6 +71,7 @@ export class CertificateFeed {
     | { readonly certificates: readonly StoredCertificate[]; readonly ticketKeys: StoredTicketKeys | undefined }
     | undefined
   /** A delivery is waiting to start. It takes the latest state then. */
+  #described: readonly StoredCertificate[] | undefined
   #isQueued = false
   #feeding: Promise<void> = Promise.resolve()
   /** When the first OCSP response in use becomes too old, wall clock. */
@@ -135,6 +138,8 @@ export class CertificateFeed {
   tick(state: CertificateState, leader: boolean): void {
     if (this.#nowEpochMs() >= this.#staleEpochMs) void this.#deliver()
     this.#lookAtExpiry(state.certificates)
+    if (this.#described !== state.certificates && describeSome(state.certificates, describedPerTick))
+      this.#described = state.certificates
     if (!leader || state.level < certificateLevel || this.#fed === undefined) return
     void this.#rotate(state)
     if (this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
