@@ -7,7 +7,7 @@ import { type Run, runProgram } from '../settings/apply.ts'
 import { networkContentPath, type Seed, type SeedFiles, type SeedPath, readSeed, seedPaths } from './seed.ts'
 
 /** More than the longest configuration document. */
-const maxFileBytes = 5 * 1024 * 1024
+const maxFileBytes = 13 * 1024 * 1024
 const fileSystems: ReadonlySet<string> = new Set(['vfat', 'iso9660', 'ext4'])
 
 export interface FoundSeed {

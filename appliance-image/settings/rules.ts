@@ -8,6 +8,7 @@ import { addressBytes, contains, type Network, readNetwork } from '../../node/co
 import { ProblemList } from '../../node/config/schema/complete.ts'
 import { canonicalText } from '../../node/config/schema/canonical.ts'
 import { checkSemantics } from '../../node/config/rules/semantics.ts'
+import { atOnce } from '../../node/slices/steps.ts'
 import { allInterfaces, bondUsesDhcp } from './interfaces.ts'
 import { checkLinks } from './link-rules.ts'
 import type { Addressing, CardSettings, ClusterSettings, NetworkSettings, Settings } from './schema.ts'
@@ -229,7 +230,7 @@ function checkCluster({ create, join }: ClusterSettings, out: ProblemList): void
   }
   if (create?.configuration !== undefined) {
     const inner = new ProblemList()
-    checkSemantics(create.configuration, canonicalText(create.configuration), inner)
+    atOnce(checkSemantics(create.configuration, canonicalText(create.configuration), inner))
     for (const problem of inner.problems)
       out.add(`/cluster/create/configuration${problem.field}`, verbatim(messageAt(problem, 'message')))
   }
