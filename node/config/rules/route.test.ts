@@ -340,10 +340,10 @@ test('bug: bodies that are not ASCII were counted by their characters', (t) => {
         name: 'front',
         address: '127.0.0.1',
         port: 80,
-        routes: Array.from({ length: 600 }, (_, i) => ({ name: `r${i}`, respond })),
+        routes: Array.from({ length: 900 }, (_, i) => ({ name: `r${i}`, respond })),
       },
     ],
   })
   t.false(result.ok)
-  if (!result.ok) t.regex(result.problems[0]!.message, /at most 8388608 bytes/)
+  if (!result.ok) t.regex(result.problems[0]!.message, /at most 12582912 bytes/)
 })

@@ -1,5 +1,6 @@
 /** A client's connection on fakes: orders of events that real sockets show only by luck. Most were bugs once. */
 import test from 'ava'
+import { poolsOf } from '../pool/pool-set.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
 
 const get = (path: string): string => `GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`
@@ -316,7 +317,7 @@ test('a table that is swapped while a request waits does not concern it', (t) =>
   const proxy = FakeProxy.with(1)
   const client = proxy.client()
   client.receives(get('/'))
-  proxy.listener.update({ ...proxy.listener.plan, pool: -1 }, [])
+  proxy.listener.update({ ...proxy.listener.plan, pool: -1 }, poolsOf([], proxy.runtime.shared))
   proxy.last.connects()
   proxy.last.receives(answer('one'))
   t.regex(client.sent, /one$/)
