@@ -10,5 +10,5 @@ export function configureHeap(): void {
   setFlagsFromString('--max-semi-space-size=0')
   setFlagsFromString('--min-semi-space-size=0')
   // Not on the command line: this flag invalidates the code cache of Node.js, which costs each new thread 50 ms.
-  setTimeout(() => setFlagsFromString('--heap-growing-percent=40'), startMs).unref()
+  setTimeout(() => setFlagsFromString('--heap-growing-percent=25'), startMs).unref()
 }

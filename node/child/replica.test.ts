@@ -21,7 +21,7 @@ test('a long replay lets the event loop turn, keeps the order of messages, and l
   const entries = [
     entryOf(1, { kind: 'config-apply', document: { pools } }),
     entryOf(2, { kind: 'config-apply', document: { pools: pools.slice(1) } }),
-    ...Array.from({ length: 100 }, (_, n) => entryOf(n + 3, { kind: 'config-rollback', toRevision: 1 + (n % 2) })),
+    ...Array.from({ length: 20 }, (_, n) => entryOf(n + 3, { kind: 'config-rollback', toRevision: 1 + (n % 2) })),
   ]
   const { promise, resolve } = Promise.withResolvers()
   const sent = []
@@ -33,13 +33,13 @@ test('a long replay lets the event loop turn, keeps the order of messages, and l
     onApplied() {},
   })
   replica.receive({ type: 'entries', entries: entries.slice(0, -1) })
-  replica.receive({ type: 'caught-up', index: 101 })
+  replica.receive({ type: 'caught-up', index: 21 })
   replica.receive({ type: 'entries', entries: entries.slice(-1) })
   t.false(replica.caughtUp)
   await promise
-  t.deepEqual(revisions, [101, 102])
+  t.deepEqual(revisions, [21, 22])
   t.deepEqual(sent, [
-    { type: 'applied', index: 101 },
-    { type: 'applied', index: 102, wantsSnapshot: true },
+    { type: 'applied', index: 21 },
+    { type: 'applied', index: 22, wantsSnapshot: true },
   ])
 })

@@ -39,9 +39,10 @@ interface Options {
 
 /**
  * An edit takes a few bytes of the log, but replaying it takes time for every part of the document. Beyond this many
- * parts, which is 22 revisions of the large site, the replica asks for a snapshot, so that the next start is quick.
+ * parts, which is 4 revisions of the large site, the replica asks for a snapshot, so that the next start is quick.
+ * A long history makes snapshots large, so they are then taken less often.
  */
-const maxReplayParts = 200_000
+const maxReplayParts = ({ historyBytes }: ClusterState): number => Math.max(30_000, historyBytes / 256)
 
 const partCount = ({ pools, listeners }: ConfigurationDocument): number =>
   listeners.reduce((sum, { routes }) => sum + 1 + routes.length, pools.length)
@@ -98,7 +99,7 @@ export class Replica {
         return
       case 'entries': {
         for (const entry of message.entries) yield* this.#unlessOutdated(this.#apply(entry))
-        const snapshot = this.caughtUp && this.#replayParts > maxReplayParts ? { wantsSnapshot: true } : {}
+        const snapshot = this.caughtUp && this.#replayParts > maxReplayParts(this.state) ? { wantsSnapshot: true } : {}
         this.#options.send({ type: 'applied', index: this.state.appliedIndex, ...snapshot })
         this.#releaseReads()
         return this.#options.onApplied(this.caughtUp)

@@ -177,6 +177,11 @@ export class ClusterState {
     return this.#configuration.revision
   }
 
+  /** The approximate size of all stored revisions. */
+  get historyBytes(): number {
+    return this.#parts.history.bytes
+  }
+
   /** The active document. Frozen. */
   get document(): ConfigurationDocument {
     return this.#configuration.document
