@@ -4,11 +4,13 @@
  */
 import { useEffect, useState, type ComponentType } from 'react'
 import { Waiting } from '../display/Panel.tsx'
+import { loadServerCatalog } from '../words/localize.ts'
 
 /** A failure to load goes to the error boundary. */
 export function lazyPage<Props extends object>(load: () => Promise<ComponentType<Props>>): ComponentType<Props> {
   let loaded: ComponentType<Props> | undefined
-  const loadOnce = async (): Promise<ComponentType<Props>> => (loaded ??= await load())
+  const loadOnce = async (): Promise<ComponentType<Props>> =>
+    (loaded ??= (await Promise.all([load(), loadServerCatalog()]))[0])
   return function LazyPage(props: Props) {
     const [{ Page, error }, setState] = useState<{ Page?: typeof loaded; error?: unknown }>({ Page: loaded })
     useEffect(() => {

@@ -3,13 +3,13 @@ import i18next from 'i18next'
 import type { Message, Parameter } from '../../../messages/message.ts'
 
 const namespace = 'server'
-let loading = false
+let loading: Promise<void> | undefined
 
 /** A text field of the API, translated by the `<field>Coded` beside it. Text without a known code is shown unchanged. */
 export function localize(text: string, message: Message | undefined): string {
   if (message === undefined || i18next.language !== 'ko') return text
   if (i18next.hasResourceBundle('ko', namespace)) return translate(message)
-  void load()
+  void loadServerCatalog()
   return text
 }
 
@@ -33,16 +33,21 @@ function translate(parameter: Parameter): string {
   return t(parameter.code, { ns: namespace, replace: Object.fromEntries(values) })
 }
 
-/** No page waits for the catalog: it is loaded with the first message, and then the page is rendered again. */
+/**
+ * Loads the catalog if the language needs one, and renders the page again. Never rejects. The first page does not wait
+ * for it; a page whose code is loaded later does, so that it does not show English for a moment.
+ */
+export async function loadServerCatalog(): Promise<void> {
+  if (i18next.language === 'ko' && !i18next.hasResourceBundle('ko', namespace)) await (loading ??= load())
+}
+
 async function load(): Promise<void> {
-  if (loading) return
-  loading = true
   try {
     i18next.addResourceBundle('ko', namespace, (await import('./server-ko/index.ts')).serverKo)
     i18next.emit('languageChanged', i18next.language)
   } catch {
     // The node is unreachable. English is shown, and the next message tries again.
   } finally {
-    loading = false
+    loading = undefined
   }
 }
