@@ -33,17 +33,29 @@ const browserOptions = [
 ]
 
 /** wrk runs for whole seconds. */
-function overHttp1(scheme: string, port: number, ...options: string[]): TrafficCase['load'] {
-  return ({ host }, seconds) => wrk(`${scheme}://${host}:${port}${path}`, Math.ceil(seconds), options)
+function overHttp1(port: number, ...options: string[]): TrafficCase['load'] {
+  return ({ host }, seconds) => wrk(`http://${host}:${port}${path}`, Math.ceil(seconds), options)
 }
 
+/** Otherwise each product chooses by its own and the system's settings, and P-384 costs milliseconds per handshake. */
+const sameCryptography = ['--groups=X25519', '--tls13-ciphers=TLS_AES_128_GCM_SHA256']
+const connectionOptions = { h2: ['-c16', '-m8'], 'http/1.1': ['--h1', '-c64'] } as const
+
 /** Sends a fixed number of requests for each nominal second, because h2load does not always end after `--duration`. */
-function overHttp2(target: string, perSecond: number, ...options: string[]): TrafficCase['load'] {
+function overTls(
+  protocol: keyof typeof connectionOptions,
+  target: string,
+  perSecond: number,
+  ...options: string[]
+): TrafficCase['load'] {
   return async ({ host }, seconds) => {
     const done = Math.round(perSecond * seconds)
-    const argv = ['h2load', '-c16', '-m8', `-n${done}`, '-N10s', `--connect-to=${host}:${ports.tls}`, ...options]
-    const text = await output(onCore(1, [...argv, `https://bench.example${target}`], 'read'))
-    if (!text.includes('Application protocol: h2\n')) throw new Error(`${host} did not negotiate HTTP/2:\n${text}`)
+    const argv = ['h2load', ...connectionOptions[protocol], ...sameCryptography, `-n${done}`, '-N10s', ...options]
+    const text = await output(
+      onCore(1, [...argv, `--connect-to=${host}:${ports.tls}`, `https://bench.example${target}`], 'read'),
+    )
+    if (!text.includes(`Application protocol: ${protocol}\n`))
+      throw new Error(`${host} did not negotiate ${protocol}:\n${text}`)
     return { done, failed: done - Number(/(\d+) succeeded/.exec(text)?.[1] ?? 0) }
   }
 }
@@ -58,34 +70,34 @@ const overHttp3: TrafficCase['load'] = async ({ host }, seconds) => {
   return { done: await sendBatch(downloads, host, { ...small, requestsPerConnection }), failed: 0 }
 }
 
-const browse = overHttp2('/page/shoes?color=red', 15_000, ...browserOptions)
+const browse = overTls('h2', '/page/shoes?color=red', 15_000, ...browserOptions)
 
 const plainCases: readonly Omit<TrafficCase, 'start'>[] = [
-  { name: 'small', text: 'HTTP/1.1 keep-alive, 96 bytes', limit: 0.8, load: overHttp1('http', ports.http) },
-  { name: 'tls', text: 'HTTP/1.1 keep-alive over TLS, 96 bytes', limit: 0.78, load: overHttp1('https', ports.tls) },
+  { name: 'small', text: 'HTTP/1.1 keep-alive, 96 bytes', limit: 0.8, load: overHttp1(ports.http) },
+  { name: 'tls', text: 'HTTP/1.1 keep-alive over TLS, 96 bytes', limit: 0.78, load: overTls('http/1.1', path, 30_000) },
   {
     name: 'tcp',
     text: 'TCP, 96 bytes',
     limit: 0.94,
     supports: ({ kind }) => kind !== 'nginx',
-    load: overHttp1('http', ports.tcp),
+    load: overHttp1(ports.tcp),
   },
   {
     name: 'connect',
     text: 'a new connection for each request',
     limit: 0.9,
-    load: overHttp1('http', ports.http, '-H', 'Connection: close'),
+    load: overHttp1(ports.http, '-H', 'Connection: close'),
   },
-  { name: 'http2', text: 'HTTP/2 over TLS, 96 bytes', limit: 0.85, load: overHttp2(path, 40_000) },
+  { name: 'http2', text: 'HTTP/2 over TLS, 96 bytes', limit: 0.85, load: overTls('h2', path, 40_000) },
   { name: 'browser', text: "HTTP/2 with a browser's headers and cookies, 20 kB", limit: 0.85, load: browse },
   {
     name: 'upload',
     text: 'a 100 kB upload, HTTP/1.1 over TLS',
     limit: 0.9,
     load(instance, seconds) {
-      const script = join(instance.folder, 'upload.lua')
-      writeFileSync(script, `wrk.method = "POST"\nwrk.body = string.rep("u", ${largeBytes})\n`)
-      return overHttp1('https', ports.tls, '-c16', '-s', script)(instance, seconds)
+      const body = join(instance.folder, 'upload')
+      writeFileSync(body, 'u'.repeat(largeBytes))
+      return overTls('http/1.1', path, 3000, '-c16', `--data=${body}`)(instance, seconds)
     },
   },
   {
@@ -93,7 +105,7 @@ const plainCases: readonly Omit<TrafficCase, 'start'>[] = [
     text: 'the first two seconds of traffic, as in small',
     limit: 1.2,
     isCold: true,
-    load: overHttp1('http', ports.http),
+    load: overHttp1(ports.http),
   },
   {
     name: 'cold-browser',

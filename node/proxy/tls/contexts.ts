@@ -39,8 +39,8 @@ const ciphers = [
 ].join(':')
 
 /**
- * Post-quantum key exchange if the client supports it, else the key share that it has sent. With Node's default, a
- * client that also supports P-384 gets a HelloRetryRequest for it, which costs a round trip.
+ * Post-quantum key exchange if the client supports it, else the key share that it has sent. If the system's OpenSSL
+ * settings prefer another group, a client would get a HelloRetryRequest for it, which costs a round trip.
  */
 const quicGroups = 'X25519MLKEM768/X25519:P-256:X448:P-384:P-521'
 
