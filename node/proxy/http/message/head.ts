@@ -378,18 +378,50 @@ export class Head {
   retain(): Head {
     const { start, end, count } = this
     const kept = count > usualFields ? new Head(count) : (spareCopies.pop() ?? new Head(usualFields))
-    const { fields, kinds, added } = kept
-    const buffer =
-      kept.buffer.length < end - start ? Buffer.allocUnsafeSlow(Math.max(usualBytes, end - start)) : kept.buffer
-    const target = this.target === undefined ? undefined : Buffer.from(this.target)
-    Object.assign(kept, this, { fields, kinds, added, buffer, target, addedLength: 0 })
-    this.buffer.copy(buffer, 0, start, end)
-    for (let i = 0; i < count * fieldStride; i++) fields[i] = this.fields[i]! - start
-    kinds.set(this.kinds.subarray(0, count))
-    for (const position of ['start', 'end', 'methodEnd', 'targetStart', 'targetEnd', 'hostStart', 'hostEnd'] as const)
-      kept[position] = Math.max(0, this[position] - start)
-    kept.addLines(this.added.subarray(0, this.addedLength))
+    if (kept.buffer.length < end - start) kept.buffer = Buffer.allocUnsafeSlow(Math.max(usualBytes, end - start))
+    this.#copyTo(kept)
+    kept.addedLength = 0
+    if (this.addedLength > 0) kept.addLines(this.added.subarray(0, this.addedLength))
     return kept
+  }
+
+  /** Property by property, because `Object.assign` takes microseconds. */
+  #copyTo(kept: Head): void {
+    const { start, count } = this
+    kept.start = 0
+    kept.end = this.buffer.copy(kept.buffer, 0, start, this.end)
+    for (let i = 0; i < count * fieldStride; i++) kept.fields[i] = this.fields[i]! - start
+    for (let i = 0; i < count; i++) kept.kinds[i] = this.kinds[i]!
+    kept.methodEnd = Math.max(0, this.methodEnd - start)
+    kept.targetStart = Math.max(0, this.targetStart - start)
+    kept.targetEnd = Math.max(0, this.targetEnd - start)
+    kept.hostStart = Math.max(0, this.hostStart - start)
+    kept.hostEnd = Math.max(0, this.hostEnd - start)
+    kept.target = this.target === undefined ? undefined : Buffer.from(this.target)
+    kept.count = this.count
+    kept.major = this.major
+    kept.minor = this.minor
+    kept.method = this.method
+    kept.targetEmpty = this.targetEmpty
+    kept.hostField = this.hostField
+    kept.status = this.status
+    kept.reasonStart = this.reasonStart
+    kept.reasonEnd = this.reasonEnd
+    kept.contentLength = this.contentLength
+    kept.chunked = this.chunked
+    kept.close = this.close
+    kept.keepAlive = this.keepAlive
+    kept.upgrade = this.upgrade
+    kept.expectContinue = this.expectContinue
+    kept.grpc = this.grpc
+    kept.signsIn = this.signsIn
+    kept.idleSeconds = this.idleSeconds
+    kept.question = this.question
+    kept.originalTarget = this.originalTarget
+    kept.reason = this.reason
+    kept.host = this.host
+    kept.via = this.via
+    kept.framed = this.framed
   }
 
   /** Gives a copy of `retain` back. */
