@@ -237,6 +237,26 @@ export function contract(name: string, create: () => Transport, variant: Variant
     })
   })
 
+  test(`${name}: small writes and the end follow a large write that the kernel took in part`, async (t) => {
+    const port = await freePort()
+    const pieces = [200_000, 10, 20_000, 3].map((length) => randomBytes(length))
+    const acceptor = await variant.listen(create(), port, (connection) => {
+      const recorder = new Recorder()
+      connection.owner = recorder
+      recorder.ended = () => connection.close()
+      recorder.received = () => {
+        for (const piece of pieces) connection.write(piece)
+        connection.end()
+      }
+    })
+    const peer = variant.connect(port, connectNarrow(port))
+    peer.write('request')
+    const received = Buffer.concat(await peer.toArray())
+    peer.destroy()
+    acceptor.close()
+    t.true(received.equals(Buffer.concat(pieces)))
+  })
+
   test(`bug: ${name}: of an answer that was said to be with the kernel, and closed at once, a peer that takes little at a time got a part, and then an orderly end`, async (t) => {
     const port = await freePort()
     const answer = 32_000

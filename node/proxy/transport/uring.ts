@@ -44,6 +44,8 @@ const littleBytes = 8192
 const provenReads = 8
 /** From this many bytes, a copy through uncached memory costs more than a separate system call. */
 const muchBytes = 16384
+/** A peer can read faster than the worker encrypts, so after this many bytes a write waits for the next turn. */
+const maxEncryptedAtOnceBytes = 1024 * 1024
 /** Who has brought much is read so often at once; then it is the turn of others. */
 const readsAtOnce = 2
 /** The first bytes of a connection: nearly any kernel takes them at once. */
@@ -143,6 +145,8 @@ class RingConnection implements Connection, RingUser {
   #waiting = 0
   /** All bytes that were ever written. */
   #written = 0
+  /** Bytes since the last send through the ring. */
+  #encryptedAtOnce = 0
   #limit = maxWaitingBytes
   /** What found no block; there are others under way then. */
   #overflow: Buffer = nothing
@@ -577,6 +581,7 @@ class RingConnection implements Connection, RingUser {
     let isFull = from !== undefined && from.#isStopped
     from?.stopRelay()
     this.#written += end - start
+    if (end - start >= muchBytes && this.#mayEncryptAtOnce(end - start)) return this.#encryptAtOnce(data, start, end)
     let rest = start
     if (end - start >= muchBytes && this.#maySendAtOnce()) {
       rest = this.#sendAtOnce(data, start, end)
@@ -602,6 +607,29 @@ class RingConnection implements Connection, RingUser {
     if (result >= 0 || result === notYet) return start + Math.max(0, result)
     this.#writeFailed(getSystemErrorName(result))
     return end
+  }
+  /** Not the first bytes, which `flushed` promises to send together. */
+  #mayEncryptAtOnce(bytes: number): boolean {
+    return (
+      this.tls !== undefined &&
+      this.#waiting === 0 &&
+      this.#written > surelyTakenBytes &&
+      this.#encryptedAtOnce + bytes <= maxEncryptedAtOnceBytes
+    )
+  }
+  /** @returns as `write` */
+  #encryptAtOnce(data: Buffer, start: number, end: number): boolean {
+    this.#encryptedAtOnce += end - start
+    const result = this.#ring.native.writeSecure(this.slot, data, start, end)
+    if (result !== notYet) {
+      if (result < 0) this.#writeFailed(getSystemErrorName(result))
+      return true
+    }
+    this.#waiting = end - start
+    this.#limit = maxWaitingOfSlowBytes
+    this.#awaited = true
+    this.#send(Op.send)
+    return false
   }
   #append(data: Buffer, start: number, end: number): void {
     const from = this.#overflow.length === 0 ? this.#fill(data, start, end) : start
@@ -633,6 +661,7 @@ class RingConnection implements Connection, RingUser {
   }
   #send(op: number): void {
     this.#sends = true
+    this.#encryptedAtOnce = 0
     this.#command(op, this.#first)
   }
   #sent(result: number): void {

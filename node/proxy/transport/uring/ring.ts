@@ -71,6 +71,8 @@ interface Native {
   write(descriptor: number, data: Buffer, start: number, end: number): number
   /** The same for bytes that it gives; 0: the peer has ended. */
   read(descriptor: number, into: Buffer, start: number, end: number): number
+  /** Encrypts and sends without the ring. @returns 0, or -errno. After -EAGAIN, the next send completes the bytes. */
+  writeSecure(slot: number, data: Buffer, start: number, end: number): number
   /** Bytes that the peer has taken, ever. */
   acknowledged(descriptor: number): number
   /** `address port`; empty: gone. */

@@ -43,6 +43,8 @@ struct tls {
 	int waits;
 	/* A send of JavaScript: how many bytes of plaintext it is, and after how many bytes of ciphertext it is done. -1: there is none. */
 	int plain;
+	/* Plaintext bytes of `writeSecure` whose ciphertext waits for the next send. */
+	int carried;
 	uint64_t written, sent, mark;
 	int secured, failed, ended, finishing, is_last, has_session;
 	/* When all key updates will be allowed again, milliseconds of uv_hrtime; and whether there were more. */
@@ -65,14 +67,17 @@ static int own_data;
 static BIO_METHOD *method;
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 
+static int reserve(struct bytes *bytes, size_t capacity) {
+	if (capacity <= bytes->capacity) return 1;
+	char *grown = realloc(bytes->data, capacity);
+	if (grown == NULL) return 0;
+	bytes->data = grown;
+	bytes->capacity = capacity;
+	return 1;
+}
 static int append(struct bytes *to, const void *data, size_t length) {
-	if (to->length + length > to->capacity) {
-		size_t capacity = (to->length + length) * 2 < 1024 ? 1024 : (to->length + length) * 2;
-		char *grown = realloc(to->data, capacity);
-		if (grown == NULL) return 0;
-		to->data = grown;
-		to->capacity = capacity;
-	}
+	size_t needed = to->length + length;
+	if (needed > to->capacity && !reserve(to, needed < 512 ? 1024 : needed * 2)) return 0;
 	memcpy(to->data + to->length, data, length);
 	to->length += length;
 	return 1;
@@ -286,7 +291,8 @@ void tls_early(struct ring *ring, int slot) {
 void tls_send(struct ring *ring, int slot, int first, int last_words) {
 	struct tls *tls = ring->tls[slot];
 	struct tables *tables = ring->tables;
-	int count = 0, plain = 0, skipped = tables->skipped[slot], id = first;
+	int count = 0, plain = tls->carried, skipped = tables->skipped[slot], id = first;
+	tls->carried = 0;
 	tls->is_last = last_words;
 	clear_errors();
 	for (; id >= 0 && count < MAX_PIECES; id = tables->next[id], count++) {
@@ -668,9 +674,52 @@ static napi_value js_feed(napi_env env, napi_callback_info info) {
 	return NULL;
 }
 
+/*
+ * writeSecure(slot, bytes, start, end): encrypts and sends without the ring, while the bytes are in the CPU cache.
+ * Returns 0 or -errno. After -EAGAIN, all bytes are encrypted, and the slot's next send completes them.
+ */
+static napi_value js_write_secure(napi_env env, napi_callback_info info) {
+	napi_value arguments[4];
+	struct ring *ring = js_arguments(env, info, 4, arguments);
+	struct tls *tls = ring->tls[js_number(env, arguments[0])];
+	int start = js_number(env, arguments[2]), end = js_number(env, arguments[3]);
+	void *data;
+	size_t length;
+	if (napi_get_buffer_info(env, arguments[1], &data, &length) != napi_ok || start < 0 || end <= start || (size_t)end > length) return js_result(env, -EINVAL);
+	if (tls == NULL || tls->failed) return js_result(env, -EPROTO);
+	if (tls->broken != 0) return js_result(env, tls->broken);
+	struct bytes *out = &tls->out;
+	/* Room for the records' headers and tags too, because growing would copy. */
+	reserve(out, out->length + (size_t)(end - start) + 1024);
+	clear_errors();
+	if (SSL_write(tls->ssl, (char *)data + start, end - start) <= 0) {
+		tls->failed = 1;
+		name_fault(tls);
+		return js_result(env, -EPROTO);
+	}
+	/* It must not overtake a ticket or a key update. */
+	ssize_t taken = tls->flying.length > 0 ? 0 : send(tls->fd, out->data, out->length, MSG_NOSIGNAL | MSG_DONTWAIT);
+	if (taken < 0 && errno != EAGAIN) {
+		tls->broken = -errno;
+		taken = (ssize_t)out->length;
+	}
+	if (taken > 0) {
+		tls->sent += (uint64_t)taken;
+		out->length -= (size_t)taken;
+		memmove(out->data, out->data + taken, out->length);
+	}
+	if (out->length > 0) {
+		tls->carried = end - start;
+		return js_result(env, -EAGAIN);
+	}
+	drop(out);
+	return js_result(env, tls->broken);
+}
+
 void tls_exports(napi_env env, napi_value object, struct ring *ring) {
 	pthread_once(&once, prepare_openssl);
 	set_function(env, object, "secure", js_secure, ring);
+	set_function(env, object, "writeSecure", js_write_secure, ring);
 	set_function(env, object, "feed", js_feed, ring);
 	set_function(env, object, "facts", js_facts, ring);
 	set_function(env, object, "session", js_session, ring);
