@@ -21,7 +21,7 @@ import type { ListenerCounters } from '../observe/counters.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { ProxyOptions } from '../proxy/control/proxy.ts'
 import { softLimit } from '../proxy/shared/descriptors.ts'
-import type { TlsMaterial } from '../proxy/tls/material.ts'
+import type { Certificates, TlsMaterial } from '../proxy/tls/material.ts'
 import { QuicService } from '../quic/service.ts'
 import { RateService } from '../rates/service.ts'
 import type { ServiceContext } from '../services/context.ts'
@@ -36,7 +36,7 @@ export const sharedServices: readonly ServiceClass<ServiceContext>[] = [
   QuicService,
 ]
 
-interface Options extends Omit<ServicesOptions, 'channels' | 'proxy'> {
+interface Options extends Omit<ServicesOptions, 'channels' | 'proxy' | 'supplyCertificates'> {
   readonly clusterServices?: readonly ServiceClass[]
   readonly proxy: Omit<ProxyOptions, 'nodeId' | 'log'>
   readonly health: Pick<HealthMonitorOptions, 'onChange' | 'afterSuccess' | 'checksDirectory'>
@@ -62,7 +62,20 @@ export function createDataPlane(options: Options) {
     onDocument: (document) => services.configure(document),
     extendTable: (document, table) => services.extendTable(document, table),
   })
-  const context = { ...options, proxy, channels: proxy.channels }
+  let stored: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: undefined }
+  const supplied = new Map<string, Certificates>()
+  const deliverCertificates = (): Promise<void> => {
+    const all = [stored, ...supplied.values()]
+    const keyPairs = all.flatMap((one) => one.keyPairs)
+    const authorities = all.flatMap((one) => one.authorities)
+    health.useCertificates({ keyPairs, authorities })
+    return proxy.setTlsMaterial({ ...stored, keyPairs, authorities })
+  }
+  const supplyCertificates = (owner: string, certificates: Certificates): Promise<void> => {
+    supplied.set(owner, certificates)
+    return deliverCertificates()
+  }
+  const context = { ...options, proxy, channels: proxy.channels, supplyCertificates }
   const services: Services = new Services([...sharedServices, ...clusterServices], context)
   const health = createHealthMonitor({
     ...options.health,
@@ -99,10 +112,10 @@ export function createDataPlane(options: Options) {
       sourceWatcher.watch(document)
     },
     useCertificates: (material: TlsMaterial): Promise<void> => {
-      health.useCertificates(material)
+      stored = material
       services.call('useCertificates', material)
       credentials = { sealer, keyPairs: material.keyPairs, authorities: material.authorities }
-      return proxy.setTlsMaterial(material)
+      return deliverCertificates()
     },
     keyPair: (name: string | undefined) => credentials.keyPairs.find((pair) => pair.name === name),
     /** The listeners that have sockets in this process. */

@@ -204,7 +204,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
       `OCSP responses in ${options.certificates} are too old and not stapled any more: bring new ones, then send SIGHUP`,
     )
     inUse = current
-    void proxy.setTlsMaterial(current)
+    void plane.useCertificates(current)
   }, staleEveryMs).unref()
   let revision = 0
   let active = first.document

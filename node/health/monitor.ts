@@ -153,7 +153,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   useCertificates(certificates: CheckCertificates): void {
     this.#certificates = certificates
     for (const { config } of this.#pools.values())
-      if ((config.tls?.authority ?? config.tls?.certificate) !== undefined) this.#resend(config.name)
+      if ((config.tls?.authority ?? config.tls?.certificate) !== undefined || config.members.some(hasIdentity)) this.#resend(config.name)
     this.#startSlices()
   }
 
@@ -338,7 +338,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     }
     if (startsOver || disabled || replacedCheck !== undefined || member.checkPort !== before.checkPort)
       this.#replaceJob(watched)
-    else if (member.hostName !== before.hostName && watched.serial !== 0) this.#unsent.add(watched.id)
+    else if ((member.hostName !== before.hostName || member.identity !== before.identity) && watched.serial !== 0) this.#unsent.add(watched.id)
     this.#publish(watched, 'configured')
   }
 
@@ -371,6 +371,10 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     this.#log.add(health, { pool, member: member.name, before, detail })
     this.#options.onChange(pool, member.name, health, detail)
   }
+}
+
+function hasIdentity({ identity }: ExpandedMember): boolean {
+  return identity !== undefined
 }
 
 function healthOf(member: Member, check: HealthCheck, verdict: Verdict): MemberHealth {

@@ -14,7 +14,7 @@ import type { ServiceChannels } from '../proxy/control/channels.ts'
 import type { Proxy } from '../proxy/control/proxy.ts'
 import type { Locator } from '../proxy/geo/locator.ts'
 import type { RouteTable } from '../proxy/route/table.ts'
-import type { TlsMaterial } from '../proxy/tls/material.ts'
+import type { Certificates, TlsMaterial } from '../proxy/tls/material.ts'
 import type { Sealer } from '../certificates/seal.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import type { Actor, Submission, SubmitResult } from '../state/types.ts'
@@ -65,6 +65,11 @@ export interface ServiceContext {
   readonly sealer: Sealer | undefined
   /** Only a cluster node changes the kernel's rules. */
   readonly nftables?: Nftables
+  /**
+   * Replaces the certificates that `owner` gives to this node's workers and health checks, without a revision. Their
+   * names contain a colon, so that no document can refer to them. Resolves when the workers have them.
+   */
+  supplyCertificates(owner: string, certificates: Certificates): Promise<void>
   /** 32 secret bytes for one purpose, the same on all nodes of a cluster. */
   key(purpose: string): Uint8Array
   /** The current status reports of all nodes, including this one. `haechi run` manages no VIPs. */

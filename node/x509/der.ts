@@ -12,6 +12,7 @@ export interface DerValue {
 }
 
 export const tags = {
+  boolean: 0x01,
   integer: 0x02,
   octetString: 0x04,
   oid: 0x06,

@@ -17,7 +17,7 @@ export interface CertificateSummary {
 const versionTag = 0xa0
 const extensionsTag = 0xa3
 const dnsNameTag = 0x82
-const subjectAltName = Buffer.from('551d11', 'hex')
+export const subjectAltName = Buffer.from('551d11', 'hex')
 const authorityInfoAccess = Buffer.from('2b06010505070101', 'hex')
 
 /** Each certificate of a PEM text in order; undefined for one that cannot be read. */
@@ -26,15 +26,12 @@ export function* summariesOf(pem: string): Generator<CertificateSummary | undefi
     yield summaryOf(Buffer.from(base64!, 'base64'))
 }
 
-function summaryOf(der: Buffer): CertificateSummary | undefined {
-  const [certificate] = readDer(new Uint8Array(der.buffer, der.byteOffset, der.length)) ?? []
-  const fields = itemsOf(itemsOf(certificate)[0])
+export function summaryOf(der: Buffer): CertificateSummary | undefined {
+  const fields = fieldsOf(der)
   const [notBeforeEpochMs, notAfterEpochMs] = itemsOf(fields[fields[0]?.tag === versionTag ? 4 : 3]).map(readTime)
   if (notBeforeEpochMs === undefined || notAfterEpochMs === undefined) return undefined
-  const extensions = itemsOf(inside(fields.at(-1), extensionsTag)?.[0]).map(itemsOf)
-  const extension = (oid: Buffer): DerValue | undefined =>
-    extensions.find(([id]) => id !== undefined && oid.equals(id.content))?.at(-1)
-  const names = inside(inside(extension(subjectAltName), tags.octetString)?.[0], tags.sequence)
+  const extension = extensionsOf(der, fields)
+  const names = inside(extension(subjectAltName), tags.sequence)
   return {
     der,
     notBeforeEpochMs,
@@ -44,6 +41,21 @@ function summaryOf(der: Buffer): CertificateSummary | undefined {
       .map(({ content }) => Buffer.from(content).toString('latin1').toLowerCase()),
     hasAuthorityInfoAccess: extension(authorityInfoAccess) !== undefined,
   }
+}
+
+/** Finds the value of an extension by the bytes of its OID. */
+export type Extensions = (oid: Buffer) => DerValue | undefined
+
+export function extensionsOf(der: Uint8Array, fields: readonly DerValue[] = fieldsOf(der)): Extensions {
+  const extensions = itemsOf(inside(fields.at(-1), extensionsTag)?.[0]).map(itemsOf)
+  return (oid) =>
+    inside(extensions.find(([id]) => id !== undefined && oid.equals(id.content))?.at(-1), tags.octetString)?.[0]
+}
+
+/** The fields of the TBSCertificate. */
+function fieldsOf(der: Uint8Array): DerValue[] {
+  const [certificate] = readDer(new Uint8Array(der.buffer, der.byteOffset, der.length)) ?? []
+  return itemsOf(itemsOf(certificate)[0])
 }
 
 function itemsOf(sequence: DerValue | undefined): DerValue[] {

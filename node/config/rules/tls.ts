@@ -1,5 +1,7 @@
 /** Validates the TLS settings of listeners and pools. It cannot check that a named certificate exists. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
+import { svidMessages } from '../../../messages/en/svid.ts'
+import { trustDomainOf } from '../../x509/spiffe-id.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { hasConnectionRoutes } from './connection-routes.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
@@ -96,6 +98,12 @@ export function checkPoolTls(pool: Pool, field: string, out: ProblemList): void 
   if (!tls.verify && tls.authority !== undefined) out.add(`${field}/tls/authority`, rulesMessages.authorityUnused())
   if (tls.verifyName === false && tls.authority === undefined)
     out.add(`${field}/tls/verifyName`, addressMessages.nameCheckNeedsAuthority())
+  if (tls.spiffeIds === undefined) return
+  if (!tls.verify || tls.authority === undefined) out.add(`${field}/tls/spiffeIds`, svidMessages.needsAuthority())
+  if (tls.verifyName === false) out.add(`${field}/tls/verifyName`, svidMessages.alwaysVerified())
+  const [expected = '', ...domains] = tls.spiffeIds.map(trustDomainOf)
+  const other = domains.findIndex((domain) => domain !== expected)
+  if (other >= 0) out.add(`${field}/tls/spiffeIds/${other + 1}`, svidMessages.otherTrustDomain({ expected }))
 }
 
 /** Refuses other ALPN names than `http/1.1` in HTTP pools: a member that chose one would fail every request. */

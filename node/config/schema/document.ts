@@ -195,7 +195,15 @@ export const Member = Type.Object(
 )
 export type Member = Static<typeof Member>
 /** A member as the data plane gets it. `hostName`: a discovered member's DNS name, for TLS and health checks. */
-export type ExpandedMember = Member & { readonly hostName?: string }
+export type ExpandedMember = Member & { readonly hostName?: string; readonly identity?: MemberIdentity }
+/** Mutual TLS that a discovery source sets for a member. It applies even if the pool has no `tls`. */
+export interface MemberIdentity {
+  /** Of one trust domain. Empty: no certificate is accepted. */
+  readonly spiffeIds: readonly string[]
+  readonly authority: string
+  readonly certificate: string
+  readonly serverName?: string
+}
 
 export const Pool = Type.Object(
   {

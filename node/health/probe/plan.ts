@@ -1,9 +1,14 @@
 /** Turns the check of a pool into a `ProbePlan`: plain data that its members share and that can be sent to a thread. */
 import { healthMessages } from '../../../messages/en/health.ts'
+import { svidMessages } from '../../../messages/en/svid.ts'
 import { checkUsesTls } from '../../config/rules/http2-check.ts'
+import { tlsWithIdentity } from '../../config/rules/member-identity.ts'
 import { probesTrafficPort } from '../../config/rules/protocol-check.ts'
-import type { ExpandedMember, Member, Pool } from '../../config/schema/document.ts'
+import { isProtocolCheck } from '../../config/schema/base/protocol-check.ts'
+import type { ExpandedMember, Member, MemberIdentity, Pool } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
+import { trustDomainOf } from '../../x509/spiffe-id.ts'
+import { rootsOf } from '../../x509/svid.ts'
 import type { Endpoint, ProbePlan, Trust } from './job.ts'
 import { bytesOf } from './payload.ts'
 import { protocolSettings, type OpenPassword } from './settings.ts'
@@ -41,7 +46,9 @@ export class Planner {
     this.#openPassword = openPassword
   }
 
-  planOf(pool: Pool, member: Member): ProbePlan {
+  planOf(configured: Pool, member: ExpandedMember): ProbePlan {
+    const { identity } = member
+    const pool = identity && probesTrafficPort(configured.healthCheck, member) ? withIdentity(configured, identity) : configured
     let plans = this.#plans.get(pool)
     if (plans === undefined) {
       const settings = JSON.stringify(planFields.map((name) => pool[name]))
@@ -54,8 +61,11 @@ export class Planner {
 
   #build(pool: Pool, member: Member): ProbePlan {
     const { healthCheck: check, tls, sendProxyProtocol: proxyProtocol = 'off' } = pool
-    const { maxLatency, method, headers, expectBody, expectBodyPattern, verify, send, expect, script } = check
+    const { maxLatency, method, headers, expectBody, expectBodyPattern, send, expect, script } = check
     const usesPoolTls = tls !== undefined && checkUsesTls(check, tls)
+    const spiffeIds = usesPoolTls ? tls.spiffeIds : undefined
+    // A member with the wrong identity fails every request, so it must not count as healthy.
+    const verify = spiffeIds !== undefined && tls?.enabled === true && probesTrafficPort(check, member) ? true : check.verify
     const sni = check.sni ?? (usesPoolTls ? tls.serverName : undefined)
     const hasOwnEndpoint = (member.checkPort ?? check.port ?? check.address) !== undefined
     return {
@@ -80,6 +90,7 @@ export class Planner {
         ...(expectBodyPattern === undefined ? {} : { expectBodyPattern }),
         ...(verify === undefined ? {} : { verify }),
         ...(usesPoolTls && tls.verifyName === false && { anyName: true }),
+        ...(spiffeIds && { spiffeIds }),
         ...(sni === undefined ? {} : { sni }),
         ...(send === undefined ? {} : { send: bytesOf(send) }),
         ...(expect === undefined ? {} : { expect: bytesOf(expect) }),
@@ -90,11 +101,27 @@ export class Planner {
   }
 
   #sharedTrust(tls: NonNullable<Pool['tls']>, verify: boolean): Trust {
-    const key = JSON.stringify([tls.authority, tls.certificate, verify])
-    const trust = this.#trusts.get(key) ?? trustOf(tls, verify, this.#certificates)
+    const trustDomain = verify && tls.spiffeIds !== undefined ? trustDomainOf(tls.spiffeIds[0] ?? '') : undefined
+    const key = JSON.stringify([tls.authority, tls.certificate, verify, trustDomain])
+    const trust = this.#trusts.get(key) ?? withinDomain(trustDomain, trustOf(tls, verify, this.#certificates))
     this.#trusts.set(key, trust)
     return trust
   }
+}
+
+/** The traffic port of a member with an identity only speaks TLS, so a check that exchanges data must use it too. */
+function withIdentity(pool: Pool, identity: MemberIdentity): Pool {
+  const check = { ...pool.healthCheck }
+  if (check.type === 'http') check.type = 'https'
+  else if (check.type === 'tcp' && (check.send ?? check.expect ?? check.steps) !== undefined) check.type = 'tls'
+  else if (check.type === 'grpc' || isProtocolCheck(check.type)) check.tls = true
+  return { ...pool, healthCheck: check, tls: tlsWithIdentity(pool.tls, identity) }
+}
+
+function withinDomain(trustDomain: string | undefined, trust: Trust): Trust {
+  if (trustDomain === undefined || trust.fault !== undefined) return trust
+  const authorities = rootsOf(trustDomain, trust.authorities ?? '')
+  return authorities === '' ? { fault: svidMessages.noRoots({ trustDomain }) } : { ...trust, authorities }
 }
 
 /** The authority and the client certificate that the pool's `tls` names. */

@@ -1,9 +1,10 @@
 /** Opens the TCP and TLS connections of probes, and describes their errors. */
 import { connect, isIP, type Socket } from 'node:net'
-import { connect as connectTls, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls'
+import { checkServerIdentity, connect as connectTls, createSecureContext, type PeerCertificate, type SecureContext, type TLSSocket } from 'node:tls'
 import { about } from '../../../messages/en/common.ts'
 import { healthMessages } from '../../../messages/en/health.ts'
-import type { Message } from '../../../messages/message.ts'
+import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
+import { identityError } from '../../x509/svid.ts'
 import { shortageText } from './shortage.ts'
 import type { ProbeTarget } from './target.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
@@ -44,7 +45,7 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   const socket = connectTls({
     ...(raw === undefined ? { host: target.address, port: target.port } : { host: target.address, socket: raw }),
     rejectUnauthorized: target.verify === true,
-    ...(target.anyName === true && { checkServerIdentity: () => undefined }),
+    checkServerIdentity: (name, certificate) => checkIdentity(target, name, certificate),
     ...((target.authorities ?? target.keyPair) === undefined
       ? { secureContext: (defaultContext ??= createSecureContext()) }
       : {}),
@@ -58,6 +59,12 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   return socket
 }
 
+/** Why a certificate with a valid chain is not that of the member. */
+export function checkIdentity(target: ProbeTarget, name: string, certificate: PeerCertificate): Error | undefined {
+  if (target.spiffeIds !== undefined) return identityError(target.spiffeIds, certificate.raw)
+  return target.anyName === true ? undefined : checkServerIdentity(name, certificate)
+}
+
 /** The name sent as SNI; empty: none. */
 export function serverName({ type, sni = '', host, hostName = '' }: ProbeTarget): string {
   if (sni !== '') return sni
@@ -68,6 +75,7 @@ export function serverName({ type, sni = '', host, hostName = '' }: ProbeTarget)
 }
 
 export function errorText(error: NodeJS.ErrnoException, connected: boolean, handshake: boolean): Message | string {
+  if (error instanceof MessageError) return tlsFailure(error)
   switch (error.code) {
     case 'ECONNREFUSED':
       return healthMessages.connectionRefused()
@@ -93,7 +101,7 @@ export function errorText(error: NodeJS.ErrnoException, connected: boolean, hand
 }
 
 export function tlsFailure(error: NodeJS.ErrnoException): Message {
-  return about('TLS', tlsCause(error))
+  return about('TLS', error instanceof MessageError ? causeOf(error) : tlsCause(error))
 }
 
 /** OpenSSL's message begins with numbers of no use; certificate errors have a code that says it all. */

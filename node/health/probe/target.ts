@@ -32,6 +32,8 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
   readonly verify?: boolean
   /** TLS: the certificate is verified by its CA alone. */
   readonly anyName?: boolean
+  /** TLS: patterns for the member's SPIFFE id, which is verified instead of a name. */
+  readonly spiffeIds?: readonly string[]
   /** TLS: PEM of the authorities that may have issued it; absent: those that the machine trusts. */
   readonly authorities?: string
   /** TLS: the client certificate and its key, PEM. */

@@ -1,11 +1,10 @@
 /** The connection of a protocol check: buffered reads as promises, with a limit on what a server can make it hold. */
 import type { Socket } from 'node:net'
-import { checkServerIdentity } from 'node:tls'
 import { verbatim } from '../../../messages/en/common.ts'
 import { healthMessages } from '../../../messages/en/health.ts'
 import { MessageError, type Message } from '../../../messages/message.ts'
 import type { ProbeTarget } from '../probe/target.ts'
-import { errorText, openPlain, openTls, printable, serverName, tlsFailure } from '../probe/sockets.ts'
+import { checkIdentity, errorText, openPlain, openTls, printable, serverName, tlsFailure } from '../probe/sockets.ts'
 import type { Role } from '../probe/settings.ts'
 
 /** What one probe may receive in all. */
@@ -73,13 +72,15 @@ export class Channel {
     const { verify, address } = this.#target
     this.#socket.off('data', this.#received)
     this.#state = 'handshake'
-    const socket = openTls({ ...this.#target, verify: false }, this.#socket).on('secureConnect', () => this.#opened())
+    // The identity is checked below, because the socket would keep only the text of the error.
+    const { spiffeIds: _spiffeIds, ...target } = this.#target
+    const socket = openTls({ ...target, verify: false, anyName: true }, this.#socket).on('secureConnect', () => this.#opened())
     this.#socket = socket
     this.#listen()
     await this.ready()
-    if (verify !== true || (socket.authorized && this.#target.anyName === true)) return undefined
+    if (verify !== true) return undefined
     const error = socket.authorized
-      ? checkServerIdentity(serverName(this.#target) || address, socket.getPeerCertificate())
+      ? checkIdentity(this.#target, serverName(this.#target) || address, socket.getPeerCertificate())
       : Object.assign(new Error(), { code: String(socket.authorizationError) })
     return error === undefined ? undefined : new CheckFailure(tlsFailure(error))
   }

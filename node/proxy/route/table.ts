@@ -156,7 +156,7 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
     maxConnections: member.maxConnections ?? 0,
     priority: member.priority ?? 0,
     backup: member.backup ?? false,
-    tls: tlsOf(member.hostName),
+    tls: tlsOf(member),
   })
 }
 

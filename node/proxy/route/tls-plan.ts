@@ -1,6 +1,8 @@
 /** The workers' TLS settings for listeners and pools. Certificates are only named, and arrive separately. Pure. */
-import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
+import { tlsWithIdentity } from '../../config/rules/member-identity.ts'
+import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
+import { trustDomainOf } from '../../x509/spiffe-id.ts'
 
 export interface ListenerTlsPlan {
   readonly certificates: readonly string[]
@@ -13,6 +15,8 @@ export interface ListenerTlsPlan {
   readonly clientCertificate: 'none' | 'optional' | 'required'
   /** Empty: none. */
   readonly authority: string
+  /** CA certificates of other SPIFFE trust domains are not trusted. */
+  readonly trustDomain?: string
   /** Server names whose clients are asked for a certificate, each with its CA. */
   readonly hostAuthorities?: readonly (readonly [string, string])[]
   readonly forwardHeaders: boolean
@@ -24,6 +28,10 @@ export interface PoolTlsPlan {
   readonly verify: boolean
   /** The certificate is verified by its CA alone. */
   readonly anyName?: boolean
+  /** Patterns, of which one must match the member's SPIFFE id. */
+  readonly spiffeIds?: readonly string[]
+  /** Of `spiffeIds`. */
+  readonly trustDomain?: string
   /** Empty: what the system trusts. */
   readonly authority: string
   readonly serverName: string
@@ -63,10 +71,16 @@ export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocumen
 }
 
 /** TLS for each member of a pool. Without `serverName`, a discovered member is verified by its DNS name. */
-export function memberTlsOf(pool: Pool): (hostName: string | undefined) => PoolTlsPlan | undefined {
-  const plan = poolTlsOf(pool)
+export function memberTlsOf(pool: Pool): (member: ExpandedMember) => PoolTlsPlan | undefined {
+  const plan = poolTlsOf(pool.tls)
   const byName = new Map<string, PoolTlsPlan>()
-  return (hostName) => {
+  const byIdentity = new Map<string, PoolTlsPlan | undefined>()
+  return ({ hostName, identity }) => {
+    if (identity !== undefined) {
+      const key = JSON.stringify(identity)
+      if (!byIdentity.has(key)) byIdentity.set(key, poolTlsOf(tlsWithIdentity(pool.tls, identity)))
+      return byIdentity.get(key)
+    }
     if (plan === undefined || plan.serverName !== '' || hostName === undefined) return plan
     if (!byName.has(hostName)) byName.set(hostName, { ...plan, serverName: hostName })
     return byName.get(hostName)
@@ -74,12 +88,13 @@ export function memberTlsOf(pool: Pool): (hostName: string | undefined) => PoolT
 }
 
 /** Undefined: connections to its members are plain. */
-function poolTlsOf(pool: Pool): PoolTlsPlan | undefined {
-  const { tls } = pool
+function poolTlsOf(tls: Pool['tls']): PoolTlsPlan | undefined {
   if (tls === undefined || !tls.enabled) return undefined
+  const { spiffeIds } = tls
   return {
     verify: tls.verify,
     ...(tls.verifyName === false && { anyName: true }),
+    ...(spiffeIds && { verify: true, anyName: true, spiffeIds, trustDomain: trustDomainOf(spiffeIds[0] ?? '') }),
     authority: tls.authority ?? '',
     serverName: tls.serverName.toLowerCase(),
     certificate: tls.certificate ?? '',

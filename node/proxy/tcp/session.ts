@@ -168,6 +168,10 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     }
     if (connection !== this.#member) return
     const code = connectErrorCode(error)
+    if (code === 'member-tls-failed') {
+      const member = `${this.#attempts.pool!.plan.name}/${this.#attempts.member.name}`
+      this.#runtime.failures.add(`${code} on listener ${this.#listener.plan.name}, member ${member}: ${error}`)
+    }
     if (this.#attempts.reclaim(code)) this.#connect()
     else if (code === 'descriptor-limit') this.#fail(code)
     else this.#failed(code)

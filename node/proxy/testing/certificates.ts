@@ -25,8 +25,11 @@ export class TestAuthority {
     this.#certificate = certificate
   }
 
-  /** @param days of validity, from now */
-  static async create(name: string, days = 30): Promise<TestAuthority> {
+  /**
+   * @param days of validity, from now
+   * @param uri its own SPIFFE id
+   */
+  static async create(name: string, days = 30, uri?: string): Promise<TestAuthority> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
     const certificate = await x509.X509CertificateGenerator.createSelfSigned({
       serialNumber: serial(),
@@ -38,6 +41,7 @@ export class TestAuthority {
       extensions: [
         new x509.BasicConstraintsExtension(true, 1, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.keyCertSign | x509.KeyUsageFlags.cRLSign, true),
+        ...(uri === undefined ? [] : [new x509.SubjectAlternativeNameExtension([{ type: 'url', value: uri }])]),
         await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       ],
     })
@@ -49,13 +53,13 @@ export class TestAuthority {
   }
 
   /**
-   * A certificate for these names and addresses, good for servers and clients. `days`: from now; negative: expired.
+   * A certificate for these names, addresses and URIs, for servers and clients. `days`: from now; negative: expired.
    * `subject`: its common name; empty: no subject at all.
    */
   async issue(
     name: string,
     names: readonly string[],
-    options: { days?: number; subject?: string } = {},
+    options: { days?: number; subject?: string; isCa?: boolean; keyUsage?: number; ageDays?: number } = {},
   ): Promise<KeyPairMaterial & { readonly serial: string }> {
     const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
     const serialNumber = serial()
@@ -64,17 +68,18 @@ export class TestAuthority {
       serialNumber,
       subject: options.subject === '' ? [] : [{ CN: [options.subject ?? names[0] ?? name] }],
       issuer: this.#certificate.subjectName.toJSON(),
-      notBefore: new Date(Date.now() - 20 * dayMs),
+      notBefore: new Date(Date.now() - (options.ageDays ?? 20) * dayMs),
       notAfter: new Date(Date.now() + days * dayMs),
       signingAlgorithm: algorithm,
       publicKey: keys.publicKey,
       signingKey: this.#keys.privateKey,
       extensions: [
-        new x509.BasicConstraintsExtension(false, undefined, true),
-        new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+        new x509.BasicConstraintsExtension(options.isCa ?? false, undefined, true),
+        new x509.KeyUsagesExtension(options.keyUsage ?? x509.KeyUsageFlags.digitalSignature, true),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
         new x509.SubjectAlternativeNameExtension(
-          names.map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const),
+          names.map((value) => ({ type: value.includes('://') ? 'url' : isIP(value) === 0 ? 'dns' : 'ip', value }) as const),
+          options.subject === '',
         ),
         await x509.AuthorityKeyIdentifierExtension.create(this.#certificate),
       ],

@@ -12,6 +12,7 @@ import type { ClientTls, ServerCertificate, ServerTls } from '../transport/trans
 import { expiriesOf } from './authority-expiry.ts'
 import { ContextCache, LazyCertificate } from './lazy-context.ts'
 import { pemBlocks } from './material.ts'
+import { clientOf } from './member-client.ts'
 import {
   hash,
   ocspResponseOf,
@@ -21,6 +22,7 @@ import {
   type SharedKeyPair,
   type TlsUpdate,
 } from './shared-material.ts'
+import { authorityFor } from './trust-domain.ts'
 
 /**
  * TLS 1.3, and the TLS 1.2 suites with forward secrecy and authenticated encryption (RFC 9325 §4.2), in server
@@ -46,8 +48,6 @@ const quicGroups = 'X25519MLKEM768/X25519:P-256:X448:P-384:P-521'
 
 /** How long a session can be gone on with, seconds. */
 const sessionSeconds = 2 * 3600
-/** Sessions with members kept by each profile: one for each address and port. */
-const maxSessions = 20_000
 /** Memory for the contexts of certificates that are selected by SNI. */
 const defaultCacheBytes = 12 * 1024 * 1024
 
@@ -123,7 +123,7 @@ export class TlsContexts {
   }
 
   #prepareListener(plan: ListenerTlsPlan, scope: string, use: ServerUse): Prepared<ServerTls> {
-    const authority = this.#authorities.get(plan.authority)
+    const authority = authorityFor(plan.trustDomain, this.#authorities.get(plan.authority))
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
     const trusted = plan.clientCertificate === 'none' ? undefined : authority
     const options = this.#serverOptions(plan, scope, use, authority)
@@ -258,8 +258,9 @@ export class TlsContexts {
 
   #forPool(plan: PoolTlsPlan): ClientTls {
     const pair = this.#pairs.get(plan.certificate)
-    const authority = this.#authorities.get(plan.authority)
-    if ((plan.certificate !== '' && pair === undefined) || (plan.authority !== '' && authority === undefined))
+    const authority = authorityFor(plan.trustDomain, this.#authorities.get(plan.authority))
+    const needsAuthority = plan.authority !== '' || plan.spiffeIds !== undefined
+    if ((plan.certificate !== '' && pair === undefined) || (needsAuthority && authority === undefined))
       return this.#refusing()
     const key = hash([JSON.stringify(plan), pair?.fingerprint ?? '', authority?.fingerprint ?? ''])
     let client = this.#clients.get(key)?.deref()
@@ -326,7 +327,8 @@ function buildContext(
     minVersion: modern ? 'TLSv1.3' : 'TLSv1.2',
     ciphers,
     ...(pair === undefined ? {} : pemOf(pair)),
-    ...(authority === undefined ? {} : { ca: authority.certificates }),
+    // An empty text would select the system's roots.
+    ...(authority === undefined ? {} : { ca: authority.certificates || [] }),
     ...(lists.length === 0 ? {} : { crl: lists }),
     ...more,
   })
@@ -338,23 +340,6 @@ const parsedNames = new WeakMap<SharedKeyPair, readonly string[]>()
 function parsedNamesOf(pair: SharedKeyPair): readonly string[] {
   if (!parsedNames.has(pair)) parsedNames.set(pair, namesOf(new X509Certificate(pemOf(pair).cert)))
   return parsedNames.get(pair)!
-}
-
-function clientOf(plan: PoolTlsPlan, context: SecureContext): ClientTls {
-  const sessions = new Map<string, Buffer>()
-  return {
-    context,
-    serverName: plan.serverName,
-    verify: plan.verify,
-    anyName: plan.anyName === true,
-    alpn: plan.alpn,
-    session: (host, port) => sessions.get(`${host} ${port}`),
-    keep(host, port, session) {
-      if (!plan.sessionReuse) return
-      if (sessions.size >= maxSessions) sessions.clear()
-      sessions.set(`${host} ${port}`, session)
-    },
-  }
 }
 
 /** Names of hosts only; the common name where there is no list of names at all. */

@@ -28,6 +28,8 @@ export interface TlsMaterial {
   readonly ticketKeys: Uint8Array | undefined
 }
 
+export type Certificates = Pick<TlsMaterial, 'keyPairs' | 'authorities'>
+
 /** The blocks of a PEM text whose label matches `label`, a regular expression such as `CERTIFICATE`. */
 export function pemBlocks(text: string, label: string): string[] {
   return text.match(new RegExp(`-----BEGIN ${label}-----[^-]+-----END ${label}-----`, 'g')) ?? []

@@ -109,7 +109,7 @@ function shareKeyPair({ name, chain, key, ocspResponse }: KeyPairMaterial): Shar
   return { name, fingerprint: hash([chain, key]), hosts: leaf?.dnsNames, bytes, keyStart, ocspStart }
 }
 
-function shareAuthority({ name, certificates, revocations }: AuthorityMaterial): SharedAuthority {
+export function shareAuthority({ name, certificates, revocations }: AuthorityMaterial): SharedAuthority {
   return { name, certificates, revocations, fingerprint: hash([certificates, revocations]) }
 }
 

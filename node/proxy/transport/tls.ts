@@ -427,7 +427,7 @@ export function connectSecurely(
       host,
       secureContext: tls.context,
       rejectUnauthorized: tls.verify,
-      ...(tls.anyName === true && { checkServerIdentity: () => undefined }),
+      ...(tls.anyName === true && { checkServerIdentity: (_name, peer) => tls.checkIdentity?.(peer.raw) }),
       ...(tls.serverName === '' ? {} : { servername: tls.serverName }),
       ...(tls.alpn.length === 0 ? {} : { ALPNProtocols: [...tls.alpn] }),
       ...(session === undefined ? {} : { session }),

@@ -121,6 +121,8 @@ export interface ClientTls {
   readonly verify: boolean
   /** The certificate is verified by its CA alone. */
   readonly anyName?: boolean
+  /** With `anyName`: checks the certificate (DER) once its chain is verified. An error fails the connection. */
+  readonly checkIdentity?: ((certificate: Buffer | undefined) => Error | undefined) | undefined
   readonly alpn: readonly string[]
   /** A session of an earlier connection to there, to go on with. */
   session(host: string, port: number): Buffer | undefined

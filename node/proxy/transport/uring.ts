@@ -308,7 +308,7 @@ class RingConnection implements Connection, RingUser {
     const begun = this.#ring.native.secure(
       this.slot,
       this.#descriptor,
-      TlsFlag.isClient,
+      TlsFlag.isClient | (tls.checkIdentity === undefined ? 0 : TlsFlag.asksCertificate),
       tls.context,
       protocols(tls.alpn),
       undefined,
@@ -369,6 +369,8 @@ class RingConnection implements Connection, RingUser {
     if (result < 0) return this.#handshakeFailed(facts.fault)
     if (isClient) {
       if (handshake.tls.verify && facts.verdict !== '') return this.#handshakeFailed(facts.verdict)
+      const mismatch = handshake.tls.checkIdentity?.(facts.certificate)
+      if (mismatch !== undefined) return this.#handshakeFailed(mismatch.message)
       this.tls = factsOf(facts, undefined)
       this.#handshake = undefined
       this.#sessions = handshake

@@ -20,6 +20,7 @@ export function testOptions(more: Partial<ServicesOptions> = {}): ServicesOption
     cluster: undefined,
     sealer: undefined,
     secret: new Uint8Array(32),
+    supplyCertificates: () => Promise.resolve(),
     reports: () => [],
     ...more,
   }

@@ -4,7 +4,9 @@
  */
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../../messages/en/config.ts'
+import { svidMessages } from '../../../../messages/en/svid.ts'
 import type { Message } from '../../../../messages/message.ts'
+import { maxSpiffeIdLength, spiffePatternSyntax } from '../../../x509/spiffe-id.ts'
 import { annotated, closed, durationPattern, Name, namePattern } from './parts.ts'
 
 const alpnPattern = '^[!-~]+$'
@@ -13,6 +15,7 @@ const serverNamePattern = '^([A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?)?$'
 export const tlsPatternText: Readonly<Record<string, Message>> = {
   [alpnPattern]: configMessages.alpnProtocol(),
   [serverNamePattern]: configMessages.serverName(),
+  [spiffePatternSyntax]: svidMessages.pattern(),
 }
 
 export const tlsDurationLimits = { handshakeTimeout: { minimumMs: 100, maximumMs: 600_000 } } as const
@@ -20,6 +23,13 @@ export const tlsDurationLimits = { handshakeTimeout: { minimumMs: 100, maximumMs
 const StoreName = (refersTo: 'key-pair' | 'authority', description: string) =>
   annotated(Type.Optional(Type.String({ pattern: namePattern, minLength: 1, maxLength: 63, description })), {
     refersTo,
+  })
+
+export const SpiffeIds = (description: string) =>
+  Type.Array(Type.String({ pattern: spiffePatternSyntax, maxLength: maxSpiffeIdLength }), {
+    minItems: 1,
+    maxItems: 256,
+    description,
   })
 
 const Alpn = (description: string) =>
@@ -122,6 +132,14 @@ export const PoolTls = Type.Object(
         }),
       ),
       { implied: true, level: 6 },
+    ),
+    spiffeIds: annotated(
+      Type.Optional(
+        SpiffeIds(
+          'Verifies members by SPIFFE id instead of by name, also in health checks. An entry is an id, a trust domain (`spiffe://example.org`), or a path that ends in `/*`. All are in one trust domain, whose roots are in `authority`.',
+        ),
+      ),
+      { level: 6 },
     ),
     certificate: StoreName('key-pair', 'Name of the client certificate presented to members (mutual TLS).'),
     alpn: Alpn('tcp: protocols offered to members (ALPN). http: leave it empty and use the `protocol` of the pool.'),

@@ -107,7 +107,7 @@ export interface HandshakeFacts {
   readonly fault: string
   /** What is wrong with the peer's certificate; empty: nothing, or there is none. */
   readonly verdict: string
-  /** Of a client, DER. */
+  /** The peer's, if `secure` asked for it. DER. */
   readonly certificate?: Buffer
 }
 /** Of `secure`. */

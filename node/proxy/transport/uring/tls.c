@@ -630,7 +630,7 @@ static napi_value js_facts(napi_env env, napi_callback_info info) {
 		if (is_named != 1) verdict = "ERR_TLS_CERT_ALTNAME_INVALID";
 	}
 	set_text(env, result, "verdict", verdict, strlen(verdict));
-	if (peer != NULL && !(tls->flags & IS_CLIENT)) {
+	if (peer != NULL && tls->flags & (ASKS_CERTIFICATE | NEEDS_CERTIFICATE)) {
 		int size = i2d_X509(peer, NULL);
 		void *data;
 		if (size > 0 && napi_create_buffer(env, (size_t)size, &data, &value) == napi_ok) {
