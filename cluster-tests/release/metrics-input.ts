@@ -73,5 +73,5 @@ export const metricsInput: MetricsInput = {
     members: [{ pool: name, member: name, counters }],
     logLinesDroppedTotal: 1,
   },
-  certificates: [{ name, kind: name, notAfterEpochMs: 1 }],
+  certificates: [{ name, kind: name, notBeforeEpochMs: 0, notAfterEpochMs: 1 }],
 }

@@ -87,6 +87,6 @@ groups:
         labels: { severity: ticket }
         annotations: { summary: 'The storage of {{ $labels.node }} is {{ $labels.state }}: changes may be frozen.' }
       - alert: HaechiCertificateExpires
-        expr: min by (name) (haechi_certificate_expiry_seconds) < 14 * 86400
+        expr: min by (name) (haechi_certificate_expiry_seconds unless haechi_certificate_expiry_seconds > haechi_certificate_lifetime_seconds / 4) < 14 * 86400
         labels: { severity: ticket }
         annotations: { summary: 'The certificate {{ $labels.name }} expires in less than two weeks.' }

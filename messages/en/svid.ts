@@ -9,7 +9,9 @@ export const svidMessages = defineMessages('svid', {
   noDigitalSignature: 'the certificate of {{id}} lacks the key usage digitalSignature',
   unexpectedId: 'the SPIFFE id is {{id}}, expected {{expected}}',
   noRoots: 'the authority has no CA certificate for the trust domain {{trustDomain}}',
-  pattern: 'a SPIFFE id such as "spiffe://example.org/web", a trust domain such as "spiffe://example.org", or a path that ends in "/*"',
+  pattern:
+    'a SPIFFE id such as "spiffe://example.org/web", a trust domain such as "spiffe://example.org", or a path that ends in "/*"',
+  emptyList: 'needs at least one SPIFFE id or trust domain',
   needsAuthority: 'needs `verify` and an `authority` with the roots of the trust domain',
   alwaysVerified: 'cannot be false with `spiffeIds`, which replaces the name check',
   otherTrustDomain: 'must be in the trust domain {{expected}}, because an authority vouches for only one',

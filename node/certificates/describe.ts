@@ -32,7 +32,9 @@ export function describe(stored: StoredCertificate): Description {
   if (before !== undefined) return before
   const certificates =
     stored.kind === 'key-pair' ? factsOfChain(stored.chain) : certificatesOf(stored.certificates).map(factsOf)
-  const first = certificates[0]
+  // The warning times of an authority follow the lifetime of the certificate that expires last.
+  const [first] =
+    stored.kind === 'key-pair' ? certificates : certificates.toSorted((a, b) => b.notAfterEpochMs - a.notAfterEpochMs)
   const description: Description = {
     certificates,
     notBeforeEpochMs: first?.notBeforeEpochMs ?? 0,
@@ -94,8 +96,11 @@ export function isExpiryKnown(stored: StoredCertificate, nowEpochMs: number): bo
 /** When each expires, for metrics. */
 export function* expiries(
   stored: readonly StoredCertificate[],
-): Generator<{ readonly name: string; readonly kind: StoredCertificate['kind']; readonly notAfterEpochMs: number }> {
-  for (const one of stored) yield { name: one.name, kind: one.kind, notAfterEpochMs: validityOf(one).notAfterEpochMs }
+): Generator<{ readonly name: string; readonly kind: StoredCertificate['kind'] } & Validity> {
+  for (const one of stored) {
+    const { notBeforeEpochMs, notAfterEpochMs } = validityOf(one)
+    yield { name: one.name, kind: one.kind, notBeforeEpochMs, notAfterEpochMs }
+  }
 }
 
 /** All that are expired or expire soon, earliest first. Revocation lists, being short-lived, only once overdue. */

@@ -1,6 +1,7 @@
 /** What a certificate or a revocation list says of itself, as people read it. */
 import { X509Certificate, type KeyObject } from 'node:crypto'
 import { inside, readTime, tags } from '../x509/der.ts'
+import { readSvid } from '../x509/svid.ts'
 import type { CertificateFacts } from './schemas.ts'
 
 export type { CertificateFacts }
@@ -57,7 +58,7 @@ export function certificatesOf(pem: string): X509Certificate[] {
 
 export function factsOf(certificate: X509Certificate): CertificateFacts {
   return {
-    subject: nameText(certificate.subject),
+    subject: nameText(certificate.subject || readSvid(certificate.raw).id),
     issuer: nameText(certificate.issuer),
     names: alternativeNames(certificate.subjectAltName),
     notBeforeEpochMs: certificate.validFromDate.getTime(),

@@ -6,6 +6,7 @@ import { createPrivateKey, createPublicKey, X509Certificate, type KeyObject } fr
 import { createSecureContext } from 'node:tls'
 import { certificatesMessages } from '../../messages/en/certificates.ts'
 import { coded, textOf, type Message } from '../../messages/message.ts'
+import { readSvid } from '../x509/svid.ts'
 import { authorityWarnings } from './authority-warnings.ts'
 import { day, factsOf, keyTypeOf } from './facts.ts'
 import { blocksOf } from './forms.ts'
@@ -82,7 +83,8 @@ function readKeyPair(input: KeyPairInput & { readonly nowEpochMs: number }): Rea
   const chain = chainFrom(leaf, certificates, warnings)
   checkTimes(chain, input.nowEpochMs, field, warnings)
   if (leaf.ca) warnings.push(certificatesMessages.leafIsCa())
-  if (factsOf(leaf).names.length === 0) warnings.push(certificatesMessages.noHostNames())
+  if (factsOf(leaf).names.length === 0 && readSvid(leaf.raw).id === undefined)
+    warnings.push(certificatesMessages.noHostNames())
   const text = pemOf(chain)
   const keyText = key.export({ type: 'pkcs8', format: 'pem' }) as string
   try {

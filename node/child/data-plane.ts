@@ -21,7 +21,7 @@ import type { ListenerCounters } from '../observe/counters.ts'
 import { createProxy } from '../proxy/control/manager.ts'
 import type { ProxyOptions } from '../proxy/control/proxy.ts'
 import { softLimit } from '../proxy/shared/descriptors.ts'
-import type { Certificates, TlsMaterial } from '../proxy/tls/material.ts'
+import { noMaterial, withCertificates, type Certificates, type TlsMaterial } from '../proxy/tls/material.ts'
 import { QuicService } from '../quic/service.ts'
 import { RateService } from '../rates/service.ts'
 import type { ServiceContext } from '../services/context.ts'
@@ -62,14 +62,12 @@ export function createDataPlane(options: Options) {
     onDocument: (document) => services.configure(document),
     extendTable: (document, table) => services.extendTable(document, table),
   })
-  let stored: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: undefined }
+  let stored = noMaterial
   const supplied = new Map<string, Certificates>()
   const deliverCertificates = (): Promise<void> => {
-    const all = [stored, ...supplied.values()]
-    const keyPairs = all.flatMap((one) => one.keyPairs)
-    const authorities = all.flatMap((one) => one.authorities)
-    health.useCertificates({ keyPairs, authorities })
-    return proxy.setTlsMaterial({ ...stored, keyPairs, authorities })
+    const material = [...supplied.values()].reduce(withCertificates, stored)
+    health.useCertificates(material)
+    return proxy.setTlsMaterial(material)
   }
   const supplyCertificates = (owner: string, certificates: Certificates): Promise<void> => {
     supplied.set(owner, certificates)

@@ -1,5 +1,4 @@
 /** The HTTP server of `haechi run --metrics`: `/metrics`, `/health` and `/explain/ID`. Loaded only with that option. */
-import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -10,7 +9,9 @@ import type { Log } from '../observe/log.ts'
 import { metricsContentType, metricsPage, type CertificateExpiry, type MetricsInput } from '../observe/metrics.ts'
 import { watchLoopDelay } from '../observe/scrape/loop-delay.ts'
 import { Scrapes } from '../observe/scrape/scrapes.ts'
-import { pemBlocks, type TlsMaterial } from '../proxy/tls/material.ts'
+import type { TlsMaterial } from '../proxy/tls/material.ts'
+import type { Validity } from '../certificates/expiry.ts'
+import { summariesOf } from '../x509/summary.ts'
 import { version } from '../support/version.ts'
 
 export interface StandaloneState {
@@ -133,23 +134,27 @@ function* metricsOf(options: Sources): Generator<string> {
 }
 
 /** Parsed once for each reload, not for each scrape. By key pair or authority. */
-const parsedExpiries = new WeakMap<object, number>()
+const parsedExpiries = new WeakMap<object, Validity>()
 
 function* expiriesOf({ keyPairs, authorities }: TlsMaterial): Generator<CertificateExpiry> {
   const expiryOf = (entry: { readonly name: string }, kind: string, pem: string): CertificateExpiry => {
-    const notAfterEpochMs = parsedExpiries.get(entry) ?? firstExpiryEpochMs(pem)
-    parsedExpiries.set(entry, notAfterEpochMs)
-    return { name: entry.name, kind, notAfterEpochMs }
+    const validity = parsedExpiries.get(entry) ?? validityOf(pem, kind === 'authority' && entry.name === 'svid-bundle')
+    parsedExpiries.set(entry, validity)
+    return { name: entry.name, kind, ...validity }
   }
   for (const pair of keyPairs) yield expiryOf(pair, 'key-pair', pair.chain)
   for (const authority of authorities) yield expiryOf(authority, 'authority', authority.certificates)
 }
 
-/** NaN if a certificate cannot be parsed: a scrape must not end the proxy. */
-function firstExpiryEpochMs(pem: string): number {
-  try {
-    return Math.min(...pemBlocks(pem, 'CERTIFICATE').map((block) => new X509Certificate(block).validToDate.getTime()))
-  } catch {
-    return Number.NaN
-  }
+/**
+ * Of the certificate that expires first; in a SPIFFE bundle, which keeps its retired roots, of the last.
+ * NaN if a certificate cannot be parsed: a scrape must not end the proxy.
+ */
+function validityOf(pem: string, isBundle: boolean): Validity {
+  const all = [...summariesOf(pem)]
+  const sorted = all.every((one) => one !== undefined)
+    ? all.toSorted((a, b) => a.notAfterEpochMs - b.notAfterEpochMs)
+    : []
+  const { notBeforeEpochMs = Number.NaN, notAfterEpochMs = Number.NaN } = sorted.at(isBundle ? -1 : 0) ?? {}
+  return { notBeforeEpochMs, notAfterEpochMs }
 }

@@ -21,7 +21,7 @@ import { unknownFiles } from '../files/references.ts'
 import type { FileDescription } from '../state/files.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../forward/shared/listeners.ts'
-import type { TlsMaterial } from '../proxy/tls/material.ts'
+import { noMaterial, withCertificates, type Certificates, type TlsMaterial } from '../proxy/tls/material.ts'
 import {
   readCertificates,
   readCertificatesInSteps,
@@ -47,6 +47,8 @@ export interface RunOptions {
   readonly checksDirectory?: string
   /** Directory of certificates (`commands/config/certificate-directory.ts`); without it there are none. */
   readonly certificates?: string
+  /** Directory of a rotating SVID (`run-svid.ts`). */
+  readonly svid?: string
   /** Directory of the files that the document names. */
   readonly files?: string
   /** Where `/metrics` and `/health` are served; without it they are not. */
@@ -189,12 +191,20 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   })
   await plane.start()
   let inUse: TlsMaterial | undefined
+  let svid: Certificates = noMaterial
   const useCertificates = ({ material, warnings }: Exclude<CertificatesRead, { error: string }>): Promise<void> => {
     for (const warning of warnings) log('warn', warning)
-    inUse = material
-    return plane.useCertificates(material)
+    inUse = withCertificates(material, svid)
+    return plane.useCertificates(inUse)
   }
   if (certificates !== undefined) await useCertificates(certificates)
+  if (options.svid !== undefined) {
+    const { followSvid } = await import('./run-svid.ts')
+    await followSvid(options.svid, log, (renewed) => {
+      svid = renewed
+      return useCertificates({ material: inUse ?? noMaterial, warnings: [] })
+    })
+  }
   setInterval(() => {
     if (inUse === undefined) return
     const current = withoutStale(inUse, Date.now())

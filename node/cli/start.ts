@@ -90,6 +90,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
     .addOption(transportOption())
     .option('--access-log <file>', 'file of the access log (default: access.log)')
     .option('--certificates <directory>', 'certificates and keys: NAME.pem, NAME.ca.pem, NAME.ocsp, ticket.key')
+    .option('--svid <directory>', 'a rotating SPIFFE SVID, used as the certificate svid and the authority svid-bundle')
     .option(
       '--files <directory>',
       'the files that the configuration names: NAME.mmdb, NAME.mmdb.gz, NAME.tar.gz, NAME.conf',
@@ -109,6 +110,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
         checks?: string
         secret?: string
         certificates?: string
+        svid?: string
         files?: string
         accessLog?: string
       }) => {
@@ -121,6 +123,7 @@ export function addRunCommands(program: Command, context: CommandContext): void 
           ...(options.metrics === undefined ? {} : { metricsAddress: await parseMetricsAddress(options.metrics) }),
           ...(options.secret === undefined ? {} : { secretFile: resolve(terminal.cwd, options.secret) }),
           ...(options.certificates === undefined ? {} : { certificates: resolve(terminal.cwd, options.certificates) }),
+          ...(options.svid === undefined ? {} : { svid: resolve(terminal.cwd, options.svid) }),
           ...(options.files === undefined ? {} : { files: resolve(terminal.cwd, options.files) }),
           ...(options.checks === undefined ? {} : { checksDirectory: resolve(terminal.cwd, options.checks) }),
         })

@@ -194,6 +194,8 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools/[]/tls/authority': {"type":"name","optional":true},
   '/pools/[]/tls/serverName': {"type":"text","default":""},
   '/pools/[]/tls/verifyName': {"type":"boolean","optional":true,"implied":true},
+  '/pools/[]/tls/spiffeIds': {"type":"list","optional":true},
+  '/pools/[]/tls/spiffeIds/[]': {"type":"text"},
   '/pools/[]/tls/certificate': {"type":"name","optional":true},
   '/pools/[]/tls/alpn': {"type":"list","default":[]},
   '/pools/[]/tls/alpn/[]': {"type":"text"},

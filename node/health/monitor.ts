@@ -153,7 +153,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   useCertificates(certificates: CheckCertificates): void {
     this.#certificates = certificates
     for (const { config } of this.#pools.values())
-      if ((config.tls?.authority ?? config.tls?.certificate) !== undefined || config.members.some(hasIdentity)) this.#resend(config.name)
+      if ((config.tls?.authority ?? config.tls?.certificate) !== undefined || config.members.some(hasIdentity))
+        this.#resend(config.name)
     this.#startSlices()
   }
 
@@ -338,7 +339,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     }
     if (startsOver || disabled || replacedCheck !== undefined || member.checkPort !== before.checkPort)
       this.#replaceJob(watched)
-    else if ((member.hostName !== before.hostName || member.identity !== before.identity) && watched.serial !== 0) this.#unsent.add(watched.id)
+    else if ((member.hostName !== before.hostName || member.identity !== before.identity) && watched.serial !== 0)
+      this.#unsent.add(watched.id)
     this.#publish(watched, 'configured')
   }
 

@@ -142,11 +142,12 @@ test('label values are escaped', (t) => {
 
 test('certificates tell the time that they have left, which is negative once they have expired', (t) => {
   const certificates = [
-    { name: 'www', kind: 'key-pair', notAfterEpochMs: 90_500 },
-    { name: 'old', kind: 'authority', notAfterEpochMs: -1000 },
-  ]
+    { name: 'www', kind: 'key-pair', notBeforeEpochMs: 500, notAfterEpochMs: 90_500 },
+    { name: 'old', kind: 'authority', notBeforeEpochMs: -2000, notAfterEpochMs: -1000 },
+  ].values()
   const text = metricsText({ report, heart: undefined, certificates })
   t.true(text.includes('haechi_certificate_expiry_seconds{name="www",kind="key-pair"} 90.5\n'))
   t.true(text.includes('haechi_certificate_expiry_seconds{name="old",kind="authority"} -1\n'))
+  t.true(text.includes('haechi_certificate_lifetime_seconds{name="www",kind="key-pair"} 90\n'))
   t.false(metricsText({ report, heart: undefined }).includes('haechi_certificate'))
 })

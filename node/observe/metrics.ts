@@ -53,6 +53,7 @@ export interface MetricsInput {
 export interface CertificateExpiry {
   readonly name: string
   readonly kind: string
+  readonly notBeforeEpochMs: number
   readonly notAfterEpochMs: number
 }
 
@@ -116,12 +117,24 @@ export function metricsPage(input: MetricsInput): Page {
   concurrencyMetrics(page, report.concurrencyLimits ?? [])
   if (discovery !== undefined) discoveryMetrics(page, discovery)
   if (traffic !== undefined) trafficMetrics(page, traffic)
+  // The input can be iterated only once.
+  const validities: CertificateExpiry[] = []
+  page.snapshot(certificates, (certificate) => validities.push(certificate))
   page
-    .rows(certificates)
+    .rows(validities)
     .gauge(
       'haechi_certificate_expiry_seconds',
       'Time until the certificate expires (a chain: its first link); negative once it has.',
       ({ name, kind, notAfterEpochMs }) => [[{ name, kind }, (notAfterEpochMs - report.atEpochMs) / 1000]],
+    )
+  page
+    .rows(validities)
+    .gauge(
+      'haechi_certificate_lifetime_seconds',
+      'Length of the validity period of the certificate.',
+      ({ name, kind, notBeforeEpochMs, notAfterEpochMs }) => [
+        [{ name, kind }, (notAfterEpochMs - notBeforeEpochMs) / 1000],
+      ],
     )
   if (heart !== undefined) heartMetrics(page, heart, report.vips)
   if (heart !== undefined) storageMetrics(page, report.id, heart)

@@ -99,6 +99,7 @@ export function checkPoolTls(pool: Pool, field: string, out: ProblemList): void 
   if (tls.verifyName === false && tls.authority === undefined)
     out.add(`${field}/tls/verifyName`, addressMessages.nameCheckNeedsAuthority())
   if (tls.spiffeIds === undefined) return
+  if (tls.spiffeIds.length === 0) out.add(`${field}/tls/spiffeIds`, svidMessages.emptyList())
   if (!tls.verify || tls.authority === undefined) out.add(`${field}/tls/spiffeIds`, svidMessages.needsAuthority())
   if (tls.verifyName === false) out.add(`${field}/tls/verifyName`, svidMessages.alwaysVerified())
   const [expected = '', ...domains] = tls.spiffeIds.map(trustDomainOf)

@@ -14,7 +14,13 @@ export function checkUnixMember(
   const conflict = (setting: string): void =>
     out.add(`${field}/address`, addressMessages.socketConflict({ setting, name }))
   if (member.port !== 0) out.add(`${field}/port`, addressMessages.socketPort())
-  if (tls?.enabled === true && tls.verify && tls.verifyName !== false && tls.spiffeIds === undefined && tls.serverName === '')
+  if (
+    tls?.enabled === true &&
+    tls.verify &&
+    tls.verifyName !== false &&
+    tls.spiffeIds === undefined &&
+    tls.serverName === ''
+  )
     out.add(`${field}/address`, addressMessages.socketServerName())
   if (check.address !== undefined) {
     if ((member.checkPort ?? check.port) === undefined) conflict('healthCheck.address')

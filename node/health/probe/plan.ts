@@ -48,7 +48,8 @@ export class Planner {
 
   planOf(configured: Pool, member: ExpandedMember): ProbePlan {
     const { identity } = member
-    const pool = identity && probesTrafficPort(configured.healthCheck, member) ? withIdentity(configured, identity) : configured
+    const pool =
+      identity && probesTrafficPort(configured.healthCheck, member) ? withIdentity(configured, identity) : configured
     let plans = this.#plans.get(pool)
     if (plans === undefined) {
       const settings = JSON.stringify(planFields.map((name) => pool[name]))
@@ -65,7 +66,8 @@ export class Planner {
     const usesPoolTls = tls !== undefined && checkUsesTls(check, tls)
     const spiffeIds = usesPoolTls ? tls.spiffeIds : undefined
     // A member with the wrong identity fails every request, so it must not count as healthy.
-    const verify = spiffeIds !== undefined && tls?.enabled === true && probesTrafficPort(check, member) ? true : check.verify
+    const verify =
+      spiffeIds !== undefined && tls?.enabled === true && probesTrafficPort(check, member) ? true : check.verify
     const sni = check.sni ?? (usesPoolTls ? tls.serverName : undefined)
     const hasOwnEndpoint = (member.checkPort ?? check.port ?? check.address) !== undefined
     return {

@@ -1,6 +1,13 @@
 /** Opens the TCP and TLS connections of probes, and describes their errors. */
 import { connect, isIP, type Socket } from 'node:net'
-import { checkServerIdentity, connect as connectTls, createSecureContext, type PeerCertificate, type SecureContext, type TLSSocket } from 'node:tls'
+import {
+  checkServerIdentity,
+  connect as connectTls,
+  createSecureContext,
+  type PeerCertificate,
+  type SecureContext,
+  type TLSSocket,
+} from 'node:tls'
 import { about } from '../../../messages/en/common.ts'
 import { healthMessages } from '../../../messages/en/health.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'

@@ -74,7 +74,9 @@ export class Channel {
     this.#state = 'handshake'
     // The identity is checked below, because the socket would keep only the text of the error.
     const { spiffeIds: _spiffeIds, ...target } = this.#target
-    const socket = openTls({ ...target, verify: false, anyName: true }, this.#socket).on('secureConnect', () => this.#opened())
+    const socket = openTls({ ...target, verify: false, anyName: true }, this.#socket).on('secureConnect', () =>
+      this.#opened(),
+    )
     this.#socket = socket
     this.#listen()
     await this.ready()

@@ -78,7 +78,9 @@ export class TestAuthority {
         new x509.KeyUsagesExtension(options.keyUsage ?? x509.KeyUsageFlags.digitalSignature, true),
         new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
         new x509.SubjectAlternativeNameExtension(
-          names.map((value) => ({ type: value.includes('://') ? 'url' : isIP(value) === 0 ? 'dns' : 'ip', value }) as const),
+          names.map(
+            (value) => ({ type: value.includes('://') ? 'url' : isIP(value) === 0 ? 'dns' : 'ip', value }) as const,
+          ),
           options.subject === '',
         ),
         await x509.AuthorityKeyIdentifierExtension.create(this.#certificate),

@@ -30,6 +30,20 @@ export interface TlsMaterial {
 
 export type Certificates = Pick<TlsMaterial, 'keyPairs' | 'authorities'>
 
+/** `material` with more certificates, which replace any of the same name. */
+export function withCertificates(material: TlsMaterial, more: Certificates): TlsMaterial {
+  const merged = <Entry extends { readonly name: string }>(entries: readonly Entry[]): Entry[] => [
+    ...new Map(entries.map((entry) => [entry.name, entry])).values(),
+  ]
+  return {
+    ...material,
+    keyPairs: merged([...material.keyPairs, ...more.keyPairs]),
+    authorities: merged([...material.authorities, ...more.authorities]),
+  }
+}
+
+export const noMaterial: TlsMaterial = { keyPairs: [], authorities: [], ticketKeys: undefined }
+
 /** The blocks of a PEM text whose label matches `label`, a regular expression such as `CERTIFICATE`. */
 export function pemBlocks(text: string, label: string): string[] {
   return text.match(new RegExp(`-----BEGIN ${label}-----[^-]+-----END ${label}-----`, 'g')) ?? []

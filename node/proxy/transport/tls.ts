@@ -422,12 +422,15 @@ export function connectSecurely(
     if (first !== undefined) raw.write(first)
     handshaking = true
     const session = tls.session(host, port)
+    let certificate: Buffer | undefined
     const options: ConnectionOptions = {
       socket: raw,
       host,
       secureContext: tls.context,
       rejectUnauthorized: tls.verify,
-      ...(tls.anyName === true && { checkServerIdentity: (_name, peer) => tls.checkIdentity?.(peer.raw) }),
+      ...(tls.anyName === true && {
+        checkServerIdentity: (_name, peer) => tls.checkIdentity?.((certificate = peer.raw)),
+      }),
       ...(tls.serverName === '' ? {} : { servername: tls.serverName }),
       ...(tls.alpn.length === 0 ? {} : { ALPNProtocols: [...tls.alpn] }),
       ...(session === undefined ? {} : { session }),
@@ -438,7 +441,7 @@ export function connectSecurely(
     const closed = (): void => connection.owner.closed(connection, error === '' ? 'tls closed' : error)
     socket.on('error', failed)
     socket.on('close', closed)
-    socket.on('session', (fresh) => tls.keep(host, port, fresh))
+    socket.on('session', (fresh) => tls.keep(host, port, fresh, certificate))
     socket.once('secureConnect', () => {
       socket.off('error', failed)
       socket.off('close', closed)

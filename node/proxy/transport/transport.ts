@@ -126,7 +126,8 @@ export interface ClientTls {
   readonly alpn: readonly string[]
   /** A session of an earlier connection to there, to go on with. */
   session(host: string, port: number): Buffer | undefined
-  keep(host: string, port: number, session: Buffer): void
+  /** @param certificate what `checkIdentity` has accepted on this connection; a resumed one may have none */
+  keep(host: string, port: number, session: Buffer, certificate?: Buffer): void
 }
 
 /** Exactly one of the two is called, once; nothing after `cancel`. */

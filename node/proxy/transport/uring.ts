@@ -71,6 +71,8 @@ interface ServerHandshake {
 }
 interface ClientHandshake {
   readonly tls: ClientTls
+  /** The member's, once `checkIdentity` has accepted it. */
+  readonly certificate?: Buffer
   readonly host: string
   /** Goes before it, as it is. */
   readonly first: Buffer | undefined
@@ -373,7 +375,7 @@ class RingConnection implements Connection, RingUser {
       if (mismatch !== undefined) return this.#handshakeFailed(mismatch.message)
       this.tls = factsOf(facts, undefined)
       this.#handshake = undefined
-      this.#sessions = handshake
+      this.#sessions = facts.certificate === undefined ? handshake : { ...handshake, certificate: facts.certificate }
       if (this.#hasSession) this.#keepSession()
       return this.#stands()
     }
@@ -420,7 +422,8 @@ class RingConnection implements Connection, RingUser {
     this.#hasSession = this.#sessions === undefined
     if (this.#sessions === undefined) return
     const session = this.#ring.native.session(this.slot)
-    if (session !== undefined) this.#sessions.tls.keep(this.#sessions.host, this.#port, session)
+    if (session !== undefined)
+      this.#sessions.tls.keep(this.#sessions.host, this.#port, session, this.#sessions.certificate)
   }
 
   #received(result: number, isLast: boolean, start: number): void {

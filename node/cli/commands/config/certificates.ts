@@ -7,6 +7,7 @@ import { textOfFile } from '../../../certificates/file-text.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { type Colour, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
+import { addSyncCommand } from './certificate-sync.ts'
 
 interface PutOptions {
   readonly key?: string
@@ -130,6 +131,8 @@ export function addCertificateCommands(program: Command, context: CommandContext
       await api.call('DELETE', path, { headers: { 'if-match': `"${detail.version}"` } })
       context.print(command, { removed: name }, () => `${name} is removed.\n`)
     })
+
+  addSyncCommand(certificate, context)
 }
 
 /** Reads the files of `certificate put` into the body of its request. */

@@ -27,7 +27,6 @@ const StoreName = (refersTo: 'key-pair' | 'authority', description: string) =>
 
 export const SpiffeIds = (description: string) =>
   Type.Array(Type.String({ pattern: spiffePatternSyntax, maxLength: maxSpiffeIdLength }), {
-    minItems: 1,
     maxItems: 256,
     description,
   })
