@@ -7,7 +7,8 @@ import { accessAssessment } from './access/assessment.ts'
 import { authAssessment } from './auth/assessment.ts'
 import { corsAssessment } from './cors/assessment.ts'
 import { geoAssessment } from './geo/assessment.ts'
+import { spiffeAssessment } from './spiffe/assessment.ts'
 import { wafAssessment } from './waf/assessment.ts'
 
-export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment]
+export const beforeRateLimits: readonly AnyAssessment[] = [geoAssessment, accessAssessment, spiffeAssessment]
 export const afterRedirects: readonly AnyAssessment[] = [corsAssessment, authAssessment, wafAssessment]

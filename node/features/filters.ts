@@ -31,10 +31,11 @@ import { rewrite } from '../proxy/filters/rewrite.ts'
 import { rewriteLast } from '../proxy/filters/rewrite-last.ts'
 import { scriptResponses, scripts } from './scripts/filter/scripts.ts'
 import { spans } from './tracing/filter/spans.ts'
+import { spiffe, spiffeHeaders, spiffeSessions } from './spiffe/filter/spiffe.ts'
 import { staticFiles } from './static/filter/static.ts'
 import { stickyCookie } from '../proxy/filters/sticky-cookie.ts'
 
-export const connectionFilters: readonly ConnectionFilter[] = [bannedClients]
+export const connectionFilters: readonly ConnectionFilter[] = [bannedClients, spiffeSessions]
 
 /** A filter with settings has the name of its field, by which the route tester finds them. */
 export const filtersByName = {
@@ -44,6 +45,8 @@ export const filtersByName = {
   ban,
   geo,
   access,
+  spiffe,
+  spiffeHeaders,
   checkedHeaders,
   rateLimit,
   responseHeaderValues,

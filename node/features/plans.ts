@@ -4,3 +4,4 @@
  */
 export { abusePlanOf as abuse } from './abuse/plan.ts'
 export { authPlanOf as auth } from './auth/plan.ts'
+export { spiffeHeadersOf as spiffeHeaders } from './spiffe/plan.ts'

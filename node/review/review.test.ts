@@ -201,3 +201,17 @@ test('a condition on a variable is assessed only if its value is recorded', asyn
   t.deepEqual(await review(deny('$method')), ['12 % would get 403 from route r.'])
   t.regex(String(await review(deny('${cookie.a}'))), /Not assessed for 100 %: routes that use variables/)
 })
+
+test('a SPIFFE guard that is widened, removed or turned off for a route is reported', async (t) => {
+  const tls = { certificates: ['front'], clientAuth: { mode: 'required', authority: 'mesh' } }
+  const allowing = (...allow: string[]) => ({ protocol: 'https', tls, spiffe: { allow } })
+  const strict = allowing('spiffe://td/a', 'spiffe://td/b')
+  const findings = async (draft) => String(await review(draft, site(strict)))
+  t.regex(await findings(site(allowing('spiffe://td'))), /100 %: .*SPIFFE id \(spiffe:\/\/td\)/)
+  t.regex(await findings(site({ ...strict, spiffe: undefined })), /100 %: .*SPIFFE id/)
+  t.regex(
+    await findings(route({ paths: ['/admin'], pool: 'a', spiffe: { enabled: false } }, strict)),
+    /38 %: .*SPIFFE id/,
+  )
+  t.notRegex(await findings(site(allowing('spiffe://td/b', 'spiffe://td/a'))), /SPIFFE/)
+})

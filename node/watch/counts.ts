@@ -46,6 +46,7 @@ const refusedRequests: readonly ErrorCode[] = [
   'client-banned',
   'challenge-required',
   'geo-denied',
+  'spiffe-denied',
   'waf-blocked',
   'file-not-found',
   'file-forbidden',

@@ -32,6 +32,7 @@ const requestVariableNames = [
   'client_cert_subject',
   'client_cert_cn',
   'client_cert_fingerprint',
+  'client_cert_spiffe_id',
 ] as const
 
 /** The variables that take an argument, and how they are written. */

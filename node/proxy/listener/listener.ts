@@ -229,7 +229,7 @@ export class Listening {
     const { admission, plan } = this.runtime
     let refusal: ErrorCode | '' = ''
     for (let i = 0; i < connectionFilters.length && refusal === ''; i++)
-      refusal = connectionFilters[i]!.check(this.#worker, plan, address)
+      refusal = connectionFilters[i]!.check?.(this.#worker, plan, address) ?? ''
     if (refusal === '' && !admission.atAccept) return uncounted
     refusal ||= admission.enter(address, isVerified)
     if (refusal === '') return admission.place
@@ -294,8 +294,11 @@ export class Listening {
     const { protocol, http2 } = runtime.plan
     if (isPassedThrough || protocol === 'tls-passthrough')
       enlist(new Passthrough(this.#worker, runtime, connection, port, gone))
-    else if (protocol !== 'http') enlist(new TcpSession(this.#worker, runtime, connection, port, gone))
-    else if (connection.tls?.alpn === 'h2') enlist(new Http2Client(this.router, connection, port, gone))
+    else if (protocol !== 'http') {
+      let refusal: ErrorCode | '' = ''
+      for (const filter of connectionFilters) refusal ||= filter.checkSession?.(runtime.plan, connection.tls) ?? ''
+      enlist(new TcpSession(this.#worker, runtime, connection, port, gone, undefined, refusal))
+    } else if (connection.tls?.alpn === 'h2') enlist(new Http2Client(this.router, connection, port, gone))
     else if (!http2.cleartext) enlist(new HttpClient(this.router, connection, port, gone))
     else {
       const onPreface: PrefaceHandler = (buffer, start, end) => {

@@ -4,6 +4,7 @@ import type { RequestVariableName } from '../../config/values/variables.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
 import type { ConnectionFacts, Endpoints } from '../transport/transport.ts'
+import { clientSvidOf } from '../tls/client-svid.ts'
 import type { MapSource, Scope, VariableReference } from '../variables/scope.ts'
 import { capturesOf, pathGroups } from './captures.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
@@ -109,6 +110,8 @@ export class RequestScope implements Scope {
         return utf8(/(?:^|\n)CN=([^\n]*)/.exec(connection.tls?.clientCertificate?.subject ?? '')?.[1])
       case 'client_cert_fingerprint':
         return connection.tls?.clientCertificate?.fingerprint ?? ''
+      case 'client_cert_spiffe_id':
+        return clientSvidOf(connection.tls)?.id ?? ''
       default:
         return this.#head === undefined ? '' : this.#readHead(reference, this.#head)
     }

@@ -15,8 +15,8 @@ export interface ListenerTlsPlan {
   readonly clientCertificate: 'none' | 'optional' | 'required'
   /** Empty: none. */
   readonly authority: string
-  /** CA certificates of other SPIFFE trust domains are not trusted. */
-  readonly trustDomain?: string
+  /** The SPIFFE trust domain of each CA that has one. Its certificates of other trust domains are not trusted. */
+  readonly trustDomains?: readonly (readonly [string, string])[]
   /** Server names whose clients are asked for a certificate, each with its CA. */
   readonly hostAuthorities?: readonly (readonly [string, string])[]
   readonly forwardHeaders: boolean
@@ -52,6 +52,7 @@ export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocumen
     const authority = access?.enabled === false ? undefined : access?.clientAuthority
     return authority === undefined ? [] : hosts.map((host) => [host.toLowerCase(), authority] as const)
   })
+  const trustDomains = trustDomainsOf(listener)
   return {
     certificates: tls.certificates,
     managed: (acme?.certificates ?? [])
@@ -64,10 +65,22 @@ export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocumen
     clientCertificate: tls.clientAuth.mode,
     authority: tls.clientAuth.authority ?? '',
     ...(hostAuthorities.length > 0 && { hostAuthorities }),
+    ...(trustDomains.size > 0 && { trustDomains: [...trustDomains] }),
     forwardHeaders: tls.clientAuth.forwardHeaders,
     handshakeMs: durationMs(tls.handshakeTimeout),
     maxHandshakes: tls.maxHandshakes,
   }
+}
+
+/** By the name of a CA. Validation allows only one for each. */
+function trustDomainsOf(listener: Listener): Map<string, string> {
+  const domains = new Map<string, string>()
+  for (const { spiffe, access } of [listener, ...listener.routes]) {
+    const pattern = spiffe?.enabled === false ? undefined : spiffe?.allow?.[0]
+    const authority = listener.tls?.clientAuth.authority ?? access?.clientAuthority
+    if (pattern !== undefined && authority !== undefined) domains.set(authority, trustDomainOf(pattern))
+  }
+  return domains
 }
 
 /** TLS for each member of a pool. Without `serverName`, a discovered member is verified by its DNS name. */

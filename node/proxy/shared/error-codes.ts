@@ -84,6 +84,7 @@ const kinds = {
   'file-unavailable': { status: 503, isServerError: true },
   'method-not-allowed': { status: 405, grpc: 'unimplemented' },
   'script-failed': { status: 500, grpc: 'internal', isServerError: true },
+  'spiffe-denied': { status: 403, grpc: 'permission-denied' },
 } satisfies Record<string, ErrorKind>
 
 export type ErrorCode = keyof typeof kinds

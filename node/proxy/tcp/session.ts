@@ -45,7 +45,11 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   #proven = false
   #finished = false
 
-  /** `port`: the client's destination port. `named`: for tls-passthrough; otherwise the listener chooses the pool. */
+  /**
+   * @param port the client's destination port
+   * @param named for tls-passthrough; otherwise the listener chooses the pool
+   * @param denial from a connection filter: the session is only counted and logged
+   */
   constructor(
     runtime: Runtime,
     listener: ListenerRuntime,
@@ -53,6 +57,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     port: number,
     gone: () => void,
     named?: NamedRoute,
+    denial: ErrorCode | '' = '',
   ) {
     this.#runtime = runtime
     this.#listener = listener
@@ -76,7 +81,8 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     client.pause()
     this.#timed = runtime.timed.add(this)
     runtime.shared.addListener(listener.plan.slot, ListenerField.requests, 1)
-    if (pool === undefined) this.#fail('no-member-available')
+    if (denial !== '') this.#fail(denial)
+    else if (pool === undefined) this.#fail('no-member-available')
     else {
       attempts.begin(pool)
       if (listener.plan.layer4.transparent) attempts.useSource(client.remoteAddress, listener.plan.slot)

@@ -123,7 +123,8 @@ export class TlsContexts {
   }
 
   #prepareListener(plan: ListenerTlsPlan, scope: string, use: ServerUse): Prepared<ServerTls> {
-    const authority = authorityFor(plan.trustDomain, this.#authorities.get(plan.authority))
+    const trustDomain = plan.trustDomains?.find(([name]) => name === plan.authority)?.[1]
+    const authority = authorityFor(trustDomain, this.#authorities.get(plan.authority))
     if (plan.clientCertificate !== 'none' && authority === undefined) return missing('authority', plan.authority)
     const trusted = plan.clientCertificate === 'none' ? undefined : authority
     const options = this.#serverOptions(plan, scope, use, authority)

@@ -377,6 +377,7 @@ export function secureServer(
         clientCertificate = {
           subject: certificate.subject ?? '',
           fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
+          der: certificate.raw,
         }
       } else if (tls.clientCertificate === 'required') return refuse('no client certificate', 'certificate')
     }

@@ -85,7 +85,9 @@ export interface TlsFacts {
   /** An earlier session went on. */
   readonly resumed: boolean
   /** The client's certificate, verified; undefined: it has shown none. */
-  readonly clientCertificate: { readonly subject: string; readonly fingerprint: string } | undefined
+  readonly clientCertificate:
+    | { readonly subject: string; readonly fingerprint: string; readonly der: Uint8Array }
+    | undefined
 }
 
 /** A certificate prepared for handshakes. */

@@ -391,6 +391,7 @@ class RingConnection implements Connection, RingUser {
       clientCertificate = {
         subject: certificate.subject ?? '',
         fingerprint: certificate.fingerprint256.replaceAll(':', '').toLowerCase(),
+        der: facts.certificate,
       }
     }
     this.tls = factsOf(facts, clientCertificate)

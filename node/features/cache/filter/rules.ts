@@ -17,7 +17,7 @@ export interface CacheRules extends KeyRules, FreshnessRules {
   readonly lockMs: number
   /** Undefined: no compressed forms are stored. */
   readonly compressor: Compressor | undefined
-  /** The route has the `auth` filter or a client CA, so all its requests count as authenticated. */
+  /** The route has `auth`, `spiffe` or a client CA, so all its requests count as authenticated. */
   readonly authenticates: boolean
   readonly allowAuthenticated: boolean
   /** Response fields that are never stored, in lower case. */
@@ -37,7 +37,8 @@ const unstoredFields = [
 ]
 
 export const identifiesClients = (context: FilterContext): boolean =>
-  (settingsOf(context, 'auth') ?? settingsOf(context, 'access')?.clientAuthority) !== undefined
+  (settingsOf(context, 'auth') ?? settingsOf(context, 'spiffe') ?? settingsOf(context, 'access')?.clientAuthority) !==
+  undefined
 
 export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): CacheRules {
   const { plan } = context.listener

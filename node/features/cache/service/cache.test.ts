@@ -126,8 +126,8 @@ test('allowAuthenticated stores only what the member marks as shared', (t) => {
   )
 })
 
-test('a route with the auth filter or a client CA stores nothing, although there is no Authorization', (t) => {
-  for (const guard of [undefined, { auth: {} }, { access: { clientAuthority: 'ca' } }]) {
+test('a route with auth, spiffe or a client CA stores nothing, although there is no Authorization', (t) => {
+  for (const guard of [undefined, { auth: {} }, { spiffe: {} }, { access: { clientAuthority: 'ca' } }]) {
     // Only the cache sees the guard, as if it had accepted the request.
     const site = new Site({}, (context) => {
       const { plan } = context.listener

@@ -56,6 +56,7 @@ export const en = {
     geo: 'Countries and ASNs',
     rateLimit: 'Rate limit',
     access: 'Client restrictions',
+    spiffe: 'SPIFFE clients',
     cors: 'CORS',
     challenge: 'Challenge',
     auth: 'Authentication',

@@ -58,6 +58,7 @@ export const ko: typeof en = {
     geo: '국가와 ASN',
     rateLimit: '요청 빈도 제한',
     access: '클라이언트 제한',
+    spiffe: 'SPIFFE 클라이언트',
     cors: 'CORS',
     challenge: '챌린지',
     auth: '인증',

@@ -25,6 +25,7 @@ export function tlsFactsOf({ serverName, resumed, certificate }: SessionFacts): 
     clientCertificate: client && {
       subject: client.subject ?? '',
       fingerprint: client.fingerprint256.replaceAll(':', '').toLowerCase(),
+      der: client.raw,
     },
   }
 }

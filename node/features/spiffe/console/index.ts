@@ -1,0 +1,16 @@
+/** What SPIFFE adds to the console. */
+import type { ConsoleFeature } from '../../../../webui/src/features/feature.ts'
+
+export const spiffe: ConsoleFeature = {
+  words: { en: () => import('./en.ts'), ko: () => import('./ko.ts') },
+  labels: { 'trafficError.spiffe-denied': ['SPIFFE id denied', '거부된 SPIFFE ID'] },
+  serverKo: () => [import('../messages/ko.ts')],
+  slots: { forms: async () => ({ filters: { spiffe: { order: 27, main: ['allow', 'header'] } } }) },
+  topics: [
+    {
+      label: ['SPIFFE clients', 'SPIFFE 클라이언트'],
+      href: '/listeners/:https#listener-filters/filter-spiffe',
+      terms: 'svid spire',
+    },
+  ],
+}

@@ -1,0 +1,17 @@
+/** Korean texts of SPIFFE. */
+import type { en } from './en.ts'
+
+export const ko: typeof en = {
+  filters: {
+    spiffe: {
+      title: 'SPIFFE 클라이언트',
+      note: 'SPIFFE ID로 클라이언트를 허용합니다. 리스너나 라우트가 클라이언트 인증서를 검증해야 합니다.',
+    },
+  },
+  fields: {
+    spiffe: {
+      allow: ['허용할 SPIFFE ID', 'ID, spiffe://example.org/ns/shop/* 또는 신뢰 도메인 spiffe://example.org입니다.'],
+      header: ['ID를 전달할 헤더', 'HTTPS 전용입니다. 클라이언트가 보낸 같은 헤더는 제거합니다. 예: X-Spiffe-Id'],
+    },
+  },
+}

@@ -1,0 +1,70 @@
+/** Admits clients by the SPIFFE id of their certificate, and passes the id to members. */
+import type { Message } from '../../../../messages/message.ts'
+import { ruleOf } from '../../../proxy/filters/core/rule.ts'
+import { settingsOf } from '../../../proxy/filters/core/settings.ts'
+import { removeTrailers } from '../../../proxy/filters/core/trailers.ts'
+import { Verdict, type FilterFactory } from '../../../proxy/http/filter.ts'
+import { ascii, headerNameMatches } from '../../../proxy/http/message/bytes.ts'
+import { fieldStride } from '../../../proxy/http/message/head.ts'
+import type { ConnectionFilter } from '../../../proxy/runtime/connection-filter.ts'
+import { clientSvidOf, type ClientSvid } from '../../../proxy/tls/client-svid.ts'
+import { matchesSpiffeId } from '../../../x509/spiffe-id.ts'
+import { spiffeMessages } from '../messages/en.ts'
+
+/** It must follow `access`, which refuses a connection that the CA of another host has verified. */
+export const spiffe: FilterFactory = (context) => {
+  const settings = settingsOf(context, 'spiffe')
+  if (settings === undefined) return undefined
+  const { allow = [], header } = settings
+  const rule = ruleOf(context, 'spiffe', ['allow'])
+  const name = header === undefined ? undefined : { written: ascii(header), lower: ascii(header.toLowerCase()) }
+  return {
+    rules: [rule],
+    onRequestHead(exchange, head) {
+      const svid = clientSvidOf(exchange.client.connection.tls)
+      if (svid?.id === undefined || !matchesSpiffeId(allow, svid.id)) {
+        exchange.trail.explain(rule, () => refusalOf(svid))
+        exchange.fail('spiffe-denied')
+        return Verdict.replied
+      }
+      if (name === undefined) return Verdict.continue
+      if (exchange.reroutes > 0) head.removeAdded(name.lower)
+      head.add(name.written, svid.idBytes)
+      return Verdict.continue
+    },
+  }
+}
+
+function refusalOf(svid: ClientSvid | undefined): Message {
+  if (svid === undefined) return spiffeMessages.noCertificate()
+  return svid.id === undefined
+    ? spiffeMessages.notAnSvid({ fault: svid.fault })
+    : spiffeMessages.notAllowed({ id: svid.id })
+}
+
+/**
+ * Removes a client's copies of the id headers on every route of the listener. The verified id is in the overlay of the
+ * head, which neither this filter nor a `Connection` header affects.
+ */
+export const spiffeHeaders: FilterFactory = ({ listener }) => {
+  const names = listener.plan.spiffeHeaders.map(ascii)
+  if (names.length === 0) return undefined
+  return {
+    onRequestHead(_exchange, head) {
+      const { buffer, fields, count } = head
+      for (const name of names)
+        for (let i = 0; i < count; i++)
+          if (headerNameMatches(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!, name)) head.remove(i)
+      return Verdict.continue
+    },
+    requestBody: removeTrailers(names),
+  }
+}
+
+export const spiffeSessions: ConnectionFilter = {
+  checkSession({ settings: { spiffe: settings } }, tls) {
+    if (settings === undefined || settings.enabled === false) return ''
+    const id = clientSvidOf(tls)?.id
+    return id !== undefined && matchesSpiffeId(settings.allow ?? [], id) ? '' : 'spiffe-denied'
+  },
+}

@@ -1,0 +1,81 @@
+/** No other setting may write the header of a SPIFFE id, or read the client's unverified copy of it. Pure. */
+import { rulesMessages } from '../../../messages/en/rules.ts'
+import { proxyRequestHeaders } from '../../config/rules/route.ts'
+import { ownTemplates } from '../../config/rules/templates.ts'
+import type { ProblemList } from '../../config/schema/complete.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { variablesIn } from '../../config/values/variables.ts'
+import { spiffeMessages } from './messages/en.ts'
+import { normalName, spiffeHeadersOf } from './plan.ts'
+
+/** Every request header is compared with each of them. */
+const maxHeaders = 16
+const reserved =
+  /^(x-client-cert-(verified|subject|fingerprint)|x-forwarded-(host|port)|x-real-ip|forwarded|via|http2-settings|(proxy-)?authorization|cookie|trace(parent|state)|x-haechi-who-answers)$/
+
+/** A JSON pointer, and the name of the header that the setting there uses. */
+type HeaderUse = readonly [field: string, name: string | undefined]
+
+export function checkHeaders(document: ConfigurationDocument, out: ProblemList): void {
+  const refuseShared = (names: readonly string[], [field, name]: HeaderUse): void => {
+    if (name !== undefined && names.includes(normalName(name))) out.add(field, spiffeMessages.headerInUse({ name }))
+  }
+  const providerHeaders = providerHeadersOf(document)
+  for (const [i, listener] of document.listeners.entries()) {
+    const names = spiffeHeadersOf(listener)
+    if (names.length === 0) continue
+    if (names.length > maxHeaders) {
+      out.add(`/listeners/${i}/routes`, spiffeMessages.tooManyHeaders({ max: maxHeaders }))
+      continue
+    }
+    for (const [at, { key = '' }] of (document.maps ?? []).entries())
+      for (const use of headersIn(key, `/maps/${at}/key`)) refuseShared(names, use)
+    for (const [j, owner] of [listener, ...listener.routes].entries()) {
+      const field = j === 0 ? `/listeners/${i}` : `/listeners/${i}/routes/${j - 1}`
+      checkName(owner.spiffe?.header, listener, `${field}/spiffe/header`, out)
+      for (const use of headerUsesOf(owner, field)) refuseShared(names, use)
+      for (const name of providerHeaders.get(owner.auth?.provider) ?? [])
+        refuseShared(names, [`${field}/auth/provider`, name])
+    }
+  }
+}
+
+function checkName(name: string | undefined, { protocol }: Listener, field: string, out: ProblemList): void {
+  if (name === undefined) return
+  const normal = normalName(name)
+  if (protocol !== 'https') out.add(field, spiffeMessages.needsHttps())
+  else if (proxyRequestHeaders.includes(normal) || reserved.test(normal))
+    out.add(field, rulesMessages.headerReserved({ name }))
+}
+
+function* headerUsesOf(owner: Listener | Route, field: string): Generator<HeaderUse> {
+  yield [`${field}/rateLimit/header`, owner.rateLimit?.header]
+  for (const [at, { name }] of (owner.headers?.setRequest ?? []).entries())
+    yield [`${field}/headers/setRequest/${at}/name`, name]
+  for (const template of ownTemplates(owner, field)) yield* headersIn(template.text, template.field)
+  if ('routes' in owner) {
+    yield [`${field}/requestId/header`, owner.requestId?.header]
+    yield [`${field}/clientAddress/header`, owner.clientAddress?.header]
+  } else
+    for (const [at, { name }] of (owner.match?.headers ?? []).entries())
+      yield [`${field}/match/headers/${at}/name`, name]
+}
+
+function* headersIn(template: string, field: string): Generator<HeaderUse> {
+  if (!template.includes('{header.')) return
+  for (const { variable, argument } of variablesIn(template)) if (variable === 'header') yield [field, argument]
+}
+
+/** The identity headers of each authentication provider. */
+function providerHeadersOf({ authProviders }: ConfigurationDocument): Map<string | undefined, readonly string[]> {
+  const headers = new Map<string | undefined, readonly string[]>()
+  for (const provider of authProviders === undefined ? [] : Object.values(authProviders).flat()) {
+    if ('identityHeaders' in provider) headers.set(provider.name, provider.identityHeaders)
+    if ('claimHeaders' in provider)
+      headers.set(
+        provider.name,
+        provider.claimHeaders.map(({ header }) => header),
+      )
+  }
+  return headers
+}

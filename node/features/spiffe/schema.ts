@@ -1,0 +1,27 @@
+/** The `spiffe` setting of listeners and routes. */
+import Type from 'typebox'
+import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
+import { annotated, HeaderName } from '../../config/schema/base/parts.ts'
+import { SpiffeIds } from '../../config/schema/base/tls.ts'
+
+const spiffe = FilterField(
+  {
+    allow: Type.Optional(
+      SpiffeIds(
+        'The admitted clients, all of one trust domain: a SPIFFE id, `spiffe://DOMAIN/PATH/*` for the ids below a path, or `spiffe://DOMAIN`. Required unless `enabled` is false.',
+      ),
+    ),
+    header: Type.Optional(
+      HeaderName(
+        'For https: the request header that passes the client’s SPIFFE id to members. A client’s own copy is removed on every route of the listener. Left out: none.',
+      ),
+    ),
+  },
+  'Admits clients by the SPIFFE id of their certificate. It needs `tls.clientAuth`, or a route’s `access.clientAuthority`. Left out: all, or for a route the setting of the listener.',
+  { level: 6 },
+)
+
+export const spiffeSchema = {
+  filters: { spiffe },
+  listener: { spiffe: annotated(spiffe, { appliesTo: ['https', 'tcp'] }) },
+} satisfies FeatureSchema
