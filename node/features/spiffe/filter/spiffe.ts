@@ -7,7 +7,7 @@ import { Verdict, type FilterFactory } from '../../../proxy/http/filter.ts'
 import { ascii, headerNameMatches } from '../../../proxy/http/message/bytes.ts'
 import { fieldStride } from '../../../proxy/http/message/head.ts'
 import type { ConnectionFilter } from '../../../proxy/runtime/connection-filter.ts'
-import { clientSvidOf, type ClientSvid } from '../../../proxy/tls/client-svid.ts'
+import { clientSvidOf, type ClientSvid } from '../../../proxy/transport/client-svid.ts'
 import { matchesSpiffeId } from '../../../x509/spiffe-id.ts'
 import { spiffeMessages } from '../messages/en.ts'
 

@@ -1,7 +1,7 @@
 /** The SPIFFE id of a client. Its certificate is parsed on first use, once per connection. */
 import type { Message } from '../../../messages/message.ts'
 import { readSvid } from '../../x509/svid.ts'
-import type { TlsFacts } from '../transport/transport.ts'
+import type { TlsFacts } from './transport.ts'
 
 export type ClientSvid =
   | { readonly id: string; readonly idBytes: Buffer }
