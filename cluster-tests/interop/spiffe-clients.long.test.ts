@@ -69,8 +69,11 @@ async function start(t: ExecutionContext, listener: object) {
     /** The body of a successful response, then the status; 000 without a response. */
     curl: (options: string, host = 'one.test') =>
       run(`curl -skf --noproxy * -w %{http_code} --connect-to ::${target} ${options} https://${host}/`),
-    openssl: (options: string) =>
-      run(`openssl s_client -ign_eof -connect ${target} ${options}`, 'GET / HTTP/1.0\r\n\r\n'),
+    openssl: (options: string, host = 'one.test') =>
+      run(
+        `openssl s_client -ign_eof -connect ${target} -servername ${host} ${options}`,
+        `GET / HTTP/1.0\r\nHost: ${host}\r\n\r\n`,
+      ),
   }
 }
 
@@ -127,13 +130,18 @@ test('the CA of one host cannot vouch for the ids of another', async (t) => {
     access: { clientAuthority: name, certificateOptional: true },
     spiffe: { allow: [domain] },
   }))
-  const { curl } = await start(t, { tls: { certificates: ['one'] }, routes })
+  const { curl, openssl } = await start(t, { tls: { certificates: ['one'] }, routes })
   t.is(await curl('-E web', 'mesh.test'), '200')
   t.is(await curl('-E guest', 'partner.test'), '200')
   t.is(await curl('', 'mesh.test'), '403')
   t.is(await curl('-E foreign', 'mesh.test'), '000')
   t.is(await curl('-E foreign', 'partner.test'), '403')
   t.is(await curl('-E foreign -H Host:mesh.test', 'partner.test'), '421')
+  for (const version of ['-tls1_2', '-tls1_3']) {
+    await openssl(`${version} -cert foreign -sess_out partner`, 'partner.test')
+    t.regex(await openssl(`${version} -sess_in partner`, 'partner.test'), /Reused,/)
+    t.regex(await openssl(`${version} -sess_in partner`, 'mesh.test'), /403 Forbidden/)
+  }
 })
 
 const withHttp3 = skipIf(ava.serial, whyNoHttp3(), whyNoGtlsclient())
