@@ -5,6 +5,7 @@ import { ownTemplates } from '../../config/rules/templates.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { variablesIn } from '../../config/values/variables.ts'
+import type { Steps } from '../../slices/steps.ts'
 import { spiffeMessages } from './messages/en.ts'
 import { normalName, spiffeHeadersOf } from './plan.ts'
 
@@ -16,7 +17,7 @@ const reserved =
 /** A JSON pointer, and the name of the header that the setting there uses. */
 type HeaderUse = readonly [field: string, name: string | undefined]
 
-export function checkHeaders(document: ConfigurationDocument, out: ProblemList): void {
+export function* checkHeaders(document: ConfigurationDocument, out: ProblemList): Steps {
   const refuseShared = (names: readonly string[], [field, name]: HeaderUse): void => {
     if (name !== undefined && names.includes(normalName(name))) out.add(field, spiffeMessages.headerInUse({ name }))
   }
@@ -36,6 +37,7 @@ export function checkHeaders(document: ConfigurationDocument, out: ProblemList):
       for (const use of headerUsesOf(owner, field)) refuseShared(names, use)
       for (const name of providerHeaders.get(owner.auth?.provider) ?? [])
         refuseShared(names, [`${field}/auth/provider`, name])
+      yield
     }
   }
 }

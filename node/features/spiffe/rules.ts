@@ -10,8 +10,8 @@ export const spiffeRules: FeatureRules = {
   check(document, out) {
     const trustDomains = new Map<string, string>()
     for (const use of usesOf(document, 'spiffe')) checkUse(use, trustDomains, out)
-    checkHeaders(document, out)
   },
+  checkInSteps: checkHeaders,
 }
 
 /** @param trustDomains of the earlier uses, by listener and CA */

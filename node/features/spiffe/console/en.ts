@@ -8,8 +8,11 @@ export const en = {
   },
   fields: {
     spiffe: {
-      allow: ['Allowed SPIFFE ids', 'An id, spiffe://example.org/ns/shop/*, or the trust domain spiffe://example.org.'],
-      header: ['Header for the id', 'HTTPS only, such as X-Spiffe-Id. A client’s own copy is removed.'],
+      allow: [
+        'Allowed SPIFFE ids',
+        'An id, a path (spiffe://example.org/ns/shop/*) or a trust domain (spiffe://example.org).',
+      ],
+      header: ['Header for the id', 'Sent to members, such as X-Spiffe-Id. HTTPS only.'],
     },
   },
 }

@@ -5,7 +5,7 @@ export const spiffe: ConsoleFeature = {
   words: { en: () => import('./en.ts'), ko: () => import('./ko.ts') },
   labels: { 'trafficError.spiffe-denied': ['SPIFFE id denied', '거부된 SPIFFE ID'] },
   serverKo: () => [import('../messages/ko.ts')],
-  slots: { forms: async () => ({ filters: { spiffe: { order: 27, main: ['allow', 'header'] } } }) },
+  slots: { forms: async () => (await import('./forms.tsx')).forms },
   topics: [
     {
       label: ['SPIFFE clients', 'SPIFFE 클라이언트'],

@@ -10,8 +10,11 @@ export const ko: typeof en = {
   },
   fields: {
     spiffe: {
-      allow: ['허용할 SPIFFE ID', 'ID, spiffe://example.org/ns/shop/* 또는 신뢰 도메인 spiffe://example.org입니다.'],
-      header: ['ID를 전달할 헤더', 'HTTPS 전용입니다. 클라이언트가 보낸 같은 헤더는 제거합니다. 예: X-Spiffe-Id'],
+      allow: [
+        '허용할 SPIFFE ID',
+        'ID, 경로(spiffe://example.org/ns/shop/*) 또는 신뢰 도메인(spiffe://example.org)입니다.',
+      ],
+      header: ['ID를 전달할 헤더', 'HTTPS에서만 멤버로 전달합니다. 예: X-Spiffe-Id'],
     },
   },
 }

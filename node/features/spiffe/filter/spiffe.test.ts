@@ -117,6 +117,7 @@ test('settings that cannot be enforced are refused', (t) => {
     route(name, { hosts: [name], spiffe: settings, access: { clientAuthority: name, ...access } })
   const cases = [
     [{ spiffe: {} }, 'spiffe/allow'],
+    [{ spiffe: { allow: [] } }, 'spiffe/allow'],
     [{ spiffe: { allow: ['td/web'] } }, 'spiffe/allow/0'],
     [{ spiffe, tls: anonymous }, 'spiffe'],
     [{ spiffe, protocol: 'tcp' }, 'spiffe/header'],
