@@ -16,7 +16,7 @@ export const consulProgram =
 export const readToken = '11111111-2222-3333-4444-555555555555'
 /** Valid, but without any rights. */
 export const powerlessToken = '99999999-2222-3333-4444-555555555555'
-const managementToken = 'aaaaaaaa-2222-3333-4444-555555555555'
+export const managementToken = 'aaaaaaaa-2222-3333-4444-555555555555'
 
 export interface ConsulAgent {
   readonly url: string

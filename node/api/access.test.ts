@@ -244,6 +244,7 @@ test('the routes and their roles are these', async (t) => {
     'GET /api/v1/config/schedules viewer',
     'GET /api/v1/config/schedules/:id viewer',
     'GET /api/v1/config/watches viewer',
+    'GET /api/v1/consul/connect viewer',
     'GET /api/v1/drills viewer',
     'GET /api/v1/drills/:id viewer',
     'GET /api/v1/drills/:id/page viewer',

@@ -5,7 +5,7 @@
 import { discoveryMessages } from '../../messages/en/discovery.ts'
 import { coded, messageAt, type Message } from '../../messages/message.ts'
 import type { DiscoveryView } from '../observe/schemas.ts'
-import { sourceKey, sourceTitle } from '../config/rules/discovery.ts'
+import { resultKey, sourceTitle } from '../config/rules/discovery.ts'
 import { dnsKey } from '../config/rules/dns.ts'
 import { isHostName } from '../config/values/host-name.ts'
 import { sourceLimits } from '../config/schema/discovery.ts'
@@ -16,7 +16,7 @@ import {
   type Member,
   type Pool,
 } from '../config/schema/document.ts'
-import type { DiscoveryResult, DiscoveryResults, Endpoint } from '../state/discovery.ts'
+import { endpointId, type DiscoveryResult, type DiscoveryResults, type Endpoint } from '../state/discovery.ts'
 import { loopingMembers } from './loops.ts'
 import { membersOfName, membersOfSource } from './members.ts'
 
@@ -145,7 +145,7 @@ function groupsOf(pool: Pool, results: DiscoveryResults): Group[] {
     return { origin, key, result, members: membersOfName(member, result?.endpoints ?? none) }
   })
   for (const source of pool.discover ?? []) {
-    const key = sourceKey(pool.name, source.name)
+    const key = resultKey(pool.name, source)
     const result = results.get(key)
     const origin = { member: source.name, name: sourceTitle(source), type: source.type }
     groups.push({ origin, key, result, members: membersOfSource(source, result?.endpoints ?? none) })
@@ -154,7 +154,19 @@ function groupsOf(pool: Pool, results: DiscoveryResults): Group[] {
   if (groups.length === 1 && hasSources(pool)) return groups
   const taken = new Set(pool.members.map(({ address, port }) => `${address} ${port}`))
   const isNew = ({ address, port }: Member): boolean => taken.size < taken.add(`${address} ${port}`).size
-  return groups.map((group) =>
+  return withSharedIdentities(groups).map((group) =>
     group.origin === undefined ? group : { ...group, members: group.members.filter(isNew) },
   )
+}
+
+/** A sidecar that the pool also lists in another way is still reached with its mesh identity. */
+function withSharedIdentities(groups: readonly Group[]): readonly Group[] {
+  const sidecars = membersIn(groups.filter(({ members }) => members[0]?.identity !== undefined))
+  if (sidecars.length === 0) return groups
+  const identities = new Map(sidecars.map((member) => [endpointId(member), member.identity]))
+  const withIdentity = (member: ExpandedMember): ExpandedMember => {
+    const identity = member.identity === undefined ? identities.get(endpointId(member)) : undefined
+    return identity === undefined ? member : { ...member, identity }
+  }
+  return groups.map((group) => ({ ...group, members: group.members.map(withIdentity) }))
 }

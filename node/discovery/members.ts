@@ -2,8 +2,9 @@
  * Turns endpoints into members. Pure, but memoized: an unchanged endpoint gives the same object, which is how the proxy
  * and the health checks detect changes.
  */
+import { meshCertificateName } from '../config/rules/discovery.ts'
 import type { DiscoverySource } from '../config/schema/discovery.ts'
-import type { ExpandedMember, Member } from '../config/schema/document.ts'
+import type { ExpandedMember, Member, MemberIdentity } from '../config/schema/document.ts'
 import { serverNameOf } from '../config/values/host-name.ts'
 import { sha256Hex } from '../config/values/sha256.ts'
 import type { Endpoint } from '../state/discovery.ts'
@@ -65,11 +66,17 @@ export function membersOfSource(source: DiscoverySource, endpoints: readonly End
     const name = nameOf(source.name, endpoint)
     const state = draining === true && stateOf(name) === 'enabled' ? 'drain' : stateOf(name)
     const weight = scaled(endpoint.weight * source.weight, scale)
-    return { name, address, port, weight, state, priority, backup, maxConnections }
+    const member = { name, address, port, weight, state, priority, backup, maxConnections }
+    return source.connect === true ? { ...member, identity: identityOf(source, endpoint) } : member
   }
   const members = endpoints.map((endpoint) => known.get(endpoint) ?? memberOf(endpoint))
   memos.set(source, { endpoints, members, scale })
   return members
+}
+
+function identityOf({ connection }: DiscoverySource, { spiffeId }: Endpoint): MemberIdentity {
+  const name = meshCertificateName(connection!)
+  return { spiffeIds: spiffeId === undefined ? [] : [spiffeId], authority: name, certificate: name }
 }
 
 const scaled = (weight: number, scale: number): number => (weight === 0 ? 0 : Math.max(1, Math.round(weight * scale)))

@@ -60,7 +60,7 @@ function difference(before: readonly Endpoint[], reported: Iterable<SourceEndpoi
     // A stored address is canonical and usable, so only new ones are parsed.
     let id = endpointId(one)
     const address = stored.get(id)?.address ?? usableAddress(one.address)
-    const { port, draining = false } = one
+    const { port, draining = false, spiffeId } = one
     if (address === undefined || !Number.isInteger(port) || port < 1 || port > 65535) {
       problem ??= discoveryMessages.unusableEndpoint({ address: String(one.address).slice(0, 255), port: String(port) })
       continue
@@ -71,11 +71,9 @@ function difference(before: readonly Endpoint[], reported: Iterable<SourceEndpoi
     if (first !== undefined && (draining || first.draining !== true)) continue
     const weight = Number.isFinite(one.weight) ? Math.min(65535, Math.max(0, Math.round(one.weight!))) : 1
     const known = stored.get(id)
-    const isSame = known?.weight === weight && (known.draining ?? false) === draining
-    wanted.set(
-      id,
-      isSame ? known : { address, port, priority: 0, weight, target: '', ...(draining ? { draining } : {}) },
-    )
+    const isSame = known?.weight === weight && (known.draining ?? false) === draining && known.spiffeId === spiffeId
+    const optional = { ...(draining && { draining }), ...(spiffeId !== undefined && { spiffeId }) }
+    wanted.set(id, isSame ? known : { address, port, priority: 0, weight, target: '', ...optional })
   }
   const limit = sourceLimits.members
   if (wanted.size > limit) problem = discoveryMessages.tooManyAddresses({ limit })

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { discoveryMessages } from '../../messages/en/discovery.ts'
 import { causeOf, MessageError, type Message } from '../../messages/message.ts'
-import { queryFields, sourceKey } from '../config/rules/discovery.ts'
+import { queryFields, resultKey } from '../config/rules/discovery.ts'
 import { sourceDefaults, type DiscoverySource } from '../config/schema/discovery.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { durationMs } from '../config/values/duration.ts'
@@ -94,7 +94,7 @@ export class SourceWatcher {
     const connections = new Map<string, { readonly source: Source<SourceContext>; readonly digest: string }>()
     for (const { name: pool, discover = [] } of document?.pools ?? []) {
       for (const settings of discover) {
-        const key = sourceKey(pool, settings.name)
+        const key = resultKey(pool, settings)
         const connection = `${settings.type} ${settings.connection}`
         if (!connections.has(connection)) {
           const { source, inputs } = this.#prepare(settings, document!, credentials)

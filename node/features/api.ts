@@ -2,6 +2,7 @@
 export { banRoutes } from './abuse/api.ts'
 export { acmeRoutes } from './acme/api.ts'
 export { cacheRoutes } from './cache/api.ts'
+export { consulRoutes } from './consul/api.ts'
 export { directoryRoutes } from './directory/api.ts'
 export { explainRoutes } from './explain/api.ts'
 export { fileRoutes } from './files/api.ts'

@@ -119,6 +119,8 @@ export interface Service {
   sources?(): Sources
   /** For `/explain/ID` of `haechi run`. Undefined: the reference id is not known. */
   explain?(reference: string): Promise<object | undefined>
+  /** For the explanation of a failed request: what the service knows about the error `cause` in this pool. */
+  poolFault?(pool: string, cause: string): { readonly setting: string; readonly detail: Message | string } | undefined
   /** For sign-ins with a password that another system checks. */
   accounts?(): ExternalAccounts
   /** For the route test. */

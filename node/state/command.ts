@@ -13,7 +13,14 @@ import { Fields, maxProse, withPackedMessages } from './codec/fields.ts'
 import { compressionLevel, inflateCommand } from './codec/compressed.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
 import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from './files.ts'
-import { monitorRecordsLevel, readRecordWrite, recordLimits, recordsLevel, recordTables } from './records.ts'
+import {
+  consulRecordsLevel,
+  monitorRecordsLevel,
+  readRecordWrite,
+  recordLimits,
+  recordsLevel,
+  recordTables,
+} from './records.ts'
 import { readSecondFactor, readSecondFactorUse, secondFactorLevel } from './second-factors.ts'
 import { decodeSessions, encodeSessions, type SessionBlockLimits } from './session-block.ts'
 import { documentLimits } from '../config/schema/document.ts'
@@ -236,6 +243,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
     case 'records':
       if (fields.any('table') === 'monitors') requireLevel(level, monitorRecordsLevel)
+      if (fields.any('table') === 'consul') requireLevel(level, consulRecordsLevel)
       requireLevel(level, recordsLevel)
       return {
         ...base,

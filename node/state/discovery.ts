@@ -26,6 +26,8 @@ export interface Endpoint {
   /** The SRV target that has this address, or empty. */
   readonly target: string
   readonly draining?: true
+  /** The identity that a sidecar must prove. Only sources with `connect`, a field of level 6, have it. */
+  readonly spiffeId?: string
 }
 
 /** Identifies an endpoint within a `discover` source. */
@@ -121,5 +123,6 @@ function readEndpoint(value: unknown): Endpoint {
     weight: short('weight'),
     target,
     ...(fields.any('draining') === true ? { draining: true } : {}),
+    ...(fields.any('spiffeId') === undefined ? {} : { spiffeId: fields.text('spiffeId', 2048) }),
   }
 }

@@ -10,6 +10,8 @@ import type { Verdict } from './types.ts'
 export const recordsLevel = 5
 /** The command level of the table `monitors`. */
 export const monitorRecordsLevel = 6
+/** The command level of the table `consul`. */
+export const consulRecordsLevel = 6
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -20,7 +22,7 @@ export const recordLimits = {
   table: 16 * 1024 * 1024,
 } as const
 
-export const recordTables = ['acme', 'registrations', 'kubernetes', 'cache-purges', 'monitors'] as const
+export const recordTables = ['acme', 'registrations', 'kubernetes', 'cache-purges', 'monitors', 'consul'] as const
 export type RecordTable = (typeof recordTables)[number]
 
 export interface StoredRecord {
@@ -84,6 +86,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     kubernetes: new RecordStore(),
     'cache-purges': new RecordStore(),
     monitors: new RecordStore(),
+    consul: new RecordStore(),
   }
 }
 

@@ -12,6 +12,13 @@ import { ofFeatures } from '../schema/feature-fields.ts'
 /** The key under which the members of a `discover` entry are stored. */
 export const sourceKey = (pool: string, source: string): string => `source:${pool}/${source}`
 
+/** As `sourceKey`. Sidecars have a key of their own, so that an edit of the source never makes them plain members. */
+export const resultKey = (pool: string, { name, connect, connection, service }: DiscoverySource): string =>
+  sourceKey(pool, connect === true ? `${name}/connect/${connection}/${service}` : name)
+
+/** The name of the key pair and of the roots that a connection gets from its mesh. No document can contain it. */
+export const meshCertificateName = (connection: string): string => `consul:${connection}`
+
 /** Names the service that a discovery source watches, for display: `dc1/web`, `prod/shop/web` or `registration`. */
 export function sourceTitle({ type, connection, namespace, service }: DiscoverySource): string {
   return [connection, namespace, service].filter((part) => part !== undefined).join('/') || type
@@ -19,7 +26,7 @@ export function sourceTitle({ type, connection, namespace, service }: DiscoveryS
 
 /** The keys of all discovery results that a document uses. */
 export function discoveryKeysOf(document: ConfigurationDocument): Set<string> {
-  const sources = document.pools.flatMap((pool) => (pool.discover ?? []).map(({ name }) => sourceKey(pool.name, name)))
+  const sources = document.pools.flatMap((pool) => (pool.discover ?? []).map((source) => resultKey(pool.name, source)))
   return new Set([...[...hostNamesOf(document)].map(dnsKey), ...sources])
 }
 

@@ -14,6 +14,8 @@ export interface SourceEndpoint {
   readonly weight?: number
   /** It finishes its connections and gets no new ones. */
   readonly draining?: boolean
+  /** For a source with `connect`: the identity that the sidecar must prove. */
+  readonly spiffeId?: string
 }
 
 /** Builds a list when it is needed. `stored`: the list that is in service. */

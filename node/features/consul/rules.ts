@@ -1,15 +1,56 @@
 /** What Consul sources must fulfil beyond their shape. Pure. */
 import { checkedSources } from '../../config/rules/discovery.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
+import type { ProblemList } from '../../config/schema/complete.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { consulMessages } from './messages/en.ts'
 
-const sourceFields = { required: ['connection', 'service'], optional: ['tags', 'health', 'catalogWeights'] } as const
+const sourceFields = {
+  required: ['connection', 'service'],
+  optional: ['tags', 'health', 'catalogWeights', 'connect'],
+} as const
+
+/** One segment of a SPIFFE id, which is also safe in the path of a URL. */
+const meshName = /^(?!\.+$)[\w.-]+$/
 
 export const consulRules: FeatureRules = {
   check(document, out) {
     for (const { source, field } of checkedSources(document, 'consul', sourceFields, out)) {
       // In the URL path, such a name would send the connection's token to another endpoint of the API.
       if (/^\.+$|\//.test(source.service ?? '')) out.add(`${field}/service`, consulMessages.serviceName())
+      else if (source.connect === true && source.service !== undefined && !meshName.test(source.service))
+        out.add(`${field}/service`, consulMessages.meshName())
     }
+    for (const [index, { identity }] of (document.discovery?.consul ?? []).entries()) {
+      if (identity !== undefined && !meshName.test(identity))
+        out.add(`/discovery/consul/${index}/identity`, consulMessages.meshName())
+    }
+    checkMeshPools(document, out)
   },
+}
+
+/** Refuses every setting with which bytes would reach a sidecar outside Haechi's TLS connection. */
+function checkMeshPools({ pools, listeners }: ConfigurationDocument, out: ProblemList): void {
+  const meshPools = new Set<string>()
+  const refuse = (pool: string | undefined, field: string, setting: string): void => {
+    if (pool !== undefined && meshPools.has(pool)) out.add(field, consulMessages.needsTls({ pool, setting }))
+  }
+  pools.forEach(({ name, discover, sendProxyProtocol = 'off' }, index) => {
+    if (discover?.some(({ connect }) => connect === true) !== true) return
+    meshPools.add(name)
+    if (sendProxyProtocol !== 'off') refuse(name, `/pools/${index}/sendProxyProtocol`, 'sendProxyProtocol')
+  })
+  if (meshPools.size === 0) return
+  for (const [index, { protocol, forward, pool, routes }] of listeners.entries()) {
+    const isRelayed = protocol === 'udp' || protocol === 'tls-passthrough'
+    const ofListener = isRelayed ? `protocol: ${protocol}` : forward === 'direct' ? 'forward: direct' : undefined
+    if (ofListener !== undefined) refuse(pool, `/listeners/${index}/pool`, ofListener)
+    for (const [at, route] of routes.entries()) {
+      const setting = route.passthrough === true ? 'passthrough' : ofListener
+      if (setting === undefined) continue
+      const field = `/listeners/${index}/routes/${at}`
+      refuse(route.pool, `${field}/pool`, setting)
+      route.pools?.forEach((share, position) => refuse(share.pool, `${field}/pools/${position}/pool`, setting))
+    }
+  }
 }

@@ -5,11 +5,20 @@ import { annotated, closed } from '../../config/schema/base/parts.ts'
 import type { FeatureSchema } from '../../config/schema/base/feature.ts'
 
 export const defaultHealth = 'warning'
+export const defaultIdentity = 'haechi'
 
 export const ConsulConnection = Type.Object(
   {
     ...connectionFields('URL of the HTTP API of a Consul agent, usually on port 8500.', 'ACL token.'),
     datacenter: Type.Optional(Text('Datacenter to query. Left out: that of the agent.')),
+    identity: annotated(
+      Type.Optional(
+        Text(
+          'For sources with `connect`: the service name that Haechi has in the mesh, and that intentions refer to. Left out: haechi.',
+        ),
+      ),
+      { implied: defaultIdentity, level: 6 },
+    ),
   },
   { ...closed, description: 'A connection to Consul.' },
 )
@@ -39,6 +48,15 @@ export const consulSchema = {
         }),
       ),
       { implied: true },
+    ),
+    connect: annotated(
+      Type.Optional(
+        Type.Boolean({
+          description:
+            "consul: joins the service mesh. The members are the service's sidecars, reached with mutual TLS and verified by SPIFFE id. Left out: false.",
+        }),
+      ),
+      { implied: false, level: 6 },
     ),
   },
 } satisfies FeatureSchema

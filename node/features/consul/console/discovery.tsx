@@ -4,6 +4,7 @@ import { bindEdited } from '../../../../webui/src/draft/bind.ts'
 import { ListField, TextField } from '../../../../webui/src/draft/Fields.tsx'
 import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
 import type { DiscoveryType } from '../../../../webui/src/features/feature.ts'
+import { MeshCertificate } from './MeshCertificate.tsx'
 
 export const discovery: DiscoveryType = {
   type: 'consul',
@@ -12,10 +13,11 @@ export const discovery: DiscoveryType = {
   newSource: { name: 'consul' },
   ConnectionFields: function ConnectionFields({ tls, ...connection }) {
     const { t } = useTranslation('consul')
-    const datacenter = bindEdited(connection).optionalTrimmed('datacenter')
+    const bind = bindEdited(connection)
     return (
       <>
-        <TextField {...datacenter} label={t('datacenter')} hint={t('datacenterHint')} />
+        <TextField {...bind.optionalTrimmed('datacenter')} label={t('datacenter')} hint={t('datacenterHint')} />
+        <TextField {...bind.optionalTrimmed('identity')} label={t('identity')} hint={t('identityHint')} />
         {tls}
       </>
     )
@@ -23,7 +25,7 @@ export const discovery: DiscoveryType = {
   SourceFields: function SourceFields({ service, members, ...source }) {
     const { t } = useTranslation('consul')
     const bind = bindEdited(source)
-    const texts = (key: 'tags' | 'health' | 'catalogWeights') => ({
+    const texts = (key: 'tags' | 'health' | 'catalogWeights' | 'connect') => ({
       label: t(key),
       hint: t(`${key}Hint`),
       testId: `source-${key}`,
@@ -35,6 +37,8 @@ export const discovery: DiscoveryType = {
         <SchemaField {...bind.field('health')} {...texts('health')} labelOf={(value) => t(`healthChoice.${value}`)} />
         {members}
         <SchemaField {...bind.field('catalogWeights')} {...texts('catalogWeights')} />
+        <SchemaField {...bind.field('connect')} {...texts('connect')} />
+        {source.value.connect === true && <MeshCertificate connection={source.value.connection} />}
       </>
     )
   },

@@ -9,7 +9,7 @@ export const consul: ConsoleFeature = {
     {
       label: ['Consul discovery', 'Consul 디스커버리'],
       href: '/pools#discovery',
-      terms: 'service registry 컨설 서비스',
+      terms: 'service registry connect mesh 컨설 서비스 메시',
     },
   ],
 }

@@ -12,5 +12,16 @@ export const ko: typeof en = {
   healthHint: '트래픽을 받을 인스턴스입니다.',
   catalogWeights: 'Consul 가중치 사용',
   catalogWeightsHint: '가중치에 인스턴스의 가중치를 곱합니다.',
+  identity: '메시에서의 서비스 이름',
+  identityHint: 'Consul Connect 인텐션의 출발지 이름입니다. 비워 두면 haechi입니다.',
+  connect: 'Consul Connect 사용',
+  connectHint: '서비스의 사이드카에 상호 TLS로 연결합니다.',
+  roots: '신뢰하는 루트: {{roots}}개',
+  certificate: {
+    missing: '메시 인증서가 아직 없음',
+    valid: '메시 인증서 유효 기한: {{time}}',
+    expiring: '메시 인증서가 갱신되지 않음({{time}} 만료 예정)',
+    expired: '메시 인증서 만료됨({{time}})',
+  },
   healthChoice: { passing: '정상(passing)', warning: '정상 또는 경고(warning)', any: '모두' },
 }

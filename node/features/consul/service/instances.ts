@@ -6,7 +6,10 @@ import { readAddress } from '../../../config/values/address.ts'
 import type { SourceEndpoint } from '../../../discovery/source/source.ts'
 import { defaultHealth } from '../schema.ts'
 
-type Json = Readonly<Record<string, unknown>>
+export type Json = Readonly<Record<string, unknown>>
+
+/** Gives the SPIFFE id of a sidecar, from the `Node` and `Service` of its entry. */
+export type Identify = (node: Json, service: Json) => string
 
 export interface Instances {
   readonly endpoints: readonly SourceEndpoint[]
@@ -19,7 +22,8 @@ export interface Instances {
 /** How bad the status of a check is, and the worst that each value of `health` accepts. */
 const severities = { passing: 0, warning: 1, any: 2 } as const
 
-const isObject = (value: unknown): value is Json => typeof value === 'object' && value !== null && !Array.isArray(value)
+export const isObject = (value: unknown): value is Json =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
 const isUint16 = (value: unknown): value is number =>
   typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= 65_535
 
@@ -33,12 +37,18 @@ export const excerpt = (text: unknown): string =>
         .trim()
 
 /** Throws a `MessageError` if `body` has another format: that must not count as an empty list. */
-export function readInstances(body: string, settings: Pick<DiscoverySource, 'health' | 'catalogWeights'>): Instances {
+export function readInstances(
+  body: string,
+  settings: Pick<DiscoverySource, 'health' | 'catalogWeights' | 'tags'>,
+  identify?: Identify,
+): Instances {
   const { health = defaultHealth, catalogWeights = true } = settings
   const endpoints: SourceEndpoint[] = []
   const unusable: { readonly id: string; readonly address: string; readonly hasPort: boolean }[] = []
   let hasInstances = false
   for (const { node, service, checks } of entriesOf(body)) {
+    // Some versions of Consul ignore the tags in a query for sidecars.
+    if (identify !== undefined && !hasTags(service, settings.tags)) continue
     const severity = checks.reduce((worst, check) => Math.max(worst, severityOf(check)), 0)
     // Maintenance is deliberate, so the instance stays listed: the grace period for empty lists must not delay it.
     const draining = checks.some(isMaintenance)
@@ -48,7 +58,13 @@ export function readInstances(body: string, settings: Pick<DiscoverySource, 'hea
     const hasPort = isUint16(port) && port > 0
     if (hasPort && readAddress(address).ok) {
       const weight = catalogWeights ? weightOf(service, severity) : 1
-      endpoints.push({ address, port, weight, ...(draining ? { draining } : {}) })
+      endpoints.push({
+        address,
+        port,
+        weight,
+        ...(draining ? { draining } : {}),
+        ...(identify && { spiffeId: identify(node, service) }),
+      })
     } else if (!draining) {
       unusable.push({ id: `${excerpt(node['Node'])}/${excerpt(service['ID'])}`, address, hasPort })
     }
@@ -77,6 +93,13 @@ function entriesOf(body: string): { node: Json; service: Json; checks: Json[] }[
     if (!isObject(node) || !isObject(service) || !Array.isArray(checks) || !checks.every(isObject)) throw malformed
     return { node, service, checks }
   })
+}
+
+/** Like Consul, it ignores case. */
+function hasTags({ Tags: tags }: Json, wanted: readonly string[] = []): boolean {
+  return wanted.every(
+    (one) => Array.isArray(tags) && tags.some((tag) => String(tag).toLowerCase() === one.toLowerCase()),
+  )
 }
 
 /** An unknown status counts as critical. */

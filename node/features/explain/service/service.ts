@@ -1,4 +1,5 @@
 /** Keeps the records of refused and failed requests of all nodes, and finds them by reference id or by filter. */
+import { coded } from '../../../../messages/message.ts'
 import type { Page } from '../../../observe/metrics.ts'
 import { nodeTagOf, readReference } from '../../../proxy/telemetry/reference.ts'
 import { fixedResponse, type RefusalChannel, type RefusalRecord } from '../../../proxy/telemetry/refusal-record.ts'
@@ -38,7 +39,10 @@ export class ExplainService implements Service {
 
   add(record: RefusalRecord): void {
     this.#counts.recorded++
-    this.#records.add(record.id, `${record.cause} ${record.status}`, record)
+    const fault = this.#context.services.call('poolFault', record.pool, record.cause).find(Boolean)
+    const { detailCoded: _replaced, ...rest } = record
+    const explained = fault && { ...rest, setting: fault.setting, values: '', ...coded('detail', fault.detail) }
+    this.#records.add(record.id, `${record.cause} ${record.status}`, explained ?? record)
   }
 
   everySecond(): void {
