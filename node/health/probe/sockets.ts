@@ -44,6 +44,18 @@ export function openPlain({ address, port, proxyProtocol }: ProbeTarget): Socket
 /** Shared by probes that have neither an authority nor a client certificate, because a context is slow to build. */
 let defaultContext: SecureContext | undefined
 
+/** All pools of a mesh share one SVID. The planner makes a `keyPair` object for each authority that it is used with. */
+const svidContexts = new WeakMap<object, SecureContext>()
+
+function contextOf({ authorities, keyPair, spiffeIds }: ProbeTarget): SecureContext {
+  if ((authorities ?? keyPair) === undefined) return (defaultContext ??= createSecureContext())
+  const context =
+    (keyPair && svidContexts.get(keyPair)) ??
+    createSecureContext({ ca: authorities, cert: keyPair?.chain, key: keyPair?.key })
+  if (keyPair !== undefined && spiffeIds !== undefined) svidContexts.set(keyPair, context)
+  return context
+}
+
 /** @param open a connection that changes to TLS; left out: a new one is made */
 export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
   const servername = serverName(target)
@@ -53,11 +65,7 @@ export function openTls(target: ProbeTarget, open?: Socket): TLSSocket {
     ...(raw === undefined ? { host: target.address, port: target.port } : { host: target.address, socket: raw }),
     rejectUnauthorized: target.verify === true,
     checkServerIdentity: (name, certificate) => checkIdentity(target, name, certificate),
-    ...((target.authorities ?? target.keyPair) === undefined
-      ? { secureContext: (defaultContext ??= createSecureContext()) }
-      : {}),
-    ...(target.authorities === undefined ? {} : { ca: target.authorities }),
-    ...(target.keyPair === undefined ? {} : { cert: target.keyPair.chain, key: target.keyPair.key }),
+    secureContext: contextOf(target),
     ...(isRequest(target.type) ? { ALPNProtocols: alpnOffers[target.protocol ?? 'http1'] } : {}),
     ...(servername === '' ? {} : { servername }),
   })

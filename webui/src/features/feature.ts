@@ -101,6 +101,8 @@ export interface Slots {
   readonly tlsActions: ComponentType<{ readonly listener: string }>
   readonly tlsNotes: ComponentType<{ readonly names: readonly string[] }>
   readonly pool: ComponentType<{ readonly pool: Pool; readonly pointer: string }>
+  /** Among the fields that verify a pool's members. */
+  readonly poolTls: ComponentType<Edited<NonNullable<Pool['tls']>>>
   readonly poolChart: ComponentType<{ readonly pool: string; readonly zoom: (fromMs: number, untilMs: number) => void }>
   /** On the page of an applied site, below its traffic. */
   readonly site: ComponentType<{ readonly host: string }>

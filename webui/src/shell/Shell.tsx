@@ -24,7 +24,12 @@ import { places } from './places.ts'
 import { useAsking } from './sign-out.ts'
 import { lazyPage } from './lazy-page.tsx'
 
-const PoolPage = lazyPage(async () => (await import('../pages/pools/PoolPage.tsx')).PoolPage, 'discovery', 'pool')
+const PoolPage = lazyPage(
+  async () => (await import('../pages/pools/PoolPage.tsx')).PoolPage,
+  'discovery',
+  'pool',
+  'poolTls',
+)
 const ListenerPage = lazyPage(
   async () => (await import('../pages/listeners/ListenerPage.tsx')).ListenerPage,
   'forms',

@@ -1,5 +1,7 @@
 /** English texts of SPIFFE. */
 export const en = {
+  memberIds: 'SPIFFE ids of members',
+  memberIdsHint: 'Verified instead of the name: an id, a path that ends in /*, or a trust domain.',
   filters: {
     spiffe: {
       title: 'SPIFFE clients',
@@ -15,4 +17,10 @@ export const en = {
       header: ['Header for the id', 'Sent to members, such as X-Spiffe-Id. HTTPS only.'],
     },
   },
+}
+
+declare global {
+  interface FeatureWords {
+    spiffe: typeof en
+  }
 }

@@ -2,6 +2,8 @@
 import type { en } from './en.ts'
 
 export const ko: typeof en = {
+  memberIds: '멤버의 SPIFFE ID',
+  memberIdsHint: '이름 대신 검증합니다. ID, /*로 끝나는 경로 또는 신뢰 도메인을 입력하세요.',
   filters: {
     spiffe: {
       title: 'SPIFFE 클라이언트',

@@ -181,7 +181,17 @@ export function PoolTlsPanel({ pool, pointer }: { readonly pool: Pool; readonly 
                 choices={[none, ...authorities].map((name) => ({ value: name, label: name || t('tls.system') }))}
               />
             )}
-            {tls.verify && <SchemaField {...bind.field('verifyName')} textKey="tls.verifyName" />}
+            {tls.verify && (tls.spiffeIds === undefined || tls.verifyName === false) && (
+              <SchemaField {...bind.field('verifyName')} textKey="tls.verifyName" />
+            )}
+            {(tls.verify || tls.spiffeIds !== undefined) && (
+              <Slot
+                name="poolTls"
+                pointer={`${pointer}/tls`}
+                value={tls}
+                onChange={(field, next) => put(field.split('/').at(-1)!, next)}
+              />
+            )}
             <TextField mono {...bind.trimmed('serverName')} textKey="tls.serverName" placeholder="web.example.com" />
             <ChoiceField
               {...bind.optional('certificate')}
