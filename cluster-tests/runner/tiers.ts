@@ -17,7 +17,7 @@ const leaseFiles: readonly string[] = [
   'cluster-tests/e2e/{drain,drills,giving-up,networks,pair,live-drill,preferred,persistence,resumption}.test.ts',
   'cluster-tests/e2e/{overview,stalled-storage,client-resets}.test.ts',
   'cluster-tests/examples/{active-active,l4-direct,l4-nat,pair,cluster,dynamic-quorum}.test.ts',
-  'cluster-tests/interop/{acme,direct-return,gslb,snmp}.test.ts',
+  'cluster-tests/interop/{acme,direct-return,gslb,snmp,xds}.test.ts',
   'cluster-tests/{lab/*,drills/measure/probe}.test.ts',
   'cluster-tests/interop/{kubernetes,gateway-api}.test.ts',
   'node/{updates/cluster,forward/nat/forwarding,api/routes/config/address-probe}.test.ts',

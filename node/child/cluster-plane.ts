@@ -98,6 +98,7 @@ export function createClusterPlane(options: Options) {
       afterSuccess: (subject, result, signal) => vipChecks.afterSuccess(subject, result, signal),
       onChange: (pool, member, health) => {
         forwarding.setMemberHealth(pool, member, health)
+        plane.services.call('healthChanged', pool)
         direct.onHealthChanged(pool)
         changed()
       },

@@ -124,10 +124,7 @@ export class Reconciler {
     await plane.forwarding.apply(document)
     await plane.services.wait('listen', document, this.#heldAddresses(document))
     if (hasBoundVips) await plane.proxy.setHeld(this.#heldAddresses(document))
-    plane.vipChecks.configure(expanded)
-    plane.health.configure(expanded.pools, plane.vipChecks.pools)
-    await plane.health.configured()
-    await plane.direct.apply(expanded)
+    await this.#applyHealthChecks(revision, document, expanded)
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
     this.failure = ''
@@ -145,9 +142,21 @@ export class Reconciler {
     if (revision !== this.appliedRevision || isStopping()) return
     const expanded = plane.members.update(document, discovery)
     await plane.proxy.applyMembers(forProxy(expanded))
+    await this.#applyHealthChecks(revision, document, expanded)
+  }
+
+  /** Configures the health checks, and then what follows their results. */
+  async #applyHealthChecks(
+    revision: number,
+    document: ConfigurationDocument,
+    expanded: ConfigurationDocument,
+  ): Promise<void> {
+    const { plane } = this.#options
     plane.vipChecks.configure(expanded)
     plane.health.configure(expanded.pools, plane.vipChecks.pools)
     await plane.health.configured()
+    const healthOf = plane.health.healthOf.bind(plane.health)
+    plane.services.call('usePools', { revision, document, pools: expanded.pools, healthOf })
     await plane.direct.apply(expanded)
   }
 

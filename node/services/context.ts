@@ -4,7 +4,7 @@ import type { VipStatus } from '../../vip/kernel/types.ts'
 import type { AlarmView } from '../alarms/schemas.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Sources } from '../discovery/source/source.ts'
-import type { ListenerCounters } from '../observe/counters.ts'
+import type { ListenerCounters, MemberHealth } from '../observe/counters.ts'
 import type { History } from '../observe/history/history.ts'
 import type { Log } from '../observe/log.ts'
 import type { Page } from '../observe/metrics.ts'
@@ -83,6 +83,15 @@ export interface ClusterServiceContext extends ServiceContext {
   reports(): readonly NodeReport[]
 }
 
+export interface AppliedPools {
+  readonly revision: number
+  readonly document: ConfigurationDocument
+  /** The document's pools with their discovered members. */
+  readonly pools: ConfigurationDocument['pools']
+  /** By this node's active checks. Undefined: the member has been removed since. */
+  readonly healthOf: (pool: string, member: string) => MemberHealth | undefined
+}
+
 /** No hook may throw or block the main thread. A service that the document does not use costs nothing. */
 export interface Service {
   /** After the workers have started. */
@@ -98,6 +107,10 @@ export interface Service {
   /** The VIP addresses to listen on have changed. */
   setHeld?(held: readonly string[]): Promise<void>
   useCertificates?(material: TlsMaterial): void
+  /** On a cluster node, after the health checks have got a revision or changed members. */
+  usePools?(applied: AppliedPools): void
+  /** On a cluster node, for each member of the pool that is new or whose health has changed. */
+  healthChanged?(pool: string): void
   /** The pending DNS-01 challenges. Resolves when they are served. */
   setDnsChallenges?(records: readonly { readonly name: string; readonly value: string }[]): Promise<void>
   /** The replicated state has changed. Called often, so it compares before it works. */

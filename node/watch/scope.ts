@@ -29,6 +29,7 @@ const narrowSections = new Set([
   'directory',
   'monitors',
   'snmp',
+  'xds',
 ])
 /** Objects other than pools that listeners and routes refer to by name. */
 const sharedLists: readonly ((document: ConfigurationDocument) => readonly Named[])[] = [

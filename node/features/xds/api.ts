@@ -1,0 +1,43 @@
+/** The clients of the xDS servers, and their bootstrap files. */
+import type { FastifyInstance } from 'fastify'
+import { Type } from 'typebox'
+import { coded } from '../../../messages/message.ts'
+import { problem } from '../../api/contract/problems.ts'
+import type { RouteOptions } from '../../api/core/route-kit.ts'
+import { BootstrapRequest, XdsView } from './api-schemas.ts'
+import { XdsService } from './service/service.ts'
+
+export function xdsRoutes(app: FastifyInstance, { context }: RouteOptions): void {
+  app.get(
+    '/xds',
+    {
+      config: { access: 'viewer' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'The xDS server of each node, its clients, and the reasons of their NACKs',
+        response: { 200: XdsView },
+      },
+    },
+    () => context.services.get(XdsService).view(),
+  )
+  app.post<{ Body: BootstrapRequest }>(
+    '/xds/bootstrap',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['configuration'],
+        summary: 'The bootstrap file of a gRPC client',
+        description: 'The file contains a token that can read all pools with `xds`.',
+        body: BootstrapRequest,
+        response: { 200: Type.Object({}, { additionalProperties: true }) },
+      },
+    },
+    async ({ body }, reply) => {
+      const result = await context.services.get(XdsService).bootstrap(body)
+      if ('file' in result) return result.file
+      return problem(reply, 'invalid-request', result.error, {
+        problems: [{ field: `/${result.field}`, ...coded('message', result.error) }],
+      })
+    },
+  )
+}

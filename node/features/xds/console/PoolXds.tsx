@@ -1,0 +1,69 @@
+/** Whether a pool is served over xDS, and with which routes. */
+import { useTranslation } from 'react-i18next'
+import { Anchor, SimpleGrid, Stack } from '@mantine/core'
+import { Link } from 'wouter'
+import { useEditing } from '../../../../webui/src/draft/document.tsx'
+import { ChoiceField, SwitchField } from '../../../../webui/src/draft/Fields.tsx'
+import { FoldingPanel } from '../../../../webui/src/draft/Fold.tsx'
+import { editPool, withOptional } from '../../../../webui/src/draft/model/operations.ts'
+import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
+import type { Pool } from '../../../api/contract/types.ts'
+
+export function PoolXds({ pool: { name, xds }, pointer }: { readonly pool: Pool; readonly pointer: string }) {
+  const { t } = useTranslation('xds')
+  const { document, edit } = useEditing()
+  const at = `${pointer}/xds`
+  const isOn = xds !== undefined && xds.enabled !== false
+  const put = (field: string, next: Pool['xds']) =>
+    edit(
+      field,
+      editPool(name, (before) => withOptional(before, 'xds', next)),
+    )
+  const listeners = (document?.listeners ?? [])
+    .filter(({ protocol, managedBy }) => protocol.startsWith('http') && managedBy === undefined)
+    .map((one) => ({ value: one.name, label: one.name }))
+  return (
+    <FoldingPanel
+      title={t('poolTitle')}
+      note={t('poolNote')}
+      testId="pool-xds"
+      pointers={[at]}
+      holds={[isOn && `xds:///${name}`]}
+    >
+      <Stack gap="sm">
+        <SwitchField
+          pointer={at}
+          label={t('served')}
+          hint={t('servedHint', { pool: name })}
+          value={isOn}
+          onChange={(on) => put(at, on ? withOptional({ ...xds }, 'enabled', undefined) : undefined)}
+          testId="pool-xds-on"
+        />
+        {isOn && (
+          <SimpleGrid cols={{ base: 1, xs: 2 }} spacing="sm">
+            <ChoiceField
+              pointer={`${at}/listener`}
+              label={t('listener')}
+              hint={t('listenerHint')}
+              value={xds.listener ?? ''}
+              choices={[{ value: '', label: t('noListener') }, ...listeners]}
+              onChange={(listener) => put(`${at}/listener`, listener === '' ? {} : { ...xds, listener })}
+            />
+            {xds.listener !== undefined && (
+              <SchemaField
+                pointer={`${at}/host`}
+                label={t('host')}
+                hint={t('hostHint')}
+                value={xds.host}
+                onChange={(host) => put(`${at}/host`, withOptional(xds, 'host', host))}
+              />
+            )}
+          </SimpleGrid>
+        )}
+        <Anchor component={Link} href="/listeners#xds">
+          {t('openServer')}
+        </Anchor>
+      </Stack>
+    </FoldingPanel>
+  )
+}

@@ -1,0 +1,38 @@
+/** Messages of the xDS server. */
+import { defineMessages } from '../../../../messages/message.ts'
+
+export const xdsMessages = defineMessages('xds', {
+  secret: '24 to 128 printable ASCII characters, without spaces',
+  host: 'a host name in lower case, without a port',
+  forbidden: 'Only administrators can change the xDS server. Nothing was changed.',
+  scheduleForbidden: 'only administrators can change the xDS server',
+  needsCluster: 'xDS needs a cluster, which can have a single node',
+  portRequired: 'set `port` with `certificate`, or `plaintextPort`',
+  certificateWithPort: '`port` uses TLS, so set both `port` and `certificate`, or neither',
+  samePort: 'must differ from `port`',
+  portTaken: 'listener {{name}} also uses TCP port {{port}}',
+  plaintext: 'tokens and member addresses are not encrypted on this port; use it only on a trusted network',
+  noCredentials: 'xDS has no credentials, so all clients are refused',
+  off: 'the xDS server is off; add `xds` at the top level of the configuration',
+  hostUnused: 'has no effect without `listener`',
+  badListener: 'expected an http or https listener that no controller manages; {{name}} is not one',
+  noRoutes: 'listener {{name}} has no route or default pool for the host {{host}}',
+  tooManyRoutes: 'the routes for this host need more than {{max}} xDS routes',
+  unsupported: 'the xDS clients of pool {{pool}} cannot apply this setting; remove it, or change `xds` of that pool',
+  unmarkedDestination: 'the xDS clients of pool {{pool}} would be sent to pool {{name}}, which does not have `xds`',
+  needsPort: 'xDS clients need an IP address and a port for each member',
+  proxyOnly: 'applies only to proxied traffic, not to xDS clients',
+  ownTls:
+    'TLS settings are not sent to xDS clients; each client needs its own TLS credentials, and must verify the members itself',
+  bypassed: 'xDS clients connect directly to the members, without the routes and guards of listener {{name}}',
+  notServed: 'no pool with `xds` is named {{pool}}',
+  chooseCredential: 'choose one of the credentials: {{names}}',
+  noPlaintext: 'the xDS server has no `plaintextPort`',
+  caUnused: 'a CA file has no effect without TLS',
+  serverRequired: 'give a server name or address that the certificate contains',
+  badServer: 'expected a host name or an IP address, without a port',
+  unreadableSecret: 'the secret of xDS credential {{name}} cannot be decrypted; enter it again',
+  missingCertificate: 'the xDS certificate {{name}} is not available',
+  unknownNode: '`xds.listen` names {{name}}, which is not a node of this cluster',
+  failed: 'the xDS server failed: {{reason}}',
+})

@@ -1,0 +1,105 @@
+/** Checks of the xDS server and its pools. A setting that clients would not apply is an error or a warning. */
+import { rulesMessages } from '../../../messages/en/rules.ts'
+import { coded, type Message } from '../../../messages/message.ts'
+import type { FeatureRules } from '../../config/rules/feature.ts'
+import { ProblemList } from '../../config/schema/complete.ts'
+import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import { atOnce, type Steps } from '../../slices/steps.ts'
+import { xdsMessages } from './messages/en.ts'
+import { proxyOnlyInPool } from './support.ts'
+import { isMarked, targetsOf } from './targets.ts'
+
+const knownWarnings = new WeakMap<ConfigurationDocument, Problem[]>()
+
+export const xdsRules: FeatureRules = {
+  check: checkServer,
+  checkInSteps: checkPools,
+  *prepareSubmission(document) {
+    if (!knownWarnings.has(document)) knownWarnings.set(document, yield* findWarnings(document))
+  },
+  warnings: (document) => knownWarnings.get(document) ?? atOnce(findWarnings(document)),
+  standaloneErrors: ({ xds }) =>
+    xds === undefined ? [] : [{ field: '/xds', message: xdsMessages.needsCluster().text }],
+}
+
+function checkServer({ xds, listeners, vips }: ConfigurationDocument, out: ProblemList): void {
+  if (xds === undefined) return
+  const { listen = [] } = xds
+  if ((xds.port ?? xds.plaintextPort) === undefined) out.add('/xds/port', xdsMessages.portRequired())
+  else if (xds.port === xds.plaintextPort) out.add('/xds/plaintextPort', xdsMessages.samePort())
+  else if ((xds.port === undefined) !== (xds.certificate === undefined))
+    out.add('/xds/certificate', xdsMessages.certificateWithPort())
+  checkUnique(xds.credentials, '/xds/credentials', 'name', out)
+  checkUnique(listen, '/xds/listen', 'node', out)
+  for (const key of ['port', 'plaintextPort'] as const) {
+    const port = xds[key] ?? 0
+    const taken = listeners.find((one) => {
+      if (one.protocol === 'udp' || port < one.port || port > (one.portEnd ?? one.port)) return false
+      // The document does not have the nodes' addresses, so any address but a VIP may be one of them.
+      const vip = vips.find(({ name }) => name === one.vip)
+      return vip === undefined || listen.some(({ address }) => ['0.0.0.0', '::', vip.address].includes(address))
+    })
+    if (taken !== undefined) out.add(`/xds/${key}`, xdsMessages.portTaken({ name: taken.name, port: String(port) }))
+  }
+}
+
+function checkUnique<Key extends string>(
+  entries: readonly Record<Key, string>[],
+  list: string,
+  key: Key,
+  out: ProblemList,
+): void {
+  for (const [at, { [key]: name }] of entries.entries()) {
+    const first = entries.findIndex((entry) => entry[key] === name)
+    if (first < at) out.add(`${list}/${at}/${key}`, rulesMessages.nameTaken({ name, field: `${list}/${first}` }))
+  }
+}
+
+function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
+  for (const [field, message] of (yield* targetsOf(document)).errors) out.add(field, message)
+  for (const [at, pool] of document.pools.entries()) {
+    if (!isMarked(pool)) continue
+    if (pool.xds?.host !== undefined && pool.xds.listener === undefined)
+      out.add(`/pools/${at}/xds/host`, xdsMessages.hostUnused())
+    const meshed = pool.discover?.findIndex(({ connect }) => connect === true) ?? -1
+    if (meshed >= 0) out.add(`/pools/${at}/discover/${meshed}/connect`, xdsMessages.unsupported({ pool: pool.name }))
+    // An SRV name brings its own ports.
+    const portless = pool.members.findIndex(({ address, port }) => port === 0 && !address.startsWith('_'))
+    if (portless >= 0) out.add(`/pools/${at}/members/${portless}/port`, xdsMessages.needsPort())
+    yield
+  }
+}
+
+function* findWarnings(document: ConfigurationDocument): Steps<Problem[]> {
+  const { xds, pools } = document
+  const warnings: Problem[] = []
+  const warn = (field: string, message: Message): number => warnings.push({ field, ...coded('message', message) })
+  if (xds?.plaintextPort !== undefined) warn('/xds/plaintextPort', xdsMessages.plaintext())
+  if (xds?.credentials.length === 0) warn('/xds/credentials', xdsMessages.noCredentials())
+  const first = pools.findIndex(isMarked)
+  if (first < 0) return warnings
+  if (xds === undefined) warn(`/pools/${first}/xds`, xdsMessages.off())
+  const bypassed = yield* bypassedListeners(document)
+  for (const [at, pool] of pools.entries()) {
+    if (!isMarked(pool) || warnings.length >= ProblemList.limit) continue
+    const name = bypassed.get(pool.name)
+    if (name !== undefined) warn(`/pools/${at}/xds`, xdsMessages.bypassed({ name }))
+    for (const key of proxyOnlyInPool(pool))
+      warn(`/pools/${at}/${key}`, key === 'tls' ? xdsMessages.ownTls() : xdsMessages.proxyOnly())
+    yield
+  }
+  return warnings
+}
+
+/** By pool: a listener that sends traffic to it on a route that no xDS client follows. */
+function* bypassedListeners(document: ConfigurationDocument): Steps<Map<string | undefined, string>> {
+  const { followed } = yield* targetsOf(document)
+  const bypassed = new Map<string | undefined, string>()
+  for (const listener of document.listeners) {
+    if (!followed.has(listener)) bypassed.set(listener.pool, listener.name)
+    for (const route of listener.routes)
+      if (!followed.has(route)) for (const { pool } of route.pools ?? [route]) bypassed.set(pool, listener.name)
+    yield
+  }
+  return bypassed
+}

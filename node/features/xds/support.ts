@@ -1,0 +1,62 @@
+/** Which settings xDS clients can apply. The lists name what is allowed, so a new guard is refused by default. */
+import { annotationsOf, isGiven } from '../../config/schema/base/parts.ts'
+import { Listener, Pool, Route } from '../../config/schema/document.ts'
+
+const names = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/))
+
+/** Apart from the routing, these concern only the listener's own connections and logs. */
+const listenerFields = names(`name vip address port portEnd protocol routes pool requestHeadTimeout clientKeepAlive
+  clientIdleTimeout tunnelTimeout maxConnections maxHeadBytes maxHeaders forwardedHeaders forward proxyProtocol
+  trustedSources transparent drainTimeout tcpKeepalive normalizePath via keepDestinationScheme errorPages http2 http3
+  clientAddress accessLog requestId trace tls alarms`)
+const routeFields = names('name hosts paths match pool pools split timeouts')
+const matchFields = names('pathsExact ignoreCase headers')
+const poolFields = names(`name members discover healthCheck connectTimeout protocol panicThreshold maintenance
+  minimumMembers forecast alarms managedBy xds`)
+/** gRPC hides these from its route matching. */
+const hiddenHeader = /^(grpc-.*|.*-bin|host|te|user-agent|content-type)$/i
+
+/** The fields outside `allowed` that have an effect. */
+function otherFields<Value extends object>(
+  schema: { readonly properties: object },
+  value: Value,
+  allowed: ReadonlySet<string>,
+): string[] {
+  return (Object.keys(value) as (keyof Value & string)[]).filter(
+    (key) =>
+      !allowed.has(key) &&
+      isGiven(schema, value, key) &&
+      value[key] !== annotationsOf((schema.properties as Record<string, object>)[key]!).implied &&
+      (value[key] as { readonly enabled?: boolean }).enabled !== false,
+  )
+}
+
+/** Like the two functions below, returns JSON pointers relative to the object. */
+export function unsupportedInListener(listener: Listener): string[] {
+  const fields = otherFields(Listener, listener, listenerFields)
+  return (listener.tls?.clientAuth.mode ?? 'none') === 'none' ? fields : [...fields, 'tls/clientAuth']
+}
+
+export function unsupportedInRoute(route: Route): string[] {
+  const fields = otherFields(Route, route, routeFields)
+  if (route.split === 'source') fields.push('split')
+  for (const key of Object.keys(route.timeouts ?? {})) if (key !== 'request') fields.push(`timeouts/${key}`)
+  if (route.match === undefined) return fields
+  for (const key of otherFields(Route.properties.match, route.match, matchFields)) fields.push(`match/${key}`)
+  for (const [at, { name, regex, not }] of route.match.headers.entries()) {
+    // In xDS, a negated condition does not match an absent header, and regular expressions have another syntax.
+    if (not) fields.push(`match/headers/${at}/not`)
+    if (regex !== undefined) fields.push(`match/headers/${at}/regex`)
+    if (hiddenHeader.test(name)) fields.push(`match/headers/${at}/name`)
+  }
+  return fields
+}
+
+export function proxyOnlyInPool(pool: Pool): string[] {
+  const fields = otherFields(Pool, pool, poolFields)
+  const limited = pool.members.findIndex(({ maxConnections = 0 }) => maxConnections > 0)
+  if (limited >= 0) fields.push(`members/${limited}/maxConnections`)
+  for (const [at, source] of (pool.discover ?? []).entries())
+    if ((source.maxConnections ?? 0) > 0) fields.push(`discover/${at}/maxConnections`)
+  return fields
+}
