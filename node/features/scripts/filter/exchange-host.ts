@@ -33,7 +33,7 @@ export class ExchangeHost implements ScriptHost {
     this.context = context
     this.#worker = worker
     this.#exchange = exchange
-    this.requestHeaders = new HeadFields(head, exchange.client)
+    this.requestHeaders = new HeadFields(head, exchange.client, context.listener.plan.spiffeHeaders)
   }
 
   get method(): string {

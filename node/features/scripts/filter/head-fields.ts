@@ -4,6 +4,7 @@ import { FieldKind, fieldStride, type Head } from '../../../proxy/http/message/h
 import type { Peer } from '../../../proxy/http/stream.ts'
 import { decode } from '../engine/decode.ts'
 import type { HeaderList, ScriptHeaders } from '../engine/host.ts'
+import { normalName } from '../header-names.ts'
 import { scriptLimits } from '../limits.ts'
 
 export class HeadFields implements ScriptHeaders {
@@ -12,10 +13,13 @@ export class HeadFields implements ScriptHeaders {
   edited: Set<string> | undefined = undefined
   /** Undefined for a response. */
   readonly #client: Peer | undefined
+  readonly #readOnly: readonly string[]
 
-  constructor(head: Head, client?: Peer) {
+  /** @param readOnly normal names of the headers that the listener reserves */
+  constructor(head: Head, client?: Peer, readOnly: readonly string[] = []) {
     this.head = head
     this.#client = client
+    this.#readOnly = readOnly
   }
 
   get(name: string): string | null {
@@ -43,6 +47,7 @@ export class HeadFields implements ScriptHeaders {
   }
 
   append(name: string, value: string): void {
+    this.#checkWritable(name)
     if (this.head.addedLength + name.length + value.length > scriptLimits.argumentBytes)
       throw new Error(`the added headers exceed ${scriptLimits.argumentBytes} bytes`)
     this.edited = (this.edited ?? new Set<string>()).add(name)
@@ -50,11 +55,17 @@ export class HeadFields implements ScriptHeaders {
   }
 
   delete(name: string): void {
+    this.#checkWritable(name)
     const { head } = this
     const bytes = ascii(name)
     for (let i = head.findAnySpelling(bytes); i >= 0; i = head.findAnySpelling(bytes, i + 1)) head.remove(i)
     head.removeAdded(bytes)
     this.edited = (this.edited ?? new Set<string>()).add(name)
+  }
+
+  #checkWritable(name: string): void {
+    if (this.#readOnly.length > 0 && this.#readOnly.includes(normalName(name)))
+      throw new Error(`the header ${name} is read-only`)
   }
 
   #isVisible(field: number): boolean {

@@ -6,6 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import ava from 'ava'
+import { freePort } from '../../../../testing/ports.ts'
+import { TestAuthority } from '../../../proxy/testing/certificates.ts'
 import { until } from '../../../proxy/testing/proxy.ts'
 import { startServiceProxy } from '../../../services/testing/service-proxy.ts'
 import { ExplainService } from '../../explain/service/service.ts'
@@ -194,4 +196,32 @@ test('a request at the member succeeds although another one is stopped inside a 
   t.is((await send('/?runaway')).status, 500)
   held.pop()!()
   t.deepEqual([(await waiting).status, (await send('/')).status], [202, 202])
+})
+
+test('bug: a script could replace the verified SPIFFE id in its header', async (t) => {
+  const authority = await TestAuthority.create('mesh')
+  const svid = await authority.issue('svid', ['spiffe://td/web', 'web.test'])
+  await proxy.proxy.setTlsMaterial({
+    keyPairs: [svid],
+    authorities: [await authority.material()],
+    ticketKeys: undefined,
+  })
+  const port = await freePort()
+  await use(onRequest(`if (r.query) r.headers[r.path.slice(1)](r.query, 'forged')`), {
+    port,
+    protocol: 'https',
+    tls: { certificates: ['svid'], clientAuth: { mode: 'required', authority: 'mesh' } },
+    spiffe: { allow: ['spiffe://td'], header: 'X-Id' },
+  })
+  const session = connect(`https://127.0.0.1:${port}`, {
+    ca: authority.pem,
+    servername: 'web.test',
+    cert: svid.chain,
+    key: svid.key,
+  })
+  t.teardown(() => session.destroy())
+  const get = (path: string) => session.request({ ':path': path, ':authority': 'web.test' })
+  t.like(JSON.parse(await text(get('/set?x-other'))).headers, { 'x-id': 'spiffe://td/web', 'x-other': 'forged' })
+  for (const path of ['/set?X-Id', '/append?x_id', '/delete?x-id'])
+    t.like(await once(get(path).resume(), 'response'), [{ 'x-haechi-error': 'script-failed' }], path)
 })
