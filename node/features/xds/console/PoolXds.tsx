@@ -7,6 +7,7 @@ import { ChoiceField, SwitchField } from '../../../../webui/src/draft/Fields.tsx
 import { FoldingPanel } from '../../../../webui/src/draft/Fold.tsx'
 import { editPool, withOptional } from '../../../../webui/src/draft/model/operations.ts'
 import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
+import { revealSection } from '../../../../webui/src/shell/reveal-section.ts'
 import type { Pool } from '../../../api/contract/types.ts'
 
 export function PoolXds({ pool: { name, xds }, pointer }: { readonly pool: Pool; readonly pointer: string }) {
@@ -60,7 +61,7 @@ export function PoolXds({ pool: { name, xds }, pointer }: { readonly pool: Pool;
             )}
           </SimpleGrid>
         )}
-        <Anchor component={Link} href="/listeners#xds">
+        <Anchor component={Link} href="/listeners" onClick={() => setTimeout(() => void revealSection(['xds']))}>
           {t('openServer')}
         </Anchor>
       </Stack>
