@@ -112,7 +112,7 @@ testWith(consulProgram)(
         const routes = pools.map(({ name }) => ({ name, hosts: [name], pool: name }))
         const listeners = [{ name: 'front', vip: document.vips[0]!.name, port: 18050, routes }]
         const discovery = { consul: [{ name: 'main', url: mesh.url, token, identity: 'edge' }] }
-        // With a long lease, a loaded machine causes no failover of its own.
+        // With a long lease, a loaded machine rarely causes a failover of its own.
         const next = { ...document, failover: { timing: 'wan' }, discovery, pools, listeners }
         const { status, body } = await cluster.api<ConfigView>('node1', 'PUT', '/config', next, {
           'if-match': `"${revision}"`,
@@ -139,12 +139,12 @@ testWith(consulProgram)(
     t.regex(first.spiffeId, /^spiffe:\/\/[\w-]+\.consul\/ns\/default\/dc\/dc1\/svc\/edge$/)
     t.is(await responds('pooled', 200), `${webAddress}:9001`)
     t.is(await responds('native', 200), first.serialNumber)
-    t.is((await explained('billing', 502)).cause, 'member-tls-failed')
+    t.regex((await explained('billing', 502)).attempts[0]!.detail, /id is \S+\/svc\/web, expected \S+\/svc\/billing/)
 
     // An intention denies, although the sidecar would keep serving the pooled connection.
     await mesh.setIntention('web', 'deny')
     const detail = 'a Consul intention denies connections from edge to web'
-    await onAllNodes('web is denied', ({ sources }) => sources[0]!.state === 'denied')
+    await onAllNodes('web is denied', ({ sources }) => sources[0]!.detail === detail)
     t.like(await explained('pooled', 503), { detail, setting: 'pools/pooled/discover/mesh' })
     await responds('native', 200)
     const cli = [join(import.meta.dirname, '../../node/cli/main.ts'), 'consul', 'status', '--dir', dataOf('node1')]
@@ -165,9 +165,9 @@ testWith(consulProgram)(
     t.teardown(() => load.abort())
     const clients = hosts.map(async (host) => {
       while (!load.signal.aborted) {
-        const startMs = performance.now()
+        const startMs = Date.now()
         const outcome = await get(host).then(({ status }) => status, String)
-        results.push({ outcome, startMs, endMs: performance.now() })
+        results.push({ outcome, startMs, endMs: Date.now() })
         await sleep(150)
       }
     })
@@ -185,36 +185,39 @@ testWith(consulProgram)(
     await moreRequests()
 
     // Consul spreads the new certificates over 30 s, so the new leader usually has to finish the rotation.
-    const holder = await until(
-      'a node holds the VIP',
-      async () => (await read<ClusterOverview>('/status')).vips[0]!.holder || false,
-    )
-    const survivor = nodes.find((node) => node !== holder)!
-    const killedMs = performance.now()
-    for (const pid of [cluster.heartPid(holder), cluster.childPid(holder)]) process.kill(pid, 'SIGKILL')
-    await until(
-      'the VIP has moved',
-      async () => (await read<ClusterOverview>('/status', survivor)).vips[0]!.holder === survivor,
-    )
+    const heldVip = (node: string, afterEpochMs: number) =>
+      until('a node has taken the VIP', async () => {
+        const vip = (await read<ClusterOverview>('/status', node)).vips[0]!
+        return vip.sinceEpochMs > afterEpochMs && vip
+      })
+    const failoverMs = Date.now()
+    const before = await heldVip('node1', 0)
+    const survivor = nodes.find((node) => node !== before.holder)!
+    for (const pid of [cluster.heartPid(before.holder), cluster.childPid(before.holder)]) process.kill(pid, 'SIGKILL')
+    await heldVip(survivor, failoverMs)
     await responds('fresh', 200)
-    const movedMs = performance.now()
+    const movedMs = Date.now()
     await until('Haechi and the sidecar have new certificates', async () => {
       return (await leafOf(mesh, 'web')).CertPEM !== webBefore && (await responds('native', 200)) !== first.serialNumber
     })
     await moreRequests()
     load.abort()
     await Promise.all(clients)
-    const after = await read<ClusterOverview>('/status', survivor)
+    const after = await heldVip(survivor, failoverMs)
     const failed = results.filter(({ outcome }) => outcome !== 200)
     t.deepEqual(
       failed.filter(({ outcome }) => typeof outcome === 'number'),
       [],
     )
+    // A machine that stalls for longer than the lease causes another failover, which the VIP's start time shows.
+    const settledMs = Math.max(movedMs, after.sinceEpochMs)
     t.deepEqual(
-      failed.filter(({ startMs, endMs }) => endMs < killedMs || startMs > movedMs),
+      failed.filter(
+        ({ startMs, endMs }) => (startMs > before.sinceEpochMs && endMs < failoverMs) || startMs > settledMs,
+      ),
       [],
     )
-    t.is(after.revision, revision)
+    t.is((await read<ConfigView>('/config', survivor)).revision, revision)
     t.log(`${results.length} requests, of which ${failed.length} failed in the failover`)
 
     // Traffic continues while Consul is down.

@@ -28,8 +28,11 @@ export async function startMesh(t: ExecutionContext, agentAddress: string): Prom
     if (response.status !== 200) throw new Error(`${method} ${path}: ${response.status} ${response.body}`)
     return JSON.parse(response.body) as Body
   }
-  await agent.put('/acl/policy', { Name: 'edge', Rules: 'service "edge" { policy = "write" }' })
-  await agent.put('/acl/token', { SecretID: edgeToken, Policies: [{ Name: 'read' }, { Name: 'edge' }] })
+  const readable = ['web', 'web-sidecar-proxy', 'native', 'billing', 'billing-proxy']
+  const rules = readable.map((name) => `service "${name}" { policy = "read" }`).join(' ')
+  const Rules = `service "edge" { policy = "write" } node_prefix "" { policy = "read" } ${rules}`
+  await agent.put('/acl/policy', { Name: 'edge', Rules })
+  await agent.put('/acl/token', { SecretID: edgeToken, Policies: [{ Name: 'edge' }] })
   await until('the CA is ready', async () => (await call<{ Roots: [] }>('GET', '/connect/ca/roots')).Roots.length > 0)
   const intentions = new Map<string, string>()
   return {

@@ -198,6 +198,15 @@ test('a damaged response is not quoted, and the last certificate stays', async (
   t.is(ids().length, 2)
 })
 
+test('an expired certificate from the agent is reported, and does not replace a valid one', async (t) => {
+  const { set, view } = await joinMesh(t)
+  const { certificate } = view()
+  const { chain, key } = await (await TestAuthority.create('old')).issue('haechi', [idOf('haechi')], { days: -1 })
+  set('haechi', { CertPEM: chain, PrivateKeyPEM: key })
+  await until('the expiry is shown', () => view().sources[0]!.detail.includes('which expired at'))
+  t.deepEqual(view().certificate, certificate)
+})
+
 test('a new trust domain is used once both its roots and its certificate have arrived', async (t) => {
   const { set, setRoots, view, ids } = await joinMesh(t)
   const leaf = await setRoots('b.consul')

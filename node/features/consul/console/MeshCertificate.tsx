@@ -24,7 +24,7 @@ export function MeshCertificate({ connection }: { readonly connection: string | 
   const { state, certificate } = mesh
   const time = certificate === null ? '' : format.instant(certificate.notAfterEpochMs)
   return (
-    <div data-testid="mesh-certificate" style={{ gridColumn: '1 / -1' }}>
+    <div data-testid="mesh-certificate" style={{ gridColumn: '1 / -1', order: 1 }}>
       <Status kind={kinds[state]}>{t(`certificate.${state}`, { time })}</Status>
       {certificate !== null && (
         <Text size="xs" c="dimmed" style={{ overflowWrap: 'anywhere' }}>

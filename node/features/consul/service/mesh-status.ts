@@ -36,7 +36,8 @@ export function certificateState(
 }
 
 export function expiryMessage(state: 'expiring' | 'expired', { notAfterEpochMs }: Validity): Message {
-  return consulMessages[state]({ time: `${new Date(notAfterEpochMs).toISOString().slice(0, 16)}Z` })
+  const time = `${new Date(notAfterEpochMs).toISOString().slice(0, 16)}Z`
+  return state === 'expired' ? consulMessages.expired({ time }) : consulMessages.expiring({ time })
 }
 
 /** A missing certificate raises `discovery-failing` through its sources. */

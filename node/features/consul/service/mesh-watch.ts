@@ -14,6 +14,7 @@ import {
   type MeshQuery,
   type Roots,
 } from './mesh-queries.ts'
+import { expiryMessage } from './mesh-status.ts'
 import type { MeshStore } from './mesh-store.ts'
 import { followQuery } from './query.ts'
 
@@ -81,7 +82,8 @@ export class MeshWatch {
     const roots = this.#roots.value ?? stored?.roots
     // An agent that is cut off from its servers may return an expired certificate from its cache.
     const fetched = this.#leaf.value
-    const leaf = fetched !== undefined && fetched.notAfterEpochMs > Date.now() ? fetched : (stored?.leaf ?? fetched)
+    const expired = fetched && fetched.notAfterEpochMs <= Date.now() ? expiryMessage('expired', fetched) : undefined
+    const leaf = expired === undefined ? (fetched ?? stored?.leaf) : (stored?.leaf ?? fetched)
     if (this.#isSaving || this.isStopped || roots === undefined || leaf === undefined) return
     const isStored = (): boolean => same(this.#store.all.get(connection), { leaf, roots })
     const { trustDomain } = roots
@@ -94,7 +96,7 @@ export class MeshWatch {
     }
     const before = this.#storeProblem
     const cause = isConsistent ? consulMessages.notStored() : consulMessages.otherDomain({ trustDomain })
-    this.#storeProblem = isStored() ? undefined : consulMessages.watchFailed({ cause })
+    this.#storeProblem = isStored() ? expired : consulMessages.watchFailed({ cause })
     if (isDue || before?.text !== this.#storeProblem?.text) this.#notify()
   }
 

@@ -13,7 +13,7 @@ import { sendQuery } from './query.ts'
 const verdictMs = 45_000
 
 /** Resolves in a later turn of the event loop, so that many sources do not all send a query in the same one. */
-export type Pace = () => Promise<void>
+type Pace = () => Promise<void>
 
 /** Returns when the source must start over, because the mesh watch or the trust domain has been replaced. */
 export async function watchSidecars(context: ConsulContext, mesh: MeshWatch, pace: Pace): Promise<void> {
