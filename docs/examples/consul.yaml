@@ -9,6 +9,7 @@ discovery:
     - name: main
       url: http://127.19.9.5:8500
       datacenter: dc1
+      identity: haechi # Haechi's name in the mesh, for sources with connect
       token: 11111111-2222-3333-4444-555555555555 # needs service:read and node:read
   emptyGrace: 2m # If the token loses its rights or Consul its catalog, the last members stay this long.
 pools:
@@ -22,5 +23,6 @@ pools:
         tags: [v2]
         health: passing # By default, instances with warnings get traffic too.
         catalogWeights: true
+        connect: false # true: the service's sidecars with mutual TLS, as in designs/service-mesh.yaml
 listeners:
   - { name: front, address: 127.19.9.1, port: 8080, pool: web }
