@@ -1,6 +1,11 @@
 /** Keeps replaced members in service until their successors have passed or failed their first health checks. Pure. */
 import { configuredNameOf } from '../config/values/host-name.ts'
-import { documentLimits, type ConfigurationDocument, type Pool } from '../config/schema/document.ts'
+import {
+  documentLimits,
+  type ConfigurationDocument,
+  type ExpandedMember,
+  type Pool,
+} from '../config/schema/document.ts'
 import type { MemberHealth } from '../observe/counters.ts'
 import { maxMembersOf, type Expansion } from './expand.ts'
 import { statesOf } from './members.ts'
@@ -51,7 +56,10 @@ export function withOverlap(
         .map((origin) => [origin.name, statesOf(origin)]),
     )
     const present = new Set(pool.members.map(({ name }) => name))
+    // A source that has joined a mesh does not keep the plain members that it had before.
+    const inMesh = new Set(discover.filter(({ connect }) => connect === true).map(({ name }) => name))
     const kept = (before.get(pool.name) ?? [])
+      .filter(({ name, identity }: ExpandedMember) => identity !== undefined || !inMesh.has(configuredNameOf(name)))
       .filter(({ name }) => states.get(configuredNameOf(name))?.(name) === 'enabled' && !present.has(name))
       .filter(({ name }) => healthOf(pool.name, name) === 'up')
       .slice(0, Math.min(room, maxMembersOf(pool) - pool.members.length))

@@ -7,6 +7,7 @@ import { resultKey } from '../../config/rules/discovery.ts'
 import type { ConfigurationDocument, ExpandedMember } from '../../config/schema/document.ts'
 import { validateInput } from '../../config/typed.ts'
 import { expandDocument } from '../../discovery/expand.ts'
+import { withOverlap } from '../../discovery/overlap.ts'
 import { SourceWatcher } from '../../discovery/source-watcher.ts'
 import { TestAuthority } from '../../proxy/testing/certificates.ts'
 import { testContext } from '../../services/testing/context.ts'
@@ -78,6 +79,24 @@ test('a sidecar never becomes a plain member: not in a mixed pool, and not when 
     `mesh@10.0.0.2:80 ${idOf('web')}`,
   ])
   t.deepEqual(members({ discover: [{ ...source, connect: false }] }), [])
+})
+
+test('bug: plain members stayed in service after connect was turned on', (t) => {
+  const document = documentOf({})
+  const plain = { name: 'mesh@10.0.0.1:80', address: '10.0.0.1', port: 80, weight: 1, state: 'enabled' } as const
+  const sidecar = { ...plain, name: 'mesh@10.0.0.1:81', identity: { spiffeIds: [], authority: '', certificate: '' } }
+  const active = [{ ...document.pools[0]!, members: [plain, sidecar] }]
+  t.deepEqual(withOverlap(document, expandDocument(document, new Map(), []), active, () => 'up').pools[0]!.members, [
+    sidecar,
+  ])
+})
+
+test('a pool of sidecars refuses the TLS fields that the mesh replaces', (t) => {
+  const isValid = (more: object): boolean => validate({ pools: [{ ...pool, ...more }] }).ok
+  const members = [{ name: 'plain', address: '10.0.0.9', port: 80 }]
+  const tls = { authority: 'ca', spiffeIds: [idOf('web')] }
+  t.false(isValid({ tls }))
+  t.true(isValid({ tls, members }))
 })
 
 test('the expiry alarm comes early while Consul fails, and not during a normal renewal', (t) => {

@@ -2,7 +2,7 @@
 import { checkedSources } from '../../config/rules/discovery.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
 import { consulMessages } from './messages/en.ts'
 
 const sourceFields = {
@@ -12,6 +12,9 @@ const sourceFields = {
 
 /** One segment of a SPIFFE id, which is also safe in the path of a URL. */
 const meshName = /^(?!\.+$)[\w.-]+$/
+
+const hasOnlySidecars = ({ members, discover = [] }: Pool): boolean =>
+  members.length === 0 && discover.length > 0 && discover.every(({ connect }) => connect === true)
 
 export const consulRules: FeatureRules = {
   check(document, out) {
@@ -26,6 +29,11 @@ export const consulRules: FeatureRules = {
         out.add(`/discovery/consul/${index}/identity`, consulMessages.meshName())
     }
     checkMeshPools(document, out)
+    document.pools.forEach((pool, index) => {
+      if (!hasOnlySidecars(pool)) return
+      for (const name of ['spiffeIds', 'authority', 'certificate', 'serverName'] as const)
+        if (pool.tls?.[name]) out.add(`/pools/${index}/tls/${name}`, consulMessages.setByMesh())
+    })
   },
 }
 

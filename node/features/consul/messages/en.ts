@@ -5,6 +5,7 @@ export const consulMessages = defineMessages('consul', {
   serviceName: 'expected the name of a Consul service, not a path',
   meshName: 'a service name in the mesh may contain only letters, digits, dots, hyphens and underscores',
   needsTls: 'pool {{pool}} reaches Consul Connect sidecars with mutual TLS, which is not possible with {{setting}}',
+  setByMesh: 'has no effect, because Consul Connect sets it for all members of this pool',
   denied: 'a Consul intention denies connections from {{identity}} to {{service}}',
   deniedByDefault:
     'no Consul intention allows connections from {{identity}} to {{service}}, and the default is to deny',
