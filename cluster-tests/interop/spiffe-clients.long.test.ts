@@ -64,6 +64,7 @@ async function start(t: ExecutionContext, listener: object) {
   const target = `${address}:${site.port}`
   return {
     port: site.port,
+    proxy: site.proxy,
     change,
     denied: () => site.proxy.listeners()[0]!.errorsTotal['spiffe-denied'],
     /** The body of a successful response, then the status; 000 without a response. */
@@ -88,11 +89,12 @@ test('HTTP/1.1 and HTTP/2 admit only the allowed id, and only from the roots of 
   t.is(denied(), 6)
 })
 
-test('a tcp listener resets other clients', async (t) => {
-  const { curl, denied } = await start(t, { protocol: 'tcp', spiffe: { allow: [webId] } })
+test('a tcp listener resets other clients, and does not count them against its pool', async (t) => {
+  const { curl, denied, proxy } = await start(t, { protocol: 'tcp', spiffe: { allow: [webId] } })
   t.is(await curl('-E web'), '200')
   for (const client of ['-E db', '-E signer', '-E foreign', '']) t.is(await curl(client), '000', client)
   t.is(denied(), 3)
+  t.is(proxy.traffic().pools[0]!.counters.failuresTotal['spiffe-denied'], undefined)
 })
 
 for (const protocol of ['https', 'tcp'])

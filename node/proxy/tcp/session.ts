@@ -75,7 +75,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
           ? named.pool.plan.serverIdleMs
           : route.serverIdleMs
     this.#address = ascii(client.remoteAddress)
-    this.#facts = new SessionFacts(pool, listener.observer, index, named?.serverName)
+    this.#facts = new SessionFacts(denial === '' ? pool : undefined, listener.observer, index, named?.serverName)
     const attempts = (this.#attempts = new Attempts(runtime))
     client.owner = this
     client.pause()
