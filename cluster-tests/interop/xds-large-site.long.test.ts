@@ -52,6 +52,7 @@ test('500 xDS clients at the large site cause no main-thread stall over 100 ms',
   )
   await until('all clients have their resources', () => streams.every(({ unread }) => unread.length >= 4))
   t.log(`500 clients had their resources after ${Date.now() - startEpochMs} ms`)
+  const connectedEpochMs = Date.now()
   for (const state of ['drain', 'enabled', 'drain']) {
     for (const { unread } of streams) unread.length = 0
     pools[0].members[0].state = state
@@ -73,5 +74,7 @@ test('500 xDS clients at the large site cause no main-thread stall over 100 ms',
   const stalls = stallsOf(directory, pid).filter(({ endEpochMs, ms }) => endEpochMs - ms >= startEpochMs)
   const longest = (field: 'ms' | 'cpuMs'): number => Math.max(0, ...stalls.map((stall) => stall[field]))
   t.log(`longest main-thread stall: ${longest('cpuMs')} ms of CPU, ${longest('ms')} ms by the clock`)
+  const early = stalls.filter(({ endEpochMs }) => endEpochMs <= connectedEpochMs)
+  t.log(`before the first configuration change: ${Math.max(0, ...early.map(({ cpuMs }) => cpuMs))} ms of CPU`)
   t.true(longest('cpuMs') <= 100)
 })

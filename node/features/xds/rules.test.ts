@@ -1,7 +1,9 @@
 /** Settings that xDS clients would not apply are refused or reported. */
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
+import { atOnce } from '../../slices/steps.ts'
 import { xdsRules } from './rules.ts'
+import { targetsOf } from './targets.ts'
 
 const validate = ({ xds = {}, pool = {}, listener = {}, route = {} }) =>
   validateDocument({
@@ -52,4 +54,15 @@ test('a pool of Consul Connect sidecars is refused', (t) => {
   t.like(validateDocument({ haechi: 1, discovery, pools: [{ name: 'a', xds: {}, discover }] }), {
     problems: [{ field: '/pools/0/discover/0/connect', messageCoded: { code: 'xds.unsupported' } }],
   })
+})
+
+test('routes are translated again only when a listener or a mark has changed', (t) => {
+  const { document } = validate({})
+  const [pool, hidden] = document.pools
+  const targets = (change: object) => atOnce(targetsOf({ ...document, ...change }))
+  t.is(targets({ pools: [{ ...pool, retries: 0 }, hidden] }), targets({}))
+  t.true(targets({ pools: [pool, { ...hidden, xds: {} }] }).routes.has('hidden'))
+  const [first, listener] = [{ ...document.listeners[0], name: 'first' }, document.listeners[0]]
+  t.is(targets({ listeners: [first, listener] }).errors.size, 0)
+  t.deepEqual(targets({ listeners: [first, { ...listener, deny: ['list'] }] }).routes.get('a'), [])
 })

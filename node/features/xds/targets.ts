@@ -2,6 +2,7 @@
 import type { Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
+import { same } from '../../config/values/same.ts'
 import type { Steps } from '../../slices/steps.ts'
 import { xdsMessages } from './messages/en.ts'
 import { unsupportedInListener, unsupportedInRoute } from './support.ts'
@@ -37,7 +38,24 @@ interface IndexedListener {
 
 export const isMarked = ({ xds }: Pool): boolean => xds !== undefined && xds.enabled !== false
 
-export function* targetsOf({ pools, listeners }: ConfigurationDocument): Steps<Targets> {
+/** The last result, by its first listener. Most revisions change neither listeners nor marks. */
+let known = new WeakMap<Listener, { listeners: readonly Listener[]; marks: unknown; targets: Targets }>()
+
+export function* targetsOf(document: ConfigurationDocument): Steps<Targets> {
+  const { pools, listeners } = document
+  const [key] = listeners
+  if (key === undefined || !pools.some(isMarked)) return yield* buildTargets(document)
+  const marks = [pools.map(({ name }) => name), pools.map(({ xds }) => xds)]
+  const before = known.get(key)
+  const hasSameListeners =
+    before?.listeners.length === listeners.length && listeners.every((one, at) => one === before.listeners[at])
+  if (hasSameListeners && same(before.marks, marks)) return before.targets
+  const targets = yield* buildTargets(document)
+  known = new WeakMap([[key, { listeners, marks, targets }]])
+  return targets
+}
+
+function* buildTargets({ pools, listeners }: ConfigurationDocument): Steps<Targets> {
   const marked = pools.filter(isMarked)
   const targets: Targets = {
     routes: new Map(marked.map(({ name }) => [name, []])),
