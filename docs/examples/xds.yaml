@@ -38,4 +38,4 @@ listeners:
         hosts: [orders.example.com]
         pools: [{ pool: orders, weight: 90 }, { pool: orders-canary, weight: 10 }]
 vips:
-  - { name: main, address: 127.0.0.100, interface: lo }
+  - { name: main, address: 127.0.0.100 }

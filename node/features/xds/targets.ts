@@ -49,7 +49,7 @@ export function* targetsOf(document: ConfigurationDocument): Steps<Targets> {
   const before = known.get(key)
   const hasSameListeners =
     before?.listeners.length === listeners.length && listeners.every((one, at) => one === before.listeners[at])
-  if (hasSameListeners && same(before.marks, marks)) return before.targets
+  if (before !== undefined && hasSameListeners && same(before.marks, marks)) return before.targets
   const targets = yield* buildTargets(document)
   known = new WeakMap([[key, { listeners, marks, targets }]])
   return targets

@@ -47,3 +47,9 @@ export const en = {
   pending: 'Pending',
   rejected: 'Rejected (NACK)',
 }
+
+declare global {
+  interface FeatureWords {
+    xds: typeof en
+  }
+}
