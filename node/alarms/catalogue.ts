@@ -138,7 +138,7 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     raiseMs: 15_000,
     clearMs: 60_000,
     title: (object, detail) => `Member discovery for ${object} is failing${because(detail)}`,
-    next: 'The last known addresses stay in use. Check the DNS records or the source, and that the leader reaches it.',
+    next: 'The last known addresses stay in use, unless a Consul intention denies access. Check the DNS records or the source, and that the leader reaches it.',
   },
   'certificate-expiring': {
     raiseMs: 0,

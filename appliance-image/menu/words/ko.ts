@@ -292,7 +292,7 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   ],
   'discovery-failing': [
     (object) => `${object}의 멤버 검색이 실패하고 있습니다`,
-    '마지막으로 조회한 주소를 계속 사용합니다. DNS 레코드와 리졸버 또는 검색 소스를 확인하십시오.',
+    'Consul 인텐션이 거부한 경우가 아니면 마지막으로 조회한 주소를 계속 사용합니다. DNS 레코드와 리졸버 또는 검색 소스를 확인하십시오.',
   ],
   'certificate-expiring': [
     (object) => `인증서 ${object}이(가) 곧 만료됩니다`,

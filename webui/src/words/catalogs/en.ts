@@ -467,7 +467,7 @@ export const en = {
       'acme-failing': 'Fix the cause, then renew it.',
       'destination-failing': 'Check its address and the network, then send it a test.',
       'discovery-failing':
-        'The last known addresses stay in use. Check the DNS records or the source, and that the leader reaches it.',
+        'The last known addresses stay in use, unless a Consul intention denies access. Check the DNS records or the source, and that the leader reaches it.',
       'change-failed': 'If it was not rolled back, correct it. Then dismiss its banner.',
       'schedule-refused': 'On the Revisions page, move it to the draft, review and apply it, then dismiss it.',
       'release-given-up': 'The node is serving. Check its log for the cause, then update it again.',
