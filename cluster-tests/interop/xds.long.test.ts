@@ -32,7 +32,7 @@ testWith(python)('Python’s client uses TLS, follows a split and a drain, and s
   await client.stop()
   await nodesAre(site.cluster, 'node1', (nodes) => nodes.every(({ clientCount }) => clientCount === 0))
   site.calls.length = 0
-  await checkClient(t, site, python, args)
+  await checkClient(t, site, python, args, 2)
 })
 
 test.serial('NACKs, failed checks, a changed secret, a taken port and a lost quorum', async (t) => {

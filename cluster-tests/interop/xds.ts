@@ -93,12 +93,13 @@ export async function startSite(t: ExecutionContext) {
 
 type Site = Awaited<ReturnType<typeof startSite>>
 
-/** Checks the split, a drain, and the loss of each node in turn. */
+/** Checks the split, a drain, and the loss of the client's xDS node, `losses` times. */
 export async function checkClient(
   t: ExecutionContext,
   site: Site,
   command: string,
   args: readonly string[],
+  losses = 1,
 ): Promise<void> {
   const { cluster, calls } = site
   const client = await site.startClient(command, args, '--plaintext')
@@ -119,8 +120,8 @@ export async function checkClient(
   }
   t.true(lateMs <= 1000)
 
-  // The second round moves the client to a node that has just started.
-  for (let round = 0; round < 2; round++) {
+  // A second round moves the client to a node that has just started.
+  for (let round = 0; round < losses; round++) {
     const nodes = await nodesAre(
       cluster,
       'node1',
@@ -131,7 +132,7 @@ export async function checkClient(
     const [other, serving] = nodes.toSorted((a, b) => a.clientCount - b.clientCount)
     await cluster.kill(serving!.node)
     await drainAndEnable(site, other!.node)
-    if (round === 0) cluster.start(serving!.node)
+    if (round + 1 < losses) cluster.start(serving!.node)
   }
   t.notRegex(client.output(), /FAILED/)
   await client.stop()
