@@ -34,7 +34,8 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
   t.timeout(240_000)
   const lab = await createLab({ name: `d${randomBytes(4).toString('hex')}` })
   t.teardown(() => lab.destroy())
-  const document = { ...tcpDocument(lab), failover: { drainTimeout: '5m' } }
+  // With a long lease, a loaded machine does not move the group by itself.
+  const document = { ...tcpDocument(lab), failover: { drainTimeout: '5m', timing: 'wan' } }
   const vips = (tcpDocument(lab).vips as object[]).map((vip) => ({ ...vip, group: 'all' }))
   await lab.startCluster({ document: { ...document, vips } })
   const holderAndOther = async () => {
@@ -48,7 +49,8 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
     'the move',
     async () => {
       const { status, body } = await first.api('POST', '/hand-over', { group: 'all', to: second.name })
-      return status < 300 || describe(body)
+      // An attempt that timed out can still complete. The drain below shows that the move was a planned one.
+      return status < 300 || JSON.stringify(body).includes('node.targetHoldsGroup') || describe(body)
     },
     { timeoutMs },
   )
