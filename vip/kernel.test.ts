@@ -5,6 +5,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { addressLifetimeS, addressRenewMs, shortAddressRenewMs } from './kernel/addresses.ts'
 import { Hosts, run, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
 import { skipIf } from './testing/prerequisites.ts'
+import { demand } from '../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('nft', 'setpriv')

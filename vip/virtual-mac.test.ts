@@ -4,6 +4,9 @@
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
 import { skipIf } from './testing/prerequisites.ts'
+import { demand } from '../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('bridge', 'nft')

@@ -19,6 +19,9 @@ import { openMachine } from './machine.ts'
 import { openMemory } from './memory.ts'
 import { seenTerminal } from './terminal.fixture.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('host-network')
 
 const read = readSettings({ hostname: 'node1' })
 const defaults = read.ok ? read.settings : undefined

@@ -8,6 +8,9 @@ import test from 'ava'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, newPage, password, screenshot, settled, visitPages, whyNoBrowser } from './browser.ts'
 import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 function startBackend(text: string): Promise<{ server: Server; port: number }> {
   const server = createServer((_request, response) => response.end(text))

@@ -16,6 +16,9 @@ import {
   waitByCurl,
   waitByQuic,
 } from './waiting-site.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft', 'curl', 'gtlsclient') || whyNoHttp3())
 

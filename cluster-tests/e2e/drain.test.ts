@@ -8,6 +8,9 @@ import { openConnections, tcpDocument } from '../drills/open-connections.ts'
 import { describe } from '../lab/cluster.ts'
 import { createLab, type Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft'))
 const timeoutMs = 60_000

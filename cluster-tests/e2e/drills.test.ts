@@ -8,6 +8,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const root = join(import.meta.dirname, '..', '..')
 const lab = `test${process.pid}`

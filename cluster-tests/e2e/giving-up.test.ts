@@ -13,6 +13,9 @@ import { namespaceOf } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn
 const reason = whyNoRoot() || whyNoPrograms('ip', 'nft', 'ping')

@@ -6,6 +6,9 @@ import test from 'ava'
 import type { DrillKind, DrillReport, DrillStarted, DrillsView } from '../../node/api/contract/types.ts'
 import { verifyReport } from '../../node/drills/signature.ts'
 import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 test.serial('every drill but the long one strikes the holder, and is measured by the other node', async (t) => {
   t.timeout(300_000)

@@ -9,6 +9,9 @@ import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisite
 import { createLab, openLab } from '../lab/lab.ts'
 import { connectManagement, setManagementCable } from '../lab/management.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const rootTest = skipIf(test.serial, whyNoRoot(), whyNoPrograms('ip', 'nft', 'ping'))
 

@@ -16,6 +16,9 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, newPage, password, screenshot, signIn, whyNoBrowser } from './browser.ts'
 import { fetchOnce, until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const vip = '127.13.27.100'
 const url = `http://${vip}:18127`

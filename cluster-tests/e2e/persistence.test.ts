@@ -5,6 +5,9 @@
 import { createServer, type Server } from 'node:http'
 import test from 'ava'
 import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 interface Overview {
   readonly vips: readonly { readonly holder: string }[]

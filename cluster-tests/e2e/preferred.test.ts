@@ -2,6 +2,9 @@
 import test from 'ava'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 interface Overview {
   readonly leader: string

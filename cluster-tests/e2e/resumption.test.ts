@@ -9,6 +9,9 @@ import { connect } from 'node:tls'
 import test from 'ava'
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 interface Overview {
   readonly vips: readonly { readonly holder: string }[]

@@ -18,6 +18,9 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, screenshot, whyNoBrowser } from './browser.ts'
 import { fetchOnce, processesWith, until } from './dev-cluster.ts'
 import { freePort } from '../../testing/ports.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const root = join(import.meta.dirname, '..', '..')
 const isPaced = process.env.HAECHI_PICTURES === '1'

@@ -12,6 +12,9 @@ import { describe } from '../lab/cluster.ts'
 import { makeHardware, mendHardware, setHardware } from '../lab/hardware.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft', 'cc'))
 

@@ -9,6 +9,9 @@ import type { ConfigView } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { launchBrowser, live, newPage, password, screenshot, signIn, whyNoBrowser } from './browser.ts'
 import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 async function signedIn(browser: Browser, url: string, name: string): Promise<Page> {
   const page = await newPage(browser)

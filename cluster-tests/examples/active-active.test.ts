@@ -10,6 +10,9 @@ import { join } from 'node:path'
 import { parse } from 'yaml'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const rootTest = skipIf(test, await whyNoHosts('nft', 'ss', 'bird', 'setpriv'))
 

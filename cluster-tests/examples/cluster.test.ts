@@ -13,6 +13,9 @@ import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { DevCluster, freeBasePort, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { changed } from './example.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const root = join(import.meta.dirname, '../..')
 const address = '127.13.9.1'

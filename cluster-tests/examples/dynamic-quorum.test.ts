@@ -6,6 +6,9 @@ import type { AuditView, ClusterOverview } from '../../node/api/contract/types.t
 import { fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { changed } from './example.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const vip = '127.13.24.2'
 const serves = async (): Promise<boolean> => (await fetchOnce(`http://${vip}:8080/`)).body === 'hello'

@@ -7,6 +7,9 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { DirectLab, directPort, whyNoDirectLab } from '../interop/direct/direct-lab.ts'
 import { loggedClient } from '../interop/direct/members.ts'
 import { openLab } from '../lab/lab.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `dsrx${process.pid}`
 const labTest = skipIf(test, await whyNoDirectLab())

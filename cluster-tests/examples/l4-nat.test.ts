@@ -7,6 +7,9 @@ import { createLab, openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `nat${process.pid}`
 const rootTest = skipIf(test, await whyNoHosts('nft', 'ss'))

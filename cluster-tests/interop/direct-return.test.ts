@@ -14,6 +14,9 @@ import { Agent } from './direct/agent.ts'
 import { allMembers, directDocument, DirectLab, directPort, healthCheck, whyNoDirectLab } from './direct/direct-lab.ts'
 import { loggedClient, memberPorts, shell } from './direct/members.ts'
 import { captureStream, countNodeBytes, type StreamPacket } from './direct/wire.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const isFull = process.env['HAECHI_FULL_ACCEPTANCE'] === '1'
 const fileBytes = isFull ? 2 ** 30 : 2 ** 25

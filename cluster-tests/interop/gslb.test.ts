@@ -11,6 +11,9 @@ import { powerOff } from '../drills/faults.ts'
 import { createLab, openLab, type Lab, type LabHost } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const east = { name: 'east', node: 'node1', vip: '10.77.0.101', backend: 'backend1', clients: '10.81.0' }
 const west = { name: 'west', node: 'node2', vip: '10.77.0.102', backend: 'backend2', clients: '10.82.0' }

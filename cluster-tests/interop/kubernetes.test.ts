@@ -20,6 +20,9 @@ import { findProgram } from '../../testing/find-program.ts'
 import { kubePrograms, startKubeApiServer, type KubeApiServer } from './kube-apiserver.ts'
 import { checkIngressBackends, checkNodePorts } from './kubernetes-backends.ts'
 import { checkEndpointDiscovery, checkListAndWatch } from './kubernetes-endpoints.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `kube${process.pid}`
 const missing = kubePrograms.filter((program) => findProgram(program) === undefined)

@@ -8,6 +8,9 @@ import { isAlive, processStat, processTree } from './processes.ts'
 import { waitFor } from './wait.ts'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const rootTest = skipIf(test, await whyNoHosts('nft', 'curl', 'ss'))
 

@@ -3,6 +3,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { scratchDirectory } from '../interop/programs.ts'
 import { addonLoads, assertServes, gitUrl, hasAddon, npm, withTools } from './installation.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core', 'host-network')
 
 withTools('a global installation from a git URL serves', async (t) => {
   const prefix = scratchDirectory(t)

@@ -6,6 +6,9 @@ import test from 'ava'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { scratchDirectory } from '../interop/programs.ts'
 import { addonLoads, assertServes, hasAddon, npm, onPath, root, withTools } from './installation.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core', 'host-network')
 
 const packed = mkdtempSync(join(tmpdir(), 'haechi-pack-'))
 test.after.always(() => rmSync(packed, { recursive: true, force: true }))

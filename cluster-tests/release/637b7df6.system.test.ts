@@ -1,5 +1,8 @@
 import { whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { testRelease } from './compatibility.ts'
 import { Level5Data } from './level-5.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core', 'host-network')
 
 testRelease('637b7df6', new Level5Data(), whyNoPrograms('pebble', 'knotd'))

@@ -12,6 +12,9 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { HttpBrowser } from '../e2e/http-browser.ts'
 import { checkOut, currentCheckout, unavailableReason } from './checkout.ts'
 import { loopbackAddress, Machine, until } from './machine.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core', 'host-network')
 
 const commit = '637b7df6'
 

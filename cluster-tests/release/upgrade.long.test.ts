@@ -12,6 +12,9 @@ import { describe, seedDocument } from '../lab/cluster.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { checkOut, currentCheckout, releases, unavailableReason } from './checkout.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core', 'host-network')
 
 for (const commit of releases) {
   const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''))

@@ -21,6 +21,9 @@ import { validateDocument } from '../config/validate.ts'
 import { commandLevel } from '../state/level.ts'
 import { WitnessUpdates } from './witness.ts'
 import { freePort } from '../../testing/ports.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const main = fileURLToPath(new URL('../cli/main.ts', import.meta.url))
 

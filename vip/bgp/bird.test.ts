@@ -11,6 +11,9 @@ import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
 import type { BirdPlan } from './bird-config.ts'
 import { Bird, type BirdStatus } from './bird.ts'
 import { skipIf } from '../testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn<{ hosts: Hosts; folder: string; ends: (() => Promise<unknown>)[] }>
 const impossible = await whyNoHosts('bird', 'setpriv')

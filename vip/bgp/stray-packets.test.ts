@@ -8,6 +8,9 @@ import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, whyNoHosts } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
 import { nextInRing, strayScript } from './stray-packets.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('nft', 'ss', 'sysctl')

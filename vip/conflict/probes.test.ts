@@ -3,6 +3,9 @@ import anyTest, { type TestFn } from 'ava'
 import { Hosts, whyNoHosts } from '../testing/hosts.ts'
 import { defaultGateways } from './probes.ts'
 import { skipIf } from '../testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn
 const impossible = await whyNoHosts()

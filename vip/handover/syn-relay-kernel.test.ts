@@ -3,6 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts } from '../testing/hosts.ts'
 import { skipIf } from '../testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('ss')

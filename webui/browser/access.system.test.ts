@@ -6,6 +6,9 @@ import { opened, openOverview, screenshot, seriousFaults, settled, signIn, withB
 import { keyPair, useShopCertificate } from '../fixture/certificates.ts'
 import { testSecondFactor, testSetup } from '../fixture/localized-tests.ts'
 import { fixturePassword } from '../fixture/scenes.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 testSecondFactor('en', 'light')
 testSetup('en', 'light')

@@ -11,6 +11,9 @@ import {
   wholePage,
   withBrowser,
 } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const dayMs = 86_400_000
 const reason = 'DNS problem: NXDOMAIN looking up A for shop.example.com'

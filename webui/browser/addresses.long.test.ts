@@ -1,6 +1,9 @@
 /** The console in a browser: the client address, the connection rate and a member on a Unix socket. */
 import { opened, screenshot, withBrowser } from '../fixture/browser.ts'
 import { newListener, newPool } from '../src/draft/model/operations.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const language of ['en', 'ko'] as const) {
   withBrowser(`${language}: the address settings are edited, and a Unix socket clears the port`, async (t) => {

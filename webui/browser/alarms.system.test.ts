@@ -1,5 +1,8 @@
 /** The Alarms page in a browser: history, thresholds and webhook formats. */
 import { opened, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const [language, pool] of [
   ['en', 'Pool shop'],

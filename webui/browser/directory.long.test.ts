@@ -1,6 +1,9 @@
 /** The console in a browser: directory sign-in is set up, tested before it is applied, and applied. */
 import { freePort } from '../../testing/ports.ts'
 import { opened, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const [language, result] of [
   ['en', 'Failed step: Connection'],

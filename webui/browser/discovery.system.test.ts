@@ -2,6 +2,9 @@
 import type { Page } from 'playwright-core'
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { opened, screenshot, seriousFaults, settled, unfold, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const failure = { en: /Discovery problem: .* rejected the token/, ko: /디스커버리 문제: .*토큰/ }
 

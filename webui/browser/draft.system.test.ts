@@ -1,5 +1,8 @@
 /** The console in a browser: the draft, its review, conflicts, scheduled changes, rollback and YAML. */
 import { opened, openOverview, screenshot, seriousFaults, settled, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('a pool and a listener are added, reviewed and applied; then rolled back', async (t) => {
   await opened({ scene: 'empty', user: 'kim' }, async ({ page, fixture, errors }) => {

@@ -4,6 +4,9 @@ import { asnDatabase, countryDatabase } from '../../node/proxy/testing/mmdb.ts'
 import { opened, overflow, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { markupPath } from '../fixture/edge.ts'
 import { BanService } from '../../node/features/services.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const tables = { waf: 'waf-events', cache: 'cache-nodes', bans: 'ban-list', files: 'file-list' } as const
 

@@ -9,6 +9,9 @@ import {
   wholePage,
   withBrowser,
 } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('a VIP becomes active-active: a router is added, and a node drained', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {

@@ -2,6 +2,9 @@
 import { sampleRefusals } from '../../node/features/explain/testing/refusals.ts'
 import { ExplainService } from '../../node/features/services.ts'
 import { opened, overflow, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const language of ['en', 'ko'] as const) {
   withBrowser(`a pasted id and a search both lead to the explanation: ${language}`, async (t) => {

@@ -5,6 +5,9 @@ import type { Locator, Page } from 'playwright-core'
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { countryDatabase } from '../../node/proxy/testing/mmdb.ts'
 import { opened, seriousFaults, unfold, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const field = (within: Locator, label: string): Locator => within.getByLabel(label, { exact: true }).first()
 

@@ -3,6 +3,9 @@ import type { Page } from 'playwright-core'
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { opened, screenshot, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
 import { newListener, newPool } from '../src/draft/model/operations.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 function withFileService(document: ConfigurationDocument): ConfigurationDocument {
   const members = [1, 2, 3].map((n) => ({

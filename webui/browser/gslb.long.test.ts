@@ -1,6 +1,9 @@
 /** The console in a browser: global load balancing, from an empty page to a drained site. */
 import type { Locator, Page } from 'playwright-core'
 import { opened, overflow, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const address = '127.32.76.1'
 

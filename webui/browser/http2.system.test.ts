@@ -3,6 +3,9 @@ import type { Page } from 'playwright-core'
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { opened, screenshot, seriousFaults, settled, unfold, withBrowser } from '../fixture/browser.ts'
 import { useShopCertificate } from '../fixture/certificates.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 /** @returns the configuration after the draft is applied */
 async function apply(page: Page): Promise<ConfigurationDocument> {

@@ -3,6 +3,9 @@ import type { Page } from 'playwright-core'
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { siteUcs, virtualServer } from '../../node/import/f5/archive/testing.ts'
 import { opened, screenshot, seriousFaults, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const timeout = 120_000
 const locked = virtualServer('/Shop/admin', '127.48.0.2:80', 'fw-enforced-policy /Common/firewall')

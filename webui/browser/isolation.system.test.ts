@@ -1,5 +1,8 @@
 /** Browser tests share a tab (fixture/browser.ts). What one of them leaves there must not reach the next. */
 import { opened, settled, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('bug: a draft that was stored while the page closed appeared in the next test', async (t) => {
   await opened({}, async ({ page }) => {

@@ -1,5 +1,8 @@
 /** The console in a browser: the policy, ACME settings and named pools of a Kubernetes controller. */
 import { opened, screenshot, seriousFaults, settled, unfold, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const language of ['en', 'ko'] as const) {
   withBrowser(`an administrator sets a controller's policy (${language})`, async (t) => {

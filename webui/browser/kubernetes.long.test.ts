@@ -6,6 +6,9 @@ import type { Outcome } from '../../node/features/kubernetes/service/model/plan.
 import { documentOf } from '../../node/features/kubernetes/service/plan/testing/plans.ts'
 import { atOnce } from '../../node/slices/steps.ts'
 import { opened, screenshot, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const outcomes = Array.from({ length: 5000 }, (_, at): Outcome => ({
   kind: at % 2 === 0 ? 'Ingress' : 'HTTPRoute',

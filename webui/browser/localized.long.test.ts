@@ -1,5 +1,8 @@
 /** The console in a browser, in the languages and colour schemes that the system tier leaves out. */
 import { testPages, testSecondFactor, testSetup } from '../fixture/localized-tests.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 testPages('en', 'dark')
 testPages('ko', 'light')

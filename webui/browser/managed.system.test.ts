@@ -1,6 +1,9 @@
 /** The console in a browser: objects that a Kubernetes controller manages. */
 import { validateDocument } from '../../node/config/validate.ts'
 import { opened, screenshot, settled, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const managedBy = 'kubernetes/prod/Service/shop/web'
 const name = 'k8s-shop-web'

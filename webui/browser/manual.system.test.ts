@@ -3,6 +3,9 @@ import type { Page } from 'playwright-core'
 import { opened, overflow, screenshot, settled, withBrowser } from '../fixture/browser.ts'
 import '../fixture/features.ts'
 import { topics } from '../src/shell/palette-topics.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 /** Waits until the element begins in the window, below the header. */
 async function inView(page: Page, selector: string): Promise<void> {

@@ -1,5 +1,8 @@
 /** The console in a browser: a map is added, applied and looked up. */
 import { opened, seriousFaults, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('an operator adds a map with an entry, and looks a key up', async (t) => {
   await opened({ width: 1280 }, async ({ page, errors }) => {

@@ -1,5 +1,8 @@
 /** The console in a browser: bonds and VLANs of an appliance. */
 import { opened, screenshot, seriousFaults, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('a bond and a VLAN on it are added, tried and kept', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {

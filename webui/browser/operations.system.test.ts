@@ -4,6 +4,9 @@ import { openUrl } from '../../node/certificates/passwords.ts'
 import { sealerOf } from '../../node/certificates/seal.ts'
 import { opened, openOverview, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { useShopCertificate } from '../fixture/certificates.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('an earlier period is looked at without dragging', async (t) => {
   await opened({}, async ({ page }) => {

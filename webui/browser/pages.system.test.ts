@@ -15,6 +15,9 @@ import {
 } from '../fixture/browser.ts'
 import { pages, testPages } from '../fixture/localized-tests.ts'
 import { consoleDirectory } from '../fixture/server.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 /** Limit for the compressed size of what the overview loads, without fonts; bytes. */
 const firstLoadLimit = 350 * 1024

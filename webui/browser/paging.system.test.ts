@@ -2,6 +2,9 @@
 import type { Locator } from 'playwright-core'
 import { opened, seriousFaults, withBrowser } from '../fixture/browser.ts'
 import { addManySites } from '../fixture/many.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const firstRow = (table: Locator): Promise<string | null> =>
   table.locator('[data-row]').first().getAttribute('data-row')

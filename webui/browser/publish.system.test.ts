@@ -2,6 +2,9 @@
 import type { Page } from 'playwright-core'
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { opened, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 async function upload(page: Page, name: string): Promise<void> {
   const issuer = await makeCertificate('Test root', { ca: true })

@@ -2,6 +2,9 @@
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { opened, overflow, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const markup = '/<img/src=x/onerror=alert(1)>'
 

@@ -2,6 +2,9 @@
 import { RequestSamples } from '../../node/review/sample/service.ts'
 import { recorded } from '../../node/review/testing/requests.ts'
 import { opened, screenshot, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const texts = {
   en: [/38 % of the last minute's requests would get 403 from route admin/, /Not assessed .* what the WAF blocks/],

@@ -1,6 +1,9 @@
 /** The console in a browser: the client restrictions and TLS passthrough of a route. */
 import { opened, screenshot, seriousFaults, settled, withBrowser } from '../fixture/browser.ts'
 import { useShopCertificate } from '../fixture/certificates.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('a route gets client restrictions, and offers TLS passthrough', async (t) => {
   await opened({}, async ({ page, errors, fixture }) => {

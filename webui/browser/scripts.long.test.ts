@@ -1,5 +1,8 @@
 /** The console in a browser: writing, testing and applying a script. */
 import { opened, wholePage, seriousFaults, signIn, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const [language, scheme] of [
   ['en', 'light'],

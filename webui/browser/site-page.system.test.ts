@@ -1,6 +1,9 @@
 /** The console in a browser: the filter switches on the page of a site. */
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { opened, screenshot, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 withBrowser('switches edit the routes of a site, and a provider is created in place', async (t) => {
   await opened({ scene: 'edge' }, async ({ page, errors }) => {

@@ -2,6 +2,9 @@
 import { en } from '../../node/features/snmp/console/en.ts'
 import { ko } from '../../node/features/snmp/console/ko.ts'
 import { opened, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const [language, words] of [
   ['en', en],

@@ -2,6 +2,9 @@
 import { en } from '../../node/features/spiffe/console/en.ts'
 import { ko } from '../../node/features/spiffe/console/ko.ts'
 import { opened, screenshot, seriousFaults, settled, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const tls = { certificates: ['shop'], clientAuth: { mode: 'required', authority: 'partners' } }
 const allow = ['spiffe://example.org/ns/shop/sa/checkout', 'spiffe://example.org/ns/ops/*']

@@ -1,5 +1,8 @@
 /** The console in a browser: the SPIFFE ids of a pool's members. */
 import { opened, screenshot, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const [language, nameCheck] of [
   ['en', 'Check the name'],

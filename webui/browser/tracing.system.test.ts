@@ -1,6 +1,9 @@
 /** The console in a browser: the collector that traces are exported to. */
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { opened, screenshot, seriousFaults, settled, unfold, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const language of ['en', 'ko'] as const) {
   withBrowser(`an administrator sets up the trace export (${language})`, async (t) => {

@@ -1,5 +1,8 @@
 /** The console in a browser: a change that must be confirmed, and reverting one revision. */
 import { opened, screenshot, seriousFaults, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 for (const language of ['en', 'ko'] as const) {
   withBrowser(`a watched change is confirmed, and reverted after a later one: ${language}`, async (t) => {

@@ -1,6 +1,9 @@
 /** The console in a browser: member actions, the palette, listener defaults, notices and templates. */
 import type { Page } from 'playwright-core'
 import { opened, overflow, screenshot, seriousFaults, settled, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 /** Confirms the dialog, and returns the controls that the notice overlaps in the first frame that shows it. */
 async function confirm(page: Page): Promise<string[] | undefined> {

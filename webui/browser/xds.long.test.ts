@@ -2,6 +2,9 @@
 import { en } from '../../node/features/xds/console/en.ts'
 import { ko } from '../../node/features/xds/console/ko.ts'
 import { opened, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('whole-core')
 
 const reason = 'routes: <b>unknown</b> matcher'
 const client = {

@@ -10,6 +10,9 @@ import { monotonicMs } from './clock.ts'
 import { Prober, httpPeriodMs } from './prober.ts'
 import { whyNoHosts } from '../../../vip/testing/hosts.ts'
 import { skipIf } from '../../../vip/testing/prerequisites.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('real-timing')
 
 const rootTest = skipIf(test.serial, await whyNoHosts('nft'))
 

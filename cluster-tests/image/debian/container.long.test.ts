@@ -11,6 +11,9 @@ import { skipIf, whyNoPrograms, whyNoRoot } from '../../../vip/testing/prerequis
 import { minimalRoot } from './base.ts'
 import { newestPackage, whyNoPackage } from './package.ts'
 import { openSandbox, type Sandbox } from './sandbox.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('host-network')
 
 const reason = whyNoRoot() || whyNoPrograms('buildah', 'podman', 'mmdebstrap', 'curl') || whyNoPackage()
 const withImage = skipIf(test.serial, reason)

@@ -11,6 +11,9 @@ import { skipIf, whyNoPrograms, whyNoRoot } from '../../../vip/testing/prerequis
 import { faketimeLibrary } from '../slow-clock.ts'
 import { openVagrantHost } from './libvirt.ts'
 import { newestPackage, whyNoPackage } from './package.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('whole-machine', 'host-network')
 
 const withVagrant = skipIf(
   test,

@@ -26,6 +26,9 @@ import { buildDirectProgram } from '../../../appliance-image/build/direct-progra
 import { imageFolder, outputFolder, repository } from '../../../appliance-image/build/places.ts'
 import { directScripts } from '../../../node/forward/setup/scripts.ts'
 import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('host-network')
 
 const run = promisify(execFile)
 const [image] = globSync(join(outputFolder, '*-amd64.qcow2')).toSorted(

@@ -3,6 +3,9 @@ import test from 'ava'
 import { findProgram } from '../../../testing/find-program.ts'
 import { runSite } from './run.ts'
 import { siteSize } from './site.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('whole-machine')
 
 const withNginx = findProgram('nginx') === undefined ? test.skip : test
 

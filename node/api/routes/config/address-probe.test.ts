@@ -5,6 +5,9 @@ import { join } from 'node:path'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, whyNoHosts } from '../../../../vip/testing/hosts.ts'
 import { skipIf } from '../../../../vip/testing/prerequisites.ts'
+import { demand } from '../../../../testing/demands.ts'
+
+demand('real-timing')
 
 const test = anyTest as TestFn
 const impossible = await whyNoHosts()
