@@ -29,6 +29,10 @@ export class Report {
     return this.#failures.length
   }
 
+  get skips(): number {
+    return this.#skipped
+  }
+
   get skipsFail(): boolean {
     return this.#options.skipsFail
   }

@@ -1,7 +1,6 @@
 /** The kinds of step in a tier: a command that counts as one test, a batch of test files, and a group of steps. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { constants, setPriority } from 'node:os'
 import { runBatch, type Batch } from './batch.ts'
 import { root } from './paths.ts'
 import type { Report } from './report.ts'
@@ -9,8 +8,6 @@ import type { Report } from './report.ts'
 export interface CommandStep {
   readonly name: string
   readonly argv: readonly string[]
-  /** Runs at the lowest priority, so that it takes only the CPU time that other steps leave. */
-  readonly isBackground?: boolean
   /** What this machine lacks to run it; empty or absent: nothing. */
   readonly needs?: string
 }
@@ -26,6 +23,9 @@ export interface Group {
 }
 
 export type Step = CommandStep | Batch | Group
+
+export const inParallel = (...steps: readonly Step[]): Group => ({ steps, concurrency: steps.length })
+export const inOrder = (...steps: readonly Step[]): Group => ({ steps, concurrency: 1 })
 
 /** The number of files and commands in a step. */
 export function sizeOf(step: Step): number {
@@ -55,10 +55,9 @@ export async function runStep(step: Step, report: Report): Promise<void> {
     console.log(`time     ${step.name}: ${Math.round((performance.now() - beganMs) / 1000)} s`)
 }
 
-async function runCommand({ name, argv, isBackground }: CommandStep, report: Report): Promise<void> {
+async function runCommand({ name, argv }: CommandStep, report: Report): Promise<void> {
   const [command = '', ...args] = argv
   const child = spawn(command, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] })
-  if (isBackground === true && child.pid !== undefined) setPriority(child.pid, constants.priority.PRIORITY_LOW)
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
   const [code] = await once(child, 'close').catch((error: Error) => [(output += error.message)])

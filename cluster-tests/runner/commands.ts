@@ -1,0 +1,72 @@
+/** The steps that are commands, not test files: static checks, the simulator, the image and the sanitizers. */
+import { createRequire } from 'node:module'
+import { join } from 'node:path'
+import { chooseTransport } from '../../node/proxy/transport/choose.ts'
+import { findProgram } from '../../testing/find-program.ts'
+import { faketimeLibrary } from '../image/slow-clock.ts'
+import { bin, root } from './paths.ts'
+import type { CommandStep, Group } from './steps.ts'
+
+/** Static checks. With several threads, the type checker evaluates the schemas' types once in each. */
+const checkCommands: readonly CommandStep[] = [
+  { name: 'types: node', argv: [bin('tsc'), '--noEmit', '--singleThreaded'] },
+  { name: 'types: console', argv: [bin('tsc'), '--noEmit', '--singleThreaded', '-p', 'webui'] },
+  { name: 'lint', argv: [bin('oxlint'), '--quiet'] },
+  { name: 'format', argv: [bin('oxfmt'), '--check'] },
+  { name: 'dead code', argv: [bin('knip'), '--no-progress'] },
+]
+export const checks: Group = { name: 'checks', steps: checkCommands, concurrency: 2 }
+
+const script = (name: string, path: string, args: readonly string[], needs = ''): CommandStep => ({
+  name,
+  argv: [process.execPath, join(root, path), ...args],
+  needs,
+})
+export const sim = (name: string, ...args: string[]): CommandStep =>
+  script(`sim: ${name}`, 'cluster-tests/sim/main.ts', args)
+const image = (name: string, ...args: string[]): CommandStep =>
+  script(`image: ${name}`, 'appliance-image/main.ts', args, imageNeeds())
+
+export const fixedSeeds: CommandStep = sim('seeds 101 to 2000', '--seeds', '101..2000')
+export const freshSeeds: CommandStep = sim('two minutes of fresh seeds', '--minutes', '2')
+export const mutants: CommandStep = sim('every mutant is caught', '--mutants')
+export const imageBuild = (): CommandStep => image('build', 'build', '--any-packages')
+export const imageBoot = (): CommandStep => image('a first start, until the API responds', 'boot')
+export const imageCluster = (): CommandStep =>
+  image('three machines become a cluster, and the holder loses its power', 'test')
+export const imageBonds = (): CommandStep => image('VIPs on bonds and VLANs', 'test-long', '--case', 'bonds-and-vlans')
+export const imageUpdate = (): CommandStep => ({
+  ...image('an appliance of the release updates to this one', 'test-long', '--case', 'from-release'),
+  needs: imageNeeds(['rauc', 'mksquashfs']),
+})
+export const debianPackage = (): CommandStep => image('the Debian package builds', 'deb')
+export const sanitizers = (): CommandStep =>
+  script('the data plane under AddressSanitizer and UBSan', 'cluster-tests/sanitized.ts', [], ringNeeds())
+
+const quicBuild = createRequire(import.meta.url)('../../node/proxy/transport/quic/build.cjs') as {
+  missingHeaders(): string
+}
+
+function imageNeeds(more: readonly string[] = []): string {
+  if (process.getuid?.() !== 0) return 'root'
+  const programs = [
+    'mmdebstrap',
+    'qemu-system-x86_64',
+    'grub-mkimage',
+    'veritysetup',
+    'genisoimage',
+    'c++',
+    'clang',
+    ...more,
+  ]
+  const missing = programs.filter((name) => findProgram(name) === undefined)
+  if (faketimeLibrary() === undefined) missing.push('libfaketime')
+  if (quicBuild.missingHeaders() !== '') missing.push('libngtcp2-dev 1.11, libnghttp3-dev 1.8')
+  return missing.join(', ')
+}
+
+/** Why io_uring cannot be used here; empty if it can. */
+export function ringNeeds(): string {
+  const { reason } = chooseTransport('io_uring')
+  return reason === '' ? '' : `io_uring: ${reason}`
+}

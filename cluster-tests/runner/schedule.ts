@@ -1,0 +1,37 @@
+/** Decides which system and long test files run at the same time, from what each demands (`testing/demands.ts`). */
+import type { Demand } from '../../testing/demands.ts'
+import { hasNamespaces, type Batch } from './batch.ts'
+import { inOrder, type Group } from './steps.ts'
+import { demandsOf, isIsolated, sourceOf, tierOf } from './test-files.ts'
+
+/** Files that run at once, by their strictest demand. The classes run one after the other. */
+const classes: readonly { readonly demand?: Demand; readonly concurrency: number }[] = [
+  { demand: 'whole-machine', concurrency: 1 },
+  { demand: 'real-timing', concurrency: 2 },
+  { demand: 'whole-core', concurrency: 2 },
+  { concurrency: 4 },
+]
+
+/** Runs each file in a process of its own. Larger files start first, so that no core is idle while the last one ends. */
+export function schedule(files: readonly string[], env: NodeJS.ProcessEnv): Group {
+  const sizes = new Map(files.map((file) => [file, sourceOf(file).length]))
+  const byClass = Map.groupBy(
+    files.toSorted((a, b) => sizes.get(b)! - sizes.get(a)!),
+    (file) => {
+      const demanded: readonly Demand[] = [
+        ...demandsOf(file),
+        ...(tierOf(file) === 'long' ? (['whole-core'] as const) : []),
+      ]
+      return classes.find(({ demand }) => demand === undefined || demanded.includes(demand))
+    },
+  )
+  return inOrder(
+    ...classes
+      .filter((one) => byClass.has(one))
+      .map((one) => ({
+        steps: byClass.get(one)!.map((file): Batch => ({ files: [file], env, isIsolated: isIsolated(file) })),
+        // Without network namespaces, more than two files at once could collide.
+        concurrency: hasNamespaces() ? one.concurrency : Math.min(2, one.concurrency),
+      })),
+  )
+}

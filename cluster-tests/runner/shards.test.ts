@@ -1,0 +1,70 @@
+import { globSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import test from 'ava'
+import { demandsIn } from '../../testing/demands.ts'
+import { featureTests } from './feature-tests.ts'
+import { root } from './paths.ts'
+import { schedule } from './schedule.ts'
+import { filesByShard, gate, shards, stepOfShard } from './shards.ts'
+import { stepOfTier } from './tiers.ts'
+
+const assigned = filesByShard()
+const leaves = (step) => ('steps' in step ? step.steps.flatMap(leaves) : [step])
+const leavesOf = new Map(
+  [...gate, ...shards].map((shard) => [shard, leaves(stepOfShard(shard, assigned.get(shard) ?? [], {}))]),
+)
+/** A set, because the fast tier runs some files on both transports. */
+const filesRunBy = (shard) => [...new Set(leavesOf.get(shard).flatMap((step) => step.files ?? []))]
+
+test('every test file is run by the gate or by exactly one shard', (t) => {
+  const onDisk = globSync('**/*.test.{ts,tsx}', {
+    cwd: root,
+    exclude: (path) => /(^|\/)(node_modules|dist)$/.test(path),
+  })
+  // The shard with a fresh seed only repeats files of the fast tier, with more inputs.
+  const run = [...gate, ...shards].filter((shard) => !shard.usesFreshSeed).flatMap(filesRunBy)
+  t.deepEqual(run.sort(), onDisk.sort())
+})
+
+test('every command of the system and long tiers is in a shard', (t) => {
+  const inShards = new Set([...leavesOf.values()].flat().map((step) => step.name))
+  const commands = ['system', 'long'].flatMap((tier) => leaves(stepOfTier(tier, {}))).filter((step) => 'argv' in step)
+  t.true(commands.length > 0)
+  for (const { name } of commands) t.true(inShards.has(name), name)
+})
+
+test('every file that the gate names exists, and no shard is empty', (t) => {
+  const expand = (pattern) => {
+    const braces = /\{([^{}]*)\}/.exec(pattern)
+    return braces ? braces[1].split(',').flatMap((one) => expand(pattern.replace(braces[0], one))) : [pattern]
+  }
+  for (const pattern of gate.flatMap((part) => part.files ?? []).flatMap(expand))
+    t.true(globSync(pattern, { cwd: root }).length > 0, pattern)
+  for (const shard of shards) t.is(assigned.has(shard), shard.files !== undefined, shard.name)
+})
+
+test('the gate runs a test of every feature', (t) => {
+  const inGate = new Set(gate.flatMap(filesRunBy))
+  for (const entry of readdirSync(join(root, 'node/features'), { withFileTypes: true }))
+    if (entry.isDirectory()) t.true(inGate.has(featureTests[entry.name]), entry.name)
+})
+
+test('files with different demands never run at the same time', (t) => {
+  const files = [
+    'cluster-tests/load/large-site/run.system.test.ts',
+    'vip/kernel.test.ts',
+    'webui/browser/pages.system.test.ts',
+    'cluster-tests/examples/basic.test.ts',
+  ]
+  const { steps, concurrency } = schedule(files.toReversed(), {})
+  t.is(concurrency, 1)
+  t.deepEqual(
+    steps.map((group) => leaves(group).flatMap((batch) => batch.files)),
+    files.map((file) => [file]),
+  )
+})
+
+test('a misspelled demand is an error', (t) => {
+  t.deepEqual(demandsIn("demand('real-timing', 'host-network')"), ['real-timing', 'host-network'])
+  t.throws(() => demandsIn("demand('realtiming')"), { message: /expected one of real-timing/ })
+})

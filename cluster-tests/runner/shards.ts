@@ -1,0 +1,101 @@
+/**
+ * Divides the tests into the gate, which CI runs within 30 minutes, and shards of at most 20 minutes each. A system or
+ * long test file belongs to the first entry that matches it.
+ */
+import * as commands from './commands.ts'
+import { fastTier, randomizedTests } from './fast-tier.ts'
+import { featureTests } from './feature-tests.ts'
+import { schedule } from './schedule.ts'
+import { inOrder, type Group, type Step } from './steps.ts'
+import { matchesAny, testFiles, tierOf } from './test-files.ts'
+
+export interface Shard {
+  readonly name: string
+  /** Glob patterns of its test files. */
+  readonly files?: readonly string[]
+  /** They run before its files. */
+  readonly steps?: (env: NodeJS.ProcessEnv) => readonly Step[]
+  readonly usesFreshSeed?: boolean
+}
+
+const fast: Shard = { name: 'gate-fast' }
+
+export const gate: readonly Shard[] = [
+  fast,
+  {
+    name: 'gate-failover',
+    files: [
+      'cluster-tests/e2e/{drain,networks,pair,persistence,stalled-storage}.test.ts',
+      'cluster-tests/examples/{active-active,cluster,dynamic-quorum}.test.ts',
+      'cluster-tests/lab/lab.test.ts',
+      'vip/{kernel,fence/*.system}.test.ts',
+    ],
+  },
+  {
+    name: 'gate-traffic',
+    files: [
+      ...Object.values(featureTests),
+      'cluster-tests/examples/!(*.long|pair).test.ts',
+      'cluster-tests/interop/{nginx,import-nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
+      'cluster-tests/interop/{http2/curl,http3/gtlsclient}.test.ts',
+      'node/features/cache/service/workers.system.test.ts',
+    ],
+  },
+  { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.test.ts'] },
+  { name: 'gate-release', files: ['cluster-tests/{package/install,release/db377591}.system.test.ts'] },
+]
+
+/** Files and folders of the cluster tests and the features whose names begin with one of these. */
+const named = (prefixes: string): string[] => [
+  `{cluster-tests/{e2e,examples,interop},node/features}/@(${prefixes.replaceAll(',', '|')})*{,/**}`,
+]
+
+export const shards: readonly Shard[] = [
+  { name: 'console', files: ['webui/**/*.system.test.ts'] },
+  { name: 'console-features', files: ['webui/**', ...named('browser,overview,pages,together')] },
+  { name: 'large-site', files: ['cluster-tests/load/**', 'cluster-tests/**/*-{large-site,scale}.*'] },
+  { name: 'forwarding', files: ['node/{forward,health/vip}/**', ...named('direct-,transparent')] },
+  {
+    name: 'failover',
+    files: [
+      '{consensus,vip,node/heart,cluster-tests/{drills,lab}}/**',
+      'node/node.test.ts',
+      ...named('client-resets,designs,drills,dynamic-quorum,giving-up,live-drill,pair,preferred,resumption'),
+    ],
+  },
+  { name: 'kubernetes', files: named('kubernetes,gateway-api,ingress') },
+  { name: 'discovery', files: named('consul,discovery,dns,gslb,spiffe,xds') },
+  { name: 'guards', files: named('abuse,active-directory,auth,ldap,login,maps,paths,radius,scripts,waf') },
+  { name: 'import', files: ['{node,cluster-tests}/import/**', ...named('import,haproxy-import,compare')] },
+  { name: 'changes', files: named('automation,guarded-apply,review,terraform') },
+  { name: 'cache', files: named('cache,files,static') },
+  { name: 'protocols', files: ['{node/proxy,cluster-tests/interop}/**', ...named('http3')] },
+  { name: 'releases', files: ['{cluster-tests/{release,package},node/updates}/**'] },
+  { name: 'operations', files: ['{node,cluster-tests/{e2e,examples}}/**'] },
+  { name: 'simulator', steps: () => [commands.fixedSeeds, commands.freshSeeds, commands.mutants] },
+  { name: 'randomized', steps: (env) => [randomizedTests(env)], usesFreshSeed: true },
+  { name: 'sanitizers', steps: () => [commands.sanitizers()] },
+  { name: 'vagrant', files: ['cluster-tests/image/debian/vagrant.*'], steps: () => [commands.debianPackage()] },
+  { name: 'debian', files: ['cluster-tests/image/debian/**'], steps: () => [commands.debianPackage()] },
+  {
+    name: 'image',
+    files: ['{appliance-image,cluster-tests/image}/**'],
+    steps: () => [commands.imageBuild(), commands.imageBoot()],
+  },
+  { name: 'image-cluster', steps: () => [commands.imageBuild(), commands.imageCluster()] },
+  { name: 'image-networks', steps: () => [commands.imageBuild(), commands.imageBonds()] },
+  { name: 'image-update', steps: () => [commands.imageBuild(), commands.imageUpdate()] },
+]
+
+/** The test files of each shard and of each part of the gate. Files that match none are under `undefined`. */
+export function filesByShard(): Map<Shard | undefined, string[]> {
+  return Map.groupBy(testFiles(), (file) =>
+    tierOf(file) === 'fast' ? fast : [...gate, ...shards].find((shard) => matchesAny(file, shard.files ?? [])),
+  )
+}
+
+export function stepOfShard(shard: Shard, files: readonly string[], env: NodeJS.ProcessEnv): Group {
+  if (shard === fast) return fastTier(env)
+  const tests = shard.files === undefined ? [] : [schedule(files, env)]
+  return { ...inOrder(...(shard.steps?.(env) ?? []), ...tests), name: shard.name }
+}
