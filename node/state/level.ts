@@ -19,9 +19,10 @@ import type { NodeId } from '../../consensus/core/types.ts'
  * - 3: the replaced version of a certificate is kept.
  * - 4: creating a user never replaces an existing one. Release b65acb7 supports up to this level.
  * - 5: what release 637b7df6 added.
- * - 6: everything added since.
+ * - 6: what release db377591 added.
+ * - 7: everything added since.
  */
-export const commandLevel = 6
+export const commandLevel = 7
 
 /** The command level from which audit entries and refused schedules store a translatable message beside the English. */
 export const messageLevel = 5
