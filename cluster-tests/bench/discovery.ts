@@ -97,7 +97,7 @@ async function underLoad(latencies: Latencies, work: Promise<unknown>): Promise<
   clearInterval(timer)
 }
 
-const cluster = new LoopbackCluster('127.28.3.1')
+const cluster = new LoopbackCluster('127.28.3.1', undefined, { workers: 1 })
 const statusOf = async (node: string) => (await cluster.api(node, 'GET', '/status')).body as ClusterOverview
 
 /** Waits until both nodes have exactly the source's endpoints, and they are up. */

@@ -93,7 +93,7 @@ async function askAll(): Promise<string[]> {
   return parts.flat()
 }
 
-const cluster = new DevCluster({ vip: `${address}:${port}`, basePort: 17180 })
+const cluster = new DevCluster({ vip: `${address}:${port}`, basePort: 17180, workers: 1 })
 const members: Server[] = []
 process.on('SIGINT', () => void cluster.destroy().then(() => process.exit(130)))
 try {
@@ -144,14 +144,14 @@ try {
   const replicated = await known()
   const replicatedMs = Math.round(performance.now() - startMs)
   const page = await fetchOnce('http://localhost/api/v1/metrics', {
-    socketPath: join(cluster.directory, 'data', holder, 'api.sock'),
+    socketPath: join(cluster.directory, holder, 'api.sock'),
   })
   const dropped = [...page.body.matchAll(/^haechi_session_(?:dropped_updates|evictions)_total\S* (\d+)$/gm)].reduce(
     (sum, match) => sum + Number(match[1]),
     0,
   )
 
-  process.kill(cluster.heartPid(holder), 'SIGKILL')
+  process.kill(cluster.pid(holder), 'SIGKILL')
   startMs = performance.now()
   await until(
     'the other node answers',

@@ -132,13 +132,13 @@ run('an operator signs in, adds a service, watches it, loses a member, rolls bac
     await page.goto(`${cluster.consoleUrl(2)}/`)
     await page.getByTestId('connection').and(page.locator('[data-phase=live]')).waitFor()
     const killedMs = performance.now()
-    process.kill(cluster.heartPid('node2'), 'SIGKILL')
+    process.kill(cluster.pid('node2'), 'SIGKILL')
     await page.waitForURL((url) => url.origin === cluster.consoleUrl(1), { timeout: 60_000 })
     await page.getByTestId('connection').and(page.locator('[data-phase=live]')).waitFor({ timeout: 60_000 })
     t.log(`the page was live at the other node ${Math.round(performance.now() - killedMs)} ms after the kill`)
     await page.getByText('node2 stopped responding. You are now connected to node1.').waitFor()
   } catch (error) {
-    t.log(cluster.output)
+    t.log(cluster.wholeLog)
     throw error
   } finally {
     polling = false

@@ -6,6 +6,9 @@ import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisite
 import { seedDocument } from '../lab/cluster.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft'))
 const timeoutMs = 240_000

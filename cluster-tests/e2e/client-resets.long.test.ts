@@ -18,6 +18,9 @@ import {
   waitByCurl,
   waitByQuic,
 } from './waiting-site.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const whyNot = whyNoRoot() || whyNoPrograms('ip', 'nft', 'curl', 'gtlsclient') || whyNoHttp3()
 const onLab = skipIf(test.serial, whyNot)

@@ -1,14 +1,10 @@
-/** A real cluster on loopback for end-to-end tests: what `npm start` runs, on ports and a VIP of the test's own. */
-import { spawn, type ChildProcess } from 'node:child_process'
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
-import { request as httpRequest } from 'node:http'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+/** A loopback cluster with the sample site of `npm start`, and helpers for end-to-end tests. */
+import { readFileSync, readdirSync } from 'node:fs'
+import { request as httpRequest, type Server } from 'node:http'
+import { sampleBackends, sampleDocument, startSampleBackend } from '../../node/cli/dev-site.ts'
 import { untilWith } from '../../testing/until.ts'
 import { freePorts } from '../../testing/ports.ts'
-
-const root = fileURLToPath(new URL('../..', import.meta.url))
+import { LoopbackCluster, type LoopbackOptions } from './loopback-cluster.ts'
 
 export interface Answer {
   readonly status: number
@@ -76,115 +72,55 @@ export function freeBasePort(): Promise<number> {
   return freePorts(23)
 }
 
-export class DevCluster {
-  readonly directory = mkdtempSync(join(tmpdir(), 'haechi-e2e-'))
+/** Two nodes and a witness that are restarted when they end, with two sample backends behind a VIP. */
+export class DevCluster extends LoopbackCluster {
+  /** The listener's `address:port`. */
   readonly vip: string
-  readonly basePort: number
-  readonly child: ChildProcess
-  output = ''
+  readonly #servers: Server[] = []
 
   /** Uses the ports `basePort + 1` to `basePort + 22` of 127.0.0.1. */
-  constructor(options: { vip: string; basePort: number }) {
+  constructor(options: LoopbackOptions & { readonly vip: string; readonly basePort: number }) {
+    super('127.0.0.1', undefined, { restarts: true, ...options })
     this.vip = options.vip
-    this.basePort = options.basePort
-    this.child = spawn(
-      process.execPath,
-      [
-        '--disable-warning=ExperimentalWarning',
-        join(root, 'node/cli/dev.ts'),
-        '--dir',
-        join(this.directory, 'data'),
-        '--vip',
-        options.vip,
-        '--base-port',
-        String(options.basePort),
-      ],
-      { stdio: ['ignore', 'pipe', 'pipe'], detached: true },
-    )
-    const keep = (data: Buffer): void => void (this.output += data.toString())
-    this.child.stdout?.on('data', keep)
-    this.child.stderr?.on('data', keep)
   }
 
-  async ready(limitMs = 100_000): Promise<void> {
-    await until(
-      'the cluster is ready',
-      async () => {
-        if (this.child.exitCode !== null) throw new Error(`it ended: ${this.output}`)
-        return this.output.includes('Haechi is ready')
-      },
-      limitMs,
-    ).catch((error: Error) => {
-      throw new Error(`${error.message}\n${this.output}`)
-    })
+  /** Starts the cluster, and waits until the consoles and the VIP respond. The sample site is revision 2. */
+  async ready(): Promise<void> {
+    const backends = sampleBackends(this.basePort)
+    for (const backend of backends) this.#servers.push(await startSampleBackend(backend))
+    await this.create()
+    const [address = '', port] = this.vip.split(':')
+    const document = sampleDocument(address, Number(port), backends)
+    const headers = { 'if-match': '"1"' }
+    const { status, body } = await this.api('node1', 'PUT', '/config?comment=Sample%20configuration', document, headers)
+    if (status !== 200) throw new Error(`the sample configuration: ${status} ${JSON.stringify(body)}\n${this.log}`)
+    for (const id of ['node1', 'node2']) {
+      await this.until(
+        id,
+        'the sample site is up',
+        ({ pools, vips }) =>
+          pools[0]?.members.every(({ health }) => health === 'up') === true && vips[0]?.holder !== '',
+      )
+    }
+    for (const url of [`${this.consoleUrl(1)}/api/v1/health`, `${this.consoleUrl(2)}/api/v1/health`, this.vipUrl]) {
+      await until(
+        `${url} responds`,
+        async () => (await fetchOnce(url)).status === 200,
+        () => this.log,
+      )
+    }
   }
 
   get vipUrl(): string {
     return `http://${this.vip}/`
   }
+
   consoleUrl(node: 1 | 2): string {
-    return `http://127.0.0.1:${this.basePort + node}`
-  }
-  get password(): string {
-    const found = /admin \/ (\S+)/.exec(this.output)
-    if (found === null) throw new Error(`no password was printed: ${this.output}`)
-    return found[1]!
-  }
-  /** Process of a node's heart, as last printed or found by its data directory. */
-  heartPid(id: string): number {
-    const pids = processesWith(join(this.directory, 'data', id)).filter((pid) => {
-      const line = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-      return line.includes('node/heart-process.ts')
-    })
-    if (pids.length !== 1) throw new Error(`${pids.length} hearts found for ${id}`)
-    return pids[0]!
-  }
-  /** The data-plane process of a node. */
-  childPid(id: string): number {
-    const pids = processesWith(join(this.directory, 'data', id)).filter((pid) =>
-      readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('node/main.ts'),
-    )
-    if (pids.length !== 1) throw new Error(`${pids.length} data-plane processes found for ${id}`)
-    return pids[0]!
-  }
-  /** The API over the node's unix socket, as local administrator. */
-  async api<T>(
-    id: string,
-    method: string,
-    path: string,
-    body?: unknown,
-    headers: Record<string, string> = {},
-  ): Promise<{ status: number; body: T; headers: Answer['headers'] }> {
-    const answer = await fetchOnce(`http://localhost/api/v1${path}`, {
-      method,
-      socketPath: join(this.directory, 'data', id, 'api.sock'),
-      headers: { ...(body === undefined ? {} : { 'content-type': 'application/json' }), ...headers },
-      ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-    })
-    return {
-      status: answer.status,
-      headers: answer.headers,
-      body: (answer.body === '' ? undefined : JSON.parse(answer.body)) as T,
-    }
+    return `http://${this.apiAddress(`node${node}`)}`
   }
 
-  /** As Ctrl-C does. */
-  async interrupt(): Promise<number | null> {
-    const ended = new Promise<number | null>((resolve) => this.child.once('exit', (code) => resolve(code)))
-    if (this.child.exitCode !== null) return this.child.exitCode
-    this.child.kill('SIGINT')
-    return ended
-  }
-
-  async destroy(): Promise<void> {
-    if (this.child.exitCode === null && this.child.signalCode === null) await this.interrupt()
-    for (const pid of processesWith(this.directory)) {
-      try {
-        process.kill(pid, 'SIGKILL')
-      } catch {
-        // It ended by itself.
-      }
-    }
-    rmSync(this.directory, { recursive: true, force: true })
+  override async destroy(): Promise<void> {
+    await super.destroy()
+    for (const server of this.#servers) server.close().closeAllConnections()
   }
 }

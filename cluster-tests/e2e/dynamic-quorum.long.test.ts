@@ -7,6 +7,9 @@ import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { anchorAfterMs } from '../../node/failover/dynamic-quorum.ts'
 import { fetchOnce, until } from './dev-cluster.ts'
 import { LoopbackCluster } from './loopback-cluster.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const vips = [
   { name: 'a', address: '127.13.24.4' },

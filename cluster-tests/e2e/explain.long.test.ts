@@ -8,6 +8,9 @@ import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisite
 import { seedDocument } from '../lab/cluster.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const whyNoWaf = hasWaf ? '' : 'needs libmodsecurity3, modsecurity-crs'
 const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft', 'curl') || whyNoWaf)

@@ -14,6 +14,9 @@ import { describe, seedDocument, type LabNode } from '../lab/cluster.ts'
 import { createLab, type Lab, type LabHost } from '../lab/lab.ts'
 import type { LabKind } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const whyNot = whyNoRoot() || whyNoPrograms('ip', 'nft', 'ss', 'curl', 'gtlsclient') || whyNoHttp3()
 const onLab = skipIf(test.serial, whyNot)

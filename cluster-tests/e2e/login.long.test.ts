@@ -76,7 +76,7 @@ async function setUp(t: ExecutionContext, options?: TestProviderOptions) {
   const failOver = async (): Promise<void> => {
     const before = await until('a node holds the VIP', async () => (await holderBy('node1')) || undefined)
     const other = before === 'node1' ? 'node2' : 'node1'
-    process.kill(cluster.heartPid(before), 'SIGKILL')
+    process.kill(cluster.pid(before), 'SIGKILL')
     await until('the other node serves', async () => (await holderBy(other)) === other && (await refuses()))
   }
   await until('the listener serves', refuses)

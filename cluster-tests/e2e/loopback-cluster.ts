@@ -1,8 +1,5 @@
-/**
- * A real cluster on loopback whose members stay down until the test starts them again. (`DevCluster` restarts them by
- * itself.) It needs no privileges.
- */
-import { spawn, type ChildProcess } from 'node:child_process'
+/** A real cluster on loopback. It needs no privileges. */
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,37 +9,37 @@ import type { ClusterOverview, JoinToken } from '../../node/api/contract/types.t
 import { initNode } from '../../node/cli/commands/cluster/init.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { apiRequest, type ApiAnswer } from '../lab/api.ts'
-import { signalTree } from '../lab/processes.ts'
-import { until } from './dev-cluster.ts'
+import { commandLine, processTree } from '../lab/processes.ts'
+import { untilWith } from '../../testing/until.ts'
+import { cli, NodeProcess, type NodeProcessOptions } from './node-process.ts'
 
-const cli = join(import.meta.dirname, '../../node/cli/main.ts')
+const until = untilWith({ everyMs: 25, retriesErrors: true })
+const restartDelayMs: number = 2000
 
-export interface LoopbackOptions {
-  /** The entry point of the `haechi` command. Default: the source. */
-  readonly program?: string
-  /** Default: 1. */
-  readonly workers?: number
-  readonly env?: NodeJS.ProcessEnv
-  /**
-   * The nodes run in the caller's session, and cannot be frozen. A node raises the priority of a session of its own, so
-   * that under load even its background threads would starve the clients and members on the same cores.
-   */
-  readonly sharesSession?: boolean
+export interface LoopbackOptions extends NodeProcessOptions {
+  /** The APIs listen from `basePort + 1`, and consensus from `basePort + 11`. Default: 17900. */
+  readonly basePort?: number
+  /** A member that ends is restarted, as by systemd. Default: it stays down until `start`. */
+  readonly restarts?: boolean
 }
 
 export class LoopbackCluster {
   readonly directory = mkdtempSync(join(tmpdir(), 'haechi-e2e-'))
   /** The one-time password of `admin`. */
   password = ''
+  readonly basePort: number
   readonly #host: string
   readonly #ids: readonly string[]
   readonly #options: LoopbackOptions
-  readonly #running = new Map<string, ChildProcess>()
+  readonly #running = new Map<string, NodeProcess>()
   readonly #lines: string[] = []
+  #restarts: boolean
 
   /** `host`: a loopback address that no other test uses. The member named `witness` is one. */
   constructor(host: string, ids: readonly string[] = ['node1', 'node2', 'witness'], options: LoopbackOptions = {}) {
     this.#options = options
+    this.basePort = options.basePort ?? 17_900
+    this.#restarts = options.restarts ?? false
     this.#host = host
     this.#ids = ids
   }
@@ -59,11 +56,18 @@ export class LoopbackCluster {
 
   /** The process id of a running member's control process. */
   pid(id: string): number {
-    return this.#running.get(id)!.pid!
+    return this.#running.get(id)!.pid
+  }
+
+  /** The process id of a running node's data plane. Throws if there is none. */
+  childPid(id: string): number {
+    const pid = processTree(this.pid(id)).find((one) => commandLine(one).includes('node/main.ts'))
+    if (pid === undefined) throw new Error(`${id} has no data-plane process`)
+    return pid
   }
 
   apiAddress(id: string): string {
-    return id === 'witness' ? '' : `${this.#host}:${17_901 + this.#ids.indexOf(id)}`
+    return id === 'witness' ? '' : `${this.#host}:${this.basePort + 1 + this.#ids.indexOf(id)}`
   }
 
   /**
@@ -76,7 +80,7 @@ export class LoopbackCluster {
       id,
       directory: join(this.directory, id),
       apiAddress: this.apiAddress(id),
-      address: `${this.#host}:${17_911 + this.#ids.indexOf(id)}`,
+      address: `${this.#host}:${this.basePort + 11 + this.#ids.indexOf(id)}`,
     })
     this.password = (await initNode(optionsOf(first))).password
     beforeStart?.()
@@ -94,57 +98,47 @@ export class LoopbackCluster {
   }
 
   start(id: string): void {
-    const { program = cli, workers = 1, env, sharesSession = false } = this.#options
-    const args = [
-      program,
-      'start',
-      '--dir',
-      join(this.directory, id),
-      '--workers',
-      String(workers),
-      '--stop-on-stdin-end',
-    ]
-    const child = spawn(process.execPath, args, {
-      detached: !sharesSession,
-      env: { ...process.env, ...env, HAECHI_LOG: 'plain' },
+    const env = { ...this.#options.env, ...(this.#restarts ? { HAECHI_RESTARTS: '1' } : {}) }
+    const keep = (text: string): void => void this.#lines.push(`${id}: ${text.trimEnd()}`)
+    const node = new NodeProcess(join(this.directory, id), keep, { ...this.#options, env })
+    this.#running.set(id, node)
+    void node.exited.then(() => {
+      this.#running.delete(id)
+      if (this.#restarts) setTimeout(() => this.#restarts && this.start(id), restartDelayMs).unref()
     })
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (data: Buffer) => this.#lines.push(`${id}: ${data.toString().trimEnd()}`))
-    }
-    child.once('exit', () => this.#running.delete(id))
-    this.#running.set(id, child)
   }
 
-  /** Kills the member's whole process group, like a power failure. */
-  async kill(id: string): Promise<void> {
-    const child = this.#running.get(id)!
-    if (this.#options.sharesSession === true) signalTree(child.pid!, 'SIGKILL')
-    else process.kill(-child.pid!, 'SIGKILL')
-    await once(child, 'exit')
+  /** Kills all processes of a member, like a power failure. */
+  kill(id: string): Promise<void> {
+    return this.#running.get(id)!.kill()
   }
 
   /** Stops all processes of a member, which keeps its memory but hears nothing. @returns what lets it run again */
   freeze(id: string): () => void {
-    const group = -this.#running.get(id)!.pid!
-    process.kill(group, 'SIGSTOP')
-    return () => void process.kill(group, 'SIGCONT')
+    const node = this.#running.get(id)!
+    node.signalAll('SIGSTOP')
+    return () => node.signalAll('SIGCONT')
   }
 
   /** A clean stop. */
-  async stop(id: string): Promise<void> {
-    const child = this.#running.get(id)!
-    child.kill('SIGTERM')
-    await once(child, 'exit')
+  stop(id: string): Promise<void> {
+    return this.#running.get(id)!.stop()
+  }
+
+  /** Stops all members cleanly, without restarts. Their data stays. */
+  async stopAll(): Promise<void> {
+    this.#restarts = false
+    await Promise.all([...this.#running.values()].map((node) => node.stop()))
   }
 
   /** A request over the node's unix socket, as local administrator. */
-  api(
+  api<T = unknown>(
     id: string,
     method: string,
     path: string,
     body?: unknown,
     headers: Record<string, string> = {},
-  ): Promise<ApiAnswer> {
+  ): Promise<ApiAnswer<T>> {
     return apiRequest(join(this.directory, id, 'api.sock'), method, path, body, { headers, timeoutMs: 30_000 })
   }
 
@@ -169,6 +163,7 @@ export class LoopbackCluster {
   }
 
   async destroy(): Promise<void> {
+    this.#restarts = false
     await Promise.all([...this.#running.keys()].map((id) => this.kill(id)))
     rmSync(this.directory, { recursive: true, force: true, maxRetries: 5 })
   }

@@ -10,6 +10,9 @@ import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisite
 import type { LabNode } from '../lab/cluster.ts'
 import { createLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft', 'ss', 'curl'))
 const example = parse(readFileSync(new URL('../../docs/examples/monitors.yaml', import.meta.url), 'utf8'))

@@ -108,7 +108,7 @@ test.serial(
       )
       memberOf.delete('client 7')
 
-      process.kill(cluster.heartPid(before), 'SIGKILL')
+      process.kill(cluster.pid(before), 'SIGKILL')
       await until(
         'the other node answers',
         async () =>

@@ -36,7 +36,7 @@ test.serial(
       const { document } = (await cluster.api<Config>('node2', 'GET', '/config')).body
       t.deepEqual(document['failover'], { preferredNode: 'node1', preempt: true, preemptDelay: '1s' })
       await holds('node1')
-      process.kill(cluster.heartPid('node1'), 'SIGKILL')
+      process.kill(cluster.pid('node1'), 'SIGKILL')
       await holds('node2')
       await holds('node1')
 

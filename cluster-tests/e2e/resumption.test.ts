@@ -9,9 +9,6 @@ import { connect } from 'node:tls'
 import test from 'ava'
 import { makeCertificate } from '../../node/certificates/testing/chain.ts'
 import { DevCluster, freeBasePort, until } from './dev-cluster.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 interface Overview {
   readonly vips: readonly { readonly holder: string }[]
@@ -114,7 +111,7 @@ test.serial('after a failover clients resume on the other node; the witness has 
     for (let i = 0; i < clients; i++) sessions.push((await visit(root.pem)).session)
     t.true(sessions.every((session) => session.length > 0))
 
-    process.kill(cluster.heartPid(before), 'SIGKILL')
+    process.kill(cluster.pid(before), 'SIGKILL')
     await until(
       'the other node answers',
       async () => (await holder()) === other && (await visit(root.pem)).status === '200',
@@ -128,7 +125,7 @@ test.serial('after a failover clients resume on the other node; the witness has 
     t.true(resumed >= clients * 0.95, `${resumed} of ${clients}`)
 
     const secret = Buffer.from(web.key.export({ format: 'jwk' }).d!, 'base64url')
-    const log = join(cluster.directory, 'data', 'witness', 'log')
+    const log = join(cluster.directory, 'witness', 'log')
     for (const file of readdirSync(log)) {
       const bytes = readFileSync(join(log, file))
       t.false(bytes.includes(secret) || bytes.includes(web.keyPem.split('\n')[1]!), file)

@@ -27,7 +27,7 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
   const browser = await launchBrowser()
   const configuration = async (): Promise<ConfigView> => (await cluster.api<ConfigView>('node1', 'GET', '/config')).body
   try {
-    await cluster.ready(300_000)
+    await cluster.ready()
     await cluster.api('node1', 'PUT', '/users/admin', { password, mustChangePassword: false })
     await cluster.api('node1', 'PUT', '/users/kim', { role: 'operator', password, mustChangePassword: false })
     const admin = await signedIn(browser, cluster.consoleUrl(1), 'admin')
@@ -100,7 +100,7 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     await weight(kim, second!).fill('9')
     await kim.getByTestId('draft-count').waitFor()
     const killedMs = performance.now()
-    process.kill(cluster.heartPid('node2'), 'SIGKILL')
+    process.kill(cluster.pid('node2'), 'SIGKILL')
     await kim.waitForURL((url) => url.origin === cluster.consoleUrl(1))
     await live(kim)
     t.log(`another node after ${Math.round(performance.now() - killedMs)} ms`)
@@ -109,7 +109,7 @@ run('two administrators see each other, solve a conflict, undo, and outlive the 
     t.is(await weight(kim, second!).inputValue(), '9')
     t.is(kim.url(), `${cluster.consoleUrl(1)}/pools/samples`, 'without what it brought along')
   } catch (error) {
-    t.log(cluster.output)
+    t.log(cluster.wholeLog)
     throw error
   } finally {
     await browser.close()

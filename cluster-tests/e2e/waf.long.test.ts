@@ -72,7 +72,7 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   await until('the exclusions allow it', async () => (await statusOf(attack)) === 200)
 
   const haechi = async (...args: string[]): Promise<string> => {
-    const env = { ...process.env, HAECHI_DIR: join(cluster.directory, 'data', other), NO_COLOR: '1' }
+    const env = { ...process.env, HAECHI_DIR: join(cluster.directory, other), NO_COLOR: '1' }
     const cli = join(import.meta.dirname, '../../node/cli/main.ts')
     return (await promisify(execFile)(process.execPath, [cli, 'waf', ...args], { env })).stdout
   }

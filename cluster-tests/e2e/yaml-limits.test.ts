@@ -31,7 +31,7 @@ test('bug: 6 KB of YAML aliases restarted the proxy of the holder and moved the 
   for (const [text, message] of texts) {
     const response = await fetchOnce('http://localhost/api/v1/config/validate', {
       method: 'POST',
-      socketPath: join(cluster.directory, 'data', holder, 'api.sock'),
+      socketPath: join(cluster.directory, holder, 'api.sock'),
       headers: { 'content-type': 'application/yaml' },
       body: text,
       timeoutMs: 60_000,

@@ -35,7 +35,7 @@ test.before(async (t) => {
   const home = cluster.directory
   cwd = join(home, 'my checkout')
   cpSync(join(root, 'docs/examples/automation'), cwd, { recursive: true })
-  cpSync(join(home, 'data/node1/ca.pem'), join(cwd, 'ca.pem'))
+  cpSync(join(home, 'node1/ca.pem'), join(cwd, 'ca.pem'))
   const launcher = `#!/bin/sh\nexec '${process.execPath}' '${root}/node/cli/main.ts' "$@"\n`
   writeFileSync(join(home, 'haechi'), launcher, { mode: 0o755 })
   env = { ...process.env, HOME: home, PATH: `${home}:${process.env['PATH']}`, LC_ALL: 'C.UTF-8', NO_COLOR: '1' }

@@ -13,9 +13,6 @@ import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { DevCluster, freeBasePort, fetchOnce, until } from '../e2e/dev-cluster.ts'
 import { changed } from './example.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 const root = join(import.meta.dirname, '../..')
 const address = '127.13.9.1'
@@ -32,7 +29,7 @@ test.after.always(() => cluster.destroy())
 /** Everything that the command says; it must end well. */
 async function run(command: string, args: readonly string[]): Promise<string> {
   const child = spawn(command, args, {
-    env: { ...process.env, HAECHI_DIR: join(cluster.directory, 'data', 'node1'), PORT: String(port), NO_COLOR: '1' },
+    env: { ...process.env, HAECHI_DIR: join(cluster.directory, 'node1'), PORT: String(port), NO_COLOR: '1' },
   })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
@@ -73,7 +70,7 @@ skipIf(test.serial, whyNoPrograms('curl'))('requests.sh: live and top, from eith
   t.timeout(120_000)
   // One of the nodes holds the VIP, so the other one shows requests that it has not served.
   for (const node of ['node1', 'node2']) {
-    const directory = join(cluster.directory, 'data', node)
+    const directory = join(cluster.directory, node)
     const output = await run('env', [`HAECHI_DIR=${directory}`, 'sh', join(root, 'docs/examples', 'requests.sh'), node])
     t.regex(output, new RegExp(`^\\S+ \\S+ node[12] 127\\.0\\.0\\.1 \\S+ GET \\S+/${node} 200 `))
     t.regex(output, new RegExp(`^ +~\\d+ +0 +\\S+ +\\S+/${node}$`, 'm'))
@@ -86,10 +83,7 @@ test.serial('haechi logs --access finds a status in the logs of both nodes', asy
   const line = (second: number, path: string, status: number): string =>
     `192.0.2.1 - - [02/Jan/2026:12:00:0${second} +0000] "GET ${path} HTTP/1.1" ${status} 10\n`
   for (const n of [1, 2])
-    appendFileSync(
-      join(cluster.directory, 'data', `node${n}`, 'access.log'),
-      line(n, '/down', 503) + line(n, '/503', 200),
-    )
+    appendFileSync(join(cluster.directory, `node${n}`, 'access.log'), line(n, '/down', 503) + line(n, '/503', 200))
   const output = await run(process.execPath, [join(root, 'node/cli/haechi.cjs'), 'logs', '--access', '--status', '503'])
   t.regex(output, /^TIME.*\n.* node1 .* 503 +GET \/down\n.* node2 .* 503 +GET \/down\n$/)
 })
@@ -213,7 +207,7 @@ test.serial('vip-groups.yaml: each node has its group, takes the other one over,
   await haechi('vip', 'hand-over', '--group', 'office', '--to', 'node2')
   t.is(await holders('node1'), home)
 
-  process.kill(cluster.heartPid('node2'), 'SIGKILL')
+  process.kill(cluster.pid('node2'), 'SIGKILL')
   await until('node1 has both', async () => (await holders('node1')) === 'shop: node1, office: node1')
   await until('node2 has its own again', async () => (await holders('node1')) === home, 60_000)
 })

@@ -57,7 +57,7 @@ testWith('curl')('registration: servers join, expire, outlast a failover and lea
 
   const leader = await until('a node leads', async () => /^node.*/.exec((await status('node1')).leader)?.[0])
   const other = leader === 'node1' ? 'node2' : 'node1'
-  process.kill(cluster.heartPid(leader), 'SIGKILL')
+  process.kill(cluster.pid(leader), 'SIGKILL')
   const killedEpochMs = Date.now()
   await until('a renewal is stored after the failover', async () => {
     const list = await registrations(other)

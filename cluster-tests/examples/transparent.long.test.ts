@@ -12,6 +12,9 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { addClients, addressIn, clients, curl, ip, startMember } from '../interop/transparent/hosts.ts'
 import { createLab, openLab } from '../lab/lab.ts'
 import { findProgram } from '../../testing/find-program.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `gateway${process.pid}`
 const rootTest = skipIf(test, await whyNoHosts('nft', 'ss', 'nginx', 'curl', 'openssl'))

@@ -18,9 +18,6 @@ import { apiRequest } from '../lab/api.ts'
 import { startKnot, type Knot } from './knot.ts'
 import { startPebble, type Pebble } from './pebble.ts'
 import { testWith, type Owner } from './programs.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 const example = parse(
   readFileSync(join(import.meta.dirname, '../../docs/examples/acme.yaml'), 'utf8'),

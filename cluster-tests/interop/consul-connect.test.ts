@@ -78,7 +78,7 @@ testWith(consulProgram)(
     })
     await cluster.ready()
 
-    const dataOf = (node: string): string => join(cluster.directory, 'data', node)
+    const dataOf = (node: string): string => join(cluster.directory, node)
     const read = <Body>(path: string, node = 'node1'): Promise<Body> =>
       until(`${node} responds to ${path}`, async () => {
         const { status, body } = await cluster.api<Body>(node, 'GET', path)
@@ -193,7 +193,7 @@ testWith(consulProgram)(
     const failoverMs = Date.now()
     const before = await heldVip('node1', 0)
     const survivor = nodes.find((node) => node !== before.holder)!
-    for (const pid of [cluster.heartPid(before.holder), cluster.childPid(before.holder)]) process.kill(pid, 'SIGKILL')
+    for (const pid of [cluster.pid(before.holder), cluster.childPid(before.holder)]) process.kill(pid, 'SIGKILL')
     await heldVip(survivor, failoverMs)
     await responds('fresh', 200)
     const movedMs = Date.now()
@@ -238,10 +238,10 @@ testWith(consulProgram)(
     const responses = await Promise.all(
       ['/consul/connect', '/status', '/config', '/certificates'].map((path) => read(path)),
     )
-    await cluster.interrupt()
+    await cluster.stopAll()
     const files = readdirSync(cluster.directory, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
     const texts = [
-      cluster.output,
+      cluster.wholeLog,
       JSON.stringify(responses),
       ...files.map((one) => readFileSync(join(one.parentPath, one.name))),
     ]

@@ -98,7 +98,7 @@ test('a cluster follows Consul without a failed request, and keeps its members w
   const status = async (node: string) => (await cluster.api<ClusterOverview>(node, 'GET', '/status')).body
   /** By the node's own data plane and health checks. */
   const upOn = async (node: string): Promise<string> => {
-    const socketPath = join(cluster.directory, 'data', node, 'api.sock')
+    const socketPath = join(cluster.directory, node, 'api.sock')
     const { body } = await fetchOnce('http://localhost/metrics', { socketPath })
     const up = body.matchAll(/^haechi_member_health\{pool="web",member="app@(.*):\d+",state="up"\} 1$/gm)
     return [...up]

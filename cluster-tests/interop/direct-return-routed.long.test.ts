@@ -7,6 +7,9 @@ import { openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { allMembers, directDocument, DirectLab, directPort, whyNoDirectLab } from './direct/direct-lab.ts'
 import { shell } from './direct/members.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const fileBytes = 2 ** 22
 const name = `dsrr${process.pid}`

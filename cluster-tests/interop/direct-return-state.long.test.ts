@@ -8,6 +8,9 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { openLab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { allMembers, directDocument, DirectLab, directPort, whyNoDirectLab } from './direct/direct-lab.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `dsrs${process.pid}`
 const unavailable = await whyNoDirectLab()

@@ -17,6 +17,9 @@ import {
   type DirectOptions,
 } from './direct/direct-lab.ts'
 import { shell } from './direct/members.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const fileBytes = 2 ** 24
 const name = `dsrl${process.pid}`

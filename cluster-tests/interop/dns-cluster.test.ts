@@ -20,11 +20,11 @@ testWith('dnsmasq')('a standby and a restarted node keep the members and cookies
   const status = async (node: string) => (await cluster.api<ClusterOverview>(node, 'GET', '/status')).body
   const haechi = async (node: string, ...words: string[]): Promise<string> => {
     const main = join(import.meta.dirname, '../../node/cli/main.ts')
-    const directory = join(cluster.directory, 'data', node)
+    const directory = join(cluster.directory, node)
     return (await promisify(execFile)(process.execPath, [main, '--dir', directory, ...words])).stdout
   }
   const metrics = async (node: string): Promise<string> => {
-    const socketPath = join(cluster.directory, 'data', node, 'api.sock')
+    const socketPath = join(cluster.directory, node, 'api.sock')
     return (await fetchOnce('http://localhost/metrics', { socketPath })).body
   }
   /** By the node's own data plane and health checks. */
@@ -62,7 +62,7 @@ testWith('dnsmasq')('a standby and a restarted node keep the members and cookies
   const standby = holder === 'node1' ? 'node2' : 'node1'
   await until('the failure shows', async () => (await status(standby)).pools[0]!.discovery?.[0]?.state === 'failing')
   const child = cluster.childPid(holder)
-  process.kill(cluster.heartPid(holder), 'SIGKILL')
+  process.kill(cluster.pid(holder), 'SIGKILL')
   await until('the standby holds the VIP', async () => (await status(standby)).vips[0]!.holder === standby)
   for (let count = 0; count < 4; count++) {
     const response = await until('the VIP serves', () => fetchOnce(cluster.vipUrl, { headers: { cookie } }))
@@ -106,7 +106,7 @@ testWith('dnsmasq')('a held member outlives a change of the leader, and goes whe
 
   const holder = await until('a node holds the VIP', async () => (await status('node1')).vips[0]!.holder || false)
   const standby = holder === 'node1' ? 'node2' : 'node1'
-  process.kill(cluster.heartPid(holder), 'SIGKILL')
+  process.kill(cluster.pid(holder), 'SIGKILL')
   await until('the standby holds the VIP', async () => (await status(standby)).vips[0]!.holder === standby)
   await dnsmasq.setRecords({ 'app.internal': ['127.19.7.23'] })
   await has(standby, '21,22,23')

@@ -6,9 +6,6 @@ import { prepare, Scene, type Environment } from './gateway-api/scene.ts'
 import { apiVersion } from './gateway-api/specs.ts'
 import { whyNoGatewayCrds } from './kube/manifests.ts'
 import { startKubeSite, whyNoKubeSite, type KubeSite } from './kube/site.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 const obstacle = whyNoKubeSite() || whyNoGatewayCrds()
 const siteTest = skipIf(test, obstacle)

@@ -5,6 +5,9 @@ import { powerOff } from '../drills/faults.ts'
 import { seedDocument, type LabNode } from '../lab/cluster.ts'
 import { createLab, openLab, type Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `dnsvip${process.pid}`
 const zone = 'gslb.example'

@@ -21,6 +21,9 @@ import { kubePrograms, startKubeApiServer, type KubeApiServer } from './kube-api
 import type { LoadCounts } from './kube/host-load.ts'
 import { gatewayObjects, largeCluster, namespaceObjects, routeObject, type RouteKind } from './kube/large-cluster.ts'
 import { createAll, installGatewayCrds, pathOf, whyNoGatewayCrds, type Manifest } from './kube/manifests.ts'
+import { demand } from '../../testing/demands.ts'
+
+demand('real-timing')
 
 const missing = kubePrograms.filter((program) => findProgram(program) === undefined)
 const obstacle = missing.length > 0 ? `needs ${missing.join(', ')}` : await whyNoHosts('nft', 'ss', 'curl')

@@ -13,9 +13,6 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { fetchOnce } from '../e2e/dev-cluster.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { agentIs, apply, example, outputOf, root, until, v2c, v3, whyNoSnmp } from './snmp.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 const withSnmp = skipIf(test.serial, whyNoSnmp())
 const cluster = new LoopbackCluster('127.13.47.1')

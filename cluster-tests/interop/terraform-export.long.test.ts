@@ -59,7 +59,7 @@ testWith(openTofu)('the export is formatted, and plans as imports without a chan
   const env = {
     ...process.env,
     HOME: cluster.directory,
-    HAECHI_DIR: join(cluster.directory, 'data/node1'),
+    HAECHI_DIR: join(cluster.directory, 'node1'),
     TF_CLI_CONFIG_FILE: settings,
     CHECKPOINT_DISABLE: '1',
   }

@@ -86,7 +86,7 @@ test('200 resources apply within 60 s without a failed request, and an apply sur
   tofu.write('main.tf', sites(2))
   const applying = tofu.run('apply -auto-approve')
   await until('the first batch', async () => (await config()).revision > revision, 120_000)
-  for (const pid of [cluster.heartPid('node1'), cluster.childPid('node1')]) process.kill(pid, 'SIGKILL')
+  for (const pid of [cluster.pid('node1'), cluster.childPid('node1')]) process.kill(pid, 'SIGKILL')
   const killedMs = performance.now()
   t.regex(await applying, /100 changed/)
   t.log(`finished ${((performance.now() - killedMs) / 1000).toFixed(1)} s after its node was killed`)

@@ -50,7 +50,7 @@ testWith(tofuProgram)('create, empty plan, change, drift, import and destroy', a
   t.teardown(() => cluster.destroy())
   const port = await freePort()
   await startWebServer(t, '127.19.47.11', port)
-  const directory = join(cluster.directory, 'data', 'node1')
+  const directory = join(cluster.directory, 'node1')
   const tofu = await tofuWorkspace(t, example + more, { HAECHI_DIR: directory, TF_VAR_port: String(port) })
   const { pem, key } = await makeCertificate('shop.test', { names: ['shop.test'] })
   tofu.write('cert.pem', pem)

@@ -19,7 +19,7 @@ test('500 xDS clients at the large site cause no main-thread stall over 100 ms',
     NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${probe}`,
     STALL_PROBE_DIRECTORY: directory,
   }
-  const cluster = new LoopbackCluster('127.0.0.1', ['node1'], { env, sharesSession: true })
+  const cluster = new LoopbackCluster('127.0.0.1', ['node1'], { env })
   const servers = startMembers(directory)
   t.teardown(async () => {
     servers.kill('SIGKILL')

@@ -2,9 +2,6 @@
 import { join } from 'node:path'
 import test from 'ava'
 import { checkClient, startSite } from './xds.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 test('Node’s client follows a split and a drain, and no call fails when its xDS node is lost', async (t) => {
   await checkClient(t, await startSite(t), process.execPath, [join(import.meta.dirname, 'xds-client.ts')])

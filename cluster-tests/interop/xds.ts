@@ -57,7 +57,7 @@ function startMember(t: ExecutionContext, member: string, calls: Call[]): Promis
 /** The example with its members, and TLS on port 18001. */
 export async function startSite(t: ExecutionContext) {
   t.timeout(300_000)
-  const cluster = new LoopbackCluster('127.0.0.1', undefined, { sharesSession: true })
+  const cluster = new LoopbackCluster('127.0.0.1')
   t.teardown(() => cluster.destroy())
   await cluster.create()
   const document = example()

@@ -1,11 +1,11 @@
 /** A client of a node's API over its unix socket: what stands in for the operator in labs and drills. */
 import { request } from 'node:http'
 
-export interface ApiAnswer {
+export interface ApiAnswer<T = unknown> {
   readonly status: number
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   /** Parsed when the answer is JSON, else the text. */
-  readonly body: unknown
+  readonly body: T
 }
 
 export interface ApiRequestOptions {
@@ -22,13 +22,13 @@ const maxAnswerBytes = 64 * 1024 * 1024
  *
  * @throws Error when there is no answer (no socket, refused, timed out). Any status is an answer.
  */
-export function apiRequest(
+export function apiRequest<T = unknown>(
   socketPath: string,
   method: string,
   path: string,
   body?: unknown,
   options: ApiRequestOptions = {},
-): Promise<ApiAnswer> {
+): Promise<ApiAnswer<T>> {
   const payload = body === undefined ? undefined : Buffer.from(typeof body === 'string' ? body : JSON.stringify(body))
   const timeoutMs = options.timeoutMs ?? 10_000
   return new Promise((resolve, reject) => {

@@ -8,6 +8,7 @@ import type { ClusterOverview, ConfigView, JoinToken, NodeReport } from '../../n
 import { apiRequest, type ApiAnswer, type ApiRequestOptions } from './api.ts'
 import { hardwareEnvironment } from './hardware.ts'
 import type { Lab, LabHost } from './lab.ts'
+import { defaultWorkers, hasRealTiming, isTest, timingEnvironment } from './node-defaults.ts'
 import { ports } from './plan.ts'
 import { commandLine, isAlive, processTree, recordTree, signal, signalTree } from './processes.ts'
 import { Hopeless, waitFor } from './wait.ts'
@@ -84,9 +85,11 @@ export class LabNode {
     // With simulated storage faults the compile cache stays in the data directory, where they reach it as in
     // production.
     const cache = Object.keys(hardware).length === 0 ? runnerEnvironment() : {}
-    this.host.spawn(this.command('start', '--dir', this.directory), {
+    const workers = isTest() ? ['--workers', String(defaultWorkers)] : []
+    this.host.spawn(this.command('start', '--dir', this.directory, ...workers), {
+      sharesSession: !hasRealTiming(),
       daemon: this.name,
-      env: { ...serviceEnvironment(), ...hardware, ...cache, ...env },
+      env: { ...serviceEnvironment(), ...timingEnvironment(), ...hardware, ...cache, ...env },
     })
   }
 

@@ -38,7 +38,7 @@ import {
   type LabPath,
   type LabPlan,
 } from './plan.ts'
-import { isAlive, ProcessRegistry, signal, type ProcessRecord } from './processes.ts'
+import { isAlive, ProcessRegistry, recordTree, signal, type ProcessRecord } from './processes.ts'
 import { waitFor } from './wait.ts'
 
 export interface LabOptions {
@@ -53,6 +53,8 @@ export interface LabOptions {
 export interface SpawnOptions {
   readonly env?: NodeJS.ProcessEnv
   readonly stdio?: StdioOptions
+  /** Runs it in the caller's session and process group. Default: in its own. */
+  readonly sharesSession?: boolean
   /** Lets the process outlive this one, under that name in the lab's records, with its output in `logs/NAME.log`. */
   readonly daemon?: string
 }
@@ -84,7 +86,7 @@ export class LabHost {
     return this.plan.mac
   }
 
-  /** Starts a program in a process group of its own; it is written down, so that `destroy` ends it whatever happens. */
+  /** Starts a program. It is written down, so that `destroy` ends it whatever happens. */
   spawn(argv: readonly string[], options: SpawnOptions = {}): ChildProcess {
     const [file, ...args] = inside(this.namespace, argv)
     let log: number | undefined
@@ -94,7 +96,12 @@ export class LabHost {
       stdio = ['ignore', log, log]
     }
     try {
-      const child = spawn(file!, args, { cwd: repository, detached: true, stdio, env: options.env ?? process.env })
+      const child = spawn(file!, args, {
+        cwd: repository,
+        detached: options.sharesSession !== true,
+        stdio,
+        env: options.env ?? process.env,
+      })
       const { pid } = child
       if (pid !== undefined) {
         const name = options.daemon ?? `${this.name}.${pid}`
@@ -297,9 +304,9 @@ function labDirectory(plan: LabPlan): string {
   return join(existsSync('/run') ? '/run' : tmpdir(), `haechi-lab-${plan.name}`)
 }
 
-/** Kills process groups, and waits until they are gone: a namespace lives as long as its last process. */
+/** Kills process groups and trees, and waits until they are gone: a namespace lives as long as its last process. */
 async function endProcesses(processes: ProcessRegistry): Promise<void> {
-  const records: ProcessRecord[] = processes.living()
+  const records: ProcessRecord[] = processes.living().flatMap(({ pid }) => recordTree(pid))
   for (const record of records) {
     signal(-record.pid, 'SIGKILL')
     signal(record.pid, 'SIGKILL')

@@ -151,7 +151,7 @@ function ask(cluster: DevCluster, method: string, path: string, body?: string, i
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(ifMatch === undefined ? {} : { 'if-match': `"${ifMatch}"` }),
     },
-    socketPath: join(cluster.directory, 'data/node1/api.sock'),
+    socketPath: join(cluster.directory, 'node1/api.sock'),
     timeoutMs: 60_000,
     ...(body === undefined ? {} : { body }),
   })
@@ -329,11 +329,11 @@ await build({ configFile: join(import.meta.dirname, '../../webui/vite.config.ts'
 const servers = memberPorts.map((port) =>
   createServer((_request, response) => response.end('ok\n')).listen(port, '127.0.0.1'),
 )
-const cluster = new DevCluster({ vip: `${vip}:22998`, basePort: 17_400 })
+const cluster = new DevCluster({ vip: `${vip}:22998`, basePort: 17_400, workers: 1 })
 let browser: Browser | undefined
 let asking = true
 try {
-  await cluster.ready(180_000)
+  await cluster.ready()
   await cluster.api('node1', 'PUT', '/users/load', { role: 'administrator', password, mustChangePassword: false })
   browser = await chromium.launch({
     executablePath: '/usr/bin/chromium',

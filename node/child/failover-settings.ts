@@ -11,6 +11,9 @@ import { VipHomes } from '../failover/vip-interfaces.ts'
 import type { ToHeart } from '../ipc/link.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 
+/** The test harness asks for a long lease here, because tests apply the examples' documents unchanged. */
+const defaultTiming = process.env.HAECHI_TEST_LONG_LEASE === '1' ? 'wan' : 'balanced'
+
 export class FailoverSettings {
   readonly #send: (message: ToHeart) => void
   readonly #homes = new VipHomes()
@@ -27,7 +30,7 @@ export class FailoverSettings {
     this.#homes.resolve(document.vips.filter(({ mode }) => mode !== 'active-active'))
     this.#sendVips(document)
     this.#send({ type: 'prefer', preferred: preferredNode, preempt, preemptDelayMs: durationMs(preemptDelay) })
-    this.#send({ type: 'timing', profile: failover?.timing ?? 'balanced' })
+    this.#send({ type: 'timing', profile: failover?.timing ?? defaultTiming })
     this.#send({ type: 'drain-timeout', timeoutMs: durationMs(failover?.drainTimeout ?? defaultDrainTimeout) })
     this.#send({ type: 'quic-ports', ports: quicPortsOf(document) })
     this.#send({ type: 'pair', wanted: failover?.pair !== undefined, gateway: failover?.gateway ?? '' })

@@ -5,7 +5,7 @@
  */
 import { spawn, type ChildProcess } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync } from 'node:fs'
-import { createServer, type Server, type ServerResponse } from 'node:http'
+import type { Server } from 'node:http'
 import { connect, createServer as createTcpServer } from 'node:net'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -14,6 +14,7 @@ import { joinCluster } from '../../consensus/identity/identity.ts'
 import { commandLevel } from '../state/level.ts'
 import { request } from './core/client.ts'
 import { initNode } from './commands/cluster/init.ts'
+import { sampleBackends, sampleDocument, startSampleBackend } from './dev-site.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -60,24 +61,7 @@ const nodes: readonly DevNode[] = [
   { id: 'node2', role: 'node', address: `127.0.0.1:${basePort + 12}`, apiAddress: `127.0.0.1:${basePort + 2}` },
   { id: 'witness', role: 'witness', address: `127.0.0.1:${basePort + 13}`, apiAddress: '' },
 ]
-const backends = [
-  { name: 'sample-a', port: basePort + 21 },
-  { name: 'sample-b', port: basePort + 22 },
-]
-
-const sampleDocument = {
-  haechi: 1,
-  vips: [{ name: 'main', address: vip, prefixLength: 32, mode: 'active-passive', interface: 'lo' }],
-  pools: [
-    {
-      name: 'samples',
-      balance: 'round-robin',
-      members: backends.map(({ name, port }) => ({ name, address: '127.0.0.1', port })),
-      healthCheck: { type: 'http', path: '/healthz', interval: '1s', timeout: '1s' },
-    },
-  ],
-  listeners: [{ name: 'web', vip: 'main', port: vipPort, protocol: 'http', pool: 'samples' }],
-}
+const backends = sampleBackends(basePort)
 
 const directory = options.dir ?? join(root, '.haechi', 'dev')
 const directoryOf = (node: DevNode): string => join(directory, node.id)
@@ -233,23 +217,6 @@ async function checkPorts(): Promise<void> {
   }
 }
 
-async function startBackends(): Promise<void> {
-  for (const { name, port } of backends) {
-    const answer = (response: ServerResponse, text: string): void => {
-      response.setHeader('content-type', 'text/plain; charset=utf-8')
-      response.end(text)
-    }
-    const server = createServer({ keepAliveTimeout: 75_000 }, (incoming, response) =>
-      answer(response, incoming.url === '/healthz' ? 'ok\n' : `Hello from ${name}\n`),
-    )
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject)
-      server.listen(port, '127.0.0.1', resolve)
-    })
-    servers.push(server)
-  }
-}
-
 async function makeCluster(): Promise<string> {
   const first = nodes[0]!
   // Made whole or not at all: an interrupted first start leaves nothing that a second one could stumble over.
@@ -266,7 +233,9 @@ async function makeCluster(): Promise<string> {
     const status = await api<{ quorum: boolean; leader: string }>(first, 'GET', '/status')
     return status.quorum && status.leader !== '' ? true : undefined
   })
-  await api(first, 'PUT', '/config?comment=Sample%20configuration', sampleDocument, { 'if-match': '"1"' })
+  await api(first, 'PUT', '/config?comment=Sample%20configuration', sampleDocument(vip, vipPort, backends), {
+    'if-match': '"1"',
+  })
   for (const node of nodes.slice(1)) {
     const { token } = await api<{ token: string }>(first, 'POST', '/nodes/tokens', { role: node.role, ttlMinutes: 10 })
     await joinCluster({
@@ -306,7 +275,7 @@ async function main(): Promise<void> {
   process.on('SIGHUP', () => void stop(0))
   const startedMs = performance.now()
   await checkPorts()
-  await startBackends()
+  for (const backend of backends) servers.push(await startSampleBackend(backend))
   const complete = nodes.every((node) => existsSync(join(directoryOf(node), 'identity.json')))
   let password: string | undefined
   if (options.fresh === true || !complete) password = await makeCluster()

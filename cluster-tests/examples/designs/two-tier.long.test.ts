@@ -8,6 +8,9 @@ import { whyNoDirectLab } from '../../interop/direct/direct-lab.ts'
 import { addLoopbackVips } from '../../interop/direct/members.ts'
 import { createLab, openLab, repository } from '../../lab/lab.ts'
 import { waitFor } from '../../lab/wait.ts'
+import { demand } from '../../../testing/demands.ts'
+
+demand('real-timing')
 
 const name = `tiers${process.pid}`
 const labTest = skipIf(test, await whyNoDirectLab())

@@ -29,7 +29,7 @@ async function put(cluster: LoopbackCluster, path: string, body: object): Promis
 
 export async function startNode(product: Product, placement: Placement): Promise<Instance> {
   const program = join(product.path, 'node/cli/main.ts')
-  const cluster = new LoopbackCluster(placement.host, [node, 'witness'], { program, sharesSession: true })
+  const cluster = new LoopbackCluster(placement.host, [node, 'witness'], { program, workers: 1, sharesSession: true })
   const roots: number[] = []
   const remove = (): void => {
     for (const pid of roots.splice(0)) signalTree(pid, 'SIGKILL')
