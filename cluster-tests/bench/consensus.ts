@@ -177,7 +177,7 @@ class Member {
 const until = untilWith({ timeoutMs: 20_000, everyMs: 50 })
 
 /** The leader first. */
-async function startHaechi(directory: string): Promise<Member[]> {
+async function startConsensusMembers(directory: string): Promise<Member[]> {
   const ports = await freePorts(6)
   const peers = [1, 2, 3].map((number) => ({
     id: `m${number}`,
@@ -305,7 +305,7 @@ async function committedBatches(member: Member): Promise<number> {
 /** One round. The clusters take turns phase by phase: what else the machine does meanwhile hits both. */
 async function oneRound(directory: string) {
   const etcdCluster = values.only === 'haechi' ? undefined : await startedEtcd(join(directory, 'etcd'))
-  const members = values.only === 'etcd' ? undefined : await startHaechi(join(directory, 'haechi'))
+  const members = values.only === 'etcd' ? undefined : await startConsensusMembers(join(directory, 'haechi'))
   const haechi = members === undefined ? undefined : await haechiPhases(members)
   const busyBefore = machineBusy()
   const both = async (clients: number) => ({

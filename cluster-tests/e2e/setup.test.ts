@@ -19,6 +19,7 @@ import { launchBrowser, screenshot, whyNoBrowser } from './browser.ts'
 import { fetchOnce, processesWith, until } from './dev-cluster.ts'
 import { freePort } from '../../testing/ports.ts'
 import { demand } from '../../testing/demands.ts'
+import { defaultWorkers } from '../lab/node-defaults.ts'
 
 demand('whole-core')
 
@@ -104,7 +105,7 @@ withBrowser('a new node becomes a cluster that answers for a service, by the con
         `${machines.node1}:${apiPort}`,
       ]),
     ) as { password: string }
-    processes.push(run(['start', '--dir', join(directory, 'node1'), '--workers', '1']))
+    processes.push(run(['start', '--dir', join(directory, 'node1'), '--workers', String(defaultWorkers)]))
     const consoleUrl = `http://${machines.node1}:${apiPort}`
     await until(
       'the console is there',

@@ -3,7 +3,6 @@
  * address of each of its members. Each group of examples has loopback addresses of its own, so that tests may run at
  * the same time.
  */
-import { spawn } from 'node:child_process'
 import {
   createServer,
   request as httpRequest,
@@ -11,14 +10,14 @@ import {
   type Server,
   type ServerResponse,
 } from 'node:http'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { untilWith } from '../../testing/until.ts'
 import { parseYaml } from '../../node/config/yaml/yaml.ts'
 import type { ConfigurationDocument } from '../../node/config/schema/document.ts'
 import { isUnixAddress, socketPathOf } from '../../node/config/values/unix-address.ts'
+import { startHaechi, type StandaloneOptions } from '../lab/standalone.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -84,11 +83,9 @@ export async function allUp(example: Example): Promise<void> {
   await until('all members are up', () => lines.every((line) => example.log().includes(line)))
 }
 
-export interface ExampleOptions {
+export interface ExampleOptions extends StandaloneOptions {
   /** Made before the start: times that nobody waits for in a test. */
   readonly changes?: Changes
-  /** Further arguments of `haechi run`. */
-  readonly arguments?: readonly string[]
   /**
    * `false`: members are not started; the test has servers of its own at their addresses. A list: those of these pools
    * are.
@@ -127,11 +124,7 @@ export async function startText(
   original: string,
   options: ExampleOptions = {},
 ): Promise<Example> {
-  const directory = mkdtempSync(join(tmpdir(), 'haechi-document-'))
-  t.teardown(() => rmSync(directory, { recursive: true, force: true }))
-  const file = join(directory, `${basename(name)}.yaml`)
   let text = changed(original, options.changes ?? {})
-  writeFileSync(file, text)
   const document = documentOf(name, text)
   const servers = new Map<string, Server>()
   const seen: Seen[] = []
@@ -183,23 +176,8 @@ export async function startText(
     }
   }
 
-  let log = ''
-  const child = spawn(
-    process.execPath,
-    [join(root, 'node/cli/main.ts'), 'run', '--config', file, '--workers', '1', ...(options.arguments ?? [])],
-    { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, CACHE_DIRECTORY: join(directory, 'cache') } },
-  )
-  child.stdout.on('data', (data: Buffer) => (log += data.toString()))
-  child.stderr.on('data', (data: Buffer) => (log += data.toString()))
-  const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()))
-  t.teardown(async () => {
-    child.kill('SIGKILL')
-    await exited
-  })
-  await until(`${name} serves:\n${log}`, () => {
-    if (child.exitCode !== null) throw new Error(`haechi run ended with ${child.exitCode}:\n${log}`)
-    return document.listeners.every((listener) => log.includes(`listener ${listener.name}: `))
-  })
+  const haechi = await startHaechi(t, text, options)
+  const log = (): string => haechi.output()
 
   const request = (what: ExampleRequest = {}): Promise<ExampleAnswer> => {
     const listener =
@@ -239,13 +217,13 @@ export async function startText(
   }
   const change = async (changes: Changes, failingListener = ''): Promise<void> => {
     text = changed(text, changes)
-    writeFileSync(file, text)
-    const before = log.length
-    child.kill('SIGHUP')
+    writeFileSync(haechi.file, text)
+    const before = log().length
+    haechi.process.kill('SIGHUP')
     const listeners = documentOf(name, text).listeners.filter((listener) => listener.name !== failingListener)
     await until('the change is active', () =>
-      listeners.every((listener) => log.includes(`listener ${listener.name}: `, before)),
+      listeners.every((listener) => log().includes(`listener ${listener.name}: `, before)),
     )
   }
-  return { document, pid: child.pid!, log: () => log, seen, request, startMember, stopMember, change }
+  return { document, pid: haechi.process.pid!, log, seen, request, startMember, stopMember, change }
 }

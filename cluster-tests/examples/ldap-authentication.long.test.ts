@@ -26,6 +26,8 @@ testWith('slapd')('LDAP on routes: groups, the cache, a removed user, a wrong CA
   writeFileSync(join(certificates, 'other.ca.pem'), await writeServerCertificate(scratchDirectory(t), '127.0.0.1'))
   const metrics = `127.0.0.1:${await freePort()}`
   const example = await startExample(t, 'ldap-authentication', {
+    // The cache of credentials is per worker.
+    workers: 1,
     arguments: ['--certificates', certificates, '--metrics', metrics],
     changes: {
       'ldaps://127.29.47.21': `ldaps://127.0.0.1:${await freePort()}`,

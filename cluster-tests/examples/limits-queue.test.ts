@@ -6,6 +6,8 @@ import { startExample, until, type ExampleAnswer } from './example.ts'
 test('limits-queue: one at a time, the important ones first; who finds it full or waits too long is told', async (t) => {
   const held: ServerResponse[] = []
   const example = await startExample(t, 'limits-queue', {
+    // The queue's length and order are per worker.
+    workers: 1,
     answer: (_seen, response) => {
       held.push(response)
       return true

@@ -49,7 +49,7 @@ test.serial('login: two workers share a rotating refresh token, which a logout r
   const provider = await startTestProvider([`${wiki}/sso/callback`], { refreshAfterS: 2, fullIdTokens: true })
   t.teardown(() => provider.close())
   provider.next = { sub: 'u1', claims: { preferred_username: 'kim', groups: ['staff'] } }
-  const example = await startExample(t, 'login', { ...optionsFor(provider), arguments: ['--workers', '2'] })
+  const example = await startExample(t, 'login', optionsFor(provider))
   const browser = new HttpBrowser()
   await browser.open(wiki)
   await until('two refreshes', async () => {

@@ -6,6 +6,8 @@ import { allUp, startExample } from './example.ts'
 test('persistence-entries: clients stay by application cookie, address and header', async (t) => {
   let sessions = 0
   const example = await startExample(t, 'persistence-entries', {
+    // A new persistence entry reaches other workers only after a delay.
+    workers: 1,
     answer: (seen, response) => {
       if (seen.member.startsWith('java') && seen.headers.cookie === undefined)
         response.setHeader('Set-Cookie', `JSESSIONID=secret${++sessions}; Path=/; HttpOnly`)

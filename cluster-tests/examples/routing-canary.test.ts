@@ -8,6 +8,8 @@ import { startExample, until } from './example.ts'
 test('routing-canary: shares by weight, and by the client where that is wanted', async (t) => {
   let held: ServerResponse | undefined
   const { request, change } = await startExample(t, 'routing-canary', {
+    // Shares by weight are exact only within a worker.
+    workers: 1,
     answer: ({ target }, response) => target === '/shop/hold' && (held = response) !== undefined,
   })
   let canary = 0

@@ -5,6 +5,8 @@ import { startExample, until } from './example.ts'
 test('routing-resilience: another member after 503, an end after the time, copies that nobody waits for', async (t) => {
   let busy = 'web1'
   const example = await startExample(t, 'routing-resilience', {
+    // The retry budget and the share of mirrored requests are per worker.
+    workers: 1,
     answer: (seen, response) => {
       // The shadow never answers, which is nobody's trouble; a report is never done.
       if (seen.member === 'shadow' || seen.target === '/reports') return true

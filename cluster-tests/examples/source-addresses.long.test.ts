@@ -10,6 +10,7 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { ip } from '../interop/transparent/hosts.ts'
 import { createLab, openLab, repository, type Lab } from '../lab/lab.ts'
 import { startExample } from './example.ts'
+import { defaultWorkers } from '../lab/node-defaults.ts'
 
 const impossible = await whyNoHosts('nft', 'curl', 'setpriv')
 const until = untilWith({ timeoutMs: 60_000, everyMs: 100, retriesErrors: true })
@@ -106,7 +107,7 @@ for (const transport of ['net', 'io_uring'] as const) {
         '--config',
         file,
         '--workers',
-        '1',
+        String(defaultWorkers),
         '--transport',
         transport,
         '--metrics',

@@ -47,6 +47,8 @@ test('HTTP/1.1: retries, the queue, a failed connection, sampling and its limits
   const held: ServerResponse[] = []
   let refusals = 1
   const example = await startExample(t, 'tracing', {
+    // Pooled connections are per worker.
+    workers: 1,
     changes: { [exampleEndpoint]: endpoint },
     members: ['web'],
     arguments: ['--metrics', '127.27.4.1:9100'],

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { apacheNeeds, startApache } from './apache.ts'
-import { startHaechi, testOnTransports } from './haechi.ts'
+import { proxyTo, testOnTransports } from './haechi.ts'
 import { scratchDirectory } from './programs.ts'
 
 testOnTransports(
@@ -13,7 +13,7 @@ testOnTransports(
   async (t, transport) => {
     const users = join(scratchDirectory(t), 'users')
     writeFileSync(users, 'EXAMPLE:user1:test-password\n')
-    const { url } = await startHaechi(t, transport, [await startApache(t, users), await startApache(t, users)])
+    const { url } = await proxyTo(t, transport, [await startApache(t, users), await startApache(t, users)])
     /** Two requests on one connection; status and user of each. */
     const curl = async (...args) => {
       const each = ['--output', '/dev/null', `${url}/page`]

@@ -11,6 +11,7 @@ import type { Report } from '../../node/features/compare/report.ts'
 import { importHaproxy } from '../../node/import/haproxy/haproxy.ts'
 import { freePort } from '../../testing/ports.ts'
 import { accepts, scratchDirectory, startProgram, testWith, type Owner } from './programs.ts'
+import { defaultWorkers } from '../lab/node-defaults.ts'
 
 const main = join(import.meta.dirname, '../../node/cli/main.ts')
 
@@ -68,7 +69,12 @@ testWith('haproxy')('finds three planted differences in 10,000 log lines, and no
     .replace(' /reports', '')
   writeFileSync(join(cwd, 'haechi.json'), JSON.stringify(importHaproxy(planted, { read: () => [] }).document()))
   const haproxy = startProgram(t, 'haproxy', ['-db', '-f', 'haproxy.cfg'], { cwd })
-  const haechi = startProgram(t, process.execPath, [main, 'run', '--config', 'haechi.json', '--workers', '1'], { cwd })
+  const haechi = startProgram(
+    t,
+    process.execPath,
+    [main, 'run', '--config', 'haechi.json', '--workers', String(defaultWorkers)],
+    { cwd },
+  )
   await haproxy.until('HAProxy listens', () => accepts(oldPort))
   await haechi.until('Haechi listens', () => haechi.output().includes('listener site: '))
 

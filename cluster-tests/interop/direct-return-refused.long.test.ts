@@ -8,6 +8,7 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { openLab, repository } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { allMembers, directDocument, DirectLab, whyNoDirectLab } from './direct/direct-lab.ts'
+import { defaultWorkers } from '../lab/node-defaults.ts'
 
 const name = `dsrf${process.pid}`
 const unavailable = await whyNoDirectLab()
@@ -59,7 +60,7 @@ labTest('haechi run reports a direct listener as inactive, and serves the others
   const file = join(lab.directory, 'standalone.json')
   writeFileSync(file, JSON.stringify(document))
   const main = join(repository, 'node/cli/main.ts')
-  const child = client.spawn([process.execPath, main, 'run', '--config', file, '--workers', '1'])
+  const child = client.spawn([process.execPath, main, 'run', '--config', file, '--workers', String(defaultWorkers)])
   t.teardown(() => child.kill('SIGKILL'))
   let log = ''
   for (const stream of [child.stdout!, child.stderr!]) stream.on('data', (data: Buffer) => (log += data.toString()))

@@ -5,6 +5,7 @@ import type { ExecutionContext } from 'ava'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
 import { accepts, scratchDirectory, startProgram, testWith, type Program } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
+import { startHaechi } from '../lab/standalone.ts'
 
 export type Transport = 'net' | 'io_uring'
 
@@ -31,7 +32,7 @@ interface Settings {
 }
 
 /** Starts Haechi with one HTTP listener and one pool `web` of members at these ports. */
-export async function startHaechi(
+export async function proxyTo(
   t: ExecutionContext,
   transport: Transport,
   ports: readonly number[],
@@ -45,30 +46,14 @@ export async function startHaechi(
   return { ...program, port, url: `http://127.0.0.1:${port}` }
 }
 
-/** Runs Haechi with one worker until the test ends. `args`: further options of `haechi run`. */
+/** Starts Haechi, and asserts that it uses this transport. `args`: further options of `haechi run`. */
 export async function runHaechi(
   t: ExecutionContext,
   transport: Transport,
   document: { readonly pools: readonly object[]; readonly listeners: readonly { readonly name: string }[] },
   args: readonly string[] = [],
 ): Promise<Program> {
-  const file = join(scratchDirectory(t), 'haechi.json')
-  writeFileSync(file, JSON.stringify({ haechi: 1, ...document }))
-  const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const program = startProgram(t, process.execPath, [
-    main,
-    'run',
-    '--config',
-    file,
-    '--workers',
-    '1',
-    '--transport',
-    transport,
-    ...args,
-  ])
-  await program.until('Haechi listens', () =>
-    document.listeners.every(({ name }) => program.output().includes(`listener ${name}: `)),
-  )
+  const program = await startHaechi(t, document, { arguments: ['--transport', transport, ...args] })
   t.regex(program.output(), new RegExp(`reaches the kernel by ${transport}`))
   return program
 }

@@ -9,6 +9,7 @@ import type { ExecutionContext } from 'ava'
 import { importHaproxy } from '../../node/import/haproxy/haproxy.ts'
 import { accepts, scratchDirectory, startProgram } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
+import { startHaechi } from '../lab/standalone.ts'
 
 export interface Probe {
   readonly path: string
@@ -90,20 +91,8 @@ export async function startCompared(
   writeFileSync(join(directory, 'haproxy.cfg'), `global\n  maxconn 100\n${filled(theirs)}`)
   const haproxy = startProgram(t, 'haproxy', ['-db', '-f', join(directory, 'haproxy.cfg')])
   const draft = importHaproxy(filled(ours), { read: (path) => [{ path, text: readFileSync(path, 'utf8') }] })
-  writeFileSync(join(directory, 'haechi.json'), JSON.stringify(draft.document()))
-  const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const haechi = startProgram(t, process.execPath, [
-    main,
-    'run',
-    '--config',
-    join(directory, 'haechi.json'),
-    '--workers',
-    '1',
-    '--transport',
-    transport,
-  ])
+  await startHaechi(t, draft.document(), { arguments: ['--transport', transport] })
   await haproxy.until('HAProxy listens', () => accepts(theirs[frontends.at(-1)!]!))
-  await haechi.until('Haechi listens', () => frontends.every((name) => haechi.output().includes(`listener ${name}: `)))
 
   return {
     skipped: draft.notes.filter(({ kind }) => kind === 'skipped').map((note) => [note.text, note.blocks]),

@@ -11,6 +11,7 @@ import { descendants, headOf, readDirectives, type Directive } from '../../node/
 import { testOnTransports, type Transport } from './haechi.ts'
 import { accepts, scratchDirectory, startProgram } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
+import { startHaechi } from '../lab/standalone.ts'
 
 interface Probe {
   readonly path: string
@@ -92,7 +93,6 @@ async function startBoth(
     [...conversion.problems, ...conversion.notes.filter(({ blocks }) => blocks).map((note) => note.text)],
     blocked,
   )
-  writeFileSync(join(directory, 'haechi.yaml'), conversion.yaml)
   const nginx = startProgram(t, 'nginx', [
     '-p',
     directory,
@@ -103,19 +103,8 @@ async function startBoth(
     '-g',
     'daemon off; pid nginx.pid;',
   ])
-  const main = join(import.meta.dirname, '../../node/cli/main.ts')
-  const haechi = startProgram(t, process.execPath, [
-    main,
-    'run',
-    '--config',
-    join(directory, 'haechi.yaml'),
-    '--workers',
-    '1',
-    '--transport',
-    transport,
-  ])
+  await startHaechi(t, conversion.yaml, { arguments: ['--transport', transport] })
   await nginx.until('nginx listens', () => accepts(ports[0]!))
-  await haechi.until('Haechi listens', () => /listener \S+: /.test(haechi.output()))
   return { ports, source }
 }
 

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { request } from 'node:http'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
-import { startHaechi, testOnTransports } from './haechi.ts'
+import { proxyTo, testOnTransports } from './haechi.ts'
 import { startNginx } from './nginx.ts'
 
 /** One request on a connection of its own. The body is not decompressed. */
@@ -31,7 +31,7 @@ testOnTransports(
     location /echo { return 200 "$http_x_real_ip $http_x_forwarded_host"; }`,
     )
     writeFileSync(join(nginx.directory, 'page'), Array.from({ length: 5000 }, (_, n) => n).join('\n'))
-    const { url, port } = await startHaechi(t, transport, [nginx.port], {
+    const { url, port } = await proxyTo(t, transport, [nginx.port], {
       listener: {
         headers: {
           setRequest: [
@@ -60,7 +60,7 @@ testOnTransports(
 
 testOnTransports(['nginx'], 'graceful reloads of nginx lose no POST', async (t, transport) => {
   const nginx = await startNginx(t, 'return 200 $pid;')
-  const { url } = await startHaechi(t, transport, [nginx.port])
+  const { url } = await proxyTo(t, transport, [nginx.port])
   const master = Number(readFileSync(join(nginx.directory, 'nginx.pid'), 'utf8'))
   const workers = new Set()
   const statuses = new Set()

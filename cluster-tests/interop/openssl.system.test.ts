@@ -8,6 +8,7 @@ import { chooseTransport } from '../../node/proxy/transport/choose.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { scratchDirectory, startProgram } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
+import { defaultWorkers } from '../lab/node-defaults.ts'
 
 const main = join(import.meta.dirname, '../../node/cli/main.ts')
 
@@ -50,7 +51,16 @@ for (const transport of ['net', 'io_uring'] as const) {
     write('web.pem', web.pem + root.pem + web.key)
     write('web.ocsp', good)
     write('staff.ca.pem', root.pem + middle.pem + rootList + middleList)
-    const options = ['--config', 'haechi.json', '--certificates', '.', '--workers', '1', '--transport', transport]
+    const options = [
+      '--config',
+      'haechi.json',
+      '--certificates',
+      '.',
+      '--workers',
+      String(defaultWorkers),
+      '--transport',
+      transport,
+    ]
     const haechi = startProgram(t, process.execPath, [main, 'run', ...options], { cwd: directory })
     await haechi.until('it listens', () => haechi.output().includes('listener front: https'))
     const as = (client: Issued) => visit(port, client.pem + middle.pem + root.pem, client.key)

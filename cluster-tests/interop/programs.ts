@@ -1,18 +1,10 @@
-/** Starts real programs for a test, on loopback, and ends them with it. */
-import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
-import { once } from 'node:events'
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+/** Tests that need real programs. */
 import test, { type ExecutionContext } from 'ava'
-import { Hopeless, waitFor } from '../lab/wait.ts'
 import { findProgram } from '../../testing/find-program.ts'
 
-type Implementation = (t: ExecutionContext) => Promise<void>
+export { accepts, scratchDirectory, startProgram, type Owner, type Program } from '../lab/program.ts'
 
-/** A test, or an object that collects the teardowns of programs that several tests share. */
-export type Owner = Pick<ExecutionContext, 'teardown'>
+type Implementation = (t: ExecutionContext) => Promise<void>
 
 /** Declares serial tests that need these programs or files. Where one is missing, they are skipped with its name. */
 export function testWith(...needed: readonly string[]): (title: string, implementation: Implementation) => void {
@@ -21,65 +13,4 @@ export function testWith(...needed: readonly string[]): (title: string, implemen
     if (missing.length === 0) test.serial(title, implementation)
     else test.serial.skip(`${title} (needs ${missing.join(', ')})`, implementation)
   }
-}
-
-/** A directory that is removed after the test. Other users can read it, because servers drop their privileges. */
-export function scratchDirectory(t: Owner): string {
-  const directory = mkdtempSync(join(tmpdir(), 'haechi-test-'))
-  chmodSync(directory, 0o755)
-  t.teardown(() => rmSync(directory, { recursive: true, force: true }))
-  return directory
-}
-
-export interface Program {
-  readonly process: ChildProcess
-  /** Standard output and standard error so far. */
-  output(): string
-  /** Waits until `condition` holds. Rejects with the program's output when it ends first, or after a minute. */
-  until(what: string, condition: () => boolean | Promise<boolean>): Promise<void>
-  /** Sends the signal and waits for the end. */
-  stop(signal?: NodeJS.Signals): Promise<void>
-}
-
-/** Starts a program and stops it after the test. */
-export function startProgram(t: Owner, command: string, args: readonly string[], options: SpawnOptions = {}): Program {
-  const child = spawn(findProgram(command) ?? command, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] })
-  let output = ''
-  let ended = false
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (data: Buffer) => (output += data.toString()))
-  const end = once(child, 'exit')
-    .catch((error: Error) => (output += error.message))
-    .then(() => (ended = true))
-  const stop = async (signal: NodeJS.Signals = 'SIGTERM'): Promise<void> => {
-    if (!ended) child.kill(signal)
-    const timer = setTimeout(() => child.kill('SIGKILL'), 10_000)
-    await end
-    clearTimeout(timer)
-  }
-  t.teardown(() => stop())
-  const until: Program['until'] = async (what, condition) => {
-    await waitFor(
-      what,
-      async () => {
-        if (await condition()) return true
-        if (ended) throw new Hopeless(`${what}: ${command} has ended:\n${output}`)
-        return output.slice(-2000)
-      },
-      { timeoutMs: 60_000, everyMs: 20 },
-    )
-  }
-  return { process: child, output: () => output, until, stop }
-}
-
-/** Whether something accepts TCP connections at this port. */
-export function accepts(port: number, host = '127.0.0.1'): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, host)
-    socket
-      .on('error', () => resolve(false))
-      .on('connect', () => {
-        socket.destroy()
-        resolve(true)
-      })
-  })
 }

@@ -1,7 +1,7 @@
 /** The same sloppy responses through Haechi and through HAProxy. */
 import { once } from 'node:events'
 import { createServer } from 'node:net'
-import { startHaechi, startHaproxy, testOnTransports } from './haechi.ts'
+import { proxyTo, startHaproxy, testOnTransports } from './haechi.ts'
 
 const head = 'HTTP/1.1 200 OK\r\nConnection: close\r\n'
 const body = 'Content-Length: 2\r\n\r\nok'
@@ -23,7 +23,7 @@ testOnTransports(['haproxy'], 'sloppy responses arrive as they do through HAProx
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close())
   const { port } = member.address()
-  const [haechi, haproxy] = [await startHaechi(t, transport, [port]), await startHaproxy(t, port)]
+  const [haechi, haproxy] = [await proxyTo(t, transport, [port]), await startHaproxy(t, port)]
   for (const name of Object.keys(responses)) {
     const [ours, theirs] = await Promise.all(
       [haechi, haproxy].map(async ({ url }) => {

@@ -5,11 +5,10 @@
 import { execFile } from 'node:child_process'
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { createServer as createTlsServer, get } from 'node:https'
 import { connect } from 'node:net'
-import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { Client, credentials } from '@grpc/grpc-js'
@@ -23,6 +22,7 @@ import { startGrpcHealth } from './grpc-health.ts'
 import { holdSession, postgresPrograms, sql, startPostgres } from './postgresql.ts'
 import { accepts, scratchDirectory, startProgram, testWith } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
+import { startNginx } from './nginx.ts'
 
 const [front, first, second] = ['127.27.1.1', '127.27.1.11', '127.27.1.12']
 const run = promisify(execFile)
@@ -54,19 +54,9 @@ async function listen(t: ExecutionContext, server: Server, address: string, port
 }
 
 testWith('nginx')('web application: requests go to the nginx that passes the check', async (t) => {
-  const [port, directory] = [await freePort(), scratchDirectory(t)]
-  const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${name};`)
-  writeFileSync(
-    join(directory, 'nginx.conf'),
-    `daemon off; master_process off; pid nginx.pid; events {}
-    http {
-      access_log off; ${temporary.join(' ')}
-      server { listen ${first}:${port}; return 200 $http_x_forwarded_proto; }
-      server { listen ${second}:${port}; return 500; }
-    }`,
-  )
-  const nginx = startProgram(t, 'nginx', ['-p', directory, '-c', 'nginx.conf', '-e', 'stderr'])
-  await nginx.until('nginx listens', () => accepts(port, second))
+  const port = await freePort()
+  const http = `server { listen ${second}:${port}; return 500; }`
+  await startNginx(t, 'return 200 $http_x_forwarded_proto;', { host: first, port, http })
   const haechi = await serve(t, 'web', port)
   await onlyFirstIsUp(haechi)
   t.like([await haechi.request(), await haechi.request()], [{ text: 'http' }, { text: 'http' }])

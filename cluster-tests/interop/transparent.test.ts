@@ -14,6 +14,7 @@ import { createLab, openLab, repository, type Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import { findProgram } from '../../testing/find-program.ts'
 import { addClients, addressIn, clients, curl, ip, memberPorts, startMember } from './transparent/hosts.ts'
+import { defaultWorkers } from '../lab/node-defaults.ts'
 
 const impossible = await whyNoHosts('nft', 'ss', 'nginx', 'curl', 'openssl', 'setpriv')
 const name = `transparent${process.pid}`
@@ -67,7 +68,16 @@ async function run(t: ExecutionContext, document: object, transport: string, pre
   const file = join(lab.directory, 'haechi.json')
   const write = (next: object): void => writeFileSync(file, JSON.stringify({ haechi: 1, ...next }))
   write(document)
-  const options = ['--config', file, '--workers', '1', '--transport', transport, '--metrics', '127.0.0.1:9100']
+  const options = [
+    '--config',
+    file,
+    '--workers',
+    String(defaultWorkers),
+    '--transport',
+    transport,
+    '--metrics',
+    '127.0.0.1:9100',
+  ]
   options.push('--certificates', certificates)
   const child = lab
     .host('node1')

@@ -14,7 +14,7 @@ import { waitFor } from '../lab/wait.ts'
 import { checkOut, currentCheckout, releases, unavailableReason } from './checkout.ts'
 import { demand } from '../../testing/demands.ts'
 
-demand('whole-core', 'host-network')
+demand('real-timing', 'whole-core', 'host-network')
 
 for (const commit of releases) {
   const onLab = skipIf(test.serial, whyNoRoot() || whyNoPrograms('ip', 'nft') || (unavailableReason(commit) ?? ''))

@@ -11,8 +11,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { median, verdict } from '../proxy/figures.ts'
 import { cpuUs, residentBytes, wrk } from '../proxy/loads.ts'
-import { free, killAll, ready, start, stop } from '../proxy/processes.ts'
-import { haechiCommand, makeCertificate } from '../proxy/systems.ts'
+import { benchmark, free, killAll } from '../proxy/processes.ts'
+import { makeCertificate } from '../proxy/systems.ts'
+import { startNginx } from '../../interop/nginx.ts'
+import { startHaechi } from '../../lab/standalone.ts'
 
 const ports = { http: 21_182, https: 21_183, metrics: 21_184 } as const
 const hosts = { member: '127.0.0.44', haechi: '127.0.0.45', nginx: '127.0.0.46' } as const
@@ -30,23 +32,16 @@ const { values } = parseArgs({
 })
 const folder = mkdtempSync(join(tmpdir(), 'haechi-bench-'))
 
-function startNginx(name: string, core: number, servers: string): number {
-  const file = join(folder, `${name}.conf`)
-  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((use) => `${use}_temp_path ${folder}/${use};`)
-  writeFileSync(
-    file,
-    `daemon off; master_process off; pid ${file}.pid; error_log stderr error; events { worker_connections 500; }
-http { access_log off; keepalive_requests 100000000; sendfile on; tcp_nopush on; ${paths.join(' ')} ${servers} }`,
-  )
-  return start(core, ['nginx', '-c', file]).pid!
+const haechiOptions = {
+  core: 0,
+  arguments: ['--certificates', join(folder, 'certificates'), '--metrics', `${hosts.haechi}:${ports.metrics}`],
 }
+const sendfile = 'sendfile on; tcp_nopush on;'
 
-function startHaechi(memory: object): ReturnType<typeof start> {
-  const file = join(folder, 'haechi.json')
+function documentWith(memory: object): object {
   const members = [{ name: 'a', address: hosts.member, port: ports.http }]
   const common = { address: hosts.haechi, pool: 'web', cache: {} }
-  const document = {
-    haechi: 1,
+  return {
     cacheStore: { ...memory, disk: { maxBytes: 8e9, directory: join(folder, 'haechi-cache') } },
     pools: [{ name: 'web', healthCheck: { type: 'none' }, members }],
     listeners: [
@@ -54,8 +49,6 @@ function startHaechi(memory: object): ReturnType<typeof start> {
       { ...common, name: 'secure', port: ports.https, protocol: 'https', tls: { certificates: ['site'] } },
     ],
   }
-  writeFileSync(file, JSON.stringify(document))
-  return start(0, [...haechiCommand('haechi', folder, file).argv, '--metrics', `${hosts.haechi}:${ports.metrics}`])
 }
 
 async function metric(name: string): Promise<number> {
@@ -80,17 +73,16 @@ function load(
 
 async function compare(): Promise<void> {
   // With sendfile and open files kept, which is the cheapest way for nginx to serve a hit.
-  const nginx = startNginx(
-    'proxy',
-    0,
-    `open_file_cache max=500; proxy_cache_path ${folder}/nginx-cache keys_zone=all:1m;
-server { listen ${hosts.nginx}:${ports.http}; listen ${hosts.nginx}:${ports.https} ssl; ssl_protocols TLSv1.3;
+  const nginx = await startNginx(
+    benchmark,
+    `${sendfile} open_file_cache max=500; listen ${hosts.nginx}:${ports.https} ssl; ssl_protocols TLSv1.3;
   ssl_certificate ${folder}/certificates/site.crt; ssl_certificate_key ${folder}/certificates/site.key;
-  location / { proxy_cache all; proxy_pass http://${hosts.member}:${ports.http}; } }`,
+  location / { proxy_cache all; proxy_pass http://${hosts.member}:${ports.http}; }`,
+    { host: hosts.nginx, port: ports.http, http: 'proxy_cache_path cache keys_zone=all:1m;', core: 0 },
   )
   // No body fits into memory, so every hit is one on disk.
-  const pids = { nginx, haechi: startHaechi({ maxObjectBytes: 1 }).pid! }
-  for (const [name, host] of Object.entries(hosts)) await ready(host, ports.http, name)
+  const haechi = await startHaechi(benchmark, documentWith({ maxObjectBytes: 1 }), haechiOptions)
+  const pids = { nginx: nginx.process.pid!, haechi: haechi.process.pid! }
   while ((await metric('state{state="ready"}').catch(() => 0)) !== 1) await delay(50)
   const scheme = values.tls ? 'https' : 'http'
   for (const size of values.large ? [large] : [small, large]) {
@@ -136,11 +128,11 @@ async function fill(): Promise<void> {
       if (response?.headers.get('cache-status')?.includes('detail=disk') === true) return
     }
   }
-  let haechi = startHaechi(memory)
+  let haechi = await startHaechi(benchmark, documentWith(memory), haechiOptions)
   const report = async (when: string): Promise<void> => {
     const [used, entries, index] = await Promise.all(['used_bytes', 'entries', 'index_bytes'].map(metric))
     console.log(
-      `${when}: ${(used! / 1e9).toFixed(2)} GB in ${entries} entries; index ${Math.round(index! / mebibyte)} MiB, resident ${Math.round(residentBytes(haechi.pid!) / mebibyte)} MiB`,
+      `${when}: ${(used! / 1e9).toFixed(2)} GB in ${entries} entries; index ${Math.round(index! / mebibyte)} MiB, resident ${Math.round(residentBytes(haechi.process.pid!) / mebibyte)} MiB`,
     )
   }
   await waitForHit()
@@ -155,10 +147,10 @@ async function fill(): Promise<void> {
       await load(origin, { ...size, urls: 1e9, connections: 2 }, ++prefix, 2)
     await report('filling')
   }
-  await stop(haechi)
+  await haechi.stop('SIGKILL')
   await free(hosts.haechi, ports.http)
   const startMs = performance.now()
-  haechi = startHaechi(memory)
+  haechi = await startHaechi(benchmark, documentWith(memory), haechiOptions)
   // A request before that could be a miss that is stored again, and would prove nothing.
   while ((await metric('state{state="ready"}').catch(() => 0)) !== 1) await delay(100)
   await waitForHit()
@@ -176,6 +168,10 @@ process.on('exit', cleanUp).on('SIGINT', () => process.exit(1))
 chmodSync(folder, 0o755)
 makeCertificate(join(folder, 'certificates'))
 for (const { bytes } of [small, large]) writeFileSync(join(folder, String(bytes)), Buffer.alloc(bytes, 'x'))
-startNginx('member', 1, `server { listen ${hosts.member}:${ports.http}; root ${folder}; expires 1h; }`)
+await startNginx(benchmark, `${sendfile} root ${folder}; expires 1h;`, {
+  host: hosts.member,
+  port: ports.http,
+  core: 1,
+})
 await (values.fill ? fill() : compare())
 process.exit()

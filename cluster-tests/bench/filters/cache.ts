@@ -3,15 +3,14 @@
  * the limit.
  */
 import { once } from 'node:events'
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { median, verdict } from '../proxy/figures.ts'
 import { cpuUs, wrk } from '../proxy/loads.ts'
-import { killAll, ready, start } from '../proxy/processes.ts'
-import { haechiCommand } from '../proxy/systems.ts'
+import { benchmark, killAll } from '../proxy/processes.ts'
+import { startNginx } from '../../interop/nginx.ts'
+import { startHaechi } from '../../lab/standalone.ts'
 
 const port = 21_181
 const hosts = { member: '127.0.0.44', haechi: '127.0.0.45', nginx: '127.0.0.46' } as const
@@ -23,7 +22,6 @@ const maxBytes = 64 * mebibyte
 const { values } = parseArgs({
   options: { rounds: { type: 'string', default: '5' }, seconds: { type: 'string', default: '2' } },
 })
-const folder = mkdtempSync(join(tmpdir(), 'haechi-bench-'))
 const content = Buffer.alloc(mebibyte, 'x')
 let memberRequests = 0
 const member = createServer((request, response) => {
@@ -39,33 +37,11 @@ const member = createServer((request, response) => {
 })
 
 /** With sendfile and open files kept, which is the cheapest way for nginx to serve a hit. */
-function startNginx(): number {
-  const file = join(folder, 'nginx.conf')
-  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (use) => `${use}_temp_path ${join(folder, use)};`,
-  )
-  chmodSync(folder, 0o755)
-  writeFileSync(
-    file,
-    `daemon off; master_process off; pid ${join(folder, 'nginx.pid')}; error_log stderr error;
-events { worker_connections 1000; }
-http {
-  access_log off; keepalive_requests 100000000; sendfile on; tcp_nopush on; open_file_cache max=100; ${paths.join(' ')}
-  proxy_cache_path ${join(folder, 'cache')} keys_zone=all:1m;
-  server { listen ${hosts.nginx}:${port}; location / { proxy_cache all; proxy_pass http://${hosts.member}:${port}; } }
-}`,
-  )
-  return start(0, ['nginx', '-c', file]).pid!
-}
-
-function startHaechi(): number {
-  const file = join(folder, 'haechi.json')
-  const pools = [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'a', address: hosts.member, port }] }]
-  const listeners = [{ name: 'web', address: hosts.haechi, port, pool: 'web', cache: {} }]
-  writeFileSync(file, JSON.stringify({ haechi: 1, cacheStore: { maxBytes }, pools, listeners }))
-  mkdirSync(join(folder, 'certificates'))
-  return start(0, haechiCommand('haechi', folder, file).argv).pid!
-}
+const nginxServer = `sendfile on; tcp_nopush on; open_file_cache max=100;
+location / { proxy_cache all; proxy_pass http://${hosts.member}:${port}; }`
+const nginxOptions = { host: hosts.nginx, port, http: 'proxy_cache_path cache keys_zone=all:1m;', core: 0 }
+const pools = [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'a', address: hosts.member, port }] }]
+const listeners = [{ name: 'web', address: hosts.haechi, port, pool: 'web', cache: {} }]
 
 /** The first round for a size fills the cache, and is not counted. */
 async function usPerRequest(pid: number, host: string, bytes: number, isFirst = false): Promise<number> {
@@ -95,9 +71,9 @@ async function reportMemory(pid: number): Promise<void> {
 
 try {
   await once(member.listen(port, hosts.member), 'listening')
-  const nginx = startNginx()
-  const haechi = startHaechi()
-  for (const [name, host] of Object.entries(hosts)) await ready(host, port, name)
+  const nginx = (await startNginx(benchmark, nginxServer, nginxOptions)).process.pid!
+  const haechi = (await startHaechi(benchmark, { cacheStore: { maxBytes }, pools, listeners }, { core: 0 })).process
+    .pid!
   // By count, because a busy machine would otherwise charge the compiler's work to the first rounds.
   for (let done = 0; done < warmUpRequests;) done += (await wrk(`http://${hosts.haechi}:${port}/${sizes[0]}`, 1)).done
   for (const bytes of sizes) {
@@ -119,5 +95,4 @@ try {
 } finally {
   killAll()
   member.close().closeAllConnections()
-  rmSync(folder, { recursive: true, force: true })
 }

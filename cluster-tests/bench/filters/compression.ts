@@ -8,8 +8,9 @@ import { parseArgs } from 'node:util'
 import { gunzipSync } from 'node:zlib'
 import { median, verdict } from '../proxy/figures.ts'
 import { cpuUs, onCore, output } from '../proxy/loads.ts'
-import { killAll, ready, start } from '../proxy/processes.ts'
-import { haechiCommand } from '../proxy/systems.ts'
+import { benchmark, killAll } from '../proxy/processes.ts'
+import { startNginx } from '../../interop/nginx.ts'
+import { startHaechi } from '../../lab/standalone.ts'
 
 const limit = 1.15
 const port = 21_180
@@ -32,35 +33,15 @@ const text = Buffer.concat(
   ),
 )
 
-function startNginx(name: 'member' | 'nginx', core: number, http: string): number {
-  const file = join(folder, `${name}.conf`)
-  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (use) => `${use}_temp_path ${join(folder, use)};`,
-  )
-  writeFileSync(
-    file,
-    `daemon off; master_process off; pid ${join(folder, `${name}.pid`)}; error_log stderr error;
-events { worker_connections 1000; }
-http { access_log off; keepalive_requests 100000000; ${paths.join(' ')} ${http} }`,
-  )
-  return start(core, ['nginx', '-c', file]).pid!
-}
-
-function startHaechi(): number {
-  const file = join(folder, 'haechi.json')
-  const routes = levels.map((level) => ({
-    name: `level-${level}`,
-    paths: [`/${level}`],
-    pool: 'web',
-    // Backing off would make responses cheaper under this load.
-    compression: { gzipLevel: level, backOff: false },
-  }))
-  const pools = [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'a', address: hosts.member, port }] }]
-  const listeners = [{ name: 'web', address: hosts.haechi, port, routes }]
-  writeFileSync(file, JSON.stringify({ haechi: 1, pools, listeners }))
-  mkdirSync(join(folder, 'certificates'))
-  return start(0, haechiCommand('haechi', folder, file).argv).pid!
-}
+const routes = levels.map((level) => ({
+  name: `level-${level}`,
+  paths: [`/${level}`],
+  pool: 'web',
+  // Backing off would make responses cheaper under this load.
+  compression: { gzipLevel: level, backOff: false },
+}))
+const pools = [{ name: 'web', healthCheck: { type: 'none' }, members: [{ name: 'a', address: hosts.member, port }] }]
+const listeners = [{ name: 'web', address: hosts.haechi, port, routes }]
 
 /** @returns the size of the compressed body, after checking that it decodes to the original */
 async function compressedBytes(host: string, path: string, bytes: number): Promise<number> {
@@ -87,18 +68,14 @@ try {
     mkdirSync(join(folder, String(level)), { recursive: true })
     writeFileSync(join(folder, path), text.subarray(0, bytes))
   }
-  startNginx('member', 1, `server { listen ${hosts.member}:${port}; root ${folder}; default_type text/html; }`)
+  await startNginx(benchmark, `root ${folder}; default_type text/html;`, { host: hosts.member, port, core: 1 })
   // Buffers that hold the largest body keep nginx from writing it to a file.
-  const nginx = startNginx(
-    'nginx',
-    0,
-    `gzip on; gzip_vary on; proxy_http_version 1.1; proxy_set_header Connection ""; proxy_buffer_size 64k; proxy_buffers 8 64k;
-upstream web { server ${hosts.member}:${port}; keepalive 128; keepalive_requests 100000000; }
-server { listen ${hosts.nginx}:${port};
-${levels.map((level) => `location /${level} { gzip_comp_level ${level}; proxy_pass http://web; }`).join('\n')} }`,
-  )
-  const haechi = startHaechi()
-  for (const [name, host] of Object.entries(hosts)) await ready(host, port, name)
+  const http = `gzip on; gzip_vary on; proxy_http_version 1.1; proxy_set_header Connection ""; proxy_buffer_size 64k; proxy_buffers 8 64k;
+upstream web { server ${hosts.member}:${port}; keepalive 128; keepalive_requests 100000000; }`
+  const locations = levels.map((level) => `location /${level} { gzip_comp_level ${level}; proxy_pass http://web; }`)
+  const nginx = (await startNginx(benchmark, locations.join(' '), { host: hosts.nginx, port, http, core: 0 })).process
+    .pid!
+  const haechi = (await startHaechi(benchmark, { pools, listeners }, { core: 0 })).process.pid!
   // Until the code is compiled.
   for (const { path, requests } of [cases.at(-1)!, cases[0]!])
     await usPerRequest(haechi, hosts.haechi, path, 4 * requests)

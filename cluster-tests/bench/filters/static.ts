@@ -5,8 +5,9 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { median, verdict } from '../proxy/figures.ts'
 import { cpuUs, wrk } from '../proxy/loads.ts'
-import { killAll, ready, start } from '../proxy/processes.ts'
-import { haechiCommand } from '../proxy/systems.ts'
+import { benchmark, killAll } from '../proxy/processes.ts'
+import { startNginx } from '../../interop/nginx.ts'
+import { startHaechi } from '../../lab/standalone.ts'
 
 const port = 21_187
 const hosts = { haechi: '127.0.0.45', sendfile: '127.0.0.46', copying: '127.0.0.47' } as const
@@ -20,32 +21,10 @@ const { values } = parseArgs({
 const folder = mkdtempSync(join(tmpdir(), 'haechi-bench-'))
 const directory = join(folder, 'www')
 
-/** It keeps files open. One server uses sendfile and one does not; the cheaper one counts. */
-function startNginx(): number {
-  const file = join(folder, 'nginx.conf')
-  const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
-    (use) => `${use}_temp_path ${join(folder, use)};`,
-  )
-  writeFileSync(
-    file,
-    `daemon off; master_process off; pid ${join(folder, 'nginx.pid')}; error_log stderr error;
-events { worker_connections 1000; }
-http {
-  access_log off; keepalive_requests 100000000; open_file_cache max=100; root ${directory}; ${paths.join(' ')}
-  server { listen ${hosts.sendfile}:${port}; sendfile on; tcp_nopush on; }
-  server { listen ${hosts.copying}:${port}; }
-}`,
-  )
-  return start(0, ['nginx', '-c', file]).pid!
-}
-
-function startHaechi(): number {
-  const file = join(folder, 'haechi.json')
-  const listeners = [{ name: 'web', address: hosts.haechi, port, routes: [{ name: 'files', static: { directory } }] }]
-  writeFileSync(file, JSON.stringify({ haechi: 1, listeners }))
-  mkdirSync(join(folder, 'certificates'))
-  return start(0, haechiCommand('haechi', folder, file).argv).pid!
-}
+/** nginx keeps files open. One server uses sendfile and one does not; the cheaper one counts. */
+const http = `open_file_cache max=100; root ${directory}; server { listen ${hosts.copying}:${port}; }`
+const nginxOptions = { host: hosts.sendfile, port, http, core: 0 }
+const listeners = [{ name: 'web', address: hosts.haechi, port, routes: [{ name: 'files', static: { directory } }] }]
 
 async function usPerRequest(pid: number, host: string, bytes: number): Promise<number> {
   const before = cpuUs(pid)
@@ -59,9 +38,8 @@ try {
   chmodSync(folder, 0o755)
   mkdirSync(directory)
   for (const bytes of sizes) writeFileSync(join(directory, String(bytes)), Buffer.alloc(bytes, 'x'))
-  const nginx = startNginx()
-  const haechi = startHaechi()
-  for (const [name, host] of Object.entries(hosts)) await ready(host, port, name)
+  const nginx = (await startNginx(benchmark, 'sendfile on; tcp_nopush on;', nginxOptions)).process.pid!
+  const haechi = (await startHaechi(benchmark, { listeners }, { core: 0 })).process.pid!
   for (let done = 0, second = 0; done < warmUp.requests && second < warmUp.maxSeconds; second++)
     done += (await wrk(`http://${hosts.haechi}:${port}/${sizes[0]}`, 1)).done
   for (const bytes of sizes) {

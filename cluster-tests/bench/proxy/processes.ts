@@ -3,10 +3,16 @@ import { execFileSync, type ChildProcess } from 'node:child_process'
 import { connect } from 'node:net'
 import { onCore } from './loads.ts'
 import { hosts, ports, type System } from './systems.ts'
+import type { Owner } from '../../lab/program.ts'
 
 const started = new Set<ChildProcess>()
+const teardowns: (() => unknown)[] = []
+
+/** Owns programs until `killAll`. */
+export const benchmark: Owner = { teardown: (end) => void teardowns.unshift(end) }
 
 export function killAll(): void {
+  for (const end of teardowns.splice(0)) end()
   for (const child of started) child.kill('SIGKILL')
 }
 

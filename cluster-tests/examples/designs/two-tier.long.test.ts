@@ -9,6 +9,7 @@ import { addLoopbackVips } from '../../interop/direct/members.ts'
 import { createLab, openLab, repository } from '../../lab/lab.ts'
 import { waitFor } from '../../lab/wait.ts'
 import { demand } from '../../../testing/demands.ts'
+import { defaultWorkers } from '../../lab/node-defaults.ts'
 
 demand('real-timing')
 
@@ -20,7 +21,14 @@ labTest('the proxies see the client address, and the service survives the loss o
   t.timeout(180_000)
   t.teardown(() => openLab({ name }).destroy())
   const lab = await createLab({ name, kind: 'single' })
-  const run = ['node/cli/main.ts', 'run', '--workers', '1', '--config', example('designs/two-tier-l7')]
+  const run = [
+    'node/cli/main.ts',
+    'run',
+    '--workers',
+    String(defaultWorkers),
+    '--config',
+    example('designs/two-tier-l7'),
+  ]
   const proxies = []
   for (const host of [lab.host('backend1'), lab.host('backend2')]) {
     await addLoopbackVips(host, [lab.plan.vip])

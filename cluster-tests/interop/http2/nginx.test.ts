@@ -21,9 +21,9 @@ testOnTransports(['nginx'], 'nginx gets HTTP/2 in cleartext, over TLS, and by AL
     location /version { return 200 "$server_protocol $host $http_cookie"; }
     location /trailer { add_trailer x-sum 42; return 200 body; }`
   const [clear, secure, old] = await Promise.all([
-    startNginx(t, directives, 'http2'),
-    startNginx(t, directives, 'ssl http2'),
-    startNginx(t, directives, 'ssl'),
+    startNginx(t, directives, { listen: 'http2' }),
+    startNginx(t, directives, { listen: 'ssl http2' }),
+    startNginx(t, directives, { listen: 'ssl' }),
   ])
   const sites = await startSites(t, transport, {
     clear: { members: [clear.port], pool: http2, listener: h2c },
@@ -67,7 +67,7 @@ async function startCountingNginx(t: ExecutionContext, directives: string): Prom
     })
   })
   const location = `location / { proxy_pass http://127.0.0.1:${port}; add_header x-pid $pid; }`
-  return { ...(await startNginx(t, `${directives} ${location}`, 'http2')), bodies }
+  return { ...(await startNginx(t, `${directives} ${location}`, { listen: 'http2' })), bodies }
 }
 
 testOnTransports(['nginx', 'h2load'], 'GOAWAY and a low stream limit lose and repeat no POST', async (t, transport) => {

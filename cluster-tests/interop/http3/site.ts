@@ -46,7 +46,7 @@ export async function startSite(
     ...settings.document,
   }
   const certificates = writeCertificates(t)
-  const haechi = await runHaechi(t, transport, document, ['--workers', '2', '--certificates', certificates])
+  const haechi = await runHaechi(t, transport, document, ['--certificates', certificates])
   return { port, origin: `https://local.test:${port}`, haechi, certificates }
 }
 

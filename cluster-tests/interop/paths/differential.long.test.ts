@@ -10,6 +10,7 @@ import { scratchDirectory, startProgram, testWith } from '../programs.ts'
 import { overHttp1, overHttp2, overHttp3 } from './clients.ts'
 import { serverNeeds, startServers } from './servers.ts'
 import { spellingsOf } from './spellings.ts'
+import { defaultWorkers } from '../../lab/node-defaults.ts'
 
 const seed = Number(process.env.HAECHI_SEED ?? 1)
 const files = ['/admin/x', '/v1/users:export', '/@admin', '/café/a+b']
@@ -74,7 +75,7 @@ async function startProxy(t, { node, directory }, hosts, settings = {}) {
     file,
     JSON.stringify({ haechi: 1, pools: [{ name: 'web', members, healthCheck: { type: 'none' } }], listeners }),
   )
-  const args = ['run', '--config', file, '--workers', '1', '--certificates', writeCertificates(t)]
+  const args = ['run', '--config', file, '--workers', String(defaultWorkers), '--certificates', writeCertificates(t)]
   const haechi = startProgram(t, node, [join(directory, 'node/cli/main.ts'), ...args])
   await haechi.until('Haechi listens', () =>
     listeners.every(({ name }) => haechi.output().includes(`listener ${name}: `)),

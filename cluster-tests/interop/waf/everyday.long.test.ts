@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
 import { launchBrowser } from '../../e2e/browser.ts'
-import { startHaechi } from '../haechi.ts'
+import { proxyTo } from '../haechi.ts'
 import { scratchDirectory, startProgram, testWith } from '../programs.ts'
 import { everydayFileNames, everydayTexts } from './everyday-texts.ts'
 
@@ -36,7 +36,7 @@ async function startSite(t: ExecutionContext): Promise<{ url: string; report: Pr
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close().closeAllConnections())
   const listener = { waf: { inspectionTimeout: '60s' } }
-  const { url } = await startHaechi(t, 'net', [(member.address() as AddressInfo).port], { listener })
+  const { url } = await proxyTo(t, 'net', [(member.address() as AddressInfo).port], { listener })
   return { url, report }
 }
 

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { startHaechi } from '../haechi.ts'
+import { proxyTo } from '../haechi.ts'
 import { accepts, scratchDirectory, startProgram, testWith } from '../programs.ts'
 import { modsecurityModule, nginxWithModSecurity } from './nginx-configuration.ts'
 import { malicious, ordinary } from './requests.ts'
@@ -30,7 +30,7 @@ testWith(
   const memberPort = (member.address() as AddressInfo).port
   const nginxPort = await freePort()
   const nginx = startProgram(t, 'nginx', nginxWithModSecurity(scratchDirectory(t), nginxPort, memberPort))
-  const haechi = await startHaechi(t, 'net', [memberPort], {
+  const haechi = await proxyTo(t, 'net', [memberPort], {
     listener: { waf: { mode: 'block', inspectionTimeout: '60s' } },
   })
   await nginx.until('nginx listens', () => accepts(nginxPort))

@@ -1,0 +1,45 @@
+/** `haechi run` for examples, interop tests and benchmarks. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'yaml'
+import { defaultWorkers } from './node-defaults.ts'
+import { scratchDirectory, startProgram, type Owner, type Program } from './program.ts'
+
+const cli: string = join(import.meta.dirname, '../../node/cli/main.ts')
+
+export interface StandaloneOptions {
+  /** Default: `defaultWorkers`, or one on a `core`. */
+  readonly workers?: number
+  /** For benchmarks: the only core that it may use. */
+  readonly core?: number
+  /** Further arguments of `haechi run`. */
+  readonly arguments?: readonly string[]
+}
+
+export interface Standalone extends Program {
+  /** The configuration file, which SIGHUP reloads. */
+  readonly file: string
+}
+
+/** Runs a configuration (a document or its YAML) until `owner` ends, and waits until all listeners are open. */
+export async function startHaechi(
+  owner: Owner,
+  configuration: object | string,
+  options: StandaloneOptions = {},
+): Promise<Standalone> {
+  const { core, workers = core === undefined ? defaultWorkers : 1 } = options
+  const directory = scratchDirectory(owner)
+  const isText = typeof configuration === 'string'
+  const file = join(directory, isText ? 'haechi.yaml' : 'haechi.json')
+  writeFileSync(file, isText ? configuration : JSON.stringify({ haechi: 1, ...configuration }))
+  const args = [cli, 'run', '--config', file, '--workers', String(workers), ...(options.arguments ?? [])]
+  const env = { ...process.env, CACHE_DIRECTORY: join(directory, 'cache') }
+  const program = startProgram(owner, process.execPath, args, { core, env })
+  // A clean stop would wait for the connections that a test has left open.
+  owner.teardown(() => program.stop('SIGKILL'))
+  const { listeners = [] } = (isText ? parse(configuration) : configuration) as { listeners?: { name: string }[] }
+  await program.until('Haechi listens', () =>
+    listeners.every(({ name }) => program.output().includes(`listener ${name}: `)),
+  )
+  return { ...program, file }
+}
