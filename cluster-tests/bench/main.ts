@@ -18,6 +18,7 @@ names.push(
   'overload',
   'pick',
   'probes',
+  'reaction',
   'resets',
   'traffic',
   ...filterNames,

@@ -19,6 +19,7 @@ import {
   waitByQuic,
 } from './waiting-site.ts'
 import { demand } from '../../testing/demands.ts'
+import { logTime } from '../../testing/logged-times.ts'
 
 demand('real-timing')
 
@@ -26,7 +27,6 @@ const whyNot = whyNoRoot() || whyNoPrograms('ip', 'nft', 'curl', 'gtlsclient') |
 const onLab = skipIf(test.serial, whyNot)
 const withBrowser = skipIf(test.serial, whyNot || whyNoBrowser())
 const onRoutedLab = skipIf(test.serial, whyNot || whyNoPrograms('bird', 'setpriv'))
-const isAcceptance = process.env['HAECHI_FULL_ACCEPTANCE'] === '1'
 
 async function holderAndOther(lab) {
   const { holder } = await lab.waitHealthy(timeoutMs)
@@ -56,9 +56,7 @@ for (const protocol of ['http/1.1', 'h2', 'h3']) {
     await holder.linkDown()
     holder.kill9Tree()
     await waitFor('the next event', () => events() > 1 || browser.output(), { timeoutMs: 10_000, everyMs: 5 })
-    const afterMs = Math.round(performance.now() - faultMs)
-    t.log(`${protocol}: an event after ${afterMs} ms`)
-    if (isAcceptance) t.true(afterMs < 1500)
+    logTime(t, `next event over ${protocol}`, performance.now() - faultMs)
   })
 }
 

@@ -15,6 +15,7 @@ import { createLab, type Lab, type LabHost } from '../lab/lab.ts'
 import type { LabKind } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
 import { demand } from '../../testing/demands.ts'
+import { logTime } from '../../testing/logged-times.ts'
 
 demand('real-timing')
 
@@ -173,9 +174,8 @@ async function survivesPowerOff(
   const resetMs = performance.now() - beganMs
   t.regex(old.log(), /pkt rx .* SR token=/)
   t.is(String(await request(site, site.lab.plan.vip, '/small', untilComplete).body()), 'ok')
-  const totalMs = performance.now() - beganMs
-  t.log(`reset after ${resetMs.toFixed(0)} ms, response after ${totalMs.toFixed(0)} ms`)
-  if (process.env['HAECHI_FULL_ACCEPTANCE'] === '1') t.true(totalMs < (reroute === undefined ? 1000 : 2000))
+  logTime(t, 'response after a power-off', performance.now() - beganMs)
+  t.log(`reset after ${resetMs.toFixed(0)} ms`)
 }
 
 onLab('a download of 100 MB is intact with 5 % packet loss, and when the client changes its address', async (t) => {

@@ -1,7 +1,4 @@
-/**
- * A real cluster in a Consul mesh, with ACLs that deny by default and Consul's own sidecar. HAECHI_FULL_ACCEPTANCE=1 also
- * restarts both nodes while Consul is down.
- */
+/** A real cluster in a Consul mesh, with ACLs that deny by default and Consul's own sidecar. */
 import { execFile } from 'node:child_process'
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
@@ -22,7 +19,6 @@ import { consulProgram, readToken } from './consul.ts'
 import { testWith } from './programs.ts'
 
 const until = untilWith({ everyMs: 200, retriesErrors: true, timeoutMs: 120_000 })
-const isFull = process.env['HAECHI_FULL_ACCEPTANCE'] === '1'
 const nodes = ['node1', 'node2']
 const [webAddress, nativeAddress] = ['127.19.50.11', '127.19.50.12']
 
@@ -220,15 +216,16 @@ testWith(consulProgram)(
     t.is((await read<ConfigView>('/config', survivor)).revision, revision)
     t.log(`${results.length} requests, of which ${failed.length} failed in the failover`)
 
-    // Traffic continues while Consul is down.
+    // Traffic continues while Consul is down, also after both data planes have restarted.
     const own = await leafOf(mesh, 'edge', edgeToken)
     const { serialNumber } = new X509Certificate(own.CertPEM)
     await onAllNodes('the new certificate is stored', ({ certificate }) => certificate?.serialNumber === serialNumber)
     await mesh.stop()
     await onAllNodes('the outage is shown', ({ sources }) => sources.every(({ state }) => state === 'failing'))
-    if (isFull) for (const node of nodes) process.kill(cluster.childPid(node), 'SIGKILL')
-    const response = await until('the VIP responds', () => get('native'))
-    t.like(response, { status: 200, body: serialNumber })
+    const served = { status: 200, body: serialNumber }
+    t.like(await until('the VIP responds', () => get('native')), served)
+    for (const node of nodes) process.kill(cluster.childPid(node), 'SIGKILL')
+    t.like(await until('a restarted data plane responds', () => get('native')), served)
 
     const keys = [
       own.PrivateKeyPEM,

@@ -1,27 +1,20 @@
-/**
- * Direct server return and transparent mode against real nginx members. All cases share one lab. Needs root.
- * HAECHI_FULL_ACCEPTANCE=1 downloads 1 GB and cuts the holder's power ten times.
- */
+/** Direct server return and transparent mode against real nginx members. All cases share one lab. Needs root. */
 import test from 'ava'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { powerOff } from '../drills/faults.ts'
-import type { LabNode } from '../lab/cluster.ts'
 import { openLab } from '../lab/lab.ts'
 import { processTree, signal } from '../lab/processes.ts'
 import { waitFor } from '../lab/wait.ts'
 import { Agent } from './direct/agent.ts'
 import { allMembers, directDocument, DirectLab, directPort, healthCheck, whyNoDirectLab } from './direct/direct-lab.ts'
 import { loggedClient, memberPorts, shell } from './direct/members.ts'
+import { checkDirectDownload, checkFlowsSurvive, flowCount } from './direct/scenarios.ts'
 import { captureStream, countNodeBytes, type StreamPacket } from './direct/wire.ts'
 import { demand } from '../../testing/demands.ts'
 
 demand('real-timing')
 
-const isFull = process.env['HAECHI_FULL_ACCEPTANCE'] === '1'
-const fileBytes = isFull ? 2 ** 30 : 2 ** 25
-const powerCuts = isFull ? 10 : 1
-const flowCount = 500
+const fileBytes = 2 ** 25
 /** With the default timing. */
 const leaseMs = 200
 /** The VIP of the transparent listener, which is also the members' gateway to the client. */
@@ -50,24 +43,6 @@ function documentWith(members: readonly string[]): unknown {
     transparent: true,
   })
   return document
-}
-
-/** Changes the pool, and waits until new connections show the change. */
-async function useMembers(members: readonly string[]): Promise<void> {
-  await direct.apply(documentWith(members))
-  await direct.waitForOutcomes(members)
-}
-
-async function waitForCountedFlows(node: LabNode, count: number): Promise<void> {
-  await waitFor(
-    `${count} flows in the status of ${node.name}`,
-    async () => {
-      const { listeners } = await node.get<ClusterOverview>('/status')
-      const members = listeners.find((listener) => listener.name === 'tcp-four')?.direct?.members ?? []
-      return members.reduce((sum, { flows }) => sum + flows, 0) >= count || JSON.stringify(members)
-    },
-    { timeoutMs: 30_000, everyMs: 250 },
-  )
 }
 
 test.before(async (t) => {
@@ -108,17 +83,11 @@ labTest('with transparent: true, members log the client’s address', async (t) 
 
 labTest('a download sends no response byte through a node', async (t) => {
   t.timeout(180_000)
-  const { lab } = direct
-  const measure = (host: string, port: number) =>
-    countNodeBytes(lab, async () => void t.is(await direct.download(host, port), fileBytes))
+  await checkDirectDownload(t, direct, fileBytes)
 
-  const bytes = await measure(lab.plan.vip, directPort)
-  t.log(`${fileBytes} bytes downloaded; at the nodes' ports: ${JSON.stringify(bytes)}`)
-  t.is(bytes.toClient, 0)
-  t.true(bytes.fromClient > 0, 'the client’s packets pass through the node')
-  t.true(bytes.received < fileBytes / 10, 'the file does not reach a node under another address either')
-
-  const proxied = await measure(gateway, memberPorts.transparent)
+  const proxied = await countNodeBytes(direct.lab, async () => {
+    t.is(await direct.download(gateway, memberPorts.transparent), fileBytes)
+  })
   t.true(proxied.toClient > fileBytes && proxied.received > fileBytes, 'control: the counters see a proxied download')
 })
 
@@ -172,35 +141,5 @@ labTest('a frozen holder forwards no packet after its lease', async (t) => {
 })
 
 labTest(`${flowCount} flows survive a power-off and the addition of a member, in both orders`, async (t) => {
-  t.timeout(powerCuts * 180_000)
-  const { lab, agent } = direct
-  const context = { lab, system: lab, random: Math.random }
-  // Half of the flows are silent from their first response until they are checked.
-  const open = (group: string) =>
-    agent.call('open', { group, host: lab.plan.vip, port: directPort, count: flowCount, busy: flowCount / 2 })
-
-  for (let run = 1; run <= powerCuts; run++) {
-    await useMembers(['backend1'])
-    await direct.holder()
-    const addedFirst = await open('added first')
-    t.deepEqual(addedFirst, { backend1: flowCount })
-
-    await useMembers(['backend1', 'backend2'])
-    const poweredOffFirst = await open('powered off first')
-    t.deepEqual(Object.keys(poweredOffFirst).sort(), ['backend1', 'backend2'])
-    const holder = await direct.holder()
-    // The loop that counts flows also replicates them. On a stalling machine it may not have run yet.
-    if (!isFull) await waitForCountedFlows(holder, 2 * flowCount)
-
-    await powerOff.begin(holder, context, {})
-    await direct.waitForOutcomes(['backend1', 'backend2'])
-    t.deepEqual(await agent.call('check', { group: 'added first' }), addedFirst, `run ${run}: addition, power-off`)
-
-    await useMembers(allMembers)
-    const after = await agent.call('check', { group: 'powered off first' })
-    t.deepEqual(after, poweredOffFirst, `run ${run}: power-off, addition`)
-
-    for (const group of ['added first', 'powered off first']) await agent.call('close', { group })
-    if (run < powerCuts) await powerOff.end!(holder, context)
-  }
+  await checkFlowsSurvive(t, direct, { documentWith, powerCuts: 1, waitsForReplication: true })
 })

@@ -1,6 +1,6 @@
 /**
  * Global load balancing through a real unbound: two sites, each a cluster of one node with a VIP and a backend, and
- * clients in two networks. Needs root. HAECHI_FULL_ACCEPTANCE=1 also asserts how long the failover takes.
+ * clients in two networks. Needs root.
  */
 import test from 'ava'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -12,6 +12,7 @@ import { createLab, openLab, type Lab, type LabHost } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
 import { demand } from '../../testing/demands.ts'
+import { logTime } from '../../testing/logged-times.ts'
 
 demand('real-timing')
 
@@ -207,7 +208,5 @@ labTest('after a site loses power, clients reach the other', async (t) => {
   const startMs = performance.now()
   await powerOff.begin(lab.node(east.node), { lab, system: lab, random: Math.random }, {})
   await t.notThrowsAsync(waitForClientAt(west))
-  const seconds = (performance.now() - startMs) / 1000
-  t.log(`clients reached the other site after ${seconds.toFixed(1)} s, with a TTL of ${ttlSeconds} s`)
-  if (process.env['HAECHI_FULL_ACCEPTANCE'] === '1') t.true(seconds <= ttlSeconds + 5)
+  logTime(t, `clients at the other site, with a TTL of ${ttlSeconds} s`, performance.now() - startMs)
 })

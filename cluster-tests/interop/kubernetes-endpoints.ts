@@ -15,8 +15,8 @@ import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
 import { haechiUser, type KubeApiServer } from './kube-apiserver.ts'
+import { logTime } from '../../testing/logged-times.ts'
 
-const isFullAcceptance = process.env['HAECHI_FULL_ACCEPTANCE'] === '1'
 const resource = { apiVersion: 'discovery.k8s.io/v1', plural: 'endpointslices' }
 const slicesPath = (namespace: string): string => `/apis/discovery.k8s.io/v1/namespaces/${namespace}/endpointslices`
 const until = (what: string, look: () => Promise<true | string> | true | string): Promise<true> =>
@@ -138,8 +138,15 @@ export function startLoad(lab: Lab, url: string): Load {
 /**
  * Replaces every member under load, then stops the API server and starts it again. The lab's cluster must run and have
  * the VIP `front`. Its configuration is restored afterwards.
+ *
+ * @param outageMs how long the API server stays down after the nodes have noticed it
  */
-export async function checkEndpointDiscovery(t: ExecutionContext, lab: Lab, kube: KubeApiServer): Promise<void> {
+export async function checkEndpointDiscovery(
+  t: ExecutionContext,
+  lab: Lab,
+  kube: KubeApiServer,
+  outageMs: number = 0,
+): Promise<void> {
   const namespace = 'endpoints'
   const [oldPort, listenerPort] = [8101, 8180]
   const nodes = lab.cluster.serving()
@@ -208,9 +215,7 @@ export async function checkEndpointDiscovery(t: ExecutionContext, lab: Lab, kube
   const endpoints = endpointsOf(oldAddresses, { ready: false, serving: true, terminating: true })
   await kube.must('PATCH', `${slicesPath(namespace)}/old`, { endpoints })
   await hasMembers(...described(oldAddresses, oldPort, 'draining'), ...newUp)
-  const elapsedMs = Math.round(performance.now() - startMs)
-  t.log(`a change was active on all nodes after ${elapsedMs} ms`)
-  if (isFullAcceptance) t.true(elapsedMs < 1000, `${elapsedMs} ms`)
+  logTime(t, 'endpoint change active on all nodes', performance.now() - startMs)
   await kube.must('DELETE', `${slicesPath(namespace)}/old`)
   await hasMembers(...newUp)
   await load.progress()
@@ -220,7 +225,7 @@ export async function checkEndpointDiscovery(t: ExecutionContext, lab: Lab, kube
 
   await kube.stop()
   await onAllNodes('the failure is shown', ({ discovery }) => discovery?.[0]?.state === 'failing')
-  if (isFullAcceptance) await delay(60_000)
+  await delay(outageMs)
   await load.progress()
   await hasMembers(...newUp)
   await load.stop()

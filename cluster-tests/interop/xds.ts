@@ -10,6 +10,7 @@ import type { XdsView } from '../../node/features/xds/api-schemas.ts'
 import { untilWith } from '../../testing/until.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { startProgram } from './programs.ts'
+import { logTime } from '../../testing/logged-times.ts'
 
 export const until = untilWith({ everyMs: 100, retriesErrors: true })
 export const example = () => parse(readFileSync(join(import.meta.dirname, '../../docs/examples/xds.yaml'), 'utf8'))
@@ -112,10 +113,7 @@ export async function checkClient(
   t.true(Math.abs(percent('canary') - 10) <= 3)
   t.true(Math.abs(percent('one') - 60) <= 6)
 
-  // The calls must always stop. How soon they do can only be judged on a quiet machine.
-  const lateMs = await drainAndEnable(site, 'node1')
-  t.log(`the last call to the drained member began ${lateMs} ms after the change`)
-  if (process.env['HAECHI_FULL_ACCEPTANCE'] === '1') t.true(lateMs <= 1000)
+  logTime(t, 'last call to a drained member', await drainAndEnable(site, 'node1'))
 
   // A second round moves the client to a node that has just started.
   for (let round = 0; round < losses; round++) {
