@@ -18,6 +18,7 @@ import type { SeedView } from './seed.ts'
 import { releaseOf, TestAgent } from './testing/agent.ts'
 import { syncEveryBytes } from './updates.ts'
 import { compareVersions } from './version.ts'
+import { until } from '../../testing/until.ts'
 
 async function agentOf(t: ExecutionContext, version?: string): Promise<TestAgent> {
   const agent = new TestAgent(version)
@@ -69,7 +70,7 @@ test('bug: a node that asked while an installation ended was told of no release,
     begun.resolve()
     agent.looks = async () => {
       ending.resolve()
-      while ((await readRecord(agent.directory)) === undefined) await new Promise((resolve) => setTimeout(resolve, 5))
+      await until('the record', () => readRecord(agent.directory))
     }
     return ending.promise
   }
@@ -247,7 +248,7 @@ test('an upload that breaks off leaves nothing, and the next one is taken', asyn
   const agent = await agentOf(t)
   const socket = connect(agent.socket)
   socket.write('PUT /updates/bundle HTTP/1.1\r\nhost: x\r\ncontent-length: 100000\r\n\r\nrelease 0.2.0\n')
-  await new Promise((resolve) => setTimeout(resolve, 50))
+  await until('the upload has begun', () => existsSync(join(agent.directory, 'updates', 'release.part')))
   socket.destroy()
   for (;;) {
     const bundle = await put(agent, releaseOf('0.2.0')).catch((error: AgentRefusal) => error)
@@ -262,8 +263,7 @@ test('bug: an upload that stood still kept whoever stands at the machine from re
   const socket = connect(agent.socket)
   t.teardown(() => socket.destroy())
   socket.write('PUT /updates/bundle HTTP/1.1\r\nhost: x\r\ncontent-length: 100000\r\n\r\nrelease 0.2.0\n')
-  while (!existsSync(join(agent.directory, 'updates', 'release.part')))
-    await new Promise((resolve) => setTimeout(resolve, 5))
+  await until('the upload has begun', () => existsSync(join(agent.directory, 'updates', 'release.part')))
   await askAgent('POST', '/reboot', {}, agent.consoleSocket)
   t.is(agent.ran.at(-1), '/usr/bin/systemctl --no-block reboot')
 })

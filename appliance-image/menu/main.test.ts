@@ -20,6 +20,7 @@ import { openMemory } from './memory.ts'
 import { seenTerminal } from './terminal.fixture.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { demand } from '../../testing/demands.ts'
+import { until } from '../../testing/until.ts'
 
 demand('host-network')
 
@@ -128,13 +129,11 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
         press: (keys) => void child.stdin.write(keys),
         sent: () => sent,
         async until(what) {
-          for (
-            const endMs = Date.now() + 60_000;
-            !what.test(terminal.text());
-            await new Promise((resolve) => setTimeout(resolve, 20))
-          ) {
-            if (Date.now() > endMs) throw new Error(`${what} did not appear:\n${terminal.text()}`)
-          }
+          await until(
+            `${what} appears`,
+            () => what.test(terminal.text()),
+            () => terminal.text(),
+          )
           t.deepEqual(terminal.unknown, [])
           return terminal.text()
         },
@@ -414,12 +413,6 @@ onTerminal('it draws little: a first screen within 1.5 s at 9600 baud, then only
 
   async function looksAfter(count: number): Promise<void> {
     const wanted = menu.looks + count
-    for (
-      const endMs = Date.now() + 60_000;
-      menu.looks < wanted;
-      await new Promise((resolve) => setTimeout(resolve, 20))
-    ) {
-      if (Date.now() > endMs) throw new Error('the menu looks no more')
-    }
+    await until('the menu polls again', () => menu.looks >= wanted)
   }
 })

@@ -434,9 +434,15 @@ test.serial('a snapshot that is refused, cannot be stored, or breaks off is not 
   t.false(await a.transport.sendSnapshot(snapshotMessage(1), payloadOf(2)), 'not ended')
   const never = Promise.withResolvers<void>()
   t.teardown(() => never.resolve())
-  b.sink = sink({ write: () => never.promise })
+  const writing = Promise.withResolvers<void>()
+  b.sink = sink({
+    write: () => {
+      writing.resolve()
+      return never.promise
+    },
+  })
   const sent = a.transport.sendSnapshot(snapshotMessage(1), payloadOf(10))
-  await sleep(50)
+  await writing.promise
   await b.transport.close(true)
   t.false(await sent, 'broken off')
   t.false(await a.transport.sendSnapshot(snapshotMessage(1), payloadOf(1)), 'not connected')

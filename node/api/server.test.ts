@@ -10,6 +10,7 @@ import { request as overSocket } from '../cli/core/client.ts'
 import { apiLimits, createApi } from './server.ts'
 import { call, document, problemOf, test } from './testing/api.ts'
 import { listRoutes } from './testing/node.ts'
+import { until } from '../../testing/until.ts'
 
 test('what is not there is a problem, a page, or a file', async (t) => {
   const { api } = t.context
@@ -106,7 +107,7 @@ test('bug: one machine could open all connections that the API has, and lock the
     t.false(await open('127.0.0.9'))
     t.true(await open('127.0.0.8'), 'others are let in')
     sockets[0]!.destroy()
-    while (!(await open('127.0.0.9'))) await new Promise((resolve) => setTimeout(resolve, 5))
+    await until('a connection is accepted again', () => open('127.0.0.9'))
   } finally {
     for (const socket of sockets) socket.destroy()
   }

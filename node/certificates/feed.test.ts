@@ -9,6 +9,7 @@ import { CertificateFeed, type CertificateState } from './feed.ts'
 import { Sealer } from './seal.ts'
 import { dayMs, makeCertificate } from './testing/chain.ts'
 import { rotateEveryMs } from './ticket-keys.ts'
+import { until } from '../../testing/until.ts'
 
 const caKey = (): string =>
   generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey.export({ type: 'pkcs8', format: 'pem' }) as string
@@ -240,10 +241,8 @@ test('a responder at the address of a VIP or of a member is not asked', async (t
     })
     await world.feed.feed(now)
     world.feed.tick(now, true)
-    const started = performance.now()
     const refused = (): boolean => world.lines.some((line) => line.includes('which is not allowed as a destination'))
-    while (!refused() && performance.now() - started < 15_000) await new Promise((resolve) => setTimeout(resolve, 5))
-    t.true(refused(), `${host}: ${world.lines.join('; ')}`)
+    t.true(await until(`${host} is refused`, refused, () => world.lines.join('; ')))
   }
 })
 

@@ -254,10 +254,14 @@ test('a responder that fails is asked again after a while, longer each time, and
   made = await chainOf('ec', url)
   let nowMs = 0
   const lines: string[] = []
+  let clockReads = 0
   const asker = new OcspAsker({
     log: (level, line) => void lines.push(`${level}: ${line}`),
     store: async () => t.fail() === undefined,
-    nowMs: () => nowMs,
+    nowMs: () => {
+      clockReads++
+      return nowMs
+    },
     nowEpochMs: () => Date.now(),
     rule: anywhere,
   })
@@ -273,8 +277,10 @@ test('a responder that fails is asked again after a while, longer each time, and
   ] as const) {
     nowMs += after
     asker.look([pair])
-    await until('it was asked', () => asked() === times)
-    await new Promise((resolve) => setTimeout(resolve, 20))
+    const readsBefore = clockReads
+    // An attempt ends by reading the clock to schedule the next one, so the clock must not advance before that.
+    if (asked() < times) await until('the attempt has ended', () => clockReads > readsBefore)
+    else await new Promise((resolve) => setTimeout(resolve, 20))
     t.is(asked(), times)
   }
   t.is(lines.length, 1)

@@ -10,6 +10,7 @@ import { importCertificate } from './import.ts'
 import { readCertificate, type KeyPairInput, type ReadResult } from './read.ts'
 import { dayMs, makeCertificate, makeRevocations, type KeyType } from './testing/chain.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
+import { until } from '../../testing/until.ts'
 
 const root = await makeCertificate('Root', { ca: true })
 const middle = await makeCertificate('Middle', { ca: true, issuer: root })
@@ -381,7 +382,7 @@ test.serial('bug: a reader whose time was over was not counted while it went on'
   const late = await Promise.all(reading)
   for (const one of late) refused(t, one, '/certificate', /within 0.05 s/)
   t.is(await free(), undefined, 'they are still at it')
-  while ((await free()) === undefined) await new Promise((resolve) => setTimeout(resolve, 20))
+  await until('a thread is free', async () => (await free()) !== undefined)
   t.pass()
 })
 

@@ -19,6 +19,7 @@ import { printNames } from './completion/names.ts'
 import { wantsColour } from './core/process-terminal.ts'
 import { runCli } from './program.ts'
 import type { Terminal } from './core/terminal.ts'
+import { until } from '../../testing/until.ts'
 
 interface World {
   directory: string
@@ -1229,9 +1230,9 @@ test('audit and logs: search, export, follow; the support bundle is a file', asy
   t.regex((await haechi('support-bundle nosuch')).err, /nosuch cannot be written to/)
   const out: string[] = []
   const following = haechi('logs -f', { out: (text) => void out.push(text) })
-  while (node.logWatchers.size === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+  await until('the log is watched', () => node.logWatchers.size > 0)
   for (const told of node.logWatchers) told(line('warn', 'handing over'))
-  while (out.length < 3) await new Promise((resolve) => setTimeout(resolve, 5))
+  await until('the line is printed', () => out.length >= 3)
   t.regex(out[2]!, /warn +heart handing over/)
   await t.context.api.close()
   t.regex((await following).err, /closed the connection|no node runs/)

@@ -1,6 +1,6 @@
 /** The heart's words to systemd, heard by a real datagram socket. */
 import { spawn } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -151,7 +151,7 @@ test.serial('a heart that hangs falls silent', async (t) => {
   await until('the start', () => systemd.count('READY=1') === 1)
   await until('a word', () => systemd.count('WATCHDOG=1') > 1)
   heart.kill('SIGSTOP')
-  await sleep(50)
+  await until('the stop', async () => /^State:\s+T/m.test(await readFile(`/proc/${heart.pid}/status`, 'utf8')))
   const before = systemd.count('WATCHDOG=1')
   await sleep(400)
   t.is(systemd.count('WATCHDOG=1'), before)

@@ -7,6 +7,7 @@ import fc from 'fast-check'
 import { AccessLines, maxLineBytes, RequestNote, type AccessRecord } from './access-line.ts'
 import { AccessLog } from './access-log.ts'
 import { allocateRing, LineRing } from './line-ring.ts'
+import { until } from '../../testing/until.ts'
 
 function noteOf(parts: {
   method?: string
@@ -303,7 +304,7 @@ test('a file that cannot be written is said once, and nothing waits for it', asy
   const writer = new LineRing(ring)
   writer.write(Buffer.from('a\n'), 2, 1)
   log.start()
-  while (faults.length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+  await until('the fault', () => faults.length > 0)
   await log.stop()
   t.deepEqual(faults, ['the access log cannot be written'])
 })
@@ -318,7 +319,7 @@ test('after the file is moved or deleted, lines go to a new one', async (t) => {
   log.start()
   const written = async (line: string): Promise<string> => {
     new LineRing(ring).write(Buffer.from(line), line.length, 1)
-    while (!existsSync(path) || readFileSync(path).length === 0) await new Promise((resolve) => setTimeout(resolve, 5))
+    await until('the line is written', () => existsSync(path) && readFileSync(path).length > 0)
     return readFileSync(path, 'latin1')
   }
   t.is(await written('a\n'), 'a\n')

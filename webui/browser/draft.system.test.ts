@@ -1,6 +1,7 @@
 /** The console in a browser: the draft, its review, conflicts, scheduled changes, rollback and YAML. */
 import { opened, openOverview, screenshot, seriousFaults, settled, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
+import { until } from '../../testing/until.ts'
 
 demand('whole-core')
 
@@ -131,8 +132,9 @@ withBrowser('who else is there is shown, what they are changing, and on the page
     // What is changed here the others are told.
     await page.getByLabel('shop-1 가중치').fill('9')
     await page.waitForFunction(() => document.querySelector('[data-testid=draft-count]') !== null)
-    while (!fixture.people.list.some(({ user, draft }) => user === 'admin' && draft?.parts[0] === 'pools/shop'))
-      await page.waitForTimeout(20)
+    await until('the draft is announced', () =>
+      fixture.people.list.some(({ user, draft }) => user === 'admin' && draft?.parts[0] === 'pools/shop'),
+    )
     t.deepEqual(errors, [])
   })
 })

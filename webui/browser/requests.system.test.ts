@@ -3,6 +3,7 @@ import type { ConfigView } from '../../node/api/contract/types.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { opened, overflow, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { demand } from '../../testing/demands.ts'
+import { until } from '../../testing/until.ts'
 
 demand('whole-core')
 
@@ -41,7 +42,7 @@ for (const language of ['en', 'ko'] as const) {
       await wholePage(page, `requests-live-${language}`)
 
       await page.getByTestId('live-pause').click()
-      while (feed.watches.length > 0) await new Promise((resolve) => setTimeout(resolve, 10))
+      await until('the watch ends', () => feed.watches.length === 0)
       t.is(await page.getByTestId('live-rows').locator('tbody tr').count(), 2)
       t.deepEqual(errors, [])
     })

@@ -217,8 +217,9 @@ onHosts('as many connections as may be, and those of a listener that has gone li
     const steps = []
     steps.push(await ask('open'), await ask('open'))
     steps.push(await until(() => forwarding.listeners()[0].connections === 2))
-    // Until the kernel has it.
-    await pause(500)
+    // A full listener has no translation rule.
+    const { execFileSync } = await import('node:child_process')
+    await until(() => !execFileSync('nft', ['list', 'ruleset']).includes('ct timeout set "idle-'))
     steps.push(await ask('open'), forwarding.active('p', 'm'), await ask('close 1'))
     steps.push(await until(async () => (await ask('open')) === 'made'))
     await forwarding.apply({ ...checked.document, listeners: [] })
@@ -227,8 +228,7 @@ onHosts('as many connections as may be, and those of a listener that has gone li
     steps.push(await ask('alive 0'))
     steps.push(await until(() => !tableExists()))
     console.log(JSON.stringify(steps))
-    control.write('end')
-    await pause(50)`
+    await new Promise((resolve) => control.write('end', resolve))`
   const output = await hosts.script('a', forwarding({ listener: { maxConnections: 2, drainTimeout: '2s' }, more }))
   await client
   t.deepEqual(JSON.parse(output), [

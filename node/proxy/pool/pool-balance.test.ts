@@ -6,6 +6,7 @@ import { Head } from '../http/message/head.ts'
 import { PoolRuntime } from './pool.ts'
 import { allocate, Factor, Shared } from '../shared/memory.ts'
 import { inputCount } from '../../../testing/input-count.ts'
+import { until } from '../../../testing/until.ts'
 
 /** A pool of so many members, all up, and its memory. */
 function poolOf(
@@ -406,6 +407,6 @@ test('bug: a storm of changes in a large pool does not make every choice begin a
   // Half of them are right by chance.
   t.true(seen < 225, `${seen} of 300`)
   shared.setHealth(slot(0), 'down')
-  while (pool.pick([], 0) !== 1) await new Promise((resolve) => setTimeout(resolve, 1))
+  await until('the other member is picked', () => pool.pick([], 0) === 1)
   t.pass()
 })

@@ -1,6 +1,7 @@
 /** The logs over the API: filters, what comes live, and that neither a flood nor a slow reader costs anything. */
 import { call, problemOf, test, type World } from '../../testing/api.ts'
 import type { LogBatch, LogLine } from '../../contract/types.ts'
+import { until } from '../../../../testing/until.ts'
 
 const line = (level: string, name: string, msg: string, more: object = {}) =>
   JSON.stringify({ level, time: '2026-11-24T08:00:00.000Z', name, pid: 1, msg, ...more })
@@ -79,8 +80,7 @@ test('live: first what there was, then what comes; a flood is counted and not se
   t.true(seen > 0)
   access.end()
   // Nobody looks any more: nothing is asked of the log.
-  while (world.node.accessWatchers.size + world.node.logWatchers.size > 0)
-    await new Promise((resolve) => setTimeout(resolve, 5))
+  await until('the watches end', () => world.node.accessWatchers.size + world.node.logWatchers.size === 0)
   t.pass()
 })
 

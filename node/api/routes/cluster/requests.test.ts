@@ -1,6 +1,7 @@
 /** The top lists and the live request view over the API: roles, filters and the limit of viewers. */
 import type { LiveRequestBatch } from '../../contract/types.ts'
 import { call, problemOf, test } from '../../testing/api.ts'
+import { until } from '../../../../testing/until.ts'
 
 test('operators read the top lists; viewers see neither them nor live requests', async (t) => {
   const { api, node } = t.context
@@ -50,5 +51,5 @@ test('a live view gets requests; the ninth is refused; closed views leave no fil
     skipped: 0,
   })
   abort.abort()
-  while (node.requestFeed.watches.length > 0) await new Promise((resolve) => setTimeout(resolve, 5))
+  await until('the watch ends', () => node.requestFeed.watches.length === 0)
 })

@@ -3,6 +3,7 @@ import { apiLimits } from '../../server.ts'
 import { call, cookieSession, document, problemOf, test } from '../../testing/api.ts'
 import { passwords, storedUser } from '../../testing/node.ts'
 import type { SessionInfo } from '../../contract/types.ts'
+import { until } from '../../../../testing/until.ts'
 
 test('sign-in gives a cookie for browsers and a token for others', async (t) => {
   const { api } = t.context
@@ -306,7 +307,8 @@ test('a user made anew does not get the sessions of a namesake', async (t) => {
   const session = (await call(api, 'POST', '/session', { body: { name: 'kim', password: 'long enough 1' } }))
     .body as SessionInfo
   await call(api, 'DELETE', '/users/kim', { token })
-  await new Promise((resolve) => setTimeout(resolve, 2))
+  const removedMs = Date.now()
+  await until('the next millisecond', () => Date.now() > removedMs)
   t.is((await put()).status, 201)
   problemOf(t, await call(api, 'GET', '/status', { token: session.token! }), 401, 'not-signed-in')
 })

@@ -2,13 +2,14 @@
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { mock } from 'node:test'
-import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
 import { decode, encode, type OptAnswer } from 'dns-packet'
 import { freePorts } from '../../../../testing/ports.ts'
 import { prefixOf } from './sites/client-prefix.ts'
 import { testSecret, testZone, validDocument } from '../testing/documents.ts'
 import { siteService } from '../testing/service.ts'
+import { until } from '../../../../testing/until.ts'
 
 mock.timers.enable({ apis: ['setInterval'] })
 
@@ -77,7 +78,7 @@ test('round-trip times that another site measures and reports decide the DNS res
   const { service, document } = await startSite(t, 'seoul', measuredInSeoul)
   const responses = async (): Promise<string[]> => {
     // Oslo's first report has all its measurements.
-    while (service.targets().some(({ status }) => status !== 'up')) await delay(10)
+    await until('all targets are up', () => service.targets().every(({ status }) => status === 'up'))
     await runRounds()
     // Publishes the state, and resolves after the server's thread has received it.
     await service.listen(document)
