@@ -37,7 +37,7 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
   t.timeout(240_000)
   const lab = await createLab({ name: `d${randomBytes(4).toString('hex')}` })
   t.teardown(() => lab.destroy())
-  // With a long lease, a loaded machine does not move the group by itself.
+  // With the default lease, a holder that a busy machine stalls for 240 ms fails over, and a failover does not drain.
   const document = { ...tcpDocument(lab), failover: { drainTimeout: '5m', timing: 'wan' } }
   const vips = (tcpDocument(lab).vips as object[]).map((vip) => ({ ...vip, group: 'all' }))
   await lab.startCluster({ document: { ...document, vips } })
@@ -47,16 +47,12 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
   }
 
   const [first, second] = await holderAndOther()
+  const moves = (): string[] =>
+    readFileSync(lab.logFile(first.name), 'utf8').match(/group all goes from \w+ to \w+/g) ?? []
+  const earlierMoves = moves().length
   const old = await openConnections(lab, 3, 0)
-  await waitFor(
-    'the move',
-    async () => {
-      const { status, body } = await first.api('POST', '/hand-over', { group: 'all', to: second.name })
-      // An attempt that timed out can still complete. The drain below shows that the move was a planned one.
-      return status < 300 || JSON.stringify(body).includes('node.targetHoldsGroup') || describe(body)
-    },
-    { timeoutMs },
-  )
+  const { status, body } = await first.api('POST', '/hand-over', { group: 'all', to: second.name })
+  t.is(status, 200, [describe(body), first.logTail(), second.logTail()].join('\n'))
   await reaches(lab, second.name, first.name)
   t.deepEqual(await old.broken(), [])
   const { stdout } = await second.host.exec(second.command('status', '--dir', second.directory))
@@ -64,6 +60,7 @@ onLab('connections outlive the move of a group, and a clean stop waits for them'
   t.regex(await first.get<string>('/metrics'), /^haechi_vip_draining_connections\{vip="front",.*\} 3$/m)
   old.close()
   await reaches(lab, second.name)
+  t.deepEqual(moves().slice(earlierMoves), [`group all goes from ${first.name} to ${second.name}`])
 
   await lab.cluster.apply(document, second)
   await reaches(lab, (await lab.waitHealthy(timeoutMs)).leader)

@@ -140,7 +140,10 @@ export interface ConsensusHooks {
   lease(lease: Lease | null): void
   /** Must resolve once this node has stopped serving every VIP that its latest lease does not cover. */
   settled?(): Promise<void>
-  /** Called when this voter's grants of per-resource leases change. `holders` maps each resource to its node. */
+  /**
+   * Called when this voter's grants of per-resource leases change, or two heartbeats later on a leader that has just
+   * stalled. `holders` maps each resource to its node.
+   */
   promised?(holders: ReadonlyMap<string, NodeId>): void
   /**
    * Called just before a planned leadership transfer, while this node still holds the lease, so that it can finish work

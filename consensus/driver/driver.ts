@@ -50,6 +50,7 @@ import { Reads } from './reads.ts'
 import { Snapshots } from './snapshots.ts'
 import { StorageError, type LogStorage } from '../storage/storage.ts'
 import { maxGossipBytes } from '../transport/wire.ts'
+import { GrantReports } from './grant-reports.ts'
 
 const maxCacheBytes = 2 * 1024 * 1024
 /** Limit on bytes read from disk for one append message. The core asks for less; one larger entry is still read. */
@@ -142,7 +143,7 @@ export class Driver implements AbortableConsensus {
   readonly #claims: Claims
   /** True while `#releaseNames` waits for this node to stop serving the resources that it is giving up. */
   #closing = false
-  #promised: ReadonlyMap<string, NodeId> = new Map()
+  readonly #grantReports: GrantReports = new GrantReports()
   #lease: Lease | undefined
   /** Leases of this or an earlier term are not reported, because VIP service was stopped on purpose (safety rule 4). */
   #withheldTerm = -1
@@ -614,10 +615,7 @@ export class Driver implements AbortableConsensus {
     if (this.#claims.closing.size > 0 && !this.#closing) void this.#releaseNames([...this.#claims.closing])
     if (this.#hooks.promised === undefined) return
     const promised = this.#claims.promised()
-    const before = this.#promised
-    if (promised === before) return
-    if (promised.size === before.size && [...promised].every(([name, holder]) => before.get(name) === holder)) return
-    this.#promised = promised
+    if (!this.#grantReports.isDue(promised, leader === this.#identity.id, this.#raft.timing, now)) return
     // Deferred, because the hook may call `hold`, which must not happen inside this loop.
     this.#clock.soon(() => this.#hooks.promised?.(promised))
   }

@@ -2,16 +2,21 @@
  * Groups of VIPs beside the lease machine, as the heart puts them together. Whole clusters with groups:
  * `../cluster-tests`.
  */
-import test from 'ava'
+import { mock } from 'node:test'
+import test, { type ExecutionContext } from 'ava'
 import { VipMachine } from '../../vip/machine.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import { readiness, StatusReports } from './readiness.ts'
 import { Groups } from './groups.ts'
 
-function open(claimed: string[][] = [], finish: () => Promise<void> = () => Promise.resolve()): Groups {
+function open(
+  claimed: string[][] = [],
+  finish: () => Promise<void> = () => Promise.resolve(),
+  reports = new StatusReports(2000),
+): Groups {
   return new Groups({
     self: 'a',
-    reports: new StatusReports(2000),
+    reports,
     ownReadiness: () => readiness.ready,
     otherNodes: () => ['b'],
     isolated: () => new Set(),
@@ -81,5 +86,50 @@ test('a group that goes to another node is claimed until the requests under way 
   t.deepEqual(claimed.at(-1), ['10.0.0.1', '10.0.0.2'])
   end()
   await new Promise((resolve) => setImmediate(resolve))
+  t.deepEqual(claimed.at(-1), ['10.0.0.1'])
+})
+
+const holders = (one: string, two: string) => new Map(Object.entries({ '10.0.0.1': one, '10.0.0.2': two }))
+
+/** The leader `a` with the groups `one` and `two`, beside a ready node `b`. The test controls the time. */
+function openLeader(t: ExecutionContext, preferred: string) {
+  let nowMs = 0
+  mock.method(performance, 'now', () => nowMs)
+  mock.timers.enable({ apis: ['setTimeout'] })
+  t.teardown(() => mock.reset())
+  const claimed: string[][] = []
+  const reports = new StatusReports(Infinity)
+  reports.heard('b', readiness.ready, nowMs)
+  const leader = open(claimed, undefined, reports)
+  const config = groups(['one', 'x'], ['two', 'y'])
+  leader.follow('a', 1)
+  leader.configure({ ...config, groups: config.groups.map((group) => ({ ...group, preferred })) }, [
+    vip('x', '10.0.0.1'),
+    vip('y', '10.0.0.2'),
+  ])
+  const advance = (ms: number): void => {
+    nowMs += ms
+    mock.timers.tick(ms)
+  }
+  advance(1000)
+  leader.promised(holders('a', 'a'))
+  return { leader, claimed, advance }
+}
+
+test.serial('bug: a group without preemption still moved after its hand-over had timed out', async (t) => {
+  const { leader, claimed, advance } = openLeader(t, 'a')
+  const result = leader.handOver('one', 'b')
+  advance(2000)
+  t.like(await result, { ok: false })
+  t.deepEqual(claimed.at(-1), ['10.0.0.1', '10.0.0.2'])
+})
+
+test.serial('bug: a hand-over that timed out also undid the completed hand-over of another group', async (t) => {
+  const { leader, claimed, advance } = openLeader(t, '')
+  const [one, two] = [leader.handOver('one', 'b'), leader.handOver('two', 'b')]
+  leader.promised(holders('a', 'b'))
+  t.like(await two, { ok: true })
+  advance(2000)
+  t.like(await one, { ok: false })
   t.deepEqual(claimed.at(-1), ['10.0.0.1'])
 })

@@ -186,12 +186,21 @@ export class Groups {
     if (!candidates.some(({ id }) => id === target)) return refuse(nodeMessages.targetNotReady({ name: target }))
     if (group !== '' && this.#placed.get(group) === target)
       return refuse(nodeMessages.targetHoldsGroup({ name: target }))
-    const before = new Map(this.#pinned)
+    const before = moving.map((name) => ({ name, placed: this.#placed.get(name), pinned: this.#pinned.get(name) }))
     for (const name of moving) this.#pinned.set(name, target)
     this.#decide()
     if (await this.#waitForHolder(moving, target)) return { ok: true, to: target }
-    this.#pinned = before
+    for (const { name, placed, pinned } of before) {
+      // Do not undo what a new leader, configuration or hand-over has decided meanwhile.
+      if (this.#leader !== this.#options.self || this.#pinned.get(name) !== target) continue
+      if (pinned === undefined) this.#pinned.delete(name)
+      else this.#pinned.set(name, pinned)
+      // Otherwise a group that is free to stay anywhere would still move, after its hand-over was reported as failed.
+      if (placed !== undefined) this.#placed.set(name, placed)
+      this.#placedMs.delete(name)
+    }
     this.#decide()
+    this.repeat()
     return refuse(nodeMessages.takeoverTimeout({ name: target }))
   }
 
