@@ -9,7 +9,7 @@ import { defaultDns } from '../../node/config/schema/dns.ts'
 import { defaultResponsesPerSecond } from '../../node/features/gslb/schema.ts'
 import { defaultFailures } from '../../node/config/schema/base/health.ts'
 import { defaultListenerDrain, defaultUdpTimeout } from '../../node/config/schema/layer4.ts'
-import { cacheStoreDefaults } from '../../node/features/cache/values.ts'
+import { cacheStoreDefaults, diskDefaults } from '../../node/features/cache/values.ts'
 import { wafEngineDefaults } from '../../node/features/waf/values.ts'
 import { defaultDrainTimeout } from '../../node/failover/draining.ts'
 import { defaultGroup } from '../../node/failover/placement.ts'
@@ -26,6 +26,7 @@ const defaults: Readonly<Record<string, object>> = {
   health: { failures: defaultFailures },
   listeners: { drain: defaultListenerDrain, udpTimeout: defaultUdpTimeout },
   cache: cacheStoreDefaults,
+  diskCache: diskDefaults,
   waf: wafEngineDefaults,
   failover: { drainTimeout: defaultDrainTimeout, group: defaultGroup },
   host: { mtu: defaultMtu, bindLockPort: defaultBindLockPort, nftablesTable: defaultTable },

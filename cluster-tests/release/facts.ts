@@ -6,6 +6,7 @@
  * the facts of the subject `schema Pool`), `retries~2` (default), `name#maxLength 63` (limit).
  */
 export type Surface = Readonly<Record<string, readonly string[]>>
+export type Entry = readonly [subject: string, facts: readonly string[]]
 
 /** The parts of JSON Schema that describe fields and values. */
 export interface Schema {

@@ -36,6 +36,10 @@ import { commandLimits } from '../../node/state/command.ts'
 import { fileLimits } from '../../node/state/files.ts'
 import { historyLimits } from '../../node/state/history.ts'
 import { recordLimits } from '../../node/state/records.ts'
+import { watchLimits } from '../../node/state/watches.ts'
+import { referenceLimits } from '../../node/features/kubernetes/service/watches/referenced.ts'
+import { mapLimits } from '../../node/features/maps/schema.ts'
+import { scriptLimits } from '../../node/features/scripts/limits.ts'
 import { limitFact } from './facts.ts'
 
 const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -73,6 +77,10 @@ const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   auth: { tokenBytes: maxTokenBytes, sessionBytes: maxSessionHeaderBytes },
   health: { bodyBytes: maxProbeBodyBytes },
   kubernetes: { servicePorts: maxPorts },
+  kubernetesReferences: referenceLimits,
+  maps: mapLimits,
+  scripts: scriptLimits,
+  watches: { open: watchLimits.open, kept: watchLimits.kept, durationMs: watchLimits.maxMs },
   liveRequests: { viewers: maxViewers },
   proxyProtocol: { headerBytes: maxProxyHeaderBytes },
 }

@@ -5,9 +5,13 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { fieldLevels } from '../../node/config/levels.ts'
+import { scriptDeclarations } from '../../node/features/scripts/declarations.ts'
+import { mibText } from '../../node/features/snmp/mib/text.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { releases } from './checkout.ts'
-import { addedFields, breakingChanges, schemaFacts, type Schema, type Surface } from './facts.ts'
+import { addedFields, breakingChanges, schemaFacts, type Entry, type Schema, type Surface } from './facts.ts'
+import { mibEntries } from './mib.ts'
+import { scriptApiEntries } from './script-api.ts'
 import { collectSurface } from './surface.ts'
 
 const records = new URL('./surfaces/', import.meta.url)
@@ -31,6 +35,45 @@ test('a configuration field that the last release lacks has the current command 
     added.filter((path) => !withLevel.includes(path)),
     [],
   )
+})
+
+const level6 = readRecord('db377591')
+
+/** What the guard reports of these subjects. */
+function changesSinceLevel6(entries: readonly Entry[]): string[] {
+  const released = entries.filter(([subject]) => subject in level6).map(([subject]) => [subject, level6[subject]])
+  return breakingChanges(Object.fromEntries(released), Object.fromEntries(entries))
+}
+
+for (const [subject, path] of [
+  ['configuration', 'cacheStore.disk'],
+  ['configuration', 'pools[].sourceAddresses'],
+  ['terraform haechi_pool', 'source_addresses'],
+  ['terraform provider', 'retry_seconds'],
+  ['names', 'haechi_monitor_up'],
+] as const) {
+  test(`removing ${path} of level 6 from the subject "${subject}" is reported`, (t) => {
+    const facts = current[subject]!.filter((fact) => !fact.startsWith(path))
+    t.deepEqual(changesSinceLevel6([[subject, facts]]), [`${subject}: ${path} was removed`])
+  })
+}
+
+test('a MIB enumeration may grow at its end, but no label or object may get another number', (t) => {
+  const changes = (from: string, to: string): string[] => changesSinceLevel6(mibEntries(mibText().replace(from, to)))
+  t.deepEqual(changes('witness(2)', 'witness(2), other(3)'), [])
+  t.deepEqual(changes('witness(2)', 'other(2), witness(3)'), ['MIB haechiNodeRole: syntax lost the value "witness(2)"'])
+  t.deepEqual(changes('{ haechiCluster 1 }', '{ haechiCluster 99 }'), [
+    'MIB haechiClusterId: oid lost the value "haechiCluster 1"',
+  ])
+})
+
+test('the script API may gain optional arguments, but may not lose a member or require more', (t) => {
+  const changes = (from: string, to: string): string[] =>
+    changesSinceLevel6(scriptApiEntries(scriptDeclarations.replace(from, to)))
+  t.deepEqual(changes('amount?: number', 'amount?: number | bigint, labels?: Record<string, string>'), [])
+  t.deepEqual(changes('amount?:', 'amount:'), ['script Haechi: count.argument(2) is now required'])
+  t.deepEqual(changes('usePool(', 'selectPool('), ['script ProxyRequest: usePool was removed'])
+  t.deepEqual(changes('  path:', '  readonly path:'), ['script ProxyRequest: path lost the type writable'])
 })
 
 test('added fields are listed without their contents', (t) => {

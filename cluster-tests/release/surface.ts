@@ -1,5 +1,5 @@
 /** Collects the public surface of this source tree from the code that implements it. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Argument, Command, Option } from 'commander'
@@ -12,17 +12,21 @@ import { exit } from '../../node/cli/core/terminal.ts'
 import { schemaFields } from '../../node/config/schema/fields.ts'
 import { annotationsOf } from '../../node/config/schema/base/parts.ts'
 import { ConfigurationDocument } from '../../node/config/schema/document.ts'
+import { scriptDeclarations } from '../../node/features/scripts/declarations.ts'
+import { mibText } from '../../node/features/snmp/mib/text.ts'
 import { metricsText } from '../../node/observe/metrics.ts'
 import { LiveRequestBatch } from '../../node/observe/requests/schemas.ts'
 import { ClusterOverview } from '../../node/observe/schemas.ts'
 import { errorCodes } from '../../node/proxy/shared/error-codes.ts'
 import { buildClient } from '../../testing/client-types.ts'
 import { defaultFacts } from './defaults.ts'
-import { defaultFact, limitFact, schemaFacts, type Schema, type Surface } from './facts.ts'
+import { defaultFact, limitFact, schemaFacts, type Entry, type Schema, type Surface } from './facts.ts'
 import { limitFacts } from './limits.ts'
 import { metricsInput, placeholder } from './metrics-input.ts'
+import { mibEntries } from './mib.ts'
+import { scriptApiEntries } from './script-api.ts'
+import { terraformEntries } from './terraform.ts'
 
-type Entry = readonly [subject: string, facts: readonly string[]]
 type Content = Readonly<Record<string, { readonly schema?: Schema }>>
 
 interface Operation {
@@ -45,6 +49,10 @@ export async function collectSurface(): Promise<Surface> {
     ...streamEntries(),
     ...commandEntries(makeProgram(processTerminal()), 'command haechi'),
     ...metricEntries(metricsText(metricsInput)),
+    ...terraformEntries(),
+    ...mibEntries(mibText()),
+    ...scriptApiEntries(scriptDeclarations),
+    ['names', nameFacts()],
     ['configuration', [...schemaFacts(ConfigurationDocument as unknown as Schema, 'input'), ...impliedFacts()]],
     ['defaults', defaultFacts()],
     ['limits', limitFacts()],
@@ -183,6 +191,13 @@ function metricEntries(page: string): Entry[] {
     }
   }
   return entries
+}
+
+/** Every `haechi_…` literal in the source: above all the metrics of services, which have samples only while they run. */
+function nameFacts(): string[] {
+  return readdirSync(new URL('../../node', import.meta.url), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.ts') && !/\.test\.ts$|\b(testing|console|client)\//.test(path))
+    .flatMap((path) => [...readSource(`node/${path}`).matchAll(/'(haechi_\w+)'/g)].map(([, name]) => `${name}:name`))
 }
 
 /** Reads the source text, because exported types do not exist at run time. */
