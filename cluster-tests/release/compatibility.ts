@@ -49,7 +49,9 @@ export interface FeatureData {
   start(owner: Owner, vipAddress: string): Promise<void>
   /** Stores the objects of the last of `batches`, and returns the document with the settings of all of them. */
   write(node: Machine, release: Checkout, batches: readonly string[], document: Document): Promise<Document>
-  /** Waits until the cluster has finished the work that the last document caused. */
+  /** Writes more than 8 MiB to the log, if access lists cannot. */
+  fillLog?(node: Machine): Promise<void>
+  /** Stores what depends on the last document, and waits until the cluster has finished the work that it caused. */
   settle(node: Machine): Promise<void>
   /** Forgets the changes of earlier tests: each test starts from the written data. */
   rewind(): void
@@ -135,10 +137,11 @@ async function readRevisions(node: Machine): Promise<object[]> {
     const whole = await node.call<ConfigView>('GET', `/config/revisions/${listed.revision}`)
     // One text compares much faster than thousands.
     const accessLists = whole.document.accessLists?.map((list) => ({ ...list, prefixes: list.prefixes.join() }))
+    const maps = whole.document.maps?.map((map) => ({ ...map, entries: JSON.stringify(map.entries) }))
     revisions.unshift({
       ...whole,
       ...listed,
-      document: { ...whole.document, accessLists },
+      document: { ...whole.document, accessLists, maps },
       summary: listed.summary.length > 0,
       summaryCoded: null,
     })
@@ -189,16 +192,7 @@ async function assertStored(t: ExecutionContext, node: Machine, stored: Stored =
 }
 
 async function assertPasswords(t: ExecutionContext, node: Machine): Promise<void> {
-  for (const name of batches) {
-    const { status } = await until(`${name} to sign in`, async () => {
-      const response = await request(
-        { url: `http://${node.apiAddress}` },
-        { method: 'POST', path: '/api/v1/session', body: { name, password } },
-      )
-      return response.status !== 429 && response.status < 503 && response
-    })
-    t.is(status, 200, `the password of ${name} on ${node.id}`)
-  }
+  for (const name of batches) t.is(await node.signIn(name, password), 200, `the password of ${name} on ${node.id}`)
 }
 
 async function assertSessions(t: ExecutionContext): Promise<void> {
@@ -264,16 +258,21 @@ async function writeBatch(node: Machine, members: readonly object[], count: 1 | 
   })
 }
 
-/** A node takes a snapshot after 8 MiB of log. Large access lists fill the log with few requests. */
-async function provokeSnapshot(nodes: readonly [Machine, Machine]): Promise<void> {
+/** Large access lists fill the log with few requests. */
+async function fillLog(node: Machine): Promise<void> {
   for (let round = 0; round < 10; round++) {
     const group = (0x1000 + round).toString(16)
     const prefixes = Array.from(
       { length: 22_000 },
       (_, index) => `2001:db8:${group}:${(0x1000 + index).toString(16)}:1111:2222:3333:${group}`,
     )
-    await nodes[0].call('PUT', '/access-lists/filler', { name: 'filler', prefixes }, true)
+    await node.call('PUT', '/access-lists/filler', { name: 'filler', prefixes }, true)
   }
+}
+
+/** A node takes a snapshot after 8 MiB of log. */
+async function provokeSnapshot(nodes: readonly [Machine, Machine]): Promise<void> {
+  await (features?.fillLog?.(nodes[0]) ?? fillLog(nodes[0]))
   for (const node of nodes) {
     await until(`a snapshot on ${node.id}`, async () =>
       /^haechi_consensus_snapshot_index [1-9]/m.test(await node.call('GET', '/metrics')),

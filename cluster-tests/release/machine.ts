@@ -1,16 +1,16 @@
 /** One cluster member on loopback, run through the command line of any checkout. */
-import { execFile, spawn, type ChildProcess } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { once } from 'node:events'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { untilWith } from '../../testing/until.ts'
 import { request, type ApiRequest } from '../../node/cli/core/client.ts'
+import { NodeProcess } from '../e2e/node-process.ts'
+import { timingEnvironment } from '../lab/node-defaults.ts'
 import type { Checkout } from './checkout.ts'
 import { freePort } from '../../testing/ports.ts'
 
 const waitLimitMs: number = 120_000
-const stopLimitMs: number = 60_000
 
 /** Repeats `attempt` until it neither throws nor returns false or undefined. */
 export const until = untilWith({ timeoutMs: waitLimitMs, everyMs: 100, retriesErrors: true, acceptsEmpty: true })
@@ -19,6 +19,8 @@ export const until = untilWith({ timeoutMs: waitLimitMs, everyMs: 100, retriesEr
 export function loopbackAddress(): string {
   return `127.${randomInt(1, 255)}.${randomInt(256)}.${randomInt(1, 255)}`
 }
+
+const programOf = ({ directory }: Checkout): string => join(directory, 'node/cli/main.ts')
 
 /** A node or witness with its data directory. */
 export class Machine {
@@ -29,7 +31,7 @@ export class Machine {
   apiAddress: string = ''
   /** The end of what its processes have logged. */
   log: string = ''
-  #process: ChildProcess | undefined
+  #process: NodeProcess | undefined
 
   constructor(parent: string, id: string, role: 'node' | 'witness') {
     this.id = id
@@ -56,27 +58,17 @@ export class Machine {
   /** Runs a command on this member's data directory and returns its output. Rejects unless it exits with 0. */
   async cli(checkout: Checkout, ...words: string[]): Promise<string> {
     const options = { env: this.#environment(), timeout: waitLimitMs }
-    return (await promisify(execFile)(checkout.node, this.#arguments(checkout, words), options)).stdout
+    return (await promisify(execFile)(checkout.node, [programOf(checkout), '--dir', this.directory, ...words], options))
+      .stdout
   }
 
   start(checkout: Checkout): void {
-    const words = this.role === 'node' ? ['start', '--workers', '1', '--transport', 'net'] : ['witness']
-    const child = spawn(checkout.node, this.#arguments(checkout, [...words, '--stop-on-stdin-end']), {
-      env: this.#environment(),
-    })
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (data: Buffer) => (this.log = (this.log + data.toString()).slice(-4000)))
-    }
-    this.#process = child
+    const options = { node: checkout.node, program: programOf(checkout), env: this.#environment() }
+    this.#process = new NodeProcess(this.directory, (text) => (this.log = (this.log + text).slice(-4000)), options)
   }
 
   async stop(): Promise<void> {
-    const child = this.#process
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return
-    const timer = setTimeout(() => child.kill('SIGKILL'), stopLimitMs)
-    child.kill('SIGTERM')
-    await once(child, 'exit')
-    clearTimeout(timer)
+    await this.#process?.stop()
   }
 
   /**
@@ -100,18 +92,26 @@ export class Machine {
     return response.body as T
   }
 
-  #arguments({ directory }: Checkout, words: readonly string[]): string[] {
-    return [join(directory, 'node/cli/main.ts'), '--dir', this.directory, ...words]
+  /** Returns the status of a sign-in. Waits while the node is busy or has no quorum. */
+  signIn(name: string, password: string): Promise<number> {
+    return until(`${name} to sign in`, async () => {
+      const outgoing = { method: 'POST', path: '/api/v1/session', body: { name, password } }
+      const { status } = await request({ url: `http://${this.apiAddress}` }, outgoing)
+      return status !== 429 && status < 503 && status
+    })
   }
 
-  /** Without the developer's own Haechi settings, which could point a command at another cluster. */
+  /**
+   * Without the developer's own Haechi settings, which could point a command at another cluster, and without the
+   * harness's timing, which a release would not share.
+   */
   #environment(): NodeJS.ProcessEnv {
-    // Without the test runner's bundle: these tests start the product from source, as `npm start` does.
-    const inherited = Object.entries(process.env).filter(([name]) => !/^(HAECHI_|TEST_PROGRAMS$)/.test(name))
+    const removed = Object.keys({ ...process.env, ...timingEnvironment() }).filter((name) => name.startsWith('HAECHI_'))
     const parent = dirname(this.directory)
     return {
       NODE_COMPILE_CACHE: join(parent, 'compile-cache'),
-      ...Object.fromEntries(inherited),
+      ...process.env,
+      ...Object.fromEntries(removed.map((name) => [name, undefined])),
       HAECHI_LOG: 'plain',
       HAECHI_AGENT: join(parent, 'no-agent.sock'),
     }

@@ -1,7 +1,6 @@
 /** A RADIUS server on loopback whose responses the test chooses. */
 import { createHash, createHmac } from 'node:crypto'
 import { createSocket } from 'node:dgram'
-import type { ExecutionContext } from 'ava'
 
 export const secret = 'a shared secret for tests'
 export const group = (value: string | Buffer): Buffer =>
@@ -24,7 +23,7 @@ export function respond(
 }
 
 export async function startServer(
-  t: ExecutionContext,
+  t: { teardown(end: () => void): void },
   responses: (request: Buffer) => Buffer[],
 ): Promise<{ host: string; port: number; requests: string[] }> {
   const requests: string[] = []

@@ -1,0 +1,7 @@
+import { demand } from '../../testing/demands.ts'
+import { testRelease } from './compatibility.ts'
+import { Level6Data } from './level-6.ts'
+
+demand('whole-core', 'host-network')
+
+testRelease('db377591', new Level6Data())
