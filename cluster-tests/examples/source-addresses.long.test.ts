@@ -10,7 +10,6 @@ import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { ip } from '../interop/transparent/hosts.ts'
 import { createLab, openLab, repository, type Lab } from '../lab/lab.ts'
 import { startExample } from './example.ts'
-import { defaultWorkers } from '../lab/node-defaults.ts'
 
 const impossible = await whyNoHosts('nft', 'curl', 'setpriv')
 const until = untilWith({ timeoutMs: 60_000, everyMs: 100, retriesErrors: true })
@@ -106,8 +105,9 @@ for (const transport of ['net', 'io_uring'] as const) {
         'run',
         '--config',
         file,
+        // Each worker rotates through the source addresses by itself.
         '--workers',
-        String(defaultWorkers),
+        '1',
         '--transport',
         transport,
         '--metrics',
