@@ -9,9 +9,6 @@ import { parse } from 'yaml'
 import type { ConfigurationDocument } from '../../node/api/contract/types.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { labPlan } from '../lab/plan.ts'
-import { demand } from '../../testing/demands.ts'
-
-demand('real-timing')
 
 test('pair.yaml: valid, with the addresses of the lab', (t) => {
   const document = parse(
