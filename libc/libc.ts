@@ -21,6 +21,7 @@ const prototypes = {
   getpagesize: 'int getpagesize()',
   getsockname: 'int getsockname(int fd, void *address, void *length)',
   iconvOpen: 'intptr_t iconv_open(const char *to, const char *from)',
+  ifIndextoname: 'uintptr_t if_indextoname(uint32_t index, void *name)',
   ifNametoindex: 'uint32_t if_nametoindex(const char *name)',
   inetPton: 'int inet_pton(int family, const char *text, void *address)',
   ioctl: 'int ioctl(int fd, unsigned long request, void *argument)',

@@ -1,0 +1,142 @@
+/** Keeps measuring whether this host reaches the gateways of its VIPs' networks, and how many probes are lost. */
+import { libc } from '../../libc/libc.ts'
+import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
+import { Probe } from './probe.ts'
+import { Reachability, type Reach } from './reachability.ts'
+import { RouteDump, type Route } from './routes.ts'
+import { chooseTargets, type Target } from './targets.ts'
+
+const readRoutesEveryMs: number = 5000
+const dumpStepEveryMs: number = 10
+/** Intervals vary by this share, so that no node keeps winning the replies of a gateway that limits them. */
+const jitter: number = 0.3
+
+export interface GatewayMeasurement extends Reach {
+  /** Empty for a tracked address that is on no local network. */
+  readonly interface: string
+  readonly address: string
+  readonly isTracked: boolean
+}
+
+interface Watched {
+  readonly target: Target
+  readonly interface: string
+  readonly probe: Probe
+  readonly reachability: Reachability
+  timer?: NodeJS.Timeout
+}
+
+function interfaceName(index: number): string {
+  const name = Buffer.alloc(16)
+  libc.ifIndextoname(index, name)
+  return name.toString('utf8', 0, name.indexOf(0))
+}
+
+export class GatewayMonitor {
+  readonly #log: (level: 'warn', text: string) => void
+  readonly #watched = new Map<string, Watched>()
+  #networks: readonly { readonly name: string; readonly isV6: boolean }[] = []
+  #vips: ReadonlySet<string> = new Set()
+  #tracked: readonly string[] = []
+  #dump: RouteDump | undefined
+  #timer: NodeJS.Timeout | undefined
+  #lastError: string = ''
+
+  constructor(log: (level: 'warn', text: string) => void) {
+    this.#log = log
+  }
+
+  /** The gateways come from the kernel's routes, and follow their changes. `tracked`: further addresses to probe. */
+  configure(
+    vips: readonly { readonly address: string; readonly interface: string }[],
+    tracked: readonly string[],
+  ): void {
+    this.#networks = [false, true].flatMap((isV6) => {
+      const names = new Set(vips.filter(({ address }) => address.includes(':') === isV6).map((vip) => vip.interface))
+      return [...names].map((name) => ({ name, isV6 }))
+    })
+    this.#vips = new Set(vips.map(({ address }) => address))
+    this.#tracked = tracked
+    if (vips.length + tracked.length === 0) this.dispose()
+    else this.#readRoutes()
+  }
+
+  /** Empty without CAP_NET_RAW. */
+  measurements(): GatewayMeasurement[] {
+    return [...this.#watched.values()].map(({ target: { address, isTracked }, interface: name, reachability }) => ({
+      interface: name,
+      address,
+      isTracked,
+      ...reachability.reach,
+    }))
+  }
+
+  dispose(): void {
+    clearTimeout(this.#timer)
+    this.#endDump()
+    this.#watch([])
+  }
+
+  #readRoutes(): void {
+    try {
+      const routes = (this.#dump ??= new RouteDump()).step()
+      if (routes !== undefined) {
+        this.#endDump()
+        this.#follow(routes)
+      }
+    } catch (error) {
+      if (!(error instanceof SyscallError)) throw error
+      this.#endDump()
+      if (error.message !== this.#lastError) this.#log('warn', `gateways cannot be probed: ${error.message}`)
+      this.#lastError = error.message
+    }
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(() => this.#readRoutes(), this.#dump ? dumpStepEveryMs : readRoutesEveryMs).unref()
+  }
+
+  #endDump(): void {
+    this.#dump?.close()
+    this.#dump = undefined
+  }
+
+  #follow(routes: readonly Route[]): void {
+    const networks = this.#networks.map(({ name, isV6 }) => ({ index: interfaceIndex(name), isV6 }))
+    const failed = [...this.#watched.values()]
+      .filter(({ target, reachability }) => !target.isTracked && reachability.reach.state === 'down')
+      .map(({ target }) => target)
+    this.#watch(chooseTargets(routes, networks, this.#tracked, failed))
+  }
+
+  #watch(targets: readonly Target[]): void {
+    const wanted = new Map(targets.map((target) => [`${target.index} ${target.address} ${target.isTracked}`, target]))
+    for (const [key, { probe, timer }] of this.#watched) {
+      if (wanted.has(key)) continue
+      clearTimeout(timer)
+      probe.close()
+      this.#watched.delete(key)
+    }
+    for (const [key, target] of wanted) {
+      const watched = this.#watched.get(key) ?? {
+        target,
+        interface: interfaceName(target.index),
+        probe: new Probe(target.address, target.index),
+        reachability: new Reachability(),
+      }
+      this.#watched.set(key, watched)
+      watched.probe.chooseSender(this.#vips)
+      if (watched.timer === undefined) this.#probe(watched)
+    }
+  }
+
+  /** Replies wait in the kernel until the next probe is due, so a stall of this process is not counted as loss. */
+  #probe(watched: Watched): void {
+    const { probe, reachability } = watched
+    const sentMs = performance.now()
+    probe.send(reachability)
+    const waitMs = reachability.intervalMs * (1 + jitter * (2 * Math.random() - 1))
+    watched.timer = setTimeout(() => {
+      reachability.record(probe.receive(), sentMs, performance.now())
+      this.#probe(watched)
+    }, waitMs).unref()
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * The sockets that probe one address, by ARP or neighbour discovery and by ICMP echo. None of them sees TCP or UDP
+ * packets, so they cost client traffic nothing.
+ */
+import { randomInt } from 'node:crypto'
+import ipaddr from 'ipaddr.js'
+import { lastErrno, libc } from '../../libc/libc.ts'
+import { jumpIfEqual, loadByte, loadHalf, loadWord, ret } from '../kernel/bpf.ts'
+import { checksum } from '../kernel/frames.ts'
+import { AF_INET, AF_INET6, filterProgram, SyscallError, type BpfInstruction } from '../kernel/syscalls.ts'
+import type { Replies } from './reachability.ts'
+
+const AF_PACKET = 17
+const SOCK_DGRAM = 2
+const SOCK_RAW = 3
+const SOCK_NONBLOCK_CLOEXEC = 0o2004000
+const SOL_SOCKET = 1
+const SO_ATTACH_FILTER = 26
+const SO_BINDTOIFINDEX = 62
+const IPPROTO_ICMP = 1
+const IPPROTO_IPV6 = 41
+const IPPROTO_ICMPV6 = 58
+const IPV6_UNICAST_HOPS = 16
+const IPV6_MULTICAST_HOPS = 18
+const SIOCGIFNAME = 0x8910
+const SIOCGIFHWADDR = 0x8927
+const ETH_P_ARP = 0x0806
+/** The offset at which a filter reads the packet type (SKF_AD_OFF + SKF_AD_PKTTYPE). 0: addressed to this host. */
+const packetType = 0xffff_f004
+const icmp = { echo: 8, echoReply: 0 } as const
+const icmpv6 = { echo: 128, echoReply: 129, solicitation: 135, advertisement: 136, solicitedFlag: 0x40 } as const
+const ipv4HeaderBytes = 20
+const broadcast: Buffer = Buffer.alloc(6, 0xff)
+const solicitedNodePrefix: Buffer = Buffer.from('ff0200000000000000000001ff', 'hex')
+/** Packets read per socket and probe. */
+const maxPackets: number = 64
+const received: Buffer = Buffer.alloc(64)
+
+type Condition = readonly [load: number, offset: number, value: number]
+
+/** A filter that passes the packets that meet all conditions of one of the alternatives. */
+function filterOf(...alternatives: readonly (readonly Condition[])[]): BpfInstruction[] {
+  const compile = (conditions: readonly Condition[]): BpfInstruction[] => [
+    ...conditions.flatMap(([load, offset, value], at): BpfInstruction[] => [
+      [load, 0, 0, offset],
+      [jumpIfEqual, 0, 2 * (conditions.length - at) - 1, value],
+    ]),
+    [ret, 0, 0, received.length],
+  ]
+  return [...alternatives.flatMap(compile), [ret, 0, 0, 0]]
+}
+
+function checked(call: string, result: number): number {
+  if (result < 0) throw new SyscallError(call, lastErrno())
+  return result
+}
+
+function setOption(fd: number, level: number, name: number, value: number): void {
+  checked('setsockopt', libc.setsockopt(fd, level, name, Buffer.from(Int32Array.of(value).buffer), 4))
+}
+
+function localAddressOf(fd: number): Buffer {
+  const address = Buffer.alloc(32)
+  libc.getsockname(fd, address, Buffer.of(address.length, 0, 0, 0))
+  return address
+}
+
+/** A request that cannot be sent gets no reply, which is the right measurement. */
+function send(fd: number, packet: Buffer, to: Buffer): void {
+  libc.sendto(fd, packet, packet.length, 0, to, to.length)
+}
+
+function drain(fd: number, onPacket: (packet: Buffer) => void): void {
+  for (let count = 0; count < maxPackets && libc.recv(fd, received, received.length, 0) > 0; count++) onPacket(received)
+}
+
+export class Probe {
+  readonly #target: Buffer
+  readonly #index: number
+  readonly #isV6: boolean
+  /** The target as struct sockaddr_in or sockaddr_in6. */
+  readonly #destination: Buffer
+  /** The target as struct sockaddr_ll, with the MAC address of its last reply. */
+  readonly #linkDestination: Buffer = Buffer.alloc(20)
+  readonly #echoId: number = randomInt(0x10000)
+  readonly #descriptors: number[] = []
+  readonly #icmp: number
+  readonly #arp: number | undefined
+  #arpSender: Buffer = Buffer.alloc(4)
+  #sequence: number = 0
+
+  /**
+   * @param index the interface on whose link the address is; 0 for a routed address, which gets only echo requests
+   * @throws SyscallError (EPERM without CAP_NET_RAW)
+   */
+  constructor(address: string, index: number) {
+    this.#target = Buffer.from(ipaddr.parse(address).toByteArray())
+    this.#index = index
+    this.#isV6 = this.#target.length === 16
+    this.#destination = Buffer.alloc(this.#isV6 ? 28 : 16)
+    this.#destination.writeUInt16LE(this.#isV6 ? AF_INET6 : AF_INET)
+    this.#target.copy(this.#destination, this.#isV6 ? 8 : 4)
+    try {
+      this.#icmp = this.#isV6 ? this.#openIcmpv6() : this.#openIcmp()
+      if (index !== 0) setOption(this.#icmp, SOL_SOCKET, SO_BINDTOIFINDEX, index)
+      if (index !== 0 && !this.#isV6) this.#arp = this.#openArp()
+    } catch (error) {
+      this.close()
+      throw error
+    }
+  }
+
+  /** Looks up the host's address for ARP requests. It is never a VIP: that request would draw the VIP's traffic here. */
+  chooseSender(vips: ReadonlySet<string>): void {
+    if (this.#arp === undefined) return
+    const fd = libc.socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK_CLOEXEC, 0)
+    if (fd < 0) return
+    try {
+      setOption(fd, SOL_SOCKET, SO_BINDTOIFINDEX, this.#index)
+      libc.connect(fd, this.#destination, this.#destination.length)
+      const source = localAddressOf(fd).subarray(4, 8)
+      this.#arpSender = vips.has(source.join('.')) ? Buffer.alloc(4) : source
+    } finally {
+      libc.close(fd)
+    }
+  }
+
+  send({ wantsEcho, wantsBroadcast }: { readonly wantsEcho: boolean; readonly wantsBroadcast: boolean }): void {
+    if (this.#arp !== undefined) {
+      if (wantsBroadcast) broadcast.copy(this.#linkDestination, 12)
+      // RFC 826: Ethernet, IPv4, the two address lengths, a request.
+      const head = Buffer.of(0, 1, 8, 0, 6, 4, 0, 1)
+      const mac = this.#mac()
+      send(this.#arp, Buffer.concat([head, mac, this.#arpSender, Buffer.alloc(6), this.#target]), this.#linkDestination)
+    } else if (this.#index !== 0) {
+      // RFC 4861 §4.3, with the option for the source's link-layer address.
+      const head = Buffer.of(icmpv6.solicitation, 0, 0, 0, 0, 0, 0, 0)
+      const to = Buffer.from(this.#destination)
+      if (wantsBroadcast) solicitedNodePrefix.copy(to, 8)
+      send(this.#icmp, Buffer.concat([head, this.#target, Buffer.of(1, 1), this.#mac()]), to)
+    }
+    if (!wantsEcho) return
+    const echo = Buffer.alloc(16)
+    echo[0] = this.#isV6 ? icmpv6.echo : icmp.echo
+    echo.writeUInt16BE(this.#echoId, 4)
+    echo.writeUInt16BE(this.#sequence++ & 0xffff, 6)
+    // The kernel computes the checksums of ICMPv6.
+    if (!this.#isV6) echo.writeUInt16BE(checksum(echo), 2)
+    send(this.#icmp, echo, this.#destination)
+  }
+
+  /** The replies since the last call. Announcements do not count: they do not show that this host is heard. */
+  receive(): Replies {
+    const replies = { neighbour: false, echo: false }
+    drain(this.#icmp, (packet) => {
+      if (!this.#isV6 || packet[0] === icmpv6.echoReply) replies.echo = true
+      else if ((packet[4]! & icmpv6.solicitedFlag) !== 0) replies.neighbour = true
+    })
+    if (this.#arp !== undefined) {
+      drain(this.#arp, (packet) => {
+        replies.neighbour = true
+        packet.copy(this.#linkDestination, 12, 8, 14)
+      })
+    }
+    return replies
+  }
+
+  /** Closes on another thread, because closing a packet socket blocks for milliseconds. */
+  close(): void {
+    for (const fd of this.#descriptors.splice(0)) libc.close.async(fd, () => undefined)
+  }
+
+  /** Read for each request, because a bond's MAC address can change at any time (netdevice(7)). */
+  #mac(): Buffer {
+    const request = Buffer.alloc(40)
+    request.writeInt32LE(this.#index, 16)
+    libc.ioctl(this.#icmp, SIOCGIFNAME, request)
+    libc.ioctl(this.#icmp, SIOCGIFHWADDR, request)
+    return request.subarray(18, 24)
+  }
+
+  #open(family: number, type: number, protocol: number, filter: readonly BpfInstruction[]): number {
+    const fd = checked('socket', libc.socket(family, type | SOCK_NONBLOCK_CLOEXEC, protocol))
+    this.#descriptors.push(fd)
+    checked('setsockopt', libc.setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, filterProgram(filter), 16))
+    return fd
+  }
+
+  #openIcmp(): number {
+    const reply: Condition[] = [
+      [loadWord, 12, this.#target.readUInt32BE(0)],
+      [loadByte, ipv4HeaderBytes, icmp.echoReply],
+      [loadHalf, ipv4HeaderBytes + 4, this.#echoId],
+    ]
+    return this.#open(AF_INET, SOCK_RAW, IPPROTO_ICMP, filterOf(reply))
+  }
+
+  #openIcmpv6(): number {
+    const reply: Condition[] = [
+      [loadByte, 0, icmpv6.echoReply],
+      [loadHalf, 4, this.#echoId],
+    ]
+    const forTarget = [0, 4, 8, 12].map((at): Condition => [loadWord, 8 + at, this.#target.readUInt32BE(at)])
+    const filter = filterOf(reply, [[loadByte, 0, icmpv6.advertisement], ...forTarget])
+    const fd = this.#open(AF_INET6, SOCK_RAW, IPPROTO_ICMPV6, filter)
+    // A solicitation with another hop limit is discarded (RFC 4861 §7.1.1).
+    for (const option of [IPV6_UNICAST_HOPS, IPV6_MULTICAST_HOPS]) setOption(fd, IPPROTO_IPV6, option, 255)
+    return fd
+  }
+
+  #openArp(): number {
+    const reply: Condition[] = [
+      [loadWord, packetType, 0],
+      [loadHalf, 6, 2],
+      [loadWord, 14, this.#target.readUInt32BE(0)],
+    ]
+    const fd = this.#open(AF_PACKET, SOCK_DGRAM, 0, filterOf(reply))
+    const address = this.#linkDestination
+    address.writeUInt16LE(AF_PACKET, 0)
+    address.writeUInt16BE(ETH_P_ARP, 2)
+    address.writeInt32LE(this.#index, 4)
+    address[11] = broadcast.copy(address, 12)
+    checked('bind', libc.bind(fd, address, address.length))
+    return fd
+  }
+}

@@ -1,0 +1,80 @@
+/** Reads the unicast routes of all routing tables (rtnetlink(7)), in steps, because a table can be large. */
+import ipaddr from 'ipaddr.js'
+import {
+  AF_INET,
+  AF_INET6,
+  attributesOf,
+  Netlink,
+  NETLINK_ROUTE,
+  netlinkMessage,
+  NLM_F_DUMP,
+  NLM_F_REQUEST,
+} from '../kernel/syscalls.ts'
+
+const RTM_NEWROUTE = 24
+const RTM_GETROUTE = 26
+const RTN_UNICAST = 1
+const RTA_DST = 1
+const RTA_OIF = 4
+const RTA_GATEWAY = 5
+const RTA_MULTIPATH = 9
+const routeHeaderBytes = 12
+const nextHopHeaderBytes = 8
+
+export interface Route {
+  /** The index of the outgoing interface. */
+  readonly index: number
+  /** Empty for a directly connected network. */
+  readonly gateway: string
+  /** Empty for a default route. */
+  readonly network: string
+  readonly prefixLength: number
+}
+
+const textOf = (bytes: Buffer | undefined): string =>
+  bytes === undefined ? '' : ipaddr.fromByteArray([...bytes]).toString()
+
+/** One route for each next hop. */
+function parseRoute(body: Buffer): Route[] {
+  const fields = new Map(attributesOf(body, routeHeaderBytes))
+  const destination = { network: textOf(fields.get(RTA_DST)), prefixLength: body[1]! }
+  const hops = fields.get(RTA_MULTIPATH)
+  if (hops === undefined)
+    return [
+      { ...destination, index: fields.get(RTA_OIF)?.readInt32LE(0) ?? 0, gateway: textOf(fields.get(RTA_GATEWAY)) },
+    ]
+  const routes: Route[] = []
+  for (let at = 0; at + nextHopHeaderBytes <= hops.length; at += hops.readUInt16LE(at)) {
+    const hop = new Map(attributesOf(hops.subarray(at, at + hops.readUInt16LE(at)), nextHopHeaderBytes))
+    routes.push({ ...destination, index: hops.readInt32LE(at + 4), gateway: textOf(hop.get(RTA_GATEWAY)) })
+  }
+  return routes
+}
+
+export class RouteDump {
+  readonly #netlink: Netlink = new Netlink(NETLINK_ROUTE)
+  readonly #routes = new Map<string, Route>()
+
+  /** @throws SyscallError */
+  constructor() {
+    this.#netlink.send(netlinkMessage(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP, 1, Buffer.alloc(routeHeaderBytes)))
+  }
+
+  /** Reads one datagram. After the last, returns the connected networks and the widest route of each gateway. */
+  step(): Route[] | undefined {
+    const messages = this.#netlink.receiveSome()
+    if (messages === undefined) return [...this.#routes.values()]
+    for (const { type, body } of messages) {
+      if (type !== RTM_NEWROUTE || body[7] !== RTN_UNICAST || (body[0] !== AF_INET && body[0] !== AF_INET6)) continue
+      for (const route of parseRoute(body)) {
+        const key = `${route.index} ${route.gateway || `${route.network}/${route.prefixLength}`}`
+        if (route.prefixLength < (this.#routes.get(key)?.prefixLength ?? Infinity)) this.#routes.set(key, route)
+      }
+    }
+    return undefined
+  }
+
+  close(): void {
+    this.#netlink.close()
+  }
+}
