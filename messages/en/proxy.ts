@@ -13,6 +13,7 @@ export const proxyMessages = defineMessages('proxy', {
   unknownCertificate: 'there is no certificate named {{name}}',
   unknownAuthority: 'there is no authority named {{name}}',
   workersCrashing: 'proxy workers died {{times}} times within {{seconds}} s',
+  workerStuck: 'proxy worker {{index}} hangs and cannot be ended',
   noWorkers: 'no proxy worker is running',
   workersMissing: {
     one: '{{count}} of {{total}} proxy workers has not restarted',

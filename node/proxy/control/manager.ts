@@ -64,6 +64,7 @@ import { maxCrowd } from '../transport/uring/ring.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import { SharedMaterial, type TlsUpdate } from '../tls/shared-material.ts'
 import type { FromWorker, ToWorker, WorkerData } from '../worker/worker.ts'
+import { WorkerWatchdog } from './worker-watchdog.ts'
 
 export function createProxy(options: ProxyOptions): Proxy {
   return new Manager(options)
@@ -75,9 +76,7 @@ type Failures = ApplyReport['failures']
 const restartBudget = 5
 const restartWindowMs = 60_000
 
-/** A worker whose timer has not turned for this many checks of the main thread hangs. */
 const checkEveryMs = 1000
-const silentChecks = 4
 /** Failed listeners are retried once in this many checks: an address may appear late, or a port become free. */
 const retryChecks = 2
 
@@ -92,9 +91,7 @@ interface Thread {
   readonly waiting: Map<number, (failures: Failures) => void>
   /** The table that it was sent last. */
   table: RouteTable
-  /** At the last check, and for how many checks it has not changed. */
-  turns: number
-  silence: number
+  readonly watchdog: WorkerWatchdog
   /** Ended, and not replaced: nothing it is told or asked will be answered. */
   dead: boolean
 }
@@ -226,13 +223,18 @@ class Manager implements Proxy {
   #watchWorkers(): void {
     for (const thread of this.#threads) {
       if (thread.dead) continue
-      const turns = this.#shared.turns(thread.index)
-      thread.silence = turns === thread.turns ? thread.silence + 1 : 0
-      thread.turns = turns
-      if (thread.silence < silentChecks) continue
-      thread.silence = 0
-      this.#options.log('error', `proxy worker ${thread.index} hangs: ending it`)
-      void thread.worker.terminate()
+      const finding = thread.watchdog.check(this.#shared.turns(thread.index))
+      if (finding === 'hangs') {
+        this.#options.log('error', `proxy worker ${thread.index} hangs: ending it`)
+        this.#absent.ended(thread.index, performance.now())
+        this.#options.workersChanged?.()
+        void thread.worker.terminate()
+      } else if (finding === 'stuck') {
+        // An ordinary exit waits for every thread.
+        process.once('exit', () => process.kill(process.pid, 'SIGKILL'))
+        const message = proxyMessages.workerStuck({ index: thread.index })
+        this.#options.failed(message.text, message)
+      }
     }
   }
 
@@ -265,7 +267,14 @@ class Manager implements Proxy {
       name: `proxy-${index}`,
       resourceLimits,
     })
-    const thread: Thread = { worker, index, waiting: new Map(), table: emptyTable, turns: -1, silence: 0, dead: false }
+    const thread: Thread = {
+      worker,
+      index,
+      waiting: new Map(),
+      table: emptyTable,
+      watchdog: new WorkerWatchdog(),
+      dead: false,
+    }
     this.#threads[index] = thread
     worker.on('message', (message: FromWorker) => {
       if (message.type === 'channel') this.channels.get(message.name).onMessage?.(index, message.message)
@@ -275,6 +284,7 @@ class Manager implements Proxy {
       if (message.type === 'http3') this.#http3.record(index, message.statuses)
       if (message.type === 'transport') this.#transportOf(index, message)
       if (message.type === 'idle') keepWarm(worker, this.#table, message.warmed)
+      if (message.type === 'applied') thread.watchdog.isServing = true
       if (message.type !== 'applied' && message.type !== 'finished') return
       thread.waiting.get(message.id)?.(message.type === 'applied' ? message.failures : [])
       thread.waiting.delete(message.id)

@@ -14,6 +14,7 @@ export const proxy: Translation<typeof proxyMessages> = {
   unknownCertificate: '이름이 {{name}}인 인증서가 없습니다.',
   unknownAuthority: '이름이 {{name}}인 인증 기관이 없습니다.',
   workersCrashing: '프록시 워커가 {{seconds}}초 안에 {{times}}번 종료되었습니다.',
+  workerStuck: '프록시 워커 {{index}}번이 멈췄으며 종료할 수 없습니다.',
   noWorkers: '동작하는 프록시 워커가 없습니다.',
   workersMissing: '프록시 워커 {{total}}개 중 {{count}}개가 복구되지 않습니다.',
   descriptorsExhausted:

@@ -1,0 +1,30 @@
+import test from 'ava'
+import { WorkerWatchdog } from './worker-watchdog.ts'
+
+function findings(isServing, turnsAt) {
+  const watchdog = Object.assign(new WorkerWatchdog(), { isServing })
+  return Array.from({ length: 200 }, (_, second) => [second, watchdog.check(turnsAt(second))])
+    .filter(([, one]) => one)
+    .join(' ')
+}
+
+test('a worker without progress hangs after 4 s, and is stuck if it has not ended 5 s later', (t) => {
+  t.is(
+    findings(true, () => 7),
+    '4,hangs 9,stuck',
+  )
+})
+
+test('a worker that is still starting gets two minutes to end', (t) => {
+  t.is(
+    findings(false, () => 0),
+    '4,hangs 124,stuck',
+  )
+})
+
+test('a slow worker that makes progress is left alone', (t) => {
+  t.is(
+    findings(true, (second) => Math.floor(second / 4)),
+    '',
+  )
+})
