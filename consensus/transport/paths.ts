@@ -5,7 +5,7 @@
  */
 import { createSocket } from 'node:dgram'
 import { BlockList, createServer, isIPv6, type Server, type Socket } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../libc/last-known.ts'
 import type { HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
 import type { PathStatus } from '../contract/consensus.ts'

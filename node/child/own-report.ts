@@ -1,4 +1,5 @@
 /** Builds this node's status report from the current state of its parts. */
+import { residentBytes } from '../../libc/last-known.ts'
 import { about, anyOf, clauses } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, messageAt, textOf } from '../../messages/message.ts'
@@ -158,7 +159,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     heartLoopGapMs: heart?.loopGapMs ?? 0,
     ...(heart === undefined ? {} : { heartLoopGapMaxMs: heart.loopGapMaxMs }),
     heartResidentBytes: heart?.residentBytes ?? 0,
-    residentBytes: process.memoryUsage.rss(),
+    residentBytes: residentBytes(),
     version,
     ...(process.env.HAECHI_RESTARTS === '1' ? { restarts: true } : {}),
     ...(heart === undefined ? {} : { heartPid: heart.heartPid, heard: heardOf(heart) }),

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { pipeline } from 'node:stream'
+import { residentBytes } from '../../libc/last-known.ts'
 import type { HostPort } from '../../consensus/transport/address.ts'
 import type { DataPlane } from '../child/data-plane.ts'
 import type { Log } from '../observe/log.ts'
@@ -112,7 +113,7 @@ function* metricsOf(options: Sources): Generator<string> {
       version,
       atEpochMs: Date.now(),
       startedEpochMs: Math.round(performance.timeOrigin),
-      residentBytes: process.memoryUsage.rss(),
+      residentBytes: residentBytes(),
       degraded: problemsOf(options).join('; '),
       revisionInForce: revision,
       listeners: plane.listeners(),

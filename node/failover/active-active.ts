@@ -3,7 +3,7 @@
  * while the node can serve. Such a VIP has many holders, so it needs no lease. A clean shutdown withdraws the routes
  * first; after a crash, BIRD dies with its parent, the data plane process.
  */
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../libc/last-known.ts'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import ipaddr from 'ipaddr.js'

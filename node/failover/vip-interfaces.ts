@@ -2,7 +2,7 @@
  * Finds the interface of each VIP that names none, and follows the VIP's subnet when it moves to another interface, for
  * example when an interface is added to a bond.
  */
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../libc/last-known.ts'
 import { Addresses, type InterfaceList, interfaceFor } from '../../vip/kernel/addresses.ts'
 import { SyscallError } from '../../vip/kernel/syscalls.ts'
 

@@ -1,4 +1,5 @@
 /** Sends the heart's status to the child, and measures the gaps of the heart's event loop for it. */
+import { residentBytes } from '../../libc/last-known.ts'
 import { tickMs } from '../failover/gossip.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { HeartStatus, PairStatus } from '../ipc/link.ts'
@@ -54,7 +55,7 @@ export class StatusReporter {
       vips: node.vips?.status() ?? [],
       loopGapMs: this.#loopGapMs,
       loopGapMaxMs: Math.max(this.#loopGapMs, ...this.#loopGaps),
-      residentBytes: process.memoryUsage.rss(),
+      residentBytes: residentBytes(),
       heartPid: process.pid,
       storage: node.storage.faults(node.id),
       droppedLogLines: droppedLogLines(),

@@ -4,6 +4,7 @@
  * microseconds. Pages with process data are never touched.
  */
 import { readFile } from 'node:fs/promises'
+import { residentBytes } from '../../libc/last-known.ts'
 import { libc } from '../../libc/libc.ts'
 import { whileUnlocked } from '../storage/locked-code.ts'
 
@@ -26,7 +27,7 @@ const everyMs = 5000
 export function keepWorkingSetSmall(role: keyof typeof aboveBytes): void {
   let leastBytes = 0
   setInterval(() => {
-    const bytes = process.memoryUsage.rss()
+    const bytes = residentBytes()
     // After a trim what is in use comes back: that is the least there can be, for now.
     leastBytes = Math.min(leastBytes, bytes)
     if (bytes <= Math.max(aboveBytes[role], leastBytes + grownBytes[role])) return
@@ -34,7 +35,7 @@ export function keepWorkingSetSmall(role: keyof typeof aboveBytes): void {
     void trimWorkingSet(0).catch(() => undefined)
     leastBytes = Infinity
     setTimeout(() => {
-      leastBytes = process.memoryUsage.rss()
+      leastBytes = residentBytes()
     }, everyMs / 2).unref()
   }, everyMs).unref()
 }
@@ -97,7 +98,7 @@ let node: ReturnType<typeof partsOfProgram> | undefined
  * thread, because `smaps` walks every page.
  */
 export async function trimWorkingSet(aboveBytes: number): Promise<boolean> {
-  if (process.memoryUsage.rss() <= aboveBytes) return false
+  if (residentBytes() <= aboveBytes) return false
   node ??= partsOfProgram(await readFile('/proc/self/smaps', 'utf8'), process.execPath)
   for (const part of node) whileUnlocked(part, () => madvise(part.start, part.length, madvDontneed))
   for (const { start, length, permissions, path } of mappingsIn(await readFile('/proc/self/maps', 'utf8'))) {

@@ -1,5 +1,5 @@
 /** Manages VIP addresses through rtnetlink. As a backup for the fence, each expires unless its lifetime is renewed. */
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../libc/last-known.ts'
 import ipaddr from 'ipaddr.js'
 import { about } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'

@@ -1,5 +1,5 @@
 /** Attaches the program to the interfaces on which clients' packets arrive. */
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../../libc/last-known.ts'
 import { directMessages } from '../../../messages/en/direct.ts'
 import type { Message } from '../../../messages/message.ts'
 import { virtualMac } from '../../../vip/fence/virtual-mac.ts'

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../../libc/last-known.ts'
 import { vipCheckMessages } from '../../../messages/en/vipCheck.ts'
 import type { Message } from '../../../messages/message.ts'
 import { interfaceIndex, PacketSocket } from '../../../vip/kernel/syscalls.ts'

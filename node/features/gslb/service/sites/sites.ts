@@ -1,5 +1,5 @@
 /** The state of all sites and targets, as this node sees it. README.md describes the flow. */
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../../../../libc/last-known.ts'
 import type { Message } from '../../../../../messages/message.ts'
 import type { Peers } from '../../../../services/peers.ts'
 import type { Log } from '../../../../observe/log.ts'
