@@ -87,6 +87,7 @@ const replica: Replica = new Replica({
   onRevision: () => reconciler.reconcile(),
   onDiscovery: () => reconciler.refreshMembers(),
   onApplied: (live) => {
+    plane.useRestoredSecrets()
     if (live) void plane.certificates.feed(replica.state)
     if (live) plane.services.call('stateChanged')
     drills.applied(live)

@@ -32,6 +32,8 @@ export interface BackupContent {
   readonly secondFactors: readonly StoredSecondFactor[]
   /** `null`: there was none. */
   readonly provider: StoredProvider | null
+  /** The secrets of persistence cookies, in base64. Backups of older versions have none. */
+  readonly cookieSecrets: readonly string[]
 }
 
 /** Far more than the state can hold. */
@@ -54,6 +56,7 @@ function providerFrom(fields: Fields, sealer: Sealer): StoredProvider {
 export async function contentOf(
   state: ClusterState,
   sealer: Sealer,
+  cookieSecrets: readonly string[] = [],
 ): Promise<{ readonly bytes: Uint8Array; readonly unreadable: readonly string[] }> {
   const unreadable: string[] = []
   const certificates = mapSteps(state.certificates, ({ index: _index, atEpochMs: _at, ...certificate }): object[] => {
@@ -79,6 +82,7 @@ export async function contentOf(
     users: state.users,
     secondFactors,
     provider: providerOf(state, sealer),
+    cookieSecrets,
   }
   // Files follow the JSON and a NUL byte: as base64 inside it, they would block the main thread for too long.
   const chunks = state.files.list.flatMap((file) => file.chunks)
@@ -145,7 +149,11 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
     rest = rest.subarray(length)
     return { ...readFileDescription(one), chunks: chunksOf(compressed) }
   })
+  const cookieSecrets = (fields.any('cookieSecrets') === undefined ? [] : fields.list('cookieSecrets', 16)).map(
+    (secret) => new Fields({ secret }, 'cookieSecrets').text('secret', 44, 44),
+  )
   return {
+    cookieSecrets,
     document: fields.any('document'),
     certificates,
     files,

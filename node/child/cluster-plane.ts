@@ -19,6 +19,7 @@ import { commit } from '../forward/nat/kernel.ts'
 import { RequestSamples } from '../review/sample/service.ts'
 import { ClientResets } from '../resets/service.ts'
 import { ClusterSessions } from '../sessions/cluster.ts'
+import { restoredSecrets } from '../backup/cookie-secrets.ts'
 import { memberQuestion, persistenceSecret } from '../sessions/keys.ts'
 import { discoveryLevel } from '../state/discovery.ts'
 import { recordsLevel } from '../state/records.ts'
@@ -149,5 +150,10 @@ export function createClusterPlane(options: Options) {
   const peerLost = (node: string): void => void plane.services.wait('peerLost', node)
   const activeActive = new ActiveActive({ nodeId, address, directory, sealer, log, changed, peerLost, leaseMap })
   const parts = { sessions, forwarding, direct, vipChecks, certificates, activeActive, peers, peerLink }
-  return { ...plane, ...parts, memberQuestion: memberQuestion(secret) }
+  return {
+    ...plane,
+    ...parts,
+    useRestoredSecrets: (): void => plane.proxy.setRestoredSecrets(restoredSecrets(replica.state, sealer)),
+    memberQuestion: memberQuestion(secret),
+  }
 }

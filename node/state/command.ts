@@ -15,6 +15,7 @@ import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
 import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from './files.ts'
 import {
   consulRecordsLevel,
+  persistenceRecordsLevel,
   monitorRecordsLevel,
   readRecordWrite,
   recordLimits,
@@ -244,6 +245,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'records':
       if (fields.any('table') === 'monitors') requireLevel(level, monitorRecordsLevel)
       if (fields.any('table') === 'consul') requireLevel(level, consulRecordsLevel)
+      if (fields.any('table') === 'persistence') requireLevel(level, persistenceRecordsLevel)
       requireLevel(level, recordsLevel)
       return {
         ...base,
@@ -384,6 +386,9 @@ function readCommand(fields: Fields, level: number): ReadCommand {
               files: fields.list('files', fileLimits.files).map((item) => readFinishedUpload(new Fields(item, 'file'))),
             }),
         provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
+        ...(level < persistenceRecordsLevel || fields.any('cookieSecrets') === undefined
+          ? {}
+          : { cookieSecrets: fields.text('cookieSecrets', 1024) }),
         summary: fields.prose('summary'),
         ...fields.message('summaryCoded'),
       }

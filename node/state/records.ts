@@ -12,6 +12,9 @@ export const recordsLevel = 5
 export const monitorRecordsLevel = 6
 /** The command level of the table `consul`. */
 export const consulRecordsLevel = 6
+/** The command level of the table `persistence`, which a restore writes, and the key of its one record. */
+export const persistenceRecordsLevel = 7
+export const restoredSecretsKey = 'cookie-secrets'
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -22,7 +25,15 @@ export const recordLimits = {
   table: 16 * 1024 * 1024,
 } as const
 
-export const recordTables = ['acme', 'registrations', 'kubernetes', 'cache-purges', 'monitors', 'consul'] as const
+export const recordTables = [
+  'acme',
+  'registrations',
+  'kubernetes',
+  'cache-purges',
+  'monitors',
+  'consul',
+  'persistence',
+] as const
 export type RecordTable = (typeof recordTables)[number]
 
 export interface StoredRecord {
@@ -87,6 +98,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     'cache-purges': new RecordStore(),
     monitors: new RecordStore(),
     consul: new RecordStore(),
+    persistence: new RecordStore(),
   }
 }
 

@@ -217,6 +217,8 @@ export type Command = Base &
         readonly secondFactors: readonly StoredSecondFactor[]
         /** The backup's files, already uploaded in chunks. Needs command level 5. */
         readonly files?: readonly FinishedUpload[]
+        /** The sealed secrets of earlier clusters' persistence cookies. Needs command level 7. */
+        readonly cookieSecrets?: string
         /** `null` keeps the current provider, if any. */
         readonly provider: StoredProvider | null
         readonly summary: string

@@ -129,6 +129,7 @@ class Manager implements Proxy {
   readonly #tls = new SharedMaterial(randomBytes(48))
   readonly #authorityExpiry = new AuthorityExpiry()
   #challenges = noChallenges
+  #restoredSecrets: readonly string[] = []
   #failures: Failures = []
   #checksToRetry = retryChecks
   #nextId = 1
@@ -296,6 +297,7 @@ class Manager implements Proxy {
     worker.postMessage({ type: 'tls', update: this.#tls.snapshot() } satisfies ToWorker)
     worker.postMessage({ type: 'challenges', id: 0, challenges: this.#challenges } satisfies ToWorker)
     worker.postMessage({ type: 'watch', watches: this.requests.watches } satisfies ToWorker)
+    worker.postMessage({ type: 'restored-secrets', secrets: this.#restoredSecrets } satisfies ToWorker)
     this.channels.workerStarted(index)
     worker.postMessage({ type: 'warm-up', table: warmUpTable() } satisfies ToWorker)
     return thread
@@ -487,6 +489,13 @@ class Manager implements Proxy {
   setChallenges(challenges: Challenges): Promise<void> {
     this.#challenges = challenges
     return this.#askAll((id) => ({ type: 'challenges', id, challenges }))
+  }
+
+  setRestoredSecrets(secrets: readonly string[]): void {
+    if (secrets.join() === this.#restoredSecrets.join()) return
+    this.#restoredSecrets = secrets
+    for (const { worker, dead } of this.#threads)
+      if (!dead) worker.postMessage({ type: 'restored-secrets', secrets } satisfies ToWorker)
   }
 
   setMemberHealth(pool: string, member: string, health: MemberHealth): void {

@@ -93,6 +93,8 @@ export interface Proxy {
    * be called before `start`.
    */
   setChallenges(challenges: Challenges): Promise<void>
+  /** Inserted cookies that were signed with these secrets (base64) are accepted too. May be called before `start`. */
+  setRestoredSecrets(secrets: readonly string[]): void
   /** From the health monitor; written to shared memory, and applies to the next pick. */
   setMemberHealth(pool: string, member: string, health: MemberHealth): void
   /** The session table; undefined while no pool has needed one. */

@@ -12,6 +12,7 @@ import { ascii, equalsIgnoreCase } from '../http/message/bytes.ts'
 import { fieldStride, type Head } from '../http/message/head.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { MemberPlan, PoolPlan } from '../route/table.ts'
+import { RestoredCookies } from './restored-cookies.ts'
 
 const SPACE = 0x20
 const TAB = 0x09
@@ -72,6 +73,7 @@ interface MemberCookie {
 
 /** What all pools of a worker share. */
 export class WorkerPersistence {
+  readonly restored: RestoredCookies = new RestoredCookies()
   readonly #secret: Uint8Array
   readonly #worker: number
   readonly #post: (batch: Uint8Array) => void
@@ -101,7 +103,7 @@ export class WorkerPersistence {
 
   #of(plan: PoolPlan): PoolPersistence | undefined {
     if (plan.persistence === undefined) return undefined
-    if (plan.persistence.type === 'cookie') return new InsertedCookie(plan, this.#secret, this.#cookies)
+    if (plan.persistence.type === 'cookie') return new InsertedCookie(plan, this.#secret, this.#cookies, this.restored)
     if (this.#table === undefined || this.#updates === undefined)
       throw new Error(`pool ${plan.name} has entries, and there is no session table`)
     return new Entries(plan, this.#secret, this.#table, this.#updates)
@@ -182,8 +184,12 @@ class InsertedCookie implements PoolPersistence {
   readonly #values: readonly Buffer[]
   readonly #lines: readonly Buffer[]
   readonly #secureLines: readonly Buffer[]
+  readonly #plan: PoolPlan
+  readonly #restored: RestoredCookies
 
-  constructor(plan: PoolPlan, secret: Uint8Array, known: WeakMap<MemberPlan, MemberCookie>) {
+  constructor(plan: PoolPlan, secret: Uint8Array, known: WeakMap<MemberPlan, MemberCookie>, restored: RestoredCookies) {
+    this.#plan = plan
+    this.#restored = restored
     const { cookieName, attributes, secure, removed } = plan.persistence!
     this.#name = ascii(cookieName)
     this.#removed = removed
@@ -256,6 +262,7 @@ class InsertedCookie implements PoolPersistence {
     if (stick.named >= 0) return
     trimValue(buffer, pair.valueStart, pair.end)
     stick.named = this.#memberOf(buffer)
+    if (stick.named < 0) stick.named = this.#restored.memberOf(this.#plan, buffer, value.start, value.end)
   }
 
   /** There is no other way to know a client here. */

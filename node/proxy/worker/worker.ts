@@ -59,6 +59,7 @@ export type ToWorker =
   | { readonly type: 'challenges'; readonly id: number; readonly challenges: Challenges }
   /** The session table has been made; comes before the first table that needs it. */
   | { readonly type: 'sessions'; readonly buffer: SharedArrayBuffer }
+  | { readonly type: 'restored-secrets'; readonly secrets: readonly string[] }
   | { readonly type: 'channel-state'; readonly name: string; readonly state: unknown }
   | { readonly type: 'channel'; readonly name: string; readonly message: unknown }
   /** The filters of the live request view. */
@@ -154,6 +155,10 @@ class ProxyWorker {
 
   useSessions(buffer: SharedArrayBuffer): void {
     this.#persistence.useTable(buffer)
+  }
+
+  useRestoredSecrets(secrets: readonly string[]): void {
+    this.#persistence.restored.use(secrets)
   }
 
   watch(watches: readonly Watch[]): void {
@@ -375,6 +380,7 @@ parentPort?.on('message', (message: ToWorker) => {
   else if (message.type === 'edits') worker.stage(message.edits)
   else if (message.type === 'members') worker.applyMembers(message.id)
   else if (message.type === 'sessions') worker.useSessions(message.buffer)
+  else if (message.type === 'restored-secrets') worker.useRestoredSecrets(message.secrets)
   else if (message.type === 'channel') worker.channels.get(message.name).onMessage?.(message.message)
   else if (message.type === 'channel-state') worker.channels.setState(message.name, message.state)
   else if (message.type === 'watch') worker.watch(message.watches)

@@ -6,6 +6,7 @@ import type { Message, Parameter } from '../../../messages/message.ts'
 import { done, quotedComment, storedAt, verdict } from '../audit-content.ts'
 import { stateLimits } from '../bounded.ts'
 import type { CommandOf } from '../command.ts'
+import { restoredSecretsKey } from '../records.ts'
 import type { Parts } from '../snapshot.ts'
 import type { Applied } from '../types.ts'
 import { changesOf, maxDetailLines, type Configuration } from './configuration.ts'
@@ -13,7 +14,7 @@ import { lowestGenerationOfNewUser } from './users.ts'
 
 type RestoredParts = Pick<
   Parts,
-  'certificates' | 'files' | 'users' | 'secondFactors' | 'provider' | 'retiredGeneration' | 'level'
+  'certificates' | 'files' | 'users' | 'secondFactors' | 'provider' | 'retiredGeneration' | 'level' | 'records'
 >
 
 /**
@@ -42,11 +43,15 @@ export function restoreBackup(
   )
   if (parts.users.size + users.length > stateLimits.users)
     return verdict('invalid', clusterMessages.userLimit({ max: stateLimits.users }))
-  const { files = [] } = command
+  const { files = [], cookieSecrets } = command
   const fileRefusal = parts.files.refusalOfUploads(files)
   if (fileRefusal !== undefined) return verdict('invalid', fileRefusal)
   const changes = changesOf(configuration.document, candidate.document)
-  if (changes.length + files.length + users.length + command.certificates.length === 0 && command.provider === null)
+  if (
+    changes.length + files.length + users.length + command.certificates.length === 0 &&
+    command.provider === null &&
+    cookieSecrets === undefined
+  )
     return verdict('ok', clusterMessages.restoreIdentical())
   // All checks have passed. Nothing below may reject the command.
   parts.certificates = certificates
@@ -56,6 +61,8 @@ export function restoreBackup(
   for (const factor of command.secondFactors)
     if (users.some(({ name }) => name === factor.user)) parts.secondFactors.set(factor.user, factor)
   if (command.provider !== null) parts.provider = command.provider
+  if (cookieSecrets !== undefined)
+    parts.records.persistence.write([{ key: restoredSecretsKey, value: cookieSecrets }], index)
   if (changes.length > 0) configuration.addRevision(candidate.document, command)
   const detail = [
     storedAt(command, 'summary'),

@@ -30,6 +30,8 @@ import { problem } from '../../contract/problems.ts'
 import type { RouteOptions } from '../../core/route-kit.ts'
 import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
+import { acceptedSecrets, sealRestoredSecrets } from '../../../backup/cookie-secrets.ts'
+import { persistenceRecordsLevel } from '../../../state/records.ts'
 
 /** As base64: the largest document, all certificates compressed, all uploaded files, and what base64 adds. */
 const maxRestoreBytes = 96 * 1024 * 1024
@@ -73,7 +75,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
         if (sealer === undefined || current === undefined)
           return problem(reply, 'not-ready', apiMessages.backupNotReady(), { retryAfterMs: 1000 })
         const atEpochMs = Date.now()
-        const { bytes, unreadable } = await contentOf(state, sealer)
+        const { bytes, unreadable } = await contentOf(state, sealer, acceptedSecrets(state, sealer, context.directory))
         const { revision } = current
         const file = await sealBackup(bytes, request.body.passphrase, {
           madeBy: context.version,
@@ -187,9 +189,16 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   } as const
   const newUsers = plan.users.filter(({ action }) => action === 'added')
   const newProvider = provider === 'added' ? content.provider : null
+  const usesCookies = document.pools.some(({ persistence }) => persistence?.type === 'cookie')
+  const cookieSecrets =
+    usesCookies && state.level >= persistenceRecordsLevel
+      ? sealRestoredSecrets(content.cookieSecrets, acceptedSecrets(state, sealer, context.directory), sealer)
+      : undefined
   if (
     dryRun ||
-    (view.changes.length + brought.length + newFiles.length + newUsers.length === 0 && newProvider === null)
+    (view.changes.length + brought.length + newFiles.length + newUsers.length === 0 &&
+      newProvider === null &&
+      cookieSecrets === undefined)
   )
     return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
   const summary = auditMessages.backupRestored({
@@ -218,6 +227,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
       users: newUsers.map(({ user }) => user),
       secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
       provider: newProvider,
+      ...(cookieSecrets === undefined ? {} : { cookieSecrets }),
     }),
   )
   if (outcome === undefined) return reply
