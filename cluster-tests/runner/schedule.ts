@@ -12,7 +12,18 @@ const classes: readonly { readonly demand?: Demand; readonly concurrency: number
   { concurrency: 4 },
 ]
 
-/** Runs each file in a process of its own. Larger files start first, so that no core is idle while the last one ends. */
+const examplesPerProcess: number = 6
+
+const isPlainExample = (file: string): boolean =>
+  file.startsWith('cluster-tests/examples/') && tierOf(file) === 'system' && demandsOf(file).length === 0
+
+/** Each file gets a process of its own, except the examples: loading their modules would cost as much as running them. */
+function processesOf(files: readonly string[]): string[][] {
+  const examples = Map.groupBy(files.filter(isPlainExample).sort(), (_, at) => Math.floor(at / examplesPerProcess))
+  return [...files.filter((file) => !isPlainExample(file)).map((file) => [file]), ...examples.values()]
+}
+
+/** Larger files start first, so that no core is idle while the last one ends. */
 export function schedule(files: readonly string[], env: NodeJS.ProcessEnv): Group {
   const sizes = new Map(files.map((file) => [file, sourceOf(file).length]))
   const byClass = Map.groupBy(
@@ -29,7 +40,11 @@ export function schedule(files: readonly string[], env: NodeJS.ProcessEnv): Grou
     ...classes
       .filter((one) => byClass.has(one))
       .map((one) => ({
-        steps: byClass.get(one)!.map((file): Batch => ({ files: [file], env, isIsolated: isIsolated(file) })),
+        steps: processesOf(byClass.get(one)!).map((own): Batch => ({
+          files: own,
+          env,
+          isIsolated: own.every(isIsolated),
+        })),
         // Without network namespaces, more than two files at once could collide.
         concurrency: hasNamespaces() ? one.concurrency : Math.min(2, one.concurrency),
       })),
