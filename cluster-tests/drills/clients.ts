@@ -16,8 +16,8 @@ interface Load {
 }
 
 /** The lab's configuration with replicated persistence by the header that such a load sends. */
-export function sessionDocument(lab: Lab): unknown {
-  const document = seedDocument(lab) as { readonly pools: readonly object[] }
+export function sessionDocument(lab: Lab, base: unknown = seedDocument(lab)): unknown {
+  const document = base as { readonly pools: readonly object[] }
   const persistence = { type: 'header', header: 'X-Session', ttl: '2m', maxEntries: 100_000 }
   return { ...document, pools: document.pools.map((pool) => ({ ...pool, persistence })) }
 }

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { describe, type LabNode } from '../lab/cluster.ts'
 import { fillDisk, freeDisk, setHardware } from '../lab/hardware.ts'
 import type { Lab, LabHost } from '../lab/lab.ts'
-import type { LabPath } from '../lab/plan.ts'
+import type { LabPath } from '../lab/links.ts'
 import { waitFor } from '../lab/wait.ts'
 
 /** A host that may hold the VIP, and what a fault can do to it: a node of Haechi, or one with keepalived. */
@@ -33,7 +33,7 @@ export interface FaultWords {
   /** The one other member that it concerns; undefined: all. */
   readonly from?: string
   readonly direction?: 'both' | 'in' | 'out'
-  /** The one network that it concerns, of the two that members share; undefined: all that there are. */
+  /** The one network that it concerns. Undefined: all, or the usual one for a fault of the datacenter. */
   readonly path?: LabPath
   /** Frames lost of a hundred. */
   readonly percent?: number
@@ -278,10 +278,10 @@ export const faults = {
 export type FaultKind = keyof typeof faults
 
 /** What a lab needs from its start on for some faults. */
-export const needsHardware: ReadonlySet<FaultKind> = new Set([
+export const needsHardware: ReadonlySet<string> = new Set<FaultKind>([
   'slow-disk',
   'stalled-disk',
   'clock-forward',
   'clock-back',
 ])
-export const needsOwnDisks: ReadonlySet<FaultKind> = new Set(['full-disk'])
+export const needsOwnDisks: ReadonlySet<string> = new Set<FaultKind>(['full-disk'])

@@ -8,9 +8,11 @@ import { basename, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { signatureOf, signed } from '../../node/drills/signature.ts'
+import { datacenterDocument, defaultVipCount } from '../lab/datacenter.ts'
 import { limitDisks, makeHardware } from '../lab/hardware.ts'
 import { connectManagement } from '../lab/management.ts'
 import { createLab, labExists, openLab, type Lab } from '../lab/lab.ts'
+import type { LabKind } from '../lab/plan.ts'
 import { applyLatency } from './apply-latency.ts'
 import { applyUnderKill } from './apply-under-kill.ts'
 import { Clients, sessionDocument } from './clients.ts'
@@ -18,6 +20,8 @@ import { advertSeconds, compare, comparePasses, compareTable } from './compare.t
 import { comparable, drills, silentFaults, type Drill } from './drills.ts'
 import { ecmp, startRouted } from './ecmp.ts'
 import { endWriting, needsHardware, needsOwnDisks } from './faults.ts'
+import { casesNamed, sets } from './grey/cases.ts'
+import { greyDrill } from './grey/drill.ts'
 import { KeepalivedPair, keepalivedVersion, type PairProxy } from './keepalived.ts'
 import { keepClients } from './keep-clients.ts'
 import { keepFlows } from './keep-flows.ts'
@@ -59,6 +63,7 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   random            randomised drills of every kind, each 2 to 4 s where its fault allows; ends at the first two holders
   compare           the same faults against keepalived and the cluster, in turn on the same hosts
   apply-under-kill  the holder is killed while changes are applied through both nodes and 200 clients poll
+  grey              half-working nodes in the reference datacenter: recovery time, moves, alarms and redundancy
   vip-groups        two groups of VIPs, one on each node: a node loses power, a group is handed over
   keep-clients      100,000 sessions and TLS clients over a killed holder: who stays on his member, who resumes
   pair              two nodes without a witness, availability-first: one dies, the links between them are cut, all its links are
@@ -66,9 +71,11 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   keep-flows        a download and idle connections, forwarded by the kernel, over a holder without power
   apply-latency     changes through a follower: time until active, refusals, and a request across 100 changes
 Options:
-  --runs N     runs of each drill (default 20; apply-latency: 30; compare: 5; keep-clients: 3; waiting: 10; run: what the file says)
+  --runs N     runs of each drill (default 20; apply-latency: 30; compare and grey: 5; keep-clients: 3; waiting: 10; run: what the file says)
   --count N, --minutes N  random: how many drills, how long (default 1000 and no limit)
   --only A,B   compare: these faults alone (${comparable.map(({ name }) => name).join(', ')})
+               grey: these cases, such as holder/gateway, gateway, or a set (${sets.join(', ')})
+  --vips N     grey: the number of VIPs (default ${defaultVipCount})
   --advert S   compare: keepalived with this interval alone (${advertSeconds.join(' or ')} seconds)
   --haproxy    compare: HAProxy serves beside keepalived, instead of haechi run
   --waiting N  clients that only wait, in drills that lose connections (default 20; waiting: 10000)
@@ -85,15 +92,20 @@ Options:
 `
 
 /** Drills that have reports of their own, and no page. */
-const ownReports: readonly string[] = [
-  'apply-under-kill',
-  'apply-latency',
-  'keep-clients',
-  'vip-groups',
-  'ecmp',
-  'keep-flows',
-  'pair',
-]
+const ownDrills = {
+  'apply-under-kill': applyUnderKill,
+  'apply-latency': applyLatency,
+  'keep-clients': keepClients,
+  'vip-groups': vipGroups,
+  ecmp,
+  'keep-flows': keepFlows,
+  pair: pairDrill,
+  grey: greyDrill,
+} as const
+const ownReports = Object.keys(ownDrills)
+
+/** Of the drills that need other hosts than a pair with a witness. */
+const labKinds: Readonly<Record<string, LabKind>> = { ecmp: 'routed', pair: 'unwitnessed', grey: 'datacenter' }
 
 const log = (line: string): void => void process.stderr.write(`${line}\n`)
 
@@ -165,7 +177,8 @@ interface Settings {
   /** An earlier report for the page. */
   readonly before: PageReport | undefined
   readonly sessions: number
-  /** Faults of `compare`. */
+  readonly vips: number
+  /** Faults of `compare`, or cases of `grey`. */
   readonly only: readonly string[]
   /** Of keepalived, seconds. */
   readonly adverts: readonly number[]
@@ -220,20 +233,8 @@ async function drillOn(lab: Lab, settings: Settings): Promise<boolean> {
   }
   const common = { at: new Date().toISOString(), seed, replay, machine: machine(), versions: versions() }
   if (ownReports.includes(name)) {
-    const result =
-      name === 'ecmp'
-        ? await ecmp({ lab, runs, log })
-        : name === 'apply-latency'
-          ? await applyLatency({ lab, runs, log })
-          : name === 'vip-groups'
-            ? await vipGroups({ lab, runs, random: seededRandom(seed), log })
-            : name === 'pair'
-              ? await pairDrill({ lab, runs, random: seededRandom(seed), log })
-              : name === 'keep-flows'
-                ? await keepFlows({ lab, runs, log })
-                : name === 'keep-clients'
-                  ? await keepClients({ lab, runs, sessions: settings.sessions, log })
-                  : await applyUnderKill({ lab, runs, random: seededRandom(seed), log })
+    const options = { ...settings, lab, random: seededRandom(seed), document: datacenterDocument(settings.vips), log }
+    const result = await ownDrills[name as keyof typeof ownDrills](options)
     process.stdout.write(`${result.text}\n`)
     write({ kind: `haechi-${name}`, ...common, pass: result.pass, ...result.report })
     return result.pass
@@ -298,6 +299,7 @@ async function main(): Promise<number> {
       count: { type: 'string', default: '1000' },
       minutes: { type: 'string', default: 'Infinity' },
       only: { type: 'string', default: '' },
+      vips: { type: 'string', default: String(defaultVipCount) },
       advert: { type: 'string' },
       haproxy: { type: 'boolean', default: false },
       waiting: { type: 'string' },
@@ -331,10 +333,12 @@ async function main(): Promise<number> {
     compare: 5,
     'keep-clients': 3,
     ecmp: 5,
+    grey: 5,
     waiting: 10,
   }
   const runs = Number(values.runs ?? defaultRuns[name ?? ''] ?? 20)
   const sessions = Number(values.sessions)
+  const vips = Number(values.vips)
   const waiting = Number(values.waiting ?? (name === 'waiting' ? 10_000 : 20))
   const [count, minutes] = [Number(values.count), Number(values.minutes)]
   const seed = values.seed === undefined ? randomInt(2 ** 31) : Number(values.seed)
@@ -342,7 +346,11 @@ async function main(): Promise<number> {
   const adverts = advertSeconds.filter((seconds) => values.advert === undefined || Number(values.advert) === seconds)
   const usable =
     adverts.length > 0 &&
-    only.every((fault) => comparable.some((drill) => drill.name === fault)) &&
+    only.every((fault) =>
+      name === 'grey' ? casesNamed(fault).length > 0 : comparable.some((drill) => drill.name === fault),
+    ) &&
+    Number.isInteger(vips) &&
+    vips >= 2 &&
     name !== undefined &&
     names.includes(name) &&
     positionals.length === (name === 'run' ? 2 : 1) &&
@@ -391,11 +399,8 @@ async function main(): Promise<number> {
   log(`seed ${seed}`)
   const existed = labExists(openLab({ name: values.name }))
   const keep = values.keep || existed
-  const lab = await createLab({
-    name: values.name,
-    ...(name === 'ecmp' ? { kind: 'routed' as const } : name === 'pair' ? { kind: 'unwitnessed' as const } : {}),
-    log,
-  })
+  const kind = scenario?.datacenter === undefined ? labKinds[name] : 'datacenter'
+  const lab = await createLab({ name: values.name, ...(kind === undefined ? {} : { kind }), log })
   const mend = async (): Promise<void> => {
     endWriting()
     if (!keep) return await lab.destroy()
@@ -419,15 +424,21 @@ async function main(): Promise<number> {
     if (kinds.some((kind) => needsHardware.has(kind))) await makeHardware(lab)
     if (scenario?.faults.some(({ words }) => words.path !== undefined)) await connectManagement(lab)
     if (name === 'random') await prepareForAll(lab)
+    const datacenter = kind === 'datacenter' ? datacenterDocument(scenario?.datacenter?.vips ?? vips) : undefined
     const document = values.groups
       ? dividedDocument(lab)
       : scenario?.load?.sessions === true
-        ? sessionDocument(lab)
-        : waitingDocument(lab, waiting)
+        ? sessionDocument(lab, datacenter)
+        : (datacenter ?? waitingDocument(lab, waiting))
     await (name === 'ecmp' ? startRouted(lab) : lab.startCluster({ document }))
     return (await drillOn(lab, {
       name,
-      command: [...positionals, ...(values.ipv6 ? ['--ipv6'] : [])].join(' '),
+      command: [
+        ...positionals,
+        ...(values.ipv6 ? ['--ipv6'] : []),
+        ...(only.length > 0 ? ['--only', values.only] : []),
+        ...(vips === defaultVipCount ? [] : ['--vips', vips]),
+      ].join(' '),
       ipv6: values.ipv6,
       runs: values.runs === undefined && scenario !== undefined ? scenario.runs : runs,
       seed,
@@ -435,6 +446,7 @@ async function main(): Promise<number> {
       html: values.html,
       before,
       sessions,
+      vips,
       only,
       adverts,
       proxy: values.haproxy ? 'haproxy' : 'haechi',

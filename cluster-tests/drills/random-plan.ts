@@ -8,7 +8,7 @@ import { logUniform } from './scenario-drill.ts'
 import type { ScenarioFault, Target } from './scenario.ts'
 
 export interface RandomDrill {
-  readonly fault: ScenarioFault
+  readonly fault: ScenarioFault & { readonly kind: FaultKind }
   /** Wait before it, milliseconds: longer than any timer of the cluster that it could fall in step with. */
   readonly phaseMs: number
   /** From the fault to its end. */

@@ -9,6 +9,7 @@ import { mendHardware } from '../lab/hardware.ts'
 import type { Lab } from '../lab/lab.ts'
 import { dualHolder, dualHttpAnswers } from './measure/analysis.ts'
 import { monotonicMs } from './measure/clock.ts'
+import { endDatacenterFaults } from './datacenter-faults.ts'
 import type { Drill } from './drills.ts'
 import { endWriting, type DrillNode, type DrillSystem } from './faults.ts'
 import { figuresOf, type Measured, type RunResult, type WaitingFigures } from './measure/figures.ts'
@@ -124,6 +125,7 @@ export async function repair(lab: Lab, system: DrillSystem<DrillNode> = lab): Pr
     node.start()
     node.thaw()
   }
+  if (lab.plan.kind === 'datacenter') await endDatacenterFaults(lab)
 }
 
 /** What every node says of the cluster, in one line each: for the message about a run that failed. */

@@ -2,9 +2,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { monotonicMs } from './measure/clock.ts'
 import type { Drill, DrillContext } from './drills.ts'
-import { faults, type Fault, type FaultKind } from './faults.ts'
+import { siteFaults } from './datacenter-faults.ts'
+import type { Fault } from './faults.ts'
 import { withOpenConnections } from './open-connections.ts'
-import type { Scenario, ScenarioFault, Target } from './scenario.ts'
+import { scenarioFaults, type Scenario, type ScenarioFault, type Target } from './scenario.ts'
 
 interface Event {
   readonly atMs: number
@@ -22,7 +23,7 @@ export function beginFault(
   { kind, target, words: { from, ...words } }: Pick<ScenarioFault, 'kind' | 'target' | 'words'>,
   context: DrillContext,
 ): Promise<void> {
-  const fault: Fault = faults[kind]
+  const fault: Fault = scenarioFaults[kind]
   return fault.begin(
     nodeOf(target, context),
     context,
@@ -32,10 +33,10 @@ export function beginFault(
 
 /** Ends it; nothing happens when it is over by itself. */
 export async function endFault(
-  { kind, target }: { readonly kind: FaultKind; readonly target: Target },
+  { kind, target }: Pick<ScenarioFault, 'kind' | 'target'>,
   context: DrillContext,
 ): Promise<void> {
-  const fault: Fault = faults[kind]
+  const fault: Fault = scenarioFaults[kind]
   await fault.end?.(nodeOf(target, context), context)
 }
 
@@ -88,7 +89,7 @@ const seconds = (ms: number): string =>
 export function faultInWords({ kind, target, afterMs, lengthMs, words }: ScenarioFault): string {
   const { from, direction, path, percent, byMs } = words
   return [
-    `${kind} of the ${target}`,
+    kind in siteFaults ? kind : `${kind} of the ${target}`,
     from === undefined ? '' : ` from the ${from}`,
     direction === undefined || direction === 'both' ? '' : ` (${direction}ward only)`,
     path === undefined ? '' : ` on the ${path} network`,

@@ -69,6 +69,14 @@ test('faults that cannot be are refused', (t) => {
   t.deepEqual(problems(withFaults('kind: kill', 'kind: freeze, target: standby')), [])
 })
 
+test('faults of the datacenter need that lab, and one of the whole site may overlap with one of a node', (t) => {
+  t.deepEqual(problems(withFaults('kind: dead-port')), ['faults/0: needs lab: datacenter'])
+  const inDatacenter = (...faults: string[]) => problems(`lab: datacenter\n${withFaults(...faults)}`)
+  t.deepEqual(inDatacenter('kind: arp-limit', 'kind: dead-port, path: server-b'), [])
+  t.regex(inDatacenter('kind: lossy-port', 'kind: dead-port')[0]!, /^faults\/1: begins before faults\/0/)
+  t.regex(inDatacenter('kind: stuck-worker, target: witness')[0]!, /^faults\/0\/target/)
+})
+
 test('every check is judged by what was measured', (t) => {
   const result = readScenario('drill: x\nfaults: [{ kind: kill }]\nchecks: { blackoutP99: 300ms, failedRequests: 5 }')
   if (!result.ok) return t.fail(result.problems.join('\n'))

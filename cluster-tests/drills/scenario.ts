@@ -8,8 +8,13 @@ import { compile, ProblemList, type SchemaNode } from '../../node/config/schema/
 import { readYaml } from '../../node/config/yaml/yaml.ts'
 import { parseDuration } from '../../node/config/values/duration.ts'
 import { closed, Name } from '../../node/config/schema/base/parts.ts'
-import { faults, type FaultKind, type FaultWords } from './faults.ts'
+import { labPaths, type LabPath } from '../lab/links.ts'
+import { datacenterFaults, siteFaults } from './datacenter-faults.ts'
+import { faults, type FaultWords } from './faults.ts'
 import type { DrillReport } from './report.ts'
+
+export const scenarioFaults = { ...faults, ...datacenterFaults } as const
+type FaultKind = keyof typeof scenarioFaults
 
 /** A text such as `250ms` or `5s`; `build` looks at it closely. */
 const Duration = Type.String({ maxLength: 20 })
@@ -21,6 +26,8 @@ const Member = Type.Union([Type.Literal('holder'), Type.Literal('standby'), Type
 const ScenarioFile = Type.Object(
   {
     drill: Name,
+    lab: Type.Optional(Type.Literal('datacenter')),
+    vips: Type.Optional(Type.Integer({ minimum: 2, maximum: 2000 })),
     runs: Type.Integer({ minimum: 1, maximum: 1000, default: 5 }),
     load: Type.Optional(
       Type.Object(
@@ -36,7 +43,7 @@ const ScenarioFile = Type.Object(
     faults: Type.Array(
       Type.Object(
         {
-          kind: Type.Union(Object.keys(faults).map((kind) => Type.Literal(kind))),
+          kind: Type.Union(Object.keys(scenarioFaults).map((kind) => Type.Literal(kind))),
           target: Type.Union([Type.Literal('holder'), Type.Literal('standby'), Type.Literal('witness')], {
             default: 'holder',
           }),
@@ -44,7 +51,7 @@ const ScenarioFile = Type.Object(
           length: Type.Optional(Type.String({ maxLength: 40 })),
           from: Type.Optional(Member),
           direction: Type.Optional(Type.Union([Type.Literal('both'), Type.Literal('in'), Type.Literal('out')])),
-          path: Type.Optional(Type.Union([Type.Literal('service'), Type.Literal('management')])),
+          path: Type.Optional(Type.Union(labPaths.map((path) => Type.Literal(path)))),
           percent: Type.Optional(Type.Integer({ minimum: 1, maximum: 100 })),
           by: Type.Optional(Duration),
         },
@@ -96,6 +103,8 @@ export interface Checks {
 
 export interface Scenario {
   readonly name: string
+  /** Set if it runs in the reference datacenter. */
+  readonly datacenter?: { readonly vips: number | undefined }
   readonly runs: number
   readonly load: { readonly clients: number; readonly pauseMs: number; readonly sessions?: boolean } | undefined
   readonly faults: readonly ScenarioFault[]
@@ -155,15 +164,23 @@ function build(file: Static<typeof ScenarioFile>, out: ProblemList): Scenario {
     words: {
       ...(fault.from === undefined ? {} : { from: fault.from }),
       ...(fault.direction === undefined ? {} : { direction: fault.direction }),
-      ...(fault.path === undefined ? {} : { path: fault.path }),
+      ...(fault.path === undefined ? {} : { path: fault.path as LabPath }),
       ...(fault.percent === undefined ? {} : { percent: fault.percent }),
       ...(fault.by === undefined ? {} : { byMs: clockOrDelay(fault.by, `/faults/${i}/by`, out) }),
     },
   }))
   checkFaults(list, out)
+  if (file.lab === undefined) {
+    if (file.vips !== undefined) refuse(out, '/vips', 'needs lab: datacenter')
+    for (const [i, { kind, words }] of list.entries()) {
+      if (kind in datacenterFaults || words.path?.startsWith('server') === true)
+        refuse(out, `/faults/${i}`, 'needs lab: datacenter')
+    }
+  }
   const { checks } = file
   return {
     name: file.drill,
+    ...(file.lab === undefined ? {} : { datacenter: { vips: file.vips } }),
     runs: file.runs,
     load: file.load && {
       clients: file.load.clients,
@@ -198,7 +215,7 @@ function checkFaults(list: readonly ScenarioFault[], out: ProblemList): void {
     const field = `/faults/${i}`
     const { kind, target, afterMs, words } = fault
     const lengthMs = fault.lengthMs?.[1]
-    const { heeds = [] }: { readonly heeds?: readonly string[] } = faults[kind]
+    const { heeds = [] }: { readonly heeds?: readonly string[] } = scenarioFaults[kind]
     for (const word of Object.keys(words)) {
       if (!heeds.includes(word))
         refuse(
@@ -208,19 +225,21 @@ function checkFaults(list: readonly ScenarioFault[], out: ProblemList): void {
         )
     }
     if (words.from === target) refuse(out, `${field}/from`, `the ${target} is the target itself`)
-    if (lengthMs !== undefined && !('end' in faults[kind]))
+    if (lengthMs !== undefined && !('end' in scenarioFaults[kind]))
       refuse(out, `${field}/length`, `${kind} is over by itself; leave the length out`)
     if (kind === 'crash' && target === 'witness')
       refuse(out, `${field}/target`, 'a witness has no data plane to crash; use kill')
+    if (kind in datacenterFaults && target === 'witness')
+      refuse(out, `${field}/target`, `${kind} applies to the holder or the standby`)
     if (kind === 'hand-over' && target !== 'holder') refuse(out, `${field}/target`, 'only the holder can hand over')
     if (afterMs + (lengthMs ?? 0) > longestMs) refuse(out, field, 'ends later than 5m after the beginning')
     // What has been killed cannot be frozen, and mending one fault would mend the other.
     const earlier = list.findIndex(
       (other, j) =>
         j !== i &&
-        other.target === target &&
+        (kind in siteFaults || other.kind in siteFaults ? other.kind === kind : other.target === target) &&
         (other.afterMs < afterMs || (other.afterMs === afterMs && j < i)) &&
-        'end' in faults[other.kind] &&
+        'end' in scenarioFaults[other.kind] &&
         other.afterMs + (other.lengthMs?.[1] ?? Infinity) >= afterMs,
     )
     if (earlier >= 0)

@@ -6,10 +6,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:f
 import { join } from 'node:path'
 import type { ClusterOverview, ConfigView, JoinToken, NodeReport } from '../../node/api/contract/types.ts'
 import { apiRequest, type ApiAnswer, type ApiRequestOptions } from './api.ts'
+import { datacenterDocument } from './datacenter.ts'
 import { hardwareEnvironment } from './hardware.ts'
 import type { Lab, LabHost } from './lab.ts'
 import { defaultWorkers, hasRealTiming, isTest, timingEnvironment } from './node-defaults.ts'
-import { ports } from './plan.ts'
+import { linksOf, ports } from './plan.ts'
 import { commandLine, isAlive, processTree, recordTree, signal, signalTree } from './processes.ts'
 import { Hopeless, waitFor } from './wait.ts'
 
@@ -20,6 +21,7 @@ export interface ClusterOptions {
 
 /** What a cluster of the lab is configured with: a VIP of each family with an HTTP listener, three backends. */
 export function seedDocument(lab: Lab): Record<string, unknown> {
+  if (lab.plan.kind === 'datacenter') return { ...datacenterDocument() }
   const members = lab
     .hosts()
     .filter((host) => host.plan.kind === 'backend')
@@ -85,7 +87,7 @@ export class LabNode {
     // With simulated storage faults the compile cache stays in the data directory, where they reach it as in
     // production.
     const cache = Object.keys(hardware).length === 0 ? runnerEnvironment() : {}
-    const workers = isTest() ? ['--workers', String(defaultWorkers)] : []
+    const workers = isTest() || this.#lab.plan.kind === 'datacenter' ? ['--workers', String(defaultWorkers)] : []
     this.host.spawn(this.command('start', '--dir', this.directory, ...workers), {
       sharesSession: !hasRealTiming(),
       daemon: this.name,
@@ -382,7 +384,7 @@ export class Cluster {
 }
 
 function addresses(node: LabNode): string[] {
-  const { address } = node.host
+  const { address } = linksOf(node.host.plan).find(({ network }) => network === 'management') ?? node.host
   const args = ['--address', `${address}:${ports.consensus}`]
   if (!node.witness) args.push('--api', `${address}:${ports.api}`)
   return args

@@ -1,5 +1,5 @@
 /**
- * A lab: real hosts as network namespaces on one bridge, and what runs on them. `createLab` makes it or finds it as it
+ * A lab: real hosts as network namespaces on bridges, and what runs on them. `createLab` makes it or finds it as it
  * is; everything about it stands in one directory, so that any later process (or the next one after a crash) can go on
  * with it or remove it.
  */
@@ -21,23 +21,14 @@ import {
   removeNetwork,
   resetHost,
   runCommand,
-  setCable,
+  setCables,
   unmountBelow,
   type CommandOptions,
   type CommandResult,
   type LinkLoss,
 } from './network.ts'
-import {
-  labPaths,
-  labPlan,
-  namespaceOf,
-  portOf,
-  ports,
-  type HostPlan,
-  type LabKind,
-  type LabPath,
-  type LabPlan,
-} from './plan.ts'
+import { labPaths, portOf, type LabPath } from './links.ts'
+import { labPlan, namespaceOf, ports, type HostPlan, type LabKind, type LabPlan } from './plan.ts'
 import { isAlive, ProcessRegistry, recordTree, signal, type ProcessRecord } from './processes.ts'
 import { waitFor } from './wait.ts'
 
@@ -120,33 +111,33 @@ export class LabHost {
     return runCommand(inside(this.namespace, argv), options)
   }
 
-  /** Unplugs the host at the bridge. */
-  linkDown(): Promise<void> {
-    return setCable(this.#lab.plan, this.name, false)
+  /** Unplugs the host at the bridge. `path`: from that network only. */
+  linkDown(path?: LabPath): Promise<void> {
+    return setCables(this.#lab.plan, this.plan, false, path)
   }
   /** Plugs it in, for good when it was flapping. */
   async linkUp(): Promise<void> {
     this.#flapping?.abort()
     await this.#flaps
     this.#flapping = undefined
-    await setCable(this.#lab.plan, this.name, true)
+    await setCables(this.#lab.plan, this.plan, true)
   }
   /**
    * Unplugs the host and plugs it in again, over and over until `linkUp`. `nextMs`: how long each state lasts. Begins
    * unplugged.
    */
-  async flap(nextMs: () => number): Promise<void> {
+  async flap(nextMs: () => number, path?: LabPath): Promise<void> {
     await this.linkUp()
     const flapping = (this.#flapping = new AbortController())
-    await this.linkDown()
-    this.#flaps = this.#flap(nextMs, flapping.signal).catch((error: Error) =>
+    await this.linkDown(path)
+    this.#flaps = this.#flap(nextMs, flapping.signal, path).catch((error: Error) =>
       this.#lab.log(`cable of ${this.name}: ${error.message}`),
     )
   }
-  async #flap(nextMs: () => number, signal: AbortSignal): Promise<void> {
+  async #flap(nextMs: () => number, signal: AbortSignal, path?: LabPath): Promise<void> {
     for (let up = true; !signal.aborted; up = !up) {
       await delay(nextMs(), undefined, { signal }).catch(() => undefined)
-      if (!signal.aborted) await setCable(this.#lab.plan, this.name, up)
+      if (!signal.aborted) await setCables(this.#lab.plan, this.plan, up, path)
     }
   }
   /** Cuts this host from the others named, and from nobody else, until `heal`. Carriers stay up: nobody is told. */
@@ -155,7 +146,7 @@ export class LabHost {
   }
   /**
    * Loses frames to (`out`) and from (`in`) the others named, each with that probability, until `heal`; replaces an
-   * earlier loss. `path`: on one of the two networks only.
+   * earlier loss. `path`: on that network only.
    */
   lose(
     others: readonly string[],
@@ -287,8 +278,8 @@ export class Lab {
   /** Ends all processes, removes all namespaces, data and logs. Works on half-made labs, and when nothing is there. */
   async destroy(): Promise<void> {
     await endProcesses(this.processes)
-    // A lab of that name may have been made with the hosts of the other kind.
-    for (const kind of ['pair', 'routed'] as const) await removeNetwork(labPlan(this.plan.name, kind)!)
+    // A lab of that name may have been made with the hosts of another kind.
+    for (const kind of ['routed', 'datacenter'] as const) await removeNetwork(labPlan(this.plan.name, kind)!)
     await unmountBelow(this.directory)
     rmSync(this.directory, { recursive: true, force: true })
   }
@@ -359,7 +350,7 @@ export async function createLab(options: LabOptions = {}): Promise<Lab> {
   await lab.destroy()
   try {
     mkdirSync(lab.directory, { recursive: true, mode: 0o700 })
-    lab.log(`making ${lab.plan.hosts.length} hosts on one bridge`)
+    lab.log(`making ${lab.plan.hosts.length} hosts`)
     await makeNetwork(lab.plan)
     const problems = await lab.check()
     if (problems.length > 0) throw new Error(problems.join('; '))
@@ -375,16 +366,16 @@ export async function createLab(options: LabOptions = {}): Promise<Lab> {
   return lab
 }
 
-/** Every host answers the client: the proof that the bridge forwards. */
+/** Every host responds to node1, which proves that the bridges and gateways forward. */
 async function ping(lab: Lab): Promise<void> {
-  const client = lab.host('client')
+  const node = lab.host('node1')
   await Promise.all(
     lab.hosts().map(async (host) => {
-      if (host === client) return
+      if (host === node) return
       await waitFor(
-        `${host.name} answering the client`,
+        `${host.name} responding to node1`,
         async () => {
-          const result = await client.exec(['ping', '-n', '-c', '1', '-W', '1', host.address])
+          const result = await node.exec(['ping', '-n', '-c', '1', '-W', '1', host.address])
           return result.code === 0 ? true : result.stdout.trim().split('\n').at(-1)
         },
         { timeoutMs: 5_000 },

@@ -12,13 +12,15 @@ import { parseArgs } from 'node:util'
 import { readYaml } from '../../node/config/yaml/yaml.ts'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
 import { routedDocument, startRouter } from './bgp.ts'
+import { datacenterDocument, defaultVipCount } from './datacenter.ts'
 import { createLab, labExists, openLab, type Lab } from './lab.ts'
 import { inside } from './network.ts'
-import { ports } from './plan.ts'
+import { ports, type LabKind } from './plan.ts'
 
 const usage = `Usage: npm run lab -- COMMAND [options]
   up [--network-only] [--seed-config FILE]   make the lab and start a cluster on it
      [--routed]                              three nodes and a router, with a VIP that all of them hold
+     [--datacenter [--vips N]]               the reference datacenter, with N VIPs (default ${defaultVipCount})
   down                                       remove everything
   status                                     what there is and how it does
   exec HOST COMMAND…                         run a command on a host
@@ -33,10 +35,14 @@ function readSeed(file: string): unknown {
   throw new Error(read.problems.map(({ line, field, message }) => `${file}:${line}: ${field} ${message}`).join('\n'))
 }
 
-async function up(lab: Lab, networkOnly: boolean, seedFile: string | undefined, routed: boolean): Promise<void> {
-  const document = seedFile === undefined ? (routed ? routedDocument() : undefined) : readSeed(seedFile)
-  const made = await createLab({ name: lab.plan.name, ...(routed ? { kind: 'routed' as const } : {}), log })
-  if (routed) startRouter(made)
+function vipCount(text: string): number {
+  if (!/^[1-9]\d{0,3}$/.test(text)) throw new Error(`--vips: expected a number from 1 to 9999, found ${text}`)
+  return Number(text)
+}
+
+async function up(lab: Lab, networkOnly: boolean, document: unknown, kind: LabKind | undefined): Promise<void> {
+  const made = await createLab({ name: lab.plan.name, ...(kind === undefined ? {} : { kind }), log })
+  if (kind === 'routed') startRouter(made)
   if (networkOnly) return
   await made.startCluster(document === undefined ? {} : { document })
   const health = await made.waitHealthy()
@@ -64,7 +70,12 @@ async function status(lab: Lab): Promise<number> {
     if (node.heartPid() === undefined) continue
     try {
       const view = await node.get<ClusterOverview>('/status', { timeoutMs: 2000 })
-      const holders = view.vips.map((vip) => `${vip.name} ${vip.address} held by ${vip.holder || 'nobody'}`).join(', ')
+      const holders = [...Map.groupBy(view.vips, ({ holder }) => holder || 'nobody')]
+        .map(([holder, vips]) => {
+          const held = vips.length > 4 ? [`${vips.length} VIPs`] : vips.map((vip) => `${vip.name} ${vip.address}`)
+          return `${held.join(', ')} held by ${holder}`
+        })
+        .join(', ')
       out(
         `  ${node.name} says: revision ${view.revision}, term ${view.term}, leader ${view.leader || 'unknown'}; ${holders}`,
       )
@@ -101,6 +112,8 @@ async function main(): Promise<number> {
       name: { type: 'string', default: 'lab' },
       'seed-config': { type: 'string' },
       routed: { type: 'boolean', default: false },
+      datacenter: { type: 'boolean', default: false },
+      vips: { type: 'string' },
       'network-only': { type: 'boolean', default: false },
       help: { type: 'boolean', default: false },
     },
@@ -112,9 +125,18 @@ async function main(): Promise<number> {
   }
   const lab = openLab({ name: values.name, log })
   switch (command) {
-    case 'up':
-      await up(lab, values['network-only'], values['seed-config'], values.routed)
+    case 'up': {
+      const { routed, datacenter, vips, 'seed-config': seedFile } = values
+      if (routed && datacenter) throw new Error('--routed and --datacenter exclude each other')
+      if (vips !== undefined && (!datacenter || seedFile !== undefined))
+        throw new Error('--vips needs --datacenter, and excludes --seed-config')
+      let document: unknown
+      if (seedFile !== undefined) document = readSeed(seedFile)
+      else if (vips !== undefined) document = datacenterDocument(vipCount(vips))
+      else if (routed) document = routedDocument()
+      await up(lab, values['network-only'], document, routed ? 'routed' : datacenter ? 'datacenter' : undefined)
       return 0
+    }
     case 'down':
       await lab.destroy()
       return 0

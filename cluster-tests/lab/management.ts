@@ -4,7 +4,8 @@
  */
 import type { Lab } from './lab.ts'
 import { inside, runCommand } from './network.ts'
-import { namespaceOf, portOf } from './plan.ts'
+import { portOf } from './links.ts'
+import { namespaceOf } from './plan.ts'
 
 async function ip(lab: Lab, script: string): Promise<void> {
   const result = await runCommand(inside(lab.plan.bridge, ['ip', '-batch', '-']), { input: script })

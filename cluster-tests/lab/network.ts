@@ -5,10 +5,12 @@
 import { spawn } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { networks, portOf, type Network } from './links.ts'
 import {
   behindScript,
   bridgeScript,
   hostScript,
+  linksOf,
   namespaceOf,
   namespaces,
   sysctls,
@@ -101,6 +103,15 @@ export function existingNamespaces(plan: LabPlan): string[] {
   return namespaces(plan).filter((name) => names.has(name))
 }
 
+/** Strict reverse-path filtering (RFC 3704) of forwarded packets. IPv6 has no sysctl for it. */
+const antiSpoofing = `table inet gateway {
+  chain prerouting {
+    type filter hook prerouting priority 0;
+    fib daddr type unicast fib saddr . iif oif missing counter drop
+  }
+}
+`
+
 /** Makes everything from nothing. On failure the half-made network stays for `removeNetwork`. */
 export async function makeNetwork(plan: LabPlan): Promise<void> {
   await must(
@@ -121,6 +132,8 @@ export async function makeNetwork(plan: LabPlan): Promise<void> {
     const lines = sysctls(host).map(([path, value]) => `echo '${value}' > /proc/sys/net/${path}`)
     await must(`sysctls of ${host.name}`, inside(namespace, ['sh', '-e']), `${lines.join('\n')}\n`)
     await must(`addresses of ${host.name}`, ['ip', '-n', namespace, '-batch', '-'], hostScript(host))
+    if (host.kind === 'gateway')
+      await must(`filter of ${host.name}`, inside(namespace, ['nft', '-f', '-']), antiSpoofing)
   }
 }
 
@@ -146,26 +159,30 @@ export async function checkNetwork(plan: LabPlan): Promise<string[]> {
   const ports = new Map((await links(plan.bridge)).map((link) => [link.ifname, link]))
   if (ports.get('br0') === undefined) problems.push('bridge br0 is missing')
   for (const host of plan.hosts) {
-    const port = ports.get(host.name)
-    if (host.behind === undefined && port?.master !== 'br0') problems.push(`${host.name}: not plugged into the bridge`)
-    else if (host.behind === undefined && !port?.flags?.includes('UP'))
-      problems.push(`${host.name}: bridge port is down`)
+    for (const { network } of host.behind === undefined ? linksOf(host) : []) {
+      const name = portOf(host.name, network)
+      const port = ports.get(name)
+      if (port?.master !== networks[network].bridge) problems.push(`${name}: not plugged into the bridge`)
+      else if (!port.flags?.includes('UP')) problems.push(`${name}: bridge port is down`)
+    }
     problems.push(...checkHost(host, await links(namespaceOf(plan.name, host.name))))
   }
   return problems
 }
 
 function checkHost(host: HostPlan, found: readonly LinkInfo[]): string[] {
-  const link = found.find((link) => link.ifname === 'eth0')
-  if (link === undefined) return [`${host.name}: no eth0`]
-  const problems: string[] = []
-  if (link.address !== host.mac) problems.push(`${host.name}: eth0 has MAC ${link.address}, not ${host.mac}`)
-  if (!link.flags?.includes('UP')) problems.push(`${host.name}: eth0 is down`)
-  const addresses = new Set(link.addr_info?.map((info) => info.local))
-  for (const address of [host.address, host.address6]) {
-    if (!addresses.has(address)) problems.push(`${host.name}: address ${address} is missing`)
-  }
-  return problems
+  return linksOf(host).flatMap((planned, i) => {
+    const link = found.find((link) => link.ifname === `eth${i}`)
+    if (link === undefined) return [`${host.name}: no eth${i}`]
+    const problems: string[] = []
+    if (link.address !== planned.mac) problems.push(`${host.name}: eth${i} has MAC ${link.address}, not ${planned.mac}`)
+    if (!link.flags?.includes('UP')) problems.push(`${host.name}: eth${i} is down`)
+    const addresses = new Set(link.addr_info?.map((info) => info.local))
+    for (const address of [planned.address, planned.address6]) {
+      if (!addresses.has(address)) problems.push(`${host.name}: address ${address} is missing`)
+    }
+    return problems
+  })
 }
 
 /** Pids of everything that runs inside the plan's namespaces. Nothing gets in there but what the lab started. */
@@ -197,9 +214,11 @@ export async function removeNetwork(plan: LabPlan): Promise<void> {
   }
 }
 
-/** Cuts or restores the cable of a host at the bridge. The host sees its carrier go. */
-export async function setCable(plan: LabPlan, host: string, up: boolean): Promise<void> {
-  await must(`cable of ${host}`, ['ip', '-n', plan.bridge, 'link', 'set', host, up ? 'up' : 'down'])
+/** Cuts or restores the cables of a host at the bridge, or `only` one. The host sees its carrier go. */
+export async function setCables(plan: LabPlan, host: HostPlan, up: boolean, only?: Network): Promise<void> {
+  const wanted = only === undefined ? linksOf(host).map(({ network }) => network) : [only]
+  const lines = wanted.map((network) => `link set ${portOf(host.name, network)} ${up ? 'up' : 'down'}\n`)
+  await must(`cables of ${host.name}`, ['ip', '-n', plan.bridge, '-batch', '-'], lines.join(''))
 }
 
 /** Frames from one host to another that the bridge loses. */
@@ -210,13 +229,9 @@ export interface LinkLoss {
   readonly probability: number
 }
 
-/** Lines of nftables for `loseBetween`. Pure. */
-export function lossScript(table: string, losses: readonly LinkLoss[]): string {
-  const rules = losses.map(({ from, to, probability }) => {
-    const chance = probability >= 1 ? '' : `numgen random mod 10000 < ${Math.round(probability * 10_000)} `
-    return `    iifname "${from}" oifname "${to}" ${chance}drop`
-  })
-  return [
+/** Applies nftables rules to the frames that the bridges forward, until `healLosses` of the same table. */
+export async function filterFrames(plan: LabPlan, table: string, rules: readonly string[]): Promise<void> {
+  const script = [
     `table bridge ${table}`,
     `delete table bridge ${table}`,
     `table bridge ${table} {`,
@@ -227,11 +242,16 @@ export function lossScript(table: string, losses: readonly LinkLoss[]): string {
     '}',
     '',
   ].join('\n')
+  await must(`losses of ${table}`, inside(plan.bridge, ['nft', '-f', '-']), script)
 }
 
 /** Loses frames between hosts, each direction for itself, until `healLosses` of the same table. Carriers stay up. */
 export async function loseBetween(plan: LabPlan, table: string, losses: readonly LinkLoss[]): Promise<void> {
-  await must(`losses of ${table}`, inside(plan.bridge, ['nft', '-f', '-']), lossScript(table, losses))
+  const rules = losses.map(({ from, to, probability }) => {
+    const chance = probability >= 1 ? '' : `numgen random mod 10000 < ${Math.round(probability * 10_000)} `
+    return `iifname "${from}" oifname "${to}" ${chance}drop`
+  })
+  await filterFrames(plan, table, rules)
 }
 
 /** Undoes `loseBetween`; nothing happens when there was none. */
@@ -270,7 +290,7 @@ export async function unmountBelow(directory: string): Promise<void> {
 export async function resetHost(plan: LabPlan, host: HostPlan): Promise<void> {
   const namespace = namespaceOf(plan.name, host.name)
   await must(`packet filter of ${host.name}`, inside(namespace, ['nft', 'flush', 'ruleset']))
-  await must(`addresses of ${host.name}`, ['ip', '-n', namespace, 'address', 'flush', 'dev', 'eth0'])
+  await must(`addresses of ${host.name}`, ['ip', '-n', namespace, 'address', 'flush', 'dev', 'eth0', 'scope', 'global'])
   await must(`neighbours of ${host.name}`, ['ip', '-n', namespace, 'neighbour', 'flush', 'dev', 'eth0'])
   await must(`addresses of ${host.name}`, ['ip', '-n', namespace, '-batch', '-'], hostScript(host))
 }

@@ -2,27 +2,34 @@
  * The shape of a lab as data: which hosts there are, their addresses and MACs, and the text of the `ip -batch` scripts
  * and sysctls that make them. Pure, so that what a lab is can be read (and tested) without making one.
  */
+import { datacenterHosts } from './datacenter-hosts.ts'
+import { linkTo, networks, portOf, tap, type LinkPlan } from './links.ts'
 
-/** `node` and `witness` run Haechi; `backend` serves HTTP; `client` only looks on from outside; `router` forwards. */
-export type HostKind = 'node' | 'witness' | 'backend' | 'client' | 'router'
+/**
+ * `node` and `witness` run Haechi; `backend` serves HTTP; `client` only looks on from outside; `router` forwards IPv4
+ * over several paths; `gateway` forwards both families and drops spoofed sources.
+ */
+export type HostKind = 'node' | 'witness' | 'backend' | 'client' | 'router' | 'gateway'
 
 /**
  * `pair`: two nodes and a witness. `unwitnessed`: the same without the witness. `single`: one node. `routed`: three
- * nodes and a router with a client behind it, for active-active VIPs.
+ * nodes and a router with a client behind it, for active-active VIPs. `datacenter`: see `datacenter-hosts.ts`.
  */
-export type LabKind = 'pair' | 'unwitnessed' | 'single' | 'routed'
+export type LabKind = 'pair' | 'unwitnessed' | 'single' | 'routed' | 'datacenter'
 
-export interface HostPlan {
+/** A host, with its link `eth0`. Every lab uses the same addresses: its bridges stand alone in a namespace. */
+export interface HostPlan extends LinkPlan {
   readonly name: string
   readonly kind: HostKind
-  /** IPv4 address in 10.77.0.0/24. Every lab uses the same one: its bridge stands alone in a namespace. */
-  readonly address: string
-  /** IPv6 address in fd77::/64. */
-  readonly address6: string
-  /** Fixed, so that a packet capture reads well: the last byte shows the last number of the address. */
-  readonly mac: string
-  /** Its way to everything else, when there is one. */
-  readonly gateway?: string
+  /** `eth1` and so on. */
+  readonly moreLinks?: readonly LinkPlan[]
+  /** Arguments of `ip route`. */
+  readonly routes?: readonly string[]
+  /**
+   * It has a link without addresses to the service LAN, to probe who claims a VIP. Faults that drop frames spare that
+   * link, so that a second holder cannot hide behind a dead port.
+   */
+  readonly hasTap?: boolean
   /** It hangs on this router, not on the bridge. */
   readonly behind?: string
 }
@@ -38,13 +45,10 @@ export interface LabPlan {
   readonly vip6: string
 }
 
-const host = (name: string, kind: HostKind, number: number): HostPlan => ({
-  name,
-  kind,
-  address: `10.77.0.${number}`,
-  address6: `fd77::${number}`,
-  mac: `02:00:00:77:00:${number}`,
-})
+const host = (name: string, kind: HostKind, number: number): HostPlan => ({ name, kind, ...linkTo('service', number) })
+
+/** The links of a host, by the number of their interface. */
+export const linksOf = (host: HostPlan): readonly LinkPlan[] => [host, ...(host.moreLinks ?? [])]
 
 /** All hosts of a lab. */
 export const hosts: readonly HostPlan[] = [
@@ -63,16 +67,18 @@ const outsideGateway = '10.78.0.1'
 const routedHosts: readonly HostPlan[] = [
   ...[...hosts.filter(({ kind }) => kind !== 'witness'), host('node3', 'node', 14)].map((one) => ({
     ...one,
-    gateway: '10.77.0.41',
+    routes: ['default via 10.77.0.41'],
   })),
   host('router', 'router', 41),
   {
     name: 'outside',
     kind: 'client',
+    network: 'clients',
     address: '10.78.0.31',
+    prefixLength: 24,
     address6: 'fd78::31',
     mac: '02:00:00:78:00:31',
-    gateway: outsideGateway,
+    routes: [`default via ${outsideGateway}`],
     behind: 'router',
   },
 ]
@@ -82,10 +88,11 @@ const hostsOf: Readonly<Record<LabKind, readonly HostPlan[]>> = {
   unwitnessed: hosts.filter(({ kind }) => kind !== 'witness'),
   single: hosts.filter(({ name }) => name !== 'node2' && name !== 'witness'),
   routed: routedHosts,
+  datacenter: datacenterHosts,
 }
 
 /** Ports on which the hosts of a lab listen. */
-export const ports = { consensus: 7400, api: 8443, backend: 8000, listener: 8080 } as const
+export const ports = { consensus: 7400, api: 8443, backend: 8000, listener: 8080, secondListener: 8081 } as const
 
 /** Longest lab name; a namespace name is `haechi-LAB-HOST`. */
 const namePattern = /^[a-z0-9]([a-z0-9-]{0,22}[a-z0-9])?$/
@@ -119,23 +126,22 @@ export function namespaces(plan: LabPlan): string[] {
  * advertisements reach every port, as on a switch without it.
  */
 export function bridgeScript(plan: LabPlan): string {
-  const lines = ['link add br0 type bridge stp_state 0 mcast_snooping 0', 'link set br0 up', 'link set lo up']
-  for (const host of plan.hosts) {
-    if (host.behind !== undefined) continue
-    lines.push(
-      `link add ${host.name} type veth peer name eth0 address ${host.mac} netns ${namespaceOf(plan.name, host.name)}`,
-      `link set ${host.name} master br0 up`,
-    )
+  const bridged = plan.hosts.filter(({ behind }) => behind === undefined)
+  const lines = ['link set lo up']
+  for (const bridge of new Set(bridged.flatMap(linksOf).map(({ network }) => networks[network].bridge)))
+    lines.push(`link add ${bridge} type bridge stp_state 0 mcast_snooping 0`, `link set ${bridge} up`)
+  for (const host of bridged) {
+    const plug = (port: string, bridge: string, peer: string): void =>
+      void lines.push(
+        `link add ${port} type veth peer name ${peer} netns ${namespaceOf(plan.name, host.name)}`,
+        `link set ${port} master ${bridge} up`,
+      )
+    for (const [i, { network, mac }] of linksOf(host).entries())
+      plug(portOf(host.name, network), networks[network].bridge, `eth${i} address ${mac}`)
+    if (host.hasTap === true) plug(tap, networks.service.bridge, tap)
   }
   return `${lines.join('\n')}\n`
 }
-
-/** Networks that members share: the one that carries the traffic, and the one of `management.ts` where it was made. */
-export const labPaths = ['service', 'management'] as const
-export type LabPath = (typeof labPaths)[number]
-
-/** Name of a host's port at the bridge of that network. */
-export const portOf = (host: string, path: LabPath): string => (path === 'service' ? host : `m-${host}`)
 
 /**
  * `ip -batch` script for the cables between a router and the hosts behind it, to be run inside the router's namespace.
@@ -158,10 +164,13 @@ export function behindScript(plan: LabPlan, router: HostPlan): string {
 export function hostScript(host: HostPlan): string {
   return [
     'link set lo up',
-    `addr replace ${host.address}/24 brd + dev eth0`,
-    `addr replace ${host.address6}/64 dev eth0 nodad`,
-    'link set eth0 up',
-    ...(host.gateway === undefined ? [] : [`route replace default via ${host.gateway}`]),
+    ...linksOf(host).flatMap(({ address, prefixLength, address6 }, i) => [
+      `addr replace ${address}/${prefixLength} brd + dev eth${i}`,
+      `addr replace ${address6}/64 dev eth${i} nodad`,
+      `link set eth${i} up`,
+    ]),
+    ...(host.hasTap === true ? [`link set ${tap} arp off up`] : []),
+    ...(host.routes ?? []).map((route) => `route replace ${route}`),
     '',
   ].join('\n')
 }
@@ -176,9 +185,11 @@ export function sysctls(host: HostPlan): readonly (readonly [path: string, value
     // Duplicate address detection would only add a second to the start of every host.
     ['ipv6/conf/all/accept_dad', '0'],
     ['ipv6/conf/default/accept_dad', '0'],
-    ['ipv6/conf/eth0/accept_dad', '0'],
-    ['ipv6/conf/eth0/router_solicitations', '0'],
   ]
+  for (const i of linksOf(host).keys())
+    all.push([`ipv6/conf/eth${i}/accept_dad`, '0'], [`ipv6/conf/eth${i}/router_solicitations`, '0'])
+  if (host.hasTap === true) all.push([`ipv6/conf/${tap}/disable_ipv6`, '1'])
+  if (host.kind === 'gateway') all.push(['ipv4/ip_forward', '1'], ['ipv6/conf/all/forwarding', '1'])
   // Listeners bind to a VIP that the node does not hold yet.
   if (host.kind === 'node') all.push(['ipv4/ip_nonlocal_bind', '1'], ['ipv6/ip_nonlocal_bind', '1'])
   // By addresses and ports, so that the connections of one client are spread.

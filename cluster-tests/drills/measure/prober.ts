@@ -3,6 +3,7 @@ import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { Lab } from '../../lab/lab.ts'
+import { tap } from '../../lab/links.ts'
 import { ports } from '../../lab/plan.ts'
 import { Hopeless, waitFor } from '../../lab/wait.ts'
 import type { ProbeMessage, ProbeOptions } from './probe.ts'
@@ -22,26 +23,30 @@ export interface ProberOptions {
   /** Where the HTTP requests go. Default: the lab's listener on the VIP. */
   readonly port?: number
   readonly path?: string
+  /** Between two requests. Default: `httpPeriodMs`. */
+  readonly periodMs?: number
 }
 
 export class Prober {
   readonly #child: ChildProcess
   readonly #changes: Change[] = []
   readonly #ticks: Tick[] = []
+  readonly #periodMs: number
   #ready = false
   #result: ProbeResult | undefined
   #failure = ''
 
   constructor(lab: Lab, options: ProberOptions = {}) {
+    this.#periodMs = options.periodMs ?? httpPeriodMs
     const settings: ProbeOptions = {
       vip: options.vip ?? lab.plan.vip,
       vip6: options.vip6 ?? lab.plan.vip6,
       ipv6: options.ipv6 ?? false,
       port: options.port ?? ports.listener,
       path: options.path ?? '/',
-      httpPeriodMs,
+      httpPeriodMs: this.#periodMs,
       httpTimeoutMs: 1000,
-      interface: 'eth0',
+      interface: lab.host('client').plan.hasTap === true ? tap : 'eth0',
       claimMac: '02:00:00:77:00:fe',
     }
     const program = fileURLToPath(new URL('probe.ts', import.meta.url))
@@ -82,7 +87,7 @@ export class Prober {
         if (last === undefined || before === undefined) return 'it has just begun'
         if (last.failed > before.failed) return `${last.failed - before.failed} requests failed just now`
         // Requests of the last 20 ms may still be on their way; a machine under load may lose some ticks.
-        return last.ok - before.ok >= 0.7 * (forMs / httpPeriodMs)
+        return last.ok - before.ok >= 0.7 * (forMs / this.#periodMs)
           ? true
           : `only ${last.ok - before.ok} answers in ${forMs} ms`
       },

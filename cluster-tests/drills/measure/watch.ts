@@ -39,7 +39,8 @@ function ask(target: WatchOptions['targets'][number]): void {
     seen.push([target.name, sentMs, monotonicMs(), answer])
   }
   const timer = setTimeout(() => finish(''), timeoutMs)
-  socket.on('connect', () => socket.write(`GET / HTTP/1.1\r\nHost: ${target.host}\r\nConnection: close\r\n\r\n`))
+  const authority = target.host.includes(':') ? `[${target.host}]` : target.host
+  socket.on('connect', () => socket.write(`GET / HTTP/1.1\r\nHost: ${authority}\r\nConnection: close\r\n\r\n`))
   socket.on('data', (chunk: Buffer) => {
     text += chunk.toString('latin1')
     const answer = readAnswer(text)
