@@ -6,6 +6,7 @@ import type { ConsensusHooks } from '../consensus/contract/consensus.ts'
 import { maxProductLength, spokenProtocols } from '../consensus/contract/versions.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
+import { compareEveryMs, Comparer } from './failover/comparer.ts'
 import { gossipTag, tagged, tickMs } from './failover/gossip.ts'
 import { HandOverPolicy } from './failover/hand-over-policy.ts'
 import type { LocalNode } from './failover/local-node.ts'
@@ -51,10 +52,17 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const peers = new Peers(node)
   const own = new LocalReadiness(node, peers)
   const policy = new HandOverPolicy(node, peers, own)
+  const comparer = new Comparer(node, peers, own)
+  const compareNodes = (): void => {
+    if (!comparer.update()) return
+    policy.checkComparison()
+    node.groups?.look()
+  }
+  const measured = () => ({ comparison: peers.comparison, gateways: comparer.gateways?.measurements() })
   const snapshots = new Snapshots(node)
-  const control: VipControl = new VipControl({ node, peers, own, channel, pairChanged: () => status.queue() })
+  const control: VipControl = new VipControl({ node, peers, own, comparer, channel, pairChanged: () => status.queue() })
   const pair = () => control.survivor?.status
-  const status = new StatusReporter({ node, channel, pair })
+  const status = new StatusReporter({ node, channel, pair, measured })
   const setReady = (ready: boolean, reason: string): void => {
     if (!own.setReady(ready, reason)) return
     if (!ready) policy.resign(reason)
@@ -63,7 +71,19 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const received = (link: ChildLink, message: ToHeart): void => routeMessage(recipients, link, message)
   const child = new ChildSupervisor({ node, options, channel, own, peers, snapshots, received, setReady })
   const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control })
-  const recipients = { node, channel, own, policy, peers, snapshots, control, shutdown, setReady }
+  const recipients = {
+    node,
+    channel,
+    own,
+    policy,
+    comparer,
+    compareNodes,
+    peers,
+    snapshots,
+    control,
+    shutdown,
+    setReady,
+  }
 
   // A witness is never ready, and consensus moves the leadership away from it.
   const checkReadiness = (): void => void (witness || policy.checkReadiness())
@@ -89,9 +109,9 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     },
     gossip: (from, message) => {
       const [tag, data] = [message[0], message.subarray(1)]
-      if (tag === gossipTag.readiness) {
-        peers.heard(from, data)
-        if (own.degradedReason !== '') policy.checkDegradation()
+      if (tag === gossipTag.readiness) peers.heard(from, data)
+      else if (tag === gossipTag.measurement) {
+        if (comparer.heard(from, data)) compareNodes()
       } else if (tag === gossipTag.groups) node.groups?.heard(data)
       else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
       else if (tag === gossipTag.storage) storage.heard(from, data)
@@ -104,8 +124,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     peers.updateTiming()
     peers.updateDynamicQuorum()
     peers.checkNetworks()
-    policy.checkIsolation()
-    policy.checkDegradation()
+    comparer.announce()
     own.announce()
     node.groups?.look()
     node.groups?.repeat()
@@ -128,9 +147,10 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     })
     node.vips.onChange((vips) => {
       status.queue()
-      own.degradation.vips(vips, performance.now())
-      policy.checkDegradation()
+      own.measurement.vips(vips, performance.now())
+      setImmediate(compareNodes)
     })
+    comparer.gateways = new (await import('../vip/gateways/monitor.ts')).GatewayMonitor(log)
     kernel.prepareKernel()
     await control.load()
   }
@@ -148,6 +168,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     if (left.length > 0) log('warn', `ended what an earlier heart had left behind: ${left.join(', ')}`)
     child.start()
   }
+  setInterval(compareNodes, compareEveryMs).unref()
   setInterval(() => status.queue(), statusEveryMs).unref()
   setInterval(tick, tickMs).unref()
   setInterval(() => child.checkLiveness(), aliveEveryMs).unref()

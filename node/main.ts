@@ -111,7 +111,7 @@ const plane: ClusterPlane = createClusterPlane({
     readiness.fail(reason)
     setTimeout(() => process.exit(1), 100) // The heart starts a new child.
   },
-  onWorkersChanged: () => readiness.checkDegraded(),
+  onWorkersChanged: () => readiness.reportFaults(),
   isStopping,
 })
 const readiness = new Readiness({ identity, log, heart, replica, proposals, reports, plane, appliedRevision })
@@ -202,7 +202,7 @@ async function everySecond(): Promise<void> {
   await sleep(1)
   const others = reports.others()
   readiness.checkReach(reconciler.expansion.document, own, others)
-  readiness.checkDegraded()
+  readiness.reportFaults()
   settings.retryInterfaces(replica.state.document)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())

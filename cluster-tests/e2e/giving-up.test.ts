@@ -168,10 +168,7 @@ onLab('the holder alone does not reach the members: it gives the VIP up, unless 
   const other = holder === 'node1' ? 'node2' : 'node1'
   await isCut(holder)
   await held(other)
-  t.regex(
-    logOf(holder),
-    /handing leadership over to node\d: the members behind VIP front are unreachable from this node/,
-  )
+  t.regex(logOf(holder), /handing leadership over to node\d: pool web is unreachable from this node/)
   t.is((await status()).term, term + 1)
   await lab.host(holder).heal()
   await lab.waitHealthy()

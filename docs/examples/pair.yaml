@@ -19,3 +19,5 @@ failover:
   pair: availability-first
   # A node that gets no reply from this address considers itself isolated. Default: the default gateway. Never use one of the two nodes.
   gateway: 10.77.0.31
+  # Probed like a gateway: while both nodes run, the VIP leaves one that does not reach this address if the other does.
+  track: [10.77.0.31]

@@ -81,6 +81,7 @@ export const rulesMessages = defineMessages('rules', {
   nothingToSpread: 'no VIP is in a group: set `group` of the VIPs that are to be spread',
   gatewayNeedsPair: 'applies only to a two-node pair: set `pair: availability-first`, or leave this out',
   gatewayAddress: 'must be an IPv4 or IPv6 address',
+  trackedNotUnicast: 'must be the unicast address of another host, and not link-local',
   gatewayIsVip: 'is a VIP of this cluster: use a router, or another host that is always reachable',
   pairNeedsVip:
     'there is no active-passive VIP with a non-loopback address for a single node to take over: leave this out',

@@ -27,6 +27,7 @@ export class FailoverSettings {
     const { failover } = document
     const { preferredNode = '', preempt = false, preemptDelay = '0ms' } = failover ?? {}
     this.#send(groupsOf(document))
+    this.#send({ type: 'track', addresses: (failover?.track ?? []).map((one) => ipaddr.process(one).toString()) })
     this.#homes.resolve(document.vips.filter(({ mode }) => mode !== 'active-active'))
     this.#sendVips(document)
     this.#send({ type: 'prefer', preferred: preferredNode, preempt, preemptDelayMs: durationMs(preemptDelay) })

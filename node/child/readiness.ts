@@ -1,13 +1,14 @@
-/** Decides whether this node can serve and whether another would serve better, for the heart and for BGP. */
+/** Decides whether this node can serve and what its data plane lacks, for the heart and for BGP. */
 import { allOf } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
-import { textOf, type Parameter } from '../../messages/message.ts'
+import { messageAt, textOf, type Parameter } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { NodeReport } from '../api/contract/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Fitness } from '../failover/active-active.ts'
 import { Reach } from '../health/reach.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
+import { listenerFaults, poolFaults } from './faults.ts'
 import type { Parts } from './parts.ts'
 import { startupGraceMs } from './reports.ts'
 
@@ -35,9 +36,10 @@ export class Readiness {
   /** A majority has confirmed since the start that this node's state is recent. Until then it announces no routes. */
   #confirmed = false
   #confirming = false
-  /** The degraded reason that was last sent to the heart. */
-  #degraded = ''
-  #portTakenSinceMs = Infinity
+  /** The faults that were last sent to the heart, serialized. */
+  #faults = '[]'
+  /** By listener. */
+  #portTakenSinceMs: ReadonlyMap<string, number> = new Map()
 
   constructor(options: Options) {
     this.#options = options
@@ -64,17 +66,17 @@ export class Readiness {
     this.unreachable = this.#reach.look(document, own.members, elsewhere, performance.now())
   }
 
-  /** Tells the heart when another node may serve better; the heart then hands over. */
-  checkDegraded(): void {
+  /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
+  reportFaults(): void {
     const { heart, replica, plane } = this.#options
-    const toLeave = this.#vipsToLeave()
-    const held = replica.state.document.vips.find(({ name, mode }) => mode === 'active-passive' && toLeave.has(name))
-    const reason = textOf(
-      plane.proxy.absence() || toLeave.get(held?.name ?? '') || this.#blockedListener() || this.#refusedListener(),
-    )
-    if (reason === this.#degraded) return
-    this.#degraded = reason
-    heart.send({ type: 'impaired', reason })
+    const { document } = replica.state
+    const faults = [...listenerFaults(document, this.#failedListeners()), ...poolFaults(document, this.#reach.lost)]
+    const absence = plane.proxy.absence()
+    if (absence !== undefined) faults.push({ kind: 'workers', reason: absence })
+    const serialized = JSON.stringify(faults)
+    if (serialized === this.#faults) return
+    this.#faults = serialized
+    heart.send({ type: 'faults', faults })
   }
 
   /** Announces or withdraws the active-active VIPs. */
@@ -107,37 +109,22 @@ export class Readiness {
     )
     if (unfit === '' && unheard.length > 0 && performance.now() < startupGraceMs) {
       const reason = nodeMessages.awaitingReports({ names: allOf(unheard.map(({ id }) => id)) })
-      return { unfit: reason, listeners: [], others, outOfReach: new Map() }
+      return { unfit: reason, listeners: [], others, withdrawals: {} }
     }
+    const withdrawals = this.#options.heart.status?.comparison?.withdrawals ?? {}
     const refused = plane.direct.errors().length === 0 ? [] : plane.direct.listeners()
-    return { unfit, listeners: [...plane.listeners(), ...refused], others, outOfReach: this.#vipsToLeave() }
+    return { unfit, listeners: [...plane.listeners(), ...refused], others, withdrawals }
   }
 
-  /** The unreachable VIPs, unless the configuration keeps them on this node. */
-  #vipsToLeave(): ReadonlyMap<string, Reason> {
-    return this.#options.replica.state.document.failover?.membersOutOfReach === 'stay' ? new Map() : this.unreachable
-  }
-
-  /** A `direct` listener of an active-passive VIP that this node cannot forward; empty: there is none. */
-  #refusedListener(): Reason {
-    const refused = this.#options.plane.direct.errors().find(({ vip }) => vip.mode === 'active-passive')
-    return refused === undefined ? '' : nodeMessages.listenerProblem({ name: refused.name, reason: refused.error })
-  }
-
-  /** A listener of a VIP whose port another program has had for a while; empty: there is none. */
-  #blockedListener(): string {
-    const { vips, listeners } = this.#options.replica.state.document
-    const isServed = (name: string): boolean => {
-      const wanted = listeners.find((listener) => listener.name === name)?.vip
-      return vips.some((vip) => vip.name === wanted && vip.mode === 'active-passive')
-    }
-    const closed = this.#options.plane
-      .listeners()
-      .find(({ name, errorCoded = '' }) => isPortTaken(errorCoded) && isServed(name))
-    if (closed === undefined) this.#portTakenSinceMs = Infinity
-    else this.#portTakenSinceMs = Math.min(this.#portTakenSinceMs, performance.now())
-    return closed !== undefined && performance.now() - this.#portTakenSinceMs > portTakenMs
-      ? `listener ${closed.name}: ${closed.error}`
-      : ''
+  /** Listeners whose port another program has had for a while, and `direct` listeners that cannot forward. */
+  #failedListeners(): Map<string, Reason> {
+    const { plane } = this.#options
+    const nowMs = performance.now()
+    const taken = plane.listeners().filter(({ errorCoded = '' }) => isPortTaken(errorCoded))
+    this.#portTakenSinceMs = new Map(taken.map(({ name }) => [name, this.#portTakenSinceMs.get(name) ?? nowMs]))
+    const errors = new Map<string, Reason>(plane.direct.errors().map(({ name, error }) => [name, error]))
+    for (const one of taken)
+      if (nowMs - this.#portTakenSinceMs.get(one.name)! > portTakenMs) errors.set(one.name, messageAt(one, 'error'))
+    return errors
   }
 }

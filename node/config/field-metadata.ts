@@ -797,6 +797,8 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/failover/drainTimeout': {"type":"duration","optional":true,"min":"0ms","max":"24h","implied":"30s"},
   '/failover/resetClients': {"type":"boolean","optional":true,"implied":true},
   '/failover/membersOutOfReach': {"type":"choice","optional":true,"choices":["hand-over","stay"],"implied":"hand-over"},
+  '/failover/track': {"type":"list","optional":true},
+  '/failover/track/[]': {"type":"text"},
   '/failover/dynamicQuorum': {"type":"boolean","optional":true,"implied":true},
   '/failover/pair': {"type":"choice","optional":true,"choices":["availability-first"]},
   '/failover/gateway': {"type":"text","optional":true},

@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import test from 'ava'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { textOf } from '../../messages/message.ts'
-import { birdPlan, closedHere, cutOffHere, strangersIn } from './active-active.ts'
+import { birdPlan, closedHere, outrankedHere, strangersIn } from './active-active.ts'
 import type { NodeReport } from '../api/contract/types.ts'
 import { Sealer } from '../certificates/seal.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
@@ -120,27 +120,17 @@ test('a port that is closed here alone keeps clients away; one that is closed ev
   t.is(why('a', 'EADDRINUSE'), '')
 })
 
-test('a VIP whose members this node alone does not reach is withdrawn here, as long as another node has it that does', (t) => {
-  const document = {
-    ...documentOf({}),
-    listeners: [{ name: 'web', vip: 'a', pool: 'web', routes: [] }],
-  } as unknown as ConfigurationDocument
-  const outOfReach = new Map([['a', 'out of reach']])
-  const other = (state: string, health = 'up'): NodeReport =>
-    ({
-      id: 'node2',
-      vips: [{ name: 'a', state }],
-      members: [
-        { pool: 'web', member: 'm', health },
-        { pool: 'x', member: 'm', health: 'up' },
-      ],
-    }) as unknown as NodeReport
-  const why = (vip: string, ...others: NodeReport[]): string => cutOffHere(document, vip, { outOfReach, others })
+test('a VIP is withdrawn here only while a better node announces it', (t) => {
+  const withdrawals = { '@a': [{ id: 'node1', better: ['node2'], reason: 'out of reach' }] }
+  const other = (state: string, id = 'node2'): NodeReport =>
+    ({ id, vips: [{ name: 'a', state }] }) as unknown as NodeReport
+  const why = (vip: string, ...others: NodeReport[]): string =>
+    textOf(outrankedHere('node1', vip, { withdrawals, others }))
   t.is(why('a', other('held')), 'out of reach')
   t.is(why('b', other('held')), '')
   t.is(why('a', other('released')), '')
   t.is(
-    why('a', other('held', 'down'), other('released')),
+    why('a', other('held', 'node3'), other('released')),
     '',
     'bug: two nodes withdrew it in turn, for the sake of a third one that does not announce it',
   )

@@ -24,7 +24,7 @@ import { openPassword } from '../certificates/passwords.ts'
 import type { Sealer } from '../certificates/seal.ts'
 import { durationMs } from '../config/values/duration.ts'
 import type { ConfigurationDocument, Vip } from '../config/schema/document.ts'
-import { reachesSome } from '../health/reach.ts'
+import { activeActiveScope, type Comparison } from '../ipc/measurements.ts'
 import type { ListenerCounters } from '../observe/counters.ts'
 import type { Log } from '../observe/log.ts'
 
@@ -51,8 +51,7 @@ export interface Fitness {
   readonly listeners: readonly ListenerCounters[]
   /** The latest status reports of the other nodes. */
   readonly others: readonly NodeReport[]
-  /** The VIPs whose pool members are unreachable only from this node, each with a description. */
-  readonly outOfReach: ReadonlyMap<string, Reason>
+  readonly withdrawals: Comparison['withdrawals']
 }
 
 type VipReport = NodeReport['vips'][number] & { readonly state: VipState }
@@ -142,7 +141,7 @@ export class ActiveActive {
           : fitness.unfit ||
             this.#addressErrors.get(vip.address) ||
             closedHere(this.#document!, vip.name, fitness) ||
-            cutOffHere(this.#document!, vip.name, fitness)
+            outrankedHere(this.#options.nodeId, vip.name, fitness)
         return why === '' ? [] : [[vip.name, why]]
       }),
     )
@@ -330,20 +329,16 @@ export function closedHere(
   return better === undefined ? '' : nodeMessages.listenerClosedHere({ name: own.name, node: better.id })
 }
 
-/** A reason to withdraw the VIP if this node cannot reach its pool members, but another holder can. */
-export function cutOffHere(
-  document: ConfigurationDocument,
+/** A reason to withdraw the VIP if a node that announces it serves it better. */
+export function outrankedHere(
+  self: string,
   vip: string,
-  { outOfReach, others }: Pick<Fitness, 'outOfReach' | 'others'>,
+  { withdrawals, others }: Pick<Fitness, 'withdrawals' | 'others'>,
 ): Reason {
-  const why = outOfReach.get(vip) ?? ''
-  const better =
-    why !== '' &&
-    others.some(
-      ({ vips, members }) =>
-        vips.some(({ name, state }) => name === vip && state === 'held') && reachesSome(document, vip, members),
-    )
-  return better ? why : ''
+  const own = (withdrawals[activeActiveScope + vip] ?? withdrawals[activeActiveScope])?.find(({ id }) => id === self)
+  if (own === undefined) return ''
+  const announces = ({ vips }: NodeReport): boolean => vips.some(({ name, state }) => name === vip && state === 'held')
+  return others.some((report) => own.better.includes(report.id) && announces(report)) ? own.reason : ''
 }
 
 /** Names in the `bgp` section that match no node. They have no effect, but are valid: nodes join and leave. */

@@ -20,6 +20,7 @@ function open(
     ownReadiness: () => readiness.ready,
     otherNodes: () => ['b'],
     isolated: () => new Set(),
+    compared: () => [],
     steadyMs: () => Infinity,
     finish,
     log: () => undefined,

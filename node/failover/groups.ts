@@ -5,12 +5,14 @@
  */
 import ipaddr from 'ipaddr.js'
 import { nodeMessages } from '../../messages/en/node.ts'
-import { coded, type Message } from '../../messages/message.ts'
+import { coded, textOf, type Message } from '../../messages/message.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { Consensus } from '../../consensus/contract/consensus.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import { readiness, type Readiness, type StatusReports } from './readiness.ts'
 import type { GroupsMessage } from '../ipc/link.ts'
+import type { ComparedGroup } from '../ipc/measurements.ts'
+import type { HeldGroup } from './compare.ts'
 import { gossipTag, tagged } from './gossip.ts'
 import { defaultGroup, place, type Candidate } from './placement.ts'
 
@@ -22,6 +24,7 @@ export interface GroupsOptions {
   readonly otherNodes: () => readonly NodeId[]
   /** The nodes that have been cut off from the VIP network for some time (`IsolationTracker`). */
   readonly isolated: () => ReadonlySet<NodeId>
+  readonly compared: () => readonly ComparedGroup[]
   /** For how long the number of VIP networks that a node reaches has been unchanged. */
   readonly steadyMs: (id: NodeId) => number
   /** Waits briefly for requests in flight to these addresses, before they move to another node. Never rejects. */
@@ -37,9 +40,6 @@ const acquireTimeoutMs = 3000
 const penaltyMs = 10_000
 /** A requested hand-over is cancelled if it has not finished within this time. */
 const handOverMs = 2000
-
-/** Node ranks, lower is better. Isolated beats degraded: the fault may be in the link of a node's only peer. */
-const grade = { healthy: 0, isolated: 1, degraded: 2 }
 
 interface Assignment {
   readonly term: number
@@ -85,6 +85,15 @@ export class Groups {
   /** Whether VIP groups are configured. If not, the leader holds all VIPs. */
   get divided(): boolean {
     return this.#config.groups.length > 0
+  }
+
+  /** Each group with the node on which it is placed. */
+  held(): HeldGroup[] {
+    return this.#config.groups.map(({ name, preferred, preempt, preemptDelayMs }) => ({
+      name,
+      holder: this.#placed.get(name) ?? '',
+      preemptDelayMs: preferred !== '' && preempt ? preemptDelayMs : 0,
+    }))
   }
 
   configure(config: GroupsMessage, vips: readonly VipSpec[]): void {
@@ -178,8 +187,9 @@ export class Groups {
     const moving = groups
       .map(({ name }) => name)
       .filter((name) => (group === '' ? name !== defaultGroup : name === group))
-    const candidates = this.#candidates()
-    // When all groups are handed over, this node is no target, although it is the first candidate.
+    const best = this.#options.compared().find(({ name }) => name === (group || defaultGroup))?.standbys[0]?.id
+    const candidates = this.#candidates().toSorted((a, b) => Number(b.id === best) - Number(a.id === best))
+    // When all groups are handed over, this node is no target.
     const others = group === '' ? candidates.filter(({ id }) => id !== this.#options.self) : candidates
     const target = to === '' ? others.find(({ id }) => moving.some((name) => this.#placed.get(name) !== id))?.id : to
     if (target === undefined) return refuse(nodeMessages.noReadyNode())
@@ -245,14 +255,9 @@ export class Groups {
         continue
       }
       if (received === readiness.cutOff && isolated.size === 0) unsure = true
-      // Degraded time does not count as healthy, so that a flapping link does not move groups back and forth.
-      const sinceMs = received === readiness.degraded ? now : (this.#healthySinceMs.get(id) ?? now)
+      const sinceMs = this.#healthySinceMs.get(id) ?? now
       this.#healthySinceMs.set(id, sinceMs)
-      candidates.push({
-        id,
-        grade: received === readiness.degraded ? grade.degraded : isolated.has(id) ? grade.isolated : grade.healthy,
-        healthyMs: Math.min(now - sinceMs, steadyMs(id)),
-      })
+      candidates.push({ id, healthyMs: Math.min(now - sinceMs, steadyMs(id)) })
     }
     // It is unknown which of two mutually cut-off nodes the clients reach, so suspend preemption and balancing.
     return unsure ? candidates.map((candidate) => ({ ...candidate, healthyMs: -1 })) : candidates
@@ -289,10 +294,14 @@ export class Groups {
       if (isTaken && id !== self && !this.#pinned.has(name)) taken.push([name, id])
     }
     const candidates = this.#candidates()
+    const compared = new Map(this.#options.compared().map((group) => [group.name, group]))
+    const reasonToLeave = (name: string, id: NodeId | undefined): string =>
+      compared.get(name)?.holder === id ? textOf(compared.get(name)?.reason ?? '') : ''
     for (const [name, id] of this.#pinned)
-      if (!candidates.some((candidate) => candidate.id === id)) this.#pinned.delete(name)
+      if (reasonToLeave(name, id) !== '' || !candidates.some((candidate) => candidate.id === id))
+        this.#pinned.delete(name)
     const placed = new Map([...this.#placed].filter(([name]) => !isSettled || !this.#fresh.has(name)))
-    const next = place({ groups, spread, leader: self, candidates, placed, pinned: this.#pinned })
+    const next = place({ groups, spread, leader: self, candidates, compared, placed, pinned: this.#pinned })
     if (isSettled) this.#fresh.clear()
     else
       for (const name of this.#fresh)
@@ -301,7 +310,9 @@ export class Groups {
     for (const [name, id] of taken) if (!candidates.some((candidate) => candidate.id === id)) next.set(name, id)
     const moved = [...next].filter(([name, id]) => this.#placed.get(name) !== id)
     for (const [name, id] of moved) {
-      log('info', `group ${name} goes from ${this.#placed.get(name)} to ${id}`)
+      const from = this.#placed.get(name)
+      const reason = reasonToLeave(name, from)
+      log('info', `group ${name} goes from ${from} to ${id}${reason && `: ${reason}`}`)
       this.#placedMs.set(name, now)
     }
     this.#placed = next

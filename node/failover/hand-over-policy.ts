@@ -1,6 +1,7 @@
-/** Decides when and to whom a leader hands over: automatically (not ready, degraded, cut off) or on request. */
+/** Decides when and to whom a leader hands over: automatically (not ready, another node serves better) or on request. */
+import { faultMessages } from '../../messages/en/faults.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
-import { coded, type Message } from '../../messages/message.ts'
+import { coded, textOf, type Message } from '../../messages/message.ts'
 import type { Outcome, Preference } from '../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import { tickMs } from './gossip.ts'
@@ -24,7 +25,6 @@ export class HandOverPolicy {
   #retryTimer: NodeJS.Timeout | undefined
   #transferring = false
   #failedMs = -Infinity
-  #isolationRetryMs = -Infinity
 
   constructor(node: Node, peers: Peers, own: LocalReadiness) {
     this.#node = node
@@ -50,29 +50,19 @@ export class HandOverPolicy {
     if (this.#leads() && !this.#own.ready && this.#peers.readyPeer() !== undefined) this.resign('not fit to serve')
   }
 
-  /** Announces a change of the degraded reason, and hands over if another node would serve better. */
-  checkDegradation(): void {
-    const reason = this.#own.updateDegradation()
-    const { leaving, obstructed } = this.#own.degradation
-    if (reason === '' || this.#node.stopping || !this.#leads()) return
-    // VIP groups leave a degraded node by themselves, so it keeps the leadership unless it is about to restart.
-    if (this.#node.groups?.divided === true && !leaving) return
-    if (performance.now() - this.#failedMs < retryMs) return
-    const choose = leaving ? 'best' : obstructed ? 'firstNotDegraded' : 'firstReady'
-    const to = this.#peers.reports[choose](this.#peers.otherNodes(), performance.now())
-    if (to !== undefined) this.#transfer(to, reason)
+  /** Hands over if the comparison finds that another node would serve better. */
+  checkComparison(): void {
+    const { id, groups, stopping } = this.#node
+    if (stopping || !this.#own.ready || !this.#leads() || performance.now() - this.#failedMs < retryMs) return
+    if (this.#own.measurement.leaving) return this.#leave()
+    const { holder, target = id, reason = '' } = this.#peers.ungrouped() ?? {}
+    // VIP groups move by themselves, so their node keeps the leadership.
+    if (groups?.divided !== true && holder === id && reason !== '') this.#transfer(target, textOf(reason))
   }
 
-  /** Hands over if this node is cut off from the VIP network. Its lease may still be renewed over another network. */
-  checkIsolation(): void {
-    const now = performance.now()
-    const isolated = this.#peers.isolatedNodes()
-    if (!this.#leads() || !this.#own.ready || !isolated.has(this.#node.id) || now < this.#isolationRetryMs) return
-    const connected = this.#peers.otherNodes().filter((id) => !isolated.has(id))
-    const to = this.#peers.reports.firstReady(connected, now)
-    if (to === undefined) return
-    this.#isolationRetryMs = now + retryMs
-    this.#transfer(to, `cut off on ${this.#peers.cutOff || 'the network of the VIPs'}, and ${to} is not`)
+  #leave(): void {
+    const to = this.#peers.readyPeer()
+    if (to !== undefined) this.#transfer(to, faultMessages.leaving().text)
   }
 
   /** Sets the preferred leader. A change ends this node's standby; a restarted data plane resending it does not. */
@@ -110,19 +100,22 @@ export class HandOverPolicy {
   async toPreferred(to: NodeId): Promise<Outcome> {
     const { cutOff, reports } = this.#peers
     const isolated = this.#peers.isolatedNodes()
-    if (isolated.has(to)) return { ok: false, detail: `${to} is cut off on the network of the VIPs` }
     // If two nodes are cut off from each other, neither knows which one clients can reach, so do not hand over.
     if (cutOff !== '' && !isolated.has(this.#node.id))
       return { ok: false, detail: `${to} is not reached over ${cutOff}` }
-    const detail = reports.preferredObstacle(to, performance.now(), this.#preference?.preemptDelayMs ?? 0)
+    const detail = reports.preferredObstacle(to, performance.now())
     if (detail !== '') return { ok: false, detail }
+    if (!this.#eligible().includes(to))
+      return { ok: false, detail: `${to} would not serve as well, or has only just recovered` }
     this.#node.log('info', `handing leadership over to ${to}: it is preferred`)
     return this.#node.consensus.transfer(to)
   }
 
-  /** Hands leadership over because of a disk fault. Traffic is unaffected, so a degraded node may not take over. */
+  /** Hands leadership over because of a disk fault. Traffic is unaffected, so a worse node may not take over. */
   async fromBadDisk(): Promise<Outcome> {
-    const to = this.#peers.reports.firstReady(this.#peers.otherNodes(), performance.now())
+    const { cutOff, reports } = this.#peers
+    const equals = this.#peers.otherNodes().filter((id) => cutOff === '' && this.#eligible().includes(id))
+    const to = reports.best(equals, performance.now())
     return to === undefined ? refusal(nodeMessages.noReadyNode()) : this.#node.consensus.transfer(to)
   }
 
@@ -135,6 +128,10 @@ export class HandOverPolicy {
     const result = await consensus.transfer(to)
     if (!result.ok && consensus.status().role === 'leader') this.#own.standbyTerm = before
     return result
+  }
+
+  #eligible(): readonly NodeId[] {
+    return this.#peers.ungrouped()?.eligible ?? []
   }
 
   #leads(): boolean {

@@ -1,7 +1,7 @@
 /** Tracks whether and how well this node can serve traffic, and reports it to the other nodes. */
-import { Degradation } from './degradation.ts'
 import { gossipTag } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
+import { OwnMeasurement } from './own-measurement.ts'
 import type { Peers } from './peers.ts'
 import { Liveness, readiness, type Readiness } from './readiness.ts'
 
@@ -11,10 +11,8 @@ export class LocalReadiness {
   readonly #node: Node
   readonly #networks: Pick<Peers, 'cutOff' | 'reached'>
   readonly liveness = new Liveness()
-  readonly degradation = new Degradation()
+  readonly measurement = new OwnMeasurement()
   ready = false
-  /** The degraded reason that was last announced to the other nodes; empty if this node is not degraded. */
-  degradedReason = ''
   /** The term in which an operator handed over from this node, or -1. The node is on standby until it leads again. */
   standbyTerm = -1
 
@@ -35,19 +33,9 @@ export class LocalReadiness {
     return true
   }
 
-  /** Announces a change of the degraded reason, and returns the reason. */
-  updateDegradation(): string {
-    const reason = this.degradation.reason(performance.now())
-    if (reason === this.degradedReason) return reason
-    this.degradedReason = reason
-    this.announce()
-    this.#node.groups?.look()
-    return reason
-  }
-
   current(): Readiness {
     if (!this.ready || this.#node.stopping) return readiness.notReady
-    if (this.degradation.reason(performance.now()) !== '') return readiness.degraded
+    if (this.measurement.degraded) return readiness.degraded
     return this.#networks.cutOff === '' ? readiness.ready : readiness.cutOff
   }
 

@@ -1,9 +1,11 @@
 /** The other nodes' status reports, the state of the networks to them, and the consensus timing that these allow. */
 import type { NodeId, TimingProfile } from '../../consensus/core/types.ts'
+import type { ComparedGroup, Comparison } from '../ipc/measurements.ts'
 import { anchorDelayMs } from './dynamic-quorum.ts'
 import { tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
 import { safeTiming, cutOff, IsolationTracker, reached } from './networks.ts'
+import { defaultGroup } from './placement.ts'
 import { StatusReports } from './readiness.ts'
 
 type Node = LocalNode<'id' | 'log' | 'storage' | 'consensus' | 'vips' | 'groups' | 'stopping'>
@@ -12,6 +14,8 @@ export class Peers {
   readonly #node: Node
   readonly reports = new StatusReports(4 * tickMs)
   readonly isolation = new IsolationTracker()
+  /** Kept up to date by `Comparer`. Undefined on a witness. */
+  comparison: Comparison | undefined
   vipInterfaces: ReadonlySet<string> = new Set()
   /** A VIP interface on which this node reaches no peer, although it does on another network; otherwise empty. */
   cutOff = ''
@@ -56,7 +60,15 @@ export class Peers {
 
   /** The best other node that can serve, according to its recent status report. */
   readyPeer(): NodeId | undefined {
-    return this.reports.best(this.otherNodes(), performance.now())
+    const others = this.otherNodes()
+    const { holder = '', standbys = [] } = this.ungrouped() ?? {}
+    const ranked = [holder, ...standbys.map(({ id }) => id)].filter((id) => others.includes(id))
+    return this.reports.best([...ranked, ...others], performance.now())
+  }
+
+  /** The comparison for the VIPs that follow the leader. */
+  ungrouped(): ComparedGroup | undefined {
+    return this.comparison?.groups.find(({ name }) => name === defaultGroup)
   }
 
   isolatedNodes(): ReadonlySet<NodeId> {

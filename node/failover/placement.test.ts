@@ -9,7 +9,7 @@ const group = (name: string, preferred = '', fields: Partial<DesiredPlacement> =
   preemptDelayMs: 30_000,
   ...fields,
 })
-const well = (id: string, healthyMs = 1e6): Candidate => ({ id, grade: 0, healthyMs })
+const well = (id: string, healthyMs = 1e6): Candidate => ({ id, healthyMs })
 const placed = (groups: Record<string, string>) => new Map(Object.entries(groups))
 const situation = (fields: Partial<Situation>): Situation => ({
   groups: [],
@@ -18,6 +18,7 @@ const situation = (fields: Partial<Situation>): Situation => ({
   candidates: [well('a'), well('b')],
   placed: new Map(),
   pinned: new Map(),
+  compared: new Map(),
   ...fields,
 })
 const result = (fields: Partial<Situation>) => Object.fromEntries(place(situation(fields)))
@@ -61,18 +62,21 @@ test('VIPs without a group follow the leader', (t) => {
   )
 })
 
-test('a node that cannot hold some VIP gets a group only if there is no other', (t) => {
-  const b = { ...well('b'), grade: 1 }
-  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [well('a'), b], placed: placed({ x: 'b' }) }), { x: 'a' })
-  t.deepEqual(result({ groups: [group('x', 'b')], candidates: [b], placed: placed({ x: 'b' }) }), { x: 'b' })
+const only = (holder: string, id: string) => ({ holder, eligible: [id], standbys: [] })
+
+test('a node that is not eligible for a group keeps it only if there is no other, and keeps its other groups', (t) => {
+  const fields = {
+    groups: [group('x', 'b'), group('y', 'b')],
+    placed: placed({ x: 'b', y: 'b' }),
+    compared: new Map([['x', only('b', 'a')]]),
+  }
+  t.deepEqual(result(fields), { x: 'a', y: 'b' })
+  t.deepEqual(result({ ...fields, candidates: [well('b')] }), { x: 'b', y: 'b' })
 })
 
-test('a node that is cut off gets the groups of one whose link is down', (t) => {
-  const candidates = [
-    { ...well('a'), grade: 2 },
-    { ...well('b'), grade: 1 },
-  ]
-  t.deepEqual(result({ groups: [group('x', 'a'), group('y')], candidates, placed: placed({ x: 'a', y: 'a' }) }), {
+test('groups leave a preferred node and a leader that are not eligible', (t) => {
+  const compared = new Map(['x', 'y'].map((name) => [name, only('a', 'b')]))
+  t.deepEqual(result({ groups: [group('x', 'a'), group('y')], compared, placed: placed({ x: 'a', y: 'a' }) }), {
     x: 'b',
     y: 'b',
   })
@@ -109,9 +113,7 @@ test('whatever the situation: only those that can hold get anything, and a secon
   }
   const nodes = ['a', 'b', 'c']
   for (let round = 0; round < 20_000; round += 1) {
-    const candidates = nodes
-      .filter(() => random(4) > 0)
-      .map((id) => ({ id, grade: random(5) === 0 ? 1 + random(2) : 0, healthyMs: random(2) * 1e6 }))
+    const candidates = nodes.filter(() => random(4) > 0).map((id) => ({ id, healthyMs: random(2) * 1e6 }))
     const anyone = () => ['', ...nodes][random(4)]!
     const groups = ['w', 'x', 'y', defaultGroup].map((name) =>
       group(name, name === defaultGroup ? '' : anyone(), { preempt: random(2) === 0 }),
@@ -125,14 +127,18 @@ test('whatever the situation: only those that can hold get anything, and a secon
       placed: where(),
       pinned: where(),
     })
-    const next = place(one)
+    const eligible = nodes.filter(() => random(5) > 0)
+    const comparedAt = (holders: ReadonlyMap<string, string>) =>
+      new Map(groups.map(({ name }) => [name, { holder: holders.get(name) ?? '', eligible, standbys: [] }]))
+    const next = place({ ...one, compared: comparedAt(one.placed) })
     if (candidates.length > 0) {
       t.is(next.size, groups.length, `round ${round}`)
-      const best = candidates.filter(({ grade }) => candidates.every((other) => other.grade >= grade))
-      for (const id of next.values())
-        if (!best.some((candidate) => candidate.id === id)) t.fail(`round ${round}: ${id} cannot hold`)
+      const best = candidates.filter(({ id }) => eligible.includes(id))
+      const allowed = (name: string) => (best.length === 0 || one.pinned.has(name) ? candidates : best)
+      for (const [name, id] of next)
+        if (!allowed(name).some((candidate) => candidate.id === id)) t.fail(`round ${round}: ${id} cannot hold`)
     }
-    const again = place({ ...one, placed: next })
+    const again = place({ ...one, placed: next, compared: comparedAt(next) })
     if (![...next].every(([name, id]) => again.get(name) === id))
       t.fail(`round ${round}: ${JSON.stringify([...next])}, then ${JSON.stringify([...again])}`)
   }
@@ -147,6 +153,7 @@ test('bug: a group went home to a node behind a dead port: while nobody knows wh
       leader: 'a',
       candidates: [well('a', healthyMs), well('b', healthyMs)],
       placed: new Map([['one', 'a']]),
+      compared: new Map(),
       pinned: new Map(),
     }).get('one')
   t.is(at(0), 'b')

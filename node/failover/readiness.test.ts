@@ -78,25 +78,12 @@ test('a word counts only for its time', (t) => {
   t.is(reports.best(['b'], 2001), undefined)
 })
 
-test('VIPs that fail on both nodes do not make them hand over to each other without end', (t) => {
+test('a degraded or cut-off node can take over from one that cannot serve', (t) => {
   const reports = new StatusReports(2000)
-  reports.heard('b', readiness.degraded, 0)
-  t.is(reports.firstReady(['b'], 0), undefined, 'b could not hold them either')
-  t.is(reports.best(['b'], 0), 'b', 'but b can serve when the own child has died')
-})
-
-test('a node whose VIPs work goes before one whose VIPs fail', (t) => {
-  const reports = new StatusReports(2000)
-  reports.heard('b', readiness.degraded, 0)
-  reports.heard('c', readiness.ready, 0)
-  t.is(reports.best(['b', 'c'], 0), 'c')
-})
-
-test('bug: a link that went down cut the other node off as well, and nobody was handed over to', (t) => {
-  const reports = new StatusReports(2000)
-  reports.heard('b', readiness.cutOff, 0)
-  t.is(reports.firstReady(['b'], 0), undefined, 'not from a node that is no worse')
-  t.is(reports.firstNotDegraded(['b'], 0), 'b')
+  for (const status of [readiness.degraded, readiness.cutOff]) {
+    reports.heard('b', status, 0)
+    t.is(reports.best(['b'], 0), 'b')
+  }
 })
 
 test('what is no word is ignored', (t) => {
@@ -109,32 +96,13 @@ test('what is no word is ignored', (t) => {
 
 test('the preferred node is handed over to only by its own good word', (t) => {
   const reports = new StatusReports(2000)
-  t.regex(reports.preferredObstacle('a', 0, 0), /not fit/)
+  t.regex(reports.preferredObstacle('a', 0), /not fit/)
   reports.heard('a', readiness.ready, 0)
-  t.is(reports.preferredObstacle('a', 2000, 0), '')
-  t.regex(reports.preferredObstacle('a', 2001, 0), /not fit/)
-  reports.heard('a', readiness.degraded, 3000)
-  t.regex(reports.preferredObstacle('a', 3000, 0), /would not serve as well/, 'it would only hand over again')
+  t.is(reports.preferredObstacle('a', 2000), '')
+  t.regex(reports.preferredObstacle('a', 2001), /not fit/)
   reports.heard('a', readiness.ready, 4000, true)
-  t.regex(reports.preferredObstacle('a', 4000, 0), /an operator has handed over from a/)
+  t.regex(reports.preferredObstacle('a', 4000), /an operator has handed over from a/)
   t.is(reports.best(['a'], 4000), 'a', 'it takes over when it is needed')
-})
-
-test('a preferred node whose link flaps gets the VIPs back once it has been well for the delay of preemption', (t) => {
-  const reports = new StatusReports(2000)
-  reports.heard('a', readiness.degraded, 0)
-  for (const [atMs, expected] of [
-    [500, /only just recovered/],
-    [4999, /only just recovered/],
-    [5000, /^$/],
-  ] as const) {
-    reports.heard('a', readiness.ready, atMs)
-    t.regex(reports.preferredObstacle('a', atMs, 5000), expected)
-  }
-  t.is(reports.firstReady(['a'], 5000), 'a')
-  reports.heard('a', readiness.degraded, 6000)
-  reports.heard('a', readiness.ready, 6500)
-  t.is(reports.firstReady(['a'], 6500), 'a', 'but when the holder has trouble of its own it is as good as any')
 })
 
 test('a child that waits for a stalled disk is suspect, and has its time again afterwards', (t) => {

@@ -1,4 +1,4 @@
-/** Detects a hung data plane process, and chooses the node to hand over to. The caller passes in the time. */
+/** Detects a hung data plane process, and keeps the peers' status reports. The caller passes in the time. */
 import type { NodeId } from '../../consensus/core/types.ts'
 import { aliveEveryMs } from '../ipc/link.ts'
 
@@ -70,7 +70,7 @@ export class Liveness {
 export const readiness = {
   notReady: 0,
   ready: 1,
-  /** The node serves, but another node may serve better (`degradation.ts`). */
+  /** The node serves with a fault. Only older releases decide by this; others compare measurements. */
   degraded: 2,
   /** The node is ready, but reaches no peer on a VIP network. The fault may be with the peers. */
   cutOff: 3,
@@ -84,8 +84,6 @@ export class StatusReports {
     NodeId,
     { readonly status: Readiness; readonly standby: boolean; readonly atMs: number }
   >()
-  /** When each peer was last degraded or cut off. */
-  readonly #degradedMs = new Map<NodeId, number>()
 
   /** @param validMs how long a status report stays valid; after that, its node counts as not ready */
   constructor(validMs: number) {
@@ -97,7 +95,6 @@ export class StatusReports {
     const known = Object.values(readiness).find((candidate) => candidate === value)
     if (known === undefined) return
     this.#reports.set(from, { status: known, standby, atMs: nowMs })
-    if (known === readiness.degraded || known === readiness.cutOff) this.#degradedMs.set(from, nowMs)
   }
 
   /** The state that a peer reported; `notReady` if there is no valid report. */
@@ -111,32 +108,14 @@ export class StatusReports {
     return this.#reports.get(id)?.atMs ?? -Infinity
   }
 
-  /**
-   * Why the preferred node should not take over leadership, or empty. It needs a recent `ready` report, and must not
-   * have been degraded within `healthyForMs`, so that a flapping link does not move the VIPs back and forth.
-   */
-  preferredObstacle(id: NodeId, nowMs: number, healthyForMs: number): string {
-    const now = this.of(id, nowMs)
-    if (now === readiness.notReady) return `${id} is not fit to serve`
-    if (now !== readiness.ready) return `${id} would not serve as well`
-    if (nowMs - (this.#degradedMs.get(id) ?? -Infinity) < healthyForMs) return `${id} has only just recovered`
+  /** Why the preferred node's report rules out that it takes over leadership, or empty. */
+  preferredObstacle(id: NodeId, nowMs: number): string {
+    if (this.of(id, nowMs) === readiness.notReady) return `${id} is not fit to serve`
     return this.#reports.get(id)!.standby ? `an operator has handed over from ${id}` : ''
   }
 
-  /** The best of `candidates` that can serve at all: a ready node, else a cut-off one, else a degraded one. */
+  /** The first of `candidates`, which are in order of preference, that can serve at all. */
   best(candidates: readonly NodeId[], nowMs: number): NodeId | undefined {
-    return (
-      this.firstNotDegraded(candidates, nowMs) ?? candidates.find((id) => this.of(id, nowMs) === readiness.degraded)
-    )
-  }
-
-  /** Picks a ready node, or else a cut-off one, which may be cut off only because this node's own link is down. */
-  firstNotDegraded(candidates: readonly NodeId[], nowMs: number): NodeId | undefined {
-    return this.firstReady(candidates, nowMs) ?? candidates.find((id) => this.of(id, nowMs) === readiness.cutOff)
-  }
-
-  /** A ready node. A degraded one is never chosen, so that VIPs do not bounce between two nodes with the same fault. */
-  firstReady(candidates: readonly NodeId[], nowMs: number): NodeId | undefined {
-    return candidates.find((id) => this.of(id, nowMs) === readiness.ready)
+    return candidates.find((id) => this.of(id, nowMs) !== readiness.notReady)
   }
 }

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { validateDocument } from '../config/validate.ts'
 import type { MemberHealth } from '../observe/counters.ts'
-import { Reach, reachesSome, type Verdict } from './reach.ts'
+import { Reach, type Verdict } from './reach.ts'
 
 const result = validateDocument({
   vips: [
@@ -77,7 +77,7 @@ test('members that nobody reaches are their own matter, and so are those of a no
   }
 })
 
-test('a VIP with one pool left is not given up, another one is', (t) => {
+test('a VIP with one pool left loses only the other pool', (t) => {
   const reach = new Reach()
   const own = sees({ c: 'down' })
   look(reach, document, own, [sees({})], 0)
@@ -85,6 +85,7 @@ test('a VIP with one pool left is not given up, another one is', (t) => {
   const web = sees({ a: 'down', b: 'down' })
   look(reach, document, web, [sees({})], 60_000)
   t.is(look(reach, document, web, [sees({})], 120_000), '')
+  t.deepEqual([...reach.lost], [['shop', ['web']]])
 })
 
 test('the time that is waited follows the health check', (t) => {
@@ -110,6 +111,7 @@ test('a pool that only a map names is behind the VIP too', (t) => {
     maps: [{ name: 'hosts', key: '$host', entries: [{ exact: 'a.example', value: 'files' }] }],
     listeners: [{ name: 'shop', vip: 'shop', port: 80, routes: [{ name: 'all', poolMap: 'hosts' }] }],
   }).document
-  t.true(reachesSome(mapped, 'shop', sees({})))
-  t.false(reachesSome(mapped, 'shop', sees({ c: 'down' })))
+  const reach = new Reach()
+  for (const nowMs of [0, 60_000]) reach.look(mapped, sees({ c: 'down' }), [sees({})], nowMs)
+  t.deepEqual([...reach.lost], [['shop', ['files']]])
 })

@@ -22,15 +22,17 @@ export interface Verdict {
 const tellingMs = 1500
 
 export class Reach {
-  /** Since when each VIP has had only members that others reach and this node does not. */
-  readonly #sinceMs = new Map<string, number>()
+  /** By VIP: its pools whose members are all down here, while another node has kept reaching some. */
+  lost: ReadonlyMap<string, readonly string[]> = new Map()
+  /** The pools that are down here, with the time from which each counts as lost; Infinity while no node reaches it. */
+  #dueMs: ReadonlyMap<string, number> = new Map()
   #own: readonly Verdict[] = []
   /** How many of `#own` are down. */
   #down = 0
 
   /**
-   * VIPs that another node would serve better, by name, with the reason: all members of all its pools are down here,
-   * and some are up elsewhere. Waits until the other nodes have also had time to mark a dead member down.
+   * Updates `lost`, and returns the VIPs that have lost their last working pool, by name, with the reason. Waits until
+   * the other nodes have also had time to mark a dead member down.
    */
   look(
     document: ConfigurationDocument,
@@ -39,29 +41,51 @@ export class Reach {
     nowMs: number,
   ): ReadonlyMap<string, Message> {
     this.#countDown(own)
-    const suspects = (this.#down > 0 ? document.vips : []).filter(
-      ({ name }) => !reachesSome(document, name, own) && others.some((node) => reachesSome(document, name, node)),
-    )
-    const down = downMembers(suspects.length === 0 ? [] : own)
-    const pools = new Map(suspects.length === 0 ? [] : document.pools.map((pool) => [pool.name, pool]))
-    const out = new Set<string>()
+    this.#dueMs = this.#down === 0 ? new Map() : this.#nextDueMs(document, own, others, nowMs)
+    const lost = new Map<string, string[]>()
     const reasons = new Map<string, Message>()
-    for (const { name } of suspects) {
-      const names = poolsOfVip(document, name)
-      const used = [...names].flatMap((pool) => pools.get(pool) ?? []).filter((pool) => enabled(pool).length > 0)
-      const isDown = used.every((pool) => enabled(pool).every((member) => down.get(pool.name, member)))
-      const isUpElsewhere = ({ pool, member, health }: Verdict): boolean =>
-        health === 'up' && names.has(pool) && down.get(pool, member) === true
-      if (used.length === 0 || !isDown || !others.some((node) => node.some(isUpElsewhere))) continue
-      out.add(name)
-      const sinceMs = this.#sinceMs.get(name) ?? nowMs
-      this.#sinceMs.set(name, sinceMs)
-      if (nowMs - sinceMs >= Math.max(...used.map(spreadMs)) + tellingMs) {
-        reasons.set(name, healthMessages.unreachableFromNode({ vip: name }))
-      }
+    this.lost = lost
+    if (![...this.#dueMs.values()].some((dueMs) => dueMs <= nowMs)) return reasons
+    const used = new Set(document.pools.filter((pool) => enabled(pool).length > 0).map(({ name }) => name))
+    for (const [vip, listeners] of Map.groupBy(document.listeners, (listener) => listener.vip)) {
+      const pools = [...new Set(listeners.flatMap((listener) => allPoolsOfListener(listener, document.maps)))]
+      const names = pools.filter((pool) => (this.#dueMs.get(pool) ?? Infinity) <= nowMs)
+      if (vip === undefined || names.length === 0) continue
+      lost.set(vip, names)
+      if (pools.every((pool) => this.#dueMs.has(pool) || !used.has(pool)))
+        reasons.set(vip, healthMessages.unreachableFromNode({ vip }))
     }
-    for (const name of this.#sinceMs.keys()) if (!out.has(name)) this.#sinceMs.delete(name)
     return reasons
+  }
+
+  #nextDueMs(
+    { pools }: ConfigurationDocument,
+    own: readonly Verdict[],
+    others: readonly (readonly Verdict[])[],
+    nowMs: number,
+  ): Map<string, number> {
+    const down = new MemberMap<true>()
+    const suspects = new Set<string>()
+    for (const { pool, member, health } of own) {
+      if (health !== 'down') continue
+      down.set(pool, member, true)
+      suspects.add(pool)
+    }
+    const dead = pools.filter(
+      (pool) =>
+        suspects.has(pool.name) &&
+        enabled(pool).length > 0 &&
+        enabled(pool).every((member) => down.get(pool.name, member)),
+    )
+    const reached = new Set<string>()
+    for (const verdicts of dead.length === 0 ? [] : others)
+      for (const { pool, member, health } of verdicts) if (health === 'up' && down.get(pool, member)) reached.add(pool)
+    const dueMs = (pool: Pool): number => {
+      if (!reached.has(pool.name)) return Infinity
+      const known = this.#dueMs.get(pool.name) ?? nowMs + fallSpreadMs(pool) + tellingMs
+      return known === Infinity ? nowMs + riseSpreadMs(pool) + tellingMs : known
+    }
+    return new Map(dead.map((pool) => [pool.name, dueMs(pool)]))
   }
 
   #countDown(own: readonly Verdict[]): void {
@@ -76,34 +100,19 @@ export class Reach {
   }
 }
 
-/** Whether one of the members behind a VIP is up by these verdicts. */
-export function reachesSome(document: ConfigurationDocument, vip: string, verdicts: readonly Verdict[]): boolean {
-  const pools = poolsOfVip(document, vip)
-  return pools.size > 0 && verdicts.some(({ pool, health }) => health === 'up' && pools.has(pool))
-}
-
-function downMembers(verdicts: readonly Verdict[]): MemberMap<true> {
-  const down = new MemberMap<true>()
-  for (const { pool, member, health } of verdicts) if (health === 'down') down.set(pool, member, true)
-  return down
-}
-
-/** What its clients are served from: a mirror serves nobody. */
-function poolsOfVip({ listeners, maps }: ConfigurationDocument, vip: string): Set<string> {
-  const names = new Set<string>()
-  for (const listener of listeners) {
-    if (listener.vip !== vip) continue
-    for (const pool of allPoolsOfListener(listener, maps)) names.add(pool)
-  }
-  return names
-}
-
 function enabled({ members }: Pool): string[] {
   return members.filter(({ state }) => state === 'enabled').map(({ name }) => name)
 }
 
 /** Longest time between the moments at which two nodes take the same dead member down. */
-function spreadMs({ healthCheck: { interval, timeout, fall } }: Pool): number {
+function fallSpreadMs({ healthCheck: { interval, timeout, fall } }: Pool): number {
   // Intervals vary by ±10%, and one node may have probed just before the member died, the other just after.
-  return durationMs(interval) * (0.2 * fall + 1) + durationMs(timeout)
+  // Both wait for their timeouts alike, unless these are longer than the interval.
+  const intervalMs = durationMs(interval)
+  return intervalMs * (0.2 * fall + 1) + (durationMs(timeout) > intervalMs ? durationMs(timeout) : 0)
+}
+
+/** The same for a member that returns. */
+function riseSpreadMs({ healthCheck: { interval, downInterval = interval, timeout, rise } }: Pool): number {
+  return durationMs(downInterval) * (0.2 * rise + 1) + durationMs(timeout)
 }

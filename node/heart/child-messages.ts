@@ -1,4 +1,5 @@
 /** Routes each validated message from the child to the part of the heart that handles it. */
+import type { Comparer } from '../failover/comparer.ts'
 import { gossipTag, tagged } from '../failover/gossip.ts'
 import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
 import type { LocalNode } from '../failover/local-node.ts'
@@ -12,8 +13,10 @@ import type { VipControl } from './vip-control.ts'
 interface Recipients {
   readonly node: LocalNode<'consensus'>
   readonly channel: Pick<ChildChannel, 'resolve'>
-  readonly own: Pick<LocalReadiness, 'liveness' | 'degradation'>
-  readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator' | 'checkDegradation'>
+  readonly own: Pick<LocalReadiness, 'liveness' | 'measurement'>
+  readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
+  readonly comparer: Pick<Comparer, 'tracked' | 'preemptDelayMs'>
+  readonly compareNodes: () => void
   readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
   readonly snapshots: Snapshots
   readonly control: VipControl
@@ -37,20 +40,23 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return reply(link, message.id, consensus.readIndex())
     case 'fit':
       return to.setReady(message.fit, message.reason)
-    case 'impaired':
-      to.own.degradation.child(message.reason)
-      return to.policy.checkDegradation()
+    case 'faults':
+      to.own.measurement.dataPlane = message.faults
+      return to.compareNodes()
     case 'leaving':
-      to.own.degradation.leaving = message.leaving
-      return to.policy.checkDegradation()
+      to.own.measurement.leaving = message.leaving
+      return to.compareNodes()
+    case 'track':
+      to.comparer.tracked = message.addresses
+      return
     case 'groups':
       return to.control.setGroups(message)
     case 'vips':
-      to.own.degradation.configured(JSON.stringify(message.vips))
       return to.control.setVips(message.vips)
     case 'pair':
       return to.control.setPair(message.wanted, message.gateway)
     case 'prefer':
+      to.comparer.preemptDelayMs = message.preferred !== '' && message.preempt ? message.preemptDelayMs : 0
       return to.policy.prefer(message)
     case 'timing':
       return to.peers.updateTiming(message.profile)

@@ -26,7 +26,7 @@ interface Dependencies {
   readonly node: LocalNode<'log' | 'storage' | 'consensus' | 'stopping'>
   readonly options: HeartOptions
   readonly channel: ChildChannel
-  readonly own: Pick<LocalReadiness, 'liveness' | 'degradation'>
+  readonly own: Pick<LocalReadiness, 'liveness' | 'measurement'>
   readonly peers: { readyPeer(): string | undefined }
   readonly snapshots: { abort(reason: string): void }
   readonly received: (link: ChildLink, message: ToHeart) => void
@@ -139,8 +139,8 @@ export class ChildSupervisor {
     const reason = 'the child process has ended'
     // The fence closes before anything else is done.
     setReady(false, reason)
-    own.degradation.child('')
-    own.degradation.leaving = false
+    own.measurement.dataPlane = []
+    own.measurement.leaving = false
     channel.link = undefined
     this.#child = undefined
     link.close()

@@ -12,6 +12,7 @@ const sampleEveryMs = 20
 interface Dependencies {
   readonly node: LocalNode<'id' | 'storage' | 'consensus' | 'vips'>
   readonly channel: Pick<ChildChannel, 'link'>
+  readonly measured: () => Pick<HeartStatus, 'comparison' | 'gateways'>
   readonly pair: () => PairStatus | undefined
 }
 
@@ -56,6 +57,7 @@ export class StatusReporter {
       loopGapMs: this.#loopGapMs,
       loopGapMaxMs: Math.max(this.#loopGapMs, ...this.#loopGaps),
       residentBytes: residentBytes(),
+      ...this.#deps.measured(),
       heartPid: process.pid,
       storage: node.storage.faults(node.id),
       droppedLogLines: droppedLogLines(),

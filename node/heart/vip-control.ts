@@ -1,5 +1,6 @@
 /** The heart's side of the VIPs: applies VIPs, groups and `failover.pair`, and finishes requests before a hand-over. */
 import type { VipSpec } from '../../vip/kernel/types.ts'
+import type { Comparer } from '../failover/comparer.ts'
 import type { Groups } from '../failover/groups.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
@@ -15,7 +16,8 @@ const finishMs = 200
 interface Dependencies {
   readonly node: LocalNode<'id' | 'log' | 'consensus' | 'vips' | 'groups'>
   readonly peers: Peers
-  readonly own: Pick<LocalReadiness, 'ready' | 'current' | 'degradedReason'>
+  readonly own: Pick<LocalReadiness, 'ready' | 'current'>
+  readonly comparer: Pick<Comparer, 'configure'>
   readonly channel: Pick<ChildChannel, 'request'>
   readonly pairChanged: () => void
 }
@@ -54,6 +56,7 @@ export class VipControl {
     this.#vips = vips
     this.survivor?.carry(vips)
     const groups = this.#groups
+    this.#deps.comparer.configure(vips, groups?.groups ?? [])
     const done =
       groups === undefined ? node.vips?.configure(vips) : this.#configuring.then(() => this.#configure(vips, groups))
     this.#configuring = Promise.resolve(done).catch((error: Error) => node.log('error', `VIPs: ${error.message}`))
@@ -71,12 +74,15 @@ export class VipControl {
   /** New connections are left to the next holder. Without `addresses`: on all VIPs. */
   async finishRequests(addresses?: readonly string[]): Promise<void> {
     const { node, peers, own } = this.#deps
+    const faults =
+      peers.comparison?.nodes.find(({ id }) => id === node.id)?.faults.filter(({ shared }) => !shared) ?? []
     // A node that clients cannot reach has nothing to finish.
     if (!own.ready || peers.cutOff !== '' || node.vips === undefined) return
+    if (faults.some(({ kind }) => kind === 'gateway') && peers.vipInterfaces.size === 1) return
     const ready = peers.otherNodes().filter((id) => peers.reports.best([id], performance.now()) !== undefined)
     const drain = { timeoutMs: this.drainTimeoutMs, peers: ready, limitMs: 1.5 * finishMs, only: addresses }
     // The relay is set up while clients can still connect, unless they are waiting for a node that serves better.
-    if (own.degradedReason === '') await node.vips.prepareDrain(drain)
+    if (faults.length === 0) await node.vips.prepareDrain(drain)
     if (!own.ready || !node.vips.blockNewConnections(2 * finishMs, addresses)) return
     await Promise.all([this.#closeKeepAlives(addresses), node.vips.prepareDrain(drain)])
   }
@@ -109,6 +115,7 @@ export class VipControl {
       ownReadiness: () => own.current(),
       otherNodes: () => peers.otherNodes(),
       isolated: () => peers.isolatedNodes(),
+      compared: () => peers.comparison?.groups ?? [],
       steadyMs: (id) => peers.isolation.steadyMs(id, performance.now()),
       finish: (addresses) => this.finishRequests(addresses),
       log: node.log,

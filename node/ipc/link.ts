@@ -2,7 +2,7 @@
  * The protocol between the heart (parent) and the child (main thread): length-prefixed msgpack frames on file
  * descriptor 3. Types only plus the framing; both composition roots import it.
  */
-import type { Socket } from 'node:net'
+import { isIP, type Socket } from 'node:net'
 import { Packr } from 'msgpackr'
 import type { Message } from '../../messages/message.ts'
 import type { Entry, Peer, SnapshotMeta, TimingProfile, NodeId } from '../../consensus/core/types.ts'
@@ -15,6 +15,8 @@ import type {
   ReadIndexResult,
 } from '../../consensus/contract/consensus.ts'
 import type { VipSpec, VipStatus } from '../../vip/kernel/types.ts'
+import type { GatewayMeasurement } from '../../vip/gateways/monitor.ts'
+import { isFault, type Comparison, type Fault } from './measurements.ts'
 
 export type PairState =
   /** The peer is there, or this is not a case for it. */
@@ -49,6 +51,9 @@ export interface StorageFault {
 export interface HeartStatus {
   readonly consensus: ConsensusStatus
   readonly vips: readonly VipStatus[]
+  readonly comparison?: Comparison | undefined
+  /** This node's probes of gateways and tracked addresses. */
+  readonly gateways?: readonly GatewayMeasurement[] | undefined
   /** Longest event-loop gap of the heart since the last report, milliseconds. */
   readonly loopGapMs: number
   /** Longest one of the last minute, milliseconds: nothing is missed by who looks once a minute. */
@@ -107,8 +112,10 @@ export type ToHeart =
   /** Asks which index must be applied before a linearizable read. The reply is a `ReadIndexResult`. */
   | { readonly type: 'read-index'; readonly id: number }
   | { readonly type: 'fit'; readonly fit: boolean; readonly reason: string }
-  /** Why another node may serve better (`../failover/degradation.ts`), or empty. Not sent until there is a reason. */
-  | { readonly type: 'impaired'; readonly reason: string }
+  /** What the data plane lacks. Sent when it changes. */
+  | { readonly type: 'faults'; readonly faults: readonly Fault[] }
+  /** `failover.track`. Sent before the VIPs. */
+  | { readonly type: 'track'; readonly addresses: readonly string[] }
   /** The machine is about to restart: it serves until then, but hands over what it can and takes nothing back. */
   | { readonly type: 'leaving'; readonly leaving: boolean }
   /** Every `aliveEveryMs`: the child's main thread turns. */
@@ -185,7 +192,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   applied: ({ index }) => isCount(index),
   'read-index': ({ id }) => isCount(id),
   fit: ({ fit, reason }) => typeof fit === 'boolean' && isText(reason),
-  impaired: ({ reason }) => isText(reason),
+  faults: ({ faults }) => Array.isArray(faults) && faults.every(isFault),
+  track: ({ addresses }) => Array.isArray(addresses) && addresses.every((one) => isText(one) && isIP(one) !== 0),
   leaving: ({ leaving }) => typeof leaving === 'boolean',
   alive: () => true,
   up: () => true,

@@ -18,6 +18,7 @@ import { checkDirect } from './direct.ts'
 import { checkGroups } from './group.ts'
 import { checkVipAnnouncements } from './failover.ts'
 import { checkPair } from './pair.ts'
+import { checkTrack } from './track.ts'
 import { patternsOfCheck } from './protocol-check.ts'
 import { checkPoolHealth } from './health.ts'
 import { checkHttp } from './http.ts'
@@ -47,6 +48,7 @@ export function* checkSemantics(document: ConfigurationDocument, text: string, o
     checkGroups,
     checkVipAnnouncements,
     checkPair,
+    checkTrack,
     checkPools,
     checkListeners,
     checkMemberProtocols,

@@ -48,10 +48,20 @@ export const failoverFields = {
     Type.Optional(
       Type.Union([Type.Literal('hand-over'), Type.Literal('stay')], {
         description:
-          'Action when the health checks of the active node find all members behind a VIP down, while another node finds some of them up. hand-over: the VIPs move to that node. stay: the VIPs do not move. Left out: hand-over.',
+          'Action when the health checks of the active node find all members of a pool down, while another node finds some of them up. hand-over: the VIPs move to that node. stay: the VIPs do not move. Left out: hand-over.',
       }),
     ),
     { implied: 'hand-over' },
+  ),
+  track: annotated(
+    Type.Optional(
+      Type.Array(Type.String({ minLength: 1, maxLength: 45 }), {
+        maxItems: 16,
+        description:
+          'IP addresses that every node probes in addition to the gateways of the VIPs, by ARP or neighbour discovery on a local network and otherwise by ICMP echo. The VIPs leave a node that does not reach an address that another node reaches.',
+      }),
+    ),
+    { level: 7 },
   ),
   dynamicQuorum: annotated(
     Type.Optional(

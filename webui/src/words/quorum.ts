@@ -1,4 +1,4 @@
-/** Importing this module loads the texts of dynamic quorum, namespace `quorum`. */
+/** Importing this module loads the texts of dynamic quorum and tracked addresses, namespace `quorum`. */
 import { addWords } from './words.ts'
 
 await addWords('quorum', {

@@ -28,7 +28,8 @@ function tidied({ failover, ...document }: ConfigurationDocument): Configuration
     spread,
   )
   const more = withOptional(some, 'dynamicQuorum', failover.dynamicQuorum === false ? false : undefined)
-  const drained = withOptional(more, 'drainTimeout', failover.drainTimeout || undefined)
+  const tracked = withOptional(more, 'track', failover.track?.length === 0 ? undefined : failover.track)
+  const drained = withOptional(tracked, 'drainTimeout', failover.drainTimeout || undefined)
   const next = withOptional(withOptional(drained, 'timing', timing), 'membersOutOfReach', outOfReach)
   const { preempt: _preempt, preemptDelay: _delay, preferredNode = '', ...others } = next
   return preferredNode === '' && Object.keys(others).length === 0

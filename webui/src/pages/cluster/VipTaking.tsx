@@ -2,7 +2,7 @@
 import { useTranslation } from 'react-i18next'
 import type { Failover, Vip } from '../../../../node/api/contract/types.ts'
 import { useEditing } from '../../draft/document.tsx'
-import { SwitchField, TextField } from '../../draft/Fields.tsx'
+import { ListField, SwitchField, TextField } from '../../draft/Fields.tsx'
 import { changeVip, withOptional } from '../../draft/model/operations.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
 import { bindFields } from '../../draft/bind.ts'
@@ -42,6 +42,23 @@ export function OutOfReachField({
       testId="failover-out-of-reach"
       value={failover.membersOutOfReach !== 'stay'}
       onChange={(value) => set('membersOutOfReach', value ? 'hand-over' : 'stay')}
+    />
+  )
+}
+
+export function TrackField(props: {
+  readonly values: readonly string[]
+  readonly onChange: (values: string[]) => void
+}) {
+  const { t } = useTranslation('quorum')
+  return (
+    <ListField
+      pointer="/failover/track"
+      label={t('track')}
+      hint={t('trackHint')}
+      placeholder="192.0.2.1"
+      testId="failover-track"
+      {...props}
     />
   )
 }

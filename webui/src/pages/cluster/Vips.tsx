@@ -31,7 +31,7 @@ import {
 } from '../../draft/model/operations.ts'
 import { VipGroups } from './VipGroups.tsx'
 import { VipDrains } from './VipDrains.tsx'
-import { DrainField, DynamicQuorumField, OutOfReachField, TakingFields } from './VipTaking.tsx'
+import { DrainField, DynamicQuorumField, OutOfReachField, TakingFields, TrackField } from './VipTaking.tsx'
 import { localize } from '../../words/localize.ts'
 import { impliedAt } from '../../draft/model/metadata.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
@@ -291,6 +291,7 @@ function FailoverCard({ document }: { readonly document: ConfigurationDocument }
             <DurationField {...bind.trimmed('preemptDelay')} textKey="failover.delay" testId="failover-delay" />
           )}
           <OutOfReachField failover={failover} set={set} />
+          <TrackField values={failover.track ?? []} onChange={(values) => set('track', values)} />
           <DynamicQuorumField
             value={failover.dynamicQuorum ?? impliedAt('/failover/dynamicQuorum')}
             onChange={(value) => set('dynamicQuorum', value)}

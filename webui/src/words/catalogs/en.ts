@@ -567,7 +567,7 @@ export const en = {
     resetClientsHint: 'Clients that wait on a lost connection reconnect at once (tickle ACK).',
     draining: '{{node}} draining: {{connections}} open, {{seconds}} s left',
     outOfReach: 'Track member reachability',
-    outOfReachHint: 'If the active node reaches no member behind a VIP, hand over to a node that does.',
+    outOfReachHint: 'If the active node reaches no member of a pool, hand over to a node that does.',
   },
   bgp: {
     title: 'BGP',

@@ -561,7 +561,7 @@ export const ko: Translation = {
     resetClientsHint: '끊어진 연결에서 기다리는 클라이언트가 즉시 다시 연결합니다 (tickle ACK).',
     draining: '{{node}} 드레인 중: 연결 {{connections}}개, {{seconds}}초 남음',
     outOfReach: '멤버 연결 따라가기',
-    outOfReachHint: '보유 노드만 VIP의 모든 멤버에 연결할 수 없으면, 연결되는 노드로 넘겨줍니다.',
+    outOfReachHint: '보유 노드만 풀의 모든 멤버에 연결할 수 없으면, 연결되는 노드로 넘겨줍니다.',
   },
   bgp: {
     title: 'BGP',

@@ -16,6 +16,9 @@ export const quorumEn = {
   overrideText:
     'A majority of the voters must be running. No confirmed change is lost, and {{anchor}} can rejoin with its data later. The override is recorded in the audit log.',
   overrideAction: 'It is powered off: override',
+  track: 'Tracked addresses',
+  trackHint:
+    'The VIPs leave a node that does not reach an address that another node reaches. Gateways are always tracked.',
   setting: 'Dynamic quorum',
   settingHint:
     'With one voter down, the leader keeps serving if another fails. If the leader itself then fails, a manual override is required.',

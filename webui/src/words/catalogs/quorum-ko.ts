@@ -19,6 +19,8 @@ export const quorumKo: Widen<typeof quorumEn> = {
   overrideText:
     '과반의 투표 노드가 실행 중이어야 합니다. 확정된 변경은 유실되지 않으며, {{anchor}} 노드는 나중에 기존 데이터로 다시 합류할 수 있습니다. 강제 해제는 감사 로그에 기록됩니다.',
   overrideAction: '전원 꺼짐 확인, 강제 해제',
+  track: '추적 주소',
+  trackHint: '다른 노드에서는 연결되는 주소에 연결할 수 없으면 VIP를 넘겨줍니다. 게이트웨이는 항상 추적합니다.',
   setting: '동적 쿼럼',
   settingHint:
     '투표 노드가 멈춘 동안 장애가 하나 더 나도 리더가 서비스를 계속합니다. 이때 리더에 장애가 나면 강제 해제가 필요합니다.',

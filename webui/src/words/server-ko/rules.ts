@@ -75,6 +75,7 @@ export const rules: Translation<typeof rulesMessages> = {
   gatewayNeedsPair:
     '단독으로 계속하는 2노드 구성에서만 사용합니다. `pair: availability-first`를 설정하거나 이 설정을 비워 두십시오.',
   gatewayAddress: 'IPv4 또는 IPv6 주소여야 합니다.',
+  trackedNotUnicast: '다른 장비의 유니캐스트 주소여야 하며, 링크 로컬 주소는 쓸 수 없습니다.',
   gatewayIsVip: '이 클러스터의 VIP입니다. 라우터나 항상 켜져 있는 다른 장비를 지정하십시오.',
   pairNeedsVip: '한 노드가 단독으로 계속할 액티브-패시브 VIP가 네트워크에 없습니다. 이 설정을 비워 두십시오.',
   pairWithWitness: '위트니스 {{name}}이(가) 노드 장애와 회선 단절을 위험 없이 구분합니다. 이 설정을 비워 두십시오.',

@@ -1,0 +1,16 @@
+/** What a node lacks in comparison with the others. */
+import { defineMessages } from '../message.ts'
+
+export const faultMessages = defineMessages('faults', {
+  leaving: 'its machine is about to restart',
+  vip: 'VIP {{name}} cannot be held here ({{reason}})',
+  vips: 'VIP {{name}} and {{more}} more cannot be held here ({{reason}})',
+  gatewayDown: 'gateway {{address}} does not respond on {{device}}',
+  routeGone: 'the route through gateway {{address}} on {{device}} is gone',
+  trackedDown: 'tracked address {{address}} does not respond',
+  loss: 'packet loss of about {{percent}} % to {{address}}',
+  cutOff: 'cut off from the other nodes on a network of the VIPs',
+  pool: 'pool {{name}} is unreachable from this node, but reachable from another',
+  pools: 'pool {{name}} and {{more}} more are unreachable from this node, but reachable from another',
+  unspecified: 'degraded, and its release reports no measurements',
+})

@@ -1,0 +1,38 @@
+/** Turns the data plane's problems into faults for the comparison of the nodes. Pure. */
+import { faultMessages } from '../../messages/en/faults.ts'
+import { nodeMessages } from '../../messages/en/node.ts'
+import type { Reason } from '../../messages/reason.ts'
+import type { ConfigurationDocument, Vip } from '../config/schema/document.ts'
+import { defaultGroup } from '../failover/placement.ts'
+import { activeActiveScope, type Fault } from '../ipc/measurements.ts'
+
+const scopeOf = ({ name, mode, group = defaultGroup }: Vip): string =>
+  mode === 'active-active' ? activeActiveScope + name : group
+
+/** Counts the distinct names of each scope. */
+function countByScope(vips: readonly Vip[], namesOf: (vip: string) => readonly string[]): Record<string, number> {
+  const affected = vips.filter(({ name }) => namesOf(name).length > 0)
+  const count = (list: readonly Vip[]): number => new Set(list.flatMap(({ name }) => namesOf(name))).size
+  return Object.fromEntries([...Map.groupBy(affected, scopeOf)].map(([scope, list]) => [scope, count(list)]))
+}
+
+/** `lost`: by VIP, the pools that only other nodes reach. */
+export function poolFaults(document: ConfigurationDocument, lost: ReadonlyMap<string, readonly string[]>): Fault[] {
+  const [name, ...others] = new Set([...lost.values()].flat())
+  if (name === undefined) return []
+  const more = others.length
+  const reason = more === 0 ? faultMessages.pool({ name }) : faultMessages.pools({ name, more })
+  const scopes = countByScope(document.vips, (vip) => lost.get(vip) ?? [])
+  return [{ kind: 'pool', reason, scopes, advisory: document.failover?.membersOutOfReach === 'stay' }]
+}
+
+/** `errors`: by name, the listeners that do not work on this node. */
+export function listenerFaults(document: ConfigurationDocument, errors: ReadonlyMap<string, Reason>): Fault[] {
+  if (errors.size === 0) return []
+  const failed = document.listeners.filter(({ name, vip }) => errors.has(name) && vip !== undefined)
+  const byVip = Map.groupBy(failed, ({ vip }) => vip)
+  const scopes = countByScope(document.vips, (vip) => byVip.get(vip)?.map(({ name }) => name) ?? [])
+  if (Object.keys(scopes).length === 0) return []
+  const { name } = failed[0]!
+  return [{ kind: 'listener', reason: nodeMessages.listenerProblem({ name, reason: errors.get(name)! }), scopes }]
+}
