@@ -1,7 +1,7 @@
 /** What a node lacks in comparison with the others. */
 import { defineMessages } from '../message.ts'
 
-export const faultMessages = defineMessages('faults', {
+export const faultsMessages = defineMessages('faults', {
   leaving: 'its machine is about to restart',
   vip: 'VIP {{name}} cannot be held here ({{reason}})',
   vips: 'VIP {{name}} and {{more}} more cannot be held here ({{reason}})',

@@ -1,5 +1,5 @@
 /** Turns the data plane's problems into faults for the comparison of the nodes. Pure. */
-import { faultMessages } from '../../messages/en/faults.ts'
+import { faultsMessages } from '../../messages/en/faults.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ConfigurationDocument, Vip } from '../config/schema/document.ts'
@@ -21,7 +21,7 @@ export function poolFaults(document: ConfigurationDocument, lost: ReadonlyMap<st
   const [name, ...others] = new Set([...lost.values()].flat())
   if (name === undefined) return []
   const more = others.length
-  const reason = more === 0 ? faultMessages.pool({ name }) : faultMessages.pools({ name, more })
+  const reason = more === 0 ? faultsMessages.pool({ name }) : faultsMessages.pools({ name, more })
   const scopes = countByScope(document.vips, (vip) => lost.get(vip) ?? [])
   return [{ kind: 'pool', reason, scopes, advisory: document.failover?.membersOutOfReach === 'stay' }]
 }

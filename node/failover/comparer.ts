@@ -1,6 +1,6 @@
 /** Gossips this node's measurement, collects those of the other nodes, and keeps their comparison up to date. */
 import type { NodeId } from '../../consensus/core/types.ts'
-import { faultMessages } from '../../messages/en/faults.ts'
+import { faultsMessages } from '../../messages/en/faults.ts'
 import type { GatewayMonitor } from '../../vip/gateways/monitor.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { GroupsMessage } from '../ipc/link.ts'
@@ -122,8 +122,8 @@ export class Comparer {
     const measurement = measured ? report.measurement : unmeasured
     const faults: Fault[] = [...measurement.faults]
     if (!measured && status === readiness.degraded)
-      faults.push({ kind: 'unspecified', reason: faultMessages.unspecified() })
-    if (ready && isolated.has(id)) faults.push({ kind: 'network', reason: faultMessages.cutOff() })
+      faults.push({ kind: 'unspecified', reason: faultsMessages.unspecified() })
+    if (ready && isolated.has(id)) faults.push({ kind: 'network', reason: faultsMessages.cutOff() })
     return {
       ...measurement,
       id,

@@ -1,5 +1,5 @@
 /** Decides when and to whom a leader hands over: automatically (not ready, another node serves better) or on request. */
-import { faultMessages } from '../../messages/en/faults.ts'
+import { faultsMessages } from '../../messages/en/faults.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, textOf, type Message } from '../../messages/message.ts'
 import type { Outcome, Preference } from '../../consensus/contract/consensus.ts'
@@ -62,7 +62,7 @@ export class HandOverPolicy {
 
   #leave(): void {
     const to = this.#peers.readyPeer()
-    if (to !== undefined) this.#transfer(to, faultMessages.leaving().text)
+    if (to !== undefined) this.#transfer(to, faultsMessages.leaving().text)
   }
 
   /** Sets the preferred leader. A change ends this node's standby; a restarted data plane resending it does not. */

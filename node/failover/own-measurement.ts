@@ -2,7 +2,7 @@
  * Collects what this node lacks, from its VIPs, its gateway probes and its data plane. Work per VIP is done only when
  * the VIPs or their states change. The caller passes in the time.
  */
-import { faultMessages } from '../../messages/en/faults.ts'
+import { faultsMessages } from '../../messages/en/faults.ts'
 import { messageAt } from '../../messages/message.ts'
 import type { GatewayMeasurement } from '../../vip/gateways/monitor.ts'
 import type { VipSpec, VipStatus } from '../../vip/kernel/types.ts'
@@ -93,14 +93,14 @@ export class OwnMeasurement {
       this.#countVips()
     }
     const faults = [...this.#vipFaults, ...this.dataPlane]
-    if (this.leaving) faults.push({ kind: 'leaving', reason: faultMessages.leaving() })
+    if (this.leaving) faults.push({ kind: 'leaving', reason: faultsMessages.leaving() })
     const probes: Record<string, ProbeState> = {}
     const byNetwork = Map.groupBy(gateways, (one) => (one.isTracked ? 'tracked' : networkOf(one)))
     for (const one of byNetwork.get('tracked') ?? []) {
       const { address, state } = one
       faults.push(...this.#lossOf(one, address, probes))
       if (state === 'down')
-        faults.push({ kind: 'tracked', probe: address, reason: faultMessages.trackedDown({ address }) })
+        faults.push({ kind: 'tracked', probe: address, reason: faultsMessages.trackedDown({ address }) })
     }
     for (const [key, network] of this.#networks) {
       const found = this.#gatewayFaults(network, byNetwork.get(key) ?? [], probes)
@@ -113,7 +113,7 @@ export class OwnMeasurement {
   #gatewayFaults(network: Network, gateways: GatewayMeasurement[], probes: Record<string, ProbeState>): Fault[] {
     const { device, gateway } = network
     if (gateways.length === 0 && gateway !== undefined) {
-      const reason = faultMessages.routeGone({ address: gateway, device })
+      const reason = faultsMessages.routeGone({ address: gateway, device })
       return [{ kind: 'gateway', probe: probeOf(gateway, network), reason }]
     }
     network.gateway = gateways[0]?.address
@@ -123,7 +123,7 @@ export class OwnMeasurement {
       const { address, state } = one
       const probe = probeOf(address, network)
       const loss = this.#lossOf(one, probe, probes)
-      return state === 'down' ? [{ kind, probe, reason: faultMessages.gatewayDown({ address, device }) }] : loss
+      return state === 'down' ? [{ kind, probe, reason: faultsMessages.gatewayDown({ address, device }) }] : loss
     })
   }
 
@@ -137,7 +137,7 @@ export class OwnMeasurement {
     else if (lost >= lostProbes.fault) this.#losing.add(probe)
     if (!this.#losing.has(probe)) return []
     const percent = Math.max(5, 5 * Math.round((20 * lost) / sent))
-    return [{ kind: 'loss', probe, reason: faultMessages.loss({ address, percent }) }]
+    return [{ kind: 'loss', probe, reason: faultsMessages.loss({ address, percent }) }]
   }
 
   #countVips(): void {
@@ -147,7 +147,7 @@ export class OwnMeasurement {
     this.#vipFaults = [...byCause.values()].map((list) => {
       const first = { name: list[0]!.name, reason: messageAt(list[0]!, 'error') }
       const reason =
-        list.length === 1 ? faultMessages.vip(first) : faultMessages.vips({ ...first, more: list.length - 1 })
+        list.length === 1 ? faultsMessages.vip(first) : faultsMessages.vips({ ...first, more: list.length - 1 })
       return { kind: 'vip', reason, scopes: this.#byGroup(list.map(({ name }) => name)) }
     })
     const names = new Set(unplaceable.map(({ name }) => name))

@@ -11,7 +11,7 @@ type RadiusSettings = NonNullable<Directory['radius']>
 type Server = RadiusSettings['servers'][number]
 
 const groupTypes = { 'Filter-Id': AttributeType.filterId, Class: AttributeType.class }
-const faultMessages = {
+const faultsMessages = {
   timeout: radiusMessages.timeout,
   malformed: radiusMessages.malformed,
   wrongSecret: radiusMessages.wrongSecret,
@@ -59,7 +59,7 @@ export class RadiusDirectory {
         const detail =
           response.fault === 'network'
             ? radiusMessages.network({ cause: response.cause })
-            : faultMessages[response.fault]()
+            : faultsMessages[response.fault]()
         steps.push({ server, step: 'request', ok: false, detail })
         continue
       }

@@ -1,7 +1,7 @@
-import type { faultMessages } from '../../../../messages/en/faults.ts'
+import type { faultsMessages } from '../../../../messages/en/faults.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
-export const faults: Translation<typeof faultMessages> = {
+export const faults: Translation<typeof faultsMessages> = {
   leaving: '장비가 곧 재시작됩니다',
   vip: '이 노드는 VIP {{name}}을(를) 보유할 수 없습니다({{reason}})',
   vips: '이 노드는 VIP {{name}} 외 {{more}}개를 보유할 수 없습니다({{reason}})',
