@@ -7,6 +7,7 @@ import { Waiting } from '../display/Panel.tsx'
 import type { Slots } from '../features/feature.ts'
 import { loadSlot } from '../features/installed.ts'
 import { loadServerCatalog } from '../words/localize.ts'
+import { loadPageWords } from '../words/words.ts'
 
 /** The page waits for what features contribute to its `slots`. A failure to load goes to the error boundary. */
 export function lazyPage<Props extends object>(
@@ -15,7 +16,7 @@ export function lazyPage<Props extends object>(
 ): ComponentType<Props> {
   let loaded: ComponentType<Props> | undefined
   const loadOnce = async (): Promise<ComponentType<Props>> =>
-    (loaded ??= (await Promise.all([load(), loadServerCatalog(), ...slots.map(loadSlot)]))[0])
+    (loaded ??= (await Promise.all([load(), loadPageWords(), loadServerCatalog(), ...slots.map(loadSlot)]))[0])
   return function LazyPage(props: Props) {
     const [{ Page, error }, setState] = useState<{ Page?: typeof loaded; error?: unknown }>({ Page: loaded })
     useEffect(() => {

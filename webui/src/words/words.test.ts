@@ -17,6 +17,8 @@ import { forwardingEn } from './catalogs/forwarding-en.ts'
 import { forwardingKo } from './catalogs/forwarding-ko.ts'
 import { chooseParticles } from './particles.ts'
 import { ko } from './catalogs/ko.ts'
+import { pagesEn } from './catalogs/pages-en.ts'
+import { pagesKo } from './catalogs/pages-ko.ts'
 import { quorumEn } from './catalogs/quorum-en.ts'
 import { quorumKo } from './catalogs/quorum-ko.ts'
 import { networkEn } from './catalogs/network-en.ts'
@@ -67,6 +69,7 @@ test('every text has the same values in both languages', async (t) => {
     [alarmsEn, alarmsKo],
     [concurrencyEn, concurrencyKo],
     [en, ko],
+    [pagesEn, pagesKo],
     [discoveryEn, discoveryKo],
     [filterFormsEn, filterFormsKo],
     [edgeEn, edgeKo],

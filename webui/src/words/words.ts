@@ -10,6 +10,7 @@ import type { filterFormsEn } from './catalogs/filter-forms-en.ts'
 import type { forwardingEn } from './catalogs/forwarding-en.ts'
 import type { http2En } from './catalogs/http2-en.ts'
 import type { nodesEn } from './catalogs/nodes-en.ts'
+import type { pagesEn } from './catalogs/pages-en.ts'
 import type { quorumEn } from './catalogs/quorum-en.ts'
 import type { networkEn } from './catalogs/network-en.ts'
 import type { requestsEn } from './catalogs/requests-en.ts'
@@ -34,7 +35,7 @@ declare module 'i18next' {
     resources: FeatureWords & {
       alarms: typeof alarmsEn
       concurrency: typeof concurrencyEn
-      console: Words
+      console: Words & Widen<typeof pagesEn>
       discovery: typeof discoveryEn
       filterForms: typeof filterFormsEn
       edge: typeof edgeEn
@@ -101,6 +102,7 @@ export async function startWords(): Promise<void> {
       lng: language,
       fallbackLng: false,
       defaultNS: 'console',
+      fallbackNS: 'pages',
       resources,
       interpolation: { escapeValue: false },
       returnNull: false,
@@ -119,6 +121,14 @@ export async function addWords(
   ofPages.set(namespace, loaders)
   const language = i18next.language as Language
   i18next.addResourceBundle(language, namespace, await loaders[language]())
+}
+
+/** Loads the rest of the default namespace. Its keys are used without a prefix. */
+export function loadPageWords(): Promise<void> {
+  return addWords('pages', {
+    en: async () => (await import('./catalogs/pages-en.ts')).pagesEn,
+    ko: async () => (await import('./catalogs/pages-ko.ts')).pagesKo,
+  })
 }
 
 export async function changeLanguage(language: Language): Promise<void> {
