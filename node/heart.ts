@@ -58,7 +58,12 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     policy.checkComparison()
     node.groups?.look()
   }
-  const measured = () => ({ comparison: peers.comparison, gateways: comparer.gateways?.measurements() })
+  const measured = () => ({
+    comparison: peers.comparison,
+    gateways: comparer.gateways?.measurements(),
+    cutOff: peers.cutOff,
+    restartedForWorker: child.restartedForWorker,
+  })
   const snapshots = new Snapshots(node)
   const control: VipControl = new VipControl({ node, peers, own, comparer, channel, pairChanged: () => status.queue() })
   const pair = () => control.survivor?.status
@@ -69,7 +74,16 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     status.queue()
   }
   const received = (link: ChildLink, message: ToHeart): void => routeMessage(recipients, link, message)
-  const child = new ChildSupervisor({ node, options, channel, own, peers, snapshots, received, setReady })
+  const child: ChildSupervisor = new ChildSupervisor({
+    node,
+    options,
+    channel,
+    own,
+    peers,
+    snapshots,
+    received,
+    setReady,
+  })
   const shutdown = new Shutdown({ node, options, pair, systemd, child, peers, own, control })
   const recipients = {
     node,

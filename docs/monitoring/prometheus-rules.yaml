@@ -81,6 +81,11 @@ groups:
         for: 1m
         labels: { severity: ticket }
         annotations: { summary: '{{ $labels.instance }} is degraded. Run haechi status for the reason.' }
+      - alert: HaechiRedundancyLost
+        expr: max(haechi_redundancy_state{state="lost"}) == 1
+        for: 5m
+        labels: { severity: ticket }
+        annotations: { summary: 'The next node failure can stop the traffic. Run haechi status for the reason.' }
       - alert: HaechiStorageFault
         expr: max by (node, state) (haechi_storage_fault) == 1
         for: 1m

@@ -13,4 +13,14 @@ export const faultsMessages = defineMessages('faults', {
   pool: 'pool {{name}} is unreachable from this node, but reachable from another',
   pools: 'pool {{name}} and {{more}} more are unreachable from this node, but reachable from another',
   unspecified: 'degraded, and its release reports no measurements',
+  noHeartbeats: 'no heartbeats from {{names}} on {{device}}',
+  restarted: 'the data plane was restarted because a worker had stopped',
+
+  // What would break after a failover.
+  unmeasured: 'not checked: it reports no measurements',
+  undecided: 'not checked: the nodes do not reach each other on {{device}}, and no gateway shows which one is cut off',
+  noMajority: 'it reaches too few voters to be elected without {{holder}}',
+  needsAnchor: 'it cannot be elected without the anchor node {{holder}}',
+  noStorage: 'it cannot be elected while its storage does not work',
+  servesWorse: '{{name}} may serve worse than {{holder}}: {{reason}}',
 })

@@ -48,11 +48,35 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     title: (object, detail) => `Node ${object} is degraded${because(detail)}`,
     next: 'Parts that are not affected keep working. The node recovers automatically when the cause is fixed.',
   },
+  'gateway-down': {
+    raiseMs: 4000,
+    clearMs: 30_000,
+    title: (object, detail) => `Node ${object} does not reach a gateway or tracked address${because(detail)}`,
+    next: 'Check its cable, switch port and VLAN. If all nodes report it, check the gateway.',
+  },
+  'packet-loss': {
+    raiseMs: 2000,
+    clearMs: 30_000,
+    title: (object, detail) => `Node ${object} loses packets${because(detail)}`,
+    next: 'Check its cable and switch port. If all nodes report it, check the gateway and its rate limits.',
+  },
+  'node-fault': {
+    raiseMs: 2000,
+    clearMs: 30_000,
+    title: (object, detail) => `Node ${object} cannot serve all that another node can${because(detail)}`,
+    next: 'Fix the cause before you hand VIPs over to it.',
+  },
+  'network-down': {
+    raiseMs: 4000,
+    clearMs: 30_000,
+    title: (object, detail) => `A network of node ${object} is down${because(detail)}`,
+    next: 'Check the cables and switch ports at both ends.',
+  },
   'workers-missing': {
-    raiseMs: 5000,
+    raiseMs: 0,
     clearMs: 60_000,
     title: (object, detail) => `Proxy workers are missing on node ${object}${because(detail)}`,
-    next: 'The node runs at reduced capacity. Check its log for the reason, then restart it.',
+    next: 'Check its log for the reason. If the workers do not return, restart the node.',
   },
   'fence-missing': {
     raiseMs: 10_000,

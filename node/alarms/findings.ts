@@ -5,6 +5,7 @@ import type { Reason } from '../../messages/reason.ts'
 import type { ClusterOverview, DynamicQuorumView, NodeView, PoolView } from '../observe/schemas.ts'
 import type { NodeReport, NodeTrouble } from '../observe/report.ts'
 import { type Condition, isCondition, type Severity } from './catalogue.ts'
+import { measuredTroubles } from './node-faults.ts'
 import { isFenceMissing, isForeignClaim } from './vip-errors.ts'
 
 export interface Finding {
@@ -126,7 +127,8 @@ const storageDetails = { stalled: alarmsMessages.storageStalled(), failing: alar
 
 type Add = (severity: Severity, condition: Condition, object: string, detail?: Reason, stage?: string) => void
 
-function checkNode(node: NodeView, { self, leader, nodes, revision }: ClusterOverview, add: Add): void {
+function checkNode(node: NodeView, overview: ClusterOverview, add: Add): void {
+  const { self, leader, nodes, revision } = overview
   const { id, role, report } = node
   if (!node.reachable && !node.self) {
     if (role === 'witness') add('warning', 'witness-gone', id)
@@ -148,7 +150,7 @@ function checkNode(node: NodeView, { self, leader, nodes, revision }: ClusterOve
       id,
       alarmsMessages.oldRevision({ revision: report.revisionInForce, newest: revision }),
     )
-  for (const trouble of troublesOf(report))
+  for (const trouble of [...troublesOf(report), ...measuredTroubles(node, overview)])
     add(trouble.severity, trouble.condition, trouble.object, messageAt(trouble, 'detail'), trouble.severity)
   if (report.appliance !== undefined && report.appliance.failure !== '')
     add('warning', 'release-given-up', id, messageAt(report.appliance, 'failure'))

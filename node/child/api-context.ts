@@ -42,7 +42,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
     | 'peers'
     | 'peerLink'
   >
-  readonly monitoring: Pick<Monitoring, 'overview' | 'overviewInSlices' | 'history' | 'alarms'>
+  readonly monitoring: Pick<Monitoring, 'overview' | 'overviewInSlices' | 'history' | 'alarms' | 'state'>
   readonly recentLog: RecentLog
   ownSummary(): ReportSummary
 }
@@ -113,6 +113,7 @@ export function createContext(options: Options): NodeContext {
       yield* metricsPage({
         certificates: expiries(replica.state.certificates),
         report: { ...summary, members: eachMember(plane) },
+        state: monitoring.state,
         heart: heart.status,
         revision: replica.state.revision,
         sessions: replica.state.sessionCount,

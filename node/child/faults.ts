@@ -3,11 +3,7 @@ import { faultsMessages } from '../../messages/en/faults.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ConfigurationDocument, Vip } from '../config/schema/document.ts'
-import { defaultGroup } from '../failover/placement.ts'
-import { activeActiveScope, type Fault } from '../ipc/measurements.ts'
-
-const scopeOf = ({ name, mode, group = defaultGroup }: Vip): string =>
-  mode === 'active-active' ? activeActiveScope + name : group
+import { scopeOf, type Fault } from '../ipc/measurements.ts'
 
 /** Counts the distinct names of each scope. */
 function countByScope(vips: readonly Vip[], namesOf: (vip: string) => readonly string[]): Record<string, number> {

@@ -27,6 +27,8 @@ interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart'
 }
 
 export class Monitoring {
+  /** Of the latest overview, for the metrics. */
+  state: ClusterOverview['state']
   readonly disk: DiskWatch
   readonly alarms: Alarms
   readonly probeResults = new ProbeResults()
@@ -108,8 +110,9 @@ export class Monitoring {
   }
 
   #build(input: OverviewInput, ranked?: readonly NodeReport[]): ClusterOverview {
-    const overview = buildOverview(input, this.#views, ranked)
-    return { ...withState(overview, input.document), events: this.#events.live(overview.atEpochMs) }
+    const overview = withState(buildOverview(input, this.#views, ranked), input.document, input.heart)
+    this.state = overview.state
+    return { ...overview, events: this.#events.live(overview.atEpochMs) }
   }
 
   #overviewInput(history: boolean): OverviewInput {

@@ -1,6 +1,7 @@
 /** Builds this node's status report from the current state of its parts. */
 import { residentBytes } from '../../libc/last-known.ts'
 import { about, anyOf, clauses } from '../../messages/en/common.ts'
+import { faultsMessages } from '../../messages/en/faults.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, messageAt, textOf } from '../../messages/message.ts'
 import { type Reason, withinLength } from '../../messages/reason.ts'
@@ -14,6 +15,7 @@ import type { Condition, Severity } from '../observe/conditions.ts'
 import { poolLatencies } from '../observe/latency.ts'
 import { maxCodedLength } from '../observe/report.ts'
 import type { HeartStatus } from '../ipc/link.ts'
+import { silenceOf } from '../status/networks.ts'
 import { version } from '../support/version.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Monitoring } from './monitoring.ts'
@@ -162,7 +164,9 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     residentBytes: residentBytes(),
     version,
     ...(process.env.HAECHI_RESTARTS === '1' ? { restarts: true } : {}),
-    ...(heart === undefined ? {} : { heartPid: heart.heartPid, heard: heardOf(heart) }),
+    ...(heart === undefined
+      ? {}
+      : { heartPid: heart.heartPid, heard: heardOf(heart), ...silenceOf(heart.consensus.peers) }),
     stateHash: replica.state.hash(sha256),
   }
 }
@@ -172,11 +176,13 @@ function joined(problems: readonly Reason[]): Reason {
 }
 
 function troublesOf(sources: ReportSources, workers: Reason, others: readonly Reason[]): readonly NodeTrouble[] {
-  const { identity, monitoring, replica } = sources
+  const { identity, monitoring, replica, heart } = sources
+  const restarted = workers === '' && heart?.restartedForWorker === true ? faultsMessages.restarted() : ''
   const trouble = (severity: Severity, condition: Condition, object: string, detail: Reason): NodeTrouble[] =>
     detail === '' ? [] : [{ condition, object, severity, ...coded('detail', detail) }]
   return [
     ...trouble('critical', 'workers-missing', identity.id, workers),
+    ...trouble('warning', 'workers-missing', identity.id, restarted),
     ...trouble('warning', 'node-degraded', identity.id, joined(others)),
     ...monitoring.disk.troubles(identity.id),
     ...replica.state.schedules.flatMap((schedule) =>

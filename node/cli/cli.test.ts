@@ -14,6 +14,7 @@ import { caFingerprint, initCluster } from '../../consensus/identity/identity.ts
 import { createAuthority } from '../../consensus/identity/certificates.ts'
 import { signatureOf, signed } from '../drills/signature.ts'
 import { commandLevel } from '../state/level.ts'
+import { comparisonOf, lostGateway } from '../status/testing/comparison.ts'
 import { request } from './core/client.ts'
 import { printNames } from './completion/names.ts'
 import { wantsColour } from './core/process-terminal.ts'
@@ -385,6 +386,26 @@ test('status names the transport, and the reason for a fallback', async (t) => {
   node.transport = { name: 'net', fallbackReason: 'no addon' }
   t.regex((await haechi('status')).out, /^Transport net on n1; io_uring is unavailable: no addon$/m)
   t.like(JSON.parse((await haechi('status --json')).out), { nodes: [{ report: { transport: node.transport } }] })
+})
+
+test('bug: a hand-over moved the VIPs to a dead port without a warning', async (t) => {
+  const { haechi, node, file } = t.context
+  const path = file('vip.yaml', '{haechi: 1, vips: [{name: main, address: 192.0.2.100}]}')
+  t.is((await haechi(`config apply -f ${path} --yes`)).code, 0)
+  node.comparison = comparisonOf('n1', { n1: [], n2: [] })
+  t.regex((await haechi('status')).out, /^If n1 failed now: n2 would take over, and nothing would break$/m)
+  node.comparison = comparisonOf('n1', { n1: [], n2: [lostGateway] })
+  t.regex((await haechi('status')).out, /^If n1 failed now: n2 would take over with problems \(gateway /m)
+  t.like(JSON.parse((await haechi('status --json')).out), {
+    takeovers: [{ holder: 'n1', standbys: [{ id: 'n2', wouldBreak: [{ kind: 'gateway' }] }] }],
+  })
+  const warning = 'n2 may serve worse than n1: gateway 192.0.2.1 does not respond on eth0'
+  const refused = await haechi('vip hand-over --if-safe')
+  t.true(refused.err.includes(warning), refused.err)
+  const declined = await haechi('vip hand-over', { interactive: true, askConfirm: async () => false })
+  t.deepEqual([refused.code, declined.code, node.handOvers], [1, 1, []])
+  t.like(await haechi('vip hand-over'), { code: 0, err: `Warning: ${warning}\n` })
+  t.deepEqual(node.handOvers, [''])
 })
 
 test('hand-over, node token, node remove', async (t) => {

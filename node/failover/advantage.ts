@@ -1,6 +1,6 @@
 /** Ranks two nodes by their faults at one instant. `compare.ts` adds time. Pure. */
 import { textOf } from '../../messages/message.ts'
-import type { Fault, FaultKind } from '../ipc/measurements.ts'
+import { weightOf, type Fault, type FaultKind } from '../ipc/measurements.ts'
 
 /** The first tier in which two nodes differ decides. Reaching clients comes before serving them. */
 const tiers: readonly (readonly FaultKind[])[] = [
@@ -19,12 +19,6 @@ const tiers: readonly (readonly FaultKind[])[] = [
 
 /** Lower is more severe. */
 export const tierOf = (kind: FaultKind): number => tiers.findIndex((kinds) => kinds.includes(kind))
-
-/** How many objects of a scope a fault affects. */
-export function weightOf({ scopes }: Fault, scope: string): number {
-  if (scopes === undefined) return 1
-  return Object.hasOwn(scopes, scope) ? scopes[scope]! : 0
-}
 
 /** The number of affected objects in each tier. */
 export function costsOf(faults: readonly Fault[], scope: string): number[] {

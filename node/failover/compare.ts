@@ -10,8 +10,9 @@ import {
   type Comparison,
   type Fault,
   type Withdrawal,
+  weightOf,
 } from '../ipc/measurements.ts'
-import { costsOf, covers, deficitOf, tierOf, weightOf } from './advantage.ts'
+import { costsOf, covers, deficitOf, tierOf } from './advantage.ts'
 import { isHeldDown, isLasting, nextHistory, type Advantage, type History } from './damping.ts'
 import { faultsAgainst, isConfirmed, nextDoubts, type Doubts, type MeasuredNode } from './evidence.ts'
 

@@ -41,10 +41,15 @@ export class ChildSupervisor {
   #child: ChildProcess | undefined
   #startedMs = 0
   #restarts = 0
+  #workerFailedMs: number = -Infinity
   #restartTimer: NodeJS.Timeout | undefined
 
   constructor(deps: Dependencies) {
     this.#deps = deps
+  }
+
+  get restartedForWorker(): boolean {
+    return performance.now() - this.#workerFailedMs < stableMs
   }
 
   start(): void {
@@ -139,6 +144,7 @@ export class ChildSupervisor {
     const reason = 'the child process has ended'
     // The fence closes before anything else is done.
     setReady(false, reason)
+    if (own.measurement.dataPlane.some(({ kind }) => kind === 'workers')) this.#workerFailedMs = performance.now()
     own.measurement.dataPlane = []
     own.measurement.leaving = false
     channel.link = undefined

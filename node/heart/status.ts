@@ -12,7 +12,7 @@ const sampleEveryMs = 20
 interface Dependencies {
   readonly node: LocalNode<'id' | 'storage' | 'consensus' | 'vips'>
   readonly channel: Pick<ChildChannel, 'link'>
-  readonly measured: () => Pick<HeartStatus, 'comparison' | 'gateways'>
+  readonly measured: () => Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff' | 'restartedForWorker'>
   readonly pair: () => PairStatus | undefined
 }
 

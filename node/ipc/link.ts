@@ -54,6 +54,10 @@ export interface HeartStatus {
   readonly comparison?: Comparison | undefined
   /** This node's probes of gateways and tracked addresses. */
   readonly gateways?: readonly GatewayMeasurement[] | undefined
+  /** A VIP interface on which this node reaches no peer, although it does on another network; otherwise empty. */
+  readonly cutOff?: string
+  /** The previous child ended a short while ago with a worker missing. The new one raises the alarm for it. */
+  readonly restartedForWorker?: boolean
   /** Longest event-loop gap of the heart since the last report, milliseconds. */
   readonly loopGapMs: number
   /** Longest one of the last minute, milliseconds: nothing is missed by who looks once a minute. */

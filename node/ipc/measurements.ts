@@ -2,7 +2,7 @@
 import type { NodeId } from '../../consensus/core/types.ts'
 import { isMessage, type Reason } from '../../messages/reason.ts'
 
-const faultKinds = [
+export const faultKinds = [
   'leaving', // The machine is about to restart.
   'vip', // VIPs cannot be placed: no interface, no carrier, an address conflict.
   'gateway',
@@ -19,6 +19,10 @@ export type FaultKind = (typeof faultKinds)[number]
 /** A scope is the name of a VIP group, or this prefix and an active-active VIP. Alone: all other active-active VIPs. */
 export const activeActiveScope = '@'
 
+export function scopeOf(vip: { readonly name: string; readonly mode: string; readonly group?: string }): string {
+  return vip.mode === 'active-active' ? activeActiveScope + vip.name : (vip.group ?? 'default')
+}
+
 /** Something that a node lacks. One fault covers all objects with the same cause, so its size does not follow theirs. */
 export interface Fault {
   readonly kind: FaultKind
@@ -29,6 +33,12 @@ export interface Fault {
   readonly probe?: string
   /** The fault is reported but moves nothing (`membersOutOfReach: stay`). */
   readonly advisory?: boolean
+}
+
+/** How many objects of a scope a fault affects. */
+export function weightOf({ scopes }: Fault, scope: string): number {
+  if (scopes === undefined) return 1
+  return Object.hasOwn(scopes, scope) ? scopes[scope]! : 0
 }
 
 /** `poor`: most probes are lost. */

@@ -36,5 +36,9 @@ export const conditions = [
   'kubernetes-failing',
   'kubernetes-refused',
   'monitor-failing',
+  'gateway-down',
+  'packet-loss',
+  'node-fault',
+  'network-down',
 ] as const
 export type Condition = (typeof conditions)[number]

@@ -3,9 +3,10 @@
  * Pure: values in, text out. Format: Prometheus text exposition 0.0.4; base units (seconds, bytes) in the names.
  */
 import type { BgpReport, NodeReport } from './report.ts'
-import type { DiscoveryView } from './schemas.ts'
+import type { DiscoveryView, OverviewState } from './schemas.ts'
 import type { HeartStatus } from '../ipc/link.ts'
 import type { ClusterSessionCounters } from '../sessions/cluster.ts'
+import { comparisonMetrics, stateMetrics } from './comparison-metrics.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import type { TrafficReport } from './traffic.ts'
 import type { ConcurrencyCounters, ListenerCounters, MemberCounters, PoolCircuit } from './counters.ts'
@@ -32,6 +33,8 @@ export interface MetricsInput {
   readonly report: MetricsReport
   /** Undefined for a node without a heart (`haechi run`), and until the heart has spoken. */
   readonly heart: HeartStatus | undefined
+  /** From the latest overview; left out without a cluster. */
+  readonly state?: OverviewState | undefined
   /** Committed configuration revision as known here; left out when there is none. */
   readonly revision?: number
   /** Entries of the replicated session table; left out when there is none. */
@@ -138,6 +141,8 @@ export function metricsPage(input: MetricsInput): Page {
     )
   if (heart !== undefined) heartMetrics(page, heart, report.vips)
   if (heart !== undefined) storageMetrics(page, report.id, heart)
+  if (heart !== undefined) comparisonMetrics(page, report.id, heart)
+  if (input.state !== undefined) stateMetrics(page, input.state)
   if (input.droppedLogLines !== undefined) {
     page.counter('haechi_log_lines_dropped_total', 'Log lines dropped because their file or pipe did not take them.', [
       [{ process: 'node' }, input.droppedLogLines],

@@ -20,6 +20,7 @@ function page(): string {
     traffic.add(traffic.row(kind, 0), 504, 0, 1, 1, 1, 1, 1, 1)
   const counted = (kind: 'listeners' | 'routes' | 'pools' | 'members') => traffic.read(kind, 0)
   return metricsText({
+    state: { traffic: { state: 'served', reasons: [] }, redundancy: { state: 'redundant', reasons: [] } },
     report: {
       ...node.report(),
       listeners: [

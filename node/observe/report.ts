@@ -145,6 +145,12 @@ export const NodeReport = Type.Object({
   bgp: Type.Optional(BgpReport),
   /** Time since each peer was last heard. Followers rarely hear each other or the witness. */
   heard: Type.Optional(List(Type.Object({ id: Type.String(), agoMs: Type.Number() }))),
+  /** The heartbeat paths of each interface on which a peer has been silent for some seconds. */
+  silentPaths: Type.Optional(
+    List(Type.Object({ interface: Type.String(), silent: List(Type.String()), heard: List(Type.String()) })),
+  ),
+  /** The peers that are silent on all paths. */
+  silentPeers: Type.Optional(List(Type.String())),
   /** Filled, like `members`, only in `GET /nodes`; the overview has the sums instead. */
   listeners: List(ListenerCounters),
   members: List(MemberCounters),

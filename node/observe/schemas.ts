@@ -1,5 +1,6 @@
 /** Schemas of the cluster overview, the history and log lines. */
 import { Type } from 'typebox'
+import { FaultView, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 
 import { latencyFields, NodeReport } from './report.ts'
@@ -44,6 +45,9 @@ export const NodeView = Type.Object({
       { state: OneOf(['stalled', 'failing']), forMs: Type.Number() },
       { description: 'Absent while its storage works. failing: writes end with an error, as on a full disk.' },
     ),
+  ),
+  faults: Type.Optional(
+    Type.Array(FaultView, { description: 'What it lacks to serve, the most severe first. Absent: not measured.' }),
   ),
   /** Leader's view of its log; null when unknown. */
   matchIndex: Nullable(Type.Number()),
@@ -278,6 +282,8 @@ const reasons = <const Code extends string>(codes: readonly Code[]) =>
     Type.Object({
       code: OneOf(codes),
       object: Type.String({ description: 'Name of the VIP, listener, pool or node; empty for the whole cluster.' }),
+      detail: Type.Optional(Type.String({ description: 'The cause in words.' })),
+      detailCoded: CodedMessage,
     }),
   )
 
@@ -288,14 +294,23 @@ export const OverviewState = Type.Object(
         description:
           'impaired: some traffic fails. down: no listener can serve. unknown: this node is cut off from the others. idle: there are no listeners.',
       }),
-      reasons: reasons(['vip-unheld', 'pool-down', 'pool-errors', 'listener-down', 'listener-errors']),
+      reasons: reasons(['vip-unheld', 'pool-down', 'pool-errors', 'listener-down', 'listener-errors', 'holder-fault']),
     }),
     redundancy: Type.Object({
       state: OneOf(['redundant', 'reduced', 'lost', 'none'], {
         description:
           'reduced: a node is out, and the failure of another is still survived. lost: it is not. none: the cluster has too few nodes to fail over.',
       }),
-      reasons: reasons(['node-unreachable', 'node-not-ready', 'no-quorum', 'anchor-node', 'single-node', 'no-witness']),
+      reasons: reasons([
+        'node-unreachable',
+        'node-not-ready',
+        'no-quorum',
+        'anchor-node',
+        'single-node',
+        'no-witness',
+        'node-fault',
+        'network-down',
+      ]),
     }),
   },
   {
@@ -354,6 +369,9 @@ export const ClusterOverview = Type.Object({
     ),
   ),
   state: Type.Optional(OverviewState),
+  takeovers: Type.Optional(
+    Type.Array(Takeover, { description: 'For each VIP group, what would break if its holder failed now.' }),
+  ),
   events: Type.Optional(Type.Array(ChartEvent, { description: 'Of the last 5 minutes, oldest first; at most 50.' })),
   nodes: List(NodeView),
   vips: List(VipView),

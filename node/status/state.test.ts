@@ -5,7 +5,13 @@ import { validateDocument } from '../config/validate.ts'
 import { buildOverview, Rates } from '../observe/overview.ts'
 import type { ClusterOverview, MemberView, NodeView, ServiceView } from '../observe/schemas.ts'
 import { serviceView } from '../observe/services.ts'
+import { findingsOf } from '../alarms/findings.ts'
+import type { Fault } from '../ipc/measurements.ts'
+import { handOverWarnings } from './hand-over-warnings.ts'
+import { silenceOf } from './networks.ts'
 import { withState } from './state.ts'
+import type { Measured } from './takeovers.ts'
+import { comparisonOf, lostGateway } from './testing/comparison.ts'
 
 const members = ['a', 'b'].map((name, at) => ({ name, address: `192.0.2.1${at}`, port: 80 }))
 const validated = validateDocument({
@@ -28,6 +34,7 @@ interface Scene {
   readonly problems?: readonly string[]
   readonly pool?: ServiceView
   readonly listener?: ServiceView
+  readonly measured?: Measured
   readonly isPair?: boolean
   readonly more?: Partial<ClusterOverview>
 }
@@ -68,7 +75,7 @@ function overviewOf(scene: Scene): ClusterOverview {
     ...scene.more,
   }
   const failover = { ...document.failover, pair: {} } as NonNullable<typeof document.failover>
-  return withState(overview, scene.isPair === true ? { ...document, failover } : document)
+  return withState(overview, scene.isPair === true ? { ...document, failover } : document, scene.measured)
 }
 
 /** For example `served; lost node-unreachable:n1`. */
@@ -136,4 +143,104 @@ test('a dead pool counts when a route reaches it through a map', (t) => {
     state: 'impaired',
     reasons: [{ code: 'pool-down', object: 'unused' }],
   })
+})
+
+const faulty = (n1: readonly Fault[], n2: readonly Fault[] | null): Scene => ({
+  measured: { comparison: comparisonOf('n1', { n1, n2 }) },
+})
+
+const alarmsOf = (scene: Scene): string[] =>
+  findingsOf(overviewOf(scene), new Map())
+    .filter(({ object, condition }) => /^n\d/.test(object) && condition !== 'node-lagging')
+    .map(({ severity, condition, object, detail }) => `${severity} ${condition}/${object}: ${detail}`)
+
+test('bug: a holder without its gateway showed "Traffic served, Redundancy intact"', (t) => {
+  t.is(stateOf(faulty([], [])), 'served; redundant')
+  t.is(stateOf(faulty([lostGateway], [])), 'down holder-fault:n1; reduced node-fault:n1')
+  const both = faulty([lostGateway], [lostGateway])
+  t.is(stateOf(both), 'down holder-fault:n1; redundant')
+  t.is(stateOf({ ...both, listener: serving(5, 0) }), 'impaired holder-fault:n1; redundant', 'local clients')
+  t.deepEqual(alarmsOf(both), [
+    'critical gateway-down/n1: gateway 192.0.2.1 does not respond on eth0',
+    'warning gateway-down/n2: gateway 192.0.2.1 does not respond on eth0',
+  ])
+})
+
+for (const [fault, alarm] of [
+  [{ ...lostGateway, kind: 'loss' }, 'warning packet-loss'],
+  [{ ...lostGateway, kind: 'tracked' }, 'warning gateway-down'],
+  [{ kind: 'network' }, 'warning node-fault'],
+  [{ kind: 'pool', advisory: true }, 'warning node-fault'],
+  [{ kind: 'workers' }, 'critical workers-missing'],
+] as const) {
+  test(`a ${fault.kind} fault impairs traffic on the holder, and ends redundancy on the standby`, (t) => {
+    const faults = [{ ...fault, reason: 'the cause' }]
+    t.is(stateOf(faulty(faults, [])), 'impaired holder-fault:n1; reduced node-fault:n1')
+    t.is(stateOf(faulty(faults, faults)), 'impaired holder-fault:n1; redundant')
+    t.is(stateOf(faulty([], faults)), 'served; lost node-fault:n2')
+    t.deepEqual(alarmsOf(faulty([], faults)), [`${alarm}/n2: the cause`])
+  })
+}
+
+test('an unused VIP that no node can hold changes neither state, and hides no other fault', (t) => {
+  const unplaceable: Fault = { kind: 'vip', reason: 'no interface', scopes: { default: 1 } }
+  t.is(stateOf(faulty([unplaceable], [unplaceable])), 'served; redundant')
+  t.is(stateOf(faulty([unplaceable], [unplaceable, lostGateway])), 'served; lost node-fault:n2')
+})
+
+test('a standby that has not been checked is no redundancy', (t) => {
+  t.is(stateOf(faulty([], null)), 'served; lost node-fault:n2')
+  t.is(stateOf({ measured: { ...faulty([], []).measured, cutOff: 'eth0' } }), 'served; lost node-fault:n2')
+})
+
+test('with a second, healthy standby redundancy is reduced, and only the faulty target gets a warning', (t) => {
+  const scene = {
+    nodes: 'n1 n2 n3',
+    measured: { comparison: comparisonOf('n1', { n1: [], n2: [lostGateway], n3: [] }) },
+  }
+  t.is(stateOf(scene), 'served; reduced node-fault:n2')
+  const count = (to: string, group = ''): number => handOverWarnings(overviewOf(scene).takeovers, to, group).length
+  t.deepEqual([count(''), count('n3'), count('n2'), count('n2', 'other')], [0, 0, 1, 0])
+})
+
+test('an active-active VIP that only one node could serve has no redundancy', (t) => {
+  const vips = blank.vips.map((vip) => ({ ...vip, mode: 'active-active', holder: 'n1', holders: ['n1'] }))
+  const pool: Fault = { kind: 'pool', reason: 'unreachable', scopes: { '@main': 1 } }
+  t.is(stateOf({ ...faulty([], [pool]), more: { vips } }), 'served; lost node-fault:n2')
+})
+
+/** `links`: by peer, its interfaces; one that ends with `!` is silent. */
+function linked(id: string, links: Record<string, string>): NodeView {
+  const [template] = new TestNode(tmpdir()).heart().consensus.peers
+  const peers = Object.entries(links).map(([peer, names]) => ({
+    ...template!,
+    peer: { ...template!.peer, id: peer },
+    paths: names
+      .split(' ')
+      .map((name) => ({
+        name: name.replace('!', ''),
+        up: !name.endsWith('!'),
+        address: '',
+        lastHeardAgoMs: 4000,
+        roundTripMs: 1,
+      })),
+  }))
+  return { ...nodeOf(id), report: { ...report, ...silenceOf(peers) } }
+}
+
+test('bug: a standby that had lost the network of the witness counted as redundancy, with no alarm', (t) => {
+  const nodes = [
+    linked('n1', { n2: 'eth0 eth1!', w: 'eth1' }),
+    linked('n2', { n1: 'eth0 eth1!', w: 'eth1!' }),
+    nodeOf('w'),
+  ]
+  const scene = { ...faulty([], []), more: { nodes } }
+  t.is(stateOf(scene), 'served; lost node-fault:n2 network-down:n2')
+  t.deepEqual(alarmsOf(scene), ['warning network-down/n2: no heartbeats from n1, w on eth1'])
+  t.deepEqual(handOverWarnings(overviewOf(scene).takeovers, 'n2', ''), [])
+})
+
+test('a dead peer is not reported as a dead network', (t) => {
+  const nodes = [linked('n1', { n2: 'eth0! eth1!', w: 'eth1' }), nodeOf('n2!'), nodeOf('w')]
+  t.deepEqual(alarmsOf({ more: { nodes } }), ['critical node-gone/n2: '])
 })

@@ -1,10 +1,14 @@
 /** The two states of a cluster: whether traffic is served, and whether it would survive the failure of a node. Pure. */
+import { coded } from '../../messages/message.ts'
+import type { ComparedNode } from '../ipc/measurements.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { ClusterOverview, OverviewState, NodeView, PoolView, ServiceView } from '../observe/schemas.ts'
+import { holderFaults } from './holder-faults.ts'
+import { redundancyOf } from './redundancy.ts'
 import { viewsByListener } from './serving-pools.ts'
+import { type Measured, takeoversOf } from './takeovers.ts'
 
 type Traffic = OverviewState['traffic']
-type Redundancy = OverviewState['redundancy']
 
 /** A service is failing from this share of errors on, unless they are as rare as one or two in five seconds. */
 const failingRatio = 0.05
@@ -24,8 +28,12 @@ interface PoolSummary {
 /** Overviews between two reports share their list of pools. */
 const summaries = new WeakMap<readonly PoolView[], PoolSummary>()
 
-/** Adds `state`, and to each listener the members of its pools. */
-export function withState(overview: ClusterOverview, document: ConfigurationDocument): ClusterOverview {
+/** Adds `state` and `takeovers`, to each node its faults, and to each listener the members of its pools. */
+export function withState(
+  overview: ClusterOverview,
+  document: ConfigurationDocument,
+  measured: Measured = {},
+): ClusterOverview {
   let summary = summaries.get(overview.pools)
   if (summary?.listeners !== document.listeners || summary.maps !== document.maps)
     summaries.set(overview.pools, (summary = summarize(document, overview.pools)))
@@ -34,8 +42,17 @@ export function withState(overview: ClusterOverview, document: ConfigurationDocu
     ...view,
     members: members.get(view.name) ?? { up: 0, total: 0 },
   }))
-  const state = { traffic: trafficOf(overview, document, summary), redundancy: redundancyOf(overview, document) }
-  return { ...overview, listeners, state }
+  const compared = measured.comparison?.nodes ?? []
+  const nodes = overview.nodes.map((node) => withFaults(node, compared))
+  const full = { ...overview, listeners, nodes, takeovers: takeoversOf(overview, document, measured) }
+  const traffic = trafficOf(overview, document, summary, compared)
+  return { ...full, state: { traffic, redundancy: redundancyOf(full, document, compared) } }
+}
+
+function withFaults(node: NodeView, compared: readonly ComparedNode[]): NodeView {
+  const { faults } = compared.find(({ id, measured }) => id === node.id && measured) ?? {}
+  if (faults === undefined) return node
+  return { ...node, faults: faults.map(({ kind, reason, shared }) => ({ kind, ...coded('text', reason), shared })) }
 }
 
 function summarize(document: ConfigurationDocument, views: readonly PoolView[]): PoolSummary {
@@ -73,6 +90,7 @@ function trafficOf(
   overview: ClusterOverview,
   document: ConfigurationDocument,
   { poolsByListener, down, failing }: PoolSummary,
+  compared: readonly ComparedNode[],
 ): Traffic {
   if (document.listeners.length === 0) return { state: 'idle', reasons: [] }
   const dataNodes = overview.nodes.filter(({ role }) => role === 'node')
@@ -81,6 +99,7 @@ function trafficOf(
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
   const unheld = new Set<string>()
   const reasons: Traffic['reasons'][number][] = []
+  const faults = holderFaults(compared, overview.vips, new Set(document.listeners.map(({ vip }) => vip)))
   let unavailable = 0
   for (const listener of document.listeners) {
     const { name } = listener
@@ -99,12 +118,15 @@ function trafficOf(
         (route) => (route.pool ?? route.pools ?? route.poolMap) === undefined && route.rewrite?.last !== true,
       )
     const hasNoPool = pools.length > 0 && pools.every((pool) => down.has(pool)) && !hasLocalRoute()
-    if (vip?.holder === '' || (closed > 0 && closed === serving.length) || hasNoPool) unavailable++
+    // Clients on the VIP's own network need no gateway.
+    const isCutOff = faults.cutOff.has(listener.vip ?? '') && (service?.requestsPerSecond ?? 0) === 0
+    if (vip?.holder === '' || isCutOff || (closed > 0 && closed === serving.length) || hasNoPool) unavailable++
   }
   // A node that is cut off cannot know whether the others hold the VIPs.
   if (unheld.size > 0 && overview.leader === '' && reporting.length < dataNodes.length)
     return { state: 'unknown', reasons: [] }
   const all: Traffic['reasons'] = [
+    ...faults.reasons,
     ...[...unheld].map((object) => ({ code: 'vip-unheld', object }) as const),
     ...[...down].slice(0, maxReasons).map(({ name }) => ({ code: 'pool-down', object: name }) as const),
     ...[...failing].map(({ name }) => ({ code: 'pool-errors', object: name }) as const),
@@ -112,37 +134,4 @@ function trafficOf(
   ]
   const state = unavailable === document.listeners.length ? 'down' : all.length > 0 ? 'impaired' : 'served'
   return { state, reasons: all.slice(0, maxReasons) }
-}
-
-/** Whether a reachable node can vote and, unless it is a witness, take over the traffic. */
-function isReady({ id, role, report, storage }: NodeView, { listeners }: ClusterOverview): boolean {
-  if (storage !== undefined) return false
-  if (role === 'witness') return true
-  return (
-    report !== null &&
-    report.troubles?.some(({ condition }) => condition === 'workers-missing') !== true &&
-    !report.vips.some(({ state }) => state === 'failed') &&
-    !listeners.some(({ problems }) => problems.some((problem) => problem.startsWith(`${id}: `)))
-  )
-}
-
-function redundancyOf(overview: ClusterOverview, document: ConfigurationDocument): Redundancy {
-  const voters = overview.nodes.filter(({ voter }) => voter)
-  if (voters.filter(({ role }) => role === 'node').length < 2)
-    return { state: 'none', reasons: [{ code: 'single-node', object: '' }] }
-  const ready = voters.filter((node) => node.reachable && isReady(node, overview))
-  const reasons: Redundancy['reasons'][number][] = voters
-    .filter((node) => !ready.includes(node))
-    .map(({ id, reachable }) => ({ code: reachable ? 'node-not-ready' : 'node-unreachable', object: id }))
-  if (!overview.quorum) return { state: 'lost', reasons: [...reasons, { code: 'no-quorum', object: '' }] }
-  const voting = voters.filter(({ reachable, storage }) => reachable && storage === undefined).length
-  const isPair = document.failover?.pair !== undefined && voters.length === 2
-  const keepsQuorum = isPair || voting - 1 > voters.length / 2
-  const hasStandby = ready.filter(({ role }) => role === 'node').length >= 2
-  if (reasons.length === 0 && !keepsQuorum) return { state: 'none', reasons: [{ code: 'no-witness', object: '' }] }
-  // No leader is elected without the anchor node, so its failure is not survived.
-  const anchor = overview.dynamicQuorum?.anchor
-  if (anchor !== undefined) return { state: 'lost', reasons: [...reasons, { code: 'anchor-node', object: anchor }] }
-  if (!keepsQuorum || !hasStandby) return { state: 'lost', reasons }
-  return { state: reasons.length === 0 ? 'redundant' : 'reduced', reasons }
 }

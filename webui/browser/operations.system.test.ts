@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { openUrl } from '../../node/certificates/passwords.ts'
 import { sealerOf } from '../../node/certificates/seal.ts'
+import { comparisonOf, lostGateway } from '../../node/status/testing/comparison.ts'
 import { opened, openOverview, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { useShopCertificate } from '../fixture/certificates.ts'
 import { demand } from '../../testing/demands.ts'
@@ -426,3 +427,22 @@ withBrowser('a drain is shown beside the holder until it ends', async (t) => {
     t.deepEqual(errors, [])
   })
 })
+
+for (const [language, cause] of [
+  ['en', /gateway 192.0.2.1/],
+  ['ko', /게이트웨이 192.0.2.1/],
+] as const) {
+  withBrowser(`a standby's fault is shown on the Nodes page and before a hand-over (${language})`, async (t) => {
+    await opened({ language }, async ({ page, fixture, errors }) => {
+      fixture.comparison = comparisonOf('haechi-1', { 'haechi-1': [], 'haechi-2': [lostGateway] })
+      await page.goto('/nodes')
+      await page.getByTestId('takeovers').getByText(cause).waitFor()
+      await screenshot(page, `takeovers-${language}`)
+      await page.goto('/')
+      await page.getByTestId('hand-over').click()
+      await page.getByTestId('hand-over-warning').getByText(cause).waitFor()
+      await screenshot(page, `hand-over-warning-${language}`)
+      t.deepEqual(errors, [])
+    })
+  })
+}

@@ -249,6 +249,22 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     '디스크와 네트워크, 해당 노드의 로그를 확인하십시오.',
   ],
   'node-degraded': [(object) => `노드 ${object}의 기능이 저하되었습니다`, '원인을 해소하면 자동으로 복구됩니다.'],
+  'gateway-down': [
+    (object) => `노드 ${object}이(가) 게이트웨이 또는 추적 주소에 연결할 수 없습니다`,
+    '케이블, 스위치 포트, VLAN을 확인하십시오. 모든 노드에서 발생하면 게이트웨이를 확인하십시오.',
+  ],
+  'packet-loss': [
+    (object) => `노드 ${object}에서 패킷이 손실됩니다`,
+    '케이블과 스위치 포트를 확인하십시오. 모든 노드에서 발생하면 게이트웨이와 속도 제한을 확인하십시오.',
+  ],
+  'node-fault': [
+    (object) => `노드 ${object}이(가) 다른 노드만큼 서비스할 수 없습니다`,
+    '이 노드로 VIP를 넘기기 전에 원인을 해결하십시오.',
+  ],
+  'network-down': [
+    (object) => `노드 ${object}의 네트워크 하나가 끊겼습니다`,
+    '양쪽의 케이블과 스위치 포트를 확인하십시오.',
+  ],
   'workers-missing': [
     (object) => `노드 ${object}의 프록시 워커가 부족합니다`,
     '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.',

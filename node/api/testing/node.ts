@@ -183,8 +183,11 @@ export class TestNode implements NodeContext {
     for (const listener of this.listeners) listener()
   }
 
+  comparison: HeartStatus['comparison']
+
   heart(): HeartStatus {
     return {
+      comparison: this.comparison,
       consensus: {
         id: this.selfId,
         nodeRole: 'node',
@@ -302,7 +305,7 @@ export class TestNode implements NodeContext {
       rates: this.#rates,
       history,
     })
-    return withState(overview, this.#state.document)
+    return withState(overview, this.#state.document, this.heart())
   }
 
   /** Made when it is first asked for: tests put their keys and receivers in place before. */
@@ -427,7 +430,12 @@ export class TestNode implements NodeContext {
   readonly scrapes = new Scrapes()
 
   metrics(): Iterable<string> {
-    return metricsPage({ report: this.report(), heart: this.heart(), revision: this.#state.revision }).pieces()
+    return metricsPage({
+      report: this.report(),
+      state: this.overview(false).state,
+      heart: this.heart(),
+      revision: this.#state.revision,
+    }).pieces()
   }
 
   onChange(listener: () => void): () => void {

@@ -23,6 +23,9 @@ const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'listener-errors': 'listener % returns errors',
   'pool-down': 'pool % has no available member',
   'pool-errors': 'pool % returns errors',
+  'holder-fault': 'holder %',
+  'node-fault': '%',
+  'network-down': '%',
   'single-node': 'the cluster has only one node',
   'no-witness': 'two nodes need a witness to fail over',
   'no-quorum': 'no quorum',
@@ -37,7 +40,9 @@ export function stateText(terminal: Terminal, part: Part): string {
   const [text, colour] = states[part.state] ?? [printable(part.state), 'yellow']
   const causes = part.reasons
     .slice(0, reasonsShown)
-    .map(({ code, object }) => printable((reasons[code] ?? `${code} %`).replace('%', object)))
+    .map(({ code, object, detail }) =>
+      printable((reasons[code] ?? `${code} %`).replace('%', object) + (detail ? `: ${detail}` : '')),
+    )
   if (part.reasons.length > reasonsShown) causes.push('and more')
   return paint(terminal, colour, text) + (causes.length === 0 ? '' : ` (${causes.join(', ')})`)
 }

@@ -1,7 +1,7 @@
 /** Planned switchover: which node takes over, a confirmation, and then what really happens, from the live overview. */
 import { useEffect, useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Button, Group, Radio, Select, Stack, Text } from '@mantine/core'
+import { Alert, Button, Group, Radio, Select, Stack, Text } from '@mantine/core'
 import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { call } from '../api/client.ts'
 import { Dialog, DialogActions } from '../display/Dialog.tsx'
@@ -42,6 +42,15 @@ export function HandOver({
 const vipsOf = (overview: ClusterOverview, group: string) =>
   movable(overview).filter((vip) => group === '' || vip.group === group)
 
+/** What the target lacks that the holder has. The quorum is no concern, because the holder still votes. */
+function warningsOf({ takeovers = [] }: ClusterOverview, target: string, group: string): string[] {
+  const texts = takeovers
+    .flatMap((one) => (group === '' || one.group === group ? one.standbys : []))
+    .flatMap(({ id, wouldBreak }) => (id === target ? wouldBreak : []))
+    .flatMap(({ kind, text, textCoded }) => (kind === 'quorum' ? [] : [localize(text, textCoded)]))
+  return [...new Set(texts)]
+}
+
 function Body({ overview, close }: { readonly overview: ClusterOverview; readonly close: () => void }) {
   const { t } = useTranslation()
   const groups = [...new Set(overview.vips.flatMap(({ group }) => group ?? []))]
@@ -51,6 +60,7 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
   const [run, setRun] = useState<Run>()
   const [accepted, setAccepted] = useState(false)
   const [failure, setFailure] = useState<unknown>()
+  const warnings = warningsOf(overview, target, group)
   const start = async () => {
     setFailure(undefined)
     setAccepted(false)
@@ -108,9 +118,22 @@ function Body({ overview, close }: { readonly overview: ClusterOverview; readonl
             </Stack>
           </Radio.Group>
         )}
+        {warnings.length > 0 && (
+          <Alert
+            color="yellow"
+            variant="light"
+            className="h-alert-warn"
+            title={t('handOver.worse', { node: target })}
+            data-testid="hand-over-warning"
+          >
+            {warnings.map((warning) => (
+              <div key={warning}>{warning}</div>
+            ))}
+          </Alert>
+        )}
         <DialogActions close={close} failure={failure}>
           <Button disabled={target === ''} onClick={() => void start()} data-testid="hand-over-confirm">
-            {t('handOver.action', { node: target })}
+            {t(warnings.length === 0 ? 'handOver.action' : 'handOver.anyway', { node: target })}
           </Button>
         </DialogActions>
       </Stack>

@@ -173,8 +173,11 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
     }
     const report = node.report
     if (report === null || node.role === 'witness') continue
-    if (report.degraded !== '')
-      add('warn', 'nodeDegraded', { name: node.id, detail: localize(report.degraded, report.degradedCoded) }, '/nodes')
+    const detail = degradationText(node)
+    const isNoticed = overview.state?.traffic.reasons.some(
+      ({ code, object }) => code === 'holder-fault' && object === node.id,
+    )
+    if (detail !== '') add(isNoticed ? 'bad' : 'warn', 'nodeDegraded', { name: node.id, detail }, '/nodes')
     else if (report.revisionInForce < overview.revision)
       add(
         'warn',
@@ -220,6 +223,14 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
   if (overview.nodes.filter((node) => node.role === 'node').length === 1 && serving.length === 1)
     add('warn', 'noRedundancy', {}, '/nodes')
   return found.sort((a, b) => (a.severity === b.severity ? 0 : a.severity === 'bad' ? -1 : 1))
+}
+
+/** All that a node lacks, in words; empty if it is healthy. */
+export function degradationText({ report, faults = [] }: ClusterOverview['nodes'][number]): string {
+  // The report has the other kinds.
+  const measured = faults.filter(({ kind }) => kind !== 'vip' && kind !== 'listener' && kind !== 'workers')
+  const texts = measured.map(({ text, textCoded }) => localize(text, textCoded))
+  return [...texts, localize(report?.degraded ?? '', report?.degradedCoded)].filter((text) => text !== '').join('; ')
 }
 
 /** Entries that a node's log is behind the newest known one; null when unknown. */

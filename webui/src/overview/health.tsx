@@ -59,7 +59,8 @@ export function NodeState({
   if (node.storage !== undefined) return <Status kind="bad">{t(`node.storage.${node.storage.state}`)}</Status>
   const report = node.report
   if (node.role === 'node' && report !== null) {
-    if (report.degraded !== '') return <Status kind="warn">{t('node.degraded')}</Status>
+    if (report.degraded !== '' || node.faults?.[0] !== undefined)
+      return <Status kind="warn">{t('node.degraded')}</Status>
     if (report.revisionInForce < revision) return <Status kind="busy">{t('node.behind')}</Status>
   }
   return <Status kind="ok">{t('node.fit')}</Status>

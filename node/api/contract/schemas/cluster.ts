@@ -61,6 +61,9 @@ export const HandOverBody = Type.Union([
       group: Type.Optional(
         Type.String({ maxLength: 63, description: 'Only the VIPs of this group. Left out: everything.' }),
       ),
+      ifSafe: Type.Optional(
+        Type.Boolean({ description: 'Refuse with 409 if the target may serve worse than the holder.' }),
+      ),
     },
     closed,
   ),

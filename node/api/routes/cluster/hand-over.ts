@@ -7,7 +7,10 @@ import type { FastifyInstance } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
-import { messageAt, coded, type Message } from '../../../../messages/message.ts'
+import { clauses } from '../../../../messages/en/common.ts'
+import { CodedMessages } from '../../../observe/schema-kit.ts'
+import { handOverWarnings } from '../../../status/hand-over-warnings.ts'
+import { messageAt, coded, textOf, type Message } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import type { Actor, Outcome } from '../../../state/types.ts'
 import { refused } from '../../contract/refusal.ts'
@@ -109,12 +112,23 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
           'Without `to` a second request moves them on, or back: send an Idempotency-Key if you may have to repeat it.',
         headers: { type: 'object', properties: idempotencyKeyHeader },
         body: HandOverBody,
-        response: { 200: Type.Object({ ok: Type.Literal(true) }) },
+        response: {
+          200: Type.Object({
+            ok: Type.Literal(true),
+            warnings: Type.Optional(
+              Type.Array(Type.String(), {
+                description: 'What the new holder lacks that the old one had. Absent: nothing.',
+              }),
+            ),
+            warningsCoded: CodedMessages,
+          }),
+        },
       },
     },
     async (request, reply) => {
-      const { to = '', group } = request.body ?? {}
-      const target = context.overview(false).nodes.find((node) => node.id === to)
+      const { to = '', group, ifSafe = false } = request.body ?? {}
+      const { nodes, takeovers } = context.overview(false)
+      const target = nodes.find((node) => node.id === to)
       if (to !== '' && target === undefined) {
         return problem(reply, 'invalid-request', apiMessages.noNode({ name: to }), {
           problems: [fieldProblem('/to', apiMessages.notANode())],
@@ -131,12 +145,21 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
         })
       }
       const { commandId } = request
+      const warnings = handOverWarnings(takeovers, to, group ?? '')
+      // A resent request has passed this check, and the nodes may have swapped roles since.
+      const isBegun = commandId !== null && context.state().commandResults(`begun.${commandId}`).length > 0
+      if (ifSafe && !isBegun && warnings.length > 0)
+        return problem(reply, 'hand-over-refused', apiMessages.handOverRefused({ cause: clauses(warnings) }))
       const what = { to, group, actor: actorOf(request, context) }
       const result = await (commandId === null
         ? move(what, null)
         : once(context, commandId, () => move(what, commandId)))
+      if (result.ok && result.isRepeated) return reply.header('idempotency-replayed', 'true').send({ ok: true })
       if (result.ok)
-        return (result.isRepeated ? reply.header('idempotency-replayed', 'true') : reply).send({ ok: true })
+        return reply.send({
+          ok: true,
+          ...(warnings.length > 0 && { warnings: warnings.map(textOf), warningsCoded: warnings }),
+        })
       if ('refusal' in result) return refused(reply, result.refusal)
       return problem(reply, 'hand-over-refused', apiMessages.handOverRefused({ cause: messageAt(result, 'detail') }))
     },

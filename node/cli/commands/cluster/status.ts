@@ -9,6 +9,7 @@ import type {
   VipView,
 } from '../../../api/contract/types.ts'
 import { drainText } from '../../../failover/draining.ts'
+import { handOverWarnings } from '../../../status/hand-over-warnings.ts'
 import type { CommandContext } from '../../core/context.ts'
 import {
   errorRateText,
@@ -21,6 +22,7 @@ import {
 } from '../../core/state-text.ts'
 import { listenerTable, selectListeners } from './lists.ts'
 import { anchorLines } from './quorum.ts'
+import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { bytes, duration, paint, printable, rate, table, type Terminal, healthColours } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
 
@@ -45,19 +47,24 @@ export function addStatusCommands(program: Command, context: CommandContext): vo
     .description('planned switchover: move the VIPs to another node')
     .option('--to <node>', 'target node (default: the best other node)', '')
     .option('--group <name>', 'only the VIPs of this group', '')
-    .action(async ({ to, group }: { to: string; group: string }, command: Command) => {
+    .option('--if-safe', 'fail if the target may serve worse than the holder')
+    .option('-y, --yes', 'do not ask if the target may serve worse')
+    .action(async (options: { to: string; group: string; ifSafe?: true; yes?: true }, command: Command) => {
+      const { to, group, ifSafe, yes = false } = options
       const api = await context.connect(command)
       const before = await api.call<ClusterOverview>('GET', '/status')
+      const warnings = handOverWarnings(before.takeovers, to, group).map(({ text }) => text)
+      if (!ifSafe) await confirmWarnings(terminal, warnings, yes)
       const started = performance.now()
       await api.change('POST', '/hand-over', {
-        body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }) },
+        body: { ...(to === '' ? {} : { to }), ...(group === '' ? {} : { group }), ...(ifSafe && { ifSafe }) },
       })
       const isDone = before.vips.some((item) => item.group !== undefined)
         ? groupsMoved(before, group)
         : allMoved(before)
       const after = await settled(isDone, () => api.call<ClusterOverview>('GET', '/status'))
       const elapsedMs = Math.round(performance.now() - started)
-      context.print(command, { leader: after.leader, vips: after.vips, elapsedMs }, () => {
+      context.print(command, { leader: after.leader, vips: after.vips, elapsedMs, warnings }, () => {
         const holders = after.vips
           .map((item) => `${item.name}: ${item.holders?.join(' and ') ?? (item.holder || 'nobody')}`)
           .join(', ')
@@ -167,6 +174,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
       : paint(terminal, 'red', 'NO QUORUM: changes are refused, and what is shown may be old')
   const lines = [
     ...stateLines(terminal, overview),
+    ...takeoverLines(terminal, overview),
     `${paint(terminal, 'bold', 'Cluster')} ${overview.clusterId.slice(0, 8)}  revision ${overview.revision}  leader ${overview.leader || 'none'}  term ${overview.term}  ${quorum}`,
   ]
   if (overview.timing !== undefined) {
@@ -364,8 +372,8 @@ function nodeState(terminal: Terminal, node: NodeView): string {
     const state = node.storage.state === 'stalled' ? 'stalled' : 'full or failing'
     return paint(terminal, 'red', `storage ${state} for ${duration(node.storage.forMs)}`)
   }
-  if (node.report !== null && node.report.degraded !== '')
-    return paint(terminal, 'yellow', printable(`degraded: ${node.report.degraded}`))
+  const degraded = node.faults?.find(({ shared }) => !shared)?.text || node.report?.degraded || node.faults?.[0]?.text
+  if (degraded !== undefined) return paint(terminal, 'yellow', printable(`degraded: ${degraded}`))
   const troubles = node.report?.troubles ?? []
   const worst =
     troubles.find(({ severity }) => severity === 'critical') ?? troubles.find(({ severity }) => severity === 'warning')

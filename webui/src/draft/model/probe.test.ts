@@ -4,6 +4,8 @@ import { en } from '../../words/catalogs/en.ts'
 import { en as gslbEn } from '../../../../node/features/gslb/console/en.ts'
 import { ko as gslbKo } from '../../../../node/features/gslb/console/ko.ts'
 import { ko } from '../../words/catalogs/ko.ts'
+import { pagesEn } from '../../words/catalogs/pages-en.ts'
+import { pagesKo } from '../../words/catalogs/pages-ko.ts'
 import { newHealthCheck } from './operations.ts'
 import { probeTypes, withProbeType } from './probe.ts'
 
@@ -44,9 +46,9 @@ test('the check of GSLB targets offers every type except scripts', (t) => {
 })
 
 test('the check of GSLB targets speaks of no member or pool, in either language', (t) => {
-  for (const [{ probe, protocolCheck }, { check }] of [
-    [en, gslbEn],
-    [ko, gslbKo],
+  for (const [{ probe }, { protocolCheck }, { check }] of [
+    [pagesEn, en, gslbEn],
+    [pagesKo, ko, gslbKo],
   ] as const) {
     const texts = Object.values({ ...probe, roleHint: protocolCheck.roleHint, ...check })
     t.deepEqual(

@@ -34,12 +34,13 @@ import { useEditing } from '../../draft/document.tsx'
 import { ChoiceField } from '../../draft/Fields.tsx'
 import { withOptional } from '../../draft/model/operations.ts'
 import { AnchorNotice } from '../../overview/AnchorNotice.tsx'
-import { logLag } from '../../overview/attention.ts'
+import { degradationText, logLag } from '../../overview/attention.ts'
 import { Consensus } from '../../overview/Consensus.tsx'
 import { NodeState } from '../../overview/health.tsx'
 import { Traffic } from '../../overview/Traffic.tsx'
 import { localize } from '../../words/localize.ts'
 import { InviteAppliance, RoleChoice } from './InviteAppliance.tsx'
+import { Takeovers } from './Takeovers.tsx'
 import { IconButton } from '../../display/IconButton.tsx'
 
 const NetworkPanel = lazy(async () => ({ default: (await import('../../network/NetworkPanel.tsx')).NetworkPanel }))
@@ -70,6 +71,7 @@ export function Nodes() {
           <Waiting />
         )}
       </Panel>
+      {status.data !== undefined && <Takeovers overview={status.data} />}
       {status.data !== undefined && <Consensus overview={status.data} />}
       {isAppliance && isAdministrator && (
         <Suspense>
@@ -297,11 +299,7 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         rowKey={(node) => node.id}
         minWidth={980}
         testId="node-list"
-        below={(node) =>
-          node.report !== null && node.report.degraded !== '' ? (
-            <Status kind="warn">{localize(node.report.degraded, node.report.degradedCoded)}</Status>
-          ) : null
-        }
+        below={(node) => (degradationText(node) !== '' ? <Status kind="warn">{degradationText(node)}</Status> : null)}
       />
       <Confirm
         opened={removing !== undefined}

@@ -1,5 +1,16 @@
-/** Consensus and process figures. Loaded with the Nodes page, not with the first load. */
+/** Failover, consensus and process figures. Loaded with the Nodes page, not with the first load. */
 export const nodesEn = {
+  takeover: {
+    title: 'What would break if the holder failed now?',
+    group: 'VIP group',
+    all: 'All VIPs',
+    ungrouped: 'VIPs without a group',
+    holder: 'Holder',
+    standby: 'Standby',
+    outcome: 'Problems after a failover',
+    nothing: 'None',
+    noStandby: 'No node would take over',
+  },
   title: 'Consensus',
   leader: 'Leader',
   noLeader: 'None known',

@@ -13,4 +13,12 @@ export const faults: Translation<typeof faultsMessages> = {
   pool: '이 노드에서는 풀 {{name}}에 연결할 수 없지만 다른 노드에서는 연결됩니다',
   pools: '이 노드에서는 풀 {{name}} 외 {{more}}개에 연결할 수 없지만 다른 노드에서는 연결됩니다',
   unspecified: '기능이 저하되었으며, 이 릴리스는 측정값을 보고하지 않습니다',
+  noHeartbeats: '{{device}}에서 {{names}}의 하트비트가 수신되지 않습니다',
+  restarted: '워커가 멈춰 데이터 플레인을 다시 시작했습니다',
+  unmeasured: '확인되지 않음: 측정값을 보고하지 않습니다',
+  undecided: '확인되지 않음: {{device}}에서 노드 간 통신이 끊겼으며 단절된 쪽을 판별할 게이트웨이가 없습니다',
+  noMajority: '연결되는 투표 노드가 부족해 {{holder}} 없이는 선출될 수 없습니다',
+  needsAnchor: '앵커 노드 {{holder}} 없이는 선출될 수 없습니다',
+  noStorage: '스토리지가 동작하지 않는 동안에는 선출될 수 없습니다',
+  servesWorse: '{{name}}의 서비스 상태가 {{holder}}보다 나쁠 수 있습니다: {{reason}}',
 }

@@ -1,0 +1,30 @@
+/** Schemas of what the overview shows of the comparison of the nodes. */
+import { Type } from 'typebox'
+import { faultKinds } from '../ipc/measurements.ts'
+import { CodedMessage, List, OneOf, type Shape } from './schema-kit.ts'
+
+const text = { text: Type.String(), textCoded: CodedMessage }
+
+export const FaultView = Type.Object({
+  kind: OneOf(faultKinds),
+  ...text,
+  shared: Type.Boolean({ description: 'No other ready node is known to be free of it, so no move would help.' }),
+})
+
+const Breakage = Type.Object({
+  kind: OneOf([...faultKinds, 'unchecked', 'quorum'], {
+    description:
+      'unchecked: it is not known whether the standby could serve. quorum: it could not be elected without the holder.',
+  }),
+  ...text,
+})
+export type Breakage = Shape<typeof Breakage>
+
+export const Takeover = Type.Object({
+  group: Type.String({ description: '`default` for the VIPs without a group.' }),
+  holder: Type.String({ description: 'Empty if there is none.' }),
+  standbys: Type.Array(Type.Object({ id: Type.String(), wouldBreak: List(Breakage) }), {
+    description: 'The other ready nodes, the best first. Empty: the VIPs would not be served.',
+  }),
+})
+export type Takeover = Shape<typeof Takeover>
