@@ -13,6 +13,7 @@ import { limitDisks, makeHardware } from '../lab/hardware.ts'
 import { connectManagement } from '../lab/management.ts'
 import { createLab, labExists, openLab, type Lab } from '../lab/lab.ts'
 import type { LabKind } from '../lab/plan.ts'
+import { bundlePrograms } from '../runner/bundled-programs.ts'
 import { applyLatency } from './apply-latency.ts'
 import { applyUnderKill } from './apply-under-kill.ts'
 import { Clients, sessionDocument } from './clients.ts'
@@ -399,6 +400,8 @@ async function main(): Promise<number> {
   log(`seed ${seed}`)
   const existed = labExists(openLab({ name: values.name }))
   const keep = values.keep || existed
+  // It boots the cluster for every run. A lab that is kept would outlive the bundle.
+  if (name === 'grey' && !keep) Object.assign(process.env, await bundlePrograms())
   const kind = scenario?.datacenter === undefined ? labKinds[name] : 'datacenter'
   const lab = await createLab({ name: values.name, ...(kind === undefined ? {} : { kind }), log })
   const mend = async (): Promise<void> => {
