@@ -464,29 +464,38 @@ onHosts('the fence as nft lists it', async (t) => {
       'table inet haechi {',
       'chain nd_target {',
       '@th,64,128 @guarded6_nd @th,64,128 != @lease6_nd drop',
+      'meta mark & 0x00000000 != @lease @th,64,128 @guarded6_nd drop',
       'chain prerouting {',
       'type filter hook prerouting; policy accept;',
       'ip daddr @guarded4 ip daddr != @lease4 drop',
+      'meta mark & 0x00000000 != @lease ip daddr @guarded4 drop',
       'ip6 daddr @guarded6 ip6 daddr != @lease6 drop',
+      'meta mark & 0x00000000 != @lease ip6 daddr @guarded6 drop',
       'icmpv6 type nd-neighbor-solicit jump nd_target',
       'tcp flags syn / fin,syn,rst,ack ip daddr @leaving4 drop',
       'tcp flags syn / fin,syn,rst,ack ip6 daddr @leaving6 drop',
       'chain output {',
       'type filter hook output; policy accept;',
       'ip saddr @guarded4 ip saddr != @lease4 drop',
+      'meta mark & 0x00000000 != @lease ip saddr @guarded4 drop',
       'ip6 saddr @guarded6 ip6 saddr != @lease6 drop',
+      'meta mark & 0x00000000 != @lease ip6 saddr @guarded6 drop',
       'icmpv6 type nd-neighbor-advert jump nd_target',
       'chain postrouting {',
       'type filter hook postrouting; policy accept;',
       'meta mark 0x68000001 ip saddr @guarded4 ip saddr != @lease4 drop',
+      'meta mark 0x68000001 meta mark & 0x00000000 != @lease ip saddr @guarded4 drop',
       'meta mark 0x68000001 ip6 saddr @guarded6 ip6 saddr != @lease6 drop',
+      'meta mark 0x68000001 meta mark & 0x00000000 != @lease ip6 saddr @guarded6 drop',
       'table arp haechi {',
       'chain input {',
       'type filter hook input; policy accept;',
       'arp saddr ip != @guarded4 arp daddr ip @guarded4 arp daddr ip != @lease4 drop',
+      'arp saddr ip != @guarded4 meta mark & 0x00000000 != @lease arp daddr ip @guarded4 drop',
       'chain output {',
       'type filter hook output; policy accept;',
       'arp saddr ip @guarded4 arp saddr ip != @lease4 drop',
+      'meta mark & 0x00000000 != @lease arp saddr ip @guarded4 drop',
     ].join('\n'),
   )
   if (netdev >= 0)
@@ -494,7 +503,7 @@ onHosts('the fence as nft lists it', async (t) => {
   if (netdev >= 0)
     t.regex(
       text.slice(netdev),
-      /arp saddr ip @guarded4 arp saddr ip != @lease4 drop\nicmpv6 type nd-neighbor-advert jump nd_target/,
+      /arp saddr ip @guarded4 arp saddr ip != @lease4 drop\n.* != @lease arp saddr ip @guarded4 drop\nicmpv6 type nd-neighbor-advert jump nd_target/,
     )
 })
 

@@ -73,25 +73,54 @@ function sameSpec(a: VipSpec, b: VipSpec): boolean {
   )
 }
 
+function sameItems(a: readonly VipSpec[], b: readonly VipSpec[]): boolean {
+  return a === b || (a.length === b.length && a.every((spec, index) => spec === b[index]))
+}
+
 export class VipMachine {
-  #entries: Entry[] = []
+  /** By VIP name. */
+  #entries = new Map<string, Entry>()
   #lease: VipLease = null
   #ready = false
   /** The lease term during which `close` was last called. Leases of this or an earlier term are ignored. */
   #closedTerm = -1
   #highestTerm = -1
   readonly #linkErrors = new Map<string, Reason>()
+  /** The last result with a `wakeMs` that ignores the lease, and whether there was a valid lease. */
+  #last: { readonly desired: Desired; readonly isEntitled: boolean } | undefined
 
   step(event: VipEvent, nowMs: number): Desired {
-    this.#take(event, nowMs)
-    return this.#desired(nowMs)
+    return this.stepAll([event], nowMs)
+  }
+
+  /** Takes events that happen together. A renewal or tick that changes no VIP's state takes constant time. */
+  stepAll(events: readonly VipEvent[], nowMs: number): Desired {
+    const only = this.#lease?.only
+    for (const event of events) this.#take(event, nowMs)
+    const untilMs = this.#entitledUntil(nowMs)
+    const isEntitled = untilMs > 0
+    const last = this.#last
+    const isUnchanged =
+      last?.isEntitled === isEntitled &&
+      nowMs < last.desired.wakeMs &&
+      only === this.#lease?.only &&
+      events.every(({ type }) => type === 'lease' || type === 'tick')
+    const vips = isUnchanged ? { ...last.desired, announce: [] } : this.#desired(nowMs)
+    // Keep the array if its contents are the same, so that the caller can compare by identity.
+    const open = last !== undefined && sameItems(last.desired.open, vips.open) ? last.desired.open : vips.open
+    const desired = { ...vips, open, untilMs: open.length > 0 ? untilMs : 0 }
+    this.#last = { desired, isEntitled }
+    return { ...desired, wakeMs: Math.min(vips.wakeMs, isEntitled ? untilMs : Infinity) }
   }
 
   #take(event: VipEvent, nowMs: number): void {
     switch (event.type) {
       case 'configure':
-        this.#entries = event.vips.map(
-          (spec) => this.#entries.find((entry) => sameSpec(entry.spec, spec)) ?? newEntry(spec),
+        this.#entries = new Map(
+          event.vips.map((spec) => {
+            const known = this.#entries.get(spec.name)
+            return [spec.name, known !== undefined && sameSpec(known.spec, spec) ? known : newEntry(spec)]
+          }),
         )
         return
       case 'lease': {
@@ -115,7 +144,7 @@ export class VipMachine {
       case 'tick':
         return
     }
-    const entry = this.#entries.find(({ spec }) => spec.name === event.name)
+    const entry = this.#entries.get(event.name)
     if (entry === undefined) return
     switch (event.type) {
       case 'guarded':
@@ -189,14 +218,14 @@ export class VipMachine {
     return drain.released ? drain : { ...drain, released: true, untilMs: nowMs + drain.timeoutMs }
   }
 
-  #desired(nowMs: number): Desired {
-    const entitledUntilMs = this.#entitledUntil(nowMs)
+  /** Advances every VIP. `wakeMs` is the first deadline of any of them. */
+  #desired(nowMs: number): Omit<Desired, 'untilMs'> {
     const open: VipSpec[] = []
     const announce: VipSpec[] = []
     const drains: Desired['drains'][number][] = []
     const states: Desired['states'][number][] = []
-    let wakeMs = entitledUntilMs > 0 ? entitledUntilMs : Infinity
-    for (const entry of this.#entries) {
+    let wakeMs = Infinity
+    for (const entry of this.#entries.values()) {
       if (this.#opens(entry, nowMs)) open.push(entry.spec)
       else {
         entry.heldSinceMs = undefined
@@ -220,17 +249,18 @@ export class VipMachine {
         drains.push({ spec: entry.spec, deadlineMs: entry.drain.released ? entry.drain.untilMs : undefined })
         wakeMs = Math.min(wakeMs, entry.drain.untilMs)
       }
-      states.push({ spec: entry.spec, ...this.#state(entry, nowMs) })
+      states.push(this.#state(entry, nowMs))
     }
-    return { open, untilMs: open.length > 0 ? entitledUntilMs : 0, announce, drains, states, wakeMs }
+    return { open, announce, drains, states, wakeMs }
   }
 
-  #state(entry: Entry, nowMs: number): { state: VipState; error: Reason; obstructed: boolean } {
+  #state(entry: Entry, nowMs: number): Desired['states'][number] {
     // A conflict is reported even without a lease, so that other nodes know of it before handing the VIP to this one.
     const conflict = entry.mayClaim || entry.heldSinceMs !== undefined ? '' : entry.conflict
     const obstacle = entry.refusal || (entry.guarded ? this.#linkError(entry) || conflict : '')
-    if (obstacle !== '') return { state: 'failed', error: obstacle, obstructed: true }
-    return { ...this.#attempt(entry, nowMs), obstructed: false }
+    if (obstacle !== '') return { spec: entry.spec, state: 'failed', error: obstacle, obstructed: true }
+    const { state, error } = this.#attempt(entry, nowMs)
+    return { spec: entry.spec, state, error, obstructed: false }
   }
 
   #attempt(entry: Entry, nowMs: number): { state: VipState; error: Reason } {

@@ -6,12 +6,15 @@
  * To acquire: lock, then listen. To release: stop listening, then unlock.
  */
 import { createSocket, type Socket } from 'node:dgram'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
 
 /** The UDP port that a node binds on a VIP as an exclusive lock. It carries no traffic. */
 export const defaultBindLockPort = 7946
 
+/** Binding completes without a turn of the event loop, so one is made after this many locks. */
+const locksPerTurn = 32
 const lockRetryMs = 20
 const listenRetryMs = 1000
 /** How long to wait for a VIP's previous holder to release its lock, before reporting the VIP as blocked. */
@@ -22,8 +25,8 @@ export interface BindOptions {
   readonly clock: () => number
   /** Makes the data plane listen on exactly these addresses. Resolves with an error, or empty. */
   readonly listenChange: (addresses: readonly string[]) => Promise<Reason>
-  /** Reports that the node now listens on an address, or why it cannot yet. */
-  readonly report: (address: string, outcome: 'acquired' | 'blocked', error: Reason) => void
+  /** Reports, by address, that the node now listens on it (empty), or why it cannot yet. */
+  readonly report: (errors: ReadonlyMap<string, Reason>) => void
 }
 
 interface Claim {
@@ -95,17 +98,20 @@ export class BindAnnouncer {
   async #acquire(): Promise<void> {
     const now = this.#options.clock()
     let missing = false
+    let attempts = 0
+    const blocked = new Map<string, Reason>()
     for (const address of this.#wanted) {
       const claim = this.#claims.get(address) ?? { socket: undefined, sinceMs: now }
       this.#claims.set(address, claim)
       if (claim.socket !== undefined) continue
+      if (++attempts % locksPerTurn === 0) await nextTurn()
       const { socket, error } = await bindExclusively(address, this.#options.lockPort)
       claim.socket = socket
       if (socket !== undefined) continue
       missing = true
-      if (this.#options.clock() - claim.sinceMs >= lockGraceMs && this.#wanted.has(address))
-        this.#options.report(address, 'blocked', error)
+      if (this.#options.clock() - claim.sinceMs >= lockGraceMs && this.#wanted.has(address)) blocked.set(address, error)
     }
+    this.#options.report(blocked)
     // The set of wanted addresses changed while the locks were being taken, so the lease may be lost. Start over.
     if (this.#dirty) return
     const locked = new Set([...this.#wanted].filter((address) => this.#claims.get(address)?.socket !== undefined))
@@ -116,8 +122,7 @@ export class BindAnnouncer {
     }
     if (!this.#isReported) {
       this.#isReported = true
-      const error = this.#listenError
-      for (const address of locked) this.#options.report(address, error === '' ? 'acquired' : 'blocked', error)
+      this.#options.report(new Map([...locked].map((address) => [address, this.#listenError])))
     }
     if (missing) this.#retryAfter(lockRetryMs)
     else if (this.#listenError !== '' && locked.size > 0) this.#retryAfter(listenRetryMs)

@@ -63,7 +63,10 @@ export function claimIn(frame: Buffer): Claim | undefined {
 }
 
 function claimOf(address: Buffer, mac: Buffer): Claim {
-  return { address: ipaddr.fromByteArray([...address]).toString(), mac: macText(mac) }
+  return {
+    address: address.length === 4 ? address.join('.') : ipaddr.fromByteArray([...address]).toString(),
+    mac: macText(mac),
+  }
 }
 
 export function macText(mac: Buffer): string {

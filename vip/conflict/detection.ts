@@ -13,6 +13,10 @@ const probeAtMs: readonly number[] = [0, 200, 400]
 const roundMs = 700
 /** Interval between probe rounds. A conflicting host that stays silent for a whole round is forgotten. */
 const probeEveryMs = 60_000
+/** With many addresses, those without a conflict are probed less often, which bounds the rate of broadcasts. */
+const probeMsPerAddress = 300
+/** The longest time between steps. Each step records that the held addresses are still the cluster's. */
+const idleStepMs = 10_000
 /** Interval between probe rounds while a host outside the cluster has the address. */
 const probeAgainMs = 5000
 /** Nodes exchange their MAC addresses within this time after starting. Until then, an unknown MAC may be a node's. */
@@ -51,10 +55,13 @@ export interface Verdict {
 export class ConflictDetector {
   readonly #watched = new Map<string, Watched>()
   #members: ReadonlySet<string> = new Set()
+  /** When `step` must next be called if there is no other input. */
+  dueMs = -Infinity
 
   /** Sets the addresses to watch. Addresses that were already watched keep their state. */
   configure(addresses: readonly string[], nowMs: number): void {
-    for (const address of this.#watched.keys()) if (!addresses.includes(address)) this.#watched.delete(address)
+    const wanted = new Set(addresses)
+    for (const address of this.#watched.keys()) if (!wanted.has(address)) this.#watched.delete(address)
     for (const address of addresses) {
       if (this.#watched.has(address)) continue
       this.#watched.set(address, {
@@ -91,15 +98,17 @@ export class ConflictDetector {
 
   /** Returns the addresses to probe now, and those of `held` (this node's VIPs) to announce again. */
   step(
-    held: ReadonlySet<string>,
+    held: Pick<ReadonlySet<string>, 'has'>,
     nowMs: number,
   ): { readonly probe: readonly string[]; readonly defend: readonly string[] } {
     const probe: string[] = []
     const defend: string[] = []
+    this.dueMs = nowMs + idleStepMs
     for (const [address, one] of this.#watched) {
       if (held.has(address)) {
         one.oursMs = nowMs
-        const isClaimed = [...one.claimants.values()].some(({ lastMs }) => lastMs > one.defendedMs)
+        const isClaimed =
+          one.claimants.size > 0 && [...one.claimants.values()].some(({ lastMs }) => lastMs > one.defendedMs)
         if (isClaimed && nowMs - one.defendedMs >= defendEveryMs) {
           one.defendedMs = nowMs
           defend.push(address)
@@ -108,11 +117,13 @@ export class ConflictDetector {
       if (nowMs - one.beganMs >= roundMs && one.probesSent === probeAtMs.length) {
         one.known = true
         for (const [mac, { lastMs }] of one.claimants) if (lastMs < one.beganMs) one.claimants.delete(mac)
-        if (nowMs - one.beganMs >= (this.#isTaken(one, nowMs) ? probeAgainMs : probeEveryMs)) {
+        if (nowMs - one.beganMs >= this.#roundEveryMs(one, nowMs)) {
           one.beganMs = nowMs
           one.probesSent = 0
         }
       }
+      const isIdle = one.known && one.claimants.size === 0 && one.probesSent === probeAtMs.length
+      this.dueMs = Math.min(this.dueMs, isIdle ? one.beganMs + this.#roundEveryMs(one, nowMs) : nowMs)
       const dueMs = probeAtMs[one.probesSent]
       if (dueMs === undefined || nowMs < one.beganMs + dueMs) continue
       one.probesSent += 1
@@ -140,6 +151,11 @@ export class ConflictDetector {
     return { mayClaim: one.known && one.claimants.size === 0, error: '' }
   }
 
+  #roundEveryMs(one: Watched, nowMs: number): number {
+    if (one.claimants.size === 0) return Math.max(probeEveryMs, probeMsPerAddress * this.#watched.size)
+    return this.#isTaken(one, nowMs) ? probeAgainMs : probeEveryMs
+  }
+
   #isTaken(one: Watched, nowMs: number): boolean {
     return !this.#isOurs(one, nowMs) && this.#foreignClaimant(one, nowMs) !== undefined
   }
@@ -151,6 +167,7 @@ export class ConflictDetector {
 
   /** The MAC address of a host that claims the address and, after `introductionMs`, is still not a known node. */
   #foreignClaimant({ claimants }: Watched, nowMs: number): string | undefined {
+    if (claimants.size === 0) return undefined
     return [...claimants].find(([, { firstMs }]) => nowMs - firstMs >= introductionMs)?.[0]
   }
 }

@@ -5,7 +5,9 @@ import { arpClaims, claimBytes, claimIn, neighbourClaims, type Claim } from './c
 import { arpProbe, neighbourProbe } from '../kernel/frames.ts'
 
 /** The most frames read from each socket per call. The kernel queues or drops the rest. */
-const maxClaims = 64
+const maxClaims = 16
+/** Receive buffer per address: a takeover announces all of them at once, and the kernel counts about 1 KiB a frame. */
+const bufferBytesPerAddress = 4096
 
 export class Neighbours {
   readonly #sender = new PacketSocket()
@@ -18,12 +20,13 @@ export class Neighbours {
     if (wanted === this.#listened) return
     const v4 = addresses.filter((address) => !address.includes(':'))
     const v6 = addresses.filter((address) => address.includes(':'))
-    for (const listener of this.#listeners) listener.close()
+    for (const listener of this.#listeners) listener.closeAside()
     this.#listeners = []
     this.#listened = wanted
     if (v4.length > 0) this.#listeners = [new FilteredSocket(0x0806, arpClaims(v4), claimBytes)]
     if (v6.length > 0)
       this.#listeners = [...this.#listeners, new FilteredSocket(0x86dd, neighbourClaims(v6), claimBytes)]
+    for (const listener of this.#listeners) listener.setReceiveBuffer(bufferBytesPerAddress * (64 + addresses.length))
   }
 
   /** Returns the IP and MAC address of each ARP packet or neighbour advertisement received since the last call. */

@@ -21,8 +21,7 @@
  *     FLOW @flows: ether daddr set DRAINING_NODE, ether saddr set THIS_NODE, fwd to the same device } }
  */
 import {
-  addElements,
-  deleteElements,
+  changeKeys,
   expression,
   flushSet,
   ifEqual,
@@ -150,21 +149,6 @@ function newFlowSet(
   )
 }
 
-/** Adds or deletes set elements like `addElements` and `deleteElements`, but without an allocation for each key. */
-function flowElements(
-  kind: 'newElements' | 'deleteElements',
-  in_: Family,
-  table: string,
-  set: string,
-  keys: readonly Buffer[],
-): NftMessage {
-  const element = nest(1, nest(1, attribute(1, keys[0]!)))
-  const list = Buffer.alloc(keys.length * element.length, element)
-  for (const [index, key] of keys.entries()) list.set(key, (index + 1) * element.length - key.length)
-  const flags = kind === 'newElements' ? NLM_F_CREATE : 0
-  return make(kind, flags, in_, attribute(1, text(table)), attribute(2, text(set)), nest(3, list))
-}
-
 /** Creates the nftables sets that `drainRules` and `quicDrainRules` look up. */
 export function drainSets(table: string): NftMessage[] {
   return versions.flatMap((version) => [
@@ -218,36 +202,36 @@ export function permitQuic(
     const keys = ports
       .filter(({ address }) => address.length === layout[version].bytes)
       .map(({ address, port }) => Buffer.concat([address, Buffer.of(port >> 8, port & 0xff, 0, 0)]))
-    return [
-      flushSet('inet', table, set),
-      ...(keys.length === 0 ? [] : [flowElements('newElements', 'inet', table, set, keys)]),
-    ]
+    return [flushSet('inet', table, set), ...changeKeys('newElements', 'inet', table, set, keys)]
   })
 }
 
 /** Replaces the set of VIPs that may drain connections. The kernel removes each entry after `timeoutMs`. */
 export function permit(table: string, addresses: readonly Buffer[], timeoutMs: number): NftMessage[] {
   return versions.flatMap((version) => {
-    const elements = addresses.filter((key) => key.length === layout[version].bytes).map((key) => ({ key, timeoutMs }))
+    const keys = addresses.filter((key) => key.length === layout[version].bytes)
     const set = `drain${version}`
-    return [flushSet('inet', table, set), ...(elements.length === 0 ? [] : [addElements('inet', table, set, elements)])]
+    return [flushSet('inet', table, set), ...changeKeys('newElements', 'inet', table, set, keys, timeoutMs)]
   })
 }
 
 /** Deletes the drain permits of these VIPs, so that the nftables transaction fails if one has already expired. */
 export function expectPermit(table: string, addresses: readonly Buffer[]): NftMessage[] {
-  return addresses.map((key) => deleteElements('inet', table, key.length === 4 ? 'drain4' : 'drain6', [key]))
+  return versions.flatMap((version) => {
+    const keys = addresses.filter((key) => key.length === layout[version].bytes)
+    return changeKeys('deleteElements', 'inet', table, `drain${version}`, keys)
+  })
 }
 
 /** Adds at most `flowsPerMessage` connections to those that may drain. */
 export function permitFlows(table: string, address: string, keys: readonly Buffer[]): NftMessage[] {
-  return [flowElements('newElements', 'inet', table, `flows${versionOf(address)}`, keys)]
+  return changeKeys('newElements', 'inet', table, `flows${versionOf(address)}`, keys)
 }
 
 /** Undoes `permitFlows`. The keys are added first, because deleting a missing one would fail the transaction. */
 export function forgetFlows(table: string, address: string, keys: readonly Buffer[]): NftMessage[] {
-  const remove = flowElements('deleteElements', 'inet', table, `flows${versionOf(address)}`, keys)
-  return [...permitFlows(table, address, keys), remove]
+  const remove = changeKeys('deleteElements', 'inet', table, `flows${versionOf(address)}`, keys)
+  return [...permitFlows(table, address, keys), ...remove]
 }
 
 export interface RelayRoute {
@@ -303,5 +287,5 @@ export function relayTable(table: string, { address, device, index, from, to, me
 
 /** Adds at most `flowsPerMessage` connections to a relay table. */
 export function relayFlows(table: string, keys: readonly Buffer[]): NftMessage[] {
-  return [flowElements('newElements', 'netdev', table, 'flows', keys)]
+  return changeKeys('newElements', 'netdev', table, 'flows', keys)
 }

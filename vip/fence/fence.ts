@@ -1,6 +1,6 @@
 /**
- * The kernel-enforced lease. Traffic for a guarded address is dropped unless the address is in a lease set, from which
- * the kernel removes it when its timeout expires. Each change is one nf_tables transaction, committed synchronously.
+ * The kernel-enforced lease. Traffic for a guarded address is dropped unless the lease covers it. The lease is a set
+ * element that the kernel removes at its timeout. Each change is one nf_tables transaction, committed synchronously.
  *
  * If `open` succeeds, the kernel closes the fence no later than `untilMs`. The kernel counts a timeout from the commit,
  * which can be late if the process was paused or another program held the nf_tables lock. So each attempt asks for the
@@ -42,12 +42,12 @@ import {
   closeAll,
   defaultTable,
   egressChain,
-  guard,
+  changeAddresses,
   keyOf,
   lease,
   blockSyns,
   tables,
-  unguard,
+  leaseSet,
 } from './ruleset.ts'
 
 /** Time limits for successive attempts to write a lease. Each is subtracted from the lease, to cover a late commit. */
@@ -118,9 +118,16 @@ export class Fence {
   #restartInPlace = false
   #egressError = ''
 
-  #open: readonly string[] = []
+  /** The addresses in the sets `lease4` and `lease6`. They stay there when the lease ends, without any effect. */
+  #covered: readonly string[] = []
   #untilMs = 0
-  /** Prepared renewals for the open addresses. `#refill` flushes and refills the sets; `#restart` renews in place. */
+  /** The earliest time at which nftables may end the lease. */
+  #earliestEndMs = 0
+  /** Whether the kernel is known to have the lease that ends at `#untilMs`. */
+  #isWritten = false
+  /** Whether the last `open` succeeded and no `close` was attempted since. Only then may `rebuild` keep the lease. */
+  #isGranted = false
+  /** Prepared renewals. `#refill` flushes and refills the set; `#restart` renews in place. */
   #refill: Prepared | undefined
   #restart: Prepared | undefined
 
@@ -179,7 +186,9 @@ export class Fence {
         this.#protection = protection
         if (protection === 'owner') this.#stopMonitor()
         this.#egressError = families === allFamilies ? '' : 'this kernel has no nftables family netdev'
-        this.#resetRenewal()
+        this.#refill = this.#restart = undefined
+        this.#covered = []
+        this.#isWritten = false
         this.#untilMs = 0
         this.#devices.clear()
         this.#virtualMacDevices.clear()
@@ -214,6 +223,7 @@ export class Fence {
     const messages = [
       ...this.#families.map((in_) => deleteTable(in_, table)),
       ...tables(table, this.#families, [...this.#guarded], this.#protection === 'owner'),
+      ...changeAddresses('newElements', 'lease', table, this.#families, this.#covered),
       ...(this.#virtualMacDevices.size === 0 ? [] : macsOf(table, this.#macs)),
       ...[...this.#devices].flatMap(([index, device]) => [
         ...egressChain(table, device, index),
@@ -221,14 +231,14 @@ export class Fence {
       ]),
     ]
     const structure = [...absent.map((in_) => newTable(in_, table, false)), ...this.#withCopy(messages)]
-    const open = this.#open
     const beforeMs = this.#clock()
     const restMs = Math.floor(this.#untilMs - beforeMs) - rebuildMarginMs
-    const leases = restMs < shortestMs ? [] : lease(table, this.#families, open, restMs, false)
+    const leases = restMs < shortestMs || !this.#isGranted ? [] : lease(table, this.#families, restMs, false)
     const { code } = this.#send([...structure, ...this.#withCopy(leases)])
-    this.#resetRenewal()
+    this.#isWritten = false
     // The timeout counts from the commit, so a slow commit has extended the lease. `open` corrects or ends it.
-    if (code === '' && leases.length > 0 && this.#clock() - beforeMs > rebuildMarginMs) this.open(open, this.#untilMs)
+    if (code === '' && leases.length > 0 && this.#clock() - beforeMs > rebuildMarginMs)
+      this.open(this.#covered, this.#untilMs)
     return code
   }
 
@@ -240,7 +250,7 @@ export class Fence {
   /** Adds addresses to those whose traffic is dropped unless they have a lease. Returns an error, or empty. */
   guard(addresses: readonly string[]): Reason {
     const fresh = addresses.filter((address) => !this.#guarded.has(address))
-    const result = this.#transact(guard(this.#table, this.#families, fresh))
+    const result = this.#transact(changeAddresses('newElements', 'guarded', this.#table, this.#families, fresh))
     if (result.code !== '') return this.#explain(result)
     for (const address of fresh) this.#guarded.add(address)
     return ''
@@ -249,7 +259,7 @@ export class Fence {
   /** Stops filtering these addresses. Take them off every interface first, or they are served without a lease. */
   unguard(addresses: readonly string[]): Reason {
     const known = addresses.filter((address) => this.#guarded.has(address))
-    const result = this.#transact(unguard(this.#table, this.#families, known))
+    const result = this.#transact(changeAddresses('deleteElements', 'guarded', this.#table, this.#families, known))
     if (result.code !== '') return this.#explain(result)
     for (const address of known) this.#guarded.delete(address)
     return ''
@@ -283,47 +293,59 @@ export class Fence {
   /**
    * Allows traffic for exactly these VIPs until `untilMs`, and blocks all others. Returns empty, or an error: `EXPIRED`
    * (too little of the lease is left), `SLOW` (all three attempts took too long), or the kernel's code (`ENOENT`: the
-   * table is gone). After an error it tries to block every VIP.
+   * table is gone). After an error it tries to block every VIP. Takes constant time if it gets the same array again.
    */
   open(addresses: readonly string[], untilMs: number): string {
-    const same =
-      addresses.length === this.#open.length && addresses.every((address, index) => address === this.#open[index])
-    if (same && untilMs === this.#untilMs && this.#clock() < untilMs) return ''
-    if (!same) this.#resetRenewal()
-    const inPlace = this.#restartInPlace && same
-    let prepared = inPlace ? this.#restart : this.#refill
-    if (prepared === undefined) {
-      prepared = prepare(this.#withCopy(lease(this.#table, this.#families, addresses, placeholder, inPlace)))
-      if (inPlace) this.#restart = prepared
-      else this.#refill = prepared
-    }
-    let failure = 'SLOW'
+    const isSame = addresses === this.#covered
+    if (isSame && this.#isWritten && untilMs === this.#untilMs && this.#clock() < untilMs) return ''
+    // In this order, no address is ever covered by a lease that was not granted for it, however late a step commits.
+    const code = isSame
+      ? this.#renew(untilMs)
+      : this.#uncoverOthers(addresses) || this.#renew(untilMs) || this.#cover(addresses)
+    this.#isWritten = this.#isGranted = code === ''
+    if (code === '') this.#leaseMap?.open(addresses, this.#earliestEndMs, this.#clock)
+    else this.close()
+    return code
+  }
+
+  #uncoverOthers(addresses: readonly string[]): string {
+    const wanted = new Set(addresses)
+    const { kept = [], others = [] } = Object.groupBy(this.#covered, (address) =>
+      wanted.has(address) ? 'kept' : 'others',
+    )
+    const { code } = this.#transact(changeAddresses('deleteElements', 'lease', this.#table, this.#families, others))
+    if (code === '') this.#covered = kept
+    return code
+  }
+
+  #cover(addresses: readonly string[]): string {
+    const covered = new Set(this.#covered)
+    const fresh = addresses.filter((address) => !covered.has(address))
+    const { code } = this.#transact(changeAddresses('newElements', 'lease', this.#table, this.#families, fresh))
+    if (code === '') this.#covered = addresses
+    return code
+  }
+
+  #renew(untilMs: number): string {
+    const encode = (inPlace: boolean): Prepared =>
+      prepare(this.#withCopy(lease(this.#table, this.#families, placeholder, inPlace)))
+    const prepared =
+      this.#restartInPlace && this.#isWritten ? (this.#restart ??= encode(true)) : (this.#refill ??= encode(false))
     for (const marginMs of this.#protection === 'copy' ? marginsWithCopyMs : marginsMs) {
       const before = this.#clock()
       const timeoutMs = Math.floor(untilMs - before) - marginMs
-      if (timeoutMs < shortestMs) {
-        failure = 'EXPIRED'
-        break
-      }
+      if (timeoutMs < shortestMs) return 'EXPIRED'
       for (const at of prepared.timeouts) prepared.bytes.writeBigUInt64BE(BigInt(timeoutMs), at)
       // Record this before the commit: even after a failure, the fence must be assumed open until it is closed.
-      this.#open = addresses
       this.#untilMs = Math.max(this.#untilMs, untilMs)
-      const code = this.#commit(prepared.bytes, prepared.last).code
-      if (code !== '') {
-        failure = code
-        break
-      }
-      if (this.#clock() - before <= marginMs) {
-        this.#untilMs = untilMs
-        this.#leaseMap?.open(addresses, before + timeoutMs - tickMs, this.#clock)
-        return ''
-      }
+      const { code } = this.#commit(prepared.bytes, prepared.last)
+      if (code !== '') return code
+      if (this.#clock() - before > marginMs) continue
+      this.#untilMs = untilMs
+      this.#earliestEndMs = before + timeoutMs - tickMs
+      return ''
     }
-    this.close()
-    // The state is unknown if closing failed. Make sure that a repeated call with the same lease is not skipped.
-    this.#open = []
-    return failure
+    return 'SLOW'
   }
 
   /** Drops TCP SYNs to these addresses for `timeoutMs`. Returns the error code, or empty. */
@@ -348,10 +370,8 @@ export class Fence {
   close(): string {
     this.#leaseMap?.close()
     const result = this.#transact(closeAll(this.#table, this.#families))
-    if (result.code === '') {
-      this.#resetRenewal()
-      this.#untilMs = 0
-    }
+    this.#isWritten = this.#isGranted = false
+    if (result.code === '') this.#untilMs = 0
     return result.code
   }
 
@@ -361,7 +381,7 @@ export class Fence {
     const result = this.#transact(this.#families.map((in_) => deleteTable(in_, this.#table)))
     if (result.code === '') {
       this.#guarded.clear()
-      this.#resetRenewal()
+      this.#isWritten = false
       this.#untilMs = 0
     }
     return result.code
@@ -374,12 +394,9 @@ export class Fence {
 
   /** The remaining milliseconds of each leased address, read from the kernel. For tests and diagnosis. */
   leased(): Map<string, number> {
-    const found = new Map<string, number>()
-    for (const set of ['lease4', 'lease6']) {
-      for (const { key, expiresMs } of this.#elements(set))
-        if (expiresMs !== undefined) found.set(addressOf(key), expiresMs)
-    }
-    return found
+    const expiresMs = this.#elements(leaseSet)[0]?.expiresMs
+    if (expiresMs === undefined) return new Map()
+    return new Map([...this.#list('lease4'), ...this.#list('lease6')].map((address) => [address, expiresMs]))
   }
 
   /** Restarts the monitor for changes by other programs, dropping unread reports. Returns the error code, or empty. */
@@ -403,12 +420,6 @@ export class Fence {
     return protection === 'copy'
       ? [...messages, ...messages.map((message) => forOwnedCopy(message, this.#copy))]
       : messages
-  }
-
-  #resetRenewal(): void {
-    this.#open = []
-    this.#refill = undefined
-    this.#restart = undefined
   }
 
   /** Tests whether adding an existing element restarts its timeout (Linux ≥ 6.12). */

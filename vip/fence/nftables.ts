@@ -161,6 +161,22 @@ export function newSet(
   )
 }
 
+/** A set that holds at most the key 0, with a timeout. `ifTimer` tests whether that element exists. */
+export function newTimerSet(in_: Family, table: string, set: string, id: number): NftMessage {
+  const markType = 19
+  return make(
+    'newSet',
+    NLM_F_CREATE,
+    in_,
+    attribute(1, text(table)),
+    attribute(2, text(set)),
+    attribute(3, u32(NFT_SET_TIMEOUT)),
+    attribute(4, u32(markType)),
+    attribute(5, u32(4)),
+    attribute(10, u32(id)),
+  )
+}
+
 /** A map from addresses of `keyBytes` bytes to link-layer addresses. */
 export function newMacMap(in_: Family, table: string, map: string, keyBytes: 4 | 16, id: number): NftMessage {
   return make(
@@ -212,7 +228,7 @@ export function newFieldSet(
   table: string,
   set: string,
   id: number,
-  { key, value, timeouts = false }: { readonly key: Field; readonly value?: Field; readonly timeouts?: boolean },
+  { key, value }: { readonly key: Field; readonly value?: Field },
 ): NftMessage {
   const bigEndian = 2
   const described = [userData(0, bigEndian), userData(3, key.description)]
@@ -223,7 +239,7 @@ export function newFieldSet(
     in_,
     attribute(1, text(table)),
     attribute(2, text(set)),
-    attribute(3, u32((timeouts ? NFT_SET_TIMEOUT : 0) | (value === undefined ? 0 : NFT_SET_MAP))),
+    attribute(3, u32(value === undefined ? 0 : NFT_SET_MAP)),
     attribute(4, u32(key.dataType)),
     attribute(5, u32(key.bytes)),
     ...(value === undefined ? [] : [attribute(6, u32(value.dataType)), attribute(7, u32(value.bytes))]),
@@ -310,16 +326,30 @@ function elements(
 export function addElements(in_: Family, table: string, set: string, list: readonly Element[]): NftMessage {
   return elements('newElements', NLM_F_CREATE, in_, table, set, list)
 }
-/** Deletes elements from an nftables set. The whole transaction fails if a key is missing. */
-export function deleteElements(in_: Family, table: string, set: string, keys: readonly Buffer[]): NftMessage {
-  return elements(
-    'deleteElements',
-    0,
-    in_,
-    table,
-    set,
-    keys.map((key) => ({ key })),
-  )
+/** The list of elements is one attribute, whose length has 16 bits. */
+const keysPerMessage = 1000
+/**
+ * Adds or deletes any number of keys of one length (a multiple of 4), without an allocation for each. The whole
+ * transaction fails if a key to delete is missing.
+ */
+export function changeKeys(
+  kind: 'newElements' | 'deleteElements',
+  in_: Family,
+  table: string,
+  set: string,
+  keys: readonly Buffer[],
+  timeoutMs?: number,
+): NftMessage[] {
+  const timeout = timeoutMs === undefined ? [] : [attribute(4, u64(timeoutMs))]
+  const flags = kind === 'newElements' ? NLM_F_CREATE : 0
+  const keyOffset = 12
+  return Array.from({ length: Math.ceil(keys.length / keysPerMessage) }, (_, part) => {
+    const some = keys.slice(part * keysPerMessage, (part + 1) * keysPerMessage)
+    const element = nest(1, nest(1, attribute(1, some[0]!)), ...timeout)
+    const list = Buffer.alloc(some.length * element.length, element)
+    some.forEach((key, index) => list.set(key, index * element.length + keyOffset))
+    return make(kind, flags, in_, attribute(1, text(table)), attribute(2, text(set)), nest(3, list))
+  })
 }
 /** Removes all elements from an nftables set. It succeeds even if the set is already empty. */
 export function flushSet(in_: Family, table: string, set: string): NftMessage {
@@ -392,14 +422,14 @@ const metaKeys = { etherType: 1, mark: 3, networkFamily: 15, transportProtocol: 
 export function ifMeta(key: Exclude<keyof typeof metaKeys, 'packetType'>, value: Buffer): Buffer[] {
   return [expression('meta', attribute(1, register), attribute(2, u32(metaKeys[key]))), ifEqual(value)]
 }
-/** Applies a bit mask to the loaded byte. */
-export function keepBits(mask: number): Buffer {
-  const data = (byte: number): Buffer => attribute(1, Buffer.of(byte))
+/** Applies a bit mask to each loaded byte. */
+export function keepBits(mask: number, bytes = 1): Buffer {
+  const data = (byte: number): Buffer => attribute(1, Buffer.alloc(bytes, byte))
   return expression(
     'bitwise',
     attribute(1, register),
     attribute(2, register),
-    attribute(3, u32(1)),
+    attribute(3, u32(bytes)),
     nest(4, data(mask)),
     nest(5, data(0)),
   )
@@ -412,9 +442,19 @@ export function ifEqual(value: Buffer): Buffer {
 export function ifInSet(set: string, isIn: boolean): Buffer {
   return expression('lookup', attribute(1, text(set)), attribute(2, register), ...(isIn ? [] : [attribute(5, u32(1))]))
 }
+/** Matches while a timer set's element exists, or while not. nft cannot list a constant key, hence `mark & 0`. */
+export function ifTimer(set: string, isRunning: boolean): Buffer[] {
+  const loadMark = expression('meta', attribute(1, register), attribute(2, u32(metaKeys.mark)))
+  return [loadMark, keepBits(0, 4), ifInSet(set, isRunning)]
+}
 /** Builds the expressions that drop a packet and count it. `nft list` shows the count. */
 export function countAndDrop(): Buffer[] {
   return [expression('counter'), expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(0)))))]
+}
+/** Skips the rest of the chain. */
+export function returnFromChain(): Buffer {
+  const NFT_RETURN = -5
+  return expression('immediate', attribute(1, u32(0)), nest(2, nest(2, attribute(1, u32(NFT_RETURN)))))
 }
 /** Evaluates a regular chain, then continues with the next rule. */
 export function jump(chain: string): Buffer {

@@ -5,7 +5,8 @@
  *
  *   table inet haechi {
  *     set guarded4 { type ipv4_addr }            set guarded6 { type ipv6_addr }
- *     set lease4 { type ipv4_addr; flags timeout }   set lease6 { type ipv6_addr; flags timeout }
+ *     set lease4 { type ipv4_addr }              set lease6 { type ipv6_addr }     what the lease covers
+ *     set lease { type mark; flags timeout }     the lease itself: one element, 0
  *     set leaving4, leaving6 { flags timeout }   still held, but closed to new connections before a hand-over
  *     chain prerouting { type filter hook prerouting priority -500
  *       ip daddr @guarded4 ip daddr != @lease4 drop
@@ -25,6 +26,10 @@
  *     chain egress_N { hook egress device N: claims in ARP and in nd-neighbor-advert, as above }   (Linux ≥ 5.16)
  *   }
  *
+ * Every table has the set `lease`, and each rule that tests `!= @lease4` or `!= @lease6` has a twin that drops the same
+ * packets for all guarded addresses once the lease has expired: `meta mark & 0 != @lease ip daddr @guarded4 drop`. So a
+ * renewal writes one element per table, whatever the number of VIPs.
+ *
  * The chain `nd_target` checks the target of neighbour discovery against `guarded6_nd` and `lease6_nd`, which are
  * copies of the IPv6 sets with an integer key. Only in this form can every version of nft reload the rule it lists.
  *
@@ -39,11 +44,14 @@
  * which must update this host's neighbour table. Packet sockets bypass arp and inet output, but not the egress hook.
  */
 import ipaddr from 'ipaddr.js'
+import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { drainRules, drainSets, quicDrainRules } from './drain-rules.ts'
 import {
   addElements,
   countAndDrop,
-  deleteElements,
+  changeKeys,
+  ifTimer,
+  newTimerSet,
   flushSet,
   ifEqual,
   ifInSet,
@@ -100,11 +108,24 @@ export function addressOf(key: Buffer): string {
 }
 
 type Version = 4 | 6
-const guardedNotLeased = (version: Version): Buffer[] => [
-  ifInSet(`guarded${version}`, true),
-  ifInSet(`lease${version}`, false),
-  ...countAndDrop(),
-]
+/** The set whose one element is the lease. */
+export const leaseSet = 'lease'
+
+/** The two rules that drop packets whose `address` is guarded: if the lease does not cover it, or has expired. */
+function dropUnleased(
+  in_: Family,
+  table: string,
+  chain: string,
+  sets: Version | '6_nd',
+  address: Buffer,
+  match: readonly Buffer[] = [],
+): NftMessage[] {
+  const isGuarded = [address, ifInSet(`guarded${sets}`, true)]
+  return [
+    newRule(in_, table, chain, [...match, ...isGuarded, ifInSet(`lease${sets}`, false), ...countAndDrop()]),
+    newRule(in_, table, chain, [...match, ...ifTimer(leaseSet, false), ...isGuarded, ...countAndDrop()]),
+  ]
+}
 const ndTarget = (type: number): Buffer[] => [
   ...ifMeta('transportProtocol', Buffer.from([ICMPV6])),
   load('transport', 0, 1),
@@ -115,14 +136,9 @@ const ndTarget = (type: number): Buffer[] => [
 export const ndTargetField = rawField('transport', 8, 16)
 const ndTargetChain = (in_: Family, name: string, id: number): NftMessage[] => [
   newFieldSet(in_, name, 'guarded6_nd', id, { key: ndTargetField }),
-  newFieldSet(in_, name, 'lease6_nd', id + 1, { key: ndTargetField, timeouts: true }),
+  newFieldSet(in_, name, 'lease6_nd', id + 1, { key: ndTargetField }),
   newRegularChain(in_, name, 'nd_target'),
-  newRule(in_, name, 'nd_target', [
-    load('transport', 8, 16),
-    ifInSet('guarded6_nd', true),
-    ifInSet('lease6_nd', false),
-    ...countAndDrop(),
-  ]),
+  ...dropUnleased(in_, name, 'nd_target', '6_nd', load('transport', 8, 16)),
 ]
 /** The sets that hold the guarded or the leased addresses of one IP version. */
 const setsOf = (kind: 'guarded' | 'lease', version: Version): string[] =>
@@ -140,24 +156,24 @@ export function tables(
   const messages: NftMessage[] = []
   let id = 0
   for (const in_ of families) {
-    messages.push(newTable(in_, name, owned))
+    messages.push(newTable(in_, name, owned), newTimerSet(in_, name, leaseSet, ++id))
     for (const version of versionsIn[in_]) {
       const bytes = version === 4 ? 4 : 16
       messages.push(
         newSet(in_, name, `guarded${version}`, bytes, false, ++id),
-        newSet(in_, name, `lease${version}`, bytes, true, ++id),
+        newSet(in_, name, `lease${version}`, bytes, false, ++id),
       )
     }
     if (versionsIn[in_].includes(6)) messages.push(...ndTargetChain(in_, name, 200 + id))
   }
-  messages.push(...guard(name, families, guarded))
+  messages.push(...changeAddresses('newElements', 'guarded', name, families, guarded))
   const rule = (in_: Family, chain: string, ...expressions: readonly Buffer[]): void => {
     messages.push(newRule(in_, name, chain, expressions))
   }
   messages.push(newChain('inet', name, 'prerouting', { number: NF_INET_PRE_ROUTING, priority }))
   messages.push(...drainSets(name), ...drainRules(name, 'prerouting'))
-  rule('inet', 'prerouting', ...ipv4Only, load('network', 16, 4), ...guardedNotLeased(4))
-  rule('inet', 'prerouting', ...ipv6Only, load('network', 24, 16), ...guardedNotLeased(6))
+  messages.push(...dropUnleased('inet', name, 'prerouting', 4, load('network', 16, 4), ipv4Only))
+  messages.push(...dropUnleased('inet', name, 'prerouting', 6, load('network', 24, 16), ipv6Only))
   rule('inet', 'prerouting', ...ipv6Only, ...ndTarget(neighborSolicitation))
   for (const [version, only, destination] of [
     [4, ipv4Only, load('network', 16, 4)],
@@ -179,17 +195,17 @@ export function tables(
   }
   messages.push(newChain('inet', name, 'output', { number: NF_INET_LOCAL_OUT, priority }))
   messages.push(...drainRules(name, 'output'), ...quicDrainRules(name))
-  rule('inet', 'output', ...ipv4Only, load('network', 12, 4), ...guardedNotLeased(4))
-  rule('inet', 'output', ...ipv6Only, load('network', 8, 16), ...guardedNotLeased(6))
+  messages.push(...dropUnleased('inet', name, 'output', 4, load('network', 12, 4), ipv4Only))
+  messages.push(...dropUnleased('inet', name, 'output', 6, load('network', 8, 16), ipv6Only))
   rule('inet', 'output', ...ipv6Only, ...ndTarget(neighborAdvertisement))
   messages.push(newChain('inet', name, 'postrouting', { number: NF_INET_POST_ROUTING, priority: postroutingPriority }))
   const isForwarded = ifMeta('mark', Buffer.from(Uint32Array.of(forwardedMark).buffer))
-  rule('inet', 'postrouting', ...isForwarded, ...ipv4Only, load('network', 12, 4), ...guardedNotLeased(4))
-  rule('inet', 'postrouting', ...isForwarded, ...ipv6Only, load('network', 8, 16), ...guardedNotLeased(6))
+  messages.push(...dropUnleased('inet', name, 'postrouting', 4, load('network', 12, 4), [...isForwarded, ...ipv4Only]))
+  messages.push(...dropUnleased('inet', name, 'postrouting', 6, load('network', 8, 16), [...isForwarded, ...ipv6Only]))
   messages.push(newChain('arp', name, 'input', { number: NF_ARP_IN, priority }))
-  rule('arp', 'input', arpSender, ifInSet('guarded4', false), arpTarget, ...guardedNotLeased(4))
+  messages.push(...dropUnleased('arp', name, 'input', 4, arpTarget, [arpSender, ifInSet('guarded4', false)]))
   messages.push(newChain('arp', name, 'output', { number: NF_ARP_OUT, priority }))
-  rule('arp', 'output', arpSender, ...guardedNotLeased(4))
+  messages.push(...dropUnleased('arp', name, 'output', 4, arpSender))
   return messages
 }
 
@@ -199,7 +215,7 @@ export function egressChain(name: string, device: string, index: number): NftMes
   const etherType = (value: number): Buffer[] => ifMeta('etherType', Buffer.from([value >> 8, value & 0xff]))
   return [
     newChain('netdev', name, chain, { number: NF_NETDEV_EGRESS, priority, device }),
-    newRule('netdev', name, chain, [...etherType(0x0806), arpSender, ...guardedNotLeased(4)]),
+    ...dropUnleased('netdev', name, chain, 4, arpSender, etherType(0x0806)),
     newRule('netdev', name, chain, [...etherType(0x86dd), ...ndTarget(neighborAdvertisement)]),
   ]
 }
@@ -209,62 +225,39 @@ function perSet(
   addresses: readonly string[],
   make: (in_: Family, version: Version, keys: readonly Buffer[]) => NftMessage[],
 ): NftMessage[] {
-  const keys = addresses.map(keyOf)
+  const keys = Object.groupBy(addresses.map(bytesOf), (key) => (key.length === 4 ? 4 : 6))
   return families.flatMap((in_) =>
     versionsIn[in_].flatMap((version) => {
-      const own = keys.filter((key) => (key.length === 4) === (version === 4))
+      const own = keys[version] ?? []
       return own.length === 0 ? [] : make(in_, version, own)
     }),
   )
 }
 
-export function guard(name: string, families: readonly Family[], addresses: readonly string[]): NftMessage[] {
-  return perSet(families, addresses, (in_, version, keys) =>
-    setsOf('guarded', version).map((set) =>
-      addElements(
-        in_,
-        name,
-        set,
-        keys.map((key) => ({ key })),
-      ),
-    ),
-  )
-}
-export function unguard(name: string, families: readonly Family[], addresses: readonly string[]): NftMessage[] {
-  return perSet(families, addresses, (in_, version, keys) =>
-    setsOf('guarded', version).map((set) => deleteElements(in_, name, set, keys)),
-  )
-}
-
-/** Empties the nftables lease sets, which blocks the traffic of every VIP. */
-export function closeAll(name: string, families: readonly Family[]): NftMessage[] {
-  return families.flatMap((in_) =>
-    versionsIn[in_].flatMap((version) => setsOf('lease', version)).map((set) => flushSet(in_, name, set)),
-  )
-}
-
-/**
- * Leases exactly these addresses for `timeoutMs`, counted from the commit. With `restart`, the timeouts are renewed in
- * place (Linux ≥ 6.12), so no other address may be leased at the time. Otherwise the sets are flushed and refilled in
- * one transaction, which works on every kernel.
- */
-export function lease(
+/** Adds addresses to those that are guarded or that the lease covers, or deletes them. */
+export function changeAddresses(
+  change: 'newElements' | 'deleteElements',
+  kind: 'guarded' | 'lease',
   name: string,
   families: readonly Family[],
   addresses: readonly string[],
-  timeoutMs: number,
-  restart: boolean,
 ): NftMessage[] {
-  const add = perSet(families, addresses, (in_, version, keys) =>
-    setsOf('lease', version).map((set) =>
-      addElements(
-        in_,
-        name,
-        set,
-        keys.map((key) => ({ key, timeoutMs, restart })),
-      ),
-    ),
+  return perSet(families, addresses, (in_, version, keys) =>
+    setsOf(kind, version).flatMap((set) => changeKeys(change, in_, name, set, keys)),
   )
+}
+
+/** Ends the lease, which blocks the traffic of every VIP. */
+export function closeAll(name: string, families: readonly Family[]): NftMessage[] {
+  return families.map((in_) => flushSet(in_, name, leaseSet))
+}
+
+/**
+ * Sets the lease to `timeoutMs`, counted from the commit. With `restart`, the timeout is renewed in place (Linux ≥
+ * 6.12). Otherwise the set is flushed and refilled in one transaction, which works on every kernel.
+ */
+export function lease(name: string, families: readonly Family[], timeoutMs: number, restart: boolean): NftMessage[] {
+  const add = families.map((in_) => addElements(in_, name, leaseSet, [{ key: Buffer.alloc(4), timeoutMs, restart }]))
   return restart ? add : [...closeAll(name, families), ...add]
 }
 
@@ -272,12 +265,7 @@ export function lease(
 export function blockSyns(name: string, addresses: readonly string[], timeoutMs: number): NftMessage[] {
   return perSet(['inet'], addresses, (in_, version, keys) => [
     flushSet(in_, name, `leaving${version}`),
-    addElements(
-      in_,
-      name,
-      `leaving${version}`,
-      keys.map((key) => ({ key, timeoutMs })),
-    ),
+    ...changeKeys('newElements', in_, name, `leaving${version}`, keys, timeoutMs),
   ])
 }
 

@@ -66,6 +66,7 @@ const changes: readonly string[] = [
   'add chain arp haechi input { policy drop; }',
   'add element inet haechi lease4 { 10.77.0.101 }',
   'add element inet haechi guarded4 { 10.77.0.1 }',
+  'flush set inet haechi lease; add element inet haechi lease { 0 }',
   'flush map netdev haechi mac6',
 ]
 
@@ -130,7 +131,7 @@ onHosts('bug: after `nft flush ruleset` a frozen holder responded past its lease
   const saved =
     (await hosts.in('a', 'nft', 'list', 'table', 'inet', 'haechi')).output +
     (await hosts.in('a', 'nft', 'list', 'table', 'arp', 'haechi')).output
-  t.regex(saved, /10\.77\.0\.100 timeout/)
+  t.regex(saved, /0x00000000 timeout/)
   await freezeBeyondLease(hosts, holder)
   await nft(hosts, 'a', 'flush ruleset')
   t.deepEqual(await responses(hosts), [false, false])
@@ -192,7 +193,7 @@ for (const [kernel, options] of [
     )
     const saved = (await hosts.in('a', 'nft', 'list', 'ruleset')).output
     t.regex(saved, /comment "Managed by Haechi\. Leave this table out/)
-    t.regex(saved, /10\.77\.0\.100 timeout/)
+    t.regex(saved, /0x00000000 timeout/)
     await holder.stop()
     await nft(hosts, 'b', `flush ruleset\n${saved}`)
     t.regex(await listing(hosts, 'b'), /tcp dport 23 drop/)

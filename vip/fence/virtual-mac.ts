@@ -14,8 +14,8 @@
  * nft lists most of these fields as raw bytes, and can reload such a rule only if the set's type is raw too. So ARP
  * (`mac4_arp`) and the target of an advertisement (`mac6_nd`, chain `dress_nd_N`) have their own maps.
  *
- * Every rule checks the lease sets. A node without a lease therefore accepts no frame for a virtual MAC address, and
- * sends none from it, which would teach the switch a wrong port.
+ * Both chains end at once without a lease, and every rule checks that the lease covers the address. So a node without
+ * one accepts no frame for a virtual MAC address, and sends none from it, which would teach the switch a wrong port.
  */
 import {
   addElements,
@@ -23,6 +23,8 @@ import {
   ifEqual,
   ifInSet,
   ifMeta,
+  ifTimer,
+  returnFromChain,
   load,
   lookUp,
   newChain,
@@ -37,7 +39,8 @@ import {
   rawField,
   sourceAddress,
 } from './nftables.ts'
-import { keyOf, ndTargetField } from './ruleset.ts'
+import { bytesOf } from '../kernel/parsed-addresses.ts'
+import { leaseSet, ndTargetField } from './ruleset.ts'
 
 const priority = -490
 const NF_NETDEV_INGRESS = 0
@@ -63,7 +66,7 @@ export function macsOf(table: string, macs: ReadonlyMap<string, Buffer>): NftMes
     newFieldSet('netdev', table, 'mac6_nd', 105, { key: ndTargetField, value: rawMac }),
     ...['mac4', 'mac4_arp', 'mac6', 'mac6_nd', 'macs'].map((set) => flushSet('netdev', table, set)),
   ]
-  const elements = [...macs].map(([address, value]) => ({ key: keyOf(address), value }))
+  const elements = [...macs].map(([address, value]) => ({ key: bytesOf(address), value }))
   for (const [map, bytes] of [
     ['mac4', 4],
     ['mac4_arp', 4],
@@ -113,6 +116,7 @@ export function macChains(table: string, device: string, index: number): NftMess
     newRegularChain('netdev', table, egressTarget),
     rule(egressTarget, load('transport', 8, 16), ifInSet('lease6_nd', true), lookUp('mac6_nd'), ...writeOption(2)),
     newChain('netdev', table, egress, { number: NF_NETDEV_EGRESS, priority, device }),
+    rule(egress, ...ifTimer(leaseSet, false), returnFromChain()),
     rule(egress, ...ipv4, sender4, ...leased4, write('link', 6, 6)),
     rule(egress, ...ipv6, sender6, ...leased6, write('link', 6, 6)),
     rule(
@@ -127,6 +131,7 @@ export function macChains(table: string, device: string, index: number): NftMess
     rule(egress, ...neighbourMessage(136), jump(egressTarget)),
     rule(egress, ...neighbourMessage(135), sender6, ...leased6, ...writeOption(1)),
     newChain('netdev', table, ingress, { number: NF_NETDEV_INGRESS, priority, device }),
+    rule(ingress, ...ifTimer(leaseSet, false), returnFromChain()),
     rule(ingress, ...toVirtual, ...ipv4, load('network', 16, 4), ifInSet('lease4', true), ...markAsHostPacket()),
     rule(ingress, ...toVirtual, ...ipv6, load('network', 24, 16), ifInSet('lease6', true), ...markAsHostPacket()),
     rule(ingress, ...toVirtual, ...arp, load('network', 24, 4), ifInSet('lease4', true), ...markAsHostPacket()),

@@ -1,6 +1,6 @@
 /** The TCP connections of this host to given local addresses, listed and reset through sock_diag(7). */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { keyOf } from '../fence/ruleset.ts'
+import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { Netlink, netlinkMessage, AF_INET, AF_INET6, NLM_F_DUMP, NLM_F_REQUEST } from '../kernel/syscalls.ts'
 import { flowKey } from '../fence/drain-rules.ts'
 
@@ -52,7 +52,7 @@ export async function listConnections(
 ): Promise<Map<string, Connection[]>> {
   const states = withFinished ? openStates | (1 << TIME_WAIT) : openStates
   const found = new Map(addresses.map((address): [string, Connection[]] => [address, []]))
-  const byKey = new Map([...found].map(([address, list]) => [keyOf(address).toString('hex'), list]))
+  const byKey = new Map([...found].map(([address, list]) => [bytesOf(address).toString('hex'), list]))
   const netlink = new Netlink(NETLINK_SOCK_DIAG)
   try {
     for (const family of [AF_INET, AF_INET6]) {

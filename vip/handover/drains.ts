@@ -6,8 +6,8 @@ import { randomUUID } from 'node:crypto'
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises'
 import type { Addresses } from '../kernel/addresses.ts'
 import type { NftMessage } from '../fence/nftables.ts'
-import { keyOf } from '../fence/ruleset.ts'
-import type { VipSpec, Desired } from '../kernel/types.ts'
+import { bytesOf } from '../kernel/parsed-addresses.ts'
+import type { VipSpec, VipStatus, Desired } from '../kernel/types.ts'
 import { listConnections, resetConnections, type Connection } from './connections.ts'
 import { LocalAddresses } from './local-address.ts'
 import { decodeMessage, maxDrainedConnections, type DrainMessage } from './messages.ts'
@@ -26,8 +26,8 @@ export interface DrainsOptions extends Omit<RelaysOptions, 'warn'> {
   readonly addresses: Addresses
   readonly desired: () => Desired
   readonly quic: QuicConnections | undefined
-  /** Called when the VIP with this name has nothing left to drain. */
-  readonly drained: (name: string) => void
+  /** Called when the VIPs with these names have nothing left to drain. */
+  readonly drained: (names: readonly string[]) => void
   readonly log: (level: 'info' | 'warn', message: string) => void
 }
 
@@ -97,15 +97,25 @@ export class Drains {
     return this.#timer !== undefined && peers.length > 0 && peers.every(canRelay)
   }
 
-  /** The number of connections left in a VIP's drain. */
-  connections(address: string): number | undefined {
-    const drain = this.#drains.get(address)
-    return drain && countOf(drain)
+  /** Whether neither this node nor another one drains anything. */
+  get isIdle(): boolean {
+    return this.#drains.size === 0 && this.#relays.list().length === 0 && this.#quicDrainers.list().length === 0
   }
 
-  /** The other nodes that drain TCP or QUIC connections of a VIP. */
-  drainers(address: string): string[] {
-    return [...new Set([...this.#relays.nodesOf(address), ...this.#quicDrainers.nodesOf(address)])]
+  /** This node's drain and the other draining nodes, by VIP address. */
+  status(): ReadonlyMap<string, Pick<VipStatus, 'drain' | 'drainers'>> {
+    const status = new Map<string, Pick<VipStatus, 'drain' | 'drainers'>>()
+    for (const { node, address } of [...this.#relays.list(), ...this.#quicDrainers.list()]) {
+      const known = status.get(address)?.drainers ?? []
+      if (!known.includes(node)) status.set(address, { drainers: [...known, node] })
+    }
+    for (const { spec, deadlineMs } of this.#options.desired().drains) {
+      const drain = this.#drains.get(spec.address)
+      if (deadlineMs === undefined || drain === undefined) continue
+      const remainingMs = Math.max(0, Math.ceil(deadlineMs - performance.now()))
+      status.set(spec.address, { ...status.get(spec.address), drain: { connections: countOf(drain), remainingMs } })
+    }
+    return status
   }
 
   /**
@@ -148,7 +158,7 @@ export class Drains {
 
   /** Writes the draining VIPs and their connections to nftables again, after its tables were recreated. */
   restorePermit(): void {
-    this.#permitted = [...this.#drains.keys()].map(keyOf)
+    this.#permitted = [...this.#drains.keys()].map(bytesOf)
     this.#options.fence.drain((table) => this.#permits(table))
     for (const drain of this.#drains.values()) {
       drain.next.permit = 0
@@ -191,14 +201,16 @@ export class Drains {
 
   async #start(specs: readonly VipSpec[]): Promise<Drain[]> {
     const found = await this.#list(specs)
+    const idle: string[] = []
     const drains = specs.flatMap((spec) => {
       const open = found?.get(spec.address) ?? []
       const begun = this.#drains.get(spec.address)
       const drain = begun?.listed !== undefined && begun.spec === spec ? begun : this.#create(spec, open)
-      if (drain === undefined) this.#options.drained(spec.name)
+      if (drain === undefined) idle.push(spec.name)
       else this.#append(drain, open)
       return drain ?? []
     })
+    this.#options.drained(idle)
     if (drains.length === 0) return drains
     // Send the connection lists first, so that the other nodes install their rules while this one installs its own.
     this.#announceQuic(drains)
@@ -279,7 +291,7 @@ export class Drains {
       // Another program has removed the set. The repair calls `restorePermit`.
       if (code === 'ENOENT') return
       this.#options.log('warn', `VIP ${name} is not drained: ${code}`)
-      this.#options.drained(name)
+      this.#options.drained([name])
     })
   }
 
@@ -331,7 +343,7 @@ export class Drains {
 
   #permits(table: string): NftMessage[] {
     const ports = [...this.#drains].flatMap(([address, { quicPorts }]) =>
-      quicPorts.map((port) => ({ address: keyOf(address), port })),
+      quicPorts.map((port) => ({ address: bytesOf(address), port })),
     )
     return [...permit(table, this.#permitted, permitMs), ...permitQuic(table, ports)]
   }
@@ -339,7 +351,7 @@ export class Drains {
   #renewPermit(): void {
     const { fence } = this.#options
     const before = this.#permitted
-    this.#permitted = [...this.#drains.keys()].map(keyOf)
+    this.#permitted = [...this.#drains.keys()].map(bytesOf)
     if (fence.drain((table) => [...expectPermit(table, before), ...this.#permits(table)]) === '') return
     // The renewal failed because a drain permit expired or another program changed the tables. Write it all again.
     this.restorePermit()
@@ -371,7 +383,7 @@ export class Drains {
     if (open !== undefined) drain.connections = open.slice(0, maxDrainedConnections)
     if (drain.connections.length === 0 && drain.quicConnections === 0) {
       log('info', `VIP ${spec.name} is drained`)
-      drained(spec.name)
+      drained([spec.name])
     } else if (this.#allowed(spec)) return
     else {
       log('warn', `the drain of VIP ${spec.name} is over: resetting ${countOf(drain)} connections`)

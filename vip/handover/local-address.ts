@@ -4,9 +4,9 @@
  * would drop such requests, and the node could not reach a client or gateway that is not in its neighbor table.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import ipaddr from 'ipaddr.js'
 import { textOf } from '../../messages/message.ts'
 import { addressLifetimeS, type Addresses } from '../kernel/addresses.ts'
+import { sharePrefix } from '../kernel/parsed-addresses.ts'
 import type { VipSpec } from '../kernel/types.ts'
 
 const hostPrefix = (address: string): number => (address.includes(':') ? 128 : 32)
@@ -23,12 +23,10 @@ export class LocalAddresses {
 
   /** Whether the interface keeps an address, and so its routes to the clients, when the VIP leaves it. */
   hasOwnAddress({ address, prefixLength }: VipSpec, index: number): boolean {
-    const vip = ipaddr.parse(address)
-    return this.#addresses.present().some((own) => {
-      const parsed = ipaddr.parse(own.address)
-      if (own.index !== index || own.origin === 'haechi' || parsed.kind() !== vip.kind()) return false
-      return prefixLength === hostPrefix(address) || vip.match([parsed, own.prefixLength] as never)
-    })
+    const isHost = prefixLength === hostPrefix(address)
+    return this.#addresses
+      .foreign()
+      .some((own) => own.index === index && sharePrefix(own.address, address, isHost ? 0 : own.prefixLength))
   }
 
   /** Adds the address, or renews it for at least `forMs`. Returns an error, or empty. */

@@ -14,7 +14,7 @@ export interface QuicConnections {
   close(address: string): Promise<void>
 }
 
-const maxDrains = 1024
+const maxDrains = 8192
 
 /** The other nodes' drains that include QUIC connections. */
 export class QuicDrainers {
@@ -36,7 +36,7 @@ export class QuicDrainers {
     for (const [id, { heardMs }] of this.#drains) if (nowMs - heardMs > silenceMs) this.#drains.delete(id)
   }
 
-  nodesOf(address: string): string[] {
-    return [...this.#drains.values()].filter((drain) => drain.address === address).map(({ node }) => node)
+  list(): { readonly node: string; readonly address: string }[] {
+    return [...this.#drains.values()]
   }
 }

@@ -55,9 +55,9 @@ export class Relays {
     return this.#transact(relayTable(table, route)) || this.#transact([deleteTable('netdev', table)])
   }
 
-  /** The nodes whose connections to this VIP are relayed, or are about to be. */
-  nodesOf(address: string): string[] {
-    return [...this.#relays.values(), ...this.#queue].filter((one) => one.address === address).map(({ node }) => node)
+  /** The drains whose connections are relayed, or are about to be. */
+  list(): { readonly node: string; readonly address: string }[] {
+    return [...this.#relays.values(), ...this.#queue]
   }
 
   offered(offer: NodeOffer): void {

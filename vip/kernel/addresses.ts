@@ -5,6 +5,7 @@ import { about } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Message } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
+import { bytesOf, sharePrefix } from './parsed-addresses.ts'
 import {
   AF_INET,
   AF_INET6,
@@ -59,6 +60,8 @@ const RT_SCOPE_HOST = 254
 const lifetimeReserveMs = 500
 /** The longest lifetime that any release of Haechi gives an address. `originOf` relies on it to recognize VIPs. */
 const maxLifetimeS = 60
+/** The most removed addresses that are remembered singly. */
+const maxRemoved = 4096
 const forever = 0xffff_ffff
 
 /** The minimum interval between renewals of an address's lifetime. */
@@ -83,23 +86,18 @@ export function interfaceFor(
   interfaces: InterfaceList = networkInterfaces(),
 ): { readonly interface: string; readonly prefixLength: number } | undefined {
   if (!ipaddr.isValid(address)) return undefined
-  const wanted = ipaddr.parse(address)
   let best: { interface: string; prefixLength: number } | undefined
   for (const [name, addresses] of Object.entries(interfaces)) {
     for (const { cidr, address: own } of addresses ?? []) {
-      if (cidr === null || own === address || !contains(cidr, wanted)) continue
+      if (cidr === null || own === address) continue
       const prefixLength = Number(cidr.split('/')[1])
+      if (!sharePrefix(own, address, prefixLength)) continue
       // An address with a label is listed under that label (`eth0:1`), which begins with the interface's name.
       if (best === undefined || prefixLength > best.prefixLength)
         best = { interface: name.replace(/:.*/, ''), prefixLength }
     }
   }
   return best
-}
-
-function contains(cidr: string, wanted: ipaddr.IPv4 | ipaddr.IPv6): boolean {
-  const [network, prefixLength] = ipaddr.parseCIDR(cidr)
-  return network.kind() === wanted.kind() && wanted.match([network, prefixLength] as never)
 }
 
 export interface Link {
@@ -125,20 +123,33 @@ export class Addresses {
   readonly #netlink = new Netlink(NETLINK_ROUTE)
   readonly #changes = new Netlink(NETLINK_ROUTE, RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR)
   #sequence = 1
-  #dynamicChanged = false
+  #linksChanged = false
+  /** The cached result of `foreign`, with the keys of its addresses. Notifications invalidate it. */
+  #foreign: { readonly list: readonly PresentAddress[]; readonly keys: ReadonlySet<string> } | undefined
+  /** The keys of the addresses that were removed since the last `takeRemoved`. */
+  #removed: Set<string> | 'unknown' | undefined
+
+  constructor() {
+    this.#changes.setReceiveBuffer(4 * 1024 * 1024)
+  }
 
   /** Adds the address, or renews its lifetime. Refuses one from DHCP or SLAAC. Returns an error, or empty. */
-  put(address: string, prefixLength: number, device: string, lifetimeS: number): Reason {
-    const index = interfaceIndex(device)
+  put(
+    address: string,
+    prefixLength: number,
+    device: string,
+    lifetimeS: number,
+    index = interfaceIndex(device),
+  ): Reason {
     if (index === 0) return nodeMessages.noInterface({ device })
-    const present = this.present()
+    const present = this.foreign()
     if (present.some((one) => one.address === address && one.origin === 'dynamic'))
       return nodeMessages.addressOccupied({ address })
-    const lifetime = Buffer.alloc(16)
+    const lifetime = Buffer.allocUnsafe(16).fill(0)
     // Preferred lifetime 0 marks it deprecated, so that outgoing connections do not use a VIP as their source.
     lifetime.writeUInt32LE(0, 0)
     lifetime.writeUInt32LE(Math.min(lifetimeS, maxLifetimeS), 4)
-    const flags = Buffer.alloc(4)
+    const flags = Buffer.allocUnsafe(4)
     // Skip duplicate address detection, which would delay each takeover by a second. The lease prevents duplicates.
     flags.writeUInt32LE(
       (address.includes(':') ? IFA_F_NODAD : 0) | (this.#routed(present, address, index) ? IFA_F_NOPREFIXROUTE : 0),
@@ -149,10 +160,7 @@ export class Addresses {
       attribute(IFA_CACHEINFO, lifetime),
       attribute(IFA_FLAGS, flags),
     ]
-    return this.#request(
-      RTM_NEWADDR,
-      NLM_F_CREATE | NLM_F_REPLACE,
-      Buffer.concat(body),
+    return this.#request(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, Buffer.concat(body), () =>
       nodeMessages.addressOnDevice({ address, device }),
     )
   }
@@ -161,9 +169,9 @@ export class Addresses {
   remove(address: string, prefixLength: number, device: string | number): Reason {
     const index = typeof device === 'number' ? device : interfaceIndex(device)
     if (index === 0) return ''
-    const same = this.present().filter((one) => one.address === address && one.index === index)
+    const same = this.foreign().filter((one) => one.address === address && one.index === index)
     if (same.some((one) => one.prefixLength === prefixLength && one.origin === 'dynamic')) return ''
-    const what = nodeMessages.addressOnDevice({ address, device })
+    const what = (): Message => nodeMessages.addressOnDevice({ address, device })
     return this.#request(RTM_DELADDR, 0, addressBody(address, prefixLength, index), what, ['EADDRNOTAVAIL', 'ENODEV'])
   }
 
@@ -172,7 +180,7 @@ export class Addresses {
    * asynchronously, which takes about 50 µs, or milliseconds on a busy machine.
    */
   reachable(address: string): boolean {
-    const bytes = Buffer.from(ipaddr.parse(address).toByteArray())
+    const bytes = bytesOf(address)
     const head = Buffer.alloc(12)
     head[0] = bytes.length === 4 ? AF_INET : AF_INET6
     head[1] = bytes.length * 8
@@ -185,11 +193,32 @@ export class Addresses {
 
   /** Every address of this host. */
   present(): PresentAddress[] {
-    const body = Buffer.alloc(8)
-    this.#netlink.receive()
-    if (this.#netlink.send(netlinkMessage(RTM_GETADDR, NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, body)) !== '')
-      return []
-    return this.#netlink.receive().flatMap((answer) => (answer.type === RTM_NEWADDR ? parseAddress(answer.body) : []))
+    return this.#dumpAddresses().flatMap(parseAddress)
+  }
+
+  /** The entries of `present` for these addresses. */
+  find(addresses: readonly string[]): PresentAddress[] {
+    if (addresses.length === 0) return []
+    const wanted = new Map(addresses.map((address) => [keyOf(address), address]))
+    return this.#dumpAddresses().flatMap((body) => {
+      const address = wanted.get(keyIn(body))
+      return address === undefined ? [] : describeAddress(body, address)
+    })
+  }
+
+  /** The addresses that Haechi did not add. Until one changes, it returns the same array for one system call. */
+  foreign(): readonly PresentAddress[] {
+    this.#readChanges()
+    if (this.#foreign === undefined) {
+      const bodies = this.#dumpAddresses().filter((body) => originOf(body) !== 'haechi')
+      this.#foreign = { list: bodies.flatMap(parseAddress), keys: new Set(bodies.map(keyIn)) }
+    }
+    return this.#foreign.list
+  }
+
+  /** Every interface of this host. */
+  links(): Link[] {
+    return this.#dump(RTM_GETLINK, RTM_NEWLINK, 16).map(parseLink)
   }
 
   link(device: string): Link | undefined {
@@ -215,26 +244,24 @@ export class Addresses {
       wanted ? RTM_NEWNEIGH : RTM_DELNEIGH,
       wanted ? NLM_F_CREATE : 0,
       body,
-      nodeMessages.macFilter(),
+      () => nodeMessages.macFilter(),
       ['EEXIST', 'ENOENT', 'ENODEV'],
     )
   }
 
   /** Whether any link changed since the last call. Costs one system call when none did. */
   linksChanged(): boolean {
-    const overruns = this.#changes.overruns
-    const changes = this.#changes.receive()
-    this.#dynamicChanged ||=
-      this.#changes.overruns > overruns ||
-      changes.some(({ type, body }) => type === RTM_NEWADDR && parseAddress(body)[0]?.origin === 'dynamic')
-    return changes.some(({ type }) => type === RTM_NEWLINK || type === RTM_DELLINK)
+    this.#readChanges()
+    const changed = this.#linksChanged
+    this.#linksChanged = false
+    return changed
   }
 
-  /** Whether `linksChanged` has seen a new or renewed dynamic address since the last call. */
-  dynamicChanged(): boolean {
-    const changed = this.#dynamicChanged
-    this.#dynamicChanged = false
-    return changed
+  /** A test for the addresses that may have been removed since the last call; undefined if no removal was seen. */
+  takeRemoved(): ((address: string) => boolean) | undefined {
+    const removed = this.#removed
+    this.#removed = undefined
+    return removed && ((address) => removed === 'unknown' || removed.has(keyOf(address)))
   }
 
   dispose(): void {
@@ -242,54 +269,98 @@ export class Addresses {
     this.#changes.close()
   }
 
+  #readChanges(): void {
+    const overruns = this.#changes.overruns
+    for (const { type, body } of this.#changes.receive()) {
+      if (type === RTM_NEWLINK || type === RTM_DELLINK) this.#linksChanged = true
+      if (type !== RTM_NEWADDR && type !== RTM_DELADDR) continue
+      const key = keyIn(body)
+      if (originOf(body) !== 'haechi' || this.#foreign?.keys.has(key) === true) this.#foreign = undefined
+      if (type === RTM_NEWADDR || this.#removed === 'unknown') continue
+      this.#removed = this.#removed?.size === maxRemoved ? 'unknown' : (this.#removed ?? new Set<string>()).add(key)
+    }
+    if (this.#changes.overruns === overruns) return
+    this.#linksChanged = true
+    this.#foreign = undefined
+    this.#removed = 'unknown'
+  }
+
+  #dumpAddresses(): Buffer[] {
+    return this.#dump(RTM_GETADDR, RTM_NEWADDR, 8)
+  }
+
+  #dump(request: number, reply: number, headerBytes: number): Buffer[] {
+    this.#netlink.receive()
+    this.#netlink.send(netlinkMessage(request, NLM_F_REQUEST | NLM_F_DUMP, this.#sequence++, Buffer.alloc(headerBytes)))
+    return this.#netlink
+      .receive()
+      .filter(({ type }) => type === reply)
+      .map(({ body }) => body)
+  }
+
   /**
    * Whether another address of the interface already provides the route to this subnet. A second route through the VIP
    * would make the VIP the source of the node's outgoing connections.
    */
   #routed(present: readonly PresentAddress[], address: string, index: number): boolean {
-    const wanted = ipaddr.parse(address)
     return present.some(
-      (one) => one.index === index && one.address !== address && contains(`${one.address}/${one.prefixLength}`, wanted),
+      (one) => one.index === index && one.address !== address && sharePrefix(one.address, address, one.prefixLength),
     )
   }
 
   /** Sends an rtnetlink request. Returns an error, or empty. The error codes in `ignored` count as success. */
-  #request(type: number, flags: number, body: Buffer, what: Message, ignored: readonly string[] = []): Reason {
-    this.#netlink.receive()
-    const failed = this.#netlink.send(netlinkMessage(type, NLM_F_REQUEST | NLM_F_ACK | flags, this.#sequence++, body))
-    const code = failed || (refusalIn(this.#netlink.receive())?.code ?? '')
+  #request(type: number, flags: number, body: Buffer, what: () => Message, ignored: readonly string[] = []): Reason {
+    const sequence = this.#sequence++
+    const failed = this.#netlink.send(netlinkMessage(type, NLM_F_REQUEST | NLM_F_ACK | flags, sequence, body))
+    const code = failed || (refusalIn(this.#netlink.receiveUntil(sequence))?.code ?? '')
     if (code === '' || ignored.includes(code)) return ''
-    return about(what, code === 'EPERM' ? nodeMessages.needsNetAdmin() : code)
+    return about(what(), code === 'EPERM' ? nodeMessages.needsNetAdmin() : code)
   }
 }
 
 function addressBody(address: string, prefixLength: number, index: number): Buffer {
-  const parsed = ipaddr.parse(address)
-  const bytes = Buffer.from(parsed.toByteArray())
-  const head = Buffer.alloc(8)
+  const bytes = bytesOf(address)
+  const head = Buffer.allocUnsafe(8).fill(0)
   head[0] = bytes.length === 4 ? AF_INET : AF_INET6
   head[1] = prefixLength
-  head[3] = parsed.range() === 'loopback' ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE
+  head[3] = address.startsWith('127.') || address === '::1' ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE
   head.writeUInt32LE(index, 4)
   return Buffer.concat([head, attribute(IFA_LOCAL, bytes), attribute(IFA_ADDRESS, bytes)])
 }
 
+/** The offset of an attribute's payload in an address message, or 0. Unlike `attributesOf`, it allocates nothing. */
+function offsetOf(body: Buffer, type: number): number {
+  for (let at = 8; at + 4 <= body.length; at += Math.max(4, (body.readUInt16LE(at) + 3) & ~3))
+    if (body.readUInt16LE(at + 2) === type) return at + 4
+  return 0
+}
+
+/** An address's bytes as a string, which is much cheaper to get from a message than its text form. */
+const keyOf = (address: string): string => bytesOf(address).toString('latin1')
+
+function keyIn(body: Buffer): string {
+  const at = offsetOf(body, IFA_LOCAL) || offsetOf(body, IFA_ADDRESS)
+  return at === 0 ? '' : body.toString('latin1', at, at + body.readUInt16LE(at - 4) - 4)
+}
+
 function parseAddress(body: Buffer): PresentAddress[] {
-  const fields = new Map(attributesOf(body, 8))
-  const bytes = fields.get(IFA_LOCAL) ?? fields.get(IFA_ADDRESS)
-  if (bytes === undefined || (bytes.length !== 4 && bytes.length !== 16)) return []
-  const address = ipaddr.fromByteArray([...bytes]).toString()
-  const origin = originOf(body, fields.get(IFA_CACHEINFO))
-  return [{ address, prefixLength: body[1]!, index: body.readUInt32LE(4), origin }]
+  const bytes = Buffer.from(keyIn(body), 'latin1')
+  if (bytes.length !== 4 && bytes.length !== 16) return []
+  return [describeAddress(body, ipaddr.fromByteArray([...bytes]).toString())]
+}
+
+function describeAddress(body: Buffer, address: string): PresentAddress {
+  return { address, prefixLength: body[1]!, index: body.readUInt32LE(4), origin: originOf(body) }
 }
 
 /**
  * Infers who added an address. Every Haechi release adds it as deprecated, short-lived and without IPv6 duplicate
  * detection. A DHCP or SLAAC address is preferred for most of its life, and SLAAC uses duplicate detection.
  */
-function originOf(body: Buffer, lifetimes: Buffer | undefined): PresentAddress['origin'] {
-  if (lifetimes === undefined || lifetimes.readUInt32LE(4) === forever) return 'static'
-  const [preferredS, validS] = [lifetimes.readUInt32LE(0), lifetimes.readUInt32LE(4)]
+function originOf(body: Buffer): PresentAddress['origin'] {
+  const at = offsetOf(body, IFA_CACHEINFO)
+  if (at === 0 || body.readUInt32LE(at + 4) === forever) return 'static'
+  const [preferredS, validS] = [body.readUInt32LE(at), body.readUInt32LE(at + 4)]
   const hasOurFlags = body[0] === AF_INET || (body[2]! & IFA_F_NODAD) !== 0
   return preferredS === 0 && validS <= maxLifetimeS && hasOurFlags ? 'haechi' : 'dynamic'
 }

@@ -2,12 +2,14 @@
  * Builds the frames that announce a VIP or probe for it. Gratuitous ARP: RFC 5227 §3 and RFC 5944 §4.6. Unsolicited
  * neighbour advertisement: RFC 4861 §4.4, §7.2.6.
  */
-import ipaddr from 'ipaddr.js'
+import { bytesOf } from './parsed-addresses.ts'
 
 const broadcast = Buffer.from('ffffffffffff', 'hex')
+/** Takes the bytes from Node's pool, which is much cheaper than `Buffer.alloc` for thousands of frames. */
+const zeros = (length: number): Buffer => Buffer.allocUnsafe(length).fill(0)
 
 function arp(mac: Buffer, operation: 1 | 2, sender: Buffer, target: Buffer): Buffer {
-  const frame = Buffer.alloc(42)
+  const frame = zeros(42)
   broadcast.copy(frame, 0)
   mac.copy(frame, 6)
   frame.writeUInt16BE(0x0806, 12)
@@ -24,7 +26,7 @@ function arp(mac: Buffer, operation: 1 | 2, sender: Buffer, target: Buffer): Buf
 
 /** Builds a gratuitous ARP request or reply. Both are needed: some hosts update their ARP cache from only one form. */
 export function gratuitousArp(address: string, mac: Buffer, form: 'request' | 'reply'): Buffer {
-  const ip = Buffer.from(ipaddr.IPv4.parse(address).toByteArray())
+  const ip = bytesOf(address)
   const frame = arp(mac, form === 'request' ? 1 : 2, ip, ip)
   if (form === 'reply') broadcast.copy(frame, 32)
   return frame
@@ -32,7 +34,7 @@ export function gratuitousArp(address: string, mac: Buffer, form: 'request' | 'r
 
 /** An ARP probe. Its sender address is 0.0.0.0, so that it changes no ARP cache (RFC 5227 §2.1.1). */
 export function arpProbe(address: string, mac: Buffer): Buffer {
-  return arp(mac, 1, Buffer.alloc(4), Buffer.from(ipaddr.IPv4.parse(address).toByteArray()))
+  return arp(mac, 1, zeros(4), bytesOf(address))
 }
 
 /**
@@ -40,9 +42,9 @@ export function arpProbe(address: string, mac: Buffer): Buffer {
  * host forwards IPv6; otherwise neighbours would stop using it as a router (RFC 4861 §7.2.5).
  */
 export function unsolicitedAdvertisement(address: string, mac: Buffer, router: boolean): Buffer {
-  const target = Buffer.from(ipaddr.IPv6.parse(address).toByteArray())
-  const allNodes = Buffer.from(ipaddr.IPv6.parse('ff02::1').toByteArray())
-  const message = Buffer.alloc(32)
+  const target = bytesOf(address)
+  const allNodes = bytesOf('ff02::1')
+  const message = zeros(32)
   message[0] = 136
   message.writeUInt32BE(router ? 0xa0000000 : 0x20000000, 4)
   target.copy(message, 8)
@@ -54,25 +56,25 @@ export function unsolicitedAdvertisement(address: string, mac: Buffer, router: b
 
 /** An IPv6 probe: the solicitation of duplicate address detection (RFC 4862 §5.4.2), from the unspecified address. */
 export function neighbourProbe(address: string, mac: Buffer): Buffer {
-  const target = Buffer.from(ipaddr.IPv6.parse(address).toByteArray())
-  const solicitedNode = Buffer.from(ipaddr.IPv6.parse('ff02::1:ff00:0').toByteArray())
+  const target = bytesOf(address)
+  const solicitedNode = Buffer.from(bytesOf('ff02::1:ff00:0'))
   target.copy(solicitedNode, 13, 13)
-  const message = Buffer.alloc(24)
+  const message = zeros(24)
   message[0] = 135
   target.copy(message, 8)
-  return icmpv6(mac, Buffer.alloc(16), solicitedNode, message)
+  return icmpv6(mac, zeros(16), solicitedNode, message)
 }
 
 /** A frame to a multicast address, with the checksum of the message filled in. */
 function icmpv6(mac: Buffer, source: Buffer, destination: Buffer, message: Buffer): Buffer {
   // Pseudo-header (RFC 8200 §8.1): source, destination, length, next header.
-  const pseudo = Buffer.alloc(40)
+  const pseudo = zeros(40)
   source.copy(pseudo, 0)
   destination.copy(pseudo, 16)
   pseudo.writeUInt32BE(message.length, 32)
   pseudo[39] = 58
   message.writeUInt16BE(checksum(Buffer.concat([pseudo, message])), 2)
-  const head = Buffer.alloc(54)
+  const head = zeros(54)
   head.writeUInt16BE(0x3333, 0)
   destination.copy(head, 2, 12)
   mac.copy(head, 6)

@@ -20,6 +20,8 @@ const MSG_DONTWAIT = 0x40
 const MSG_NOSIGNAL = 0x4000
 const SOL_SOCKET = 1
 const IPPROTO_RAW = 255
+const SO_SNDBUF = 7
+const SO_RCVBUF = 8
 const SO_SNDBUFFORCE = 32
 const SO_RCVBUFFORCE = 33
 const SO_ATTACH_FILTER = 26
@@ -45,6 +47,13 @@ export function errnoName(errno: number): string {
 /** Index of a network interface, or 0. */
 export function interfaceIndex(name: string): number {
   return ifNametoindex(name)
+}
+
+/** Sets the size of a socket buffer. Without CAP_NET_ADMIN, the kernel caps it at `net.core.wmem_max` or `rmem_max`. */
+function setBuffer(fd: number, which: 'send' | 'receive', bytes: number): void {
+  const [forced, capped] = which === 'send' ? [SO_SNDBUFFORCE, SO_SNDBUF] : [SO_RCVBUFFORCE, SO_RCVBUF]
+  const value = Buffer.from(Int32Array.of(bytes).buffer)
+  if (setsockopt(fd, SOL_SOCKET, forced, value, 4) < 0) setsockopt(fd, SOL_SOCKET, capped, value, 4)
 }
 
 /** One netlink message from the kernel, without its header. */
@@ -77,15 +86,14 @@ export class Netlink {
 
   /** Sends a netlink message; the kernel has queued its replies when this returns. Returns an error code, or empty. */
   send(message: Buffer): string {
+    // A transaction is one message, and must fit the send buffer.
+    if (message.length > 128 * 1024) setBuffer(this.#fd, 'send', message.length)
     const sent = sendto(this.#fd, message, message.length, 0, null, 0)
     return sent < 0 ? errnoName(lastErrno()) : ''
   }
 
-  /** Sets the size of the receive buffer. Has no effect without CAP_NET_ADMIN. */
   setReceiveBuffer(bytes: number): void {
-    const value = Buffer.alloc(4)
-    value.writeInt32LE(bytes, 0)
-    setsockopt(this.#fd, SOL_SOCKET, SO_RCVBUFFORCE, value, 4)
+    setBuffer(this.#fd, 'receive', bytes)
   }
 
   /** Has the kernel discard the notifications that requests on `sender` cause. @throws SyscallError */
@@ -162,6 +170,7 @@ export class Netlink {
 
 /** A packet socket that only sends. */
 export class PacketSocket {
+  readonly #address = Buffer.alloc(20)
   readonly #fd: number
 
   /** @throws SyscallError (EPERM without CAP_NET_RAW) */
@@ -169,17 +178,19 @@ export class PacketSocket {
     // With protocol 0, the packet socket can send but receives no frames.
     this.#fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0)
     if (this.#fd < 0) throw new SyscallError('socket(AF_PACKET)', lastErrno())
+    // Room for the announcements of all VIPs, in case the interface sends them more slowly than they are made.
+    setBuffer(this.#fd, 'send', 4 * 1024 * 1024)
   }
 
-  /** Sends a whole Ethernet frame out of an interface. Returns an error code, or empty. */
+  /** Sends a whole Ethernet frame out of an interface, without blocking. Returns an error code, or empty. */
   send(index: number, frame: Buffer): string {
-    const address = Buffer.alloc(20)
+    const address = this.#address
     address.writeUInt16LE(AF_PACKET, 0)
     frame.copy(address, 2, 12, 14)
     address.writeInt32LE(index, 4)
     address[11] = 6
     frame.copy(address, 12, 0, 6)
-    const sent = sendto(this.#fd, frame, frame.length, 0, address, 20)
+    const sent = sendto(this.#fd, frame, frame.length, MSG_DONTWAIT, address, 20)
     return sent < 0 ? errnoName(lastErrno()) : ''
   }
 
@@ -207,7 +218,7 @@ export class RawIpSocket {
       throw new SyscallError('bind(SOCK_RAW)', errno)
     }
     // Enlarge the send buffer: packets to an unreachable neighbour occupy it for seconds, and must not block others.
-    setsockopt(this.#fd, SOL_SOCKET, SO_SNDBUFFORCE, Buffer.from(Int32Array.of(32 * 1024 * 1024).buffer), 4)
+    setBuffer(this.#fd, 'send', 32 * 1024 * 1024)
   }
 
   /** Sends an IP packet without blocking. Returns an error code, or empty. */
@@ -299,6 +310,10 @@ export class FilteredSocket {
     }
   }
 
+  setReceiveBuffer(bytes: number): void {
+    setBuffer(this.#fd, 'receive', bytes)
+  }
+
   /** Reads at most `limit` queued frames, with their Ethernet headers. Never blocks. */
   receive(limit: number): Buffer[] {
     const frames: Buffer[] = []
@@ -322,7 +337,7 @@ export class FilteredSocket {
 
 /** One netlink attribute (RFC 3549 §2.3: length, type, payload, padded to four bytes). */
 export function attribute(type: number, payload: Buffer): Buffer {
-  const out = Buffer.alloc((4 + payload.length + 3) & ~3)
+  const out = Buffer.allocUnsafe((4 + payload.length + 3) & ~3).fill(0)
   out.writeUInt16LE(4 + payload.length, 0)
   out.writeUInt16LE(type, 2)
   payload.copy(out, 4)
@@ -341,7 +356,7 @@ export function* attributesOf(data: Buffer, from = 0): Generator<readonly [type:
 
 /** One netlink message with its header. */
 export function netlinkMessage(type: number, flags: number, sequence: number, body: Buffer): Buffer {
-  const out = Buffer.alloc((16 + body.length + 3) & ~3)
+  const out = Buffer.allocUnsafe((16 + body.length + 3) & ~3).fill(0)
   out.writeUInt32LE(16 + body.length, 0)
   out.writeUInt16LE(type, 4)
   out.writeUInt16LE(flags, 6)

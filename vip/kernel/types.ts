@@ -5,6 +5,12 @@
 import type { Message } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 
+export type VipLog = (
+  level: 'debug' | 'info' | 'warn' | 'error',
+  message: string,
+  fields?: Record<string, unknown>,
+) => void
+
 /** A VIP as wanted by the configuration, already resolved for this node. */
 export interface VipSpec {
   readonly name: string
@@ -64,6 +70,13 @@ export interface VipStatus {
   readonly drainers?: readonly string[]
 }
 
+export interface VipSummary {
+  /** While this stays the same, so does `status()`, except for `fenceRemainingMs`. Undefined during any drain. */
+  readonly version: number | undefined
+  /** The `fenceRemainingMs` of every open VIP. */
+  readonly fenceRemainingMs: number
+}
+
 /** The right to serve VIPs until `untilMs`. `only` limits it to some addresses (not names, which can be reused). */
 export type VipLease = {
   readonly term: number
@@ -73,11 +86,11 @@ export type VipLease = {
 
 export interface VipManager {
   /**
-   * Sets the VIPs. Idempotent. A removed VIP is closed first, and then its address is removed. From this call on, the
+   * Sets the VIPs. Idempotent. A removed VIP is closed first, and then its address is removed. Once it resolves, the
    * fence guards every listed address, with or without a lease.
    */
   configure(vips: readonly VipSpec[]): Promise<void>
-  /** Sets, renews or ends (null) the lease, and updates the kernel synchronously. VIPs also need `setReady(true)`. */
+  /** Sets, renews or ends (null) the lease, and updates the fence synchronously. VIPs also need `setReady(true)`. */
   lease(lease: VipLease): void
   /** Sets whether this node's data plane is up and listening. False blocks and releases all VIPs. */
   setReady(ready: boolean): void
@@ -105,6 +118,10 @@ export interface VipManager {
   /** Records another node's MAC addresses, so that its claims do not count as address conflicts. */
   introduce(node: string, macs: Uint8Array): void
   status(): readonly VipStatus[]
+  /** Takes constant time, unlike `status`. */
+  summary(): VipSummary
+  /** The addresses of the VIPs that this node has released and still drains. */
+  draining(): string[]
   /** False while this node has a lease but cannot unblock its VIPs in nftables. A process restart may fix that. */
   works(): boolean
   /** Registers a listener for every state change of any VIP. */
@@ -113,6 +130,7 @@ export interface VipManager {
   stop(): Promise<void>
 }
 
+/** The output of `VipMachine`. After a mere renewal, `open`, `drains` and `states` are the same arrays as before. */
 export interface Desired {
   /** The VIPs to serve until `untilMs`. All others must be closed and their addresses removed. */
   readonly open: readonly VipSpec[]
