@@ -242,7 +242,7 @@ export interface Consensus {
    */
   setTiming(profile: TimingProfile): void
   /**
-   * Sets which resources, such as VIPs, this node should lease: at most 1,024 `names`, without spaces.
+   * Sets which resources, such as VIPs, this node should lease: at most 2,048 `names`, without spaces.
    * @param divided true: resources are spread over the nodes, and even a follower gets a lease on each of `names` once
    * its previous holder has dropped it. False (the default): the leader leases them all, and `names` must list all.
    */

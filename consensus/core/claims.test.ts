@@ -76,7 +76,7 @@ class Bench {
   /** By the unexpired leases, the leader's whole one aside. */
   holders(name: string): NodeId[] {
     return [...this.nodes]
-      .filter(([id, node]) => !this.down.has(id) && node.held(-Infinity, this.clock(id))?.has(name) === true)
+      .filter(([id, node]) => !this.down.has(id) && node.held(-Infinity, this.clock(id))?.names.has(name) === true)
       .map(([id]) => id)
   }
 }
@@ -155,7 +155,7 @@ test('nothing begins where a leader may hold everything, and a leader does not w
 
   // Divided without letting go of what it keeps.
   bench.hold('a', 'x')
-  bench.run(100, () => t.true(a.held(bench.now + 100, bench.now)!.has('x')))
+  bench.run(100, () => t.true(a.held(bench.now + 100, bench.now)!.names.has('x')))
   t.deepEqual([bench.holders('x'), bench.holders('y')], [['a'], ['b']])
 
   // The next leader has not read that anything is divided.
@@ -179,7 +179,7 @@ test('bug: a promise that was renewed by a shorter timing ended before the lease
   bench.hold('b', 'y')
   bench.run(700)
   t.deepEqual(bench.holders('y'), ['b'])
-  const untilMs = bench.nodes.get('b')!.held(-Infinity, bench.now)!.get('y')!
+  const untilMs = bench.nodes.get('b')!.held(-Infinity, bench.now)!.untilMs
   // The others go by the shorter timing when they hear b for the last time: what they say then does not reach it.
   bench.timing = timings.fast
   bench.run(timings.wan.heartbeatMs)
@@ -353,7 +353,7 @@ test('bug: a founder that was started again promised a new member what its earli
   a.follow({ term: 2, leader: 'a', membership, committed: membership }, 0)
   a.hold(true, ['y'], 0)
   a.tick(0)
-  t.true(a.held(-Infinity, 0)?.has('y'), 'it does not wait for itself')
+  t.true(a.held(-Infinity, 0)?.names.has('y'), 'it does not wait for itself')
   const claim = {
     type: 'claim',
     from: 's',
@@ -415,7 +415,8 @@ test('never two holders: clocks that drift, messages that are lost, late and twi
       for (const [id, node] of bench.nodes) {
         if (bench.down.has(id)) continue
         const rate = rates.get(id)!
-        for (const [name, ms] of node.held(-Infinity, bench.clock(id)) ?? []) {
+        const { names: held = [], untilMs: ms = 0 } = node.held(-Infinity, bench.clock(id)) ?? {}
+        for (const name of held) {
           const other = until.get(name)
           if (other !== undefined && !other.id.startsWith(id) && other.ms > bench.now)
             t.fail(`seed ${seed}: ${id} and ${other.id} hold ${name} at ${bench.now}`)
@@ -424,7 +425,7 @@ test('never two holders: clocks that drift, messages that are lost, late and twi
         }
         // Given back: `closed` is said at once here.
         for (const [name, other] of until)
-          if (other.id === id && node.held(-Infinity, bench.clock(id))?.has(name) !== true) until.delete(name)
+          if (other.id === id && node.held(-Infinity, bench.clock(id))?.names.has(name) !== true) until.delete(name)
       }
     }
     for (let round = 0; round < 40; round += 1) {

@@ -13,9 +13,12 @@ import { find } from './membership.ts'
 import { majority, reachedByMajority } from './quorum.ts'
 import { longestPromiseMs } from './timing.ts'
 import type { Claim, ClaimMessage, ClaimReply, Membership, NodeId, Peer, Timing } from './types.ts'
+import { sameItems, WantedNames, type Cohort } from './wanted-names.ts'
 
 /** A lease not yet granted is requested this often per heartbeat during `fastRetryMs`, then once per heartbeat. */
 const retriesPerHeartbeat = 8
+/** A refused request costs time for each name, so one with more names than this is repeated less often. */
+const namesPerRetry = 256
 const fastRetryMs = 2000
 /** Number of empty lease requests sent to release the last resource. Several, because datagrams can be lost. */
 const releaseClaims = 3
@@ -48,15 +51,18 @@ export interface ClaimsOptions {
   readonly renewNamesAsAnchor?: (supportedMs: number, now: number) => number
 }
 
-interface Wanted {
-  /** Sequence number of the first lease request that listed this resource. */
-  readonly since: number
-  readonly wantedMs: number
-  /** Per voter: when its grant expires, and the dynamic quorum anchor (if any) that must also grant the lease. */
-  readonly support: Map<NodeId, { readonly untilMs: number; readonly anchor: NodeId | undefined }>
-  /** When the majority's grants expire. The lease ends at `untilMs`, which dynamic quorum can extend beyond this. */
-  majorityMs: number
+/** A voter's promise. The resources that one request obtained share it, so that they are renewed together. */
+interface Grant {
+  readonly holder: NodeId
   untilMs: number
+  /** The voter set at the time (`votersKey`). */
+  readonly voters: string
+}
+
+/** Resources that a node leases, and when the first of these leases ends. A mere renewal keeps the same set object. */
+interface HeldNames {
+  readonly names: ReadonlySet<string>
+  readonly untilMs: number
 }
 
 export class Claims {
@@ -73,8 +79,12 @@ export class Claims {
   }
 
   // State as a voter.
-  /** The leases that this voter granted, by resource: holder, expiry, and the voter set at the time (`votersKey`). */
-  readonly #promises = new Map<string, { readonly holder: NodeId; readonly untilMs: number; readonly voters: string }>()
+  /** The leases that this voter granted, by resource. */
+  readonly #promises = new Map<string, Grant>()
+  /** The distinct values of `#promises`. */
+  #grants: readonly Grant[] = []
+  /** Per requesting node: its last list of resources, if a single grant covers exactly these. */
+  readonly #renewable = new Map<NodeId, { readonly names: readonly string[]; readonly grant: Grant }>()
   /** Cached result of `promised()`; undefined when it must be rebuilt. */
   #holders: ReadonlyMap<string, NodeId> | undefined
   /** Per requesting node: the process id and number of its newest request, and when the last grant to it expires. */
@@ -96,7 +106,7 @@ export class Claims {
   #names: readonly string[] = []
   /** True while this node holds and wants to keep the lease on all resources, so it need not request each one. */
   #covered = false
-  readonly #wanted = new Map<string, Wanted>()
+  readonly #wanted = new WantedNames()
   /** Resources that this node is giving up but may still serve. Their leases are renewed until `closed` is called. */
   readonly #closing = new Map<string, number>()
   /** Numbers the entries of `#closing`: a resource can be dropped a second time before its first release completes. */
@@ -164,7 +174,7 @@ export class Claims {
     if (committed !== this.#committedVoters) {
       this.#committedVoters = committed
       this.#votersSince = this.#clock.sequence + 1
-      for (const { support } of this.#wanted.values()) support.clear()
+      for (const { support } of this.#wanted.cohorts()) support.clear()
     }
     this.#reconcile(now)
     if (this.#leads || before.leader === this.#self) this.#dueMs = now
@@ -197,7 +207,7 @@ export class Claims {
     this.#covered = covered
     const names = this.#mayHold && (this.#divided || (this.#leads && !covered)) ? this.#names : []
     const listed = new Set(names)
-    for (const name of this.#wanted.keys()) {
+    for (const name of this.#wanted.names()) {
       if (listed.has(name)) this.#closing.delete(name)
       else if (!covered) this.#close(name)
       else {
@@ -205,17 +215,7 @@ export class Claims {
         this.#forget(name)
       }
     }
-    for (const name of listed) {
-      if (this.#wanted.has(name)) continue
-      this.#wanted.set(name, {
-        since: this.#clock.sequence + 1,
-        wantedMs: now,
-        support: new Map(),
-        majorityMs: -Infinity,
-        untilMs: -Infinity,
-      })
-      this.#dueMs = now
-    }
+    if (this.#wanted.add(names, this.#clock.sequence + 1, now)) this.#dueMs = now
     if (this.#hasClaimsToSend && this.#dueMs === Infinity) this.#dueMs = now
   }
 
@@ -264,15 +264,15 @@ export class Claims {
    */
   #cutoffMs(): number {
     let newestMs = -Infinity
-    for (const { untilMs } of this.#wanted.values()) if (untilMs > newestMs) newestMs = untilMs
+    for (const { untilMs } of this.#wanted.cohorts()) if (untilMs > newestMs) newestMs = untilMs
     return newestMs - this.#timing().leaseMs / 2
   }
 
   /**
-   * The resources that this node leases now, each with its expiry time; undefined if one lease covers them all.
+   * The resources that this node leases now; undefined if one lease covers them all.
    * `wholeUntilMs` is the end of this node's leader lease, if it has one.
    */
-  held(wholeUntilMs: number, now: number): ReadonlyMap<string, number> | undefined {
+  held(wholeUntilMs: number, now: number): HeldNames | undefined {
     const whole = wholeUntilMs > now && (this.#whole || this.#mayBeWhole(now))
     if (whole && !this.#whole) {
       // Stop requesting per-resource leases only now, when a valid leader lease can replace them.
@@ -280,13 +280,10 @@ export class Claims {
       this.#reconcile(now)
     }
     if (whole && !this.#divided) return undefined
-    const held = new Map<string, number>()
     const cutoffMs = this.#cutoffMs()
-    for (const [name, { untilMs }] of this.#wanted) {
-      const until = whole ? Math.max(untilMs, wholeUntilMs) : untilMs
-      if (until > now && !this.#closing.has(name) && until >= cutoffMs) held.set(name, until)
-    }
-    return held
+    const endOf = ({ untilMs }: Cohort): number => (whole ? Math.max(untilMs, wholeUntilMs) : untilMs)
+    const held = this.#wanted.except(this.#closing.keys()).filter((one) => endOf(one) > now && endOf(one) >= cutoffMs)
+    return { names: this.#wanted.setOf(held), untilMs: Math.min(...held.map(endOf)) }
   }
 
   /** The node to which this voter has granted each resource. Returns the same object until a grant changes. */
@@ -301,12 +298,18 @@ export class Claims {
     this.#holders = undefined
   }
 
+  #releaseExpired(now: number): void {
+    if (this.#grants.every(({ untilMs }) => untilMs > now)) return
+    for (const [name, { untilMs }] of this.#promises) if (untilMs <= now) this.#release(name)
+    this.#grants = this.#grants.filter(({ untilMs }) => untilMs > now)
+  }
+
   // ---- time and messages --------------------------------------------------------------------------------------------
 
   /** When `tick` must next be called: a lease request is due or, on the leader, one of its grants expires. */
   nextDeadline(): number {
     let dueMs = this.#hasClaimsToSend ? this.#dueMs : Infinity
-    if (this.#leads) for (const { untilMs } of this.#promises.values()) dueMs = Math.min(dueMs, untilMs)
+    if (this.#leads) for (const { untilMs } of this.#grants) dueMs = Math.min(dueMs, untilMs)
     return dueMs
   }
 
@@ -328,7 +331,7 @@ export class Claims {
   }
 
   tick(now: number): void {
-    for (const [name, { untilMs }] of this.#promises) if (untilMs <= now) this.#release(name)
+    this.#releaseExpired(now)
     if (!this.#hasClaimsToSend || now < this.#dueMs) return
     const { heartbeatMs } = this.#timing()
     // The leader need not ask the voters if it already knows that a majority has granted no lease to another node.
@@ -337,10 +340,11 @@ export class Claims {
       return
     }
     this.#sendClaims(now)
-    const retriesFast = [...this.#wanted.values()].some(
-      ({ untilMs, wantedMs }) => untilMs <= now && now - wantedMs < fastRetryMs,
-    )
-    this.#dueMs = now + (retriesFast ? heartbeatMs / retriesPerHeartbeat : heartbeatMs)
+    const retriesFast = this.#wanted
+      .cohorts()
+      .some(({ untilMs, wantedMs }) => untilMs <= now && now - wantedMs < fastRetryMs)
+    const retries = Math.max(1, retriesPerHeartbeat / Math.ceil(this.#wanted.size / namesPerRetry))
+    this.#dueMs = now + (retriesFast ? heartbeatMs / retries : heartbeatMs)
   }
 
   #sendClaims(now: number): void {
@@ -356,7 +360,10 @@ export class Claims {
       this.#declaredDivided = true
       this.#voteFlagsValid = false
     }
-    const held = [...this.#wanted].flatMap(([name, { untilMs }]) => (untilMs > now ? [name] : []))
+    this.#wanted.merge(now)
+    const { held = [], others = [] } = Object.groupBy(this.#wanted.cohorts(), ({ untilMs }) =>
+      untilMs > now ? 'held' : 'others',
+    )
     const claim = {
       type: 'claim',
       from: this.#self,
@@ -365,8 +372,8 @@ export class Claims {
       sequence: this.#clock.sent(now),
       lease: asksForWhole ? 'whole' : this.#leads && this.#declaredDivided ? 'divided' : '',
       voters: this.#committedVoters,
-      names: [...new Set([...held, ...this.#wanted.keys()])],
-      held: held.length,
+      names: this.#wanted.list([...held, ...others]),
+      held: held.reduce((count, { names }) => count + names.size, 0),
     } as const
     for (const { id } of this.#view.membership.voters) {
       if (id === this.#self) this.#onReply(this.#onClaim({ ...claim, to: id, voter: this.#life }, now)!, now)
@@ -377,8 +384,8 @@ export class Claims {
 
   /** Renews leases without a majority. Safe because this node is the anchor, whose grant any other holder needs. */
   #holdAsAnchor(now: number): void {
-    const ownMs = ({ support }: Wanted): number => support.get(this.#self)?.untilMs ?? -Infinity
-    const promised = [...this.#wanted.values()].filter((wanted) => ownMs(wanted) > now)
+    const ownMs = ({ support }: Cohort): number => support.get(this.#self)?.untilMs ?? -Infinity
+    const promised = this.#wanted.cohorts().filter((wanted) => ownMs(wanted) > now)
     if (promised.length === 0) return
     const untilMs =
       this.#renewNamesAsAnchor?.(Math.min(...promised.map(({ majorityMs }) => majorityMs)), now) ?? -Infinity
@@ -391,7 +398,7 @@ export class Claims {
    */
   #considerDividing(now: number): void {
     if (this.#closing.has(everything)) return
-    for (const [name, { untilMs }] of this.#wanted) if (untilMs <= now && !this.#closing.has(name)) return
+    if (this.#wanted.except(this.#closing.keys()).some(({ untilMs }) => untilMs <= now)) return
     this.#whole = false
   }
 
@@ -411,7 +418,7 @@ export class Claims {
   /** Whether this voter is sure that only `to` holds lease grants from it. False for a while after a restart. */
   #isClear(to: NodeId, now: number): boolean {
     if (!this.#oldPromisesEnded(to, now)) return false
-    for (const { holder, untilMs } of this.#promises.values()) if (untilMs > now && holder !== to) return false
+    for (const { holder, untilMs } of this.#grants) if (untilMs > now && holder !== to) return false
     return true
   }
 
@@ -440,37 +447,11 @@ export class Claims {
     if (known !== undefined && (known.life === claim.life ? claim.sequence <= known.sequence : now < known.untilMs))
       return undefined
     this.#recordLeaseMode(claim)
-    const wanted = new Set(names)
-    for (const [name, { holder, untilMs }] of this.#promises) {
-      if (untilMs <= now || (holder === from && !wanted.has(name))) this.#release(name)
-    }
+    this.#releaseExpired(now)
     const { minElectionMs, leaseMs } = this.#timing()
     const untilMs = now + minElectionMs
-    const mayPromiseFreeName = this.#mayPromiseFreeName(claim, now)
-    // A grant made under another set of voters is renewed only in per-resource mode, and only if the requester still
-    // holds that lease. Otherwise a few old grants could form a majority of a smaller membership, while the leader or
-    // another node holds a lease on the same resource.
-    const carried = this.#isDividedFor(claim) ? new Set(names.slice(0, claim.held ?? 0)) : nothing
-    const refused: string[] = []
-    for (const name of wanted) {
-      const promise = this.#promises.get(name)
-      const isPromised =
-        promise === undefined
-          ? mayPromiseFreeName
-          : promise.holder === from &&
-            claim.voters === this.#voters &&
-            (promise.voters === claim.voters || carried.has(name))
-      if (isPromised && promise === undefined) this.#holders = undefined
-      // Never shorten an earlier grant: its holder may not know yet that the timing profile has become faster.
-      if (isPromised)
-        this.#promises.set(name, {
-          holder: from,
-          untilMs: Math.max(untilMs, promise?.untilMs ?? -Infinity),
-          voters: this.#voters,
-        })
-      else refused.push(name)
-    }
-    const promisedAny = refused.length < wanted.size
+    const refused = this.#renewGrant(claim, untilMs, now) ? [] : this.#grantEach(claim, untilMs, now)
+    const promisedAny = refused.length < names.length
     this.#claimants.set(from, {
       life: claim.life,
       sequence: claim.sequence,
@@ -490,6 +471,47 @@ export class Claims {
       refused,
       ...(anchor === undefined ? {} : { anchor }),
     }
+  }
+
+  /** Does what `grantEach` would do for a repeat of a request that was granted in full. False for any other request. */
+  #renewGrant({ from, names, voters }: Claim, untilMs: number, now: number): boolean {
+    const last = this.#renewable.get(from)
+    if (last === undefined || last.grant.untilMs <= now || !sameItems(last.names, names)) return false
+    if (voters !== this.#voters || voters !== last.grant.voters) return false
+    last.grant.untilMs = Math.max(last.grant.untilMs, untilMs)
+    return true
+  }
+
+  /** Grants the requested resources where possible, and releases the sender's others. Returns the refused ones. */
+  #grantEach(claim: Claim, untilMs: number, now: number): string[] {
+    const { from, names } = claim
+    const wanted = new Set(names)
+    for (const [name, { holder }] of this.#promises) if (holder === from && !wanted.has(name)) this.#release(name)
+    const grant: Grant = { holder: from, untilMs, voters: this.#voters }
+    const mayPromiseFreeName = this.#mayPromiseFreeName(claim, now)
+    // A grant made under another set of voters is renewed only in per-resource mode, and only if the requester still
+    // holds that lease. Otherwise a few old grants could form a majority of a smaller membership, while the leader or
+    // another node holds a lease on the same resource.
+    const carried = this.#isDividedFor(claim) ? new Set(names.slice(0, claim.held ?? 0)) : nothing
+    const refused: string[] = []
+    for (const name of wanted) {
+      const promise = this.#promises.get(name)
+      const isPromised =
+        promise === undefined
+          ? mayPromiseFreeName
+          : promise.holder === from &&
+            claim.voters === this.#voters &&
+            (promise.voters === claim.voters || carried.has(name))
+      if (isPromised && promise === undefined) this.#holders = undefined
+      // Never shorten an earlier grant: its holder may not know yet that the timing profile has become faster.
+      const isLonger = promise !== undefined && promise.untilMs > untilMs
+      if (isPromised) this.#promises.set(name, isLonger ? { ...grant, untilMs: promise.untilMs } : grant)
+      else refused.push(name)
+    }
+    this.#grants = [...new Set(this.#promises.values())]
+    if (names.every((name) => this.#promises.get(name) === grant)) this.#renewable.set(from, { names, grant })
+    else this.#renewable.delete(from)
+    return refused
   }
 
   /** Records whether the leader allows per-resource leases. Ignores requests from before this voter's restart. */
@@ -526,10 +548,9 @@ export class Claims {
     if (reply.clear && reply.sequence >= this.#askedSince && reply.term === this.#view.term && !this.#declaredDivided)
       this.#clear.add(from)
     if (reply.sequence < this.#votersSince) return
-    const refused = new Set(reply.refused)
     const supportedUntilMs = sentMs + Math.min(reply.leaseMs, this.#timing().leaseMs)
-    for (const [name, wanted] of this.#wanted) {
-      if (reply.sequence < wanted.since || refused.has(name)) continue
+    for (const wanted of this.#wanted.except(reply.refused)) {
+      if (reply.sequence < wanted.since) continue
       const { support } = wanted
       const untilOf = (id: NodeId): number => support.get(id)?.untilMs ?? -Infinity
       if (supportedUntilMs > untilOf(from)) support.set(from, { untilMs: supportedUntilMs, anchor: reply.anchor })

@@ -9,7 +9,7 @@ import type { ClaimMessage, Entry, Message, NodeId } from './types.ts'
 const maxNumber = 2 ** 52
 
 /** Limit on the resources in one lease request. */
-export const maxNames = 1024
+export const maxNames = 4096
 
 /** Limit on the entries in a received append message. A leader sends at most 256. */
 const maxEntries = 4096

@@ -601,8 +601,8 @@ export class Driver implements AbortableConsensus {
     const lease = whole !== undefined && whole.term > this.#withheldTerm ? whole : undefined
     const held = this.#claims.held(lease?.untilMs ?? -Infinity, now)
     if (held === undefined) return lease
-    if (held.size === 0 || this.#withheldTerm === Infinity) return undefined
-    return { term: this.#raft.term, untilMs: Math.min(...held.values()), names: new Set(held.keys()) }
+    if (held.names.size === 0 || this.#withheldTerm === Infinity) return undefined
+    return { term: this.#raft.term, ...held }
   }
 
   /** Sends due lease requests, reports the current lease, and starts releasing resources that are no longer wanted. */

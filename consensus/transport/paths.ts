@@ -16,6 +16,10 @@ const silentMs = 500
 const tripsKept = 20
 /** How often the local interfaces are listed again, because they can change at run time. */
 const refreshEveryMs = 3000
+/** Listing the interfaces takes time for each address, so the list is reused for this long per address. */
+const reuseMsPerAddress = 15
+/** Below this number of addresses, the list is never reused. */
+const manyAddresses = 256
 const maxConnections = 64
 /** Prefix of VRRP virtual MAC addresses (RFC 5798 §7.3). Such an interface carries only a VIP. */
 const virtualMac = '00:00:5e:00:0'
@@ -92,6 +96,7 @@ export class Paths {
   /** The networks that a peer is also on, with their open sockets. */
   #interfaces: Interface[] = []
   #timer: NodeJS.Timeout | undefined
+  #listed: { readonly networks: readonly Network[]; readonly untilMs: number } | undefined
   #refreshing = false
   #closed = false
 
@@ -126,7 +131,7 @@ export class Paths {
     if (this.#refreshing || this.#closed || !isSpecificAddress(main.host)) return
     this.#refreshing = true
     const announced = this.addresses.join()
-    const listed = otherNetworks(main.host)
+    const listed = this.#listNetworks()
     this.#networks = [
       ...listed,
       ...(await stillAssigned(this.#networks.filter(({ name }) => !listed.some((network) => network.name === name)))),
@@ -151,6 +156,16 @@ export class Paths {
     this.#interfaces = [...this.#interfaces.filter((known) => !gone.includes(known)), ...opened]
     if (this.#closed) this.close()
     else if (announce || gone.length + opened.length > 0 || this.addresses.join() !== announced) changed()
+  }
+
+  #listNetworks(): readonly Network[] {
+    if (this.#listed !== undefined && performance.now() < this.#listed.untilMs) return this.#listed.networks
+    const interfaces = networkInterfaces()
+    const count = Object.values(interfaces).flat().length
+    const networks = otherNetworks(interfaces, this.#options.main.host)
+    this.#listed =
+      count < manyAddresses ? undefined : { networks, untilMs: performance.now() + count * reuseMsPerAddress }
+    return networks
   }
 
   /** The paths to a peer with these additional `addresses`. Paths that are in `before` keep their probe results. */
@@ -238,8 +253,8 @@ async function stillAssigned(networks: readonly Network[]): Promise<Network[]> {
 }
 
 /** The local subnets except that of `main`. Uses each interface's first address (IPv4 first); others may be VIPs. */
-function otherNetworks(main: string): Network[] {
-  return Object.entries(networkInterfaces()).flatMap(([name, infos = []]): Network[] => {
+function otherNetworks(interfaces: ReturnType<typeof networkInterfaces>, main: string): Network[] {
+  return Object.entries(interfaces).flatMap(([name, infos = []]): Network[] => {
     if (infos.some(({ address, internal, mac }) => internal || address === main || mac.startsWith(virtualMac)))
       return []
     const usable = infos.filter(

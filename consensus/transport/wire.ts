@@ -10,6 +10,7 @@ import { Buffer } from 'node:buffer'
 import { isIP } from 'node:net'
 import { Packr } from 'msgpackr'
 import type { ClaimMessage, Message, NodeId, PeerMessage, TimingProfile } from '../core/types.ts'
+import { packNames, unpackNames } from './name-lists.ts'
 import { timings } from '../core/timing.ts'
 import { packEntries, unpackEntries } from '../storage/entries.ts'
 import { maxProductLength, type Versions } from '../contract/versions.ts'
@@ -290,14 +291,16 @@ function isRequest(value: unknown): value is Request {
 export const claimNumber = 255
 
 export function encodeClaim({ from: _from, to: _to, ...fields }: ClaimMessage): Buffer {
-  return Buffer.concat([Buffer.of(claimNumber), Buffer.from(JSON.stringify(fields))])
+  const list = fields.type === 'claim' ? { names: packNames(fields.names) } : { refused: packNames(fields.refused) }
+  return Buffer.concat([Buffer.of(claimNumber), Buffer.from(JSON.stringify({ ...fields, ...list }))])
 }
 
 /** Decodes a lease request or reply; undefined for any other body. `isValidClaim` checks the fields later. */
 export function decodeClaim(body: Buffer, from: NodeId, to: NodeId): ClaimMessage | undefined {
   try {
     const fields = JSON.parse(body.toString('utf8', 1)) as ClaimMessage
-    return fields.type === 'claim' || fields.type === 'claim-reply' ? { ...fields, from, to } : undefined
+    if (fields.type === 'claim') return { ...fields, names: unpackNames(fields.names), from, to }
+    return fields.type === 'claim-reply' ? { ...fields, refused: unpackNames(fields.refused), from, to } : undefined
   } catch {
     return undefined
   }
