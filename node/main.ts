@@ -151,13 +151,15 @@ const link = new Link<ToChild, ToHeart>(new Socket({ fd: 3, readable: true, writ
 function receive(message: ToChild): void {
   switch (message.type) {
     case 'status': {
-      const { storage, vips } = message.status
-      const hasChanged = heart.receiveStatus(message.status)
+      const hasChanged = heart.receiveStatus(message)
+      const { storage, vips } = heart.status!
       setStorageStalled(storage?.[nodeId]?.state === 'stalled')
       reconciler.watchNames()
-      const held = vips.filter(({ state }) => state === 'held').map(({ address }) => address)
-      plane.forwarding.hold(held)
-      plane.direct.hold(held)
+      if (message.sameVips === undefined) {
+        const held = vips.filter(({ state }) => state === 'held').map(({ address }) => address)
+        plane.forwarding.hold(held)
+        plane.direct.hold(held)
+      }
       plane.services.call('useVips', vips, message.status.consensus.leader !== '')
       if (hasChanged) reports.publishChange()
       return

@@ -1,5 +1,5 @@
 /** The child's side of the link to the heart: messages, requests with replies, and the heart's latest status. */
-import type { HeartStatus, LinkResult, ToHeart } from '../ipc/link.ts'
+import type { HeartStatus, LinkResult, ToChild, ToHeart } from '../ipc/link.ts'
 
 export class HeartClient {
   readonly send: (message: ToHeart) => void
@@ -31,10 +31,11 @@ export class HeartClient {
   }
 
   /** Returns whether the leader, the role, the quorum or the state of a VIP has changed. */
-  receiveStatus(status: HeartStatus): boolean {
+  receiveStatus({ status, sameVips }: Extract<ToChild, { type: 'status' }>): boolean {
     const before = this.status
-    this.status = status
-    return before === undefined || summaryOf(before) !== summaryOf(status)
+    const kept = sameVips && before?.vips.map((vip) => (vip.state === 'held' ? { ...vip, ...sameVips } : vip))
+    this.status = { ...status, vips: kept ?? status.vips }
+    return before === undefined || summaryOf(before) !== summaryOf(this.status)
   }
 }
 

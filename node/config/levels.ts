@@ -97,6 +97,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners', when: (listeners) => exceedsLevel5RateLimits(listeners as readonly Listener[]), level: 6 },
   { field: '/pools', when: (pools) => exceedsLevel5Sources(pools as readonly Pool[]), level: 6 },
   { field: '/listeners/[]', when: (listener) => hasConnectionRoutes(listener as Listener), level: 6 },
+  { field: '/vips', when: isLongerThan(256), level: 7 },
   { field: '/pools/[]/hash/on', value: 'value', level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/replacement', when: (text) => hasNamedVariables(String(text)), level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/host', when: (text) => String(text).includes('$'), level: 6 },

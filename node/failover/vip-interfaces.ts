@@ -63,10 +63,11 @@ export class VipHomes {
     if (summary === this.#settledAt) return false
     this.#settledAt = summary
     let hasChanged = false
+    const states = new Map<string, LinkState>()
     for (const [address, found] of this.#candidates(vips, all)) {
       const home = this.#homes.get(address)
       if (home?.interface === found.interface) continue
-      if (home === undefined || this.#hasMoved(home, found)) {
+      if (home === undefined || this.#hasMoved(home, found, states)) {
         this.#homes.set(address, found)
         hasChanged = true
       } else this.#settledAt = ''
@@ -75,8 +76,9 @@ export class VipHomes {
   }
 
   /** Whether the subnet really moved. A lost carrier must cause a failover, not a switch to another interface. */
-  #hasMoved(home: Home, found: Home): boolean {
-    const state = this.#linkState(home.interface)
+  #hasMoved(home: Home, found: Home, states: Map<string, LinkState>): boolean {
+    const state = states.get(home.interface) ?? this.#linkState(home.interface)
+    states.set(home.interface, state)
     return state === 'gone' || (state === 'running' && found.prefixLength >= home.prefixLength)
   }
 
@@ -86,10 +88,17 @@ export class VipHomes {
     const own = Object.fromEntries(
       Object.entries(all).map(([name, list]) => [name, list?.filter(({ address }) => !addresses.has(address))]),
     )
+    // A VIP with a host prefix contains no other address.
+    const subnets = Object.fromEntries(
+      Object.entries(all).map(([name, list]) => [
+        name,
+        list?.filter(({ address, cidr }) => !cidr?.endsWith(address.includes(':') ? '/128' : '/32')),
+      ]),
+    )
     return vips
       .filter((vip) => vip.interface === '')
       .flatMap(({ address }) => {
-        const found = interfaceFor(address, own) ?? interfaceFor(address, all)
+        const found = interfaceFor(address, own) ?? interfaceFor(address, subnets)
         return found === undefined ? [] : [[address, found] as const]
       })
   }

@@ -6,16 +6,20 @@ import type { ChildChannel } from './child-channel.ts'
 const responseMs = 300
 
 export class ChildQuicConnections implements QuicConnections {
-  /** Of the applied document. */
-  ports: readonly QuicPort[] = []
+  #byAddress = new Map<string, QuicPort[]>()
   readonly #channel: Pick<ChildChannel, 'request'>
 
   constructor(channel: Pick<ChildChannel, 'request'>) {
     this.#channel = channel
   }
 
+  /** Sets the ports of the applied document. */
+  set ports(ports: readonly QuicPort[]) {
+    this.#byAddress = Map.groupBy(ports, ({ address }) => address)
+  }
+
   portsOf(address: string): number[] {
-    return this.ports.filter((one) => one.address === address).map(({ port }) => port)
+    return (this.#byAddress.get(address) ?? []).map(({ port }) => port)
   }
 
   async count(address: string): Promise<number | undefined> {

@@ -19,6 +19,8 @@ interface Dependencies {
 export class StatusReporter {
   readonly #deps: Dependencies
   #queued = false
+  /** Which child last got the list of VIPs, and the version of that list. */
+  #sentVips: { readonly link: unknown; readonly version: number | undefined } | undefined
   #loopGapMs = 0
   /** The longest gap of each tick of the last minute. */
   readonly #loopGaps: number[] = []
@@ -51,9 +53,13 @@ export class StatusReporter {
     // A child that does not keep up gets the next status instead.
     if (channel.link?.full !== false) return
     const pair = this.#deps.pair()
+    const { version, fenceRemainingMs = 0 } = node.vips?.summary() ?? {}
+    const hasSameVips =
+      version !== undefined && this.#sentVips?.version === version && this.#sentVips.link === channel.link
+    this.#sentVips = { link: channel.link, version }
     const status: HeartStatus = {
       consensus: node.consensus.status(),
-      vips: node.vips?.status() ?? [],
+      vips: hasSameVips ? [] : (node.vips?.status() ?? []),
       loopGapMs: this.#loopGapMs,
       loopGapMaxMs: Math.max(this.#loopGapMs, ...this.#loopGaps),
       residentBytes: residentBytes(),
@@ -63,6 +69,6 @@ export class StatusReporter {
       droppedLogLines: droppedLogLines(),
       ...(pair === undefined ? {} : { pair }),
     }
-    channel.link.send({ type: 'status', status })
+    channel.link.send({ type: 'status', status, ...(hasSameVips ? { sameVips: { fenceRemainingMs } } : {}) })
   }
 }

@@ -89,8 +89,8 @@ export class VipControl {
 
   /** Catches clients that were still in their handshake at the hand-over. */
   tick(): void {
-    const draining = this.#deps.node.vips?.status().filter(({ drain }) => drain !== undefined) ?? []
-    if (draining.length > 0) void this.#closeKeepAlives(draining.map(({ address }) => address))
+    const draining = this.#deps.node.vips?.draining() ?? []
+    if (draining.length > 0) void this.#closeKeepAlives(draining)
   }
 
   /** Idle HTTP connections are closed now, the others after their current response. */

@@ -80,7 +80,8 @@ export type ToChild =
   | { readonly type: 'entries'; readonly entries: readonly Entry[] }
   /** Everything committed before the child's start has been sent. */
   | { readonly type: 'caught-up'; readonly index: number }
-  | { readonly type: 'status'; readonly status: HeartStatus }
+  /** With `sameVips`, `status.vips` is empty: the previous list still applies, with this much lease left. */
+  | { readonly type: 'status'; readonly status: HeartStatus; readonly sameVips?: Pick<VipStatus, 'fenceRemainingMs'> }
   | { readonly type: 'reply'; readonly id: number; readonly result: LinkResult }
   | { readonly type: 'take-snapshot'; readonly id: number }
   /** One chunk more of it is stored (`ok`), or it is not wanted any more. */

@@ -526,7 +526,8 @@ function bgpMetrics(page: Page, { routers, announced }: BgpReport): void {
 /** `reported`: VIPs of the whole node, active-active ones included, of which the heart knows nothing. */
 function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips']): void {
   const { consensus } = heart
-  const vips = [...heart.vips, ...reported.filter(({ name }) => !heart.vips.some((vip) => vip.name === name))]
+  const leased = new Set(heart.vips.map(({ name }) => name))
+  const vips = [...heart.vips, ...reported.filter(({ name }) => !leased.has(name))]
   page.gauge('haechi_consensus_term', 'Current term.', [[{}, consensus.term]])
   page.gauge('haechi_consensus_leader', '1 when this node is the leader, else 0.', [
     [{}, consensus.role === 'leader' ? 1 : 0],

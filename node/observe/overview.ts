@@ -64,7 +64,7 @@ export function updateViews(input: OverviewInput, views: PoolViews): NodeReport[
 }
 
 function vipViews({ document, reports }: OverviewInput): VipView[] {
-  const fresh = [...reports.values()]
+  const fresh = [...reports.values()].map(({ id, vips }) => ({ id, vips: new Map(vips.map((vip) => [vip.name, vip])) }))
   return document.vips.map(({ name, address, mode, group }) => ({
     ...vipView(name, address, mode, fresh),
     ...(group === undefined ? {} : { group }),
@@ -161,13 +161,19 @@ function heardAgo(id: string, direct: number | null, reports: ReadonlyMap<string
   return Number.isFinite(least) ? Math.round(least) : null
 }
 
-function vipView(name: string, address: string, mode: string, fresh: readonly NodeReport[]): VipView {
+/** A node's VIPs by name. */
+interface ReportedVips {
+  readonly id: string
+  readonly vips: ReadonlyMap<string, NodeReport['vips'][number]>
+}
+
+function vipView(name: string, address: string, mode: string, fresh: readonly ReportedVips[]): VipView {
   let holder: { readonly id: string; readonly vip: NodeReport['vips'][number] } | undefined
   const errors: Message[] = []
   const holders: string[] = []
   const draining: NonNullable<VipView['draining']>[number][] = []
   for (const report of fresh) {
-    const vip = report.vips.find((candidate) => candidate.name === name)
+    const vip = report.vips.get(name)
     if (vip === undefined) continue
     if (vip.error !== '') errors.push(about(report.id, messageAt(vip, 'error')))
     if (vip.drain !== undefined) draining.push({ node: report.id, ...vip.drain })

@@ -239,9 +239,11 @@ function heldBy(report: NodeReport): string[] {
  */
 function shareBeforeTakeover(node: NodeRates, nodes: readonly NodeRates[], sharedVips: readonly string[]): number {
   let share = node.vips.length === 0 ? 1 : 0
+  const heldOn = ({ report }: NodeRates) => report.vips.filter(({ state }) => state === 'held')
+  const claims = new Map(nodes.map((one) => [one, new Map(heldOn(one).map((vip) => [vip.name, vip]))]))
   for (const name of node.vips) {
     if (sharedVips.includes(name)) return 1
-    const claimOf = ({ report }: NodeRates) => report.vips.find((vip) => vip.name === name && vip.state === 'held')
+    const claimOf = (one: NodeRates) => claims.get(one)?.get(name)
     const sinceEpochMs = claimOf(node)?.sinceEpochMs ?? -Infinity
     const successor = nodes.find(
       (other) => other.intervalMs > 0 && (claimOf(other)?.sinceEpochMs ?? -Infinity) > sinceEpochMs,

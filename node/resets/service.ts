@@ -74,7 +74,8 @@ export class ClientResets implements Service {
     this.#stale.useStatus(vips)
     const { nodeId, log, services } = this.#context
     const quic = services.get(QuicService)
-    const held = vips.filter(({ state, address }) => state === 'held' && this.#vips.includes(address))
+    const covered = new Set(this.#vips)
+    const held = vips.filter(({ state, address }) => state === 'held' && covered.has(address))
     // All nodes hold an active-active VIP, and one sender is enough.
     const isFirstSurvivor = [...this.#nodes].every(([id, node]) => node.isGone || nodeId < id)
     for (const [id, node] of this.#nodes) {
@@ -106,7 +107,7 @@ export class ClientResets implements Service {
     const { nodeId, peers, reports } = this.#context
     const others = reports().filter(({ id }) => id !== nodeId)
     const held = others.flatMap(({ vips }) => vips.flatMap(({ state, address }) => (state === 'held' ? address : [])))
-    void this.#stale.close(this.#vips.filter((vip) => held.includes(vip)))
+    void this.#stale.close([...new Set(this.#vips).intersection(new Set(held))])
     for (const [id, node] of this.#nodes) {
       node.tick()
       const workers = node.incompleteWorkers()

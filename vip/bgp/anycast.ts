@@ -13,6 +13,8 @@ import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
 /** The kernel lifetime of an address. It exceeds any pause that this process survives without being killed as hung. */
 const lifetimeS = 30
 const renewMs = 5000
+/** Spreads the renewals of many addresses over several calls. */
+const renewalsPerCall = 256
 const arpSettings = [
   ['arp_ignore', 1],
   ['arp_announce', 2],
@@ -52,20 +54,28 @@ export class AnycastAddresses {
       for (const address of addresses) errors.set(address, nodeMessages.noNetworkPermission({ error: error.message }))
       return errors
     }
-    for (const address of this.#present.keys()) if (!addresses.includes(address)) this.#remove(this.#kernel, address)
-    const due = addresses.filter((address) => nowMs - (this.#present.get(address) ?? -Infinity) >= renewMs)
+    const wanted = new Set(addresses)
+    this.#remove(
+      this.#kernel,
+      [...this.#present.keys()].filter((address) => !wanted.has(address)),
+    )
+    const { fresh = [], stale = [] } = Object.groupBy(
+      addresses.filter((address) => nowMs - (this.#present.get(address) ?? -Infinity) >= renewMs),
+      (address) => (this.#present.has(address) ? 'stale' : 'fresh'),
+    )
+    stale.sort((a, b) => this.#present.get(a)! - this.#present.get(b)!)
+    const isUrgent = (address: string): boolean => nowMs - this.#present.get(address)! >= 3 * renewMs
+    const due = [...fresh, ...stale.filter((address, index) => index < renewalsPerCall || isUrgent(address))]
     if (due.length === 0) return errors
     const quiet = due.some((address) => !address.includes(':')) ? restrictArp() : ''
     const loopback = interfaceIndex('lo')
-    const elsewhere = this.#kernel.present()
+    const elsewhere = this.#kernel.find(due).filter((one) => one.origin !== 'haechi' || one.index !== loopback)
     for (const address of due) {
-      const found = elsewhere.find(
-        (one) => one.address === address && (one.origin !== 'haechi' || one.index !== loopback),
-      )
+      const found = elsewhere.find((one) => one.address === address)
       // An address that another program has put on `lo` is used as it is.
       const error =
         found === undefined
-          ? quiet || this.#kernel.put(address, bits(address), 'lo', lifetimeS)
+          ? quiet || this.#kernel.put(address, bits(address), 'lo', lifetimeS, loopback)
           : found.index === loopback
             ? quiet
             : nodeMessages.addressOnOtherInterface({ address })
@@ -78,16 +88,16 @@ export class AnycastAddresses {
   stop(): void {
     this.#leaseMap?.close()
     if (this.#kernel === undefined) return
-    for (const address of this.#present.keys()) this.#remove(this.#kernel, address)
+    this.#remove(this.#kernel, [...this.#present.keys()])
     this.#kernel.dispose()
     this.#kernel = undefined
   }
 
-  #remove(kernel: Addresses, address: string): void {
-    this.#present.delete(address)
+  #remove(kernel: Addresses, addresses: readonly string[]): void {
+    for (const address of addresses) this.#present.delete(address)
     const loopback = interfaceIndex('lo')
-    if (kernel.present().some((one) => one.address === address && one.index === loopback && one.origin === 'haechi'))
-      kernel.remove(address, bits(address), 'lo')
+    for (const { address, index, origin } of kernel.find(addresses))
+      if (index === loopback && origin === 'haechi') kernel.remove(address, bits(address), loopback)
   }
 }
 

@@ -3,24 +3,27 @@
  * and that no other machine holds a VIP or is about to take it. They use ARP and neighbour discovery on packet sockets,
  * because those are the only requests that every host must answer.
  */
-import ipaddr from 'ipaddr.js'
 import { readFileSync } from 'node:fs'
 import { FilteredSocket, interfaceIndex, PacketSocket, type BpfInstruction } from '../kernel/syscalls.ts'
 import type { VipSpec } from '../kernel/types.ts'
 import { ethernet, ret, jumpIfEqual, loadByte, loadWord, oneOf, passIfOneOf, wordAt } from '../kernel/bpf.ts'
+import { Addresses } from '../kernel/addresses.ts'
+import { bytesOf } from '../kernel/parsed-addresses.ts'
 import { arpProbe, checksum, neighbourProbe } from '../kernel/frames.ts'
 
 /** The number of bytes captured from the start of each received frame. */
 const frameBytes = 96
 /** Frames read per call and socket. The kernel queues or drops the rest. */
-const maxFrames = 64
+const maxFrames = 256
+/** The most VIPs that are probed. The peer holds all VIPs or none, so a sample of each network finds it. */
+const maxProbed = 64
 /**
  * Distinguishes these probes from those of other hosts. It goes into the padding of an ARP frame, or into a neighbour
  * solicitation as a nonce option (RFC 3971 §5.3.2: type 14, length 8 bytes).
  */
 const mark = Buffer.from('\x0e\x01haechi')
 const allNodesMac = Buffer.from('333300000001', 'hex')
-const allNodes = Buffer.from(ipaddr.parse('ff02::1').toByteArray())
+const allNodes = bytesOf('ff02::1')
 
 const arpSender = ethernet + 14
 const arpTarget = ethernet + 24
@@ -28,7 +31,6 @@ const icmpv6 = ethernet + 40
 const solicitation = 135
 const advertisement = 136
 
-const bytesOf = (address: string): Buffer => Buffer.from(ipaddr.parse(address).toByteArray())
 const isV6 = (address: string): boolean => address.includes(':')
 const drop: BpfInstruction = [ret, 0, 0, 0]
 
@@ -78,6 +80,22 @@ interface Probe {
   readonly frame: Buffer
 }
 
+/** The first VIPs of each interface and address family, in their original order. */
+function sampleOf(vips: readonly VipSpec[]): readonly VipSpec[] {
+  if (vips.length <= maxProbed) return vips
+  const networks = [...Map.groupBy(vips, (vip) => `${vip.interface} ${isV6(vip.address)}`).values()]
+  const sample = new Set(networks.flatMap((network) => network.slice(0, Math.ceil(maxProbed / networks.length))))
+  return vips.filter((vip) => sample.has(vip))
+}
+
+/** Any interface of this host that is on a VIP's link replies to ARP probes for that VIP. */
+function hostMacs(): Buffer[] {
+  const addresses = new Addresses()
+  const links = addresses.links()
+  addresses.dispose()
+  return links.filter(({ announces }) => announces).map(({ mac }) => mac)
+}
+
 export class PairProbes {
   readonly #sender = new PacketSocket()
   readonly #listeners: readonly FilteredSocket[]
@@ -88,11 +106,12 @@ export class PairProbes {
   readonly #ownMacs: readonly Buffer[]
 
   /**
-   * @param vips at least one kernel-mode VIP
+   * @param all at least one kernel-mode VIP
    * @param gateway the address to probe on the VIPs' interfaces; empty: the default gateways of those interfaces
    * @throws SyscallError without CAP_NET_RAW, Error if an interface is missing
    */
-  constructor(vips: readonly VipSpec[], gateway: string) {
+  constructor(all: readonly VipSpec[], gateway: string) {
+    const vips = sampleOf(all)
     const interfaces = [...new Set(vips.map((vip) => vip.interface))].map((name) => ({
       name,
       index: interfaceIndex(name),
@@ -131,7 +150,8 @@ export class PairProbes {
     const interfaceOfFirst = vips.find(({ address }) => address === first)!.interface
     this.#ownMacs = interfaces
       .toSorted((a, b) => Number(b.name === interfaceOfFirst) - Number(a.name === interfaceOfFirst))
-      .map(({ mac }) => mac)
+      .map(({ mac }): Buffer => mac)
+      .concat(hostMacs())
     const heard = [...addresses, ...gateways.map(({ address }) => address)]
     const [v4, v6] = [heard.filter((address) => !isV6(address)), heard.filter(isV6)]
     this.#listeners = [

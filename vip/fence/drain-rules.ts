@@ -13,7 +13,7 @@
  *
  * QUIC packets need no rule at prerouting: the holder forwards them to the draining node's own address.
  *
- * On every other node, one table for each drain. It is deleted when the control process's socket closes:
+ * On every other node, one table per draining node, interface and IP version. It ends with the control process:
  *
  *   table netdev haechi_relay_N { chain relay { hook ingress, after the chain for virtual MAC addresses
  *     SYN: delete @flows { FLOW }       a client that reuses its port has a new connection, with this node
@@ -288,4 +288,9 @@ export function relayTable(table: string, { address, device, index, from, to, me
 /** Adds at most `flowsPerMessage` connections to a relay table. */
 export function relayFlows(table: string, keys: readonly Buffer[]): NftMessage[] {
   return changeKeys('newElements', 'netdev', table, 'flows', keys)
+}
+
+/** Undoes `relayFlows`. The keys are added first, because a SYN may have deleted some. */
+export function stopRelayingFlows(table: string, keys: readonly Buffer[]): NftMessage[] {
+  return [...relayFlows(table, keys), ...changeKeys('deleteElements', 'netdev', table, 'flows', keys)]
 }

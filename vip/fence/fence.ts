@@ -303,7 +303,7 @@ export class Fence {
       ? this.#renew(untilMs)
       : this.#uncoverOthers(addresses) || this.#renew(untilMs) || this.#cover(addresses)
     this.#isWritten = this.#isGranted = code === ''
-    if (code === '') this.#leaseMap?.open(addresses, this.#earliestEndMs, this.#clock)
+    if (code === '') this.#leaseMap?.openShared(addresses, this.#earliestEndMs, this.#clock)
     else this.close()
     return code
   }

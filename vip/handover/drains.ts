@@ -7,6 +7,7 @@ import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promi
 import type { Addresses } from '../kernel/addresses.ts'
 import type { NftMessage } from '../fence/nftables.ts'
 import { bytesOf } from '../kernel/parsed-addresses.ts'
+import { forEachInSlices, Slices } from '../kernel/slices.ts'
 import type { VipSpec, VipStatus, Desired } from '../kernel/types.ts'
 import { listConnections, resetConnections, type Connection } from './connections.ts'
 import { LocalAddresses } from './local-address.ts'
@@ -21,6 +22,9 @@ const permitMs = 1500
 const tickMs = 500
 /** Shortest pause between two counts of the connections. A count that takes long is repeated less often. */
 const countPauseMs = 50
+/** How many drains ask the data plane for their QUIC connections at a time. */
+const drainsPerTurn = 32
+const maxLogLinesPerSecond = 32
 
 export interface DrainsOptions extends Omit<RelaysOptions, 'warn'> {
   readonly addresses: Addresses
@@ -43,7 +47,6 @@ interface Drain {
   listed: Set<string> | undefined
   /** The index of the next batch of connections to send to the other nodes (`offer`) and to nftables (`permit`). */
   readonly next: Record<Task, number>
-  readonly running: Set<Task>
   /** For each other node, how many batches of connections it has confirmed that it forwards. */
   readonly relayedBy: Map<string, number>
   /** The VIP's HTTP/3 ports when the drain began. */
@@ -58,6 +61,11 @@ const countOf = ({ connections, quicConnections = 0 }: Drain): number => connect
 
 const isConfirmedBy = ({ parts, relayedBy, quicPorts, forwardedBy }: Drain, node: string): boolean =>
   (relayedBy.get(node) ?? 0) === parts.length && (quicPorts.length === 0 || forwardedBy.has(node))
+
+async function inTurns(drains: readonly Drain[], visit: (drain: Drain) => Promise<void>): Promise<void> {
+  for (let at = 0; at < drains.length; at += drainsPerTurn)
+    await Promise.all(drains.slice(at, at + drainsPerTurn).map(visit))
+}
 
 export class Drains {
   readonly #options: DrainsOptions
@@ -74,12 +82,21 @@ export class Drains {
   #permitted: readonly Buffer[] = []
   /** The batches of connection keys that are in the nftables sets, each with its VIP address. */
   readonly #installed = new Map<readonly Buffer[], string>()
+  readonly #byId = new Map<string, Drain>()
+  /** The drains that may have batches left for each task. */
+  readonly #pending: Record<Task, Set<Drain>> = { offer: new Set(), permit: new Set() }
+  // Offers go first, so that the other nodes install their rules while this one installs its own.
+  readonly #slices = new Slices(() => this.#nextBatch('offer') || this.#nextBatch('permit'), 1)
+  /** The addresses in the latest `Desired.open` and `Desired.drains`. */
+  readonly #addresses = new WeakMap<object, ReadonlySet<string>>()
+  /** The lines logged in the current second. */
+  readonly #logged = { sinceMs: -Infinity, count: 0 }
   #watching: Promise<void> | undefined
 
   constructor(options: DrainsOptions) {
     this.#options = options
     this.#local = new LocalAddresses(options.addresses)
-    this.#relays = new Relays({ ...options, warn: (message) => options.log('warn', message) })
+    this.#relays = new Relays({ ...options, warn: (message) => this.#log('warn', message) })
     const code = this.#relays.probe()
     if (code !== '') {
       options.log('warn', `hand-overs do not drain: the kernel refused the relay rules (${code})`)
@@ -126,7 +143,9 @@ export class Drains {
     const untilMs = performance.now() + limitMs
     let started: readonly Drain[] | undefined
     void this.#start(specs).then((drains) => (started = drains))
-    const isRelayed = (drain: Drain): boolean => !this.#isActive(drain) || peers.every((id) => isConfirmedBy(drain, id))
+    const isRelayed = (drain: Drain): boolean =>
+      !this.#isActive(drain) ||
+      (drain.next.permit === drain.parts.length && peers.every((id) => isConfirmedBy(drain, id)))
     while (started?.every(isRelayed) !== true && performance.now() < untilMs) await delay(1)
   }
 
@@ -147,12 +166,13 @@ export class Drains {
       this.#peers.set(from, performance.now())
       return this.#relays.renew(message.drains)
     }
-    const drain = [...this.#drains.values()].find(({ id }) => id === message.id)
+    const drain = this.#byId.get(message.id)
     if (message.type === 'relaying') drain?.relayedBy.set(from, message.parts)
     else if (message.type === 'forwarding') drain?.forwardedBy.add(from)
-    else if (drain?.running.has('offer') === false) {
+    else if (drain !== undefined && !this.#pending.offer.has(drain)) {
       drain.next.offer = 0
-      void this.#offer(drain)
+      this.#pending.offer.add(drain)
+      this.#slices.runSoon()
     }
   }
 
@@ -162,8 +182,9 @@ export class Drains {
     this.#options.fence.drain((table) => this.#permits(table))
     for (const drain of this.#drains.values()) {
       drain.next.permit = 0
-      void this.#permitConnections(drain)
+      this.#pending.permit.add(drain)
     }
+    this.#slices.run()
   }
 
   /** Stops the timers, and resolves when all drains are cleaned up. End every drain before calling it. */
@@ -182,12 +203,26 @@ export class Drains {
     return this.#drains.get(drain.spec.address) === drain
   }
 
-  #allowed(spec: VipSpec): Desired['drains'][number] | undefined {
-    return this.#options.desired().drains.find((drain) => drain.spec.address === spec.address)
+  #allowed({ address }: VipSpec): boolean {
+    return this.#addressesIn(this.#options.desired().drains).has(address)
   }
 
   #isHeld({ address }: VipSpec): boolean {
-    return this.#options.desired().open.some((spec) => spec.address === address)
+    return this.#addressesIn(this.#options.desired().open).has(address)
+  }
+
+  #addressesIn(list: Desired['open' | 'drains']): ReadonlySet<string> {
+    if (!this.#addresses.has(list))
+      this.#addresses.set(list, new Set(list.map((one) => ('spec' in one ? one.spec : one).address)))
+    return this.#addresses.get(list)!
+  }
+
+  #log(level: 'info' | 'warn', message: string): void {
+    const logged = this.#logged
+    if (performance.now() - logged.sinceMs > 1000) Object.assign(logged, { sinceMs: performance.now(), count: 0 })
+    if (++logged.count < maxLogLinesPerSecond) this.#options.log(level, message)
+    else if (logged.count === maxLogLinesPerSecond)
+      this.#options.log(level, `${message} (lines about other drains are omitted for a second)`)
   }
 
   async #list(specs: readonly VipSpec[]): Promise<Map<string, Connection[]> | undefined> {
@@ -202,28 +237,28 @@ export class Drains {
   async #start(specs: readonly VipSpec[]): Promise<Drain[]> {
     const found = await this.#list(specs)
     const idle: string[] = []
-    const drains = specs.flatMap((spec) => {
+    const drains: Drain[] = []
+    const start = (spec: VipSpec): void => {
       const open = found?.get(spec.address) ?? []
       const begun = this.#drains.get(spec.address)
       const drain = begun?.listed !== undefined && begun.spec === spec ? begun : this.#create(spec, open)
-      if (drain === undefined) idle.push(spec.name)
-      else this.#append(drain, open)
-      return drain ?? []
-    })
+      if (drain === undefined) return void idle.push(spec.name)
+      this.#append(drain, open)
+      this.#announceQuic(drain)
+      drains.push(drain)
+      this.#pending.offer.add(drain)
+      this.#pending.permit.add(drain)
+      this.#watching ??= this.#watch()
+      this.#slices.runSoon()
+    }
+    await forEachInSlices(specs, start, 1)
     this.#options.drained(idle)
-    if (drains.length === 0) return drains
-    // Send the connection lists first, so that the other nodes install their rules while this one installs its own.
-    this.#announceQuic(drains)
-    const offers = drains.map((drain) => this.#offer(drain))
-    if (drains.some(({ next }) => next.permit === 0)) this.#renewPermit()
-    this.#watching ??= this.#watch()
-    await Promise.all([...offers, ...drains.map((drain) => this.#permitConnections(drain))])
+    if (drains.length > 0 && this.#timer !== undefined) this.#renewPermit()
     return drains
   }
 
   #create(spec: VipSpec, all: readonly Connection[]): Drain | undefined {
-    const { linkOf, log } = this.#options
-    const link = linkOf(spec.address)
+    const link = this.#options.linkOf(spec.address)
     const quicPorts = this.#options.quic?.portsOf(spec.address) ?? []
     if (all.length === 0 && quicPorts.length === 0) return undefined
     if (link === undefined || this.#timer === undefined || !this.#allowed(spec)) return undefined
@@ -231,14 +266,14 @@ export class Drains {
       ? this.#local.keep(spec, permitMs)
       : `${spec.interface} has no address of its own in the VIP's network`
     if (error !== '') {
-      log('warn', `VIP ${spec.name} is not drained: ${error}`)
+      this.#log('warn', `VIP ${spec.name} is not drained: ${error}`)
       return undefined
     }
     if (all.length > maxDrainedConnections) {
-      log('warn', `VIP ${spec.name}: only ${maxDrainedConnections} of ${all.length} connections are drained`)
+      this.#log('warn', `VIP ${spec.name}: only ${maxDrainedConnections} of ${all.length} connections are drained`)
     }
     const earlier = this.#drains.get(spec.address)
-    if (earlier !== undefined) this.#send({ type: 'end', id: earlier.id })
+    if (earlier !== undefined) this.#announceEnd(earlier)
     const drain: Drain = {
       id: randomUUID(),
       spec,
@@ -246,13 +281,13 @@ export class Drains {
       parts: [],
       listed: new Set(),
       next: { offer: 0, permit: 0 },
-      running: new Set(),
       relayedBy: new Map(),
       quicPorts,
       quicConnections: quicPorts.length === 0 ? 0 : undefined,
       forwardedBy: new Set(),
     }
     this.#drains.set(spec.address, drain)
+    this.#byId.set(drain.id, drain)
     return drain
   }
 
@@ -270,47 +305,38 @@ export class Drains {
     for (let at = 0; at < keys.length; at += flowsPerMessage) parts.push(keys.slice(at, at + flowsPerMessage))
   }
 
-  /** Passes the batches of connections that `task` has not yet handled to `take`, one per turn of the event loop. */
-  async #inParts(drain: Drain, task: Task, take: (keys: readonly Buffer[], part: number) => void): Promise<void> {
-    const { parts, next, running } = drain
-    if (running.has(task)) return
-    running.add(task)
-    while (next[task] < parts.length && this.#isActive(drain)) {
-      const part = next[task]++
-      take(parts[part]!, part)
-      await nextTurn()
-    }
-    running.delete(task)
+  /** Handles one batch of connections that `task` has not yet handled. Returns false if there is none. */
+  #nextBatch(task: Task): boolean {
+    const [drain] = this.#pending[task]
+    if (drain === undefined) return false
+    if (drain.next[task] >= drain.parts.length || !this.#isActive(drain)) this.#pending[task].delete(drain)
+    else if (task === 'offer') this.#offer(drain, drain.next.offer++)
+    else this.#permitConnections(drain.spec, drain.parts[drain.next.permit++]!)
+    return true
   }
 
-  #permitConnections(drain: Drain): Promise<void> {
-    const { name, address } = drain.spec
-    return this.#inParts(drain, 'permit', (keys) => {
-      const code = this.#options.fence.drain((table) => permitFlows(table, address, keys))
-      if (code === '') return void this.#installed.set(keys, address)
-      // Another program has removed the set. The repair calls `restorePermit`.
-      if (code === 'ENOENT') return
-      this.#options.log('warn', `VIP ${name} is not drained: ${code}`)
-      this.#options.drained([name])
-    })
+  #permitConnections({ name, address }: VipSpec, keys: readonly Buffer[]): void {
+    const code = this.#options.fence.drain((table) => permitFlows(table, address, keys))
+    if (code === '') return void this.#installed.set(keys, address)
+    // Another program has removed the set. The repair calls `restorePermit`.
+    if (code === 'ENOENT') return
+    this.#log('warn', `VIP ${name} is not drained: ${code}`)
+    this.#options.drained([name])
   }
 
-  async #offer(drain: Drain): Promise<void> {
-    const {
-      id,
-      spec: { address },
-    } = drain
+  #offer({ id, spec: { address }, parts }: Drain, part: number): void {
     const mac = this.#options.linkOf(address)?.mac.toString('hex')
-    if (mac === undefined) return
-    await this.#inParts(drain, 'offer', (keys, part) => {
-      const last = part === drain.parts.length - 1
-      this.#send({ type: 'offer', id, address, mac, part, last, flows: Buffer.concat(keys).toString('base64') })
-    })
+    const flows = Buffer.concat(parts[part]!).toString('base64')
+    if (mac !== undefined) this.#send({ type: 'offer', id, address, mac, part, last: part === parts.length - 1, flows })
   }
 
-  #announceQuic(drains: readonly Drain[]): void {
-    for (const { id, spec, quicPorts } of drains)
-      if (quicPorts.length > 0) this.#send({ type: 'quic', id, address: spec.address })
+  #announceQuic({ id, spec, quicPorts }: Drain): void {
+    if (quicPorts.length > 0) this.#send({ type: 'quic', id, address: spec.address })
+  }
+
+  #announceEnd({ id }: Drain): void {
+    this.#byId.delete(id)
+    this.#send({ type: 'end', id })
   }
 
   /** Counts only after the VIP is released. Until then, new connections can still arrive. */
@@ -323,10 +349,13 @@ export class Drains {
     this.#relays.expire()
     this.#quicDrainers.expire(performance.now())
     const drains = [...this.#drains.values()]
-    this.#announceQuic(drains)
     this.#send({ type: 'status', drains: drains.map(({ id, next }) => ({ id, parts: next.offer })) })
-    // Keep the VIP on `lo` as long as nftables permits the drain, or a routing host would forward its packets away.
-    for (const { spec } of drains) if (this.#allowed(spec)) this.#local.keep(spec, permitMs)
+    void forEachInSlices(drains, (drain) => {
+      if (!this.#isActive(drain)) return
+      this.#announceQuic(drain)
+      // Keep the VIP on `lo` as long as nftables permits the drain, or a routing host would forward its packets away.
+      if (this.#allowed(drain.spec)) this.#local.keep(drain.spec, permitMs)
+    })
     if (drains.length > 0) this.#renewPermit()
     else void this.#forgetConnections()
   }
@@ -362,45 +391,51 @@ export class Drains {
     for (let pauseMs = countPauseMs; this.#drains.size > 0;) {
       await delay(pauseMs)
       const drains = [...this.#drains.values()]
-      await Promise.all(drains.map((drain) => this.#countQuic(drain)))
+      await inTurns(drains, (drain) => this.#countQuic(drain))
       const beganMs = performance.now()
       const found = await this.#list(drains.map(({ spec }) => spec))
       pauseMs = Math.min(tickMs, Math.max(countPauseMs, 10 * (performance.now() - beganMs)))
-      for (const drain of drains) if (this.#isActive(drain)) await this.#update(drain, found?.get(drain.spec.address))
+      const over: Drain[] = []
+      for (const drain of drains)
+        if (this.#isActive(drain) && (await this.#update(drain, found?.get(drain.spec.address)))) over.push(drain)
+      // A VIP may have returned and begun another hand-over meanwhile.
+      await this.#end(
+        over.filter((drain) => this.#isActive(drain) && !(this.#isHeld(drain.spec) && this.#allowed(drain.spec))),
+      )
     }
     this.#watching = undefined
   }
 
-  async #update(drain: Drain, open: readonly Connection[] | undefined): Promise<void> {
+  /** Records a drain's open connections, and resets them at its deadline. Resolves with whether the drain is over. */
+  async #update(drain: Drain, open: readonly Connection[] | undefined): Promise<boolean> {
     const { spec } = drain
-    const { log, drained } = this.#options
-    if (this.#isHeld(spec)) {
-      // The VIP is not handed over yet, or has returned to this node. Its connections continue under the lease.
-      if (!this.#allowed(spec)) this.#end(drain)
-      return
-    }
+    // The VIP is not handed over yet, or has returned to this node. Its connections continue under the lease.
+    if (this.#isHeld(spec)) return !this.#allowed(spec)
     drain.listed = undefined
     if (open !== undefined) drain.connections = open.slice(0, maxDrainedConnections)
     if (drain.connections.length === 0 && drain.quicConnections === 0) {
-      log('info', `VIP ${spec.name} is drained`)
-      drained([spec.name])
-    } else if (this.#allowed(spec)) return
-    else {
-      log('warn', `the drain of VIP ${spec.name} is over: resetting ${countOf(drain)} connections`)
-      const isWanted = (): boolean => this.#isActive(drain) && !this.#isHeld(spec)
-      await Promise.all([
-        drain.quicConnections === 0 ? undefined : this.#options.quic?.close(spec.address),
-        resetConnections(open ?? drain.connections, isWanted).catch((error: Error) => log('warn', error.message)),
-      ])
+      this.#log('info', `VIP ${spec.name} is drained`)
+      return true
     }
-    if (this.#isActive(drain)) this.#end(drain)
+    if (this.#allowed(spec)) return false
+    this.#log('warn', `the drain of VIP ${spec.name} is over: resetting ${countOf(drain)} connections`)
+    const isWanted = (): boolean => this.#isActive(drain) && !this.#isHeld(spec)
+    await Promise.all([
+      drain.quicConnections === 0 ? undefined : this.#options.quic?.close(spec.address),
+      resetConnections(open ?? drain.connections, isWanted).catch((error: Error) => this.#log('warn', error.message)),
+    ])
+    return true
   }
 
-  #end({ id, spec }: Drain): void {
-    this.#drains.delete(spec.address)
+  async #end(drains: readonly Drain[]): Promise<void> {
+    if (drains.length === 0) return
+    this.#options.drained(drains.map(({ spec }) => spec.name))
+    for (const { spec } of drains) this.#drains.delete(spec.address)
     this.#renewPermit()
-    this.#local.remove(spec)
+    await forEachInSlices(drains, (drain) => {
+      if (!this.#drains.has(drain.spec.address)) this.#local.remove(drain.spec)
+      this.#announceEnd(drain)
+    })
     if (this.#drains.size === 0) this.#local.restoreSettings()
-    this.#send({ type: 'end', id })
   }
 }

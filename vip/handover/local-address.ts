@@ -5,10 +5,12 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { textOf } from '../../messages/message.ts'
-import { addressLifetimeS, type Addresses } from '../kernel/addresses.ts'
+import { addressLifetimeS, renewMsPerAddress, type Addresses } from '../kernel/addresses.ts'
 import { sharePrefix } from '../kernel/parsed-addresses.ts'
 import type { VipSpec } from '../kernel/types.ts'
 
+/** The index of `lo` in every network namespace (LOOPBACK_IFINDEX). */
+const loopbackIndex = 1
 const hostPrefix = (address: string): number => (address.includes(':') ? 128 : 32)
 const arpAnnounceFile = (device: string): string => `/proc/sys/net/ipv4/conf/${device}/arp_announce`
 
@@ -16,6 +18,8 @@ export class LocalAddresses {
   readonly #addresses: Addresses
   /** `arp_announce` before the drain, by interface. */
   readonly #saved = new Map<string, string>()
+  /** Until when each address needs no renewal. */
+  readonly #dueMs = new Map<string, number>()
 
   constructor(addresses: Addresses) {
     this.#addresses = addresses
@@ -31,6 +35,7 @@ export class LocalAddresses {
 
   /** Adds the address, or renews it for at least `forMs`. Returns an error, or empty. */
   keep({ address, interface: device }: VipSpec, forMs: number): string {
+    if (performance.now() < (this.#dueMs.get(address) ?? 0)) return ''
     if (!address.includes(':') && !this.#saved.has(device)) {
       try {
         const before = readFileSync(arpAnnounceFile(device), 'utf8')
@@ -40,11 +45,21 @@ export class LocalAddresses {
         return (error as Error).message
       }
     }
-    return textOf(this.#addresses.put(address, hostPrefix(address), 'lo', addressLifetimeS(forMs)))
+    const spareMs = this.#dueMs.size * renewMsPerAddress
+    const error = this.#addresses.put(
+      address,
+      hostPrefix(address),
+      'lo',
+      addressLifetimeS(forMs + spareMs),
+      loopbackIndex,
+    )
+    if (error === '') this.#dueMs.set(address, performance.now() + spareMs)
+    return textOf(error)
   }
 
   remove({ address }: VipSpec): void {
-    this.#addresses.remove(address, hostPrefix(address), 'lo')
+    this.#dueMs.delete(address)
+    this.#addresses.remove(address, hostPrefix(address), loopbackIndex)
   }
 
   /** Restores `arp_announce`. Call it after the last drain. */

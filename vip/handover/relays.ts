@@ -3,15 +3,17 @@
  * relay up before the hand-over, so it does not matter which of them takes the VIP, now or later.
  */
 import type { Link } from '../kernel/addresses.ts'
+import { Slices } from '../kernel/slices.ts'
 import type { Fence } from '../fence/fence.ts'
 import { deleteTable, type NftMessage } from '../fence/nftables.ts'
 import type { DrainMessage, Offer, Progress } from './messages.ts'
-import { flowKeyBytes, relayFlows, relayTable } from '../fence/drain-rules.ts'
+import { flowKeyBytes, relayFlows, relayTable, stopRelayingFlows } from '../fence/drain-rules.ts'
 
 /** A relay ends when its draining node has been silent for this long; the clients then get resets from the holder. */
 export const silenceMs = 3000
-/** The most batches of connections that may wait to be written to nftables. Others are dropped and requested again. */
-const maxQueued = 256
+/** Limits on the batches of connections that wait to be written to nftables. Others are dropped and requested again. */
+const maxQueued = 8192
+const maxQueuedBytes = 8 * 1024 * 1024
 
 export interface RelaysOptions {
   readonly fence: Fence
@@ -28,20 +30,40 @@ export interface RelaysOptions {
 /** A batch of draining connections, and the node that asks for them to be forwarded. */
 type NodeOffer = Offer & { readonly node: string }
 
+/** An nftables table, shared by the drains that take the same route. Each table costs every packet a hook. */
+interface Table {
+  readonly name: string
+  readonly route: string
+  /** The newest relay of each VIP. */
+  readonly relays: Map<string, Relay>
+}
+
 interface Relay {
   readonly node: string
   readonly address: string
-  readonly table: string
+  readonly table: Table
   heardMs: number
-  nextPart: number
+  /** The batches of connections that are in the table, as they were offered. */
+  readonly parts: string[]
+}
+
+function keysOf(address: string, encoded: string): Buffer[] {
+  const flows = Buffer.from(encoded, 'base64')
+  const bytes = flowKeyBytes(address)
+  return Array.from({ length: flows.length / bytes }, (_, i) => flows.subarray(i * bytes, (i + 1) * bytes))
 }
 
 export class Relays {
   readonly #options: RelaysOptions
   readonly #relays = new Map<string, Relay>()
+  readonly #tables = new Map<string, Table>()
+  #tableNumber = 0
   #queue: NodeOffer[] = []
-  #working: NodeJS.Immediate | undefined
-  #tables = 0
+  /** The size of the batches that were queued since the queue was last empty. */
+  #queuedBytes = 0
+  /** Relays that have ended, but whose connections are still in a shared table. */
+  #ended: Relay[] = []
+  readonly #slices = new Slices(() => this.#forgetNext() || this.#relayNext(), 1)
 
   constructor(options: RelaysOptions) {
     this.#options = options
@@ -61,8 +83,11 @@ export class Relays {
   }
 
   offered(offer: NodeOffer): void {
-    if (this.#queue.length < maxQueued) this.#queue.push(offer)
-    this.#working ??= setImmediate(() => this.#work())
+    if (this.#queue.length === 0) this.#queuedBytes = 0
+    if (this.#queue.length >= maxQueued || this.#queuedBytes >= maxQueuedBytes) return
+    this.#queuedBytes += offer.flows.length
+    this.#queue.push(offer)
+    this.#slices.runSoon()
   }
 
   /** Keeps forwarding for these drains, and requests any batches of connections that have not arrived. */
@@ -70,7 +95,7 @@ export class Relays {
     for (const { id, parts } of drains) {
       const relay = this.#relays.get(id)
       if (relay !== undefined) relay.heardMs = performance.now()
-      if ((relay?.nextPart ?? 0) < parts && this.#queue.length === 0) this.#options.send({ type: 'missing', id })
+      if ((relay?.parts.length ?? 0) < parts && this.#queue.length === 0) this.#options.send({ type: 'missing', id })
     }
   }
 
@@ -79,7 +104,15 @@ export class Relays {
     const relay = this.#relays.get(id)
     if (relay === undefined) return
     this.#relays.delete(id)
-    this.#transact([deleteTable('netdev', relay.table)])
+    const { table, address } = relay
+    if (table.relays.get(address) !== relay) return
+    table.relays.delete(address)
+    if (table.relays.size > 0) {
+      this.#ended.push(relay)
+      return this.#slices.runSoon()
+    }
+    this.#tables.delete(table.route)
+    this.#transact([deleteTable('netdev', table.name)])
   }
 
   expire(): void {
@@ -88,34 +121,53 @@ export class Relays {
 
   /** Stops pending work. The kernel deletes the forwarding tables when the socket that owns them closes. */
   dispose(): void {
-    clearImmediate(this.#working)
+    this.#queue = []
+    this.#ended = []
   }
 
-  /** Writes one queued batch of connections to nftables per turn of the event loop. */
-  #work(): void {
+  /** Deletes one batch of an ended relay. It goes before new batches, which may list the same connections. */
+  #forgetNext(): boolean {
+    const relay = this.#ended.at(-1)
+    if (relay === undefined) return false
+    const flows = relay.parts.pop()
+    if (flows === undefined || relay.table.relays.size === 0) this.#ended.pop()
+    else this.#transact(stopRelayingFlows(relay.table.name, keysOf(relay.address, flows)))
+    return true
+  }
+
+  /** Writes one queued batch of connections to nftables. */
+  #relayNext(): boolean {
     const offer = this.#queue.shift()
-    this.#working = this.#queue.length === 0 ? undefined : setImmediate(() => this.#work())
-    if (offer === undefined) return
+    if (offer === undefined) return false
     const relay = this.#relays.get(offer.id) ?? this.#create(offer)
-    if (relay === undefined || offer.part !== relay.nextPart) return
-    const flows = Buffer.from(offer.flows, 'base64')
-    const bytes = flowKeyBytes(offer.address)
-    const keys = Array.from({ length: flows.length / bytes }, (_, i) => flows.subarray(i * bytes, (i + 1) * bytes))
-    if (!this.#apply(offer, relayFlows(relay.table, keys))) return
-    relay.nextPart = offer.part + 1
-    if (offer.last) this.#options.send({ type: 'relaying', id: offer.id, parts: relay.nextPart })
+    if (relay === undefined || offer.part !== relay.parts.length) return true
+    if (!this.#apply(offer, relayFlows(relay.table.name, keysOf(offer.address, offer.flows)))) return true
+    relay.parts.push(offer.flows)
+    if (offer.last) this.#options.send({ type: 'relaying', id: offer.id, parts: relay.parts.length })
+    return true
   }
 
   #create(offer: NodeOffer): Relay | undefined {
-    const { id, node, address, mac } = offer
+    const { id, node, address } = offer
+    const table = this.#tableFor(offer)
+    if (table === undefined) return undefined
+    const relay: Relay = { node, address, table, heardMs: performance.now(), parts: [] }
+    this.#relays.set(id, relay)
+    table.relays.set(address, relay)
+    return relay
+  }
+
+  #tableFor(offer: Offer): Table | undefined {
+    const { address, mac } = offer
     const link = this.#options.linkOf(address)
     if (link === undefined) return undefined
-    const table = `${this.#options.table}_relay_${++this.#tables}`
-    const route = { ...link, address, from: link.mac, to: Buffer.from(mac, 'hex'), members: this.#options.members() }
-    if (!this.#apply(offer, relayTable(table, route))) return undefined
-    const relay = { node, address, table, heardMs: performance.now(), nextPart: 0 }
-    this.#relays.set(id, relay)
-    return relay
+    const route = `${mac} ${link.index} ${flowKeyBytes(address)}`
+    if (this.#tables.has(route)) return this.#tables.get(route)
+    const name = `${this.#options.table}_relay_${++this.#tableNumber}`
+    const macs = { from: link.mac, to: Buffer.from(mac, 'hex'), members: this.#options.members() }
+    if (this.#apply(offer, relayTable(name, { ...link, address, ...macs })))
+      this.#tables.set(route, { name, route, relays: new Map() })
+    return this.#tables.get(route)
   }
 
   #apply({ address }: Offer, messages: readonly NftMessage[]): boolean {

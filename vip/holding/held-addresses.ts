@@ -5,15 +5,19 @@
 import { textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import { virtualMac } from '../fence/virtual-mac.ts'
-import { addressLifetimeS, type Addresses, type Link, type PresentAddress } from '../kernel/addresses.ts'
+import {
+  addressLifetimeS,
+  renewMsPerAddress,
+  type Addresses,
+  type Link,
+  type PresentAddress,
+} from '../kernel/addresses.ts'
 import type { Announcer } from '../kernel/packets.ts'
 import { Slices, takeFirst } from '../kernel/slices.ts'
 import type { VipLog, VipSpec } from '../kernel/types.ts'
 
 /** How often a new IPv6 address is checked for its local route, 1 ms apart, before it is announced anyway. */
 const maxRouteChecks = 50
-/** The kernel walks all addresses to renew one. So the interval grows with their number, which bounds the rate. */
-const renewMsPerAddress = 15
 /** Extra lifetime for the time that a renewal may wait behind the work for the other addresses. */
 const backlogMsPerAddress = 3
 

@@ -69,6 +69,9 @@ export const addressRenewMs = 900
 /** The address renewal interval if other programs can delete the fence. It keeps the default lifetime at 1 s. */
 export const shortAddressRenewMs = 250
 
+/** The kernel walks all addresses to renew one. So the interval grows with their number, which bounds the rate. */
+export const renewMsPerAddress = 15
+
 /** An address lifetime, in whole seconds, that outlasts both the lease and the next renewal. */
 export function addressLifetimeS(leaseRemainingMs: number, renewMs = addressRenewMs): number {
   return Math.ceil((leaseRemainingMs + renewMs + lifetimeReserveMs) / 1000)
@@ -90,11 +93,10 @@ export function interfaceFor(
   for (const [name, addresses] of Object.entries(interfaces)) {
     for (const { cidr, address: own } of addresses ?? []) {
       if (cidr === null || own === address) continue
-      const prefixLength = Number(cidr.split('/')[1])
-      if (!sharePrefix(own, address, prefixLength)) continue
+      const prefixLength = Number(cidr.slice(cidr.lastIndexOf('/') + 1))
+      if (prefixLength <= (best?.prefixLength ?? -1) || !sharePrefix(own, address, prefixLength)) continue
       // An address with a label is listed under that label (`eth0:1`), which begins with the interface's name.
-      if (best === undefined || prefixLength > best.prefixLength)
-        best = { interface: name.replace(/:.*/, ''), prefixLength }
+      best = { interface: name.replace(/:.*/, ''), prefixLength }
     }
   }
   return best

@@ -1,14 +1,17 @@
 /** Runs per-VIP work in short slices, between which the event loop handles heartbeats and lease renewals. */
 const sliceMs = 4
-/** A slice has at least this many steps, so that the work for a few VIPs is always done synchronously. */
-const minSteps = 8
 
 export class Slices {
   readonly #step: () => boolean
+  readonly #minSteps: number
   #busy = false
 
-  /** @param step does one piece of work, or returns false if there is none */
-  constructor(step: () => boolean) {
+  /**
+   * @param step does one piece of work, or returns false if there is none
+   * @param minSteps the fewest steps in a slice. By default, the work for a few VIPs is always done synchronously.
+   */
+  constructor(step: () => boolean, minSteps = 8) {
+    this.#minSteps = minSteps
     this.#step = step
   }
 
@@ -17,24 +20,34 @@ export class Slices {
     if (!this.#busy) this.#slice()
   }
 
+  /** Like `run`, but starts in the next turn of the event loop, for callers that add work in bursts. */
+  runSoon(): void {
+    if (!this.#busy) setImmediate(() => this.#slice())
+    this.#busy = true
+  }
+
   #slice(): void {
     this.#busy = true
     const endMs = performance.now() + sliceMs
     for (let steps = 1; this.#step(); steps++)
-      if (steps >= minSteps && performance.now() >= endMs) return void setImmediate(() => this.#slice())
+      if (steps >= this.#minSteps && performance.now() >= endMs) return void setImmediate(() => this.#slice())
     this.#busy = false
   }
 }
 
 /** Calls `visit` for each item, in slices. The first slice runs synchronously. */
-export function forEachInSlices<Item>(items: readonly Item[], visit: (item: Item) => void): Promise<void> {
+export function forEachInSlices<Item>(
+  items: readonly Item[],
+  visit: (item: Item) => void,
+  minSteps?: number,
+): Promise<void> {
   let next = 0
   return new Promise((resolve) => {
     new Slices(() => {
       if (next < items.length) visit(items[next++]!)
       if (next === items.length) resolve()
       return next < items.length
-    }).run()
+    }, minSteps).run()
   })
 }
 

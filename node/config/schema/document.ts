@@ -413,7 +413,7 @@ export const ConsoleSettings = Type.Object(
 export const ConfigurationDocument = Type.Object(
   {
     haechi: Type.Literal(1, { default: 1, description: 'Version of the document format.' }),
-    vips: Type.Array(Vip, { maxItems: 256, default: [], description: 'Virtual IP addresses of the cluster.' }),
+    vips: Type.Array(Vip, { maxItems: 2000, default: [], description: 'Virtual IP addresses of the cluster.' }),
     pools: Type.Array(Pool, { maxItems: 10_000, default: [], description: 'Groups of backend servers.' }),
     listeners: Type.Array(Listener, {
       maxItems: 4096,

@@ -214,10 +214,11 @@ export class Forwarding {
   hold(addresses: readonly string[]): void {
     const held = addresses.map((address) => bytesOf(address).toString('latin1'))
     const now = performance.now()
-    for (const vip of this.#held) if (!held.includes(vip)) this.#lateUntilMs.set(vip, now + lateMs)
-    const fresh = held.some((vip) => !this.#held.includes(vip))
+    const [before, after] = [new Set(this.#held), new Set(held)]
+    for (const vip of before.difference(after)) this.#lateUntilMs.set(vip, now + lateMs)
+    const fresh = !after.isSubsetOf(before)
     // What the new holder has said until now was not believed here: it has to be said again.
-    if (this.#held.some((vip) => !held.includes(vip))) this.#receivers.clear()
+    if (!before.isSubsetOf(after)) this.#receivers.clear()
     this.#held = held
     this.#sender.hold(held)
     // What began before this was known here is in the kernel; then the others are told everything.

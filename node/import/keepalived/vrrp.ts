@@ -29,7 +29,7 @@ const withoutEffect: ReadonlyMap<string, number> = new Map([
   ['no_track', 0],
 ])
 
-const maxVips = 256
+const maxVips = 2000
 
 export function readVrrp(draft: Draft, top: Block, machine: Machine): void {
   const instances = top.blocks(['vrrp_instance'], 1).map((statement) => readInstance(draft, statement, machine))

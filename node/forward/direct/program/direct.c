@@ -47,8 +47,14 @@ INLINE int find_service(struct packet *p) {
   return p->service < MAX_SERVICES;
 }
 
+INLINE __u64 *shared_deadline(void) {
+  struct address unspecified = {};
+  return bpf_map_lookup_elem(&leases, &unspecified);
+}
+
 INLINE int has_lease(struct packet *p) {
   __u64 *deadline = LOOKUP(leases, p, port_key.vip);
+  if (deadline && *deadline == SHARED_DEADLINE) deadline = shared_deadline();
   if (!deadline) return 0;
   __u64 now = bpf_ktime_get_ns();
   p->now = now / 1000000000;

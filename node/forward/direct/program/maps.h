@@ -25,6 +25,8 @@ struct address {
 };
 
 // VIP -> the end of its lease in nanoseconds of CLOCK_MONOTONIC. No entry means no lease. The heart creates and writes it.
+// The value SHARED_DEADLINE stands for the entry of the address ::, so that one write renews any number of VIPs.
+#define SHARED_DEADLINE 1
 MAP(leases, HASH, struct address, __u64, 4096, BPF_F_NO_PREALLOC);
 
 struct settings {
