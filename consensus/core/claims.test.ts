@@ -415,8 +415,8 @@ test('never two holders: clocks that drift, messages that are lost, late and twi
       for (const [id, node] of bench.nodes) {
         if (bench.down.has(id)) continue
         const rate = rates.get(id)!
-        const { names: held = [], untilMs: ms = 0 } = node.held(-Infinity, bench.clock(id)) ?? {}
-        for (const name of held) {
+        const { names: leased = [], untilMs: ms = 0 } = node.held(-Infinity, bench.clock(id)) ?? {}
+        for (const name of leased) {
           const other = until.get(name)
           if (other !== undefined && !other.id.startsWith(id) && other.ms > bench.now)
             t.fail(`seed ${seed}: ${id} and ${other.id} hold ${name} at ${bench.now}`)
@@ -442,4 +442,24 @@ test('never two holders: clocks that drift, messages that are lost, late and twi
     }
     t.true(held > 0, `seed ${seed}`)
   }
+})
+
+test('of 2,000 names requested together, those of another node stay with it until it drops them', (t) => {
+  const bench = new Bench('a', 'b', 'w!')
+  const names = Array.from({ length: 2000 }, (_, i) => `n${i}`)
+  const heldByA = () => bench.nodes.get('a')!.held(-Infinity, bench.now)!.names
+  bench.hold('b', 'n7', 'n1999')
+  bench.run(100)
+  bench.hold('a', ...names)
+  bench.run(300, () => t.deepEqual(bench.holders('n7'), ['b']))
+  t.is(heldByA().size, 1998)
+  bench.hold('b')
+  bench.run(300, () => t.true(heldByA().has('n8')))
+  const all = heldByA()
+  t.is(all.size, 2000)
+  bench.run(300)
+  t.true(heldByA() === all, 'renewals rebuild nothing')
+  bench.down.add('b').add('w')
+  bench.run(bench.timing.leaseMs)
+  t.is(heldByA().size, 0)
 })

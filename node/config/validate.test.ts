@@ -85,9 +85,9 @@ const bad: readonly (readonly [string, unknown, string, RegExp])[] = [
   ['a pool is text', { ...base, pools: ['web'] }, '/pools/0', /expected an object, found "web"/],
   [
     'too many VIPs',
-    { vips: many(257, (i) => ({ name: `v${i}`, address: `10.0.${i >> 8}.${i & 255}` })) },
+    { vips: many(2001, (i) => ({ name: `v${i}`, address: `10.0.${i >> 8}.${i & 255}` })) },
     '/vips',
-    /at most 256 entries, found 257/,
+    /at most 2000 entries, found 2001/,
   ],
 
   ['name missing', withPool({ name: undefined }), '/pools/0/name', /is missing; expected a name/],

@@ -3,11 +3,11 @@
  * desired placement (`placement.ts`), and each node claims the addresses of its groups from consensus. Consensus
  * guarantees one holder per address, even if the gossip is lost or stale.
  */
-import ipaddr from 'ipaddr.js'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, textOf, type Message } from '../../messages/message.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
 import type { Consensus } from '../../consensus/contract/consensus.ts'
+import { parsedAddress } from '../../vip/kernel/parsed-addresses.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import { readiness, type Readiness, type StatusReports } from './readiness.ts'
 import type { GroupsMessage } from '../ipc/link.ts'
@@ -53,8 +53,10 @@ type Result = { readonly ok: true; readonly to: NodeId } | { readonly ok: false;
 export class Groups {
   readonly #options: GroupsOptions
   #config: GroupsMessage = { type: 'groups', groups: [], spread: false }
-  /** `address` is in canonical form, because it is the name under which the VIP is claimed from consensus. */
-  #vips: readonly { readonly name: string; readonly address: string; readonly group: string }[] = []
+  /** By group. They are in canonical form, because they are the names under which VIPs are claimed from consensus. */
+  #addresses: ReadonlyMap<string, readonly string[]> = new Map()
+  /** By group: the holders of its addresses, and undefined if one has none. Filled on demand. */
+  readonly #groupHolders = new Map<string, ReadonlySet<NodeId | undefined>>()
   #leader: NodeId = ''
   #term = 0
   #number = 0
@@ -69,7 +71,9 @@ export class Groups {
   /** Nodes that lost their groups unexpectedly. Each gets no group until it sends a status report after this time. */
   readonly #lostMs = new Map<NodeId, number>()
   #claimed = ''
-  #own: readonly string[] = []
+  /** What the last claim was computed from. Empty after a change that it does not show. */
+  #claimInputs = ''
+  #own: ReadonlySet<string> = new Set()
   /** Addresses that are assigned to another node, but stay claimed here until their requests in flight have ended. */
   readonly #finishing = new Set<string>()
   #leaving = false
@@ -98,11 +102,11 @@ export class Groups {
 
   configure(config: GroupsMessage, vips: readonly VipSpec[]): void {
     const groupOf = new Map(config.groups.flatMap(({ name, vips: names }) => names.map((vip) => [vip, name] as const)))
-    this.#vips = vips.map(({ name, address }) => ({
-      name,
-      address: ipaddr.parse(address).toString(),
-      group: groupOf.get(name) ?? defaultGroup,
-    }))
+    const byGroup = Map.groupBy(vips, ({ name }) => groupOf.get(name) ?? defaultGroup)
+    const canonical = ({ address }: VipSpec): string => parsedAddress(address).canonical
+    this.#addresses = new Map([...byGroup].map(([group, members]) => [group, members.map(canonical)]))
+    this.#groupHolders.clear()
+    this.#claimInputs = ''
     if (JSON.stringify(config) !== JSON.stringify(this.#config)) {
       // An operator's manual placement applies only to the configuration under which it was made.
       this.#pinned.clear()
@@ -134,6 +138,7 @@ export class Groups {
   promised(holders: ReadonlyMap<string, NodeId>): void {
     const before = this.#holders
     this.#holders = holders
+    this.#groupHolders.clear()
     for (const [group, id] of this.#placed) {
       const held = (by: ReadonlyMap<string, NodeId>) =>
         this.#addressesOf(group).some((address) => by.get(address) === id)
@@ -230,8 +235,15 @@ export class Groups {
     })
   }
 
-  #addressesOf(group: string): string[] {
-    return this.#vips.filter((vip) => vip.group === group).map(({ address }) => address)
+  #addressesOf(group: string): readonly string[] {
+    return this.#addresses.get(group) ?? []
+  }
+
+  #holdsAll(id: NodeId, group: string): boolean {
+    const holders =
+      this.#groupHolders.get(group) ?? new Set(this.#addressesOf(group).map((address) => this.#holders.get(address)))
+    this.#groupHolders.set(group, holders)
+    return [...holders].every((holder) => holder === id)
   }
 
   /** Assigns no group to a node until it sends a status report, at least `afterMs` from now. */
@@ -286,7 +298,7 @@ export class Groups {
     const isSettled = now >= this.#settledMs
     const taken: [string, NodeId][] = []
     for (const [name, id] of this.#placed) {
-      const isTaken = this.#addressesOf(name).every((address) => this.#holders.get(address) === id)
+      const isTaken = this.#holdsAll(id, name)
       const sinceMs = isTaken ? now : (this.#placedMs.get(name) ?? now)
       const isLate = now - sinceMs > acquireTimeoutMs
       this.#placedMs.set(name, isLate ? now : sinceMs)
@@ -333,18 +345,22 @@ export class Groups {
   #claim(): void {
     const { self, consensus, ownReadiness } = this.#options
     const mayHold = !this.#leaving && ownReadiness() !== readiness.notReady
-    const own = this.#vips
-      .filter(({ group }) => !this.divided || (mayHold && this.#placed.get(group) === self))
-      .map(({ address }) => address)
-    const leaving = this.#own.filter(
-      (address) => !own.includes(address) && !this.#finishing.has(address) && this.#holders.get(address) === self,
+    const groups = [...this.#addresses.keys()].filter(
+      (group) => !this.divided || (mayHold && this.#placed.get(group) === self),
+    )
+    const inputs = `${mayHold} ${groups.join(' ')}`
+    if (inputs === this.#claimInputs) return
+    this.#claimInputs = inputs
+    const own = new Set(groups.flatMap((group) => this.#addressesOf(group)))
+    const leaving = [...this.#own].filter(
+      (address) => !own.has(address) && !this.#finishing.has(address) && this.#holders.get(address) === self,
     )
     this.#own = own
     if (mayHold && leaving.length > 0) void this.#finish(leaving)
     // A node that cannot serve releases its addresses without waiting for requests in flight.
-    const names = this.#vips
-      .map(({ address }) => address)
-      .filter((address) => own.includes(address) || (mayHold && this.#finishing.has(address)))
+    const names = [...this.#addresses.values()]
+      .flat()
+      .filter((address) => own.has(address) || (mayHold && this.#finishing.has(address)))
     const claimed = `${this.divided} ${names.join(' ')}`
     if (claimed === this.#claimed) return
     this.#claimed = claimed
@@ -355,6 +371,7 @@ export class Groups {
     for (const address of addresses) this.#finishing.add(address)
     await this.#options.finish(addresses)
     for (const address of addresses) this.#finishing.delete(address)
+    this.#claimInputs = ''
     this.#claim()
   }
 }

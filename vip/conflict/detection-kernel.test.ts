@@ -129,3 +129,21 @@ onHosts('a foreign claim of a VIP that is held: announced again, and told with t
     await until('a neighbour has the right one again', async () => (await known()) === mac)
   }
 })
+
+onHosts("bug: the ARP replies of a node's second interface on the same link were reported as a conflict", async (t) => {
+  const { hosts } = t.context
+  await hosts.addInterface('a', 'eth1')
+  const a = await hosts.holder('a', { vips: [{ ...vip(v4), detectDuplicates: false }] })
+  a.lease(1, 50_000)
+  const { macs } = await a.reaches('held')
+  // A real conflict shows when both nodes have finished probing.
+  const taken = '10.77.0.101'
+  await take(hosts, [taken], 'add')
+  const vips = [vip(v4), vip(taken)]
+  await a.configure(vips)
+  const b = await hosts.holder('b', { vips, members: [macs] })
+  for (const holder of [a, b]) {
+    await until('the real conflict', async () => (await holder.report()).vips[1]!.error !== '')
+    t.is((await holder.report()).vips[0]!.error, '')
+  }
+})

@@ -177,3 +177,22 @@ inNamespace('without CAP_BPF there is no lease map, and VIPs are held all the sa
   )
   t.deepEqual(seen, { hasMap: false, states: ['held', 'held'] })
 })
+
+inNamespace('2,000 VIPs share one deadline, which covers no address that has left the lease', async (t) => {
+  const seen = await scenario(`${withFence}
+    const others = Array.from({ length: 1998 }, (_, i) => 'fd78::1:' + i)
+    await open([...others, v4, v6])
+    look('all')
+    const fewer = [...others, v6]
+    await open(fewer)
+    look('fewer')
+    await open(fewer, 100)
+    await delay(100)
+    look('not renewed')
+    await open([v4])
+    look('one')
+    await open(fewer)
+    fence.close()
+    look('closed')`)
+  t.deepEqual(seen, { all: [v4, v6], fewer: [v6], 'not renewed': [], one: [v4], closed: [] })
+})

@@ -51,6 +51,7 @@ async function obey(command: string, argument: string): Promise<unknown> {
     case 'report':
       return {
         vips: manager.status(),
+        macs: Buffer.from(manager.macs()).toString('hex'),
         renewals: renewalsUs.length,
         renewalUs: Math.round(median(renewalsUs)),
         cpuUs: cpuUs(),

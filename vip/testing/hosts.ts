@@ -129,6 +129,16 @@ export class Hosts {
     return [...output.matchAll(/counter packets (\d+)/g)].map((match) => Number(match[1]))
   }
 
+  /** Connects a host to the bridge a second time. */
+  async addInterface(host: HostName, name: string): Promise<void> {
+    const peer = `peer name ${name} netns ${this.namespace(host)}`
+    await must(
+      ['ip', '-n', `${this.#prefix}-bridge`, '-batch', '-'],
+      `link add name ${host}-${name} up master br0 type veth ${peer}\n`,
+    )
+    await must(['ip', '-n', this.namespace(host), 'link', 'set', name, 'up'])
+  }
+
   /** Unplugs or reconnects a host's link. */
   async cable(host: HostName, plugged: boolean): Promise<void> {
     await must(['ip', '-n', `${this.#prefix}-bridge`, 'link', 'set', 'dev', host, plugged ? 'up' : 'down'])
@@ -217,6 +227,8 @@ export function vip(address: string, name = address): VipSpec {
 
 export interface HolderReport {
   readonly vips: readonly VipStatus[]
+  /** The MAC addresses that it tells other nodes, in hexadecimal. */
+  readonly macs: string
   readonly renewals: number
   /** The median duration of a `lease()` call, in microseconds. */
   readonly renewalUs: number

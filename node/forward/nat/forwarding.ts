@@ -77,7 +77,7 @@ export class Forwarding {
   #full: ReadonlySet<string> = new Set()
   readonly #total = new Map<string, number>()
   /** VIPs that this node holds, as in keys; and until when the last changes of others that it held count. */
-  #held: readonly string[] = []
+  #held: ReadonlySet<string> = new Set()
   readonly #lateUntilMs = new Map<string, number>()
   readonly #returnPaths: ReturnPathReport
   /** It stays set while the table exists: connections outlive the setting that made them. */
@@ -214,12 +214,12 @@ export class Forwarding {
   hold(addresses: readonly string[]): void {
     const held = addresses.map((address) => bytesOf(address).toString('latin1'))
     const now = performance.now()
-    const [before, after] = [new Set(this.#held), new Set(held)]
+    const [before, after] = [this.#held, new Set(held)]
     for (const vip of before.difference(after)) this.#lateUntilMs.set(vip, now + lateMs)
     const fresh = !after.isSubsetOf(before)
     // What the new holder has said until now was not believed here: it has to be said again.
     if (!before.isSubsetOf(after)) this.#receivers.clear()
-    this.#held = held
+    this.#held = after
     this.#sender.hold(held)
     // What began before this was known here is in the kernel; then the others are told everything.
     if (fresh) void this.#read()
@@ -227,7 +227,7 @@ export class Forwarding {
 
   #isOwn(key: string, nowMs: number): boolean {
     const vip = vipOf(key)
-    return this.#held.includes(vip) || (this.#lateUntilMs.get(vip) ?? 0) > nowMs
+    return this.#held.has(vip) || (this.#lateUntilMs.get(vip) ?? 0) > nowMs
   }
 
   #everyTurn(): void {
@@ -316,7 +316,7 @@ export class Forwarding {
     const receiver = this.#receivers.get(from) ?? new Receiver()
     this.#receivers.set(from, receiver)
     const { put, ended, only, answer } = receiver.hear(message, performance.now())
-    const held = (key: string): boolean => this.#held.includes(vipOf(key))
+    const held = (key: string): boolean => this.#held.has(vipOf(key))
     this.#forget(ended.filter((key) => !held(key)))
     // Of a VIP that this node has taken over meanwhile, the last word of the one before adds what is not known yet.
     const late = put.filter(({ key }) => held(key) && !this.#flows.has(key))
@@ -376,7 +376,7 @@ export class Forwarding {
     const bytes = this.#ruleset === undefined ? new Map<string, number>() : counters()
     return this.#services.map((service) => {
       const { name, vip } = service
-      const held = this.#held.includes(bytesOf(vip).toString('latin1'))
+      const held = this.#held.has(bytesOf(vip).toString('latin1'))
       const connectionsTotal = this.#keysOf(service).reduce((sum, key) => sum + (this.#total.get(key) ?? 0), 0)
       return {
         name,
@@ -399,7 +399,7 @@ export class Forwarding {
     for (const service of this.#services) {
       const target = service.pool === pool ? service.targets.find(({ name }) => name === member) : undefined
       const vip = bytesOf(service.vip)
-      if (target === undefined || !this.#held.includes(vip.toString('latin1'))) continue
+      if (target === undefined || !this.#held.has(vip.toString('latin1'))) continue
       const address = bytesOf(target.address)
       for (let port = service.port; port <= service.portEnd; port++) {
         sum += this.#flows.count(

@@ -227,7 +227,8 @@ class ProxyWorker {
   async #updateListeners(table: WorkerTable, held: readonly string[] | undefined): Promise<ListenerFailure[]> {
     const { pools } = table
     const failures: ListenerFailure[] = []
-    const isHeld = (plan: ListenerPlan): boolean => !plan.vip || held === undefined || held.includes(plan.address)
+    const addresses = held && new Set(held)
+    const isHeld = (plan: ListenerPlan): boolean => !plan.vip || addresses === undefined || addresses.has(plan.address)
     const wanted = new Map<string, ListenerPlan>()
     for (const plan of table.listeners) if (isHeld(plan)) wanted.set(Listening.keyOf(plan), plan)
     // The swap: from here on new requests use the new table. Those under way keep the routes that they began with.
