@@ -21,6 +21,7 @@ names.push(
   'reaction',
   'resets',
   'traffic',
+  'vips',
   ...filterNames,
 )
 const [name, ...rest] = process.argv.slice(2)

@@ -25,7 +25,14 @@ export async function keepalivedVersion(): Promise<string | undefined> {
 }
 
 /** keepalived.conf of one host. Everything that is not named keeps its default. Pure. */
-export function keepalivedConfiguration(vip: string, priority: number, advertSeconds: number): string {
+export function keepalivedConfiguration(
+  vip: string,
+  priority: number,
+  advertSeconds: number,
+  moreVips: readonly string[] = [],
+): string {
+  // An advertisement holds at most 255 addresses, of one family. Excluded addresses move without being listed in it.
+  const excluded = moreVips.length === 0 ? '' : `  virtual_ipaddress_excluded {\n    ${moreVips.join('\n    ')}\n  }\n`
   return `global_defs {
   vrrp_version 3
 }
@@ -38,7 +45,7 @@ vrrp_instance front {
   virtual_ipaddress {
     ${vip}/24
   }
-}
+${excluded}}
 `
 }
 
@@ -57,6 +64,7 @@ defaults
   timeout server 60s
 listen web
   bind :${ports.listener}
+  bind :::${ports.listener} v6only
   http-response add-header Via "1.1 ${name}"
 ${backends.map((host) => `  server ${host.name} ${host.address}:${ports.backend}\n`).join('')}`
 }
@@ -86,11 +94,13 @@ class KeepalivedNode implements DrillNode {
     return this.host.name
   }
 
-  configure(priority: number, advertSeconds: number): void {
+  configure(priority: number, advertSeconds: number, moreVips: readonly string[]): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 })
-    writeFileSync(this.#file('keepalived.conf'), keepalivedConfiguration(this.#lab.plan.vip, priority, advertSeconds), {
-      mode: 0o600,
-    })
+    writeFileSync(
+      this.#file('keepalived.conf'),
+      keepalivedConfiguration(this.#lab.plan.vip, priority, advertSeconds, moreVips),
+      { mode: 0o600 },
+    )
     const { pools } = seedDocument(this.#lab)
     // On its own address, too: there it can be asked whether it serves before it has the VIP.
     const listeners = [this.#lab.plan.vip, this.host.address].map((address, i) => ({
@@ -216,10 +226,10 @@ export class KeepalivedPair implements DrillSystem<DrillNode> {
   }
 
   /** Starts it on both hosts, with kernels as after a boot. Nothing else may answer for the VIP. */
-  async start(advertSeconds: number): Promise<void> {
+  async start(advertSeconds: number, moreVips: readonly string[] = []): Promise<void> {
     for (const [i, node] of this.#nodes.entries()) {
       await node.host.reset()
-      node.configure(150 - 50 * i, advertSeconds)
+      node.configure(150 - 50 * i, advertSeconds, moreVips)
       node.start()
     }
     await this.waitHealthy()
