@@ -448,6 +448,7 @@ test('of 2,000 names requested together, those of another node stay with it unti
   const bench = new Bench('a', 'b', 'w!')
   const names = Array.from({ length: 2000 }, (_, i) => `n${i}`)
   const heldByA = () => bench.nodes.get('a')!.held(-Infinity, bench.now)!.names
+  bench.hold('a')
   bench.hold('b', 'n7', 'n1999')
   bench.run(100)
   bench.hold('a', ...names)

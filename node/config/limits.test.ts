@@ -234,3 +234,13 @@ test('more than 256 rate limits or abuse settings, or 1,024 sources, need level 
     'expected at most 1024 Consul and registration sources, found 1025',
   ])
 })
+
+test('more than 256 VIPs need level 7', (t) => {
+  const levels = [256, 257, 2000].map((length) => {
+    const result = validateDocument({
+      vips: Array.from({ length }, (_, i) => ({ name: `v${i}`, address: `fd00::1:${i}` })),
+    })
+    return result.ok && newerFields(result.document, 6).map(({ level }) => level)
+  })
+  t.deepEqual(levels, [[], [7], [7]])
+})

@@ -34,9 +34,12 @@ test('an advertisement claims its target', (t) => {
 })
 
 test('the most VIPs that there can be fit into a filter', (t) => {
-  const addresses = Array.from({ length: 256 }, (_, i) => `fd77::${i.toString(16)}`)
-  t.true(neighbourClaims(addresses).length <= 4096)
-  t.true(passes(neighbourClaims(addresses), unsolicitedAdvertisement('fd77::ff', mac, false)) > 0)
+  const addresses = Array.from({ length: 2000 }, (_, i) => `fd77::${3 * i}`)
+  const filter = neighbourClaims(addresses)
+  const isPassed = (address: string): boolean => passes(filter, unsolicitedAdvertisement(address, mac, false)) > 0
+  t.true(filter.length <= 512)
+  t.true(addresses.every(isPassed))
+  t.false(isPassed('fd77::f000'))
 })
 
 test('the probes (RFC 5227 §2.1.1, RFC 4862 §5.4.2)', (t) => {

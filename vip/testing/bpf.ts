@@ -9,8 +9,8 @@ export function passes(program: readonly BpfInstruction[], frame: Buffer): numbe
     const [code, ifTrue, ifFalse, operand] = program[at]!
     if (code === 0x06) return operand
     if (code === 0x15) at += register === operand ? ifTrue : ifFalse
-    if (code === 0x25) at += register > operand ? ifTrue : ifFalse
-    if (code === 0x35) at += register >= operand ? ifTrue : ifFalse
+    else if (code === 0x25) at += register > operand ? ifTrue : ifFalse
+    else if (code === 0x35) at += register >= operand ? ifTrue : ifFalse
     else if (code === 0x45) at += (register & operand) !== 0 ? ifTrue : ifFalse
     else if (code === 0x54) register &= operand
     else if (code === 0x20 && operand + 4 <= frame.length) register = frame.readUInt32BE(operand)

@@ -2,9 +2,9 @@ import test from 'ava'
 import { noFiles } from '../draft/files.ts'
 import { convert, type Conversion } from '../import.ts'
 
-/** 2,000 HTTPS virtual servers in 10 partitions, each with its own pool of five, certificate and iRule. */
+/** At least 2,000 HTTPS virtual servers in 10 partitions, each with its own pool of five, certificate and iRule. */
 function largeFile(addresses: number): string {
-  return Array.from({ length: 2000 }, (_, index) => {
+  return Array.from({ length: Math.max(2000, addresses) }, (_, index) => {
     const name = `/Team${index % 10}/app${index}`
     const host = index % addresses
     const members = [1, 2, 3, 4, 5].map((member) => `10.${index >> 8}.${index & 255}.${member}:80 { }`)
@@ -36,9 +36,9 @@ test('2,000 virtual servers are imported within 20 s', (t) => {
 })
 
 test('more addresses than a document holds are reported, and a selection fits', (t) => {
-  const text = largeFile(2000)
+  const text = largeFile(2001)
   const all = convert(text, 'f5') as Conversion
-  t.regex(all.problems[0]!.message, /select some of them.*256/)
-  t.is(all.virtualServers!.length, 2000)
+  t.regex(all.problems[0]!.message, /select some of them.*2,?000/)
+  t.is(all.virtualServers!.length, 2001)
   t.deepEqual((convert(text, 'f5', noFiles, { virtualServers: ['/Team1/*'] }) as Conversion).problems, [])
 })

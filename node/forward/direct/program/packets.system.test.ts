@@ -175,17 +175,14 @@ testEach('forwards no truncated packet', (t, rig) => {
   t.deepEqual(rig.drops(), { malformed: 27 })
 })
 
-testEach(
-  'a VIP that refers to the shared deadline is forwarded only until that deadline',
-  (t, rig, { vip, client }) => {
-    rig.program.setLease(vip, 1n)
-    t.deepEqual([rig.tcp(5000), rig.tcp(5001, syn), rig.send(rig.frame(6, tcp(5000, 22)))], ['drop', 'drop', 'pass'])
-    rig.program.setLease('::', endlessLease)
-    t.is(rig.tcp(5000), 1)
-    rig.program.setLease('::', process.hrtime.bigint())
-    t.deepEqual([rig.tcp(5000), rig.tcp(5001, syn), rig.send(rig.frame(6, tcp(5000, 22)))], ['drop', 'drop', 'pass'])
-  },
-)
+testEach('a VIP that refers to the shared deadline is forwarded only until that deadline', (t, rig, { vip }) => {
+  rig.program.setLease(vip, 1n)
+  t.deepEqual([rig.tcp(5000), rig.tcp(5001, syn), rig.send(rig.frame(6, tcp(5000, 22)))], ['drop', 'drop', 'pass'])
+  rig.program.setLease('::', endlessLease)
+  t.is(rig.tcp(5000), 1)
+  rig.program.setLease('::', process.hrtime.bigint())
+  t.deepEqual([rig.tcp(5000), rig.tcp(5001, syn), rig.send(rig.frame(6, tcp(5000, 22)))], ['drop', 'drop', 'pass'])
+})
 
 testEach('forwards nothing past the lease', (t, rig, { vip, other, client }) => {
   rig.program.setLease(vip, process.hrtime.bigint() + 600_000_000_000n)
