@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
-import { powerOff, type DrillNode } from '../drills/faults.ts'
+import type { DrillNode } from '../drills/faults.ts'
 import { KeepalivedPair, keepalivedVersion } from '../drills/keepalived.ts'
 import { startSweeper, type Sweep } from '../drills/vip-sweep.ts'
 import { datacenterDocument } from '../lab/datacenter.ts'
@@ -56,7 +56,7 @@ async function measureIdle(
 async function measurePowerOff(label: string, holder: DrillNode): Promise<Sweep> {
   // Unplugging takes a moment. The freeze makes the instant of the failure exact.
   holder.freezeTree()
-  const [result] = await Promise.all([sweep(), powerOff.begin(holder)])
+  const [result] = await Promise.all([sweep(), holder.host.linkDown().then(() => holder.kill9Tree())])
   const { allMs } = await sweep()
   console.log(
     `power-off, ${label}: the last VIP serves after ${result.lastMs} ms; all checked after ${result.allMs} ms (a check alone takes ${allMs} ms)`,
@@ -91,7 +91,7 @@ try {
   const { holder, term } = await lab.waitHealthy()
   const takeover = await measurePowerOff('Haechi', lab.node(holder))
   await delay(settleMs)
-  const elections = ((await lab.node(otherNode(holder)).api('GET', '/status')).body as ClusterOverview).term - term
+  const elections = (await lab.node(otherNode(holder)).get<ClusterOverview>('/status')).term - term
   const idleRatio = Math.max(many.holder / one.holder, many.standby / one.standby)
   console.log(`elections after the power-off: ${elections}; idle CPU: ${idleRatio.toFixed(2)} times that with one VIP`)
   if (takeover.lastMs > 1000 || elections !== 1 || idleRatio > 2) process.exitCode = 1
