@@ -57,7 +57,11 @@ export class RouteDump {
 
   /** @throws SyscallError */
   constructor() {
-    this.#netlink.send(netlinkMessage(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP, 1, Buffer.alloc(routeHeaderBytes)))
+    // Leave out the local routes, of which every held VIP has one.
+    const header = Buffer.alloc(routeHeaderBytes)
+    header[7] = RTN_UNICAST
+    this.#netlink.filterDumps()
+    this.#netlink.send(netlinkMessage(RTM_GETROUTE, NLM_F_REQUEST | NLM_F_DUMP, 1, header))
   }
 
   /** Reads one datagram. After the last, returns the connected networks and the widest route of each gateway. */

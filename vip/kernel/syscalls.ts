@@ -19,6 +19,8 @@ const SOCK_CLOEXEC = 0o2000000
 const MSG_DONTWAIT = 0x40
 const MSG_NOSIGNAL = 0x4000
 const SOL_SOCKET = 1
+const SOL_NETLINK = 270
+const NETLINK_GET_STRICT_CHK = 12
 const IPPROTO_RAW = 255
 const SO_SNDBUF = 7
 const SO_RCVBUF = 8
@@ -94,6 +96,11 @@ export class Netlink {
 
   setReceiveBuffer(bytes: number): void {
     setBuffer(this.#fd, 'receive', bytes)
+  }
+
+  /** Has the kernel filter dumps by the fields of the request's header (Linux ≥ 4.20). Older kernels send everything. */
+  filterDumps(): void {
+    setsockopt(this.#fd, SOL_NETLINK, NETLINK_GET_STRICT_CHK, Buffer.of(1, 0, 0, 0), 4)
   }
 
   /** Has the kernel discard the notifications that requests on `sender` cause. @throws SyscallError */
