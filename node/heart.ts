@@ -67,7 +67,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const snapshots = new Snapshots(node)
   const control: VipControl = new VipControl({ node, peers, own, comparer, channel, pairChanged: () => status.queue() })
   const pair = () => control.survivor?.status
-  const status = new StatusReporter({ node, channel, pair, measured })
+  const status = new StatusReporter({ node, channel, pair, measured, serveAlone: () => control.override?.status })
   const setReady = (ready: boolean, reason: string): void => {
     if (!own.setReady(ready, reason)) return
     if (!ready) policy.resign(reason)

@@ -29,6 +29,7 @@ import { Readiness } from './child/readiness.ts'
 import { Reconciler } from './child/reconciler.ts'
 import { Replica } from './child/replica.ts'
 import { reportEveryMs, Reports } from './child/reports.ts'
+import { ServeAloneRequests } from './child/serve-alone.ts'
 import { DrillRunner } from './drills/runner.ts'
 import { aliveEveryMs, Link, type ToChild, type ToHeart } from './ipc/link.ts'
 import { admit, type AdmissionOptions } from './membership/admission.ts'
@@ -118,7 +119,8 @@ const readiness = new Readiness({ identity, log, heart, replica, proposals, repo
 const onSettled = (): void => reports.publishChangeSoon()
 const reconciler = new Reconciler({ log, heart, replica, plane, settings, readiness, isStopping, onSettled })
 const monitoring = new Monitoring({ ...node, heart, replica, reports, reconciler, plane, history })
-const context = createContext({ ...node, ...cluster, plane, monitoring, reports, recentLog, ownSummary })
+const serveAlone = new ServeAloneRequests({ ...node, ...cluster })
+const context = createContext({ ...node, ...cluster, plane, monitoring, reports, recentLog, ownSummary, serveAlone })
 const drills = new DrillRunner(context, log)
 const scheduler = new Scheduler(context, log)
 const watches = new WatchRunner(context, log)
@@ -218,6 +220,7 @@ async function everySecond(): Promise<void> {
       .tick(Date.now())
       .catch(({ message, stack }: Error) => log('error', `scheduled changes: ${message}`, { stack }))
     updates.tick()
+    void serveAlone.tick()
     void watches.tick()
   }
   await monitoring.record(own)

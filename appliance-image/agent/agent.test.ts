@@ -237,6 +237,8 @@ test('the node may not do what is for who stands at the machine, and nothing is 
   t.is(await code('POST', '/updates/install', { sha256: '../../etc/passwd' }), 'invalid-request')
   t.is(await code('POST', '/updates/install', { sha256: 'f'.repeat(64), allowDowngrade: 'yes' }), 'invalid-request')
   t.is(await code('POST', '/password-reset', {}, agent.consoleSocket), 'node-silent')
+  t.is(await code('PUT', '/serve-alone', { enabled: true }), 'not-found')
+  t.is(await code('PUT', '/serve-alone', { enabled: true }, agent.consoleSocket), 'node-silent')
   t.false(agent.ran.some((line) => line.includes('reboot')))
   await t.throwsAsync(askAgent('GET', '/status', {}, join(agent.data, 'nobody.sock')), {
     instanceOf: NoAgent,

@@ -8,6 +8,7 @@ import { findSeed, type FoundSeed } from '../first-boot/volumes.ts'
 import { demandFactoryReset, isDataLost, type ResetPlaces, withdrawFactoryReset } from './factory-reset.ts'
 import { joinAnew } from './join-cluster.ts'
 import { resetPassword } from './password-reset.ts'
+import { setServeAlone } from './serve-alone.ts'
 import type { Run } from './program.ts'
 import { type Slots, slots } from './rauc.ts'
 import { currentRecord, readRecord, type Release } from './record.ts'
@@ -178,6 +179,13 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       console: true,
       fields: { user: { type: 'string', default: '', pattern: /^[^\p{C}/]{1,128}$/u } },
       run: async ({ body }) => ({ body: await resetPassword(nodeSocket, body['user'] as string) }),
+    },
+    {
+      method: 'PUT',
+      path: '/serve-alone',
+      console: true,
+      fields: { enabled: { type: 'boolean' } },
+      run: async ({ body }) => ({ body: await setServeAlone(nodeSocket, body['enabled'] as boolean) }),
     },
     {
       method: 'PUT',

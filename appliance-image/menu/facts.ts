@@ -1,10 +1,11 @@
 /** What the menu knows of its machine and the cluster. Types, and questions about them. Pure. */
 import type { CardFacts } from '../agent/card-facts.ts'
-import type { EventData } from '../../node/api/contract/types.ts'
+import type { ClusterOverview, EventData } from '../../node/api/contract/types.ts'
 
 export type Member = EventData['node']
 export type Vip = EventData['vip']
 export type Alarm = EventData['alarm']
+export type Quorum = Pick<ClusterOverview, 'anchorsOnStop' | 'serveAlone'>
 
 /** The node or witness of this machine. */
 export type NodeFacts =
@@ -20,6 +21,7 @@ export type NodeFacts =
       readonly vips: readonly Vip[]
       /** The worst first. */
       readonly alarms: readonly Alarm[]
+      readonly quorum?: Quorum
     }
 
 /** What the agent says. */
@@ -84,6 +86,18 @@ export function hasStandIn({ node }: Facts): boolean {
     node.state === 'up' &&
     node.members.some((member) => member.role === 'node' && member.id !== node.id && member.reachable)
   )
+}
+
+/** Whether this is one of two nodes, and a clean stop makes the other one the anchor node, which keeps serving. */
+export function leavesAnchor(facts: Facts): boolean {
+  return facts.node.state === 'up' && facts.node.quorum?.anchorsOnStop === true && hasStandIn(facts)
+}
+
+/** The step of the serve-alone override that applies now: starting it without a leader, or ending it. */
+export function overrideAction({ node }: Facts): 'serveAlone' | 'endAlone' | undefined {
+  if (node.state !== 'up' || node.quorum === undefined) return undefined
+  if (node.quorum.serveAlone?.state === 'serving') return 'endAlone'
+  return node.members.some(({ leader }) => leader) ? undefined : 'serveAlone'
 }
 
 /** Whether the others would still be a majority without this machine. */

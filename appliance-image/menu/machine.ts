@@ -16,7 +16,7 @@ import { readCards } from '../agent/card-facts.ts'
 import { type Facts, hasLostAddress, isNew, type MachineFacts, type NodeFacts } from './facts.ts'
 import type { Memory } from './memory.ts'
 import type { Outcome, Task } from './menu.ts'
-import { apisOf, askNode, checkAdministrator, mustChangePassword, type Told } from './node-state.ts'
+import { apisOf, askNode, askQuorum, checkAdministrator, mustChangePassword, type Told } from './node-state.ts'
 
 export interface Places {
   /** The node's data directory. */
@@ -68,7 +68,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
     }
     try {
       const told: Told = await askNode(apiSocket)
-      return { state: 'up', id, ...told }
+      return { state: 'up', id, ...told, ...(await askQuorum(apiSocket, told)) }
     } catch {
       const { why, isStarting } = await serviceState()
       return { state: 'silent', id, why, isStarting }
@@ -166,6 +166,10 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         return { kind: 'under-way' }
       case 'join':
         await agent.ask('POST', '/join', task.join)
+        return { kind: 'back' }
+      case 'serveAlone':
+      case 'endAlone':
+        await agent.ask('PUT', '/serve-alone', { enabled: task.kind === 'serveAlone' })
         return { kind: 'back' }
       case 'allowShell':
       case 'forbidShell':

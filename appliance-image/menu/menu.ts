@@ -12,7 +12,7 @@ import { familyOf, readAddress } from '../../node/config/values/address.ts'
 import type { SeedView } from '../agent/seed.ts'
 import { isManagedLink } from '../settings/links.ts'
 import type { Settings } from '../settings/schema.ts'
-import { type Facts, isNew } from './facts.ts'
+import { type Facts, isNew, overrideAction } from './facts.ts'
 import { type Form, formOf, typed, valueOf, withProblems } from './form.ts'
 import type { Key } from './keys.ts'
 import { linkChoiceForm, linkForm, linkProblems, withLink } from './links.ts'
@@ -34,10 +34,27 @@ export const actions = [
   'seed',
   'links',
   'join',
+  'serveAlone',
+  'endAlone',
 ] as const
-const letters: Partial<Record<(typeof actions)[number], string>> = { seed: 's', links: 'v', join: 'j' }
+const letters: Partial<Record<(typeof actions)[number], string>> = {
+  seed: 's',
+  links: 'v',
+  join: 'j',
+  serveAlone: 'a',
+  endAlone: 'e',
+}
 export type Action = (typeof actions)[number]
-export type Confirmed = 'password' | 'support' | 'restart' | 'powerOff' | 'factoryReset' | 'shell' | 'allowShell'
+export type Confirmed =
+  | 'password'
+  | 'support'
+  | 'restart'
+  | 'powerOff'
+  | 'factoryReset'
+  | 'shell'
+  | 'allowShell'
+  | 'serveAlone'
+  | 'endAlone'
 
 /** How a card gets its addresses. */
 export interface CardChoice {
@@ -158,6 +175,8 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     'seed',
     'links',
     'join',
+    'serveAlone',
+    'endAlone',
   ]
   return actions.filter((action) => {
     if (action === 'details') return true
@@ -166,6 +185,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     // Until it belongs to a cluster it takes a corrected one with its next start, and all of it.
     if (action === 'seed' && facts?.node.state === 'joining') return false
     if (action === 'join' && (facts === undefined || facts.dataFault !== '' || !isNew(facts))) return false
+    if ((action === 'serveAlone' || action === 'endAlone') && action !== (facts && overrideAction(facts))) return false
     return needsAgent.includes(action) && facts !== undefined && facts.machine !== null
   })
 }
@@ -223,7 +243,7 @@ export function pressed(before: Model, key: Key): Step {
       return isBack ? show(home) : joinTyped(model, page, key)
     case 'confirm':
       if (isBack) return show(home)
-      if (page.what === 'factoryReset') return resetTyped(model, page, key)
+      if (page.what === 'factoryReset' || page.what === 'serveAlone') return nameTyped(model, page, key)
       if (key === 'y') return begin(model, { kind: page.what })
       if (key === 'x' && page.what === 'shell') return begin(model, { kind: 'forbidShell' })
       return key === 'n' ? show(home) : { model }
@@ -381,9 +401,9 @@ function joinTyped(model: Model, page: Page & { readonly kind: 'join' }, key: Ke
 }
 
 /** The name of the machine has to be typed: a single key could be meant for another window, and another machine. */
-function resetTyped(model: Model, page: Page & { readonly kind: 'confirm' }, key: Key): Step {
+function nameTyped(model: Model, page: Page & { readonly kind: 'confirm' }, key: Key): Step {
   const put = (text: string): Step => ({ model: { ...model, page: { ...page, typed: text } } })
-  if (key === 'enter') return page.typed === model.facts?.hostname ? begin(model, { kind: 'factoryReset' }) : put('')
+  if (key === 'enter') return page.typed === model.facts?.hostname ? begin(model, { kind: page.what }) : put('')
   if (key === 'backspace') return put(page.typed.slice(0, -1))
   if (key === 'clear') return put('')
   return key.length === 1 && page.typed.length < 63 ? put(page.typed + key) : { model }

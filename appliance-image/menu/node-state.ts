@@ -6,7 +6,7 @@ import type { Membership } from '../../consensus/core/types.ts'
 import type { EventData } from '../../node/api/contract/types.ts'
 import { type ApiAnswer, ConnectionFailed, request, type Target } from '../../node/cli/core/client.ts'
 import { send } from '../../node/http-client/send.ts'
-import type { Alarm, Member, Vip } from './facts.ts'
+import type { Alarm, Member, Quorum, Vip } from './facts.ts'
 
 export interface Told {
   readonly members: readonly Member[]
@@ -31,6 +31,13 @@ export async function askNode(socketPath: string): Promise<Told> {
     if (status === 200 && text.includes('event: ready\n')) return toldBy(text)
   }
   throw new Error(`it answered with ${status}`)
+}
+
+/** The quorum's state where it affects the menu: with two members, or without a leader. */
+export async function askQuorum(socketPath: string, { members }: Told): Promise<{ readonly quorum?: Quorum }> {
+  if (members.length !== 2 && members.some(({ leader }) => leader)) return {}
+  const { status, body } = await request({ socketPath }, { method: 'GET', path: '/api/v1/quorum', timeoutMs })
+  return status === 200 ? { quorum: body as Quorum } : {}
 }
 
 /** From the text of server-sent events. */

@@ -196,6 +196,8 @@ test('before a restart it says what clients will notice', (t) => {
     asked({ members: [node1, { ...node2, reachable: false }, w1] }),
     'Without this machine the cluster has NO MAJORITY: no VIP is held until it is back.',
   )
+  t.regex(asked({ members: [node1, node2] }), /NO MAJORITY/)
+  t.regex(asked({ members: [node1, node2], quorum: { anchorsOnStop: true } }), /another node takes over first/)
   t.deepEqual(pressed(press(start(well), '5'), 'y').task, { kind: 'restart' })
   t.is(pressed(press(start(well), '5'), 'n').model.page.kind, 'home')
 })
@@ -426,4 +428,17 @@ test('skipped parts of the seed are on the first page, or counted there when the
   const many = start({ ...well, seedNotices: Array.from({ length: 9 }, (_, index) => `notice ${index}`) })
   t.regex(dense(many), /Parts of the seed were skipped: 9 notices \(0 shows all\)/)
   t.regex(dense(press(many, '0')), /notice 0\n {2}notice 1/)
+})
+
+test('serving alone is offered only without a leader, needs the typed name, and can be ended', (t) => {
+  const members = well.node.state === 'up' ? well.node.members.map((member) => ({ ...member, leader: false })) : []
+  const alone = (quorum: object) => start({ ...well, node: { ...well.node, members, quorum } as Facts['node'] })
+  t.is(press(start(well), 'a').page.kind, 'home')
+  const asked = press(alone({}), 'a')
+  t.is(pressed(asked, 'y').task, undefined)
+  t.is(pressed(asked, 'enter').task, undefined)
+  const named = well.hostname.split('').reduce((model, key) => press(model, key), asked)
+  t.deepEqual(pressed(named, 'enter').task, { kind: 'serveAlone' })
+  const serving = alone({ serveAlone: { state: 'serving', reason: '' } })
+  t.deepEqual(pressed(press(serving, 'e'), 'y').task, { kind: 'endAlone' })
 })

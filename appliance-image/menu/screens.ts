@@ -2,7 +2,7 @@
 import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, type Picture, type Size, span, wrapped } from './canvas.ts'
 import type { CardFacts } from '../agent/card-facts.ts'
-import { hasStandIn, heldHere, isMajorityWithout } from './facts.ts'
+import { hasStandIn, heldHere, isMajorityWithout, leavesAnchor } from './facts.ts'
 import { type Form, shownFields } from './form.ts'
 import { addressText, everything, factLines, homeLines, seedNoticeLines, troubleLines } from './home.ts'
 import { type Action, type Confirmed, keyOf, type Model, offered, type Page, wordsOf } from './menu.ts'
@@ -292,12 +292,12 @@ function confirmBody(model: Model, { what, typed }: Page & { readonly kind: 'con
   const { confirm, hints } = words
   const texts = textsOf(model, what).flatMap((text) => [...wrapped(text, columns), ''])
   const above: Line[] = [[span('strong', confirm[what].title)], '', ...texts]
-  if (what !== 'factoryReset')
+  if (what !== 'factoryReset' && what !== 'serveAlone')
     return {
       lines: [...above, [span('strong', confirm[what].question)]],
       hint: what === 'shell' ? hints.shell : hints.confirm,
     }
-  const question = wrapped(confirm.factoryReset.question(model.facts?.hostname ?? ''), columns)
+  const question = wrapped(confirm[what].question(model.facts?.hostname ?? ''), columns)
   return {
     lines: [...above, ...question.map((line): Line => [span('strong', line)]), `> ${typed}`],
     hint: hints.back,
@@ -312,7 +312,10 @@ function textsOf(model: Model, what: Confirmed): readonly string[] {
     case 'support':
     case 'allowShell':
     case 'shell':
+    case 'endAlone':
       return [confirm[what].text]
+    case 'serveAlone':
+      return [confirm.serveAlone.text, confirm.serveAlone.risk]
     case 'restart':
     case 'powerOff':
       return effectsOf(model)
@@ -333,7 +336,7 @@ function effectsOf({ facts, ...model }: Model): readonly string[] {
   if (facts === undefined || facts.node.state !== 'up') return []
   const { effects } = wordsOf({ facts, ...model })
   const held = heldHere(facts).length
-  if (!isMajorityWithout(facts)) return [effects.noMajority]
+  if (!isMajorityWithout(facts) && !leavesAnchor(facts)) return [effects.noMajority]
   return [held === 0 ? effects.none : hasStandIn(facts) ? effects.handsOver(held) : effects.cutsOff(held)]
 }
 
@@ -348,6 +351,8 @@ function busyText({ what }: Page & { readonly kind: 'busy' }, model: Model): str
     case 'links':
       return busy.network
     case 'allowShell':
+    case 'serveAlone':
+    case 'endAlone':
     case 'forbidShell':
     case 'read-network':
     case 'read-links':

@@ -218,7 +218,7 @@ export class Checks {
       }
     }
     if (alone) {
-      if (host.driver!.core.membership.voters.length !== 2)
+      if (host.driver!.core.membership.voters.length !== 2 && this.#cluster.servesAlone !== host.id)
         this.#cluster.fail(`${host.id} stands alone and is none of a pair`)
       return
     }

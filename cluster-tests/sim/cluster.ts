@@ -96,6 +96,9 @@ export interface Counts {
   /** Leases of an anchor without a majority, and operators' overrides of a lost anchor. */
   anchored: number
   overrides: number
+  /** Clean stops that the other node of a pair served through, and uses of the serve-alone override. */
+  pairStops: number
+  servedAlone: number
   damaged: number
   repairs: number
 }
@@ -132,6 +135,8 @@ export class SimulatedCluster {
     alone: 0,
     anchored: 0,
     overrides: 0,
+    pairStops: 0,
+    servedAlone: 0,
     damaged: 0,
     repairs: 0,
   }
@@ -141,6 +146,8 @@ export class SimulatedCluster {
   anchorAfterMs: number | undefined
   /** Anchors that an operator has declared to be off. */
   readonly overridden = new Set<NodeId>()
+  /** The node that an operator has told to serve alone. `availabilityFirst` then leaves the cluster to it. */
+  servesAlone: NodeId | undefined
   #overriding = false
   /** Ended in order, or about to be. They do not start again by themselves. */
   readonly stopped = new Set<NodeId>()
@@ -458,6 +465,7 @@ export class SimulatedCluster {
    * silent only when it is dead or frozen.
    */
   availabilityFirst(): void {
+    if (this.servesAlone !== undefined) return
     const { now } = this.time
     for (const host of this.hosts.values()) {
       if (this.awake(host.id) === undefined) host.silentSinceMs ??= now

@@ -49,6 +49,8 @@ function empty(): Totals {
     alone: 0,
     anchored: 0,
     overrides: 0,
+    pairStops: 0,
+    servedAlone: 0,
     damaged: 0,
     repairs: 0,
   }

@@ -275,3 +275,7 @@
   file: consensus/core/raft.ts
   find: "    leading.anchor.namesPromisedUntilMs = this.#promiseAsAnchor(leading, now)"
   replace: "    this.#promiseAsAnchor(leading, now)"
+- name: one of two voters stops without making the other the anchor
+  file: consensus/driver/dynamic-quorum.ts
+  find: "    if (raft.membership.voters.length === 2 && (await this.#anchorPeer())) return\n"
+  replace: ""

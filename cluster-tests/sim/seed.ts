@@ -278,7 +278,8 @@ export function runSeed(seed: number, trace = false): Outcome {
     [1, (id) => void cluster.awake(id)?.requestTransfer(anyone())],
     [2, (id) => cluster.replay(id)],
     [
-      1,
+      // A pair changes its quorum for a clean stop, so that must meet the other faults often.
+      hosts.size === 2 ? 10 : 1,
       (id) => {
         cluster.end(id)
         later(between(0, 2500), () => {

@@ -2,6 +2,7 @@
  * One more fault for a cluster that has healed, with what must follow from it: another machine leads and commits, or
  * the holder keeps its lease without a gap.
  */
+import type { ServeAlone } from '../../consensus/contract/consensus.ts'
 import { majority } from '../../consensus/core/quorum.ts'
 import { atLeastBalanced } from '../../consensus/core/timing.ts'
 import type { NodeId } from '../../consensus/core/types.ts'
@@ -11,12 +12,12 @@ import type { SimulatedCluster } from './cluster.ts'
 const leaderFaults = ['deaf', 'disk', 'cut', 'frozen', 'dead'] as const
 const stalledMs = [8000, 8000] as const
 
-/** For clusters of three or more whose voters are all running. */
+/** For clusters of two or more whose voters are all running. */
 export function trial(cluster: SimulatedCluster, clients: Clients, members: readonly NodeId[]): void {
   const { random } = cluster
   const voters = (): readonly NodeId[] =>
     cluster.core(cluster.leader ?? '')?.membership.voters.map(({ id }) => id) ?? []
-  if (voters().length < 3 || voters().some((id) => !members.includes(id))) return
+  if (voters().length < 2 || voters().some((id) => !members.includes(id))) return
   cluster.until(
     () => members.every((id) => cluster.core(id)?.membership.anchor === undefined),
     3000,
@@ -24,7 +25,15 @@ export function trial(cluster: SimulatedCluster, clients: Clients, members: read
   )
   const { leader } = cluster
   const choice = random()
-  if (leader === undefined || choice < 0.2) return
+  if (leader === undefined) return
+  if (choice < 0.2 || voters().length === 2) {
+    // A restart reopens the log, which may bring damage to light.
+    if (members.some((id) => cluster.checks.mayBeDamaged(cluster.host(id)))) return
+    const nodes = voters().filter((id) => cluster.host(id).role === 'node')
+    if (choice < 0.2 && nodes.length > 0) powerCut(cluster, nodes[Math.floor(random() * nodes.length)]!, voters())
+    else if (nodes.length === 2) pairIsPatched(cluster, nodes)
+    return
+  }
   const others = voters().filter((id) => id !== leader)
   if (choice < 0.75)
     return leaderFails(
@@ -158,4 +167,67 @@ function votersFail(cluster: SimulatedCluster, leader: NodeId, others: readonly 
   if (isDivided) cluster.awake(last)?.hold(true, ['x', 'y'])
   keepsFor(cluster, last, 1200, 'the majority is lost')
   if (!names.holds(last, 'y')) cluster.fail(`the anchor ${last} has not taken over what the others held`)
+}
+
+/** Each node of a pair stops cleanly and starts again, and the other one serves meanwhile. */
+function pairIsPatched(cluster: SimulatedCluster, pair: readonly NodeId[]): void {
+  const { random, names } = cluster
+  const isDivided = random() < 0.4
+  cluster.anchorAfterMs = 10_000
+  for (const stopped of random() < 0.5 ? pair : pair.toReversed()) {
+    const other = pair.find((id) => id !== stopped)!
+    cluster.note(stopped, `trial: a clean stop${isDivided ? ', with a divided lease' : ''}`)
+    for (const id of pair) {
+      const driver = cluster.awake(id)!
+      driver.setDynamicQuorum(cluster.anchorAfterMs)
+      driver.prefer({ preferred: '', preempt: false, preemptDelayMs: 0 })
+      driver.hold(isDivided, isDivided ? [id === other ? 'x' : 'y'] : ['x', 'y'])
+    }
+    cluster.run(1000)
+    let hasStopped = false
+    const wasHolder = names.holds(other, 'x')
+    void cluster
+      .awake(stopped)!
+      .stop()
+      .then(() => (hasStopped = true))
+    cluster.awake(other)!.hold(isDivided, ['x', 'y'])
+    if (!wasHolder) cluster.until(() => names.holds(other, 'x'), 2000, 'the other node takes over')
+    keeps(cluster, other, () => hasStopped, 'its peer stops')
+    cluster.crash(stopped)
+    keepsFor(cluster, other, 1200, 'its peer is stopped')
+    if (!names.holds(other, 'y')) cluster.fail(`${other} has not taken over what its peer held`)
+    cluster.start(stopped)
+    const isNormal = (): boolean => cluster.core(other)!.committedMembership.anchor === undefined
+    keeps(cluster, other, isNormal, 'its peer returns')
+    cluster.counts.pairStops += 1
+  }
+}
+
+/** All machines lose power. One returns and is told to serve alone; the others return at any time after that. */
+function powerCut(cluster: SimulatedCluster, first: NodeId, voters: readonly NodeId[]): void {
+  const { random, time, names } = cluster
+  cluster.note(first, 'trial: returns alone after a power cut')
+  cluster.servesAlone = first
+  const { commitIndex } = cluster.core(first)!
+  cluster.run(2200)
+  for (const id of cluster.hosts.keys()) cluster.crash(id)
+  cluster.start(first)
+  cluster.run(300)
+  const { driver, life, registers } = cluster.host(first)
+  if (registers.applied < commitIndex) cluster.fail(`${first} has forgotten that entry ${commitIndex} is committed`)
+  let state: ReturnType<ServeAlone['step']> = driver!.serveAlone.begin() ?? 'waiting'
+  const step = (): void => {
+    state = driver!.serveAlone.step(life!.now() + 300)
+    if (typeof state === 'string') life!.after(50, step)
+  }
+  step()
+  cluster.until(() => state === 'serving', 2000, 'the override gives a lease')
+  keepsFor(cluster, first, 400, 'it serves alone')
+  const spreadMs = random() < 0.5 ? 0 : 1500
+  for (const id of voters) time.after(random() * spreadMs, () => cluster.start(id))
+  const isRegular = (): boolean =>
+    typeof state === 'object' && voters.some((id) => cluster.awake(id)?.core.role === 'leader' && names.holds(id, 'x'))
+  cluster.until(isRegular, 8000, 'the override ends, and a leader serves')
+  cluster.run(spreadMs + 300)
+  cluster.counts.servedAlone += 1
 }

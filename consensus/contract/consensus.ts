@@ -70,6 +70,18 @@ export interface QuorumStatus {
 
 export type Outcome = { readonly ok: true } | ({ readonly ok: false } & Coded<'detail'>)
 
+/** The operator's override that gives a node a lease without a quorum. The operator guarantees that no other serves. */
+export interface ServeAlone {
+  /** Starts watching the other voters. Returns why the override is refused, or undefined. */
+  begin(): Message | undefined
+  /**
+   * Call every 50 ms after `begin`. With `untilMs`, at most 300 ms ahead, it requests the lease until then. A message
+   * says why the override has ended: the lease is then released, and only `begin` starts the override again.
+   */
+  step(untilMs?: number): 'waiting' | 'serving' | Message
+  end(reason: Message): void
+}
+
 export interface ConsensusStatus {
   readonly id: NodeId
   readonly nodeRole: NodeRole
@@ -84,8 +96,10 @@ export interface ConsensusStatus {
   readonly snapshotIndex: number
   /** Milliseconds until this node's lease on the VIPs expires; 0 if it has no lease. */
   readonly leaseRemainingMs: number
-  /** Set while this node serves without a majority, as the survivor of a two-node cluster. */
+  /** Set while this node serves without a majority, as the survivor of a two-node cluster or by `serveAlone`. */
   readonly alone?: true
+  /** Set if there are two voters and dynamic quorum is on: a clean stop of one makes the other the anchor. */
+  readonly anchorsOnStop?: true
   /** The dynamic quorum state; absent unless a voter (the anchor) may keep its lease without a majority. */
   readonly quorum?: QuorumStatus
   readonly peers: readonly PeerStatus[]
@@ -256,6 +270,7 @@ export interface Consensus {
   standAlone(untilMs: number): boolean
   /** Immediately ends the lease that `standAlone` granted without a majority. */
   letGo(): void
+  readonly serveAlone: ServeAlone
   /**
    * Sets how long a voter must be silent before the leader becomes the anchor, which keeps its lease without a
    * majority. Undefined disables this. Not persisted. Call it only once every member's version supports anchors.

@@ -63,8 +63,11 @@ export type Request =
   | { readonly type: 'repair'; readonly fingerprint: string }
   /** Asks for the receiver's committed membership, because the sender's log may be out of date. */
   | { readonly type: 'members' }
-  /** Asks whose vote elections need (the anchor). `override`: an operator confirmed that this anchor is off. */
-  | { readonly type: 'anchor'; readonly override?: NodeId }
+  /**
+   * Asks whose vote elections need (the anchor). `override`: an operator confirmed that this anchor is off.
+   * `stopping`: the sender, one of two voters, is about to stop and asks the leader to become the anchor.
+   */
+  | { readonly type: 'anchor'; readonly override?: NodeId; readonly stopping?: true }
 
 export type RepairReply =
   /** `index`: the entry that made the requester a learner. `term`: the Raft term to store in its new, empty log. */

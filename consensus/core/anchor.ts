@@ -10,6 +10,8 @@ import type { Membership, NodeId, Timing } from './types.ts'
 
 /** How long a returning voter must respond before it counts again: just after a start, it cannot support leases. */
 const returnMs = longestPromiseMs + 200
+/** How long a voter counts as silent after it has announced its stop, although it still responds. */
+const stoppingMs = 2000
 
 /** How long a voter must be silent before the leader may drop the need for a majority; `unknown` until configured. */
 export type DynamicQuorum = { readonly afterMs: number } | 'off' | 'unknown'
@@ -35,10 +37,16 @@ export class Anchor {
   /** Set when the anchor role is about to end. The leader then renews a lease by itself only just before expiry. */
   #releasing = false
   #deferredUntilMs = -Infinity
+  #stopping = { id: '', untilMs: -Infinity }
 
   constructor(self: NodeId, electedMs: number) {
     this.#self = self
     this.#electedMs = electedMs
+  }
+
+  /** Records that the voter `id` is about to stop, so that this leader becomes the anchor while it still has its vote. */
+  expectStop(id: NodeId, now: number): void {
+    this.#stopping = { id, untilMs: now + stoppingMs }
   }
 
   /** Until `untilMs`, lets this leader's self-granted leases run out, because a leadership transfer waits for that. */
@@ -64,6 +72,10 @@ export class Anchor {
       const progress = progressOf(id)
       const ackedMs = id === this.#self ? now : (progress?.ackedSentMs ?? -Infinity)
       if (ackedMs > recentMs) responding += 1
+      if (typeof setting === 'object' && id === this.#stopping.id && now < this.#stopping.untilMs) {
+        silent += 1
+        continue
+      }
       if (id === this.#self || (ackedMs > recentMs && now - progress!.answeringSinceMs >= returnMs)) steady += 1
       if (typeof setting === 'object' && now - Math.max(ackedMs, this.#electedMs) >= setting.afterMs) silent += 1
     }
@@ -75,6 +87,8 @@ export class Anchor {
     if (!mayChange) return anchor
     if (this.#releasing) return undefined
     // A new leader takes over the anchor role at once, because the previous anchor may be about to stop.
-    return anchor !== undefined || (silent > 0 && voters.length - silent === needed) ? this.#self : undefined
+    if (anchor !== undefined) return this.#self
+    const losesPeer = voters.length === 2 && now < this.#stopping.untilMs
+    return silent > 0 && (voters.length - silent === needed || losesPeer) ? this.#self : undefined
   }
 }

@@ -1083,12 +1083,8 @@ export class Raft {
     if (isOther && this.#role === 'follower' && this.#leader === '') this.#election.dueMs = this.#nextElection()
   }
 
-  /**
-   * Gives the survivor of a two-node cluster a lease without a majority until `untilMs`. The caller must know that the
-   * peer is dead. Returns false if another lease may still exist, or if the cluster is not exactly two nodes.
-   */
-  standAlone(untilMs: number, now: number): boolean {
-    this.#advance(now)
+  /** Whether this is one of two nodes, and the other cannot get a lease without it. */
+  get isNeededByPeer(): boolean {
     // Serving alone is safe only if the peer cannot get a lease without this node. It could if it has promoted a
     // learner or removed this `leaving` node without this node's knowledge, or if it is the dynamic quorum anchor.
     const isNeeded = (membership: Membership) =>
@@ -1098,7 +1094,17 @@ export class Raft {
       (membership.anchor ?? this.id) === this.id
     // If the newest membership is uncommitted, a leader may still exist under the previous one (safety rule 8).
     const certain = this.#memberships.committed(Math.max(this.#commitIndex, this.membershipIndex - 1))
-    if (!isNeeded(this.membership) || !isNeeded(certain) || this.#lostEntries || !this.#isLogRestored) return false
+    return isNeeded(this.membership) && isNeeded(certain)
+  }
+
+  /**
+   * Gives the survivor of a two-node cluster a lease without a majority until `untilMs`. The caller must know that the
+   * peer is dead. Returns false if another lease may still exist, or if the cluster is not exactly two nodes.
+   * `isOverride`: an operator has confirmed that the other voters are off, so the cluster may have any shape.
+   */
+  standAlone(untilMs: number, now: number, isOverride = false): boolean {
+    this.#advance(now)
+    if (!(isOverride || this.isNeededByPeer) || this.#lostEntries || !this.#isLogRestored) return false
     // The requested lease has already expired, for example during a pause of this process.
     if (untilMs <= this.#now) return false
     if (!this.#standsAlone || this.#now >= this.#aloneUntilMs) {
@@ -1187,6 +1193,25 @@ export class Raft {
   /** Configures dynamic quorum. Until this is called, a leader keeps it active if it is, but never activates it. */
   setDynamicQuorum(setting: DynamicQuorum): void {
     this.#dynamicQuorum = setting
+  }
+
+  /** Whether there are two voters and dynamic quorum is on, so that a clean stop makes the other voter the anchor. */
+  get anchorsOnStop(): boolean {
+    return this.membership.voters.length === 2 && typeof this.#dynamicQuorum === 'object'
+  }
+
+  /**
+   * Makes this leader the anchor because `id`, the only other voter, is about to stop. Returns since when it has been
+   * the anchor, `Infinity` while that is not committed, or undefined if it will not become the anchor.
+   */
+  peerStopping(id: NodeId, now: number): number | undefined {
+    this.#advance(now)
+    const leading = this.#leading
+    if (leading === undefined || !this.anchorsOnStop || this.nodeRole !== 'node' || !isVoter(this.membership, id))
+      return undefined
+    leading.anchor.expectStop(id, this.#now)
+    this.#considerAnchor(leading)
+    return leading.isAnchor ? leading.anchor.sinceMs : Infinity
   }
 
   /** Lets this node win elections without the vote of `anchor` for `overrideMs`. An operator confirmed it is off. */

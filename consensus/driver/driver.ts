@@ -47,6 +47,7 @@ import { leavingMs, Members } from './members.ts'
 import { PayloadCache } from './payloads.ts'
 import { Proposals, refusal, type ProposalRequest } from './proposals.ts'
 import { Reads } from './reads.ts'
+import { ServeAloneOverride } from './serve-alone.ts'
 import { Snapshots } from './snapshots.ts'
 import { StorageError, type LogStorage } from '../storage/storage.ts'
 import { maxGossipBytes } from '../transport/wire.ts'
@@ -65,6 +66,8 @@ const stopTransferMs = 1000
 /** How long a leadership transfer waits for proof that its target can win an election. */
 const probeMs = 800
 const askForMembersEveryMs = 1000
+/** The commit index is stored with the next write, or by itself after this time. */
+const storeCommitMs = 1000
 const maxWriteBackoffMs = 1000
 /** A lasting disk fault is logged only this often, because the log messages may go to the same disk. */
 const storageFaultLogEveryMs = 10_000
@@ -124,10 +127,14 @@ export class Driver implements AbortableConsensus {
   readonly #snapshots: Snapshots
   readonly #members: Members
   readonly #quorum: DynamicQuorum
+  readonly serveAlone: ServeAloneOverride
   #network!: Network
 
   #pending = emptyBatch()
   #writing: WriteBatch | undefined
+  #commitTimer: Timer | undefined
+  /** A commit index that must be written even if there is nothing else to write. */
+  #commitToStore = 0
   /** Why the log cannot be written at the moment; undefined while the disk works. */
   #storageError: UserMessage | undefined
   #storageFaultLoggedMs = -Infinity
@@ -202,6 +209,17 @@ export class Driver implements AbortableConsensus {
       log: this.#log,
       network: () => this.#network,
       until: (condition, timeoutMs) => this.#until(condition, timeoutMs),
+      overridden: () => this.serveAlone.end(clusterMessages.aloneQuorumBack()),
+    })
+    this.serveAlone = new ServeAloneOverride({
+      raft: this.#raft,
+      clock: this.#clock,
+      network: () => this.#network,
+      isExcluded: () =>
+        this.#stopping !== undefined || this.#membershipRejectedBy.size > 0 || this.#identityError !== undefined,
+      hasRegularLease: () => this.#leaseOfMajority(this.#clock.now()) !== undefined,
+      standAlone: (untilMs) => this.standAlone(untilMs, true),
+      letGo: () => this.letGo(),
     })
     this.#members = new Members(this.#raft, options.fingerprint, identity)
     this.#snapshots = new Snapshots({
@@ -282,6 +300,7 @@ export class Driver implements AbortableConsensus {
     if (this.#stopped || this.#retired) return
     const now = this.#clock.now()
     this.#checkLease(now)
+    this.serveAlone.heard(message)
     if (message.type === 'claim' || message.type === 'claim-reply') {
       const isIgnored = message.type === 'claim' && this.#raft.inSoloPeriod(now)
       if (!isIgnored && isValidClaim(message, this.#identity.id)) this.#claims.step(message, now)
@@ -343,6 +362,7 @@ export class Driver implements AbortableConsensus {
       const { from, to } = ready.committed
       this.#proposals.committed(from, to)
       this.#feed.committed(to)
+      this.#storeCommitLater()
       this.#snapshots.considerRequest()
     }
     // Deferred, because a leadership transfer feeds input to the core, which must not happen inside this loop.
@@ -369,10 +389,25 @@ export class Driver implements AbortableConsensus {
     if (held.length > maxHeldMessages) held.splice(0, held.length - maxHeldMessages)
   }
 
+  /** A node that restarts without a quorum applies entries only up to its stored commit index. */
+  #storeCommitLater(): void {
+    const index = this.#feed.commitIndex
+    if (this.#commitTimer !== undefined || this.#identity.role === 'witness') return
+    const store = (): void => {
+      this.#commitTimer = undefined
+      this.#commitToStore = index
+      this.#pump()
+      if (this.#feed.commitIndex > index) this.#storeCommitLater()
+    }
+    this.#commitTimer = this.#clock.after(storeCommitMs, store, true)
+  }
+
   #startWrite(): void {
     if (this.#writing !== undefined) return
     const batch = this.#pending
-    if (batch.hardState === undefined && batch.append.length === 0 && batch.install === undefined) {
+    const isCommitStored = this.#commitToStore <= this.#storage.commitIndex
+    this.#commitToStore = 0
+    if (batch.hardState === undefined && batch.append.length === 0 && batch.install === undefined && isCommitStored) {
       if (batch.messages.length === 0) return
       this.#pending = emptyBatch()
       for (const message of batch.messages) this.#send(message)
@@ -674,7 +709,13 @@ export class Driver implements AbortableConsensus {
     }
     if (this.#stopped || this.#retired || this.#stopping !== undefined)
       return refusal('not-leader', true, clusterMessages.stopping())
-    if (request.type === 'anchor') return this.#quorum.serve(from, request.override)
+    if (request.type === 'anchor' && request.stopping === true) {
+      const reply = this.#quorum.peerStopping(from, this.#claims.isWhole)
+      this.#pump()
+      return reply
+    }
+    if (request.type === 'anchor')
+      return { ...this.#quorum.serve(from, request.override), activity: this.serveAlone.activity }
     if (request.type === 'read-index') return this.#reads.serve()
     if (request.type === 'repair') return this.#repair(from, request.fingerprint)
     if (request.type === 'members') {
@@ -789,13 +830,13 @@ export class Driver implements AbortableConsensus {
     this.#pump()
   }
 
-  standAlone(untilMs: number): boolean {
+  standAlone(untilMs: number, isOverride = false): boolean {
     if (this.#stopped || this.#retired || this.#stopping !== undefined) return false
     const now = this.#clock.now()
     this.#checkLease(now)
     // Refuse while the peer may still hold per-resource leases that this node granted.
     if (this.#lease?.alone !== true && this.#claims.hasPromised(this.#identity.id, now)) return false
-    const isGranted = this.#membershipRejectedBy.size === 0 && this.#raft.standAlone(untilMs, now)
+    const isGranted = this.#membershipRejectedBy.size === 0 && this.#raft.standAlone(untilMs, now, isOverride)
     this.#pump()
     return isGranted
   }
@@ -966,6 +1007,7 @@ export class Driver implements AbortableConsensus {
       membership,
       timing: raft.timing,
       ...(this.#lease?.alone === true ? { alone: true } : {}),
+      ...(raft.anchorsOnStop ? { anchorsOnStop: true } : {}),
       ...(quorum === undefined ? {} : { quorum }),
       ...(this.#network.versions === undefined ? {} : { versions: this.#network.versions }),
       ...(this.#network.unknownFrames === undefined ? {} : { unknownFrames: this.#network.unknownFrames }),

@@ -16,18 +16,23 @@ const askEveryMs = 1000
 /** Timeouts: for the election after an operator's override, and (`leaveMs`) for giving up the anchor role on stop. */
 const electionMs = 8000
 const leaveMs = 1500
+/** How long one of two voters delays its stop for the other to become the anchor, and how often it asks. */
+const anchorPeerMs = 2500
+const anchorPeerEveryMs = 25
 
 export interface DynamicQuorumOptions {
   readonly raft: Raft
   readonly clock: Clock
   readonly log: ConsensusOptions['log']
   readonly network: () => Network
+  /** Called when an operator lets the voters elect a leader without the anchor. */
+  readonly overridden: () => void
   /** Resolves with true as soon as the condition holds after an input to the core, with false after the timeout. */
   readonly until: (condition: () => boolean, timeoutMs: number) => Promise<boolean>
 }
 
 /** The end of one voter's log, and the anchor (the voter that every election needs) according to that log. */
-interface LogEnd {
+export interface LogEnd {
   readonly anchor: NodeId | undefined
   readonly lastTerm: number
   readonly lastIndex: number
@@ -109,6 +114,7 @@ export class DynamicQuorum {
   serve(from: NodeId, override: NodeId | undefined): LogEnd {
     if (override !== undefined && !this.#options.network().connected(override)) {
       this.#options.log('warn', `${from} reports that an operator has confirmed that the anchor ${override} is off`)
+      this.#options.overridden()
       this.#raft.overrideAnchor(override, this.#options.clock.now())
     }
     return this.#logEnd()
@@ -127,6 +133,7 @@ export class DynamicQuorum {
     const missing = majority(raft.membership.voters.length) - 1 - others.length
     if (missing > 0) return refuse(clusterMessages.votersMissing({ count: missing }))
     this.#options.log('warn', `an operator has confirmed that the anchor ${anchor} is off`)
+    this.#options.overridden()
     raft.overrideAnchor(anchor, this.#options.clock.now())
     // Send the override to every voter: the one with the newest log must win, and that may be the witness.
     for (const id of others) void this.#ask(id, anchor)
@@ -142,6 +149,7 @@ export class DynamicQuorum {
   async leave(hasNames: boolean): Promise<void> {
     const raft = this.#raft
     const { clock, until } = this.#options
+    if (raft.membership.voters.length === 2 && (await this.#anchorPeer())) return
     if (raft.membership.anchor === undefined || raft.lacksMajority(clock.now())) return
     const isNeeded = (): boolean => raft.committedMembership.anchor === raft.id || raft.membership.anchor === raft.id
     raft.setDynamicQuorum('off')
@@ -149,9 +157,48 @@ export class DynamicQuorum {
     // Keep voting until earlier lease grants expire: only then can the new anchor renew leases without a majority.
     if (hasNames && raft.membership.anchor !== undefined) await pause(clock, longestPromiseMs + raft.timing.leaseMs)
   }
+
+  /** Asks the only other voter to become the anchor. Resolves with true once it can serve without this one. */
+  async #anchorPeer(): Promise<boolean> {
+    const raft = this.#raft
+    const { clock, network, log } = this.#options
+    const endMs = clock.now() + anchorPeerMs
+    while (clock.now() < endMs) {
+      const [peer] = this.#reachableVoters()
+      if (peer === undefined || (raft.role === 'leader' && !raft.transferring)) return false
+      // Otherwise a hand-over or an election is still in progress.
+      if (raft.leader === peer) {
+        const reply = await new Promise<unknown>((resolve) => {
+          const timer = clock.after(endMs - clock.now(), () => resolve(undefined))
+          void Promise.resolve(network().request(peer, { type: 'anchor', stopping: true })).then((value) => {
+            clock.cancel(timer)
+            resolve(value)
+          })
+        })
+        const { anchored } = (reply ?? {}) as { readonly anchored?: unknown }
+        if (anchored === true) {
+          log('info', `${peer} is the anchor node and keeps serving while this node is stopped`)
+          return true
+        }
+        // The peer is stopping too, has dynamic quorum turned off, or runs an older version.
+        if (anchored !== false) break
+      }
+      await pause(clock, anchorPeerEveryMs)
+    }
+    log('warn', 'the other voter has not become the anchor node: it has no quorum until this node is back')
+    return false
+  }
+
+  /** Handles the stop of the only other voter. `isWhole`: one lease covers all resources. An empty reply refuses. */
+  peerStopping(from: NodeId, isWhole: boolean): { readonly anchored?: boolean } {
+    const now = this.#options.clock.now()
+    const sinceMs = this.#raft.peerStopping(from, now)
+    // Per-resource leases need the peer until the grants from before the anchor have expired.
+    return sinceMs === undefined ? {} : { anchored: now >= sinceMs + (isWhole ? 0 : longestPromiseMs) }
+  }
 }
 
-function isNewer(a: LogEnd, b: LogEnd): boolean {
+export function isNewer(a: Omit<LogEnd, 'anchor'>, b: Omit<LogEnd, 'anchor'>): boolean {
   return a.lastTerm > b.lastTerm || (a.lastTerm === b.lastTerm && a.lastIndex > b.lastIndex)
 }
 
@@ -160,7 +207,7 @@ function describe(status: QuorumStatus | undefined): string {
     case undefined:
       return 'the normal quorum applies again'
     case 'anchored':
-      return `${status.anchor} is the anchor node: it survives another failure, and no leader is elected without it`
+      return `${status.anchor} is the anchor node: no leader is elected without it, and while it leads it needs no majority to serve`
     case 'alone':
       return 'no majority responds: this node keeps serving as the anchor node, and the configuration is frozen'
     case 'blocked':

@@ -23,7 +23,7 @@ groups:
         labels: { severity: page }
         annotations: { summary: 'No member of pool {{ $labels.pool }} is up.' }
       - alert: HaechiStandsAlone
-        expr: haechi_pair_alone == 1
+        expr: haechi_pair_alone == 1 or haechi_serve_alone == 1
         labels: { severity: page }
         annotations: { summary: '{{ $labels.instance }} holds the VIPs without a majority. If the other node is isolated but still running, both may hold them (split brain).' }
       - alert: HaechiAnchorAlone

@@ -3,6 +3,7 @@ import { defineMessages } from '../message.ts'
 
 export const alarmsMessages = defineMessages('alarms', {
   // Details of alarms.
+  servingByOverride: 'it serves the VIPs alone by an override, and the configuration is frozen: start the other nodes',
   servingAlone: 'it serves the VIPs alone',
   servingAsAnchor: 'it keeps serving as the anchor node, and the configuration is frozen',
   anchorMissing:

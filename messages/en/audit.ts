@@ -79,6 +79,8 @@ export const auditMessages = defineMessages('audit', {
   ofGroup: 'group {{group}} {{what}}',
   joinSecretMade: 'machines with this secret may join for {{minutes}} min',
   joinSecretEnded: 'no machine joins by a secret any more',
+  serveAloneRequested: '{{node}} at {{time}}, revision {{revision}}; unreachable nodes confirmed as powered off',
+  serveAloneEnded: '{{node}} at {{time}}: {{cause}}',
   poweredOff: '{{node}} confirmed as powered off',
   overrideFailed: '{{node}} confirmed as powered off; the override failed: {{cause}}',
   sessionsPurged: '{{count}} entries of the session table: {{filter}}',

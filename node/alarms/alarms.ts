@@ -95,9 +95,11 @@ export class Alarms {
     const traffic = this.#traffic.look(overview, document, nowMs, (...alarm) => this.#tracker.isRaised(...alarm))
     this.#tracker.update(findingsOf(overview, this.#options.clocks(), traffic), nowMs, this.#nowEpochMs())
     this.#leader = overview.leader
-    // A node of a two-node cluster that serves alone sends notifications like a leader, because no other node can.
+    // A node that serves alone sends notifications like a leader, because no other node can.
     this.#leadsSinceMs =
-      overview.leader === this.#options.nodeId || overview.pair?.state === 'alone'
+      overview.leader === this.#options.nodeId ||
+      overview.pair?.state === 'alone' ||
+      overview.serveAlone?.state === 'serving'
         ? (this.#leadsSinceMs ?? nowMs)
         : undefined
     this.#configure()

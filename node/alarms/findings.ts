@@ -42,6 +42,8 @@ export function findingsOf(
   }
   const { dynamicQuorum } = overview
   if (overview.pair?.state === 'alone') add('critical', 'no-quorum', overview.self, alarmsMessages.servingAlone())
+  else if (overview.serveAlone?.state === 'serving')
+    add('critical', 'no-quorum', overview.self, alarmsMessages.servingByOverride(), 'serve-alone')
   else if (dynamicQuorum !== undefined && dynamicQuorum.state !== 'anchored') {
     add('critical', 'no-quorum', overview.self, anchorDetail(dynamicQuorum), dynamicQuorum.state)
   } else if (!overview.quorum)

@@ -44,6 +44,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
   >
   readonly monitoring: Pick<Monitoring, 'overview' | 'overviewInSlices' | 'history' | 'alarms' | 'state'>
   readonly recentLog: RecentLog
+  readonly serveAlone: NodeContext['serveAlone']
   ownSummary(): ReportSummary
 }
 
@@ -84,6 +85,7 @@ export function createContext(options: Options): NodeContext {
       )
       return command((id) => ({ type: 'go-on-alone', id, command: audit }))
     },
+    serveAlone: options.serveAlone,
     overrideAnchor: (anchor) => command((id) => ({ type: 'override-anchor', id, anchor })),
     removeNode: (peerId) => heart.request((id) => ({ type: 'remove-peer', id, peerId })) as Promise<ProposeResult>,
     joinAnchor: () => ({

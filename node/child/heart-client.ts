@@ -39,6 +39,6 @@ export class HeartClient {
   }
 }
 
-function summaryOf({ consensus: { leader, role, quorum }, vips }: HeartStatus): string {
-  return [leader, role, quorum?.state, ...vips.map((vip) => `${vip.name}=${vip.state}`)].join()
+function summaryOf({ consensus: { leader, role, quorum }, serveAlone, vips }: HeartStatus): string {
+  return [leader, role, quorum?.state, serveAlone?.state, ...vips.map((vip) => `${vip.name}=${vip.state}`)].join()
 }

@@ -94,13 +94,18 @@ export class Readiness {
     this.#confirmed ||= ok
   }
 
+  /** Whether an operator has told this node to serve its last configuration without a quorum. */
+  #isOverridden(): boolean {
+    return this.#options.heart.status?.serveAlone?.state === 'serving'
+  }
+
   fitness(): Fitness {
     const { identity, replica, reports, plane, appliedRevision } = this.#options
     const unfit =
       replica.outdatedReason ||
       this.proxyFailure ||
       (appliedRevision() === 0 ? nodeMessages.noConfiguration() : '') ||
-      (this.#confirmed ? '' : nodeMessages.noQuorumSinceStart())
+      (this.#confirmed || this.#isOverridden() ? '' : nodeMessages.noQuorumSinceStart())
     const others = reports.others()
     // Routers move other nodes' connections here at once, and their packets must be forwarded back from the start.
     const { voters, learners } = replica.state.membership

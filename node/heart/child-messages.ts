@@ -79,6 +79,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return reply(link, message.id, consensus.removePeer(message.peerId))
     case 'go-on-alone':
       return reply(link, message.id, to.shutdown.continueAlone(message.command))
+    case 'serve-alone':
+      return reply(link, message.id, to.control.serveAlone(message.wanted))
     case 'override-anchor':
       return reply(link, message.id, consensus.overrideAnchor(message.anchor))
     case 'listening':

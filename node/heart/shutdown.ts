@@ -2,6 +2,7 @@
 import { getPriority, setPriority } from 'node:os'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf, coded } from '../../messages/message.ts'
+import { isPair } from '../../consensus/core/membership.ts'
 import { drainText, waitForDrains } from '../failover/draining.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LinkResult, PairStatus } from '../ipc/link.ts'
@@ -95,7 +96,9 @@ export class Shutdown {
     // A peer that is back can be removed like any other. Paths tell, because a stream outlives its other end.
     const isBack = () => node.consensus.status().peers.some(({ paths = [] }) => paths.some(({ up }) => up))
     if (this.#continuingAlone) return { ok: true }
-    if (pair()?.state !== 'alone' || node.stopping) return { ok: false, ...coded('detail', nodeMessages.notAlone()) }
+    const { quorum, membership } = node.consensus.status()
+    const isAlone = pair()?.state === 'alone' || (quorum?.state === 'alone' && isPair(membership))
+    if (!isAlone || node.stopping) return { ok: false, ...coded('detail', nodeMessages.notAlone()) }
     if (isBack()) return { ok: false, ...coded('detail', nodeMessages.peerIsBack()) }
     if (node.storage.own !== undefined) return { ok: false, ...coded('detail', nodeMessages.storageUnavailable()) }
     const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([

@@ -2,7 +2,7 @@
 import { residentBytes } from '../../libc/last-known.ts'
 import { tickMs } from '../failover/gossip.ts'
 import type { LocalNode } from '../failover/local-node.ts'
-import type { HeartStatus, PairStatus } from '../ipc/link.ts'
+import type { HeartStatus, PairStatus, ServeAloneStatus } from '../ipc/link.ts'
 import { droppedLogLines } from '../observe/log-sink.ts'
 import type { ChildChannel } from './child-channel.ts'
 
@@ -14,6 +14,7 @@ interface Dependencies {
   readonly channel: Pick<ChildChannel, 'link'>
   readonly measured: () => Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff' | 'restartedForWorker'>
   readonly pair: () => PairStatus | undefined
+  readonly serveAlone: () => ServeAloneStatus | undefined
 }
 
 export class StatusReporter {
@@ -57,6 +58,7 @@ export class StatusReporter {
     const hasSameVips =
       version !== undefined && this.#sentVips?.version === version && this.#sentVips.link === channel.link
     this.#sentVips = { link: channel.link, version }
+    const serveAlone = this.#deps.serveAlone()
     const status: HeartStatus = {
       consensus: node.consensus.status(),
       vips: hasSameVips ? [] : (node.vips?.status() ?? []),
@@ -68,6 +70,7 @@ export class StatusReporter {
       storage: node.storage.faults(node.id),
       droppedLogLines: droppedLogLines(),
       ...(pair === undefined ? {} : { pair }),
+      ...(serveAlone === undefined ? {} : { serveAlone }),
     }
     channel.link.send({ type: 'status', status, ...(hasSameVips ? { sameVips: { fenceRemainingMs } } : {}) })
   }

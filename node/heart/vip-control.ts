@@ -1,10 +1,15 @@
 /** The heart's side of the VIPs: applies VIPs, groups and `failover.pair`, and finishes requests before a hand-over. */
+import { setImmediate as turn } from 'node:timers/promises'
+import { clusterMessages } from '../../messages/en/cluster.ts'
+import { coded } from '../../messages/message.ts'
+import type { Outcome } from '../../consensus/contract/consensus.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { Comparer } from '../failover/comparer.ts'
 import type { Groups } from '../failover/groups.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { LocalReadiness } from '../failover/local-readiness.ts'
 import type { Peers } from '../failover/peers.ts'
+import type { ServeAloneRun } from '../failover/serve-alone.ts'
 import type { Survivor } from '../failover/survivor.ts'
 import type { GroupsMessage } from '../ipc/link.ts'
 import type { ChildChannel } from './child-channel.ts'
@@ -31,6 +36,9 @@ export class VipControl {
   #configuring: Promise<void> = Promise.resolve()
   /** Present once `failover.pair` has been on. */
   survivor: Survivor | undefined
+  /** The latest use of the serve-alone override. */
+  override: ServeAloneRun | undefined
+  #gateway = ''
   /** 0: connections do not outlive a hand-over. */
   drainTimeoutMs = 0
   readonly quic: ChildQuicConnections
@@ -55,6 +63,7 @@ export class VipControl {
     peers.vipInterfaces = new Set(vips.map((vip) => vip.interface))
     this.#vips = vips
     this.survivor?.carry(vips)
+    this.override?.probeFor(vips)
     const groups = this.#groups
     this.#deps.comparer.configure(vips, groups?.groups ?? [])
     const done =
@@ -69,6 +78,28 @@ export class VipControl {
       this.survivor.carry(this.#vips)
     }
     this.survivor?.configure(wanted, gateway)
+    this.#gateway = gateway
+  }
+
+  /** Starts or ends the operator's override that serves the VIPs without a quorum. */
+  async serveAlone(wanted: boolean): Promise<Outcome> {
+    if (!wanted) this.override?.end(clusterMessages.aloneCancelled())
+    const outcome: Outcome = wanted ? await this.#startOverride() : { ok: true }
+    // Lets the queued status reach the child before the reply.
+    await turn()
+    return outcome
+  }
+
+  async #startOverride(): Promise<Outcome> {
+    const { node, own, pairChanged: changed } = this.#deps
+    const consensus = node.consensus.serveAlone
+    if ((this.override?.status.state ?? 'ended') !== 'ended')
+      return { ok: false, ...coded('detail', clusterMessages.aloneAlready()) }
+    const refusal = own.ready ? consensus.begin() : clusterMessages.aloneNotReady()
+    if (refusal !== undefined) return { ok: false, ...coded('detail', refusal) }
+    const options = { consensus, vips: this.#vips, gateway: this.#gateway, log: node.log, changed }
+    this.override = new this.#optional.ServeAloneRun(options)
+    return this.override.started
   }
 
   /** New connections are left to the next holder. Without `addresses`: on all VIPs. */

@@ -33,6 +33,14 @@ export interface PairStatus {
   readonly obstacleCoded?: Message
 }
 
+/** The operator's override that serves the VIPs without a quorum. */
+export interface ServeAloneStatus {
+  readonly state: 'probing' | 'serving' | 'ended'
+  /** Why it has ended, or empty. */
+  readonly reason: string
+  readonly reasonCoded?: Message
+}
+
 export interface DesiredPlacement {
   readonly name: string
   /** Empty for none. */
@@ -66,6 +74,8 @@ export interface HeartStatus {
   readonly heartPid: number
   /** Once the configuration has had `failover.pair`. */
   readonly pair?: PairStatus
+  /** Once the override has been used. */
+  readonly serveAlone?: ServeAloneStatus
   /** The members whose storage is stalled or failing, this one included. */
   readonly storage?: Readonly<Record<string, StorageFault>>
   /** Log lines that the heart has dropped. */
@@ -150,6 +160,7 @@ export type ToHeart =
   | { readonly type: 'remove-peer'; readonly id: number; readonly peerId: string }
   /** One of a pair that stands alone becomes the only voter; `command` is the entry for the audit log. */
   | { readonly type: 'go-on-alone'; readonly id: number; readonly command: Uint8Array }
+  | { readonly type: 'serve-alone'; readonly id: number; readonly wanted: boolean }
   /** An operator has confirmed that the anchor node is off. */
   | { readonly type: 'override-anchor'; readonly id: number; readonly anchor: string }
   | { readonly type: 'listening'; readonly id: number; readonly error: string }
@@ -222,6 +233,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
     (peer.fingerprint === undefined || isText(peer.fingerprint)),
   'remove-peer': ({ id, peerId }) => isCount(id) && isText(peerId),
   'go-on-alone': ({ id, command }) => isCount(id) && isBytes(command),
+  'serve-alone': ({ id, wanted }) => isCount(id) && typeof wanted === 'boolean',
   'override-anchor': ({ id, anchor }) => isCount(id) && isText(anchor),
   listening: ({ id, error }) => isCount(id) && isText(error),
   finished: ({ id }) => isCount(id),

@@ -543,6 +543,9 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
       state === (consensus.quorum?.state ?? 'normal') ? 1 : 0,
     ]),
   )
+  page.gauge('haechi_serve_alone', '1 while this node serves without a quorum by an override, else 0.', [
+    [{}, heart.serveAlone?.state === 'serving' ? 1 : 0],
+  ])
   page.gauge('haechi_pair_alone', '1 when this node answers for the VIPs without a majority (failover.pair), else 0.', [
     [{}, heart.pair?.state === 'alone' ? 1 : 0],
   ])

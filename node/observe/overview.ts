@@ -91,6 +91,7 @@ export function buildOverview(
     term: heart?.consensus.term ?? 0,
     quorum: (heart?.consensus.leader ?? '') !== '' && dynamicQuorum?.state !== 'alone',
     ...(dynamicQuorum === undefined ? {} : { dynamicQuorum }),
+    ...(heart === undefined ? {} : quorumExceptions(heart)),
     ...(heart === undefined ? {} : { timing: heart.consensus.timing }),
     ...(heart?.pair === undefined || (heart.pair.state === 'together' && heart.pair.obstacle === '')
       ? {}
@@ -333,4 +334,19 @@ function index<T>(
     }
   }
   return map
+}
+
+/** Versions below this command level do not make their peer the anchor node when they stop. */
+const cleanStopLevel = 7
+
+/** The ways in which this node serves, or could serve, without a majority. */
+function quorumExceptions({
+  consensus,
+  serveAlone,
+}: HeartStatus): Pick<ClusterOverview, 'serveAlone' | 'anchorsOnStop'> {
+  const isSupported = consensus.peers.every(({ versions }) => (versions?.commandLevel ?? 0) >= cleanStopLevel)
+  return {
+    ...(consensus.anchorsOnStop === true && isSupported ? { anchorsOnStop: true } : {}),
+    ...(serveAlone === undefined ? {} : { serveAlone }),
+  }
 }

@@ -343,8 +343,17 @@ export const ClusterOverview = Type.Object({
       { state: OneOf(['anchored', 'alone', 'blocked']), anchor: Type.String() },
       {
         description:
-          'Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`.',
+          'Present while the cluster has an anchor node, without which no leader is elected. anchored: it survives another failure if `quorum` is true, and otherwise waits for a majority. alone: it is this node and serves without a majority; `quorum` is false. blocked: it is unreachable, see `POST /quorum/override`.',
       },
+    ),
+  ),
+  anchorsOnStop: Type.Optional(
+    Type.Boolean({ description: 'True with two voters if a clean stop of one makes the other the anchor node.' }),
+  ),
+  serveAlone: Type.Optional(
+    Type.Object(
+      { state: OneOf(['probing', 'serving', 'ended']), reason: Type.String(), reasonCoded: CodedMessage },
+      { description: 'The latest `POST /quorum/serve-alone` since this node started. `reason`: why it has ended.' },
     ),
   ),
   timing: Type.Optional(

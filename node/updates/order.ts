@@ -64,9 +64,10 @@ function troubleOf({ id: name, role, reachable, report }: NodeView, revision: nu
 }
 
 /** Why clients would be without the VIPs while `id` restarts; undefined: they would not. */
-export function interruptionBy(id: string, { nodes }: ClusterOverview): Message | undefined {
+export function interruptionBy(id: string, { nodes, anchorsOnStop }: ClusterOverview): Message | undefined {
   const voters = nodes.filter(({ voter }) => voter)
   const left = voters.filter((node) => node.id !== id && node.reachable)
   if (left.length > voters.length / 2) return undefined
+  if (anchorsOnStop === true && left.some(({ role }) => role === 'node')) return undefined
   return updatesMessages.majorityLost({ name: id, count: left.length, total: voters.length })
 }

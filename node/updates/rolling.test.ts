@@ -289,7 +289,22 @@ test('nobody takes over: the update ends, or where clients may notice it goes on
   }
 })
 
-test('of two members neither can restart without the clients noticing', (t) => {
+test('one of two voters may restart if the other is a reachable node that becomes the anchor', (t) => {
+  const against = (peer: object) => {
+    const nodes = [{ id: 'n1' }, { id: 'n2', ...peer }].map((n) => ({
+      role: 'node',
+      voter: true,
+      reachable: true,
+      ...n,
+    }))
+    return interruptionBy('n1', { nodes, anchorsOnStop: true } as unknown as ClusterOverview)?.code
+  }
+  t.is(against({}), undefined)
+  t.is(against({ reachable: false }), 'updates.majorityLost')
+  t.is(against({ role: 'witness' }), 'updates.majorityLost')
+})
+
+test('without dynamic quorum, neither of two members can restart without the clients noticing', (t) => {
   const node = (id: string) => ({ id, role: 'node', voter: true, reachable: true })
   t.regex(
     interruptionBy('n1', { nodes: [node('n1'), node('n2')] } as unknown as ClusterOverview)!.text,

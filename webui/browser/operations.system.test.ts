@@ -415,6 +415,25 @@ withBrowser(
   },
 )
 
+withBrowser('a node without a quorum serves alone after its name is typed, and stops on request', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    const banner = page.getByTestId('serve-alone-banner')
+    await openOverview(page)
+    fixture.dynamicQuorum = { state: 'blocked', anchor: 'haechi-2' }
+    await page.getByTestId('serve-alone').click()
+    t.true(await page.getByTestId('confirm').isDisabled())
+    await page.getByRole('dialog').getByRole('textbox').fill(fixture.overview(false).self)
+    await page.getByTestId('confirm').click()
+    await banner.getByText('serves alone by an override').waitFor()
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+    t.deepEqual(await seriousFaults(page), [])
+    await page.getByTestId('serve-alone').click()
+    await page.getByTestId('confirm').click()
+    await banner.getByText('has no quorum').waitFor()
+    t.deepEqual(errors, [])
+  })
+})
+
 withBrowser('a drain is shown beside the holder until it ends', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
     fixture.draining = [{ node: 'haechi-2', connections: 20, remainingMs: 24_300 }]

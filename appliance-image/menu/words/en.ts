@@ -66,6 +66,8 @@ export const en = {
     seed: 'Settings file',
     join: 'Join a cluster',
     links: 'VLANs, bonds',
+    serveAlone: 'Serve alone',
+    endAlone: 'Stop serving',
   },
   hints: {
     home: 'Press a number. Enter refreshes the screen.',
@@ -183,6 +185,17 @@ export const en = {
       title: 'Shell',
       text: 'A root shell on this machine. Changes made there are lost on updates and can stop the service. "exit" returns to this menu.',
       question: 'Open it?',
+    },
+    serveAlone: {
+      title: 'Serve without a quorum',
+      text: 'This node probes for the VIPs, then serves its last configuration read-only until a quorum is back or it restarts. This is recorded in the audit log.',
+      risk: 'Continue only if all unreachable nodes are POWERED OFF. If they serve where this node cannot see them, two nodes hold the VIPs.',
+      question: (name: string) => `To confirm, type ${name} and press Enter.`,
+    },
+    endAlone: {
+      title: 'Stop serving alone',
+      text: 'This node releases the VIPs. Clients are not served until a quorum is back.',
+      question: 'Stop serving?',
     },
     allowShell: {
       title: 'Shell',

@@ -63,6 +63,8 @@ export const ko: Words = {
     seed: '설정 파일',
     join: '클러스터 참여',
     links: 'VLAN, 본드',
+    serveAlone: '단독 서비스',
+    endAlone: '서비스 종료',
   },
   hints: {
     home: '번호를 누르십시오. Enter: 화면 다시 그리기',
@@ -179,6 +181,17 @@ export const ko: Words = {
       title: '셸',
       text: '이 장비의 루트 셸입니다. 여기서 변경한 내용은 업데이트 후 유지되지 않으며 서비스가 멈출 수 있습니다. "exit"를 입력하면 돌아옵니다.',
       question: '여시겠습니까?',
+    },
+    serveAlone: {
+      title: '쿼럼 없이 서비스',
+      text: 'VIP가 사용 중인지 확인한 뒤, 쿼럼이 복구되거나 이 노드가 재시작할 때까지 마지막 구성을 읽기 전용으로 서비스합니다. 감사 로그에 기록됩니다.',
+      risk: '연결할 수 없는 모든 노드의 전원이 꺼져 있을 때만 진행하십시오. 감지할 수 없는 곳에서 서비스 중이면 두 노드가 VIP를 보유하게 됩니다.',
+      question: (name) => `진행하려면 ${name}을(를) 입력하고 Enter를 누르십시오.`,
+    },
+    endAlone: {
+      title: '단독 서비스 종료',
+      text: 'VIP를 해제합니다. 쿼럼이 복구될 때까지 서비스가 중단됩니다.',
+      question: '종료하시겠습니까?',
     },
     allowShell: {
       title: '셸',

@@ -55,6 +55,11 @@ export interface NodeContext {
     actor: Actor,
     detail: Message,
   ): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+  /** The audited override that serves the VIPs from this node without a quorum. */
+  readonly serveAlone: {
+    start(actor: Actor): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
+    end(actor: Actor): Promise<void>
+  }
   /** Elects a leader without the anchor node, which an operator has confirmed to be off. */
   overrideAnchor(anchor: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   /** SHA-256 fingerprint of the cluster CA, hex, and the consensus addresses: what a join token pins. */

@@ -346,6 +346,17 @@ export class TestNode implements NodeContext {
     return { ok: true } as const
   }
 
+  serveAloneStatus: HeartStatus['serveAlone']
+  readonly serveAlone = {
+    start: async () => {
+      this.serveAloneStatus = { state: 'serving', reason: '' }
+      return { ok: true } as const
+    },
+    end: async () => {
+      this.serveAloneStatus = undefined
+    },
+  }
+
   async overrideAnchor() {
     if (this.overrideDetail !== '') return { ok: false, detail: this.overrideDetail } as const
     this.dynamicQuorum = undefined

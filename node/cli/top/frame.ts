@@ -215,15 +215,17 @@ function headLine(
 ): string {
   const { dynamicQuorum } = overview
   const state =
-    dynamicQuorum !== undefined
-      ? paint(
-          terminal,
-          overview.quorum ? 'yellow' : 'red',
-          `${dynamicQuorum.state.toUpperCase()} (anchor ${dynamicQuorum.anchor})`,
-        )
-      : overview.quorum
-        ? paint(terminal, 'green', 'quorum')
-        : paint(terminal, 'red', 'NO QUORUM')
+    overview.serveAlone?.state === 'serving'
+      ? paint(terminal, 'red', 'SERVES ALONE (override)')
+      : dynamicQuorum !== undefined && (overview.quorum || dynamicQuorum.state !== 'anchored')
+        ? paint(
+            terminal,
+            overview.quorum ? 'yellow' : 'red',
+            `${dynamicQuorum.state.toUpperCase()} (anchor ${dynamicQuorum.anchor})`,
+          )
+        : overview.quorum
+          ? paint(terminal, 'green', 'quorum')
+          : paint(terminal, 'red', 'NO QUORUM')
   const from =
     trouble === undefined
       ? `seen by ${overview.self}`

@@ -1,15 +1,15 @@
-/** Loads the banner of dynamic quorum only when the cluster has an anchor node. */
+/** Loads the quorum's banners only when the cluster has an anchor node or no leader. */
 import { lazy } from 'react'
-import type { DynamicQuorumView } from '../../../node/api/contract/types.ts'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { Later } from '../display/Later.tsx'
 
-const AnchorBanner = lazy(async () => ({ default: (await import('./AnchorBanner.tsx')).AnchorBanner }))
+const QuorumBanners = lazy(async () => ({ default: (await import('./QuorumBanners.tsx')).QuorumBanners }))
 
-export function AnchorNotice({ view }: { readonly view: DynamicQuorumView | undefined }) {
+export function AnchorNotice({ view }: { readonly view: ClusterOverview | undefined }) {
   return (
-    view !== undefined && (
+    (view?.dynamicQuorum !== undefined || view?.leader === '') && (
       <Later wanted>
-        <AnchorBanner {...view} />
+        <QuorumBanners {...view} />
       </Later>
     )
   )

@@ -138,7 +138,10 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
       ) {
         return problem(reply, 'last-node', apiMessages.lastNode({ id }))
       }
-      if (!node.self && context.overview(false).pair?.state === 'alone') {
+      const { pair, dynamicQuorum } = context.overview(false)
+      // After a clean stop of its peer, the survivor serves as the anchor node.
+      const isAnchorOfPair = dynamicQuorum?.state === 'alone' && context.state().document.failover?.pair !== undefined
+      if (!node.self && (pair?.state === 'alone' || isAnchorOfPair)) {
         const actor = actorOf(request, context)
         log('warn', 'node.remove', { user: actor.name, from: actor.from, detail: id })
         const result = await context.goOnAlone(actor, auditMessages.removedAlone({ node: id }))

@@ -1,11 +1,13 @@
-/** Dynamic quorum: the override for an anchor node that is lost. It runs on a node that has no leader. */
+/** The quorum's state, and the overrides for a node without a leader: replace a lost anchor node, or serve alone. */
 import { randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { FastifyInstance } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { type Message, messageAt, coded } from '../../../../messages/message.ts'
+import { ClusterOverview } from '../../../observe/schemas.ts'
 import type { Actor } from '../../../state/types.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
@@ -32,7 +34,78 @@ const OverrideResult = Type.Object({
   audited: Type.Boolean({ description: 'False: the audit entry is not committed yet. The node retries for a minute.' }),
 })
 
+const ServeAloneBody = Type.Object(
+  { poweredOff: Type.Literal(true, { description: 'Confirms that all unreachable nodes are powered off.' }) },
+  { additionalProperties: false },
+)
+
+const QuorumView = Type.Pick(ClusterOverview, [
+  'self',
+  'revision',
+  'quorum',
+  'dynamicQuorum',
+  'anchorsOnStop',
+  'serveAlone',
+])
+
 export function quorumRoutes(app: FastifyInstance, { context, log }: RouteOptions): void {
+  const view = (): object => {
+    const { self, revision, quorum, dynamicQuorum, anchorsOnStop, serveAlone } = context.overview(false)
+    return { self, revision, quorum, dynamicQuorum, anchorsOnStop, serveAlone }
+  }
+
+  app.get(
+    '/quorum',
+    {
+      config: { access: 'viewer' },
+      schema: { tags: ['cluster'], summary: 'The quorum as this node sees it', response: { 200: QuorumView } },
+    },
+    async () => view(),
+  )
+
+  app.post(
+    '/quorum/serve-alone',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Serve the VIPs from this node without a quorum',
+        description:
+          'Probes for the VIPs, then serves the last configuration read-only until a quorum is back, another machine ' +
+          'responds on a VIP, or the node restarts. If other nodes serve where this one cannot see them, two nodes ' +
+          'hold the VIPs. Fails with `serve-alone-refused`.',
+        body: ServeAloneBody,
+        response: { 200: QuorumView },
+      },
+    },
+    async (request, reply) => {
+      const { leader, serveAlone } = context.overview(false)
+      const refuse = (cause: Message | string) =>
+        problem(reply, 'serve-alone-refused', apiMessages.unchanged({ cause }))
+      if (serveAlone?.state === 'serving') return view()
+      if (leader !== '') return refuse(clusterMessages.aloneHasLeader())
+      const outcome = await context.serveAlone.start(actorOf(request, context))
+      return outcome.ok ? view() : refuse(messageAt(outcome, 'detail'))
+    },
+  )
+
+  app.delete(
+    '/quorum/serve-alone',
+    {
+      config: { access: 'administrator' },
+      schema: {
+        tags: ['cluster'],
+        summary: 'Stop serving without a quorum',
+        description: 'Releases the VIPs that this node holds by the override. Has no effect if it is not active.',
+        response: { 200: QuorumView },
+      },
+    },
+    async (request) => {
+      await context.serveAlone.end(actorOf(request, context))
+      return view()
+    },
+  )
+
   app.post<{ Body: Static<typeof OverrideBody> }>(
     '/quorum/override',
     {

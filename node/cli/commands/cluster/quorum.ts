@@ -1,22 +1,44 @@
-/** `haechi quorum`: the state of dynamic quorum, and the override for an anchor node that is lost. */
+/** `haechi quorum`: the state of the quorum, and the overrides for a lost anchor node and for a node that is alone. */
 import type { Command } from 'commander'
 import type { ClusterOverview, DynamicQuorumView, QuorumOverrideResult } from '../../../api/contract/types.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, type Terminal } from '../../core/terminal.ts'
 
+type QuorumView = Pick<ClusterOverview, 'self' | 'revision'>
+
+const aloneRisk = 'If other nodes serve where this one cannot see them, two nodes hold the VIPs.'
+
 export function addQuorumCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
-  const quorum = program.command('quorum').description('dynamic quorum: the anchor node, and what to do if it is lost')
+  const quorum = program
+    .command('quorum')
+    .description('the quorum and the anchor node, and what to do if they are lost')
 
   quorum
     .command('status', { isDefault: true })
     .description('show whether the cluster has an anchor node, and the effect on failover')
     .action(async (_options: unknown, command: Command) => {
       const overview = await (await context.connect(command)).call<ClusterOverview>('GET', '/status')
-      const { dynamicQuorum } = overview
+      const { dynamicQuorum, serveAlone } = overview
       const normal = `No anchor node: a leader needs a majority of the voters${overview.quorum ? '' : ', and none has one'}.`
-      const text = dynamicQuorum === undefined ? normal : anchorLines(terminal, dynamicQuorum).join('\n')
-      context.print(command, { quorum: overview.quorum, dynamicQuorum }, () => `${text}\n`)
+      const lines = [...(dynamicQuorum === undefined ? [normal] : []), ...quorumLines(terminal, overview)]
+      context.print(command, { quorum: overview.quorum, dynamicQuorum, serveAlone }, () => `${lines.join('\n')}\n`)
+    })
+
+  quorum
+    .command('serve-alone')
+    .description('serve the last configuration from this node, read-only, until a quorum is back')
+    .option('-y, --yes', 'confirm that all unreachable nodes are powered off, and do not ask')
+    .option('--end', 'end the override and release the VIPs')
+    .action(async ({ yes, end }: { yes?: boolean; end?: boolean }, command: Command) => {
+      const api = await context.connect(command)
+      if (end === true) {
+        const ended = await api.call<QuorumView>('DELETE', '/quorum/serve-alone')
+        return context.print(command, ended, () => `The override is off on ${printable(ended.self)}.\n`)
+      }
+      if (yes !== true) await confirmAlone(terminal, await api.call<QuorumView>('GET', '/quorum'))
+      const result = await api.call<QuorumView>('POST', '/quorum/serve-alone', { body: { poweredOff: true } })
+      context.print(command, result, () => `${servingAloneLines(terminal, result).join('\n')}\n`)
     })
 
   quorum
@@ -53,10 +75,45 @@ async function confirmPoweredOff(terminal: Terminal, node: string): Promise<void
   if (typed?.trim() !== node) throw new Failure('nothing was changed')
 }
 
-/** The state and its price, for `haechi status` and `haechi quorum`. */
-export function anchorLines(terminal: Terminal, view: DynamicQuorumView): string[] {
+async function confirmAlone(terminal: Terminal, { self, revision }: QuorumView): Promise<void> {
+  const risk = `${aloneRisk} Revision ${revision} may be older than theirs.`
+  if (!terminal.interactive) {
+    const hint = `${risk} Check that the unreachable nodes are powered off, then add --yes.`
+    throw new Failure('confirmation is required; nothing was changed', exit.usage, hint)
+  }
+  const question = `${risk}\nType ${printable(self)} to confirm that the unreachable nodes are powered off`
+  if ((await terminal.askText(question, ''))?.trim() !== self) throw new Failure('nothing was changed')
+}
+
+function servingAloneLines(terminal: Terminal, { self, revision }: QuorumView): string[] {
+  return [
+    paint(terminal, 'red', `${printable(self)} SERVES ALONE by an override: revision ${revision}, read-only.`),
+    aloneRisk,
+    'The override ends when a quorum is back, when this node restarts, or with haechi quorum serve-alone --end.',
+  ]
+}
+
+/** Whatever differs from a normal quorum and what to do about it, for `haechi status` and `haechi quorum`. */
+export function quorumLines(terminal: Terminal, overview: ClusterOverview): string[] {
+  const { dynamicQuorum, serveAlone, leader, pair, self } = overview
+  if (serveAlone?.state === 'serving') return servingAloneLines(terminal, overview)
+  const lines = dynamicQuorum === undefined ? [] : anchorLines(terminal, dynamicQuorum, overview)
+  if (leader !== '' || pair?.state === 'alone') return lines
+  return [
+    ...lines,
+    paint(terminal, 'red', `${printable(self)} has no quorum and holds no active-passive VIP.`),
+    ...(serveAlone?.state === 'ended' ? [`The last override ended: ${printable(serveAlone.reason)}.`] : []),
+    'Start the other voters. If they are powered off and cannot start yet, run haechi quorum serve-alone.',
+  ]
+}
+
+function anchorLines(terminal: Terminal, view: DynamicQuorumView, { leader, nodes }: ClusterOverview): string[] {
   const anchor = printable(view.anchor)
-  const override = `haechi quorum override ${anchor}`
+  // One of two voters is no majority, so it cannot elect a leader even without the anchor node.
+  const isPair = nodes.filter(({ voter }) => voter).length === 2
+  const override = isPair ? 'haechi quorum serve-alone' : `haechi quorum override ${anchor}`
+  if (view.state === 'anchored' && leader === '')
+    return [`${anchor} is the anchor node, but it serves only after a majority has elected a leader.`]
   switch (view.state) {
     case 'anchored':
       return [

@@ -21,8 +21,8 @@ import {
   stateText,
 } from '../../core/state-text.ts'
 import { listenerTable, selectListeners } from './lists.ts'
-import { anchorLines } from './quorum.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
+import { quorumLines } from './quorum.ts'
 import { bytes, duration, paint, printable, rate, table, type Terminal, healthColours } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
 
@@ -184,7 +184,7 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
     )
   }
   lines.push(...transportLines(overview.nodes))
-  if (overview.dynamicQuorum !== undefined) lines.push(...anchorLines(terminal, overview.dynamicQuorum))
+  lines.push(...quorumLines(terminal, overview))
   const { state, obstacle } = overview.pair ?? { state: 'together', obstacle: '' }
   if (state === 'alone') {
     lines.push(

@@ -61,7 +61,7 @@ export function Nodes() {
           {t('node.add')}
         </AddButton>
       </PageHead>
-      <AnchorNotice view={status.data?.dynamicQuorum} />
+      <AnchorNotice view={status.data} />
       <Panel flush>
         {status.data !== undefined ? (
           <List overview={status.data} />
@@ -321,9 +321,7 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
             spare: Math.max(0, Math.ceil(after / 2) - 1),
           })}
         </Text>
-        {overview.pair?.state === 'alone' && removing?.self === false && (
-          <Status kind="warn">{t('node.removeLost', { name: removing.id })}</Status>
-        )}
+        {removing?.self === false && <LostPeerWarning overview={overview} name={removing.id} />}
         {removing?.leader === true && <Status kind="warn">{t('node.removeLeader')}</Status>}
       </Confirm>
     </>
@@ -512,5 +510,17 @@ function AddNodeBody({ close, wanted }: { readonly close: () => void; readonly w
         </Button>
       </DialogActions>
     </DialogForm>
+  )
+}
+
+/** The survivor of an `availability-first` pair restarts to remove its peer, whether that has failed or was stopped. */
+function LostPeerWarning({ overview, name }: { readonly overview: ClusterOverview; readonly name: string }) {
+  const { t } = useTranslation()
+  const { document } = useEditing()
+  const isAnchorOfPair = overview.dynamicQuorum?.state === 'alone' && document?.failover?.pair !== undefined
+  return (
+    (overview.pair?.state === 'alone' || isAnchorOfPair) && (
+      <Status kind="warn">{t('node.removeLost', { name })}</Status>
+    )
   )
 }

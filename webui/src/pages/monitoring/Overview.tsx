@@ -63,7 +63,7 @@ function Loaded({ overview }: { readonly overview: ClusterOverview }) {
       <PageHead title={t('nav.overview')} note={t('overview.cluster', { id: overview.clusterId })}>
         <PublishButton />
       </PageHead>
-      <AnchorNotice view={overview.dynamicQuorum} />
+      <AnchorNotice view={overview} />
       <Summary overview={overview} />
       {isEmpty && mayEdit && (
         <Panel testId="nothing-yet">

@@ -9,6 +9,19 @@ export const quorumEn = {
   blocked: 'The anchor node {{anchor}} is unreachable, and no leader is elected without it.',
   blockedText:
     'It may still be serving. Start or reconnect {{anchor}}. If that is not possible, power it off and override it.',
+  waiting: 'Node {{node}} has no quorum and holds no active-passive VIP.',
+  waitingText: 'Start the other voters. If they are powered off and cannot start yet, this node can serve alone.',
+  serving: 'Node {{node}} serves alone by an override: revision {{revision}}, read-only.',
+  lastEnded: 'The last override ended: {{reason}}',
+  serve: 'Serve alone',
+  serveTitle: 'Serve from {{node}} without a quorum?',
+  serveRisk: 'If other nodes serve where this one cannot see them, two nodes hold the VIPs.',
+  serveText:
+    'Confirm only if all unreachable nodes are powered off. This node probes for the VIPs, then serves revision {{revision}} read-only, which may be older than theirs. The override is recorded in the audit log.',
+  serveEnds: 'The override ends when a quorum is back, another machine responds on a VIP, or this node restarts.',
+  end: 'Stop serving alone',
+  endTitle: 'Stop serving alone?',
+  endText: 'Node {{node}} releases the VIPs. Clients are not served until a quorum is back.',
   override: 'Override…',
   overrideTitle: 'Elect a leader without {{anchor}}?',
   overrideRisk:

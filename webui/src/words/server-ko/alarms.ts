@@ -3,6 +3,7 @@ import type { alarmsMessages } from '../../../../messages/en/alarms.ts'
 import type { Translation } from '../../../../messages/message.ts'
 
 export const alarms: Translation<typeof alarmsMessages> = {
+  servingByOverride: '관리자의 지시로 VIP를 단독 서비스 중이며 구성은 변경할 수 없습니다. 다른 노드를 시작하십시오.',
   servingAlone: '단독으로 VIP에 응답하고 있습니다.',
   servingAsAnchor: '앵커 노드로서 서비스를 계속하며, 구성은 변경할 수 없습니다.',
   anchorMissing:

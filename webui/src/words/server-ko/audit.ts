@@ -79,6 +79,8 @@ export const audit: Translation<typeof auditMessages> = {
   ofGroup: '그룹 {{group}}: {{what}}',
   joinSecretMade: '이 비밀 값을 가진 장비는 {{minutes}}분 동안 가입할 수 있음',
   joinSecretEnded: '비밀 값을 사용한 가입 종료',
+  serveAloneRequested: '{{node}}, {{time}}, 리비전 {{revision}}. 연결할 수 없는 노드의 전원이 꺼져 있음을 확인함',
+  serveAloneEnded: '{{node}}, {{time}}: {{cause}}',
   poweredOff: '{{node}} 노드의 전원이 꺼져 있음을 확인함',
   overrideFailed: '{{node}} 노드의 전원이 꺼져 있음을 확인함. 강제 해제 실패: {{cause}}',
   sessionsPurged: '세션 테이블 항목 {{count}}건: {{filter}}',

@@ -1,0 +1,76 @@
+/** The banners for a quorum that is not normal, with the override that lets this node serve alone. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Alert, Stack, Text } from '@mantine/core'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
+import { call } from '../api/client.ts'
+import { queries } from '../api/queries.ts'
+import { RoleButton } from '../display/Allowed.tsx'
+import { Confirm } from '../display/Confirm.tsx'
+import { Status, StatusIcon } from '../display/Status.tsx'
+import { localize } from '../words/localize.ts'
+import '../words/quorum.ts'
+import { AnchorBanner } from './AnchorBanner.tsx'
+
+export function QuorumBanners(overview: ClusterOverview) {
+  const { dynamicQuorum, leader, pair, nodes } = overview
+  // An anchor node serves only as the leader, and one of two voters cannot elect a leader even without it.
+  const hasAnchorBanner =
+    dynamicQuorum?.state === 'blocked' ? nodes.filter(({ voter }) => voter).length > 2 : leader !== ''
+  return (
+    <>
+      {dynamicQuorum !== undefined && hasAnchorBanner && <AnchorBanner {...dynamicQuorum} />}
+      {leader === '' && pair?.state !== 'alone' && <ServeAloneBanner {...overview} />}
+    </>
+  )
+}
+
+function ServeAloneBanner({ self: node, revision, serveAlone }: ClusterOverview) {
+  const { t } = useTranslation('quorum')
+  const [asking, setAsking] = useState<'start' | 'end'>()
+  const isServing = serveAlone?.state === 'serving'
+  const state = isServing ? 'serving' : 'waiting'
+  const run = async (): Promise<void> => {
+    if (asking === 'end') await call('DELETE', '/quorum/serve-alone')
+    else await call('POST', '/quorum/serve-alone', { body: { poweredOff: true } })
+    void queries.invalidateQueries({ queryKey: ['status'] })
+  }
+  const dialog = { dangerous: true, run, close: () => setAsking(undefined) }
+  return (
+    <>
+      <Alert
+        color="red"
+        variant="light"
+        mb="sm"
+        className="h-alert-bad"
+        icon={<StatusIcon kind="bad" size={18} />}
+        title={t(state, { node, revision })}
+        data-testid="serve-alone-banner"
+      >
+        <Stack gap="xs" align="flex-start">
+          {isServing ? `${t('serveRisk')} ${t('serveEnds')}` : t('waitingText')}
+          {serveAlone?.state === 'ended' && (
+            <span>{t('lastEnded', { reason: localize(serveAlone.reason, serveAlone.reasonCoded) })}</span>
+          )}
+          <RoleButton role="administrator" onClick={() => setAsking(isServing ? 'end' : 'start')} testId="serve-alone">
+            {t(isServing ? 'end' : 'serve')}
+          </RoleButton>
+        </Stack>
+      </Alert>
+      <Confirm
+        {...dialog}
+        opened={asking === 'start'}
+        title={t('serveTitle', { node })}
+        action={t('serve')}
+        typed={node}
+      >
+        <Status kind="bad">{t('serveRisk')}</Status>
+        <Text>{t('serveText', { revision })}</Text>
+        <Text>{t('serveEnds')}</Text>
+      </Confirm>
+      <Confirm {...dialog} opened={asking === 'end'} title={t('endTitle')} action={t('end')}>
+        <Text>{t('endText', { node })}</Text>
+      </Confirm>
+    </>
+  )
+}
