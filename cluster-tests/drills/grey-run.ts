@@ -1,16 +1,16 @@
 /** One run of a grey failure: it begins on a healthy cluster, and lasts until the cluster has reacted. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { AlarmsView } from '../../../node/alarms/schemas.ts'
-import type { ClusterOverview } from '../../../node/api/contract/types.ts'
-import type { LabNode } from '../../lab/cluster.ts'
-import type { DatacenterDocument } from '../../lab/datacenter.ts'
-import type { Lab } from '../../lab/lab.ts'
-import { waitFor } from '../../lab/wait.ts'
-import { datacenterFaults } from '../datacenter-faults.ts'
-import { monotonicMs } from '../measure/clock.ts'
-import type { GreyCase } from './cases.ts'
-import { Observer } from './observer.ts'
-import type { GreyFigures } from './verdict.ts'
+import type { AlarmsView } from '../../node/alarms/schemas.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
+import type { LabNode } from '../lab/cluster.ts'
+import type { DatacenterDocument } from '../lab/datacenter.ts'
+import type { Lab } from '../lab/lab.ts'
+import { waitFor } from '../lab/wait.ts'
+import { datacenterFaults } from './datacenter-faults.ts'
+import { monotonicMs } from './measure/clock.ts'
+import type { GreyCase } from './grey-cases.ts'
+import { Observer } from './grey-observer.ts'
+import type { GreyFigures } from './grey-verdict.ts'
 
 export interface GreyRunOptions {
   readonly lab: Lab

@@ -2,15 +2,15 @@
 import type { ChildProcess } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import type { DatacenterDocument } from '../../lab/datacenter.ts'
-import type { Lab } from '../../lab/lab.ts'
-import { ports } from '../../lab/plan.ts'
-import { waitFor } from '../../lab/wait.ts'
-import { dualHolder, type ClaimSample } from '../measure/analysis.ts'
-import { monotonicMs } from '../measure/clock.ts'
-import { Prober } from '../measure/prober.ts'
-import type { Seen, WatchOptions } from '../measure/watch.ts'
-import { movesIn, servedAgainAt } from './verdict.ts'
+import type { DatacenterDocument } from '../lab/datacenter.ts'
+import type { Lab } from '../lab/lab.ts'
+import { ports } from '../lab/plan.ts'
+import { waitFor } from '../lab/wait.ts'
+import { dualHolder, type ClaimSample } from './measure/analysis.ts'
+import { monotonicMs } from './measure/clock.ts'
+import { Prober } from './measure/prober.ts'
+import type { Seen, WatchOptions } from './measure/watch.ts'
+import { movesIn, servedAgainAt } from './grey-verdict.ts'
 
 const periodMs = 100
 
@@ -26,7 +26,7 @@ export class Observer {
       ...vips.slice(0, 2).map(({ address }) => ({ host: address, port: ports.secondListener })),
       ...vips.slice(-2).map(({ address }) => ({ host: address, port: ports.listener })),
     ].map((target) => ({ ...target, name: `${target.host} port ${target.port}` }))
-    const program = fileURLToPath(new URL('../measure/watch.ts', import.meta.url))
+    const program = fileURLToPath(new URL('./measure/watch.ts', import.meta.url))
     const argv = [process.execPath, program, JSON.stringify({ targets, periodMs } satisfies WatchOptions)]
     this.#watch = lab.host('client').spawn(argv, { stdio: ['pipe', 'pipe', 'inherit'] })
     createInterface({ input: this.#watch.stdout! }).on('line', (line) =>

@@ -1,8 +1,8 @@
 /** The figures and verdicts of the grey drill, on synthetic traces. */
 import test from 'ava'
-import type { Seen } from '../measure/watch.ts'
-import { casesNamed } from './cases.ts'
-import { missedBounds, movesIn, servedAgainAt, wrongBehaviour, type GreyFigures } from './verdict.ts'
+import type { Seen } from './measure/watch.ts'
+import { casesNamed } from './grey-cases.ts'
+import { missedBounds, movesIn, servedAgainAt, wrongBehaviour, type GreyFigures } from './grey-verdict.ts'
 
 /** One request every 100 ms: `.` is served in 5 ms, `s` after a retransmitted SYN, and `x` fails. */
 const requests = (target: string, pattern: string): Seen[] =>

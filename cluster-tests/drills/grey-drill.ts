@@ -1,9 +1,9 @@
 /** The `grey` drill: runs of grey failures in the reference datacenter, checked against their time bounds. */
-import { checkpoint } from '../../lab/checkpoint.ts'
-import type { Outcome } from '../apply-under-kill.ts'
-import { casesNamed, greyCases } from './cases.ts'
-import { recentLogs, runGreyCase, type GreyRunOptions } from './run.ts'
-import { missedBounds, wrongBehaviour, type GreyFigures } from './verdict.ts'
+import { checkpoint } from '../lab/checkpoint.ts'
+import type { Outcome } from './apply-under-kill.ts'
+import { casesNamed, greyCases } from './grey-cases.ts'
+import { recentLogs, runGreyCase, type GreyRunOptions } from './grey-run.ts'
+import { missedBounds, wrongBehaviour, type GreyFigures } from './grey-verdict.ts'
 
 interface GreyDrillOptions extends GreyRunOptions {
   readonly runs: number

@@ -1,7 +1,7 @@
 /** The figures of one run of a grey failure, and what is wrong with them. Pure. */
-import type { ClaimSample } from '../measure/analysis.ts'
-import type { Seen } from '../measure/watch.ts'
-import type { GreyCase } from './cases.ts'
+import type { ClaimSample } from './measure/analysis.ts'
+import type { Seen } from './measure/watch.ts'
+import type { GreyCase } from './grey-cases.ts'
 
 /** Times count from the fault. Null: it did not happen, or the case does not wait for it. */
 export interface GreyFigures {

@@ -1,6 +1,6 @@
 /** The cases of the `grey` drill: faults in the reference datacenter, and how the cluster must react. Pure. */
-import type { LabPath } from '../../lab/links.ts'
-import type { DatacenterFaultKind } from '../datacenter-faults.ts'
+import type { LabPath } from '../lab/links.ts'
+import type { DatacenterFaultKind } from './datacenter-faults.ts'
 
 export const sets = ['holder', 'standby', 'both', 'site', 'flapping'] as const
 
