@@ -22,7 +22,7 @@ export interface Case {
   readonly about: string
   /** Update bundles and the installation medium, where it needs them; they are made before it begins. */
   readonly needs?: readonly BundleName[]
-  /** Its machines' clocks are not slowed down (`slow-clock.ts`): it mostly waits for their timers. */
+  /** Its machines' clocks are not slowed down (`../lab/slow-clock.ts`): it mostly waits for their timers. */
   readonly isRealTime?: true
   /** Gives its result in one line. @throws Error when the test fails. */
   readonly run: (context: CaseContext) => Promise<string>

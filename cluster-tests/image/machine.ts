@@ -13,7 +13,7 @@ import { emulatedProcessor } from '../../appliance-image/boot/emulation.ts'
 import { runCommand } from '../lab/network.ts'
 import { waitFor } from '../lab/wait.ts'
 import { Serial } from './serial.ts'
-import { slowClock } from './slow-clock.ts'
+import { slowClock } from '../lab/slow-clock.ts'
 
 export interface MachineOptions {
   /** Also the name of its card on the bridge: at most 15 characters. */
@@ -30,7 +30,7 @@ export interface MachineOptions {
   readonly uefi?: boolean
   /** Disk with the seed (`seed.ts`); none: the machine configures itself. */
   readonly seed?: string
-  /** Its clock is not slowed down (`slow-clock.ts`). */
+  /** Its clock is not slowed down (`../lab/slow-clock.ts`). */
   readonly isRealTime: boolean
   readonly memoryMiB: number
   /** The disk is made as large as that; the image's own size when left out. */

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { seenTerminal } from '../../appliance-image/menu/terminal.fixture.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
 import type { Serial } from './serial.ts'
-import { dilation } from './slow-clock.ts'
+import { dilation } from '../lab/slow-clock.ts'
 
 /** With this the menu begins to draw a whole screen. */
 const wholeScreen = '\u001b(B\u001b[m'

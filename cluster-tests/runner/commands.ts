@@ -3,7 +3,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { chooseTransport } from '../../node/proxy/transport/choose.ts'
 import { findProgram } from '../../testing/find-program.ts'
-import { faketimeLibrary } from '../image/slow-clock.ts'
+import { faketimeLibrary } from '../lab/slow-clock.ts'
 import { bin, root } from './paths.ts'
 import type { CommandStep, Group } from './steps.ts'
 

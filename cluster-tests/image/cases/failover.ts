@@ -3,7 +3,7 @@ import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import type { MemberName } from '../plan.ts'
-import { dilation } from '../slow-clock.ts'
+import { dilation } from '../../lab/slow-clock.ts'
 import { tenures, Watch } from '../watch.ts'
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { emulatedProcessor } from '../../../appliance-image/boot/emulation.ts'
-import { dilation, slowClock } from '../slow-clock.ts'
+import { dilation, slowClock } from '../../lab/slow-clock.ts'
 import { vagrantBox } from './base.ts'
 import { openSandbox, type Sandbox } from './sandbox.ts'
 
