@@ -165,27 +165,40 @@ export class KernelMode {
     return this.#guard.repairs.status
   }
 
-  /** Puts these VIPs under the fence, then tells `VipMachine` which it may hold. Returns an error, or empty. */
-  configure(specs: readonly VipSpec[]): Reason {
+  /**
+   * Puts these VIPs under the fence, then tells `VipMachine` which it may hold. Returns an error, or empty. At each
+   * `yield`, the caller may let other events run, or abandon it for a newer configuration.
+   */
+  *configure(specs: readonly VipSpec[]): Generator<void, Reason> {
     this.#byAddress = new Map()
     for (const spec of specs) if (!this.#byAddress.has(spec.address)) this.#byAddress.set(spec.address, spec)
     this.#links.configure(specs)
     const failure = this.#guard.configure(this.#byAddress.keys())
     if (failure !== '') return failure
+    yield
     this.#checkLinks('all')
+    yield
     this.#conflicts.configure(this.#byAddress)
+    yield
+    this.#conflicts.check()
+    yield
     this.#owner.handle(
       specs.map((spec) => {
         const error = this.#refusalOf(spec)
         return error === '' ? { type: 'guarded', name: spec.name } : { type: 'refused', name: spec.name, error }
       }),
     )
-    if (this.#pollTimer !== undefined) return ''
-    this.#warmUp(specs[0]?.interface ?? '')
+    if (this.#pollTimer === undefined) this.#start(specs[0]?.interface ?? '')
+    yield
+    this.#kernel.fence.expect([...this.#byAddress.keys()].filter((address) => !this.#guard.isOccupied(address)))
+    return ''
+  }
+
+  #start(device: string): void {
+    this.#warmUp(device)
     this.#stopSavedRulesetCheck = watchSavedRulesets((message) => this.#log('warn', message))
     this.#openDrains()
     this.#pollTimer = setInterval(() => this.#poll(), pollEveryMs).unref()
-    return ''
   }
 
   apply({ open, untilMs, announce }: Desired): void {

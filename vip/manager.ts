@@ -2,6 +2,7 @@
  * Feeds `VipMachine` with events, in batches, and passes its output to kernel mode and bind mode. A lease renewal that
  * changes nothing else takes constant time, whatever the number of VIPs.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { nodeMessages } from '../messages/en/node.ts'
 import { coded, textOf } from '../messages/message.ts'
 import type { Reason } from '../messages/reason.ts'
@@ -23,6 +24,8 @@ export interface VipManagerOptions extends KernelModeOptions {
 
 /** Retry delay after the fence could not be installed. */
 const setUpRetryMs = 2000
+/** With more VIPs than this, each step of the set-up gets its own turn of the event loop. */
+const maxVipsPerTurn = 64
 
 export function createVipManager(options: VipManagerOptions): VipManager {
   return new Manager(options)
@@ -38,7 +41,9 @@ class Manager implements VipManager {
   readonly #reported: ReportedStates
   readonly #listeners: ((status: readonly VipStatus[]) => void)[] = []
   #specs: readonly VipSpec[] = []
+  /** These count the calls of `configure` and `#setUp`, so that an unfinished one can give way to a newer one. */
   #configurations = 0
+  #setUps = 0
   /** The names of the bind-mode VIPs, by address. */
   #bindNames: ReadonlyMap<string, string> = new Map()
   #desired: Desired = { open: [], untilMs: 0, announce: [], drains: [], states: [], wakeMs: Infinity }
@@ -78,7 +83,7 @@ class Manager implements VipManager {
     this.#specs = specs
     // Release the removed VIPs first, so that nftables still blocks them while their addresses are being removed.
     this.#handle([{ type: 'configure', vips: specs }])
-    this.#setUp()
+    await this.#setUp()
     await Promise.all([this.#bind.settled(), this.#kernel?.removed()])
   }
 
@@ -220,14 +225,21 @@ class Manager implements VipManager {
   }
 
   /** Prepares each VIP's mode, and tells `VipMachine` which VIPs it may hold. */
-  #setUp(): void {
+  async #setUp(): Promise<void> {
     clearTimeout(this.#setUpRetry)
-    if (this.#stopped) return
+    const setUp = ++this.#setUps
+    const steps = this.#setUpSteps()
+    while (!this.#stopped && setUp === this.#setUps && steps.next().done !== true)
+      if (this.#specs.length > maxVipsPerTurn) await nextTurn()
+  }
+
+  *#setUpSteps(): Generator<void, void> {
     const { bind = [], kernel = [] } = Object.groupBy(this.#specs, ({ announcer }) => announcer)
     this.#bindNames = new Map(bind.toReversed().map(({ address, name }) => [address, name]))
     this.#handle(bind.map(({ name }) => ({ type: 'guarded', name })))
     if (kernel.length === 0 && this.#kernel === undefined && !hasLeftoverFence(this.#options.tableName)) return
-    const error = this.#configureKernel(kernel)
+    yield
+    const error = yield* this.#configureKernel(kernel)
     if (error === '') return
     this.#options.log('error', `VIPs cannot be held: ${textOf(error)}`)
     this.#handle(kernel.map(({ name }) => ({ type: 'refused', name, error })))
@@ -236,17 +248,17 @@ class Manager implements VipManager {
 
   #retrySetUp(): void {
     clearTimeout(this.#setUpRetry)
-    this.#setUpRetry = setTimeout(() => this.#setUp(), setUpRetryMs)
+    this.#setUpRetry = setTimeout(() => void this.#setUp(), setUpRetryMs)
   }
 
-  #configureKernel(specs: readonly VipSpec[]): Reason {
+  *#configureKernel(specs: readonly VipSpec[]): Generator<void, Reason> {
     try {
       this.#kernel ??= new KernelMode(this.#options, {
         macs: this.#macs,
         desired: () => this.#desired,
         handle: (events) => this.#handle(events),
         announced: (name) => this.#reported.announced(name),
-        setUp: () => this.#setUp(),
+        setUp: () => void this.#setUp(),
         retrySetUp: () => this.#retrySetUp(),
       })
     } catch (error) {
@@ -254,7 +266,7 @@ class Manager implements VipManager {
       if (error.code === 'EPROTONOSUPPORT') return nodeMessages.noNftables({ code: error.code })
       return nodeMessages.noNetworkPermission({ error: error.message })
     }
-    return this.#kernel.configure(specs)
+    return yield* this.#kernel.configure(specs)
   }
 
   /** Schedules the next `tick` event of `VipMachine`, such as for the end of the lease or the next announcement. */

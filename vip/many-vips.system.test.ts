@@ -91,7 +91,7 @@ onHosts(
   async (t) => {
     const { hosts } = t.context
     const taken = addresses[1400]!
-    await hosts.in('b', 'ip', 'address', 'add', `${taken}/32`, 'dev', 'eth0')
+    await hosts.in('client', 'ip', 'address', 'add', `${taken}/32`, 'dev', 'eth0')
     const a = await start(hosts, 'a')
     await hold(a, 1, 1999)
     t.false(await hosts.has('a', taken))

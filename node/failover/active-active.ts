@@ -134,13 +134,14 @@ export class ActiveActive {
     const before = this.#drainingSinceMs
     this.#drainingSinceMs = leaving ? (before ?? performance.now()) : undefined
     const drained = leaving && performance.now() - this.#drainingSinceMs! >= leavingMs
+    const failing = { ...fitness, listeners: fitness.listeners.filter(({ error }) => error !== '') }
     this.#withheld = new Map(
       vipsOf(this.#document).flatMap((vip) => {
         const why = drained
           ? 'drained'
           : fitness.unfit ||
             this.#addressErrors.get(vip.address) ||
-            closedHere(this.#document!, vip.name, fitness) ||
+            closedHere(this.#document!, vip.name, failing) ||
             outrankedHere(this.#options.nodeId, vip.name, fitness)
         return why === '' ? [] : [[vip.name, why]]
       }),
@@ -195,12 +196,13 @@ export class ActiveActive {
     const { state, routers } = status
     const error = messageAt(status, 'error')
     const established = routers.some((router) => router.state === 'established' && router.routes > 0)
+    const announced = new Set(this.#announced)
     const vips = vipsOf(this.#document).map((vip): VipReport => {
       const wrong = this.#addressErrors.get(vip.address) ?? ''
       const now =
         wrong !== ''
           ? 'failed'
-          : !this.#announced.includes(vip.name)
+          : !announced.has(vip.name)
             ? 'released'
             : established
               ? 'held'
@@ -317,6 +319,7 @@ export function closedHere(
   vip: string,
   { listeners, others }: Pick<Fitness, 'listeners' | 'others'>,
 ): Reason {
+  if (listeners.length === 0) return ''
   const names = new Set(configured.filter((listener) => listener.vip === vip).map(({ name }) => name))
   const closed = (all: readonly ListenerCounters[]): ListenerCounters | undefined =>
     all.find(({ name, error }) => names.has(name) && error !== '')

@@ -46,7 +46,7 @@ export class ConflictWatch {
     this.#options = options
   }
 
-  /** Watches these VIPs, by address. Call it before any of them may be claimed, so that none is claimed unchecked. */
+  /** Watches these VIPs, by address. Call it, and then `check`, before any of them may be claimed. */
   configure(specs: ReadonlyMap<string, VipSpec>): void {
     const { neighbours, linkOf, log } = this.#options
     const announced = [...specs.values()].filter((spec) => linkOf(spec.interface)?.announces !== false)
@@ -62,7 +62,6 @@ export class ConflictWatch {
       this.#detector.configure([], performance.now())
     }
     this.#hasInput = true
-    this.check()
   }
 
   setHeld(specs: readonly VipSpec[]): void {

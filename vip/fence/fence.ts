@@ -308,6 +308,11 @@ export class Fence {
     return code
   }
 
+  /** While the fence is closed, writes the addresses that `open` will probably get, which shortens a takeover. */
+  expect(addresses: readonly string[]): void {
+    if (this.#untilMs === 0 && this.#uncoverOthers(addresses) === '') this.#cover(addresses)
+  }
+
   #uncoverOthers(addresses: readonly string[]): string {
     const wanted = new Set(addresses)
     const { kept = [], others = [] } = Object.groupBy(this.#covered, (address) =>

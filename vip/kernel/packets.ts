@@ -6,6 +6,8 @@ import { gratuitousArp, unsolicitedAdvertisement } from './frames.ts'
 
 export class Announcer {
   readonly #socket: PacketSocket
+  /** Whether each interface forwards IPv6. It is read once for the announcements that are sent together. */
+  readonly #forwards = new Map<string, boolean>()
 
   /** @throws SyscallError (EPERM without CAP_NET_RAW) */
   constructor() {
@@ -19,7 +21,7 @@ export class Announcer {
    */
   announce(address: string, device: string, link: Link, mayAnswer: () => boolean): string | false {
     const frames = address.includes(':')
-      ? [unsolicitedAdvertisement(address, link.mac, forwards(device))]
+      ? [unsolicitedAdvertisement(address, link.mac, this.#isRouter(device))]
       : [gratuitousArp(address, link.mac, 'request'), gratuitousArp(address, link.mac, 'reply')]
     for (const frame of frames) {
       if (!mayAnswer()) return false
@@ -27,6 +29,12 @@ export class Announcer {
       if (code !== '') return code
     }
     return ''
+  }
+
+  #isRouter(device: string): boolean {
+    if (this.#forwards.size === 0) queueMicrotask(() => this.#forwards.clear())
+    if (!this.#forwards.has(device)) this.#forwards.set(device, forwards(device))
+    return this.#forwards.get(device)!
   }
 
   close(): void {
