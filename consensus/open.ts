@@ -1,6 +1,6 @@
 /** Assembles the driver with the real clock, disk and network, after repairing the log if it is damaged. */
 import { join as joinPath } from 'node:path'
-import type { ConsensusOptions } from './contract/consensus.ts'
+import type { ConsensusOptions, LiveCredentials } from './contract/consensus.ts'
 import type { Membership } from './core/types.ts'
 import { resetLog, demandRepair, MembersFile, readRepairMarker, readMembersFile, setAside } from './recovery/damage.ts'
 import { Driver, type AbortableConsensus } from './driver/driver.ts'
@@ -31,8 +31,8 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
   const listenText = options.listen ?? loadIdentity(directory).address
   const listen = parseHostPort(listenText)
   if (listen === undefined) throw new Error(`${listenText} is not host:port`)
-  const { certificate, key, ca } = loadCredentials(directory)
-  const fingerprint = certificateFingerprint(certificate)
+  const credentials: LiveCredentials = options.credentials ?? { current: loadCredentials(directory) }
+  const fingerprint = certificateFingerprint(credentials.current.certificate)
   const known = new KnownNetworks(directory)
   const connect =
     ({ id, clusterId, generation }: Identity) =>
@@ -41,13 +41,14 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
         self: id,
         clusterId: generationName(clusterId, generation ?? 0),
         listen,
-        certificate,
-        key,
-        ca,
+        ...credentials.current,
         log,
         known,
         ...(options.versions === undefined ? {} : { versions: options.versions }),
         ...parts,
+      }).then((transport) => {
+        credentials.onChange = () => transport.useCredentials(credentials.current)
+        return transport
       })
 
   let storage = await openOrSetAside(options)

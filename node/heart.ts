@@ -4,6 +4,7 @@
  */
 import type { ConsensusHooks } from '../consensus/contract/consensus.ts'
 import { maxProductLength, spokenProtocols } from '../consensus/contract/versions.ts'
+import { CredentialStore } from '../consensus/identity/credential-store.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { openConsensus } from '../consensus/open.ts'
 import { compareEveryMs, Comparer } from './failover/comparer.ts'
@@ -15,6 +16,7 @@ import { Peers } from './failover/peers.ts'
 import { ChildChannel, type ChildLink } from './heart/child-channel.ts'
 import { routeMessage } from './heart/child-messages.ts'
 import { ChildSupervisor } from './heart/child-supervisor.ts'
+import { CredentialExchange } from './heart/credentials.ts'
 import { endLeftoverChildren } from './heart/leftover.ts'
 import { raisePriority } from './heart/priority.ts'
 import type { HeartOptions } from './heart/settings.ts'
@@ -48,6 +50,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     now: () => performance.now(),
   })
   const node: LocalNode = { id: identity.id, log, storage, consensus: undefined!, stopping: false }
+  const credentials = new CredentialExchange(node, channel, new CredentialStore(options.directory))
 
   const peers = new Peers(node)
   const own = new LocalReadiness(node, peers)
@@ -96,6 +99,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     snapshots,
     control,
     shutdown,
+    credentials,
     setReady,
   }
 
@@ -129,12 +133,14 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       } else if (tag === gossipTag.groups) node.groups?.heard(data)
       else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
       else if (tag === gossipTag.storage) storage.heard(from, data)
+      else if (tag === gossipTag.certificates) credentials.heard(from, data)
       else if (tag === gossipTag.child) channel.offer({ type: 'gossip', from, data })
     },
     ...(witness ? {} : { join: channel.join.bind(channel) }),
   }
   const tick = (): void => {
     storage.tick()
+    credentials.tick()
     peers.updateTiming()
     peers.updateDynamicQuorum()
     peers.checkNetworks()
@@ -173,6 +179,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     directory: options.directory,
     ...(options.listen === undefined ? {} : { listen: options.listen }),
     versions: { protocol: spokenProtocols, commandLevel, product: version.slice(0, maxProductLength) },
+    credentials: credentials.store,
     hooks,
     log,
   })

@@ -16,6 +16,7 @@ import { LeaseMap } from '../vip/fence/lease-map.ts'
 import { loadMailer } from './alarms/mail.ts'
 import { Scheduler } from './api/routes/config/scheduler.ts'
 import { WatchRunner } from './api/routes/config/watch-runner.ts'
+import { AuthorityService } from './authority/service.ts'
 import { createContext } from './child/api-context.ts'
 import { ApiListener } from './child/api-listener.ts'
 import { createClusterPlane, type ClusterPlane } from './child/cluster-plane.ts'
@@ -172,6 +173,11 @@ function receive(message: ToChild): void {
       if (hasDataPlane(replica.state.membership, message.from))
         gossipReceivers[gossipTypeOf(message.data)].hear(message.from, message.data)
       return
+    case 'certificates': {
+      if (message.from === nodeId) api.useCertificate(message.certificate + message.ca)
+      const heard = plane.services.get(AuthorityService).heard(message)
+      return void heard.then((renewed) => renewed && send({ type: 'renewed', to: message.from, ...renewed }))
+    }
     case 'log':
       if (!message.again || !recentLog.has(message.line)) recentLog.add(message.line)
       return

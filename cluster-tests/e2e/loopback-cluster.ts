@@ -97,10 +97,11 @@ export class LoopbackCluster {
     }
   }
 
-  start(id: string): void {
-    const env = { ...this.#options.env, ...(this.#restarts ? { HAECHI_RESTARTS: '1' } : {}) }
+  /** `overrides` apply to this run only. */
+  start(id: string, overrides: NodeProcessOptions = {}): void {
+    const env = { ...this.#options.env, ...overrides.env, ...(this.#restarts ? { HAECHI_RESTARTS: '1' } : {}) }
     const keep = (text: string): void => void this.#lines.push(`${id}: ${text.trimEnd()}`)
-    const node = new NodeProcess(join(this.directory, id), keep, { ...this.#options, env })
+    const node = new NodeProcess(join(this.directory, id), keep, { ...this.#options, ...overrides, env })
     this.#running.set(id, node)
     void node.exited.then(() => {
       this.#running.delete(id)

@@ -207,6 +207,19 @@ export interface JoinResponse {
   readonly joinedAtIndex?: number
 }
 
+/** This node's TLS certificate, its key and the cluster's CA certificate, in PEM. */
+export interface Credentials {
+  readonly certificate: string
+  readonly key: string
+  readonly ca: string
+}
+
+/** Credentials that can be renewed while the node runs. Consensus sets `onChange`. */
+export interface LiveCredentials {
+  readonly current: Credentials
+  onChange?: (() => void) | undefined
+}
+
 export interface ConsensusOptions {
   /** Data directory, created by `initCluster` or `joinCluster` in `../identity/identity.ts`. */
   readonly directory: string
@@ -214,6 +227,8 @@ export interface ConsensusOptions {
   readonly listen?: string
   /** The versions announced to peers. Default: this build's protocols, and version 1 of the command set. */
   readonly versions?: Versions
+  /** Default: those in `directory` at the start. */
+  readonly credentials?: LiveCredentials
   readonly hooks: ConsensusHooks
   /** Aborts a log repair that runs while the node is being opened. Has no effect afterwards. */
   readonly signal?: AbortSignal

@@ -6,15 +6,15 @@
  */
 import 'reflect-metadata'
 import { Buffer } from 'node:buffer'
-import { createPrivateKey, randomBytes, webcrypto } from 'node:crypto'
-import { isIP } from 'node:net'
+import { createPrivateKey, randomBytes, webcrypto, X509Certificate } from 'node:crypto'
 import * as x509 from '@peculiar/x509'
 import type { Peer } from '../core/types.ts'
-import { parseHostPort } from '../transport/address.ts'
+import { alternativeNames } from './names.ts'
+import { authorityPrefix, originalOf, originalPrefix } from '../transport/trust.ts'
 
 const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const dayMs = 86_400_000
-/** Certificates are not renewed, so a node's certificate is valid for as long as the CA. */
+/** Of the CA. A member's certificate has the CA's dates, so the clock of the issuing node does not matter. */
 const lifetimeMs = 3653 * dayMs
 /** Certificates are backdated by this much, to allow for clock skew between machines. */
 const skewMs = dayMs
@@ -27,12 +27,11 @@ export interface CertificateAuthority {
 
 x509.cryptoProvider.set(crypto)
 
-export async function createAuthority(clusterId: string): Promise<CertificateAuthority> {
+export async function createAuthority(clusterId: string, nowMs: number = Date.now()): Promise<CertificateAuthority> {
   const keys = await crypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])
-  const nowMs = Date.now()
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
-    name: [{ CN: [`Haechi cluster ${clusterId}`] }, { O: ['Haechi'] }],
+    name: [{ CN: [authorityPrefix + clusterId] }, { O: ['Haechi'] }],
     notBefore: new Date(nowMs - skewMs),
     notAfter: new Date(nowMs + lifetimeMs),
     signingAlgorithm: algorithm,
@@ -44,6 +43,29 @@ export async function createAuthority(clusterId: string): Promise<CertificateAut
     ],
   })
   return { certificatePem: `${certificate.toString('pem')}\n`, keyPem: await privatePem(keys.privateKey) }
+}
+
+/**
+ * A new CA certificate (PEM) with the same key and subject. Its validity period contains the old one, so a renewal with
+ * a wrong clock invalidates nothing.
+ */
+export async function renewAuthority(authority: CertificateAuthority, nowMs: number): Promise<string> {
+  const ca = new x509.X509Certificate(authority.certificatePem)
+  const certificate = await x509.X509CertificateGenerator.create({
+    serialNumber: serialNumber(),
+    subject: ca.subjectName,
+    issuer: ca.subjectName,
+    notBefore: new Date(Math.min(nowMs - skewMs, ca.notBefore.getTime())),
+    notAfter: new Date(Math.max(nowMs + lifetimeMs, ca.notAfter.getTime() + 1000)),
+    signingAlgorithm: algorithm,
+    publicKey: ca.publicKey,
+    signingKey: await signingKeyOf(authority),
+    extensions: [
+      ...ca.extensions.filter((extension) => !(extension instanceof x509.SubjectAlternativeNameExtension)),
+      new x509.SubjectAlternativeNameExtension([originalName(authority.certificatePem)]),
+    ],
+  })
+  return `${certificate.toString('pem')}\n`
 }
 
 /** Creates a key and a signing request for it. The name in the request is informational; the signer ignores it. */
@@ -78,15 +100,28 @@ export async function issue(authority: CertificateAuthority, csrPem: string, pee
     proven = false
   }
   if (!proven) throw new Error('the certificate signing request is not signed by its own key')
-  const publicKey = await csr.publicKey.export()
+  return sign(authority, csr.publicKey, peer, [])
+}
+
+/** Renews a member's certificate, with the CA's dates and `peer`'s addresses. The key and pinned fingerprint stay. */
+export function reissue(authority: CertificateAuthority, certificatePem: string, peer: Peer): Promise<string> {
+  return sign(authority, new x509.X509Certificate(certificatePem).publicKey, peer, [originalName(certificatePem)])
+}
+
+async function sign(
+  authority: CertificateAuthority,
+  key: x509.PublicKey,
+  peer: Peer,
+  moreNames: readonly x509.JsonGeneralName[],
+): Promise<string> {
+  const publicKey = await key.export()
   const ca = new x509.X509Certificate(authority.certificatePem)
-  const pkcs8 = createPrivateKey(authority.keyPem).export({ type: 'pkcs8', format: 'der' })
-  const signingKey = await crypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign'])
+  const signingKey = await signingKeyOf(authority)
   const certificate = await x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     subject: [{ CN: [peer.id] }, { O: ['Haechi'] }],
     issuer: ca.subjectName.toJSON(),
-    notBefore: new Date(Math.max(Date.now() - skewMs, ca.notBefore.getTime())),
+    notBefore: ca.notBefore,
     notAfter: ca.notAfter,
     signingAlgorithm: algorithm,
     publicKey,
@@ -95,7 +130,7 @@ export async function issue(authority: CertificateAuthority, csrPem: string, pee
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
-      new x509.SubjectAlternativeNameExtension(alternativeNames(peer)),
+      new x509.SubjectAlternativeNameExtension([...alternativeNames(peer), ...moreNames]),
       await x509.SubjectKeyIdentifierExtension.create(publicKey),
       await x509.AuthorityKeyIdentifierExtension.create(ca),
     ],
@@ -103,14 +138,14 @@ export async function issue(authority: CertificateAuthority, csrPem: string, pee
   return `${certificate.toString('pem')}\n`
 }
 
-/** The subject alternative names: the node's id, the hosts of its addresses, and loopback for local API calls. */
-function alternativeNames(peer: Peer): { type: 'dns' | 'ip'; value: string }[] {
-  const names = [peer.id, 'localhost', '127.0.0.1', '::1']
-  for (const address of [peer.address, peer.apiAddress]) {
-    const parsed = parseHostPort(address)
-    if (parsed !== undefined && parsed.host !== '0.0.0.0' && parsed.host !== '::') names.push(parsed.host)
-  }
-  return [...new Set(names)].map((value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const)
+function originalName(certificatePem: string): x509.JsonGeneralName {
+  const { raw } = originalOf(new X509Certificate(certificatePem))
+  return { type: 'url', value: originalPrefix + raw.toString('base64url') }
+}
+
+function signingKeyOf({ keyPem }: CertificateAuthority): ReturnType<typeof crypto.subtle.importKey> {
+  const pkcs8 = createPrivateKey(keyPem).export({ type: 'pkcs8', format: 'der' })
+  return crypto.subtle.importKey('pkcs8', pkcs8, algorithm, false, ['sign'])
 }
 
 function serialNumber(): string {

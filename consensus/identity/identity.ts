@@ -8,17 +8,18 @@
  *     log/               the durable log
  *     members.json       the last known members; see ../recovery/damage.ts for this file and repair.json
  */
-import { createHash, createPrivateKey, randomUUID, X509Certificate } from 'node:crypto'
+import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, open, readdir, rename, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { readHeld } from '../storage/held-files.ts'
 import { emptyMembership, encodeMembership, find, isMembership } from '../core/membership.ts'
 import type { Entry, Membership, NodeRole, Peer } from '../core/types.ts'
-import type { JoinResponse } from '../contract/consensus.ts'
+import type { Credentials, JoinResponse } from '../contract/consensus.ts'
 import { readPlainFile, replaceFile, syncDirectory } from '../storage/durable-file.ts'
 import { createLog } from '../storage/level.ts'
 import { decodeJoinToken, isClusterId } from './token.ts'
+import { pinnedFingerprint } from '../transport/trust.ts'
 import { parseHostPort } from '../transport/address.ts'
 import { requestJoin } from '../transport/join.ts'
 
@@ -213,13 +214,6 @@ function textOf(identity: Identity): string {
   return `${JSON.stringify(identity, undefined, 2)}\n`
 }
 
-/** This node's TLS certificate, its key and the cluster's CA certificate, in PEM. */
-export interface Credentials {
-  readonly certificate: string
-  readonly key: string
-  readonly ca: string
-}
-
 /** Reads node.pem, node.key and ca.pem. Throws if one is missing or damaged, or if they do not match. */
 export function loadCredentials(directory: string): Credentials {
   const read = (name: string, check: (text: string) => unknown): string => {
@@ -249,14 +243,14 @@ export function loadCredentials(directory: string): Credentials {
   return { certificate, key, ca }
 }
 
-/** SHA-256 of the cluster's CA certificate (DER), in lower-case hex. A join token pins this value. */
+/** SHA-256 of the cluster's original CA certificate (DER), in lower-case hex. A join token pins this value. */
 export function caFingerprint(directory: string): string {
   return certificateFingerprint(readHeld(directory, 'ca.pem'))
 }
 
-/** SHA-256 of a PEM certificate's DER form, in lower-case hex. It distinguishes machines that used the same name. */
+/** The `pinnedFingerprint` of a PEM certificate. It distinguishes machines that used the same name. */
 export function certificateFingerprint(certificatePem: string): string {
-  return createHash('sha256').update(new X509Certificate(certificatePem).raw).digest('hex')
+  return pinnedFingerprint(new X509Certificate(certificatePem))
 }
 
 function problemOf({ id, role, address, apiAddress }: Peer): string {

@@ -1,4 +1,4 @@
-/** Caches the data directory's files that never change while a node runs, so that requests need no disk access. */
+/** Caches files of the data directory that rarely change, so that requests need no disk access. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -7,6 +7,11 @@ const held = new Map<string, string>()
 /** Reads the files and caches them until the process ends. Throws like `readFileSync`. */
 export function holdFiles(directory: string, names: readonly string[]): void {
   for (const name of names) held.set(join(directory, name), readFileSync(join(directory, name), 'utf8'))
+}
+
+/** Updates the cache after another process has replaced the file. */
+export function holdText(directory: string, name: string, text: string): void {
+  held.set(join(directory, name), text)
 }
 
 /** Reads a file from the cache, or else from disk. Throws like `readFileSync`. */

@@ -2,12 +2,13 @@
  * Client and server of `POST /join` on the consensus port. The joining machine has no certificate yet: it authenticates
  * the server by the CA fingerprint in its token, and the server authenticates it by the token's secret.
  */
-import { createHash, X509Certificate } from 'node:crypto'
+import { X509Certificate } from 'node:crypto'
 import { request as httpsRequest } from 'node:https'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { connect, type DetailedPeerCertificate } from 'node:tls'
 import { isMembership } from '../core/membership.ts'
 import type { ConsensusHooks, JoinRequest, JoinResponse } from '../contract/consensus.ts'
+import { memberAgent, pinnedFingerprint } from './trust.ts'
 import { parseHostPort } from './address.ts'
 
 const maxRequestBytes = 32 * 1024
@@ -85,10 +86,8 @@ export async function requestJoin(address: string, caFingerprint: string, reques
         path: '/join',
         method: 'POST',
         ca,
-        rejectUnauthorized: true,
         minVersion: 'TLSv1.3',
-        checkServerIdentity: () => undefined,
-        agent: false,
+        agent: memberAgent(new X509Certificate(ca)),
         timeout: answerTimeoutMs,
         headers: { 'content-type': 'application/json' },
       },
@@ -131,8 +130,8 @@ function fetchAuthority(
       const seen = new Set<string>()
       let at: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)
       while (at?.raw !== undefined && !seen.has(at.fingerprint256)) {
-        if (createHash('sha256').update(at.raw).digest('hex') === fingerprint)
-          return done(new X509Certificate(at.raw).toString())
+        const certificate = new X509Certificate(at.raw)
+        if (pinnedFingerprint(certificate) === fingerprint) return done(certificate.toString())
         seen.add(at.fingerprint256)
         at = at.issuerCertificate
       }

@@ -5,11 +5,11 @@
  * Both peers connect: the lower id at once, the higher id after a delay. If both succeed, the lower id's stream is
  * kept. Datagram messages are also sent over the stream until the peer confirms that UDP gets through.
  */
-import { createHash } from 'node:crypto'
+import { X509Certificate } from 'node:crypto'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { PeerCertificate, TLSSocket } from 'node:tls'
+import type { SecureContextOptions, TLSSocket } from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
 import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../core/types.ts'
 import type {
@@ -20,12 +20,13 @@ import type {
   SnapshotMessage,
   SnapshotPayload,
 } from '../contract/environment.ts'
+import { commonNameOf, memberAgent, pinnedFingerprint, verifiedPeer } from './trust.ts'
 import type { KnownNetworks } from './known-networks.ts'
 import { formatHostPort, parseHostPort, type HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
 import { HandshakeBudget } from './handshake-budget.ts'
 import { JoinServer } from './join.ts'
-import type { PathStatus } from '../contract/consensus.ts'
+import type { Credentials, PathStatus } from '../contract/consensus.ts'
 import { recordProbeReply, isUp, newPath, Paths, probeEveryMs, statusOf, type Path } from './paths.ts'
 import { ReceivingSessions, SendingSession } from './sessions.ts'
 import { IncomingSnapshot, OutgoingSnapshots } from './snapshots.ts'
@@ -59,14 +60,10 @@ const refusalHeader = 'haechi-refusal'
 const otherCertificate = 'other-certificate'
 const notAMember = 'not-a-member'
 
-export interface TransportOptions extends NetworkParts {
+export interface TransportOptions extends NetworkParts, Credentials {
   readonly self: NodeId
   readonly clusterId: string
   readonly listen: HostPort
-  /** `certificate`, `key` and `ca` are in PEM. */
-  readonly certificate: string
-  readonly key: string
-  readonly ca: string
   /** The versions that this node announces. Default: this build's. */
   readonly versions?: Versions
   /** The members' additional addresses, persisted across restarts. */
@@ -129,6 +126,8 @@ export class Transport implements Network {
   /** TCP connections without an authenticated stream, oldest first. */
   readonly #unauthenticated = new Map<string, Socket>()
   readonly #handshakes = new HandshakeBudget()
+  #credentials: Credentials
+  readonly #authority: X509Certificate
   #floodLoggedMs = -Infinity
   #server!: Server
   #upgrades!: WebSocketServer
@@ -144,6 +143,8 @@ export class Transport implements Network {
   private constructor(options: TransportOptions) {
     this.#options = options
     this.#handlers = options.handlers
+    this.#credentials = options
+    this.#authority = new X509Certificate(options.ca)
     this.#versions = options.versions ?? defaultVersions
     this.#receiving = new ReceivingSessions(options.self)
     this.#streamHandlers = {
@@ -198,6 +199,12 @@ export class Transport implements Network {
   lastHeardMs(id: NodeId): number | undefined {
     const at = this.#links.get(id)?.lastHeardMs
     return at === undefined || at < 0 ? undefined : at
+  }
+
+  /** Presents renewed certificates on new connections. Open connections are not affected. */
+  useCredentials(credentials: Credentials): void {
+    this.#credentials = credentials
+    this.#server.setSecureContext(serverContext(credentials))
   }
 
   setPeers(peers: readonly Peer[]): void {
@@ -306,18 +313,14 @@ export class Transport implements Network {
   // — listening —
 
   async #listen(): Promise<void> {
-    const { certificate, key, ca, listen, log } = this.#options
+    const { listen, log } = this.#options
     const join = new JoinServer(this.#options.join, (message, fields) => log('info', message, fields))
-    // A joining machine has no certificate, so TLS only requests one, and the WebSocket upgrade requires it. The chain
-    // includes the CA certificate, because the join token pins it.
+    // A joining machine has no certificate, so TLS only requests one, and the WebSocket upgrade requires it.
     this.#server = createServer(
       {
-        cert: `${certificate}${ca}`,
-        key,
-        ca,
+        ...serverContext(this.#credentials),
         requestCert: true,
         rejectUnauthorized: false,
-        minVersion: 'TLSv1.3',
         handshakeTimeout: 5000,
         headersTimeout: 5000,
         requestTimeout: 20_000,
@@ -406,7 +409,8 @@ export class Transport implements Network {
 
   #upgrade(request: { url?: string | undefined }, socket: TLSSocket, head: Buffer): void {
     socket.on('error', () => socket.destroy())
-    const id = socket.authorized ? commonName(socket) : undefined
+    const presented = verifiedPeer(socket, this.#authority)
+    const id = presented && commonNameOf(presented)
     const mayConnect = this.#closed || id === undefined ? undefined : this.#options.mayConnect(id)
     const refusal =
       id === undefined
@@ -425,7 +429,7 @@ export class Transport implements Network {
       socket.end(forbidden(refusal === notAMember ? notAMember : ''))
       return
     }
-    const fingerprint = fingerprintOf(socket.getPeerCertificate())
+    const fingerprint = pinnedFingerprint(presented!)
     const link = this.#links.get(id)
     if (link !== undefined && !matchesRecord(link, fingerprint)) {
       this.#warn(link, otherCertificateText(id), { from: socket.remoteAddress })
@@ -550,27 +554,26 @@ export class Transport implements Network {
   }
 
   #connect(link: PeerLink, address: HostPort): Promise<void> {
-    const { certificate, key, ca } = this.#options
+    const { certificate, key, ca } = this.#credentials
     let fingerprint = ''
     return new Promise((resolve, reject) => {
       const ws = new WebSocket(`wss://${formatHostPort(address)}${streamPath}`, {
         cert: certificate,
         key,
         ca,
-        rejectUnauthorized: true,
         minVersion: 'TLSv1.3',
         handshakeTimeout: dialTimeoutMs,
         maxPayload: maxFrameBytes,
         perMessageDeflate: false,
         // Identify the peer by its certificate's common name and fingerprint, not by the address that was dialled.
-        checkServerIdentity: (_host: string, presented: PeerCertificate) => {
-          if (presented.subject?.CN !== link.id) return new Error(`the certificate is not that of ${link.id}`)
-          fingerprint = fingerprintOf(presented)
+        agent: memberAgent(this.#authority, (presented) => {
+          if (commonNameOf(presented) !== link.id) return new Error(`the certificate is not that of ${link.id}`)
+          fingerprint = pinnedFingerprint(presented)
           if (matchesRecord(link, fingerprint)) return undefined
           this.#warn(link, otherCertificateText(link.id), { at: formatHostPort(address) })
           this.#handlers.certificateMismatch?.(link.id)
           return new Error('another certificate')
-        },
+        }),
       } as ConstructorParameters<typeof WebSocket>[2])
       let socket: Socket | undefined
       // The peer's certificate has been verified by now, so its reason for refusing can be trusted.
@@ -877,11 +880,7 @@ function otherCertificateText(id: NodeId): string {
   return `the certificate of ${id} is not that of the member ${id}: refused; was the node removed and joined again, and is its old data directory in use?`
 }
 
-function fingerprintOf(certificate: PeerCertificate): string {
-  return createHash('sha256').update(certificate.raw).digest('hex')
-}
-
-function commonName(socket: TLSSocket): string | undefined {
-  const name = socket.getPeerCertificate().subject?.CN
-  return typeof name === 'string' ? name : undefined
+/** The chain includes the CA certificate, because the join token pins it. */
+function serverContext({ certificate, key, ca }: Credentials): SecureContextOptions {
+  return { cert: `${certificate}${ca}`, key, ca, minVersion: 'TLSv1.3' }
 }

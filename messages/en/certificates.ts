@@ -82,4 +82,17 @@ export const certificatesMessages = defineMessages('certificates', {
   keyNotOpened: "certificate {{name}}: its key cannot be decrypted with this node's ca.key",
   ticketKeysNotOpened: "the keys of TLS session tickets cannot be decrypted with this node's ca.key",
   blockedAddress: '{{host}} is a local, link-local, reserved or cluster address, which is not allowed as a destination',
+
+  // The cluster's own certificates.
+  authorityRenewed: 'the cluster CA was renewed until {{date}}',
+  renewalUnconfirmed: 'the cluster did not confirm the renewal: {{cause}}',
+  clusterExpiry: 'valid until {{date}}; {{cause}}',
+  renewalNeedsUpgrade:
+    'renewal needs a finished upgrade: upgrade all nodes and witnesses, then run haechi upgrade finish',
+  renewalNeedsClocks:
+    'renewal needs a majority of voters that are reachable and agree on the date: see haechi authority',
+  renewalOverdue: 'the automatic renewal is overdue: run haechi authority renew',
+  renewalNotInstalled: '{{node}} has not installed its renewed certificate: check its log and its disk',
+  replaceCopies: 'the CA was renewed: replace older copies of ca.pem in browsers and other API clients',
+  clockBeforeAuthority: 'the date on {{node}} is {{date}}, but the cluster CA is valid from {{start}}',
 })

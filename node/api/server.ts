@@ -6,7 +6,7 @@ import { X509Certificate } from 'node:crypto'
 import { chmodSync, lstatSync, mkdirSync, unlinkSync } from 'node:fs'
 import { connect } from 'node:net'
 import { dirname, relative, resolve } from 'node:path'
-import { createSecureContext, type SecureContext } from 'node:tls'
+import { createSecureContext, type SecureContext, Server as TlsServer } from 'node:tls'
 import fastifyCookie from '@fastify/cookie'
 import fastifyHelmet from '@fastify/helmet'
 import fastifyRateLimit from '@fastify/rate-limit'
@@ -35,6 +35,7 @@ import { auditRoutes } from './routes/cluster/audit.ts'
 import { backupRoutes } from './routes/config/backup.ts'
 import { memberSetupRoutes } from './routes/config/member-setup.ts'
 import { certificateRoutes } from './routes/config/certificates.ts'
+import { authorityRoutes } from './routes/cluster/authority.ts'
 import { clusterRoutes, metricsRoute } from './routes/cluster/cluster.ts'
 import { configRoutes } from './routes/config/config.ts'
 import { externalRefusal } from './auth/external-accounts.ts'
@@ -85,6 +86,8 @@ import { userRoutes } from './routes/users/users.ts'
 export interface Api {
   /** Where the API and the console are, such as `https://192.0.2.1:8443`. */
   readonly url: string
+  /** Presents this chain (PEM), which is for the same key, on new connections. */
+  useCertificate(chain: string): void
   close(): Promise<void>
 }
 
@@ -162,8 +165,14 @@ export async function createApi(
   const address = remote.server.address()
   const port = typeof address === 'object' && address !== null ? address.port : listen.port
   const host = listen.host.includes(':') ? `[${listen.host}]` : listen.host
+  let presented = listen.tls?.certificate
   return {
     url: `${listen.tls === undefined ? 'http' : 'https'}://${host}:${port}`,
+    useCertificate: (chain) => {
+      if (chain === presented || !(remote.server instanceof TlsServer)) return
+      remote.server.setSecureContext({ cert: chain, key: listen.tls!.key, minVersion: 'TLSv1.2' })
+      presented = chain
+    },
     close: async () => {
       await Promise.all([remote.close(), local && closeLocal(local)])
     },
@@ -244,6 +253,7 @@ export async function build(
       signInRoutes,
       providerRoutes,
       clusterRoutes,
+      authorityRoutes,
       handOverRoutes,
       quorumRoutes,
       features.kubernetesRoutes,

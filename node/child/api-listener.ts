@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { causeOf, textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ApiListenOptions, NodeContext } from '../api/core/context.ts'
-import { createApi } from '../api/server.ts'
+import { type Api, createApi } from '../api/server.ts'
 import type { Log } from '../observe/log.ts'
 import type { DataPlane } from './data-plane.ts'
 import { isLoopback } from './failover-settings.ts'
@@ -27,6 +27,8 @@ export class ApiListener {
   failure: Reason = ''
   /** Undefined until the API is open. */
   close: (() => Promise<void>) | undefined
+  /** Does nothing until the API is open. The heart repeats its announcement of the certificate. */
+  useCertificate: Api['useCertificate'] = () => undefined
 
   async open(options: Options): Promise<void> {
     const { context, log } = options
@@ -34,6 +36,7 @@ export class ApiListener {
       try {
         const api = await createApi(context, listenOptions(options), log)
         this.close = () => api.close()
+        this.useCertificate = (chain) => api.useCertificate(chain)
         this.failure = ''
         log('info', `API and console at ${api.url}`)
         return

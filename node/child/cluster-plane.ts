@@ -5,6 +5,7 @@ import type { Message } from '../../messages/message.ts'
 import { parseHostPort } from '../../consensus/transport/address.ts'
 import { tableExists } from '../../vip/fence/exists.ts'
 import type { LeaseMap } from '../../vip/fence/lease-map.ts'
+import { AuthorityService } from '../authority/service.ts'
 import { CertificateFeed } from '../certificates/feed.ts'
 import { sealerOf } from '../certificates/seal.ts'
 import type { ServiceCluster } from '../services/context.ts'
@@ -72,7 +73,7 @@ export function createClusterPlane(options: Options) {
     peers,
     reports: () => [...reports.fresh().values()],
     nftables: { commit, tableExists: (name) => tableExists('inet', name) },
-    clusterServices: [ClientResets, RequestSamples, WatchService, ...Object.values(features)],
+    clusterServices: [AuthorityService, ClientResets, RequestSamples, WatchService, ...Object.values(features)],
     cluster: {
       state: () => replica.state,
       isCurrent: () => replica.isCurrent,

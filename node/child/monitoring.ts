@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Alarms } from '../alarms/alarms.ts'
 import { DiskWatch } from '../alarms/disk.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
+import { AuthorityService } from '../authority/service.ts'
 import { sealerOf } from '../certificates/seal.ts'
 import type { History, HistoryRange } from '../observe/history/history.ts'
 import { samplesOf } from '../observe/history/series.ts'
@@ -62,7 +63,7 @@ export class Monitoring {
       sealer: sealerOf(directory),
       state: () => replica.state,
       overview: () => this.#recorded ?? this.overview(false),
-      clocks: () => reports.clockOffsets(),
+      clocks: () => options.plane.services.get(AuthorityService).comparableClocks(reports.clockOffsets()),
       told: () => void reports.publish(),
     })
   }

@@ -31,6 +31,7 @@ import { addTokenCommands } from './commands/cluster/tokens.ts'
 import { addTopCommand } from './top/top.ts'
 import { addSupportCommand } from './commands/cluster/support.ts'
 import { addUpdateCommands } from './commands/cluster/update.ts'
+import { addAuthorityCommands } from './commands/cluster/authority.ts'
 import { addQuorumCommands } from './commands/cluster/quorum.ts'
 import { addUpgradeCommands } from './commands/cluster/upgrade.ts'
 import { addUserCommands } from './commands/cluster/users.ts'
@@ -63,6 +64,7 @@ const order = [
   addDrillCommands,
   addUpdateCommands,
   addQuorumCommands,
+  addAuthorityCommands,
   features.addKubernetesCommands,
   addNetworkCommands,
   addUpgradeCommands,

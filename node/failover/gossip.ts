@@ -4,7 +4,15 @@
 export const tickMs = 500
 
 /** The first byte of a gossip message selects the component that receives it. `child` is the data plane. */
-export const gossipTag = { child: 0, readiness: 1, groups: 2, drains: 3, storage: 8, measurement: 12 } as const
+export const gossipTag = {
+  child: 0,
+  readiness: 1,
+  groups: 2,
+  drains: 3,
+  storage: 8,
+  measurement: 12,
+  certificates: 17,
+} as const
 
 export function tagged(tag: number, data: Uint8Array): Uint8Array {
   const out = Buffer.allocUnsafe(data.length + 1)

@@ -7,6 +7,7 @@ import type { LocalReadiness } from '../failover/local-readiness.ts'
 import type { Peers } from '../failover/peers.ts'
 import type { LinkResult, ToHeart } from '../ipc/link.ts'
 import type { ChildChannel, ChildLink } from './child-channel.ts'
+import type { CredentialExchange } from './credentials.ts'
 import type { Snapshots } from './snapshots.ts'
 import type { VipControl } from './vip-control.ts'
 
@@ -18,6 +19,7 @@ interface Recipients {
   readonly comparer: Pick<Comparer, 'tracked' | 'preemptDelayMs'>
   readonly compareNodes: () => void
   readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
+  readonly credentials: Pick<CredentialExchange, 'deliver'>
   readonly snapshots: Snapshots
   readonly control: VipControl
   readonly setReady: (ready: boolean, reason: string) => void
@@ -69,6 +71,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'snapshot-chunk':
     case 'snapshot-end':
       return to.snapshots.received(link, message)
+    case 'renewed':
+      return to.credentials.deliver(message.to, message)
     case 'gossip':
       return consensus.gossip(tagged(gossipTag.child, message.data))
     case 'transfer':

@@ -82,11 +82,24 @@ export interface HeartStatus {
   readonly droppedLogLines?: number
 }
 
+/** A member's certificate and its copy of the CA certificate, in PEM. */
+export interface MemberCertificates {
+  readonly ca: string
+  readonly certificate: string
+}
+
+/** The certificates that the member `from` uses, and how far its wall clock is ahead of this node's. */
+export interface CertificateAnnouncement extends MemberCertificates {
+  readonly from: string
+  readonly aheadMs: number
+}
+
 /** Heart → child. */
 export type ToChild =
   | { readonly type: 'restore-begin'; readonly meta: SnapshotMeta }
   | { readonly type: 'restore-chunk'; readonly data: Uint8Array }
   | { readonly type: 'restore-end' }
+  | ({ readonly type: 'certificates' } & CertificateAnnouncement)
   | { readonly type: 'entries'; readonly entries: readonly Entry[] }
   /** Everything committed before the child's start has been sent. */
   | { readonly type: 'caught-up'; readonly index: number }
@@ -153,6 +166,8 @@ export type ToHeart =
   | { readonly type: 'snapshot-begin'; readonly id: number; readonly index: number }
   | { readonly type: 'snapshot-chunk'; readonly id: number; readonly data: Uint8Array }
   | { readonly type: 'snapshot-end'; readonly id: number }
+  /** Renewed certificates for the member `to`, which may be this node. */
+  | ({ readonly type: 'renewed'; readonly to: string } & MemberCertificates)
   | { readonly type: 'gossip'; readonly data: Uint8Array }
   /** `group`: that one alone; absent: everything. */
   | { readonly type: 'transfer'; readonly id: number; readonly to: string; readonly group?: string }
@@ -224,6 +239,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   'snapshot-begin': ({ id, index }) => isCount(id) && isCount(index),
   'snapshot-chunk': ({ id, data }) => isCount(id) && isBytes(data),
   'snapshot-end': ({ id }) => isCount(id),
+  renewed: ({ to, ca, certificate }) => isText(to) && typeof ca === 'string' && typeof certificate === 'string',
   gossip: ({ data }) => isBytes(data),
   transfer: ({ id, to, group }) => isCount(id) && isText(to) && (group === undefined || isText(group)),
   'add-peer': ({ id, peer }) =>

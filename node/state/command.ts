@@ -14,6 +14,7 @@ import { compressionLevel, inflateCommand } from './codec/compressed.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
 import { fileLimits, filesLevel, readFileCommand, readFinishedUpload } from './files.ts'
 import {
+  authorityRecordsLevel,
   consulRecordsLevel,
   persistenceRecordsLevel,
   monitorRecordsLevel,
@@ -246,6 +247,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       if (fields.any('table') === 'monitors') requireLevel(level, monitorRecordsLevel)
       if (fields.any('table') === 'consul') requireLevel(level, consulRecordsLevel)
       if (fields.any('table') === 'persistence') requireLevel(level, persistenceRecordsLevel)
+      if (fields.any('table') === 'authority') requireLevel(level, authorityRecordsLevel)
       requireLevel(level, recordsLevel)
       return {
         ...base,

@@ -15,6 +15,8 @@ export const consulRecordsLevel = 6
 /** The command level of the table `persistence`, which a restore writes, and the key of its one record. */
 export const persistenceRecordsLevel = 7
 export const restoredSecretsKey = 'cookie-secrets'
+/** The command level of the table `authority`. Older versions also reject the renewed certificates of their peers. */
+export const authorityRecordsLevel = 7
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -33,6 +35,7 @@ export const recordTables = [
   'monitors',
   'consul',
   'persistence',
+  'authority',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -99,6 +102,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     monitors: new RecordStore(),
     consul: new RecordStore(),
     persistence: new RecordStore(),
+    authority: new RecordStore(),
   }
 }
 

@@ -3,16 +3,7 @@
  * which has no API, learns what to do. The caller signs a challenge with its certificate's key, and both sides check
  * the other's certificate against the membership. Clocks need not agree.
  */
-import {
-  createHash,
-  createHmac,
-  createPrivateKey,
-  randomBytes,
-  sign,
-  timingSafeEqual,
-  verify,
-  X509Certificate,
-} from 'node:crypto'
+import { createHmac, createPrivateKey, randomBytes, sign, timingSafeEqual, verify, X509Certificate } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 import { about } from '../../messages/en/common.ts'
@@ -20,6 +11,7 @@ import { updatesMessages } from '../../messages/en/updates.ts'
 import { messageAt, MessageError, type Coded } from '../../messages/message.ts'
 import type { Membership, Peer } from '../../consensus/core/types.ts'
 import { loadCredentials } from '../../consensus/identity/identity.ts'
+import { memberAgent, pinnedFingerprint } from '../../consensus/transport/trust.ts'
 import { readBody, send } from '../http-client/send.ts'
 
 const scheme = 'Haechi-Member'
@@ -64,7 +56,7 @@ export function memberOf(
     if (!found.verify(new X509Certificate(ca).publicKey)) return undefined
     if (!verify('sha256', signed(challenge, method, path), found.publicKey, Buffer.from(signature, 'base64url')))
       return undefined
-    const fingerprint = createHash('sha256').update(found.raw).digest('hex')
+    const fingerprint = pinnedFingerprint(found)
     // A member of that name that was removed, and one that came later under it, have other certificates.
     return [...membership.voters, ...membership.learners].find((peer) =>
       peer.fingerprint === undefined
@@ -123,6 +115,10 @@ async function sendTo(
   const host = peer.apiAddress.slice(0, peer.apiAddress.lastIndexOf(':')).replace(/^\[(.*)\]$/, '$1')
   // As the node serves it (`../child/api-listener.ts`).
   const isPlain = host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'))
+  const checkPinned = (found: X509Certificate): Error | undefined =>
+    peer.fingerprint === undefined || pinnedFingerprint(found) === peer.fingerprint
+      ? undefined
+      : new MessageError(updatesMessages.wrongPeer({ address: peer.apiAddress, name: peer.id }))
   const response = await send(new URL(`${isPlain ? 'http' : 'https'}://${peer.apiAddress}${path}`), {
     method,
     headers: {
@@ -137,12 +133,7 @@ async function sendTo(
     ca,
     // With a server name, the node would present the certificate that is meant for browsers.
     servername: '',
-    checkServerIdentity: (_host, found) => {
-      const fingerprint = createHash('sha256').update(found.raw).digest('hex')
-      return peer.fingerprint === undefined || fingerprint === peer.fingerprint
-        ? undefined
-        : new MessageError(updatesMessages.wrongPeer({ address: peer.apiAddress, name: peer.id }))
-    },
+    agent: isPlain ? false : memberAgent(new X509Certificate(ca), checkPinned),
   })
   if (response.status === 200) return response.body
   const problem = (await jsonOf(response.body).catch(() => ({}))) as Partial<Coded<'detail'>>

@@ -465,3 +465,21 @@ for (const [language, cause] of [
     })
   })
 }
+
+withBrowser('the Nodes page renews the cluster certificates, and shows the new expiry of each node', async (t) => {
+  await opened({}, async ({ page, errors }) => {
+    await openOverview(page)
+    await page.getByRole('link', { name: 'Nodes', exact: true }).first().click()
+    const nodes = page.getByTestId('authority-nodes')
+    await nodes.getByText('Current').nth(2).waitFor()
+    await page.getByTestId('authority-renew').click()
+    await page.getByTestId('confirm').click()
+    const summary = await page.getByTestId('authority-expiry').filter({ hasText: 'Replace older copies' }).innerText()
+    const expiry = /\d{4}-\d\d-\d\d/.exec(summary)![0]
+    t.true(Date.parse(expiry) > Date.now() + 9 * 365 * 86_400_000)
+    await nodes.getByText(expiry).nth(2).waitFor()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'cluster-certificates-en-light')
+    t.deepEqual(errors, [])
+  })
+})

@@ -41,6 +41,7 @@ export const problemCodes = {
   'serve-alone-refused': [409, 'The node cannot serve alone'],
   'override-refused': [409, 'The anchor node cannot be overridden'],
   'registration-limit': [409, 'The maximum number of registrations is reached'],
+  'renewal-refused': [409, 'The cluster certificates cannot be renewed'],
   'drill-refused': [409, 'The drill cannot start'],
   'not-an-appliance': [409, 'This machine is not an appliance'],
   'network-refused': [409, 'The network settings were not changed'],

@@ -6,6 +6,7 @@ import { request as httpRequest, type IncomingHttpHeaders, type RequestOptions }
 import { request as httpsRequest } from 'node:https'
 import { relative, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
+import { trusting } from './pinned-ca.ts'
 
 /** Where the API is, and as whom. */
 export type Target =
@@ -96,7 +97,7 @@ export function request(
       }
       outgoing =
         url.protocol === 'https:'
-          ? httpsRequest(url, { ...own, ...(target.ca === undefined ? {} : { ca: target.ca }) })
+          ? httpsRequest(url, { ...own, ...(target.ca === undefined ? {} : trusting(target.ca, url)) })
           : httpRequest(url, own)
     }
     outgoing.on('timeout', () =>

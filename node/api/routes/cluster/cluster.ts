@@ -6,7 +6,6 @@ import { auditMessages } from '../../../../messages/en/audit.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { allOf } from '../../../../messages/en/common.ts'
 import { messageAt } from '../../../../messages/message.ts'
-import { readHeldIfPresent } from '../../../../consensus/storage/held-files.ts'
 import { encodeJoinToken } from '../../../../consensus/identity/token.ts'
 import { metricsContentType } from '../../../observe/metrics.ts'
 import { withoutCounters } from '../../../observe/overview.ts'
@@ -45,23 +44,6 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
     async (_request, reply) => {
       const overview = await context.overviewInSlices(true)
       return reply.type(jsonType).send(jsonBody(withoutCounters(overview)))
-    },
-  )
-
-  app.get(
-    '/authority',
-    {
-      config: { access: 'viewer' },
-      schema: {
-        tags: ['cluster'],
-        summary: 'The certificate of the cluster’s own authority',
-        description: 'PEM. Browsers and programs that trust it trust the APIs of all nodes.',
-      },
-    },
-    (_request, reply) => {
-      const authority = readHeldIfPresent(context.directory, 'ca.pem')
-      if (authority === undefined) return problem(reply, 'not-found', apiMessages.noAuthority())
-      return reply.type('application/x-pem-file').serializer(String).send(authority)
     },
   )
 

@@ -1,8 +1,9 @@
 /** `haechi login` and `logout`: a session at a node, kept for the commands that follow. */
-import { createHash } from 'node:crypto'
+import { createHash, X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import { connect as tlsConnect, type DetailedPeerCertificate } from 'node:tls'
 import type { Command } from 'commander'
+import { authorityPrefix, pinnedFingerprint } from '../../../../consensus/transport/trust.ts'
 import type { SessionInfo } from '../../../api/contract/types.ts'
 import { ConnectionFailed, request } from '../../core/client.ts'
 import { Connection, isUntrusted, readCa } from '../../core/connection.ts'
@@ -148,7 +149,7 @@ async function trustedCa(
     return stored
   } catch (error) {
     if (!(error instanceof ConnectionFailed)) throw error
-    if (!isUntrusted(error))
+    if (!isUntrusted(error) && !(await isClusterWithWrongDate(url, error)))
       throw new Failure(
         `${url} does not respond: ${error.message}`,
         exit.error,
@@ -165,7 +166,8 @@ async function trustedCa(
   const root = await rootCertificate(url)
   const fingerprint = createHash('sha256').update(root.raw).digest('hex')
   if (options.caFingerprint !== undefined) {
-    if (options.caFingerprint.replaceAll(/[:\s]/g, '').toLowerCase() !== fingerprint) {
+    const given = options.caFingerprint.replaceAll(/[:\s]/g, '').toLowerCase()
+    if (given !== fingerprint && given !== pinnedFingerprint(new X509Certificate(root.raw))) {
       throw new Failure(
         `${url} shows a CA with another fingerprint: ${fingerprint}`,
         exit.error,
@@ -184,6 +186,13 @@ async function trustedCa(
   }
   const base64 = root.raw.toString('base64').replaceAll(/.{64}/g, '$&\n')
   return `-----BEGIN CERTIFICATE-----\n${base64.trimEnd()}\n-----END CERTIFICATE-----\n`
+}
+
+/** OpenSSL reports only its last error, so a wrong date hides that a cluster's CA is not pinned yet. */
+async function isClusterWithWrongDate(url: string, { code }: ConnectionFailed): Promise<boolean> {
+  if (code !== 'CERT_HAS_EXPIRED' && code !== 'CERT_NOT_YET_VALID') return false
+  const root = await rootCertificate(url).catch(() => undefined)
+  return String(root?.subject.CN).startsWith(authorityPrefix)
 }
 
 /** The self-signed end of the chain that the server shows. Nothing is sent to it yet. */

@@ -39,6 +39,7 @@ import { Consensus } from '../../overview/Consensus.tsx'
 import { NodeState } from '../../overview/health.tsx'
 import { Traffic } from '../../overview/Traffic.tsx'
 import { localize } from '../../words/localize.ts'
+import { ClusterCertificates } from './ClusterCertificates.tsx'
 import { InviteAppliance, RoleChoice } from './InviteAppliance.tsx'
 import { Takeovers } from './Takeovers.tsx'
 import { IconButton } from '../../display/IconButton.tsx'
@@ -99,6 +100,7 @@ export function Nodes() {
         </Text>
         <OwnCertificate />
       </Panel>
+      <ClusterCertificates />
       <AddNode opened={adding} close={() => setAdding(false)} />
     </>
   )

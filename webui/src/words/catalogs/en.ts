@@ -1576,6 +1576,7 @@ export const en = {
     'cluster_serve-alone': 'Serving alone requested',
     'cluster_serve-alone-refused': 'Serving alone refused',
     'cluster_serve-alone-end': 'Serving alone ended',
+    authority_renew: 'CA renewed',
     'cluster_quorum-override': 'Anchor node overridden',
     network_try: 'Network change on trial',
     network_confirm: 'Network change kept',

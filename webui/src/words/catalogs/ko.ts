@@ -1547,6 +1547,7 @@ export const ko: Translation = {
     'cluster_serve-alone': '단독 서비스 요청',
     'cluster_serve-alone-refused': '단독 서비스 거부',
     'cluster_serve-alone-end': '단독 서비스 종료',
+    authority_renew: '인증 기관 갱신',
     'cluster_quorum-override': '앵커 노드 강제 해제',
     cluster_recover: '클러스터 복구',
     network_try: '네트워크 시험',

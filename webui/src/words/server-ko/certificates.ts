@@ -76,4 +76,14 @@ export const certificates: Translation<typeof certificatesMessages> = {
   keyNotOpened: '인증서 {{name}}의 키를 이 노드의 ca.key로 열 수 없습니다.',
   ticketKeysNotOpened: 'TLS 세션 티켓 키를 이 노드의 ca.key로 열 수 없습니다.',
   blockedAddress: '{{host}}은(는) 이 장비, 같은 링크 또는 클러스터의 주소이므로 요청하지 않습니다.',
+  authorityRenewed: '클러스터 인증 기관을 {{date}}까지로 갱신했습니다.',
+  renewalUnconfirmed: '클러스터가 갱신을 확정하지 않았습니다: {{cause}}',
+  clusterExpiry: '만료일 {{date}}. {{cause}}',
+  renewalNeedsUpgrade: '갱신하려면 모든 노드와 위트니스를 업그레이드한 뒤 haechi upgrade finish를 실행하십시오.',
+  renewalNeedsClocks:
+    '갱신하려면 투표 노드의 과반수가 연결되어 있고 날짜가 일치해야 합니다. haechi authority로 확인하십시오.',
+  renewalOverdue: '자동 갱신 시점이 지났습니다. haechi authority renew를 실행하십시오.',
+  renewalNotInstalled: '{{node}} 노드가 갱신된 인증서를 설치하지 않았습니다. 로그와 디스크를 확인하십시오.',
+  replaceCopies: '인증 기관이 갱신되었습니다. 브라우저와 API 클라이언트의 이전 ca.pem을 교체하십시오.',
+  clockBeforeAuthority: '{{node}}의 날짜는 {{date}}이지만 클러스터 인증 기관은 {{start}}부터 유효합니다.',
 }
