@@ -3,6 +3,7 @@ import { join as joinPath } from 'node:path'
 import type { ConsensusOptions, LiveCredentials } from './contract/consensus.ts'
 import type { Membership } from './core/types.ts'
 import { resetLog, demandRepair, MembersFile, readRepairMarker, readMembersFile, setAside } from './recovery/damage.ts'
+import { AddressAnnouncer } from './driver/address-announcer.ts'
 import { Driver, type AbortableConsensus } from './driver/driver.ts'
 import { realClock, realWorld, type NetworkParts, type World } from './contract/environment.ts'
 import {
@@ -34,6 +35,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
   const credentials: LiveCredentials = options.credentials ?? { current: loadCredentials(directory) }
   const fingerprint = certificateFingerprint(credentials.current.certificate)
   const known = new KnownNetworks(directory)
+  const announcer = new AddressAnnouncer({ identity: loadIdentity(directory), fingerprint, clock: world.clock, log })
   const connect =
     ({ id, clusterId, generation }: Identity) =>
     (parts: NetworkParts) =>
@@ -44,6 +46,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
         ...credentials.current,
         log,
         known,
+        movedTo: (peer) => announcer.movedTo(peer),
         ...(options.versions === undefined ? {} : { versions: options.versions }),
         ...parts,
       }).then((transport) => {
@@ -79,7 +82,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
   try {
     const identity = await withGenerationOf(directory, storage)
     const membersFile = new MembersFile(directory)
-    const driver = new Driver({
+    const driver: Driver = new Driver({
       identity,
       fingerprint,
       storage,
@@ -90,6 +93,7 @@ export async function openConsensus(options: ConsensusOptions, world: World = re
         changed: (status) => {
           membersFile.remember(status.membership)
           hooks.changed(status)
+          announcer.follow(status, () => driver.setAddress(identity))
         },
       },
       ended: async () => void (await Promise.all([membersFile.settled(), known.settled()])),

@@ -3,10 +3,12 @@ import { existsSync } from 'node:fs'
 import { statfs } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
+import { applianceMessages } from '../../messages/en/appliance.ts'
 import type { AgentStatus } from '../../node/updates/agent.ts'
 import { findSeed, type FoundSeed } from '../first-boot/volumes.ts'
 import { demandFactoryReset, isDataLost, type ResetPlaces, withdrawFactoryReset } from './factory-reset.ts'
 import { joinAnew } from './join-cluster.ts'
+import { moveNode } from './node-address.ts'
 import { resetPassword } from './password-reset.ts'
 import { setServeAlone } from './serve-alone.ts'
 import type { Run } from './program.ts'
@@ -37,6 +39,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   const { data, release, bootId, run, updates, settings, find = findSeed, now, log } = options
   const directory = join(data, 'appliance')
   const nodeSocket = join(data, 'haechi', 'api.sock')
+  const isMember = (): boolean => existsSync(join(data, 'haechi', 'identity.json'))
 
   /** RAUC's status, cached until the next installation: only that changes it, and a query costs a CPU second. */
   let said: { readonly after: AgentStatus['installation']; readonly slots: Slots } | undefined
@@ -96,7 +99,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   /** One at a time, on whatever screen it is asked for: a volume is mounted once. */
   let seed: Promise<SeedView> | undefined
   async function memberSeed(): Promise<SeedView> {
-    if (!existsSync(join(data, 'haechi', 'identity.json')))
+    if (!isMember())
       throw new Refusal(
         'invalid-request',
         'This machine belongs to no cluster yet. Restart it: then it takes the seed, with what that says of the cluster.',
@@ -118,7 +121,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       method: 'PUT',
       path: '/settings',
       raw: 'json',
-      run: async ({ body }) => ({ body: await settings.put(body, isConsole) }),
+      run: async ({ body }) => ({ body: await settings.put(body, isConsole, isMember()) }),
     },
     { method: 'POST', path: '/settings/seed', console: true, run: async () => ({ body: await memberSeed() }) },
     { method: 'POST', path: '/settings/confirm', run: async () => ({ body: await settings.confirm() }) },
@@ -229,6 +232,19 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
             'The data of this machine cannot be read, so it would forget the cluster with its next restart. Restart it. If it stays so, replace the disk or reset the machine to factory settings, then let it join.',
           )
         await joinAnew(body, { hostname: hostname(), ...(await settings.view()).settings }, join(data, 'haechi'), run)
+        return { status: 202 }
+      },
+    },
+    {
+      method: 'POST',
+      path: '/node-address',
+      console: true,
+      fields: { address: { type: 'string' }, peers: { type: 'string', default: '' } },
+      run: async ({ body }) => {
+        if (!isMember()) throw new Refusal('invalid-request', 'This machine belongs to no cluster yet.')
+        if (settings.trialRemainingMs !== null) throw new Refusal('busy', applianceMessages.networkOnTrial())
+        const peers = (body['peers'] as string).match(/[^\s,]+/g) ?? []
+        await moveNode({ address: body['address'] as string, peers }, join(data, 'haechi'), run)
         return { status: 202 }
       },
     },

@@ -1,6 +1,6 @@
 /**
  * Without a seed, a new machine bootstraps its own cluster. This leaves it, to join another or to bootstrap at a new
- * address (a node cannot change its address). The order for `haechi-join` is written before the identity is removed, so
+ * address. The order for `haechi-join` is written before the identity is removed, so
  * after a power loss the machine is either unchanged or continues to join.
  */
 import { existsSync } from 'node:fs'

@@ -68,15 +68,16 @@ export class MachineSettings {
   }
 
   /** `value`: all settings. Only the local screen (`isConsole`) may enable shell access. Rejects with a `Refusal`. */
-  put(value: unknown, isConsole: boolean): Promise<SettingsView> {
+  put(value: unknown, isConsole: boolean, isMember = false): Promise<SettingsView> {
     return this.#inTurn(async () => {
-      const read = readSettings(value)
+      const read = readSettings(isMember ? withoutOwnAddress(value) : value)
       if (!read.ok) {
         const summary = read.problems.slice(0, 5).map(problemText).join('; ')
         throw new Refusal('invalid-request', `These settings cannot be used: ${summary}`, read.problems)
       }
       if (this.#trial !== undefined) throw new Refusal('busy', applianceMessages.networkOnTrial())
-      const before = await this.#stored()
+      const stored = await this.#stored()
+      const before = isMember ? withoutOwnAddress(stored) : stored
       const { settings } = read
       if (
         !isConsole &&
@@ -161,6 +162,12 @@ export class MachineSettings {
     this.#last = turn.catch(() => undefined)
     return turn
   }
+}
+
+/** `cluster.ownAddress` is only for joining. Afterwards it must not tie the machine to that address. */
+function withoutOwnAddress<T>(settings: T): T {
+  const { ownAddress, ...cluster } = (settings as Partial<Settings> | null)?.cluster ?? {}
+  return ownAddress === undefined ? settings : { ...settings, cluster }
 }
 
 /** Both were completed by the same schema, so their fields have one order. */

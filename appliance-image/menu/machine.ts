@@ -109,6 +109,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
   async function keptNetwork(): Promise<Outcome> {
     const { problems } = await agent.ask<SettingsView>('POST', '/settings/confirm')
     const now = await look(false)
+    if (hasLostAddress(now) && !isNew(now)) return { kind: 'address-lost', facts: now, problems }
     const isAnew = hasLostAddress(now) && isNew(now)
     if (!isAnew) return { kind: 'kept', problems }
     try {
@@ -164,6 +165,9 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
           { restart: '/reboot', powerOff: '/power-off', factoryReset: '/factory-reset' }[task.kind],
         )
         return { kind: 'under-way' }
+      case 'node-address':
+        await agent.ask('POST', '/node-address', { address: task.address, peers: task.peers })
+        return { kind: 'back' }
       case 'join':
         await agent.ask('POST', '/join', task.join)
         return { kind: 'back' }

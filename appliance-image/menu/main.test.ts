@@ -178,7 +178,7 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
     else if (url === '/settings') {
       self.settings.current = JSON.parse(text)
       answer(response, 200, { settings: self.settings.current, problems: [], trialRemainingMs: 60_000 })
-    } else answer(response, 200, {})
+    } else answer(response, 200, url === '/settings/confirm' ? { problems: [] } : {})
   }
 
   function answer(response: ServerResponse, status: number, body: unknown): void {
@@ -257,6 +257,23 @@ onTerminal('a new machine starts over at its new address; one with something to 
   screen.press('y')
   await screen.until(/starts over at its new address/)
   t.deepEqual(machine.asked, ['PUT /settings', 'POST /settings/confirm', 'POST /join {}'])
+})
+
+onTerminal('a member that loses its address is asked for the new one', async (t) => {
+  const machine = await lab(t, '203.0.113.9')
+  const screen = machine.start()
+  await screen.until(/n Node address/)
+  screen.press('s')
+  await screen.until(/Apply it\?/)
+  await pause()
+  screen.press('y')
+  await screen.until(/Keep them\?/)
+  await pause()
+  screen.press('y')
+  await screen.until(/> Node address/)
+  screen.press('\rnode2=10.0.1.12\r\r')
+  await screen.until(/n Node address/)
+  t.regex(machine.asked.at(-1)!, /^POST \/node-address {"address":"[\da-f.:]+","peers":"node2=10\.0\.1\.12"}$/)
 })
 
 test('bug: an agent that was slow when the machine started was not asked again until somebody pressed a key', async (t) => {

@@ -12,7 +12,7 @@ import { familyOf, readAddress } from '../../node/config/values/address.ts'
 import type { SeedView } from '../agent/seed.ts'
 import { isManagedLink } from '../settings/links.ts'
 import type { Settings } from '../settings/schema.ts'
-import { type Facts, isNew, overrideAction } from './facts.ts'
+import { type Facts, hasLostAddress, isNew, overrideAction } from './facts.ts'
 import { type Form, formOf, typed, valueOf, withProblems } from './form.ts'
 import type { Key } from './keys.ts'
 import { linkChoiceForm, linkForm, linkProblems, withLink } from './links.ts'
@@ -32,6 +32,7 @@ export const actions = [
   'shell',
   'details',
   'seed',
+  'nodeAddress',
   'links',
   'join',
   'serveAlone',
@@ -39,6 +40,7 @@ export const actions = [
 ] as const
 const letters: Partial<Record<(typeof actions)[number], string>> = {
   seed: 's',
+  nodeAddress: 'n',
   links: 'v',
   join: 'j',
   serveAlone: 'a',
@@ -82,6 +84,7 @@ export type Page =
   | { readonly kind: 'trial'; readonly untilEpochMs: number }
   | { readonly kind: 'seed'; readonly seed: SeedView; readonly page: number }
   | { readonly kind: 'sign-in'; readonly wanted: Action; readonly form: Form }
+  | { readonly kind: 'node-address'; readonly form: Form }
   | { readonly kind: 'join'; readonly form: Form }
   | { readonly kind: 'confirm'; readonly what: Confirmed; readonly typed: string }
   | { readonly kind: 'busy'; readonly what: Task['kind'] }
@@ -105,6 +108,7 @@ export type Task =
   | { readonly kind: 'read-seed' }
   | { readonly kind: 'settings'; readonly settings: Settings }
   | { readonly kind: 'sign-in'; readonly user: string; readonly password: string; readonly code: string }
+  | { readonly kind: 'node-address'; readonly address: string; readonly peers: string }
   | { readonly kind: 'join'; readonly join: JoinChoice }
   /** To be remembered for this terminal. */
   | { readonly kind: 'language'; readonly language: Language }
@@ -119,6 +123,8 @@ export type Outcome =
   | { readonly kind: 'seed'; readonly seed: SeedView }
   | { readonly kind: 'settings'; readonly problems: readonly string[] }
   | { readonly kind: 'reverted' }
+  /** The network settings are kept, and no longer have the node's address. */
+  | { readonly kind: 'address-lost'; readonly facts: Facts; readonly problems: readonly string[] }
   | { readonly kind: 'password'; readonly user: string; readonly password: string }
   | { readonly kind: 'bundle'; readonly file: string; readonly isOnUsb: boolean }
   | { readonly kind: 'signed-in' }
@@ -173,6 +179,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
     'factoryReset',
     'shell',
     'seed',
+    'nodeAddress',
     'links',
     'join',
     'serveAlone',
@@ -181,6 +188,7 @@ export function offered({ facts, hasLanguages }: Model): readonly Action[] {
   return actions.filter((action) => {
     if (action === 'details') return true
     if (action === 'language') return hasLanguages
+    if (action === 'nodeAddress' && (facts === undefined || facts.nodeAddress === '')) return false
     if (action === 'password' && isWitness) return false
     // Until it belongs to a cluster it takes a corrected one with its next start, and all of it.
     if (action === 'seed' && facts?.node.state === 'joining') return false
@@ -239,6 +247,12 @@ export function pressed(before: Model, key: Key): Step {
       return key === 'enter' || key === ' ' || key === 'down' ? show({ ...page, page: page.page + 1 }) : { model }
     case 'sign-in':
       return isBack ? show(home) : signInTyped(model, page, key)
+    case 'node-address': {
+      if (isBack) return show(home)
+      const form = typed(page.form, key)
+      if (form !== 'sent') return show({ ...page, form })
+      return begin(model, { kind: page.kind, address: valueOf(page.form, 'own'), peers: valueOf(page.form, 'peers') })
+    }
     case 'join':
       return isBack ? show(home) : joinTyped(model, page, key)
     case 'confirm':
@@ -281,6 +295,7 @@ function chosen(model: Model, action: Action): Step {
     ]
     return show({ kind: 'join', form: formOf(fields) })
   }
+  if (action === 'nodeAddress') return show({ kind: 'node-address', form: nodeAddressForm(facts!) })
   if (action === 'seed') return begin(model, { kind: 'read-seed' })
   if (action === 'shell' && facts?.machine?.isShellEnabled !== true)
     return show({ kind: 'confirm', what: 'allowShell', typed: '' })
@@ -298,6 +313,16 @@ const begin = (model: Model, task: Task): Step => ({
   model: { ...model, sent: model.page, page: { kind: 'busy', what: task.kind } },
   task,
 })
+
+/** Offers only the addresses that the machine has. */
+function nodeAddressForm(facts: Facts): Form {
+  const choices = facts.cards.flatMap(({ addresses }) => addresses.map((address) => address.split('/')[0]!))
+  const value = hasLostAddress(facts) ? choices[0]! : facts.nodeAddress
+  return formOf([
+    { name: 'own', value, choices: choices.length > 0 ? choices : [value] },
+    { name: 'peers', value: '' },
+  ])
+}
 
 export const ways = ['dhcp', 'fixed'] as const
 
@@ -420,7 +445,7 @@ export function ended(model: Model, outcome: Outcome): Step {
   switch (outcome.kind) {
     case 'failed': {
       const { sent } = model
-      if (sent?.kind === 'network' || sent?.kind === 'links' || sent?.kind === 'sign-in' || sent?.kind === 'join') {
+      if (sent !== undefined && 'form' in sent) {
         // What has been typed is not lost, but for a password.
         const form = withProblems(
           { ...sent.form, fields: sent.form.fields.map((field) => (field.isSecret ? { ...field, value: '' } : field)) },
@@ -436,6 +461,10 @@ export function ended(model: Model, outcome: Outcome): Step {
       return show({ kind: 'network', card: outcome.choice.card, form: networkForm(outcome.choice) })
     case 'trial':
       return show({ kind: 'trial', untilEpochMs: outcome.untilEpochMs })
+    case 'address-lost': {
+      const problems = outcome.problems.length === 0 ? {} : { send: outcome.problems.join(' ') }
+      return show({ kind: 'node-address', form: { ...nodeAddressForm(outcome.facts), problems } })
+    }
     case 'kept':
       return notice(words.network.title, [
         words.network.kept,

@@ -150,6 +150,14 @@ function body(model: Model, columns: number, room: number): Body {
         words.signIn.title,
         columns,
       )
+    case 'node-address':
+      return formBody(
+        model,
+        page.form,
+        [...title(words.nodeAddress.title), ...text(words.nodeAddress.text), ''],
+        words.nodeAddress.send,
+        columns,
+      )
     case 'join':
       return formBody(
         model,
@@ -356,6 +364,7 @@ function busyText({ what }: Page & { readonly kind: 'busy' }, model: Model): str
     case 'forbidShell':
     case 'read-network':
     case 'read-links':
+    case 'node-address':
     case 'keep-network':
     case 'revert-network':
     case 'language':

@@ -57,6 +57,8 @@ export type Request =
   | { readonly type: 'propose'; readonly data: Uint8Array; readonly priority: 'normal' | 'bulk' }
   | { readonly type: 'add-peer'; readonly peer: Peer }
   | { readonly type: 'remove-peer'; readonly id: NodeId }
+  /** The sender has moved. The leader ignores `id`, and takes the name from the sender's certificate. */
+  | { readonly type: 'set-address'; readonly id: NodeId; readonly address: string; readonly apiAddress: string }
   | { readonly type: 'transfer'; readonly to: NodeId; readonly what?: string }
   | { readonly type: 'read-index' }
   /** The sender has lost its log and asks the leader to demote it to a learner (`../recovery/repair.ts`). */

@@ -685,6 +685,11 @@ export class Driver implements AbortableConsensus {
     return this.#submit({ type: 'add-peer', peer })
   }
 
+  /** Asks the leader to record this member's addresses. */
+  setAddress({ id, address, apiAddress }: Peer): Promise<ProposeResult> {
+    return this.#submit({ type: 'set-address', id, address, apiAddress })
+  }
+
   async removePeer(id: NodeId): Promise<ProposeResult> {
     // A leader hands over before its own removal, because a transfer is faster than an election timeout.
     if (id === this.#identity.id && this.#raft.role === 'leader') await this.transfer()
@@ -726,7 +731,7 @@ export class Driver implements AbortableConsensus {
       await this.transfer()
       return refusal('not-leader', true, clusterMessages.handedOver())
     }
-    return this.#proposals.submit(request, false)
+    return this.#proposals.submit(request.type === 'set-address' ? { ...request, id: from } : request, false)
   }
 
   /** Demotes a member that has lost its log to a learner. It may restart with an empty log once that has committed. */

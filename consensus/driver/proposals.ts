@@ -6,6 +6,7 @@ import { clusterMessages } from '../../messages/en/cluster.ts'
 import { coded, messageAt, type Coded, type Message } from '../../messages/message.ts'
 import { received } from '../../messages/received.ts'
 import type { ProposeErrorCode, ProposeResult } from '../contract/consensus.ts'
+import { find } from '../core/membership.ts'
 import type { NodeId, Peer } from '../core/types.ts'
 import type { Raft } from '../core/raft.ts'
 import type { Clock, Timer, Request } from '../contract/environment.ts'
@@ -239,6 +240,7 @@ export class Proposals {
       if (batch.length === 0) break
       const single = batch[0]!.request
       if (single.type === 'propose') this.#proposeBatch(batch, now)
+      else if (single.type === 'set-address') this.#proposeAddress(batch[0]!, single, now)
       else this.#proposeChange(batch[0]!, single, now)
     }
     this.#options.pump()
@@ -283,7 +285,24 @@ export class Proposals {
     }
   }
 
-  #proposeChange(item: Item, request: Exclude<ProposalRequest, { type: 'propose' }>, now: number): void {
+  #proposeAddress(item: Item, { id, address, apiAddress }: Request & { type: 'set-address' }, now: number): void {
+    const { membership, membershipIndex: index, term } = this.#raft
+    const known = find(membership, id)
+    if (known === undefined)
+      return this.#settle(item, refusal('invalid', true, clusterMessages.notMember({ node: id })))
+    // A member that is catching up asks because of an old entry. It asks again if the current one is overwritten.
+    if (known.address === address && known.apiAddress === apiAddress)
+      return this.#settle(item, { ok: true, index, term })
+    const result = this.#raft.changeMembership({ type: 'update', peer: { ...known, address, apiAddress } }, now)
+    if (result.ok) this.#track(item, result.firstIndex, result.term)
+    else this.#refused(item, result)
+  }
+
+  #proposeChange(
+    item: Item,
+    request: Exclude<ProposalRequest, { type: 'propose' | 'set-address' }>,
+    now: number,
+  ): void {
     const change =
       request.type === 'add-peer'
         ? ({ type: 'add-learner', peer: request.peer } as const)

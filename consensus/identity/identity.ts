@@ -44,6 +44,8 @@ export interface Identity {
   readonly demotedAtIndex?: number
   /** How often `haechi recover` was run on this cluster. Members with different counts reject each other. */
   readonly generation?: number
+  /** New addresses of members that moved together with this one, by name (`addresses.ts`). */
+  readonly peerAddresses?: Readonly<Record<string, string>>
 }
 
 interface NewNode {
@@ -179,7 +181,7 @@ export function loadIdentity(directory: string): Identity {
   } catch (error) {
     throw new Error(`${file} cannot be read: ${(error as Error).message}`, { cause: error })
   }
-  const { clusterId, id, role, address, apiAddress, membership, demotedAtIndex, generation } = (value ??
+  const { clusterId, id, role, address, apiAddress, membership, demotedAtIndex, generation, peerAddresses } = (value ??
     {}) as Partial<Identity>
   const peer = { id, role, address, apiAddress } as Peer
   const isNone = membership?.voters.length === 0 && membership.learners.length === 0
@@ -188,7 +190,8 @@ export function loadIdentity(directory: string): Identity {
     (!isNone && !isMembership(membership)) ||
     problemOf(peer) !== '' ||
     !isCountOrAbsent(demotedAtIndex) ||
-    !isCountOrAbsent(generation)
+    !isCountOrAbsent(generation) ||
+    Object.values(peerAddresses ?? {}).some((text) => typeof text !== 'string')
   ) {
     throw new Error(`${file} is damaged`)
   }
@@ -196,6 +199,7 @@ export function loadIdentity(directory: string): Identity {
     clusterId,
     ...peer,
     membership: membership!,
+    ...(peerAddresses === undefined ? {} : { peerAddresses: { ...peerAddresses } }),
     ...(demotedAtIndex === undefined ? {} : { demotedAtIndex }),
     ...(generation === undefined ? {} : { generation }),
   }

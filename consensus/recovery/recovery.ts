@@ -60,7 +60,13 @@ export async function recoverAlone(
   return withLog(directory, async (identity, storage) => {
     const view = viewOf(directory, identity, storage)
     const { certificate } = loadCredentials(directory)
-    const self = { ...find(view.membership, view.id)!, fingerprint: certificateFingerprint(certificate) }
+    const { address, apiAddress } = identity
+    const self = {
+      ...find(view.membership, view.id)!,
+      address,
+      apiAddress,
+      fingerprint: certificateFingerprint(certificate),
+    }
     const term = Math.max(storage.hardState.term, view.lastTerm) + 1
     const index = view.lastIndex + 1
     const generation = view.generation + 1

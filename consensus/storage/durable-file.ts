@@ -24,7 +24,11 @@ export async function replaceFile(
   // O_EXCL fails if another user has created a file or link with this name meanwhile.
   const file = await open(draft, 'wx', mode)
   try {
-    if (owner !== undefined) await file.chown(owner.uid, owner.gid)
+    if (owner !== undefined) {
+      // The writer's umask must not lock the owner's group out.
+      await file.chmod(mode)
+      await file.chown(owner.uid, owner.gid)
+    }
     await file.writeFile(text)
     await file.sync()
   } finally {

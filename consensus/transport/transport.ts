@@ -66,6 +66,8 @@ export interface TransportOptions extends NetworkParts, Credentials {
   readonly listen: HostPort
   /** The versions that this node announces. Default: this build's. */
   readonly versions?: Versions
+  /** An address to dial in turn with the recorded one, for a member that may have moved there. */
+  readonly movedTo?: (id: NodeId) => string | undefined
   /** The members' additional addresses, persisted across restarts. */
   readonly known?: Pick<KnownNetworks, 'of' | 'remember'>
   readonly log: (level: 'debug' | 'info' | 'warn' | 'error', message: string, fields?: Record<string, unknown>) => void
@@ -519,7 +521,9 @@ export class Transport implements Network {
       const other = others.find((path) => isUp(path, performance.now()))
       const isDead = link.paths.some((path) => path.datagrams === this.#datagrams && !isUp(path, performance.now()))
       // Otherwise try each path in turn, because it is not known which ones work just after this node starts.
-      const untried = [address, ...others.map(({ to }) => to)][link.failures % (others.length + 1)]!
+      const moved = parseHostPort(this.#options.movedTo?.(link.id) ?? '')
+      const candidates = [address, ...(moved === undefined ? [] : [moved]), ...others.map(({ to }) => to)]
+      const untried = candidates[link.failures % candidates.length]!
       await this.#connect(link, other !== undefined && isDead ? other.to : untried)
     } catch (error) {
       if (this.#closed) return
@@ -817,9 +821,12 @@ export class Transport implements Network {
     const link = this.#links.get(opened.from)
     if (link === undefined) return
     link.lastHeardMs = performance.now()
-    link.datagramsHeard += 1
-    if (opened.firstOfSession) link.active?.send({ kind: 'alive', datagrams: true })
     const { message } = opened
+    // A reply goes to the probe's source, so it does not show that datagrams to the recorded address arrive.
+    if (message.type !== 'probe-reply') {
+      link.datagramsHeard += 1
+      if (opened.firstOfSession) link.active?.send({ kind: 'alive', datagrams: true })
+    }
     if (message.type === 'probe') {
       if (link.sending !== undefined)
         by.send(link.sending.sealProbe({ type: 'probe-reply', sentMs: message.sentMs }), from)

@@ -15,6 +15,7 @@ import { timings } from '../core/timing.ts'
 import { packEntries, unpackEntries } from '../storage/entries.ts'
 import { maxProductLength, type Versions } from '../contract/versions.ts'
 import type { Request, SnapshotMessage } from '../contract/environment.ts'
+import { parseHostPort } from './address.ts'
 
 /** Largest frame: one entry of the largest size and its envelope. */
 export const maxFrameBytes = 17 * 1024 * 1024
@@ -242,12 +243,15 @@ const requestTypes: { readonly [Type in Request['type']]: true } = {
   propose: true,
   'add-peer': true,
   'remove-peer': true,
+  'set-address': true,
   transfer: true,
   'read-index': true,
   repair: true,
   members: true,
   anchor: true,
 }
+
+const isAddress = (value: unknown): boolean => typeof value === 'string' && parseHostPort(value) !== undefined
 
 /** The type of a request that this version does not know; undefined for a known type or a malformed request. */
 function unknownType(value: unknown): string | undefined {
@@ -267,6 +271,8 @@ function isRequest(value: unknown): value is Request {
       )
     case 'add-peer':
       return typeof request['peer'] === 'object' && request['peer'] !== null
+    case 'set-address':
+      return isAddress(request['address']) && (request['apiAddress'] === '' || isAddress(request['apiAddress']))
     case 'remove-peer':
       return typeof request['id'] === 'string'
     case 'transfer':

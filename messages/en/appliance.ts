@@ -66,7 +66,8 @@ export const applianceMessages = defineMessages('appliance', {
   // Changing the network settings.
   networkUnavailable: 'The network cannot be configured here: {{cause}}.',
   invalidNetwork: 'The network settings are not valid. Nothing was changed.',
-  keepAdvertisedAddress: 'The advertised address of this node is {{address}}. Keep it on an interface, bond or VLAN.',
+  keepAdvertisedAddress:
+    'The advertised address of this node is {{address}}. Keep it on an interface, bond or VLAN. To replace it, add the new address and move the node there first (haechi node set-address).',
   networkOnTrial: 'Other network settings are on trial. Confirm or revert them first.',
   noNetworkOnTrial: 'No network settings are on trial: they were already confirmed or reverted.',
 

@@ -17,6 +17,7 @@ export const auditMessages = defineMessages('audit', {
   promoted: '{{node}} ({{role}}) votes now',
   demoted: '{{node}} ({{role}}) votes no more',
   changed: '{{before}} → {{after}}',
+  addressRequested: 'address change requested: {{before}} → {{after}}',
   nodeRemoved: '{{node}} ({{role}}) removed',
   user: 'user {{user}}: {{what}}',
   secondFactorAdded: 'second factor added',

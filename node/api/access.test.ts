@@ -340,6 +340,7 @@ test('the routes and their roles are these', async (t) => {
     'POST /api/v1/monitors/:name/run operator',
     'POST /api/v1/network/confirm administrator',
     'POST /api/v1/network/revert administrator',
+    'POST /api/v1/nodes/address administrator',
     'POST /api/v1/nodes/secret administrator',
     'POST /api/v1/nodes/secret/join public',
     'POST /api/v1/nodes/tokens administrator',

@@ -79,6 +79,7 @@ import { SignInLimit, type SignInLimits, signInLimits } from './auth/sign-in-lim
 import { supportRoutes } from './routes/cluster/support.ts'
 import { networkRoutes } from './routes/cluster/network.ts'
 import { updateRoutes } from './routes/cluster/updates.ts'
+import { nodeAddressRoutes } from './routes/cluster/node-address.ts'
 import { quorumRoutes } from './routes/cluster/quorum.ts'
 import { upgradeRoutes } from './routes/cluster/upgrade.ts'
 import { userRoutes } from './routes/users/users.ts'
@@ -256,6 +257,7 @@ export async function build(
       authorityRoutes,
       handOverRoutes,
       quorumRoutes,
+      nodeAddressRoutes,
       features.kubernetesRoutes,
       joinSecretRoutes,
       updateRoutes,

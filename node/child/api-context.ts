@@ -92,6 +92,7 @@ export function createContext(options: Options): NodeContext {
       caFingerprint: caFingerprint(directory),
       addresses: replica.state.membership.voters.filter((peer) => peer.role === 'node').map((peer) => peer.address),
     }),
+    restart: () => void command((id) => ({ type: 'restart', id })),
     sessionTable: () => proxy.sessions,
     logs: {
       get lines() {

@@ -23,7 +23,7 @@ interface Recipients {
   readonly snapshots: Snapshots
   readonly control: VipControl
   readonly setReady: (ready: boolean, reason: string) => void
-  readonly shutdown: { continueAlone(command: Uint8Array): Promise<LinkResult> }
+  readonly shutdown: { continueAlone(command: Uint8Array): Promise<LinkResult>; restart(): Promise<LinkResult> }
 }
 
 export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart): void {
@@ -79,6 +79,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return reply(link, message.id, to.policy.byOperator(message.to, message.group ?? ''))
     case 'add-peer':
       return reply(link, message.id, consensus.addPeer(message.peer))
+    case 'restart':
+      return reply(link, message.id, to.shutdown.restart())
     case 'remove-peer':
       return reply(link, message.id, consensus.removePeer(message.peerId))
     case 'go-on-alone':

@@ -25,6 +25,7 @@ interface Dependencies {
 export class Shutdown {
   readonly #deps: Dependencies
   #requested = false
+  #mustExit = false
   #continuingAlone = false
 
   constructor(deps: Dependencies) {
@@ -45,14 +46,15 @@ export class Shutdown {
     stdin.unref?.()
   }
 
-  /** Ends the process. With `next`, there is no hand-over, and `next` runs last to replace the process. */
-  async stop(why: string, next?: () => Promise<void>): Promise<void> {
+  /** Ends the process. `next` runs last, to replace the process, unless a signal asks for a stop meanwhile. */
+  async stop(why: string, next?: () => Promise<void>, handsOver = true): Promise<void> {
     const { node, systemd, child, peers, own } = this.#deps
+    if (next === undefined) this.#mustExit = true
     // A second signal does not wait for the drain.
     if (this.#requested) return node.vips?.endDrains()
     this.#requested = true
     // Groups are released as soon as this node reports that it stops.
-    if (next === undefined && node.groups?.divided === true) await this.#deps.control.finishRequests()
+    if (handsOver && node.groups?.divided === true) await this.#deps.control.finishRequests()
     node.stopping = true
     node.log('info', `stopping (${why})`)
     if (next === undefined) systemd.stopping()
@@ -63,7 +65,7 @@ export class Shutdown {
     own.announce()
     node.groups?.leave()
     const leads = (): boolean => node.consensus?.status().role === 'leader'
-    if (next === undefined) {
+    if (handsOver) {
       // Consensus alone would choose the successor by its log, even if that node cannot serve.
       const to = leads() ? peers.readyPeer() : undefined
       await (to === undefined ? undefined : node.consensus.transfer(to))
@@ -101,10 +103,7 @@ export class Shutdown {
     if (!isAlone || node.stopping) return { ok: false, ...coded('detail', nodeMessages.notAlone()) }
     if (isBack()) return { ok: false, ...coded('detail', nodeMessages.peerIsBack()) }
     if (node.storage.own !== undefined) return { ok: false, ...coded('detail', nodeMessages.storageUnavailable()) }
-    const [{ checkRecoverable, recoverAlone }, { becomeHeart }] = await Promise.all([
-      import('../../consensus/recovery/recovery.ts'),
-      import('./become-heart.ts'),
-    ])
+    const { checkRecoverable, recoverAlone } = await import('../../consensus/recovery/recovery.ts')
     try {
       checkRecoverable(options.directory)
     } catch (error) {
@@ -117,19 +116,34 @@ export class Shutdown {
         this.#continuingAlone = false
         return node.log('warn', 'the other node was not removed: it answers again')
       }
-      void this.stop('an operator removed the other node', async () => {
-        await recoverAlone(options.directory, () => [command]).catch((error: Error) => {
-          node.log(
-            'error',
-            `the other node was not removed: ${error.message}. Until it is back this node does not serve: see haechi recover`,
-          )
-        })
-        // The new heart raises its own priority. Threads that V8 starts before that must not inherit this one.
-        if (getPriority() < 0) setPriority(0)
-        await stderrSink().drain(1000)
-        becomeHeart(options)
-      })
+      void this.stop(
+        'an operator removed the other node',
+        async () => {
+          await recoverAlone(options.directory, () => [command]).catch((error: Error) => {
+            node.log(
+              'error',
+              `the other node was not removed: ${error.message}. Until it is back this node does not serve: see haechi recover`,
+            )
+          })
+          await this.#replaceProcess()
+        },
+        false,
+      )
     })
     return { ok: true }
+  }
+
+  /** Hands over, and starts again at the addresses that identity.json now has. */
+  async restart(): Promise<LinkResult> {
+    if (!this.#requested) void this.stop('its address was changed', () => this.#replaceProcess())
+    return { ok: true }
+  }
+
+  async #replaceProcess(): Promise<void> {
+    const { becomeHeart } = await import('./become-heart.ts')
+    // The new heart raises its own priority. Threads that V8 starts before that must not inherit this one.
+    if (getPriority() < 0) setPriority(0)
+    await stderrSink().drain(1000)
+    if (!this.#mustExit) becomeHeart(this.#deps.options)
   }
 }

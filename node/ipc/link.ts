@@ -173,6 +173,8 @@ export type ToHeart =
   | { readonly type: 'transfer'; readonly id: number; readonly to: string; readonly group?: string }
   | { readonly type: 'add-peer'; readonly id: number; readonly peer: Peer }
   | { readonly type: 'remove-peer'; readonly id: number; readonly peerId: string }
+  /** The addresses in identity.json have changed: hand over and restart. */
+  | { readonly type: 'restart'; readonly id: number }
   /** One of a pair that stands alone becomes the only voter; `command` is the entry for the audit log. */
   | { readonly type: 'go-on-alone'; readonly id: number; readonly command: Uint8Array }
   | { readonly type: 'serve-alone'; readonly id: number; readonly wanted: boolean }
@@ -247,6 +249,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
     isObject(peer) &&
     [peer.id, peer.role, peer.address, peer.apiAddress].every(isText) &&
     (peer.fingerprint === undefined || isText(peer.fingerprint)),
+  restart: ({ id }) => isCount(id),
   'remove-peer': ({ id, peerId }) => isCount(id) && isText(peerId),
   'go-on-alone': ({ id, command }) => isCount(id) && isBytes(command),
   'serve-alone': ({ id, wanted }) => isCount(id) && typeof wanted === 'boolean',

@@ -12,6 +12,13 @@ const maxPeers = 1000
 /** The suffix of the audit text for adding a Raft learner. It is matched as text, as older entries have no code. */
 const asLearner = ' as learner'
 
+/** From this command level on, members can change their addresses, and the audit log also names that of the API. */
+export const addressLevel = 7
+
+/** A member's addresses for the audit log. */
+export const addressesOf = ({ address, apiAddress }: Peer): string =>
+  apiAddress === '' ? address : `${address} (API ${apiAddress})`
+
 /** Decodes a membership from UTF-8 JSON (consensus/core/types.ts). Undefined if it is malformed. */
 export function readMembership(data: Uint8Array): Membership | undefined {
   try {
@@ -28,7 +35,9 @@ export function readMembership(data: Uint8Array): Membership | undefined {
 export function membershipChange(
   before: Membership,
   after: Membership,
+  level: number,
 ): { readonly action: string; readonly detail: Message } | undefined {
+  const placeOf = (peer: Peer): string => (level < addressLevel ? peer.address : addressesOf(peer))
   const was = byId(before)
   const is = byId(after)
   const actions = new Set<string>()
@@ -45,7 +54,7 @@ export function membershipChange(
     else if (voter && !old.voter) note('node.promote', auditMessages.promoted(member))
     else if (!voter && old.voter) note('node.change', auditMessages.demoted(member))
     else if (JSON.stringify(peer) !== JSON.stringify(old.peer))
-      note('node.change', about(id, auditMessages.changed({ before: old.peer.address, after: peer.address })))
+      note('node.change', about(id, auditMessages.changed({ before: placeOf(old.peer), after: placeOf(peer) })))
   }
   for (const [id, { peer }] of was)
     if (!is.has(id)) note('node.remove', auditMessages.nodeRemoved({ node: id, role: roleName(peer.role) }))

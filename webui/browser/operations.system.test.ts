@@ -434,6 +434,25 @@ withBrowser('a node without a quorum serves alone after its name is typed, and s
   })
 })
 
+withBrowser('the address dialog sends both addresses and links to the moved console', async (t) => {
+  await opened({}, async ({ page, errors }) => {
+    const moved = { address: '192.0.2.21:7400', apiAddress: '192.0.2.21:8443' }
+    let sent: unknown
+    await page.route('**/api/v1/nodes/address', (route) => {
+      sent = route.request().postDataJSON()
+      return route.fulfill({ json: { ...moved, restarting: true } })
+    })
+    await page.goto('/nodes')
+    await page.getByRole('button', { name: /^Change the address of/ }).click()
+    await page.getByLabel('Cluster address').fill(moved.address)
+    await page.getByLabel('API and console address').fill(moved.apiAddress)
+    await page.getByRole('button', { name: 'Change and restart' }).click()
+    await page.getByRole('link', { name: moved.apiAddress }).waitFor()
+    t.deepEqual(sent, moved)
+    t.deepEqual(errors, [])
+  })
+})
+
 withBrowser('a drain is shown beside the holder until it ends', async (t) => {
   await opened({}, async ({ page, fixture, errors }) => {
     fixture.draining = [{ node: 'haechi-2', connections: 20, remainingMs: 24_300 }]

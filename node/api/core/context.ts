@@ -50,6 +50,8 @@ export interface NodeContext {
   /** Planned switchover, of everything or of one group of VIPs. Empty `to`: the best other node. */
   handOver(to: NodeId, group?: string): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
   removeNode(id: NodeId): Promise<ProposeResult>
+  /** Hands over this node's VIPs and restarts it, at the addresses in identity.json. */
+  restart(): void
   /** Declares the other node of a pair lost for good. No majority can agree, so `detail` is audited separately. */
   goOnAlone(
     actor: Actor,

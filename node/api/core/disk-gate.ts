@@ -6,7 +6,7 @@ import { fileResponds, isStorageStalled } from '../../storage/disk-access.ts'
 import { problem } from '../contract/problems.ts'
 
 const limitMs = 3000
-const dataRoutes = /\/(history|support-bundle|nodes\/secret|nodes\/secret\/join)$/
+const dataRoutes = /\/(history|support-bundle|nodes\/address|nodes\/secret|nodes\/secret\/join)$/
 const detail = apiMessages.storageStalled()
 
 /** For the routes that are registered on `app` afterwards. `directory`: the node's data directory. */

@@ -368,6 +368,10 @@ export class TestNode implements NodeContext {
     return { ok: true, index: this.#index, term: 1 }
   }
 
+  restart(): void {
+    throw new Error('a test node has no process to restart')
+  }
+
   joinAnchor() {
     return {
       caFingerprint: createHash('sha256').update('ca').digest('hex'),

@@ -350,7 +350,7 @@ export class ClusterState {
   #applyMembership(entry: Entry): void {
     const membership = readMembership(entry.data)
     if (membership === undefined) return
-    const change = membershipChange(this.#parts.membership, membership)
+    const change = membershipChange(this.#parts.membership, membership, this.#parts.level)
     this.#parts.membership = membership
     this.#hash = undefined
     if (change !== undefined)

@@ -95,8 +95,11 @@ export function networkRoutes(app: FastifyInstance, { context, log }: RouteOptio
       withAgent(reply, async () => {
         const { settings } = await askAgent<AgentSettings>('GET', '/settings')
         const { voters, learners } = context.state().membership
-        const own = parseHostPort([...voters, ...learners].find(({ id }) => id === context.selfId)?.address ?? '')?.host
-        if (own !== undefined && mentions(settings.network, own) && !mentions(request.body as object, own)) {
+        const self = [...voters, ...learners].find(({ id }) => id === context.selfId)
+        const own = [self?.address, self?.apiAddress]
+          .flatMap((address) => parseHostPort(address ?? '')?.host ?? [])
+          .find((host) => mentions(settings.network, host) && !mentions(request.body as object, host))
+        if (own !== undefined) {
           const message = applianceMessages.keepAdvertisedAddress({ address: own })
           return problem(reply, 'network-refused', message)
         }

@@ -7,6 +7,7 @@ import { commandLevel } from '../../../state/level.ts'
 import { addDrainCommands } from '../config/drain.ts'
 import { checkDirectory, checkIdentity } from './init.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
+import { addNodeAddressCommand } from './node-address.ts'
 import { nodeTable } from './status.ts'
 import { exit, Failure, localTime } from '../../core/terminal.ts'
 
@@ -114,6 +115,7 @@ export function addNodeCommands(program: Command, context: CommandContext): void
     })
 
   addDrainCommands(node, context)
+  addNodeAddressCommand(node, context)
 
   node
     .command('remove')

@@ -36,6 +36,7 @@ export function addRecoverCommand(program: Command, context: CommandContext): vo
       context.print(command, { node: view.id, clusterId: view.clusterId, ...recovered }, () =>
         [
           `${view.id} is the only voter of its cluster now (from index ${recovered.index}, term ${recovered.term}).`,
+          `If this machine has a new address: haechi node set-address --offline --dir ${directory} --address HOST`,
           `Start it with: haechi start --dir ${directory}`,
           'Then let other machines join, each with a new data directory: haechi node token',
           '',

@@ -41,6 +41,7 @@ import { Traffic } from '../../overview/Traffic.tsx'
 import { localize } from '../../words/localize.ts'
 import { ClusterCertificates } from './ClusterCertificates.tsx'
 import { InviteAppliance, RoleChoice } from './InviteAppliance.tsx'
+import { NodeAddress } from './NodeAddress.tsx'
 import { Takeovers } from './Takeovers.tsx'
 import { IconButton } from '../../display/IconButton.tsx'
 
@@ -279,6 +280,7 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
               </ActionIcon>
             </Tooltip>
           )}
+          {mayRemove && node.self && <NodeAddress node={node} />}
           {mayRemove && (
             <IconButton
               icon={IconTrash}

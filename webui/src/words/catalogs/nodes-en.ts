@@ -26,6 +26,14 @@ export const nodesEn = {
     renewText:
       'The CA and all node certificates become valid for ten years from now. Keys stay the same, and no connection is closed.',
   },
+  address: {
+    title: 'Change the address of {{name}}',
+    note: 'Add the new address to this machine first, and check that the other nodes can reach it. The node hands over its VIPs and restarts. Without a second node, traffic stops during the restart.',
+    address: 'Cluster address',
+    apiAddress: 'API and console address',
+    action: 'Change and restart',
+    restarting: 'The node is restarting. Its console will be at:',
+  },
   leader: 'Leader',
   noLeader: 'None known',
   term: 'Raft term',

@@ -28,6 +28,14 @@ export const nodesKo: typeof nodesEn = {
     renewText:
       '인증 기관과 모든 노드의 인증서가 지금부터 10년 동안 유효해집니다. 키는 그대로이며 연결은 끊기지 않습니다.',
   },
+  address: {
+    title: '{{name}} 주소 변경',
+    note: '먼저 이 장비에 새 주소를 추가하고 다른 노드에서 연결할 수 있는지 확인하십시오. 노드는 VIP를 넘긴 뒤 재시작합니다. 다른 노드가 없으면 재시작하는 동안 트래픽이 중단됩니다.',
+    address: '클러스터 주소',
+    apiAddress: 'API 및 콘솔 주소',
+    action: '변경 후 재시작',
+    restarting: '노드를 재시작하는 중입니다. 콘솔 주소:',
+  },
   leader: '리더',
   noLeader: '알 수 없음',
   term: 'Raft 임기(term)',

@@ -17,6 +17,7 @@ export const audit: Translation<typeof auditMessages> = {
   promoted: '{{node}}({{role}}) 투표 시작',
   demoted: '{{node}}({{role}}) 투표 중지',
   changed: '{{before}} → {{after}}',
+  addressRequested: '주소 변경 요청: {{before}} → {{after}}',
   nodeRemoved: '{{node}}({{role}}) 삭제됨',
   user: '사용자 {{user}}: {{what}}',
   secondFactorAdded: '2단계 인증 추가됨',
