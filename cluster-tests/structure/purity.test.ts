@@ -15,7 +15,7 @@ const pure = [
   'consensus/core/*.ts',
   'consensus/scenarios/harness*.ts',
   'vip/machine.ts',
-  'node/failover/{networks,pair}.ts',
+  'node/failover/{advantage,compare,damping,evidence,networks,own-measurement,pair}.ts',
   'node/resets/{packets,peer-connections}.ts',
   'node/config/{schema,rules}/**/*.ts',
   'node/config/{validate,values/{duration,host-name,sha256},change/{diff,unified}}.ts',
