@@ -14,6 +14,7 @@ export const faultsMessages = defineMessages('faults', {
   pools: 'pool {{name}} and {{more}} more are unreachable from this node, but reachable from another',
   unspecified: 'degraded, and its release reports no measurements',
   noHeartbeats: 'no heartbeats from {{names}} on {{device}}',
+  noConnection: 'no connection to {{names}} on any network',
   restarted: 'the data plane was restarted because a worker had stopped',
 
   // What would break after a failover.

@@ -21,19 +21,26 @@ export function silenceOf(peers: ConsensusStatus['peers']): Pick<NodeReport, 'si
       silent: paths.filter(isSilent).map(({ id }) => id),
       heard: paths.filter(({ up }) => up).map(({ id }) => id),
     }))
-  const lost = peers.filter(({ paths = [] }) => paths.length > 0 && paths.every(isSilent))
-  return silentPaths.length === 0 ? {} : { silentPaths, silentPeers: lost.map(({ peer }) => peer.id) }
+  // A path that has not worked since this node started is not listed.
+  const lost = peers.filter(({ paths = [], connected }) => (paths.length > 0 ? paths.every(isSilent) : !connected))
+  return silentPaths.length + lost.length === 0 ? {} : { silentPaths, silentPeers: lost.map(({ peer }) => peer.id) }
 }
 
 /** Describes the networks on which `node` misses a running peer, unless the fault is known to be the peer's. */
 export function deadNetworks(node: NodeView, nodes: readonly NodeView[]): Message | undefined {
   const isCutOff = ({ report }: NodeView): boolean =>
     report?.silentPaths?.some(({ silent, heard }) => heard.length === 0 && silent.includes(node.id)) === true
-  const found = (node.report?.silentPaths ?? []).flatMap(({ interface: device, silent, heard }) => {
+  const { silentPaths = [], silentPeers = [] } = node.report ?? {}
+  const found = silentPaths.flatMap(({ interface: device, silent, heard }) => {
     const names = nodes
       .filter((peer) => peer.reachable && silent.includes(peer.id) && (heard.length === 0 || !isCutOff(peer)))
       .map(({ id }) => id)
     return names.length === 0 ? [] : [faultsMessages.noHeartbeats({ names, device })]
   })
+  const neverHeard = nodes
+    .filter(({ id, reachable, voter }) => reachable && voter && silentPeers.includes(id))
+    .map(({ id }) => id)
+    .filter((id) => !silentPaths.some(({ silent }) => silent.includes(id)))
+  if (neverHeard.length > 0) found.push(faultsMessages.noConnection({ names: neverHeard }))
   return found.length === 0 ? undefined : clauses(found)
 }

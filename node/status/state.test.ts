@@ -214,16 +214,15 @@ function linked(id: string, links: Record<string, string>): NodeView {
   const [template] = new TestNode(tmpdir()).heart().consensus.peers
   const peers = Object.entries(links).map(([peer, names]) => ({
     ...template!,
+    connected: names !== '',
     peer: { ...template!.peer, id: peer },
-    paths: names
-      .split(' ')
-      .map((name) => ({
-        name: name.replace('!', ''),
-        up: !name.endsWith('!'),
-        address: '',
-        lastHeardAgoMs: 4000,
-        roundTripMs: 1,
-      })),
+    paths: (names.match(/\S+/g) ?? []).map((name) => ({
+      name: name.replace('!', ''),
+      up: !name.endsWith('!'),
+      address: '',
+      lastHeardAgoMs: 4000,
+      roundTripMs: 1,
+    })),
   }))
   return { ...nodeOf(id), report: { ...report, ...silenceOf(peers) } }
 }
@@ -243,4 +242,17 @@ test('bug: a standby that had lost the network of the witness counted as redunda
 test('a dead peer is not reported as a dead network', (t) => {
   const nodes = [linked('n1', { n2: 'eth0! eth1!', w: 'eth1' }), nodeOf('n2!'), nodeOf('w')]
   t.deepEqual(alarmsOf({ more: { nodes } }), ['critical node-gone/n2: '])
+})
+
+test('a standby that has not reached the witness since its start is no redundancy', (t) => {
+  const scene = { ...faulty([], []), more: { nodes: [nodeOf('n1'), linked('n2', { n1: 'eth0', w: '' }), nodeOf('w')] } }
+  t.is(stateOf(scene), 'served; lost node-fault:n2 network-down:n2')
+  t.deepEqual(alarmsOf(scene), ['warning network-down/n2: no connection to w on any network'])
+})
+
+test('a listener that fails only on the standby would break, whatever the cause', (t) => {
+  const kinds = (...problems: string[]): string[] =>
+    overviewOf({ ...faulty([], []), problems }).takeovers![0]!.standbys[0]!.wouldBreak.map(({ kind }) => kind)
+  t.deepEqual(kinds('n2: permission denied'), ['listener'])
+  t.deepEqual(kinds('n1: permission denied', 'n2: permission denied'), [])
 })

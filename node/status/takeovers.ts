@@ -1,11 +1,12 @@
 /** What would break if the holder of a VIP group failed now: the comparison of the nodes, and the election. Pure. */
 import { faultsMessages } from '../../messages/en/faults.ts'
+import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, type Message } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { HeartStatus } from '../ipc/link.ts'
 import type { Breakage, Takeover } from '../observe/comparison-schemas.ts'
-import type { ClusterOverview, NodeView } from '../observe/schemas.ts'
+import type { ClusterOverview, ListenerView, NodeView } from '../observe/schemas.ts'
 import { scopeOf } from '../ipc/measurements.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
@@ -24,6 +25,12 @@ export function takeoversOf(
   const undecided = undecidedNetwork(measured)
   const unchecked = (id: string): Message | undefined =>
     nodes.some((node) => node.id === id && node.measured) ? undecided : faultsMessages.unmeasured()
+  const failing = overview.listeners.filter(({ problems }) => problems.length > 0)
+  const failingIn = (group: string): ListenerView[] => {
+    if (failing.length === 0) return []
+    const addresses = new Set(overview.vips.filter((vip) => scopeOf(vip) === group).map(({ address }) => address))
+    return failing.filter(({ address }) => addresses.has(address))
+  }
   return groups
     .filter(({ name }) => scopes.has(name))
     .map(({ name, holder, standbys }) => ({
@@ -34,12 +41,25 @@ export function takeoversOf(
         if (node === undefined) return []
         const wouldBreak = [
           ...faults.flatMap(({ kind, reason }) => breakage(kind, reason)),
+          ...(faults.some(({ kind }) => kind === 'listener')
+            ? []
+            : breakage('listener', listenerProblem(failingIn(name), id, holder))),
           ...breakage('unchecked', unchecked(id)),
           ...breakage('quorum', electionObstacle(node, holder, overview, document)),
         ]
         return [{ id, wouldBreak }]
       }),
     }))
+}
+
+/** A listener that fails on the standby but not on the holder. The comparison has only the failures that move VIPs. */
+function listenerProblem(listeners: readonly ListenerView[], standby: string, holder: string): Message | undefined {
+  for (const { name, problems, problemsCoded } of listeners) {
+    const at = problems.findIndex((problem) => problem.startsWith(`${standby}: `))
+    if (at >= 0 && !problems.some((problem) => problem.startsWith(`${holder}: `)))
+      return nodeMessages.listenerProblem({ name, reason: problemsCoded?.[at] ?? problems[at]! })
+  }
+  return undefined
 }
 
 /** A network of the VIPs on which the nodes have lost each other, while no measurement tells whose port is dead. */

@@ -14,6 +14,7 @@ export const faults: Translation<typeof faultsMessages> = {
   pools: '이 노드에서는 풀 {{name}} 외 {{more}}개에 연결할 수 없지만 다른 노드에서는 연결됩니다',
   unspecified: '기능이 저하되었으며, 이 릴리스는 측정값을 보고하지 않습니다',
   noHeartbeats: '{{device}}에서 {{names}}의 하트비트가 수신되지 않습니다',
+  noConnection: '어느 네트워크에서도 {{names}}에 연결되지 않습니다',
   restarted: '워커가 멈춰 데이터 플레인을 다시 시작했습니다',
   unmeasured: '확인되지 않음: 측정값을 보고하지 않습니다',
   undecided: '확인되지 않음: {{device}}에서 노드 간 통신이 끊겼으며 단절된 쪽을 판별할 게이트웨이가 없습니다',
