@@ -63,9 +63,9 @@ async function watchReaction(wanted: GreyCase, roles: Roles, observer: Observer,
     let isPending = wanted.recoveryMs !== undefined && observer.recoveredAt(faultMs) === undefined
     if (cause !== undefined && found.alarm === null) {
       const alarm = (await other.get<AlarmsView>('/alarms')).present.find(
-        ({ title, sinceEpochMs }) =>
+        ({ object, title, sinceEpochMs }) =>
           (sinceEpochMs >= faultEpochMs || wanted.besides !== undefined) &&
-          title.includes(faulty.name) &&
+          (object === faulty.name || wanted.set === 'both') &&
           cause.test(title),
       )
       if (alarm === undefined) isPending = true

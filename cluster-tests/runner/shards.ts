@@ -25,7 +25,7 @@ export const gate: readonly Shard[] = [
   {
     name: 'gate-failover',
     files: [
-      'cluster-tests/e2e/{drain,networks,pair,persistence,stalled-storage}.test.ts',
+      'cluster-tests/e2e/{drain,grey-failures,networks,pair,persistence,stalled-storage}.test.ts',
       'cluster-tests/examples/{active-active,cluster,dynamic-quorum}.test.ts',
       'cluster-tests/lab/lab.test.ts',
       'vip/{kernel,fence/*.system}.test.ts',
@@ -60,7 +60,9 @@ export const shards: readonly Shard[] = [
     files: [
       '{consensus,vip,node/heart,cluster-tests/{drills,lab}}/**',
       'node/node.test.ts',
-      ...named('client-resets,designs,drills,dynamic-quorum,giving-up,live-drill,pair,preferred,resumption'),
+      ...named(
+        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption',
+      ),
     ],
   },
   { name: 'kubernetes', files: named('kubernetes,gateway-api,ingress') },
