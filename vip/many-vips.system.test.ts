@@ -2,9 +2,12 @@
 import anyTest, { type TestFn } from 'ava'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
+import { demand } from '../testing/demands.ts'
 import type { VipSpec } from './kernel/types.ts'
 import { Hosts, until, vip, whyNoHosts, type Holder, type HostName } from './testing/hosts.ts'
 import { skipIf } from './testing/prerequisites.ts'
+
+demand('whole-core')
 
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('nft')

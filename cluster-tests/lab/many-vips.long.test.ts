@@ -1,5 +1,6 @@
 /** A cluster at the limit of 2,000 VIPs, each with a listener, in the reference datacenter. Needs root. */
 import test from 'ava'
+import { demand } from '../../testing/demands.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import type { ClusterOverview } from '../../node/api/contract/types.ts'
@@ -7,6 +8,8 @@ import { startSweeper } from '../drills/vip-sweep.ts'
 import { datacenterDocument } from './datacenter.ts'
 import { createLab } from './lab.ts'
 import { waitFor } from './wait.ts'
+
+demand('whole-core')
 
 const inLab = skipIf(test.serial, await whyNoHosts('nft'))
 

@@ -52,6 +52,8 @@ export class HeldAddresses {
   readonly #toRemove = new Map<string, Placed>()
   #toPut = new Set<VipSpec>()
   readonly #toAnnounce = new Set<VipSpec>()
+  /** First announcements that had to wait for a route. They go before the repeats for other VIPs. */
+  readonly #deferred = new Set<VipSpec>()
   /** How many more route checks each new IPv6 address gets. */
   readonly #routeChecks = new Map<VipSpec, number>()
   #outcomes: Outcome[] = []
@@ -133,6 +135,7 @@ export class HeldAddresses {
     else if (performance.now() >= this.#untilMs) return false
     else if (this.#toPut.size > 0) this.#put(takeFirst(this.#toPut)!)
     else if (this.#outcomes.length > 0) this.#options.report(this.#outcomes.splice(0))
+    else if (this.#deferred.size > 0) this.#announce(takeFirst(this.#deferred)!)
     else if (this.#toAnnounce.size > 0) this.#announce(takeFirst(this.#toAnnounce)!)
     else return false
     return true
@@ -182,7 +185,10 @@ export class HeldAddresses {
     this.#routeChecks.delete(spec)
     if (checksLeft === 0 || this.#options.addresses.reachable(spec.address)) return false
     this.#routeChecks.set(spec, checksLeft - 1)
-    setTimeout(() => this.announce([spec]), 1)
+    setTimeout(() => {
+      this.#deferred.add(spec)
+      this.#slices.run()
+    }, 1)
     return true
   }
 }
