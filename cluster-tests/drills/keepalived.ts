@@ -30,6 +30,7 @@ export function keepalivedConfiguration(
   priority: number,
   advertSeconds: number,
   moreVips: readonly string[] = [],
+  prefixLength = 24,
 ): string {
   // An advertisement holds at most 255 addresses, of one family. Excluded addresses move without being listed in it.
   const excluded = moreVips.length === 0 ? '' : `  virtual_ipaddress_excluded {\n    ${moreVips.join('\n    ')}\n  }\n`
@@ -43,7 +44,7 @@ vrrp_instance front {
   priority ${priority}
   advert_int ${advertSeconds}
   virtual_ipaddress {
-    ${vip}/24
+    ${vip}/${prefixLength}
   }
 ${excluded}}
 `
@@ -98,7 +99,7 @@ class KeepalivedNode implements DrillNode {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 })
     writeFileSync(
       this.#file('keepalived.conf'),
-      keepalivedConfiguration(this.#lab.plan.vip, priority, advertSeconds, moreVips),
+      keepalivedConfiguration(this.#lab.plan.vip, priority, advertSeconds, moreVips, this.host.plan.prefixLength),
       { mode: 0o600 },
     )
     const { pools } = seedDocument(this.#lab)
