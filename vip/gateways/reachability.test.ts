@@ -16,12 +16,12 @@ function prober() {
 }
 const [always, never] = [() => true, () => false]
 
-test('a silent gateway is down after 1.2 s, and its outage does not count as loss', (t) => {
+test('a silent gateway is down after eight probes in about a second, and its outage does not count as loss', (t) => {
   const { run, reachability } = prober()
   t.like(run(5000, always), { state: 'up', lost: 0 })
   t.false(reachability.wantsEcho)
-  t.like(run(1000, never), { state: 'up', lost: 0 })
-  t.is(run(200, never).state, 'down')
+  t.like(run(850, never), { state: 'up', lost: 0 })
+  t.is(run(100, never).state, 'down')
   t.like(run(500, always), { state: 'up', lost: 0 })
 })
 

@@ -1,7 +1,7 @@
 /** Turns the results of the probes to one address into its state and loss. Pure: times are arguments. */
 
 /** An address is down after this long without a reply, if at least `downProbes` probes were sent in that time. */
-const downMs: number = 1200
+const downMs: number = 900
 const downProbes: number = 8
 const windowMs: number = 10_000
 const intervalsMs = { idle: 250, afterLoss: 100, down: 500 } as const
