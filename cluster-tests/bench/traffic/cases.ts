@@ -6,7 +6,7 @@ import { http3Cases, sendBatch } from '../proxy/http3-loads.ts'
 import { onCore, output, wrk } from '../proxy/loads.ts'
 import { largeBytes, ports } from '../proxy/systems.ts'
 import { browserCookies, browserHeaders } from './content.ts'
-import { startPlain } from './plain.ts'
+import { startPersistent, startPlain } from './plain.ts'
 import type { Instance, Placement, Product } from './products.ts'
 
 export interface TrafficCase {
@@ -116,8 +116,40 @@ const plainCases: readonly Omit<TrafficCase, 'start'>[] = [
   },
 ]
 
+/** A script for wrk that gives each request a new key. */
+const newClients = `local count = 0
+function request()
+  count = count + 1
+  return wrk.format(nil, nil, { ["X-Client"] = os.time() .. "-" .. count })
+end`
+
+const persistenceCases: readonly TrafficCase[] = [
+  {
+    name: 'sticky',
+    text: 'as in small, with source persistence',
+    limit: 1.03,
+    supports: ({ kind }) => kind === 'haechi',
+    start: (product, placement) => startPersistent(product, placement, { type: 'source' }),
+    load: overHttp1(ports.http),
+  },
+  {
+    name: 'sticky-new',
+    text: 'as in small, with a new session table entry for each request',
+    limit: 1.03,
+    supports: ({ kind }) => kind === 'haechi',
+    start: (product, placement) =>
+      startPersistent(product, placement, { type: 'header', header: 'X-Client', ttl: '2s', maxEntries: 1_000_000 }),
+    load(instance, seconds) {
+      const script = join(instance.folder, 'new-clients.lua')
+      writeFileSync(script, newClients)
+      return overHttp1(ports.http, '-s', script)(instance, seconds)
+    },
+  },
+]
+
 export const standaloneCases: readonly TrafficCase[] = [
   ...plainCases.map((plain) => ({ ...plain, start: startPlain })),
+  ...persistenceCases,
   {
     name: 'http3',
     text: 'HTTP/3, 96 bytes',

@@ -76,9 +76,14 @@ http {
 `
 }
 
-function haechi({ host: address }: Placement, http3: boolean): string {
+function haechi({ host: address }: Placement, http3: boolean, persistence?: object): string {
   const members = [{ name: 'a', address: memberHosts[0], port: backendPort }]
-  const pools = ['web', 'tunnel'].map((name) => ({ name, members, healthCheck: { type: 'none' } }))
+  const pools = ['web', 'tunnel'].map((name) => ({
+    name,
+    members,
+    ...(name === 'web' && { persistence }),
+    healthCheck: { type: 'none' },
+  }))
   const quic = http3 ? { http3, http2: { maxConcurrentStreams: streamsPerConnection } } : {}
   const tls = { certificates: ['site'] }
   const listeners = [
@@ -87,6 +92,11 @@ function haechi({ host: address }: Placement, http3: boolean): string {
     { name: 'secure', address, port: ports.tls, protocol: 'https', tls, pool: 'web', ...quic },
   ]
   return JSON.stringify({ haechi: 1, pools, listeners })
+}
+
+/** Only for Haechi. */
+export function startPersistent(product: Product, placement: Placement, persistence: object): Promise<Instance> {
+  return startProcess(product, placement, haechi(placement, false, persistence))
 }
 
 export function startPlain(product: Product, placement: Placement, http3 = false): Promise<Instance> {
