@@ -41,10 +41,13 @@ test.serial(
       const { body } = await cluster.api<Config>('node2', 'GET', '/config')
       const members = [1, 2, 3].map((i) => ({ name: `m${i}`, address: `127.16.1.1${i}`, port: 9201 }))
       const healthCheck = { type: 'none' }
+      const grouped = { type: 'header', header: 'X-Client', group: 'both' }
       const pools = [
         { name: 'entries', members, healthCheck, persistence: { type: 'header', header: 'X-Client' } },
         { name: 'cookies', members, healthCheck, persistence: { type: 'cookie' } },
         { name: 'sources', members, healthCheck, persistence: { type: 'source' } },
+        { name: 'login', members, healthCheck, persistence: grouped },
+        { name: 'display', members, healthCheck, persistence: grouped },
       ]
       const listeners = pools.map(({ name }, i) => ({
         name,
@@ -108,6 +111,15 @@ test.serial(
       )
       memberOf.delete('client 7')
 
+      const serverOf = new Map<string, string>()
+      for (let i = 0; i < 12; i++) serverOf.set(`user${i}`, (await ask(18093, { 'x-client': `user${i}` })).body)
+      await until('the group is replicated', async () => (await sessions(other, '&pool=@both')).entries.length === 12)
+      t.like((await sessions(other, `&pool=display&member=${serverOf.get('user0')}&value=user0`)).entries, [
+        { pool: '@both', member: serverOf.get('user0')!.replace('m', '127.16.1.1') },
+      ])
+      t.deepEqual((await cluster.api(other, 'DELETE', '/sessions?pool=display&value=user0')).body, { removed: 1 })
+      serverOf.delete('user0')
+
       process.kill(cluster.pid(before), 'SIGKILL')
       await until(
         'the other node answers',
@@ -125,6 +137,7 @@ test.serial(
         t.is(answer.headers['set-cookie'], undefined)
       }
       t.is((await ask(18092)).body, source)
+      for (const [client, server] of serverOf) t.is((await ask(18094, { 'x-client': client })).body, server)
     } finally {
       await cluster.destroy()
       for (const server of servers) {

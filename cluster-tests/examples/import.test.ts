@@ -2,13 +2,13 @@
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { importFile } from '../import/imported.ts'
-import { startText, until, type Example, type ExampleOptions } from './example.ts'
+import { startText, until, type Example } from './example.ts'
 
-async function imported(t: ExecutionContext, file: string, options?: ExampleOptions): Promise<Example> {
+async function imported(t: ExecutionContext, file: string): Promise<Example> {
   const { code, out, err } = await importFile([join(import.meta.dirname, '../../docs/examples', file)])
   t.is(code, 0, err)
   t.notRegex(err, /: not imported: /)
-  return startText(t, file, out, options)
+  return startText(t, file, out)
 }
 
 test('import-haproxy.cfg', async (t) => {
@@ -33,8 +33,7 @@ test('import-nginx.conf', async (t) => {
 })
 
 test('import-keepalived.conf', async (t) => {
-  // A new persistence entry reaches other workers only after a delay.
-  const { request, document } = await imported(t, 'import-keepalived.conf', { workers: 1 })
+  const { request, document } = await imported(t, 'import-keepalived.conf')
   t.like(document, { listeners: [{ vip: 'web' }], failover: { preferredNode: 'lb1', preempt: true } })
   const first = await request()
   t.is(first.status, 200)

@@ -6,8 +6,6 @@ import { allUp, startExample } from './example.ts'
 test('persistence-entries: clients stay by application cookie, address and header', async (t) => {
   let sessions = 0
   const example = await startExample(t, 'persistence-entries', {
-    // A new persistence entry reaches other workers only after a delay.
-    workers: 1,
     answer: (seen, response) => {
       if (seen.member.startsWith('java') && seen.headers.cookie === undefined)
         response.setHeader('Set-Cookie', `JSESSIONID=secret${++sessions}; Path=/; HttpOnly`)
@@ -43,6 +41,8 @@ test('persistence-entries: clients stay by application cookie, address and heade
     for (const [tenant, member] of byTenant)
       t.is((await example.request({ listener: 'by-tenant', headers: { 'X-Tenant': tenant } })).seen?.member, member)
   }
+  for (const [from, member] of [...byAddress].toReversed())
+    t.is((await example.request({ listener: 'downloads', from })).seen?.member, member.replace('server', 'files'))
   // The pool keeps an address on its member whatever listener it comes through.
   const { address, port } = example.document.listeners.find(({ name }) => name === 'tcp')!
   const throughTcp = (from: string): Promise<string> =>

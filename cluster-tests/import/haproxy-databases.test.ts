@@ -16,11 +16,7 @@ test('haproxy-databases', async (t) => {
   await tcpMember(t, '127.18.3.32', 6379, '+PONG r2')
   await tcpMember(t, '127.18.3.41', 5672, 'q1')
   await tcpMember(t, '127.18.3.42', 5672, 'q2')
-  const { log } = await startImported(t, 'haproxy-databases.cfg', {
-    // A new persistence entry reaches other workers only after a delay.
-    workers: 1,
-    members: false,
-  })
+  const { log } = await startImported(t, 'haproxy-databases.cfg', { members: false })
   // Until then those that have passed their first check are all that there is to choose from.
   await until('the databases are up', () =>
     ['primary', 'replica', 'archive'].every((name) => log().includes(`member mysql/${name} is up`)),

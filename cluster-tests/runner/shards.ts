@@ -39,6 +39,7 @@ export const gate: readonly Shard[] = [
       'cluster-tests/interop/{nginx,import-nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
       'cluster-tests/interop/{http2/curl,http3/gtlsclient}.test.ts',
       'node/features/cache/service/workers.system.test.ts',
+      'node/proxy/pool/new-clients.system.test.ts',
     ],
   },
   { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.test.ts'] },

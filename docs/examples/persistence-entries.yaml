@@ -1,5 +1,5 @@
 # Persistence with entries in the session table: by the session cookie of a Java application, by the source address (also for
-# TCP), and by a header. Try it:
+# TCP), and by a header. A group keeps a client on one server across two pools. Try it:
 #   haechi run --config docs/examples/persistence-entries.yaml
 #   curl -H 'X-Tenant: blue' http://127.16.3.1:8082/
 haechi: 1
@@ -22,6 +22,13 @@ pools:
       ttl: 10m
       maxEntries: 50000
       ipv6PrefixLength: 64
+      group: portal
+  - name: downloads
+    members:
+      - {name: files1, address: 127.16.3.21, port: 9002}
+      - {name: files2, address: 127.16.3.22, port: 9002}
+      - {name: files3, address: 127.16.3.23, port: 9002}
+    persistence: {type: source, ttl: 10m, maxEntries: 50000, group: portal}
   - name: tenants
     members:
       - {name: tenant1, address: 127.16.3.31, port: 9001}
@@ -42,6 +49,10 @@ listeners:
     address: 127.16.3.1
     port: 8082
     pool: tenants
+  - name: downloads
+    address: 127.16.3.1
+    port: 8084
+    pool: downloads
   - name: tcp
     address: 127.16.3.1
     port: 8083

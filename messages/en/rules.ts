@@ -198,7 +198,8 @@ export const rulesMessages = defineMessages('rules', {
   rateHeaderUnused: 'expected none with `key: source`',
 
   // Persistence.
-  tooManySessionEntries: 'expected at most {{max}} entries in all pools together',
+  persistenceGroupUnused: 'expected no group with type {{type}}, which stores no entries',
+  persistenceGroupDiffers: 'expected {{value}}, as in pool {{pool}} of the same persistence group {{group}}',
   appCookieMissing: 'is missing; expected the name of the application’s cookie',
   persistenceHeaderMissing: 'is missing; expected the name of a header field',
   cookieNameUnused: 'expected no cookie name with type {{type}}; it applies only to the types cookie and app-cookie',

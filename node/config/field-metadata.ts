@@ -172,6 +172,7 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/pools/[]/persistence/ttl': {"type":"duration","min":"1s","max":"576h","default":"30m"},
   '/pools/[]/persistence/maxEntries': {"type":"integer","min":1,"max":1000000,"default":100000},
   '/pools/[]/persistence/ipv6PrefixLength': {"type":"integer","min":32,"max":128,"default":64},
+  '/pools/[]/persistence/group': {"type":"name","optional":true},
   '/pools/[]/persistence/cookie': {"type":"object","default":{}},
   '/pools/[]/persistence/cookie/path': {"type":"text","default":"/"},
   '/pools/[]/persistence/cookie/domain': {"type":"text","optional":true},

@@ -13,6 +13,7 @@ import { featureRules } from './feature-rules.ts'
 import type { FieldLevel } from './rules/feature.ts'
 import { isUnixAddress } from './values/unix-address.ts'
 import { hasConnectionRoutes } from './rules/connection-routes.ts'
+import { overbooksSessionTable } from './rules/persistence.ts'
 import { reservedPortsOf } from './rules/shared-ports.ts'
 import { hasNamedVariables, hasRequestVariables } from './values/variables.ts'
 
@@ -89,6 +90,7 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/listeners/[]/errorPages', level: 5 },
   { field: '/pools', when: (pools) => exceedsLevel5Pools(pools as readonly Pool[]), level: 6 },
   { field: '', when: (document) => exceedsLevel5Bytes(document as ConfigurationDocument), level: 6 },
+  { field: '/pools', when: (pools) => overbooksSessionTable(pools as readonly Pool[]), level: 7 },
   { field: '/pools/[]/members/[]/address', when: (address) => isUnixAddress(address as string), level: 6 },
   { field: '', when: (document) => hasSharedPort(document as ConfigurationDocument), level: 6 },
   ...featureRules.flatMap(({ levels = [] }) => levels),

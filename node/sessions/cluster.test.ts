@@ -75,7 +75,6 @@ function setup() {
           buffer: allocateSessions(20_000, 1),
           workers: 1,
           secret: new Uint8Array(32),
-          usable: () => true,
           replicate: (update) => sessions.replicate(update),
         },
         0,
@@ -184,4 +183,22 @@ test('bug: entries of a pool that was removed, or is of another type now, stayed
     return node.state.sessionCount === 1
   })
   t.not(node.state.session(key(1)), undefined)
+})
+
+test('the leader deletes the entries of a group that no pool names, and keeps those of the others', async (t) => {
+  const { node, sessions } = setup()
+  t.teardown(() => sessions.stop())
+  node.makeKeeper()
+  const { document } = node.state
+  const pools = document.pools.map((pool) => ({ ...pool, persistence: { ...pool.persistence, group: 'used' } }))
+  Object.defineProperty(node.state, 'document', { value: { ...document, pools } })
+  const entries = ['@used', '@gone'].map((group) => ({
+    key: `${group}/source/10.9.9.9`,
+    member: `${group}/192.0.2.1`,
+    ttlMs: 10_000,
+  }))
+  node.apply('1', entries)
+  sessions.everySecond()
+  await until('an entry is deleted', () => node.state.sessionCount < 2)
+  t.deepEqual([...node.state.sessions()], [entries[0]])
 })

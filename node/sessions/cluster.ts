@@ -79,9 +79,11 @@ export class ClusterSessions {
     if (keeper === undefined || this.#refill !== 0 || !this.#options.leads()) return
     const state = this.#options.state()
     // Use the replicated configuration: the local table's may be older than an entry, which would then look orphaned.
-    const types = new Map<string, string>(
-      state.document.pools.map(({ name, persistence }) => [name, persistence?.type ?? 'none']),
-    )
+    const types = new Map<string, string>()
+    for (const { name, persistence } of state.document.pools) {
+      if (persistence !== undefined) types.set(name, persistence.type)
+      if (persistence?.group !== undefined) types.set(`@${persistence.group}`, persistence.type)
+    }
     const orphaned = (key: string): boolean => {
       const parsed = parseEntryKey(key)
       return parsed === undefined || types.get(parsed.pool) !== parsed.type

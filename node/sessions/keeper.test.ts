@@ -1,8 +1,9 @@
 import test from 'ava'
 import { SessionKeeper, type KeptPool, type SessionUpdate } from './keeper.ts'
-import { cookieValue, hashKey, hashOfText, hashText, parseEntryKey, persistenceSecret } from './keys.ts'
+import { cookieValue, hashKey, hashOfText, hashText, parseEntryKey, persistenceSecret, serverNames } from './keys.ts'
+import { anyMember, SessionTableWriter } from './table-writer.ts'
 import { allocateSessions, SessionTable } from './table.ts'
-import { maxTextBytes, readUpdates, SessionUpdates, wasNone, wasLearned, type SessionUpdateRecord } from './updates.ts'
+import { maxTextBytes, readUpdates, SessionUpdates, type SessionUpdateRecord } from './updates.ts'
 
 const secret = persistenceSecret('a secret', 'cluster')
 const members = [
@@ -11,21 +12,19 @@ const members = [
 ]
 const web: KeptPool = { name: 'web', slot: 1, type: 'source', ttlMs: 10_000, maxEntries: 3, members }
 
-function setup(more: { readonly usable?: (member: number) => boolean; readonly pools?: readonly KeptPool[] } = {}) {
+function setup(more: { readonly pools?: readonly KeptPool[] } = {}) {
   const buffer = allocateSessions(1000, 2)
   const replicated: SessionUpdate[] = []
-  const keeper = new SessionKeeper(
-    { buffer, workers: 2, secret, usable: more.usable ?? (() => true), replicate: (update) => replicated.push(update) },
-    0,
-  )
+  const keeper = new SessionKeeper({ buffer, workers: 2, secret, replicate: (update) => replicated.push(update) }, 0)
   keeper.configure(more.pools ?? [web])
   /** As a worker says it. */
-  const worker = (address: string, member: number, was = wasNone): void => {
+  const worker = (address: string, member: number, was = -1, pool = web): void => {
     const batches: Uint8Array[] = []
     const updates = new SessionUpdates(new SessionTable(buffer), 0, (batch) => batches.push(batch))
     const hash = new Int32Array(2)
-    hashOfText('source', address, hashKey(secret, 'web', 'source'), hash)
-    updates.add(1, member, was, hash[0]!, hash[1]!, Buffer.from(address))
+    hashOfText('source', address, hashKey(secret, pool.name, 'source'), hash)
+    if (new SessionTableWriter(buffer).assign(hash[0]!, hash[1]!, pool.slot, member, 100, was) !== 'written') return
+    updates.add(pool.slot, member, hash[0]!, hash[1]!, Buffer.from(address))
     updates.flush()
     updates.stop()
     for (const batch of batches) keeper.receive(0, batch)
@@ -40,16 +39,14 @@ test('what a worker has decided is in the table at once, and is told to the clus
   t.deepEqual(replicated, [{ key: 'web/source/192.0.2.1', member: 'web/a', ttlMs: 10_000 }])
 })
 
-test('of two workers that meet a new client the first one decides, unless its member is not usable', (t) => {
-  const usable = new Set([11, 12])
-  const { keeper, replicated, worker } = setup({ usable: (member) => usable.has(member) })
+test('of two workers that meet a new client, the first one decides', (t) => {
+  const { replicated, worker } = setup()
   worker('192.0.2.1', 11)
   worker('192.0.2.1', 12)
-  t.is(replicated.length, 1)
-  usable.delete(11)
-  worker('192.0.2.1', 12)
-  t.is(replicated.at(-1)!.member, 'web/b')
-  t.true(keeper.remainingMs('web/source/192.0.2.1') > 0)
+  t.deepEqual(
+    replicated.map(({ member }) => member),
+    ['web/a'],
+  )
 })
 
 test('a client is moved from the member that it is on, not from one that it has left; a member’s own word always counts', (t) => {
@@ -59,7 +56,7 @@ test('a client is moved from the member that it is on, not from one that it has 
   t.is(replicated.at(-1)!.member, 'web/b')
   worker('192.0.2.1', 11, 11)
   t.is(replicated.at(-1)!.member, 'web/b', 'another worker has moved it meanwhile')
-  worker('192.0.2.1', 11, wasLearned)
+  worker('192.0.2.1', 11, anyMember)
   t.is(replicated.at(-1)!.member, 'web/a')
 })
 
@@ -166,66 +163,77 @@ test('names of entries are read strictly; hashes and cookies depend on secret, p
   t.true(cookies.every((cookie) => /^[\w-]{24}$/.test(cookie)))
 })
 
-test('updates pass in batches; what is on its way is known; while nobody takes them, further ones are dropped and counted', (t) => {
+test('updates pass in batches; while nobody takes them, further ones are dropped and counted', (t) => {
   const table = new SessionTable(allocateSessions(100, 1))
   const batches: Uint8Array[] = []
   const updates = new SessionUpdates(table, 0, (batch) => batches.push(batch))
   t.teardown(() => updates.stop())
-  t.is(updates.member(1, 2), -1)
-  updates.add(3, 4, wasNone, 1, 2, Buffer.from('192.0.2.1'))
-  updates.add(3, 4, wasNone, 1, 2, Buffer.from('192.0.2.1'))
-  t.is(updates.member(1, 2), 4)
-  updates.add(3, 5, 4, -1, -2, Buffer.alloc(0))
+  updates.add(3, 4, 1, 2, Buffer.from('192.0.2.1'))
+  updates.add(3, 5, -1, -2, Buffer.alloc(0))
   updates.flush()
-  t.is(updates.member(1, 2), 4, 'it may not be in the table yet')
   const read: SessionUpdateRecord[] = []
   for (const batch of batches) readUpdates(batch, (update) => read.push(update))
   t.deepEqual(read, [
-    { pool: 3, member: 4, was: wasNone, low: 1, high: 2, text: '192.0.2.1' },
-    { pool: 3, member: 5, was: 4, low: -1, high: -2, text: '' },
+    { pool: 3, member: 4, low: 1, high: 2, text: '192.0.2.1' },
+    { pool: 3, member: 5, low: -1, high: -2, text: '' },
   ])
   const text = Buffer.alloc(maxTextBytes, 0x61)
-  for (let i = 0; i < 5000; i++) updates.add(3, 4, wasNone, i, 7, text)
+  for (let i = 0; i < 5000; i++) updates.add(3, 4, i, 7, text)
   t.is(batches.length, 4)
   t.true(batches.every((batch) => batch.length <= 32 * 1024))
   const dropped = table.dropped(0)
   t.true(dropped > 0)
   for (let i = 0; i < 4; i++) table.addTaken(0)
-  updates.add(3, 4, wasNone, -5, 7, text)
+  updates.add(3, 4, -5, 7, text)
   t.is(batches.length, 5)
   t.is(table.dropped(0), dropped)
 })
 
-test('a refreshed entry is not taken for newer than the table: another node may have moved its client', (t) => {
-  const updates = new SessionUpdates(new SessionTable(allocateSessions(100, 1)), 0, () => undefined)
-  t.teardown(() => updates.stop())
-  updates.add(3, 4, 4, 1, 2, Buffer.alloc(0))
-  t.is(updates.member(1, 2), -1)
+test('a committed entry does not undo a newer move on this node, but later entries apply', (t) => {
+  const { buffer, keeper, replicated, worker } = setup()
+  const table = new SessionTable(buffer)
+  const hash = new Int32Array(2)
+  hashOfText('source', '192.0.2.1', hashKey(secret, 'web', 'source'), hash)
+  const memberAfter = (update: number): number | false => {
+    keeper.apply(replicated[update]!)
+    return table.find(hash[0]!, hash[1]!) && table.member
+  }
+  worker('192.0.2.1', 11)
+  worker('192.0.2.1', 12, 11)
+  t.deepEqual([0, 1, 0].map(memberAfter), [12, 12, 11])
+  worker('192.0.2.1', 12, 11)
+  keeper.tick(2000)
+  t.is(memberAfter(0), 11, 'a move that is never committed gives way')
 })
 
-test('bug: while the main thread was busy a worker forgot where it had just put its clients', (t) => {
-  const { buffer, keeper } = setup({ pools: [{ ...web, maxEntries: 1000 }] })
-  const table = new SessionTable(buffer)
-  const batches: Uint8Array[] = []
-  const updates = new SessionUpdates(table, 0, (batch) => batches.push(batch))
-  t.teardown(() => updates.stop())
-  const hashes = Array.from({ length: 3 }, (_, i) => {
-    const hash = new Int32Array(2)
-    hashOfText('source', `192.0.2.${i}`, hashKey(secret, 'web', 'source'), hash)
-    updates.add(1, 11, wasNone, hash[0]!, hash[1]!, Buffer.from(`192.0.2.${i}`))
-    updates.flush()
-    return hash
-  })
-  // Nothing more for a long time.
-  for (let i = 0; i < 5; i++) updates.flush()
-  t.is(batches.length, 3)
-  for (const hash of hashes) t.is(updates.member(hash[0]!, hash[1]!), 11)
-  for (const batch of batches) keeper.receive(0, batch)
-  updates.flush()
-  for (const hash of hashes) {
-    t.is(updates.member(hash[0]!, hash[1]!), -1, 'the table knows it')
-    t.true(table.find(hash[0]!, hash[1]!))
+test('a key that a script sets in a source pool is found after replication', (t) => {
+  const { buffer, keeper } = setup()
+  keeper.apply({ key: `web/source/${hashText(5, 6)}`, member: 'web/b', ttlMs: 5000 })
+  t.true(new SessionTable(buffer).find(5, 6))
+})
+
+test('in a full table, flooded pools get equal parts and a small pool loses nothing', (t) => {
+  const pools = ['early', 'late', 'small'].map((name, slot) => ({ ...web, name, slot, maxEntries: 1000 }))
+  const { keeper, worker } = setup({ pools })
+  let client = 0
+  for (let tick = 1; tick <= 50; tick++) {
+    const arrivals = [100, tick > 15 ? 50 : 0, tick > 30 ? 5 : 0]
+    for (const pool of pools) for (let i = 0; i < arrivals[pool.slot]!; i++) worker(String(client++), 11, -1, pool)
+    keeper.tick(tick * 100)
   }
+  t.deepEqual(
+    keeper.counters.pools.map(({ entries }) => entries),
+    [401, 401, 100],
+  )
+})
+
+test('a server is named by its address, with the member name if that is shared, in at most 63 characters', (t) => {
+  const long = `unix:/${'x'.repeat(90)}`
+  const addresses = ['192.0.2.1', '192.0.2.2', '192.0.2.2', `${long}a`, `${long}b`]
+  const names = serverNames(addresses.map((address, index) => ({ name: `m${index}`, address })))
+  t.deepEqual(names.slice(0, 3), ['192.0.2.1', 'm1@192.0.2.2', 'm2@192.0.2.2'])
+  t.not(names[3], names[4])
+  t.is(names[3]!.length, 63)
 })
 
 test('bug: former entries of a pool that is of another type now kept its new clients out', (t) => {

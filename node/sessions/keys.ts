@@ -4,8 +4,10 @@
  *
  *     POOL/source/ADDRESS                       readable, so that an operator can find a client
  *     POOL/app-cookie/HASH, POOL/header/HASH    16 hex digits; the values are secret and never leave the worker
+ *
+ * The entries of a persistence group have `@GROUP` in place of the pool.
  */
-import { createHmac, hkdfSync } from 'node:crypto'
+import { createHmac, hash, hkdfSync } from 'node:crypto'
 import { sipHash } from './hash.ts'
 
 /** The persistence types that use the session table. */
@@ -17,6 +19,25 @@ export const cookieValueLength = 24
 /** Derives the 32-byte persistence secret from the cluster's secret `material` and its `name`. */
 export function persistenceSecret(material: string | Uint8Array, name: string): Uint8Array {
   return new Uint8Array(hkdfSync('sha256', material, name, 'haechi persistence 1', 32))
+}
+
+/** A member as a persistence group sees it. */
+export interface Server {
+  readonly name: string
+  readonly address: string
+}
+
+/** Log entries limit the length of a member's name. */
+const maxServerName = 63
+
+/** What identifies each member of a pool across pools: its address, and its name too if members share the address. */
+export function serverNames(members: readonly Server[]): string[] {
+  const isShared = new Map<string, boolean>()
+  for (const { address } of members) isShared.set(address, isShared.has(address))
+  return members.map(({ name, address }) => {
+    const text = isShared.get(address) ? `${name}@${address}` : address
+    return text.length <= maxServerName ? text : `${text.slice(0, 46)}~${hash('sha256', text).slice(0, 16)}`
+  })
 }
 
 /** The SipHash key for this pool's entries. */
@@ -42,6 +63,8 @@ export function memberQuestion(secret: Uint8Array): string {
   return createHmac('sha256', secret).update('member question').digest().subarray(0, 18).toString('base64url')
 }
 
+const hashPattern = /^[0-9a-f]{16}$/
+
 /** Formats a hash as it appears in an entry key. */
 export function hashText(low: number, high: number): string {
   return (high >>> 0).toString(16).padStart(8, '0') + (low >>> 0).toString(16).padStart(8, '0')
@@ -57,17 +80,20 @@ export function parseEntryKey(
   const type = key.slice(first + 1, second)
   if (type !== 'source' && type !== 'app-cookie' && type !== 'header') return undefined
   const text = key.slice(second + 1)
-  if (type !== 'source' && !/^[0-9a-f]{16}$/.test(text)) return undefined
+  if (type !== 'source' && !hashPattern.test(text)) return undefined
   return { pool: key.slice(0, first), type, text }
+}
+
+/** Computes the 64-bit table key for an address, cookie value or header value, into `out`. */
+export function hashOfValue(value: string, hashing: Int32Array, out: Int32Array): void {
+  const bytes = Buffer.from(value, 'latin1')
+  sipHash(hashing, bytes, 0, bytes.length, out)
 }
 
 /** Computes the 64-bit table key for a client address or hex hash, into `out`. `hashing` is the pool's SipHash key. */
 export function hashOfText(type: EntryType, text: string, hashing: Int32Array, out: Int32Array): void {
-  if (type === 'source') {
-    const bytes = Buffer.from(text, 'latin1')
-    sipHash(hashing, bytes, 0, bytes.length, out)
-    return
-  }
+  // A key that a script has set is a hash with every type.
+  if (type === 'source' && !hashPattern.test(text)) return hashOfValue(text, hashing, out)
   out[1] = Number.parseInt(text.slice(0, 8), 16) | 0
   out[0] = Number.parseInt(text.slice(8), 16) | 0
 }

@@ -2,8 +2,9 @@ import { Worker } from 'node:worker_threads'
 import test from 'ava'
 import fc from 'fast-check'
 import { maxMembers, maxPools } from '../proxy/shared/memory.ts'
-import { readUpdates, SessionUpdates, wasNone } from './updates.ts'
-import { allocateSessions, SessionTable, SessionTableWriter } from './table.ts'
+import { readUpdates, SessionUpdates } from './updates.ts'
+import { allocateSessions, SessionTable } from './table.ts'
+import { SessionTableWriter } from './table-writer.ts'
 
 type Step =
   | { readonly kind: 'put'; readonly key: number; readonly pool: number; readonly member: number; readonly ttl: number }
@@ -76,7 +77,9 @@ test('the table does what a map with expiry does', (t) => {
 test('as many entries as were asked for fit, none evicted before its time, in 30 bytes each', (t) => {
   const entries = 1 << 17
   const buffer = allocateSessions(entries, 2)
-  t.true(buffer.byteLength / entries <= 30.1)
+  const headerBytes = allocateSessions(0, 2).byteLength
+  t.true(headerBytes < 300_000)
+  t.true((buffer.byteLength - headerBytes) / entries <= 30.1)
   const writer = new SessionTableWriter(buffer)
   let seed = 1
   const next = (): number => (seed = (Math.imul(seed, 1664525) + 1013904223) | 0)
@@ -114,7 +117,7 @@ test('the highest pool and member slots pass through an update into the table', 
   const updates = new SessionUpdates(writer, 0, (batch) =>
     readUpdates(batch, ({ low, high, pool, member }) => writer.put(low, high, pool, member, 100)),
   )
-  updates.add(maxPools - 1, maxMembers - 1, wasNone, 1, 2, new Uint8Array(0))
+  updates.add(maxPools - 1, maxMembers - 1, 1, 2, new Uint8Array(0))
   updates.flush()
   updates.stop()
   t.true(writer.find(1, 2))

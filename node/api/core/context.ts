@@ -67,7 +67,7 @@ export interface NodeContext {
   /** SHA-256 fingerprint of the cluster CA, hex, and the consensus addresses: what a join token pins. */
   joinAnchor(): { readonly caFingerprint: string; readonly addresses: readonly string[] }
   /** The shared session table of this node; undefined while no pool has needed it. */
-  sessionTable(): Pick<SessionKeeper, 'remainingMs' | 'keyOfValue'> | undefined
+  sessionTable(): Pick<SessionKeeper, 'remainingMs' | 'keyOfValue' | 'groupOf'> | undefined
   /** Who has the console open through this node; a part of its report. */
   readonly people: People
   /** What witnesses, which send no reports, have said of their machines. */

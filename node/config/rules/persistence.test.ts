@@ -1,4 +1,5 @@
 import test from 'ava'
+import { newerFields } from '../levels.ts'
 import { validateDocument } from '../validate.ts'
 
 function problems(persistence: object, listener: object = {}): string[] {
@@ -67,19 +68,26 @@ test('each kind takes what belongs to it', (t) => {
   }
 })
 
-test('all pools together have no more entries than the table', (t) => {
-  const pool = (name: string, maxEntries: number) => ({ name, persistence: { type: 'source', maxEntries } })
-  t.true(
-    validateDocument({
-      haechi: 1,
-      pools: [pool('a', 500_000), pool('b', 500_000), { name: 'c', persistence: { type: 'cookie' } }],
-    }).ok,
-  )
-  const result = validateDocument({
-    haechi: 1,
-    pools: [pool('a', 500_000), pool('b', 500_000), pool('c', 1), pool('d', 1)],
+test('limits may add up to more than the table from command level 7', (t) => {
+  const newer = [10, 11].map((length) => {
+    const pools = Array.from({ length }, (_, index) => ({ name: `p${index}`, persistence: { type: 'source' } }))
+    const result = validateDocument({ pools })
+    return result.ok && newerFields(result.document, 6)
   })
-  t.deepEqual(result.ok ? [] : result.problems.map(({ field }) => field), ['/pools/2/persistence/maxEntries'])
+  t.deepEqual(newer, [[], [{ field: '/pools', level: 7 }]])
+})
+
+test('the pools of a group need entries, with the same settings', (t) => {
+  t.regex(problems({ type: 'cookie', group: 'g' }).join(), /group: expected no group with type cookie/)
+  t.regex(problems({ type: 'source', group: 'a/b' }).join(), /persistence\/group: /)
+  const pools = [{}, { ttl: '1800s' }, { ttl: '1h' }, { type: 'header', header: 'a' }, { ttl: '1h', group: 'h' }].map(
+    (settings, index) => ({ name: `p${index}`, persistence: { type: 'source', group: 'g', ...settings } }),
+  )
+  const result = validateDocument({ pools })
+  t.deepEqual(result.ok ? [] : result.problems.map(({ field, message }) => `${field}: ${message}`), [
+    '/pools/2/persistence/ttl: expected 30m, as in pool p0 of the same persistence group g',
+    '/pools/3/persistence/type: expected source, as in pool p0 of the same persistence group g',
+  ])
 })
 
 test('a tcp listener can use the source address alone', (t) => {

@@ -4,26 +4,47 @@ import type { Message } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { isGiven } from '../schema/base/parts.ts'
 import { InsertedCookie, maxSessionEntries, Persistence } from '../schema/persistence.ts'
+import { durationMs } from '../values/duration.ts'
 import { poolsOfRoute } from './route.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ConfigurationDocument, Pool } from '../schema/document.ts'
 
 export function checkPersistence(document: ConfigurationDocument, out: ProblemList): void {
-  let entries = 0
+  const firstOfGroup = new Map<string, Pool>()
   for (const [index, pool] of document.pools.entries()) {
     const { persistence } = pool
     if (persistence === undefined) continue
     checkFields(persistence, `/pools/${index}/persistence`, out)
-    if (usesTable(persistence)) {
-      entries += persistence.maxEntries
-      if (entries > maxSessionEntries && entries - persistence.maxEntries <= maxSessionEntries) {
-        out.add(
-          `/pools/${index}/persistence/maxEntries`,
-          rulesMessages.tooManySessionEntries({ max: maxSessionEntries }),
-        )
-      }
-    }
+    const { group, type } = persistence
+    if (group === undefined) continue
+    if (!usesTable(persistence))
+      out.add(`/pools/${index}/persistence/group`, rulesMessages.persistenceGroupUnused({ type }))
+    else if (firstOfGroup.has(group))
+      checkGroup(persistence, firstOfGroup.get(group)!, `/pools/${index}/persistence`, out)
+    else firstOfGroup.set(group, pool)
   }
   checkListeners(document, out)
+}
+
+/** Whether the pools' limits add up to more than the session table holds, which needs command level 7. */
+export function overbooksSessionTable(pools: readonly Pool[]): boolean {
+  let entries = 0
+  for (const { persistence } of pools)
+    if (persistence !== undefined && usesTable(persistence)) entries += persistence.maxEntries
+  return entries > maxSessionEntries
+}
+
+/** The pools of a group share entries, so they must agree on the settings of those. */
+function checkGroup(persistence: Persistence, first: Pool, field: string, out: ProblemList): void {
+  const wanted = first.persistence!
+  for (const name of ['type', 'ttl', 'maxEntries', 'ipv6PrefixLength'] as const) {
+    const isSame =
+      name === 'ttl' ? durationMs(persistence.ttl) === durationMs(wanted.ttl) : persistence[name] === wanted[name]
+    if (isSame) continue
+    out.add(
+      `${field}/${name}`,
+      rulesMessages.persistenceGroupDiffers({ value: wanted[name], pool: first.name, group: wanted.group! }),
+    )
+  }
 }
 
 function usesTable({ type }: Persistence): boolean {

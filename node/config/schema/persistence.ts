@@ -5,7 +5,7 @@
 import Type, { type Static } from 'typebox'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { closed, Duration } from './base/parts.ts'
+import { annotated, closed, Duration, Name } from './base/parts.ts'
 
 /** RFC 6265 §4.1.1 (token of RFC 9110 §5.6.2). */
 const cookieNamePattern = "^[!#$%&'*+.^_`|~A-Za-z0-9-]+$"
@@ -102,7 +102,7 @@ export const Persistence = Type.Object(
       maximum: maxSessionEntries,
       default: 100_000,
       description:
-        'app-cookie, source, header: maximum session table entries for this pool; at most 1,000,000 across all pools. At the limit, new clients are served without persistence.',
+        'app-cookie, source, header: maximum session table entries for this pool or its group. At the limit, new clients are served without persistence. All pools share one table; when it is full, the largest give up entries.',
     }),
     ipv6PrefixLength: Type.Integer({
       minimum: 32,
@@ -111,6 +111,16 @@ export const Persistence = Type.Object(
       description:
         'source: IPv6 clients that share a prefix of this length count as one client. 64 covers one subnet, within which clients change their addresses.',
     }),
+    group: annotated(
+      Type.Optional(
+        Type.String({
+          ...Name,
+          description:
+            'app-cookie, source, header: pools with the same group name keep a client on the same server, which they identify by its address. They need the same type, ttl, maxEntries and ipv6PrefixLength. Left out: the pool has its own entries.',
+        }),
+      ),
+      { level: 7 },
+    ),
     cookie: InsertedCookie,
   },
   {

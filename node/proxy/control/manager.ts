@@ -159,7 +159,7 @@ class Manager implements Proxy {
       log: options.log,
     })
     this.#shared = shared
-    this.#sessions = new KeptSessions(options, shared, this.#buffers.workers)
+    this.#sessions = new KeptSessions(options, this.#buffers.workers)
     this.#concurrencyLimits = new ConcurrencyLimits(workers)
     this.#dynamicWeights = new DynamicWeights(shared)
     this.#descriptorAlarm = new DescriptorAlarm(this.#buffers.descriptorLimits)
@@ -419,7 +419,7 @@ class Manager implements Proxy {
     yield
     const table = this.#concurrencyLimits.configure(
       document,
-      this.#options.extendTable?.(document, compiled) ?? compiled,
+      this.#sessions.groups.extend(document, this.#options.extendTable?.(document, compiled) ?? compiled),
     )
     yield* this.#memberWatch.configure(table, performance.now())
     for (const member of members) yield this.#setState(member)

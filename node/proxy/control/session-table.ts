@@ -5,27 +5,26 @@ import { SessionKeeper, type KeptPool } from '../../sessions/keeper.ts'
 import { allocateSessions, ticksPerSecond } from '../../sessions/table.ts'
 import type { ProxyOptions } from './proxy.ts'
 import type { RouteTable } from '../route/table.ts'
-import type { Shared } from '../shared/memory.ts'
+import { PersistenceGroups } from './persistence-groups.ts'
 
 /** A refill scans all entries of the cluster, so the members that discovery adds within this time share one. */
 const refillGapMs = 5000
 
 export class KeptSessions {
   readonly secret: Uint8Array
+  readonly groups: PersistenceGroups = new PersistenceGroups()
   /** Undefined until a pool needs it. */
   keeper: SessionKeeper | undefined
   buffer: SharedArrayBuffer | undefined
   readonly #options: ProxyOptions
-  readonly #shared: Shared
   readonly #workers: number
   #timer: NodeJS.Timeout | undefined
   #refilledMs = -Infinity
   #refillTimer: NodeJS.Timeout | undefined
 
-  constructor(options: ProxyOptions, shared: Shared, workers: number) {
+  constructor(options: ProxyOptions, workers: number) {
     this.secret = options.persistenceSecret ?? randomBytes(32)
     this.#options = options
-    this.#shared = shared
     this.#workers = workers
   }
 
@@ -46,7 +45,7 @@ export class KeptSessions {
           ],
     )
     if (pools.length > 0 && this.keeper === undefined) this.#make(made)
-    if (this.keeper?.configure(pools) !== true) return
+    if (this.keeper?.configure([...pools, ...this.groups.kept]) !== true) return
     const waitMs = isEdit ? this.#refilledMs + refillGapMs - performance.now() : 0
     if (waitMs <= 0) this.#refill()
     else this.#refillTimer ??= setTimeout(() => this.#refill(), waitMs).unref()
@@ -62,13 +61,7 @@ export class KeptSessions {
   #make(made: (buffer: SharedArrayBuffer) => void): void {
     const buffer = allocateSessions(maxSessionEntries, this.#workers)
     const keeper = new SessionKeeper(
-      {
-        buffer,
-        workers: this.#workers,
-        secret: this.secret,
-        usable: (member) => this.#shared.keepsClients(member),
-        replicate: this.#options.replicate,
-      },
+      { buffer, workers: this.#workers, secret: this.secret, replicate: this.#options.replicate },
       performance.now(),
     )
     this.buffer = buffer

@@ -15,7 +15,7 @@ import { ownSource } from '../transport/transparent-socket.ts'
 import type { ClientTls, Connection, ConnectionFacts, ConnectionOwner, Transport } from '../transport/transport.ts'
 import { canReach, isUsableSource } from './client-source.ts'
 import type { IdleConnections } from './idle-connections.ts'
-import { Stick } from './persistence.ts'
+import { Stick } from './stick.ts'
 import type { PoolRuntime } from './pool.ts'
 import type { PoolQueue, Queues, Waiter } from './queue.ts'
 import { rebaseIndex, rebaseStick } from './rebase.ts'
@@ -62,6 +62,8 @@ export function isShortage(code: ErrorCode | undefined): boolean {
 
 /** How often one request connects again because idle connections have made room. */
 const maxShortageRetries = 3
+/** How often one pick starts over because another request of the same client has chosen first. */
+const maxConflicts = 4
 
 /** Tells apart the pooled connections of members. One without a port has some for each port that clients use. */
 export function connectionKey({ slot, port }: MemberPlan, clientPort: number): number {
@@ -232,17 +234,23 @@ export class Attempts implements Waiter {
     const stick = (this.stick ??= new Stick())
     if (this.#address !== undefined) persistence.readAddress(stick, this.#address)
     this.#address = undefined
+    for (let conflicts = 0; ; conflicts++) {
+      const index = this.#pickFor(stick, pool)
+      if (index < 0 || stick.stays || persistence.chosen(stick, index) || conflicts === maxConflicts) return index
+      pool.release(index)
+    }
+  }
+
+  /** Takes the client's member if possible, and otherwise balances. */
+  #pickFor(stick: Stick, pool: PoolRuntime): number {
     const { named } = stick
+    stick.stays = false
     if (named >= 0 && !this.#tried.includes(named)) {
-      if (pool.take(named)) {
-        persistence.chosen(stick, named)
-        return named
-      }
+      if (pool.take(named)) return named
       stick.stays = pool.keeps(named)
-    } else stick.stays = false
-    const index = pool.pick(this.#tried, this.key)
-    if (index >= 0 && !stick.stays) persistence.chosen(stick, index)
-    return index
+    }
+    const seeds = stick.keyed ? pool.persistence!.seeds : undefined
+    return pool.pick(this.#tried, seeds === undefined ? this.key : stick.low, seeds)
   }
 
   // — the queue, while all members are at their limits —

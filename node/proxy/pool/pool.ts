@@ -9,6 +9,7 @@ import { leastConnections } from './balance/least-connections.ts'
 import { leastResponseTime } from './balance/least-response-time.ts'
 import { maglev, maglevTable, resolve, tableSize } from './balance/maglev.ts'
 import { randomTwoChoices } from './balance/random-two-choices.ts'
+import { rendezvous } from './balance/rendezvous.ts'
 import { roundRobin } from './balance/round-robin.ts'
 import { schedule } from './balance/schedule.ts'
 import { effectiveWeight, sixteenths } from './balance/weights.ts'
@@ -16,7 +17,7 @@ import { isDiscoveredName } from '../../config/values/host-name.ts'
 import { eligibleMembers } from '../../health/eligible.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
-import type { PoolPersistence } from './persistence.ts'
+import type { PoolPersistence } from './stick.ts'
 import { PoolHealth } from './health.ts'
 import { Limiter } from './limit/limiter.ts'
 import { PoolQueue } from './queue.ts'
@@ -138,13 +139,15 @@ export class PoolRuntime {
    * any member `up`, those still being checked are tried, so that a start does not refuse what would work.
    * @param excluded members already tried for this request
    * @param key from `keyOf` or `keyOfAddress`, if the choice depends on the request
+   * @param seeds of the members, to choose by rendezvous hashing of `key` instead of the pool's method
    * @returns an index into `plan.members`, or -1: see `full`
    */
-  pick(excluded: readonly number[], key: number): number {
+  pick(excluded: readonly number[], key: number, seeds?: readonly number[]): number {
     this.#follow()
     const { slot, maxConnections } = this.plan
     if (!this.#shared.claimPool(slot, maxConnections)) return -1
-    let index = this.#choose(excluded, key)
+    let index =
+      seeds === undefined ? this.#choose(excluded, key) : rendezvous(seeds, this.#weights, key, excluded, this.#take)
     if (index < 0 && excluded.length > 0 && this.#spares.length > 0)
       index = firstAvailable(this.#spares, 0, excluded, this.#take)
     if (index < 0) this.#shared.releasePool(slot)

@@ -1,6 +1,6 @@
 /** Translates what a request knows about the members of one version of a pool into another version. */
 import type { PoolPlan } from '../route/table.ts'
-import { Stick } from './persistence.ts'
+import { Stick } from './stick.ts'
 
 /** The index in `to` of the server at `index` in `from`; -1: it has left, or `index` is -1. */
 export function rebaseIndex(index: number, from: PoolPlan, to: PoolPlan): number {
@@ -13,9 +13,19 @@ export function rebaseIndex(index: number, from: PoolPlan, to: PoolPlan): number
 export function rebaseStick(stick: Stick | undefined, from: PoolPlan, to: PoolPlan): Stick {
   const [before, after] = [from.persistence, to.persistence]
   const isComparable =
-    before?.type === after?.type && before?.cookieName === after?.cookieName && before?.header === after?.header
+    before?.type === after?.type &&
+    before?.cookieName === after?.cookieName &&
+    before?.header === after?.header &&
+    before?.groupNumbers?.slot === after?.groupNumbers?.slot
   if (stick === undefined || !isComparable) return new Stick()
-  // Persistence follows a member's name, and so its slot, whatever its address.
+  if (after?.groupNumbers === undefined) return followMember(stick, from, to)
+  const own = followMember(stick.own ?? new Stick(), from, to)
+  const named = after.groupNumbers.servers.indexOf(stick.slot)
+  return Object.assign(new Stick(), stick, { own, named: named < 0 ? own.named : named })
+}
+
+/** Outside groups, persistence follows a member's name, and so its slot, whatever its address. */
+function followMember(stick: Stick, from: PoolPlan, to: PoolPlan): Stick {
   const slot = stick.named < 0 ? stick.slot : from.members[stick.named]!.slot
   return Object.assign(new Stick(), stick, { named: to.members.findIndex((member) => member.slot === slot) })
 }

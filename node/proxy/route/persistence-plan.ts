@@ -16,6 +16,12 @@ export interface PersistencePlan {
   readonly secure: 'auto' | 'always' | 'never'
   /** The cookie is taken out of requests. */
   readonly removed: boolean
+  /** The persistence group as entry keys name it: `@NAME`. */
+  readonly group: string | undefined
+  /** The numbers of the group and of each member's server. Set by `../control/persistence-groups.ts`, as is the next. */
+  readonly groupNumbers?: { readonly slot: number; readonly servers: readonly number[] } | undefined
+  /** A hash of the key places new clients, so that the nodes of an active-active VIP agree. */
+  readonly isHashed?: boolean
 }
 
 const sameSites = { lax: '; SameSite=Lax', strict: '; SameSite=Strict', none: '; SameSite=None', unset: '' } as const
@@ -40,5 +46,6 @@ export function persistencePlan(pool: Pool): PersistencePlan | undefined {
       sameSites[cookie.sameSite],
     secure: cookie.secure,
     removed: type === 'cookie' && !cookie.toMember,
+    group: persistence.group === undefined ? undefined : `@${persistence.group}`,
   }
 }

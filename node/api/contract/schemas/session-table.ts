@@ -3,7 +3,13 @@ import { Type } from 'typebox'
 import { closed, List, Nullable, type Shape } from '../../../observe/schema-kit.ts'
 
 const SessionFilterFields = {
-  pool: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'Name of the pool.' })),
+  pool: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 64,
+      description: 'Name of the pool, which includes the entries of its persistence group; or `@GROUP`.',
+    }),
+  ),
   member: Type.Optional(Type.String({ minLength: 1, maxLength: 63, description: 'Name of the member; needs `pool`.' })),
   client: Type.Optional(Type.String({ minLength: 1, maxLength: 128, description: 'One client, as it is listed.' })),
   key: Type.Optional(
@@ -33,6 +39,7 @@ export const SessionPurgeQuery = Type.Object(
 /** One client that persistence keeps on a member. */
 export const SessionEntryView = Type.Object({
   key: Type.String(),
+  /** `@GROUP` for an entry of a persistence group, whose `member` is an address. */
   pool: Type.String(),
   /** `source`, `app-cookie` or `header`. */
   type: Type.String(),

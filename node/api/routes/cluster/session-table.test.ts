@@ -6,13 +6,7 @@ import type { SessionEntriesView, SessionPurgeView } from '../../contract/types.
 /** Two pools with entries; those of the state are in the shared table, too. */
 async function fill(node: import('../../testing/node.ts').TestNode, addresses: number): Promise<SessionKeeper> {
   const keeper = new SessionKeeper(
-    {
-      buffer: allocateSessions(2000, 1),
-      workers: 1,
-      secret: new Uint8Array(32).fill(7),
-      usable: () => true,
-      replicate: undefined,
-    },
+    { buffer: allocateSessions(2000, 1), workers: 1, secret: new Uint8Array(32).fill(7), replicate: undefined },
     0,
   )
   const members = [

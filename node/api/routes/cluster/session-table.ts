@@ -130,11 +130,8 @@ function describe(filter: Filter): Message[] {
 type Matches = (update: SessionUpdate) => boolean
 
 /** Undefined: the request has been answered. */
-function matcher(
-  context: NodeContext,
-  { pool, member, client, key, value }: Filter,
-  reply: FastifyReply,
-): Matches | undefined {
+function matcher(context: NodeContext, filter: Filter, reply: FastifyReply): Matches | undefined {
+  const { pool, member, value } = filter
   const refuse = (field: string, message: Message): undefined => {
     problem(reply, 'invalid-request', apiMessages.invalidFilter({ field, message }), {
       problems: [fieldProblem(`/querystring/${field}`, message)],
@@ -143,11 +140,18 @@ function matcher(
   }
   if (pool === undefined && member !== undefined) return refuse('member', apiMessages.needsPool())
   if (pool === undefined && value !== undefined) return refuse('value', apiMessages.needsPool())
-  let exact: string | undefined
-  if (value !== undefined) {
-    exact = context.sessionTable()?.keyOfValue(pool!, value)
-    if (exact === undefined) return refuse('pool', apiMessages.noPersistence())
-  }
+  const table = context.sessionTable()
+  const keyIn = (name: string): string | undefined => (value === undefined ? undefined : table?.keyOfValue(name, value))
+  if (value !== undefined && keyIn(pool!) === undefined) return refuse('pool', apiMessages.noPersistence())
+  const inPool = entryMatcher(filter, pool, member, keyIn(pool!))
+  const group = pool === undefined ? undefined : table?.groupOf(pool, member)
+  if (group === undefined) return inPool
+  const inGroup = entryMatcher(filter, group.pool, group.member, keyIn(group.pool))
+  return (update) => inPool(update) || inGroup(update)
+}
+
+/** @param exact the whole key of the one wanted entry */
+function entryMatcher({ client, key }: Filter, pool?: string, member?: string, exact?: string): Matches {
   const owner = member === undefined ? undefined : `${pool}/${member}`
   const poolPrefix = pool === undefined ? '' : `${pool}/`
   return (update) => {

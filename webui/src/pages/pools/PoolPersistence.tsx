@@ -34,7 +34,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
   const choose = (next: Persistence['type']) => {
     // What belongs to another kind goes: it would be refused.
     const named = withOptional(
-      now,
+      withOptional(now, 'group', next === 'cookie' ? undefined : now.group),
       'cookieName',
       next === 'app-cookie'
         ? (now.cookieName ?? '')
@@ -115,6 +115,7 @@ export function PoolPersistence({ pool, pointer: poolPointer }: { readonly pool:
           <>
             <DurationField {...bindNow.field('ttl')} textKey="persistence.ttl" />
             <NumberField {...bindNow.field('maxEntries')} textKey="persistence.maxEntries" />
+            <TextField mono {...bindNow.optionalTrimmed('group')} textKey="persistence.group" />
           </>
         )}
         {type === 'cookie' && (

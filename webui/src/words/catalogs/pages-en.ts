@@ -23,6 +23,8 @@ export const pagesEn = {
     prefixHint: 'IPv6 clients with the same prefix count as one.',
     ttl: 'Expiry (TTL)',
     ttlHint: 'Counted from when the client was last seen.',
+    group: 'Persistence group',
+    groupHint: 'Pools with the same group name keep a client on the same server address.',
     maxEntries: 'Max entries',
     maxEntriesHint: 'Additional clients are served without persistence.',
     path: 'Path',

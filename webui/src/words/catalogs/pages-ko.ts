@@ -26,6 +26,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     prefixHint: '앞 비트가 같은 IPv6 클라이언트를 하나로 봅니다.',
     ttl: '수명',
     ttlHint: '클라이언트가 마지막으로 접속한 뒤의 시간입니다.',
+    group: '세션 지속성 그룹',
+    groupHint: '그룹 이름이 같은 풀은 클라이언트를 같은 주소의 서버로 보냅니다.',
     maxEntries: '최대 클라이언트 수',
     maxEntriesHint: '초과하는 클라이언트는 기억하지 않고 처리합니다.',
     path: '경로',

@@ -180,7 +180,8 @@ export const rules: Translation<typeof rulesMessages> = {
   rateHeaderMissing: '필수 항목입니다. `key: header`에는 헤더 필드 이름이 필요합니다.',
   rateHeaderUnused: '`key: source`에서는 비워 두십시오.',
 
-  tooManySessionEntries: '모든 풀의 항목은 합쳐서 {{max}}개까지입니다.',
+  persistenceGroupUnused: '{{type}} 기준은 항목을 저장하지 않으므로 그룹을 비워 두십시오.',
+  persistenceGroupDiffers: '같은 세션 지속성 그룹({{group}})의 {{pool}} 풀과 같은 값({{value}})을 입력하십시오.',
   appCookieMissing: '필수 항목입니다. 애플리케이션 쿠키의 이름을 입력하십시오.',
   persistenceHeaderMissing: '필수 항목입니다. 헤더 필드 이름을 입력하십시오.',
   cookieNameUnused: '{{type}} 기준에는 쿠키 이름이 없습니다. cookie와 app-cookie에서만 사용합니다.',

@@ -19,7 +19,6 @@ export interface Targets {
 
 /** Kubernetes' default for `sessionAffinityConfig.clientIP.timeoutSeconds`. */
 const defaultAffinitySeconds = 10_800
-/** The session table is shared by all pools, so each gets a hundredth. */
 const affinityEntries = 10_000
 
 /** @throws MessageError if node ports are used and the port has none */

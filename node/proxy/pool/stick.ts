@@ -1,0 +1,52 @@
+/** A client's persistence state during one exchange, and the interface of the persistence types. */
+import type { Head } from '../http/message/head.ts'
+
+const nothing = new Uint8Array(0)
+
+/** What one exchange (or connection) brings and gets. Reused. */
+export class Stick {
+  /** The member that the client belongs to: index into the pool's members, -1: none that is known. */
+  named = -1
+  /** The client keeps it although another member serves this request: it was only at its limit. */
+  stays = false
+  // — with entries —
+  /** There is a key: the hash is set. */
+  keyed = false
+  low = 0
+  high = 0
+  /** Place of the member in the entry, though it may be none of the pool any more; -1: there is no entry. */
+  slot = -1
+  /** The entry has lived long enough to be refreshed. */
+  stale = false
+  /** Of the entry, beside the hash. */
+  text: Uint8Array = nothing
+  /** In a persistence group, where the fields above describe the group's entry: the pool's own entry. */
+  own: Stick | undefined = undefined
+
+  reset(): void {
+    this.named = -1
+    this.stays = false
+    this.keyed = false
+    this.slot = -1
+    this.stale = false
+    this.text = nothing
+  }
+}
+
+export interface PoolPersistence {
+  /** Set if a hash of the key places new clients: a hash of each member's identity. */
+  readonly seeds?: readonly number[] | undefined
+  /** Reads a request's persistence key, and may remove the cookie. Call before anything else uses the head. */
+  read(stick: Stick, head: Head, buffer: Buffer, address: Uint8Array): void
+  /** The same for a client of which only the address is known (as text, in bytes). */
+  readAddress(stick: Stick, address: Uint8Array): void
+  /** The same for a key that a filter has chosen. An inserted cookie has no key. */
+  readKey?(stick: Stick, key: Buffer): void
+  /**
+   * Records the chosen member, for all workers at once.
+   * @returns false: another request of the client has chosen differently since the lookup; `stick` now has that member
+   */
+  chosen(stick: Stick, index: number): boolean
+  /** The member's response has arrived: may add a cookie, or learn one. @param secure the client uses TLS */
+  onResponse(stick: Stick, index: number, head: Head, secure: boolean): void
+}
