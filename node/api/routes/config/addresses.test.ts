@@ -20,15 +20,14 @@ async function send(
   return call(world.api, method, path, { body, headers, token: await world.token(role) })
 }
 
+async function raiseLevel({ node }: World): Promise<void> {
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+}
+
 test('only administrators add, change, try or restore a Unix socket, and never the API socket', async (t) => {
   const world = t.context
-  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await world.node.submit({
-    kind: 'raise-level',
-    actor: { name: 'system', from: '', node: 'n1' },
-    to: commandLevel,
-    support,
-  })
+  await raiseLevel(world)
   const put = async (role: 'operator' | 'administrator', ...pools: object[]): Promise<number> =>
     (await send(world, role, 'PUT', '/config', { haechi: 1, pools })).status
   t.is(await put('operator', poolOf()), 403)
@@ -45,6 +44,24 @@ test('only administrators add, change, try or restore a Unix socket, and never t
   for (const name of ['api.sock', 'identity.json']) writeFileSync(join(world.directory, name), '')
   const pools = [poolOf({ address: `unix:${world.directory}/./api.sock` })]
   t.regex((await send(world, 'administrator', 'PUT', '/config', { haechi: 1, pools })).text, /management socket/)
+})
+
+test('an operator cannot route to a Unix socket by a change, schedule, rollback or revert', async (t) => {
+  const world = t.context
+  await raiseLevel(world)
+  const unused = { haechi: 1, pools: [poolOf()] }
+  const routed = { ...unused, listeners: [{ name: 'web', address: '127.0.0.1', port: 8080, pool: 'app' }] }
+  t.like(await send(world, 'administrator', 'PUT', '/config', routed), { status: 200 })
+  const { revision } = world.node.state()
+  t.like(await send(world, 'operator', 'PUT', '/config', unused), { status: 200 })
+  for (const [method, path, body] of [
+    ['PUT', '/config', routed],
+    ['PUT', '/listeners/web', routed.listeners[0]!],
+    ['POST', `/config/schedules?dueEpochMs=${Date.now() + 3600_000}`, routed],
+    ['POST', '/config/rollback', { toRevision: revision }],
+    ['POST', `/config/revisions/${revision + 1}/revert`, {}],
+  ] as const)
+    t.like(await send(world, 'operator', method, path, body), { status: 403 }, path)
 })
 
 test('the route tester judges the client that a trusted proxy names', async (t) => {

@@ -4,6 +4,8 @@ import { certificateNamesOf, issuedKeyPairsOf, poolReferencesOf } from '../../..
 import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
 import { same } from '../../../config/values/same.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
+import { monitoredPools } from './monitor-paths.ts'
+import type { Reference } from './route-scope.ts'
 
 /** The pools that administrator-only settings send requests to, each with the field that names it. */
 const calledPools = (document: ConfigurationDocument): Reference[] =>
@@ -26,13 +28,7 @@ export function administratorCertificates(document: ConfigurationDocument): Map<
   return fields
 }
 
-/** A protected object, and the administrator-only field that depends on it. */
-interface Reference {
-  readonly name: string
-  readonly field: string
-}
-
-/** By name, the `calledPools` and the pools that have a Unix socket or present an administrator-only key pair. */
+/** By name, the called and monitored pools, and those with a Unix socket or an administrator-only key pair. */
 export function administratorPools(document: ConfigurationDocument, pools = document.pools): Map<string, Reference> {
   const certificates = administratorCertificates(document)
   const references = new Map<string, Reference>()
@@ -48,7 +44,8 @@ export function administratorPools(document: ConfigurationDocument, pools = docu
         references.set(name, { name: members[position]!.address, field: `/pools/${index}/members/${position}/address` })
     }
   }
-  for (const reference of calledPools(document)) references.set(reference.name, reference)
+  for (const reference of [...monitoredPools(document), ...calledPools(document)])
+    references.set(reference.name, reference)
   return references
 }
 

@@ -8,6 +8,8 @@ import type { Fields } from '../../../config/values/fields.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { changedReference } from './administrator-references.ts'
+import { bypassedScript, exposedSocket } from './administrator-routes.ts'
+import { divertedMonitor } from './monitor-paths.ts'
 
 type Section = AdministratorOnly & { readonly keys: readonly string[] }
 
@@ -42,7 +44,11 @@ export function forbiddenSection(
   if (role === 'administrator') return undefined
   const section = administratorSections.find((one) => protectedText(one, before) !== protectedText(one, after))
   if (section !== undefined) return section
-  const reference = changedReference(before, after)
+  const reference =
+    changedReference(before, after) ??
+    exposedSocket(before, after) ??
+    bypassedScript(before, after) ??
+    divertedMonitor(before, after)
   if (reference === undefined) return undefined
   const cause = apiMessages.administratorReference(reference)
   return { forbidden: apiMessages.unchanged({ cause }), skipped: cause }
