@@ -2,8 +2,9 @@
 import { createSocket } from 'node:dgram'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Secret, TOTP } from 'otpauth'
 import { parse } from 'yaml'
-import type { ConfigView } from '../../node/api/contract/types.ts'
+import type { ConfigView, SecondFactorOffer, SessionInfo } from '../../node/api/contract/types.ts'
 import { RadiusDirectory } from '../../node/features/directory/service/radius-client.ts'
 import { DevCluster, fetchOnce, freeBasePort, until } from '../e2e/dev-cluster.ts'
 import { startFreeRadius } from '../interop/freeradius.ts'
@@ -42,7 +43,7 @@ test('long and non-ASCII passwords, several Class attributes, a challenge and a 
   t.like(await stranger.check('사용자0', 'a'), { result: 'unavailable' })
 })
 
-test('the example on a cluster: roles, a dead first server, a removed user and an outage', async (t) => {
+test('the example on a cluster: roles, a dead first server, an alias, a removed user and an outage', async (t) => {
   const password = 'correct horse battery'
   const alice = user('alice', password, 'Filter-Id += "staff"', 'Filter-Id += "lb-admins"')
   const others = user('bob', password, 'Filter-Id = "staff"') + user('carol', password, 'Class = "lb-admins"')
@@ -51,10 +52,10 @@ test('the example on a cluster: roles, a dead first server, a removed user and a
   const cluster = new DevCluster({ vip: '127.29.47.2:18097', basePort: await freeBasePort() })
   t.teardown(() => cluster.destroy())
   await cluster.ready()
-  const post = (path: string, body: object) =>
+  const post = (path: string, body: object, method = 'POST', headers = {}) =>
     fetchOnce(`${cluster.consoleUrl(1)}/api/v1${path}`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
+      method,
+      headers: { 'content-type': 'application/json', ...headers },
       body: JSON.stringify(body),
       timeoutMs: 60_000,
     })
@@ -84,8 +85,19 @@ test('the example on a cluster: roles, a dead first server, a removed user and a
   t.like(await signIn('carol'), { status: 401 }, 'a group in another attribute gives no role')
   t.like(await signIn('bob', 'wrong password'), { status: 401 })
 
-  await server.setUsers(others)
-  t.like(await signIn('alice'), { status: 401 })
+  const bearer = { authorization: `Bearer ${(JSON.parse((await signIn('alice')).body) as SessionInfo).token}` }
+  const offer = JSON.parse(
+    (await post('/session/second-factor', { password }, 'POST', bearer)).body,
+  ) as SecondFactorOffer
+  const code = new TOTP({ secret: Secret.fromBase32(offer.secret) }).generate()
+  await post('/session/second-factor', { offer: offer.offer, code }, 'PUT', bearer)
+  t.regex((await signIn('alice')).body, /second-factor-required/)
+  await server.setUsers(others + alice.replace('alice', 'a.kim') + user('dana', password, 'Filter-Id = "staff"'))
+  t.like(await signIn('a.kim'), { status: 401 }, 'an alias does not avoid TOTP')
+  t.like(await signIn('dana'), { status: 200 })
+  const removed = await signIn('alice')
+  t.is(removed.status, 401)
+  t.notRegex(removed.body, /second-factor-required/)
   await server.stop()
   t.like(await signIn('bob'), { status: 503 })
   t.like(await signIn('admin', cluster.password), { status: 200 })

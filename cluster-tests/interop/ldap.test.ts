@@ -2,14 +2,15 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
+import { type AddressInfo, connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { createServer as createTlsServer } from 'node:tls'
 import ava from 'ava'
 import { Attribute, Change } from 'ldapts'
 import { Secret, TOTP } from 'otpauth'
 import { parse } from 'yaml'
-import type { SecondFactorOffer } from '../../node/api/contract/types.ts'
+import type { SecondFactorOffer, UserView } from '../../node/api/contract/types.ts'
 import type { DirectoryTestView } from '../../node/features/directory/api-schemas.ts'
 import { LdapConnection } from '../../node/features/directory/service/ldap-connection.ts'
 import { freePort } from '../../testing/ports.ts'
@@ -40,6 +41,11 @@ async function failedSteps(ldap: object, name = 'ada', password = passwordOf(nam
   return (body as DirectoryTestView).steps.filter(({ ok }) => !ok).map(({ step }) => step)
 }
 
+async function userView(name: string): Promise<UserView | undefined> {
+  const { body } = await cluster.api('node1', 'GET', '/users')
+  return (body as UserView[]).find((user) => user.name === `${name}@directory`)
+}
+
 ava.before(async () => {
   const silent = createServer((socket) => {
     silentConnections++
@@ -51,10 +57,18 @@ ava.before(async () => {
   slapd = await startSlapd(owner, [
     ...['ada', 'admin', 'vera', 'nobody', 'leaver', 'demoted', 'totp', 'posix', 'reused'].map((name) => person(name)),
     person('olga', `cn=Kim\\, Olga (ops),${baseDn}`, 'Kim, Olga (ops)'),
+    ...['returner', 'stalled', 'unaffected', 'paged'].map((name) => person(name)),
+    ...Array.from({ length: 260 }, (_, at) => group(`project${at}`, 'uid=paged')),
+    group('visitors', 'uid=returner', 'uid=stalled', 'uid=unaffected', 'cn=project259'),
     group('LB-Admins', 'uid=ada', 'uid=demoted'),
     group('lb-operators', 'cn=team (a)', 'uid=leaver'),
     group('team (a)', 'cn=Kim\\, Olga (ops)', 'cn=lb-operators'),
-    group('staff', 'cn=unix', ...['ada', 'admin', 'vera', 'demoted', 'totp', 'reused'].map((name) => `uid=${name}`)),
+    group(
+      'staff',
+      'cn=unix',
+      'cn=visitors',
+      ...['ada', 'admin', 'vera', 'demoted', 'totp', 'reused'].map((name) => `uid=${name}`),
+    ),
     `dn: cn=unix,${baseDn}\nobjectClass: posixGroup\ncn: unix\ngidNumber: 100\nmemberUid: posix`,
     `dn: ou=remote,${baseDn}\nobjectClass: referral\nobjectClass: extensibleObject\nou: remote\nref: ${silentUrl}/ou=remote,${baseDn}`,
   ])
@@ -77,6 +91,10 @@ test('direct, nested, cyclic and POSIX groups give roles, although the first ser
     t.like(await cluster.signIn(name), { body: { user: { name: `${name}@directory`, role } } })
   t.like(await cluster.signIn('VERA', passwordOf('vera')), { body: { user: { name: 'vera@directory' } } })
   t.like(await cluster.signIn('nobody'), { status: 401 })
+})
+
+test('a group on the second page of results gives a role', async (t) => {
+  t.deepEqual(await failedSteps({}, 'paged'), [])
 })
 
 test('referrals are not followed', async (t) => {
@@ -137,11 +155,14 @@ test('removed and demoted users lose their sessions and the rights of their API 
   t.like(await cluster.signIn('leaver'), { status: 401 })
 })
 
-test('a new person with an old name inherits no API token', async (t) => {
+test('a new person with an old name neither inherits nor deletes an API token', async (t) => {
   const token = await cluster.apiToken(await cluster.session('reused'))
   const entry = { objectClass: 'inetOrgPerson', cn: 'new', sn: 'new', userPassword: passwordOf('reused') }
   await slapd.admin.del(`uid=reused,${baseDn}`)
   await slapd.admin.add(`uid=reused,${baseDn}`, entry)
+  t.like(await cluster.signIn('reused'), { status: 401 })
+  await until('the old user is suspended', async () => (await userView('reused'))?.suspended === true)
+  await cluster.api('node1', 'DELETE', '/users/reused@directory')
   await until('the new person signs in', () => cluster.session('reused'))
   t.like(await cluster.call(token, 'GET', '/session'), { status: 401 })
 })
@@ -192,6 +213,47 @@ test('the CLI signs in, and tests a sign-in', async (t) => {
   }
   t.regex(await haechi('ada', 'login', '--user'), / 0,$/)
   t.regex(await haechi('nobody', 'directory', 'test'), /password +ok[^]*role +failed[^]* 1,$/)
+})
+
+test('a search without results suspends users, who return with their API tokens and second factors', async (t) => {
+  const session = await cluster.session('returner')
+  const token = await cluster.apiToken(session)
+  await cluster.configure(settings({ userFilter: '(sn=mistake)' }))
+  for (const name of ['returner', 'totp'])
+    await until(`${name} is suspended`, async () => (await userView(name))?.suspended === true)
+  t.like(await cluster.call(token, 'GET', '/session'), { status: 401 })
+  t.like(await cluster.api('node1', 'PUT', '/users/returner@directory', {}), { body: { suspended: true } })
+  t.regex(String((await cluster.api('node1', 'GET', '/metrics')).body), /directory_suspended_users [1-9]/)
+  await cluster.configure(settings())
+  await cluster.untilRole(token, 'viewer')
+  t.like(await cluster.call(session, 'GET', '/session'), { status: 401 })
+  t.like(await cluster.signIn('totp'), { body: { code: 'second-factor-required' } })
+  t.like(await userView('totp'), { suspended: undefined, secondFactor: true })
+})
+
+test('a lookup that always breaks the connection locks out only that user', async (t) => {
+  const stalled = await cluster.apiToken(await cluster.session('stalled'))
+  const unaffected = await cluster.apiToken(await cluster.session('unaffected'))
+  const [cert, key] = ['cert.pem', 'key.pem'].map((name) => readFileSync(join(slapd.directory, name)))
+  const relay = createTlsServer({ cert, key, noDelay: true }, (client) => {
+    const server = connect({ host: '127.0.0.1', port: Number(new URL(slapd.ldapUrl).port), noDelay: true })
+    server.on('error', () => client.destroy()).pipe(client)
+    client.on('error', () => undefined).on('close', () => server.destroy())
+    client.on('data', (request: Buffer) => (request.includes('stalled') ? client.destroy() : server.write(request)))
+  })
+  await once(relay.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void relay.close())
+  const servers = [`ldaps://127.0.0.1:${(relay.address() as AddressInfo).port}`]
+  await cluster.configure(settings({ servers }, { maxUnverifiedTime: '2s' }))
+  await cluster.untilRole(stalled, 'none')
+  await until('every earlier confirmation has expired', async () => {
+    const { body } = await cluster.api('node1', 'GET', '/metrics')
+    return Number(/^haechi_directory_unverified_seconds (\d+)/m.exec(String(body))?.[1]) > 4
+  })
+  await cluster.untilRole(unaffected, 'viewer')
+  t.like(await userView('stalled'), { role: 'viewer', suspended: undefined })
+  await cluster.configure(settings())
+  await cluster.untilRole(stalled, 'viewer')
 })
 
 test('an outage suspends directory users after a time, removes nobody, and lets local users in', async (t) => {

@@ -39,6 +39,8 @@ interface Slapd {
   readonly ldapUrl: string
   readonly ldapsUrl: string
   readonly ca: string
+  /** Has cert.pem and key.pem. */
+  readonly directory: string
   /** Its output has a line for each operation. */
   readonly program: Program
   /** May change every entry. */
@@ -82,5 +84,5 @@ export async function startSlapd(t: Owner, entries: readonly string[], hasTls = 
   const admin = new Client({ url: ldapUrl })
   await admin.bind(serviceAccount.bindDn, serviceAccount.bindPassword)
   t.teardown(() => admin.unbind())
-  return { ldapUrl, ldapsUrl, ca, program, admin }
+  return { ldapUrl, ldapsUrl, ca, directory, program, admin }
 }

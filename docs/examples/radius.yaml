@@ -9,6 +9,7 @@ directory:
     nasIdentifier: haechi-seoul
     groupAttribute: Filter-Id
     serverTimeout: 3s
+    newUsers: [dana]
   roles:
     administrator: [lb-admins]
     operator: [lb-operators]

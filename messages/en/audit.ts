@@ -53,6 +53,8 @@ export const auditMessages = defineMessages('audit', {
   andMore: '{{names}} and {{count}} more',
   userAdded: 'added as {{role}}',
   passwordChanged: 'password changed',
+  userSuspended: 'suspended',
+  userReinstated: 'no longer suspended',
   sessionsEnded: 'all sessions ended',
   unchanged: 'unchanged',
   unknownUser: 'no such user',

@@ -1162,6 +1162,8 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/directory/radius/nasIdentifier': {"type":"text","default":"haechi"},
   '/directory/radius/groupAttribute': {"type":"choice","choices":["Filter-Id","Class"],"default":"Filter-Id"},
   '/directory/radius/serverTimeout': {"type":"duration","min":"100ms","max":"30s","default":"3s"},
+  '/directory/radius/newUsers': {"type":"list","optional":true},
+  '/directory/radius/newUsers/[]': {"type":"text"},
   '/directory/roles': {"type":"object"},
   '/directory/roles/administrator': {"type":"list","default":[]},
   '/directory/roles/administrator/[]': {"type":"text"},

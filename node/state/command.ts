@@ -58,6 +58,9 @@ export const providerLevel = 2
 /** The cluster command level (replication format version) that introduced `expectNone` in `user-put`. */
 export const newUserLevel = 4
 
+/** The command level from which a user can be stored as suspended. */
+export const suspensionLevel = 7
+
 /** The limits for the session updates of one command. */
 export const sessionLimits: SessionBlockLimits = {
   updates: commandLimits.sessionEntries,
@@ -422,6 +425,7 @@ export function readUser(fields: Fields, level: number): StoredUser {
     mustChangePassword: fields.flag('mustChangePassword'),
     generation: fields.number('generation'),
     ...(isExternal ? { external: fields.text('external', commandLimits.hash * 2, 1) } : {}),
+    ...(level >= suspensionLevel && fields.any('suspended') === true ? { suspended: true } : {}),
   }
 }
 

@@ -245,6 +245,8 @@ export interface StoredUser {
   readonly generation: number
   /** The issuer and subject of a passwordless user who signs in through the identity provider. Command level 2. */
   readonly external?: string
+  /** The directory no longer confirms the user, whose sessions and API tokens are refused. Command level 7. */
+  readonly suspended?: true
 }
 
 /** An OpenID provider. The proposing node has validated its settings. */

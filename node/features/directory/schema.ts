@@ -70,6 +70,16 @@ const Radius = Type.Object(
       description: 'The attribute of an Access-Accept whose values are the user’s groups.',
     }),
     serverTimeout,
+    newUsers: annotated(
+      Type.Optional(
+        Type.Array(Text('A user name, or `*` if the servers accept no aliases.', 100), {
+          maxItems: 1000,
+          description:
+            'Once a RADIUS user has TOTP, only these names can sign in for the first time, because others may be aliases. Left out: none.',
+        }),
+      ),
+      { level: 7 },
+    ),
   },
   { ...closed, description: 'RADIUS with PAP. Responses must have a Message-Authenticator.' },
 )

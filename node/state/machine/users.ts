@@ -75,6 +75,8 @@ function userChanges(known: StoredUser | undefined, user: StoredUser): Message[]
   if (known.role !== user.role)
     changes.push(auditMessages.changed({ before: roleName(known.role), after: roleName(user.role) }))
   if (known.passwordHash !== user.passwordHash) changes.push(auditMessages.passwordChanged())
+  if (known.suspended !== user.suspended)
+    changes.push(user.suspended === true ? auditMessages.userSuspended() : auditMessages.userReinstated())
   if (changes.length > 0) return changes
   return [user.generation > known.generation ? auditMessages.sessionsEnded() : auditMessages.unchanged()]
 }

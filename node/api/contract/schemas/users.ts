@@ -184,6 +184,9 @@ export const UserView = Type.Object({
   role: UserRole,
   mustChangePassword: Type.Boolean(),
   secondFactor: Type.Boolean(),
+  suspended: Type.Optional(
+    Type.Boolean({ description: 'The directory no longer confirms the user. Left out: false.' }),
+  ),
 })
 export type UserView = Shape<typeof UserView>
 

@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { coded } from '../../../../messages/message.ts'
-import { newUserLevel, providerLevel } from '../../../state/command.ts'
+import { newUserLevel, providerLevel, suspensionLevel } from '../../../state/command.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import { beyondTopics, untouchable } from '../../auth/guard.ts'
@@ -22,11 +22,12 @@ const newUserName = new RegExp(userNamePattern)
 export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
   const { context } = options
 
-  const view = ({ name, role, mustChangePassword }: StoredUser): UserViewType => ({
+  const view = ({ name, role, mustChangePassword, suspended }: StoredUser): UserViewType => ({
     name,
     role,
     mustChangePassword,
     secondFactor: context.state().secondFactor(name) !== undefined,
+    ...(suspended && { suspended }),
   })
 
   app.get(
@@ -104,10 +105,12 @@ export function userRoutes(app: FastifyInstance, options: RouteOptions): void {
         // Start above any earlier generation, so that a recreated user does not inherit old sessions.
         generation: known === undefined ? Date.now() : known.generation + 1,
         ...(known?.external === undefined ? {} : { external: known.external }),
+        ...(known?.suspended && { suspended: true }),
       }
       const outcome = await submitAsCaller(reply, context, {
         kind: 'user-put',
         ...expectation(known, context.state().level),
+        ...(user.suspended && { level: suspensionLevel }),
         user,
       })
       if (outcome === undefined) return reply

@@ -30,6 +30,7 @@ export function addUserCommands(program: Command, context: CommandContext): void
             item.name,
             item.role,
             [
+              ...(item.suspended === true ? ['suspended'] : []),
               ...(item.mustChangePassword ? ['has to change the password'] : []),
               ...(item.secondFactor ? ['second factor'] : []),
             ].join(', '),

@@ -83,6 +83,13 @@ export function RadiusFields({ value, onChange }: Omit<Edited<Radius>, 'pointer'
         choices={['Filter-Id', 'Class'].map((name) => ({ value: name, label: name }))}
         onChange={(name) => set('groupAttribute', name as Radius['groupAttribute'])}
       />
+      <ListField
+        {...field('newUsers')}
+        values={value.newUsers ?? []}
+        onChange={(names) =>
+          onChange('newUsers', withOptional(value, 'newUsers', names.length > 0 ? [...names] : undefined))
+        }
+      />
       <DurationField
         {...field('serverTimeout')}
         value={value.serverTimeout}

@@ -31,6 +31,7 @@ export const en = {
     serverTimeout: 'Server timeout',
     secret: 'Shared secret',
     nasIdentifier: 'NAS identifier',
+    newUsers: 'Allowed new users',
     groupAttribute: 'Group attribute',
     administrator: 'Administrator groups',
     operator: 'Operator groups',
@@ -51,6 +52,8 @@ export const en = {
     serverTimeout: 'After it, the next server is tried.',
     secret: 'Stored encrypted.',
     nasIdentifier: 'Names the cluster in each request.',
+    newUsers:
+      'Once a user has TOTP, only these names can sign in for the first time. Enter * if the servers accept no aliases.',
     groupAttribute: 'Its values in the response are the user’s groups.',
     administrator: 'Can also manage nodes and users.',
     operator: 'Can change the configuration.',

@@ -33,6 +33,10 @@ export const directoryMessages = defineMessages('directory', {
   unavailable: 'The directory is unavailable. Try again later, or sign in as a local user.',
   notStored: 'The user could not be saved: {{cause}}',
   aliasHasSecondFactor: 'the name differs only in its realm from {{name}}, who has a second factor',
+  possibleAlias:
+    'a new name may be an alias of a user with a second factor; if it is not, add it to `directory.radius.newUsers`',
+  otherAccount:
+    '{{name}} has API tokens or a second factor of another directory account; remove that user to reuse the name',
   nameTaken: '{{name}} is a user of the identity provider.',
   refused: 'directory sign-in failed at the step {{step}}',
   notConfigured: 'Directory sign-in is not configured.',

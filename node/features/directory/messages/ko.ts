@@ -34,6 +34,10 @@ export const directory: Translation<typeof directoryMessages> = {
   unavailable: '디렉터리를 사용할 수 없습니다. 나중에 다시 시도하거나 로컬 사용자로 로그인하십시오.',
   notStored: '사용자를 저장하지 못했습니다: {{cause}}',
   aliasHasSecondFactor: '2단계 인증을 사용하는 {{name}} 사용자와 영역(realm)만 다른 이름입니다',
+  possibleAlias:
+    '새 이름은 2단계 인증 사용자의 별칭일 수 있습니다. 별칭이 아니면 `directory.radius.newUsers`에 추가하세요',
+  otherAccount:
+    '{{name}} 사용자에게 다른 디렉터리 계정의 API 토큰 또는 2단계 인증이 있습니다. 이름을 다시 쓰려면 해당 사용자를 삭제하세요',
   nameTaken: '{{name}} 사용자는 ID 공급자의 사용자입니다.',
   refused: '디렉터리 로그인이 {{step}} 단계에서 실패했습니다.',
   notConfigured: '디렉터리 로그인이 설정되지 않았습니다.',

@@ -9,6 +9,8 @@ import type { LdapConnection } from './ldap-connection.ts'
 const deadTimeMs = 60_000
 /** The result codes busy and unavailable: the server has not looked at the password. */
 const notChecked: ReadonlySet<unknown> = new Set([51, 52])
+/** Bounds the time of a check when a server accepts connections but responds to no search. */
+const maxLookupPasses = 4
 
 interface LdapAccess {
   /** In clear. */
@@ -21,6 +23,8 @@ export class LdapDirectory {
   readonly #settings: LdapSettings
   readonly #access: LdapAccess
   readonly #failedMs = new Map<string, number>()
+  /** When a user's lookup last timed out or broke the connection. These users are looked up last. */
+  readonly #stalledMs = new Map<string, number>()
 
   constructor(settings: LdapSettings, access: LdapAccess) {
     this.#settings = settings
@@ -64,12 +68,25 @@ export class LdapDirectory {
   }
 
   /**
-   * Looks users up without their passwords, over one connection. Never rejects.
+   * Looks users up without their passwords. Never rejects.
    * @returns by name; null for a user who is gone or disabled. A name for which no server gave a result is missing.
    */
   async lookUp(names: readonly string[], steps: Step[]): Promise<Map<string, DirectoryUser | null>> {
-    const { findAccount, findGroups, Rejection } = await import('./ldap-queries.ts')
     const users = new Map<string, DirectoryUser | null>()
+    const startedMs = performance.now()
+    const stalledMs = (name: string): number => this.#stalledMs.get(name) ?? 0
+    let pending = names.toSorted((a, b) => stalledMs(a) - stalledMs(b))
+    for (let pass = 0; pass < maxLookupPasses && pending.length > 0; pass++) {
+      await this.#lookUpInto(users, pending, steps)
+      if (pending.every((name) => stalledMs(name) < startedMs)) break
+      pending = pending.filter((name) => !users.has(name) && stalledMs(name) < startedMs)
+    }
+    return users
+  }
+
+  /** Uses one connection to each server, until a lookup stalls. */
+  async #lookUpInto(users: Map<string, DirectoryUser | null>, names: readonly string[], steps: Step[]): Promise<void> {
+    const { findAccount, findGroups, Rejection } = await import('./ldap-queries.ts')
     await this.#withServer(steps, async (connection) => {
       const { client } = connection
       let failure: unknown
@@ -82,12 +99,14 @@ export class LdapDirectory {
           if (error instanceof Rejection) users.set(name, null)
           // A result code for one user, such as a size limit, must not hide the removal of the next.
           else if (typeof (error as { readonly code?: unknown }).code === 'number') failure = error
-          else throw error
+          else {
+            this.#stalledMs.set(name, performance.now())
+            throw error
+          }
         }
       }
       if (failure !== undefined) throw failure
     })
-    return users
   }
 
   /** Tries the next server if `use` throws. Undefined: all have failed, and `steps` says why. */

@@ -4,6 +4,7 @@ import { MessageError } from '../../../../messages/message.ts'
 import { normalizeDn } from '../dn.ts'
 import { directoryMessages } from '../messages/en.ts'
 import type { LdapSettings } from '../schema.ts'
+import { searchDns } from './ldap-paging.ts'
 
 const maxGroups = 2000
 const membersPerSearch = 50
@@ -56,12 +57,8 @@ export async function findGroups(client: Client, settings: LdapSettings, account
   const pending = [...containing(account.dn), ...account.uids.map((uid) => equals('memberUid', uid))]
   const groups = new Set<string>()
   while (pending.length > 0) {
-    const { searchEntries } = await client.search(settings.groupBaseDn ?? settings.baseDn, {
-      filter: new OrFilter({ filters: pending.splice(0, membersPerSearch) }),
-      attributes: ['1.1'],
-      paged: { pageSize: 250 },
-    })
-    for (const { dn } of searchEntries) {
+    const filter = new OrFilter({ filters: pending.splice(0, membersPerSearch) })
+    for await (const dn of searchDns(client, settings.groupBaseDn ?? settings.baseDn, filter)) {
       const normalized = normalizeDn(dn)
       if (normalized === undefined || groups.has(normalized)) continue
       if (groups.add(normalized).size > maxGroups)

@@ -7,7 +7,7 @@ import { Code } from './radius-packet.ts'
 import { DirectoryService } from './service.ts'
 
 /** A node whose RADIUS server accepts every name. */
-async function radiusNode(t: ExecutionContext) {
+async function radiusNode(t: ExecutionContext, newUsers = ['*'], level = 7) {
   const { host, port } = await startServer(t, (request) => [respond(request, Code.accept, [group('staff')])])
   const directory = {
     radius: {
@@ -16,6 +16,7 @@ async function radiusNode(t: ExecutionContext) {
       nasIdentifier: 'haechi',
       groupAttribute: 'Class',
       serverTimeout: '10s',
+      newUsers,
     },
     roles: { administrator: ['staff'], operator: [], viewer: [] },
     maxUnverifiedTime: '1h',
@@ -25,6 +26,7 @@ async function radiusNode(t: ExecutionContext) {
   const state = {
     document: { directory },
     users,
+    level,
     user: (name: string) => users.find((user) => user.name === name),
     secondFactor: (name: string) => factors.get(name),
     certificate: () => undefined,
@@ -47,6 +49,21 @@ test('adding or omitting a RADIUS realm does not avoid the second factor', async
   }
   for (const name of ['kim@example.com', 'kim@', 'LEE', 'lee@example']) t.is(await signIn(name), 'rejected', name)
   for (const name of ['KIM', 'lee@example.com', 'ki', 'kimberly']) t.is(await signIn(name), 'accepted', name)
+})
+
+test('once a RADIUS user has a second factor, only known and listed names sign in', async (t) => {
+  const { factors, signIn } = await radiusNode(t, ['Dana'])
+  for (const name of ['kim', 'lee']) t.is(await signIn(name), 'accepted')
+  factors.set('kim@directory', {})
+  t.is(await signIn('employee1042'), 'rejected')
+  for (const name of ['kim', 'lee', 'dana']) t.is(await signIn(name), 'accepted', name)
+})
+
+test('new RADIUS names sign in while the command level does not allow listing them', async (t) => {
+  const { factors, signIn } = await radiusNode(t, [], 6)
+  await signIn('kim')
+  factors.set('kim@directory', {})
+  t.is(await signIn('dana'), 'accepted')
 })
 
 test('a RADIUS user has no API tokens, and a session ends after maxUnverifiedTime', async (t) => {

@@ -14,6 +14,7 @@ import { directoryMessages } from '../messages/en.ts'
 import { accountOf, userNameOf } from '../names.ts'
 import type { Directory } from '../schema.ts'
 import type { Step } from './check.ts'
+import { identityConflict } from './identity.ts'
 import { type Authentication, externalPrefix, Source } from './source.ts'
 import { matches, storeUser } from './users.ts'
 
@@ -34,8 +35,10 @@ export class DirectoryService implements Service, ExternalAccounts {
   #recheckedMs = -Infinity
   /** When LDAP last gave a result for every user. Before the first check, when the node started. */
   #verifiedMs = performance.now()
+  /** When LDAP last gave a result for each user, if that was after `#verifiedMs`. */
+  readonly #userVerifiedMs = new Map<string, number>()
   #failure: Message | undefined
-  /** The generation of each user whose removal or new role is not stored yet. */
+  /** The generation of each user whose suspension or new role is not stored yet. */
   readonly #outdated = new Map<string, number>()
 
   constructor(context: ClusterServiceContext) {
@@ -63,11 +66,12 @@ export class DirectoryService implements Service, ExternalAccounts {
   refusal(user: StoredUser, signedInEpochMs: number | undefined): Message | undefined {
     if (user.external?.startsWith(externalPrefix) !== true) return undefined
     const source = this.#currentSource()
-    if (source?.manages(user) !== true || this.#outdated.get(user.name) === user.generation)
+    if (user.suspended === true || source?.manages(user) !== true || this.#outdated.get(user.name) === user.generation)
       return directoryMessages.unverified()
     const { ldap, maxUnverifiedTime } = source.settings
     if (ldap === undefined && signedInEpochMs === undefined) return directoryMessages.noRadiusTokens()
-    const sinceRecheckMs = ldap === undefined ? Infinity : performance.now() - this.#verifiedMs
+    const verifiedMs = this.#userVerifiedMs.get(user.name) ?? this.#verifiedMs
+    const sinceRecheckMs = ldap === undefined ? Infinity : performance.now() - verifiedMs
     const unverifiedMs = Math.min(sinceRecheckMs, Date.now() - (signedInEpochMs ?? 0))
     return unverifiedMs < durationMs(maxUnverifiedTime) ? undefined : directoryMessages.unverified()
   }
@@ -100,6 +104,9 @@ export class DirectoryService implements Service, ExternalAccounts {
       Object.entries(this.#signIns).map(([result, count]) => [{ result }, count]),
     )
     if (this.#source.settings.ldap === undefined) return
+    page.gauge('haechi_directory_suspended_users', 'Users whom the directory no longer confirms.', [
+      [{}, this.#context.cluster.state().users.filter(({ suspended }) => suspended).length],
+    ])
     page.gauge('haechi_directory_unverified_seconds', 'Time since all directory users were last checked.', [
       [{}, Math.round((performance.now() - this.#verifiedMs) / 1000)],
     ])
@@ -118,28 +125,16 @@ export class DirectoryService implements Service, ExternalAccounts {
     if (grant === undefined)
       return { result: 'rejected', cause: directoryMessages.refused({ step: steps.at(-1)!.step }) }
     const known = cluster.state().user(grant.name)
-    if (known !== undefined && known.external?.startsWith(externalPrefix) !== true)
-      return { result: 'rejected', cause: directoryMessages.nameTaken({ name: grant.name }) }
-    const enrolled = this.#aliasWithSecondFactor(source, grant.name)
-    if (enrolled !== undefined)
-      return { result: 'rejected', cause: directoryMessages.aliasHasSecondFactor({ name: enrolled.name }) }
+    const cause = identityConflict(cluster.state(), source, grant)
+    if (cause !== undefined) return { result: 'rejected', cause }
     const failure = await storeUser(cluster, { name: grant.name, from, node: nodeId }, known, grant)
     // A concurrent sign-in may have stored the same.
     const user = cluster.state().user(grant.name)
     if (user === undefined || !matches(user, grant))
       return { result: 'unavailable', cause: directoryMessages.notStored({ cause: failure ?? '' }), wasTried: true }
     this.#outdated.delete(user.name)
+    this.#userVerifiedMs.set(user.name, performance.now())
     return { result: 'accepted', user }
-  }
-
-  /** RADIUS servers often accept a name with and without a realm. Another spelling must not avoid the second factor. */
-  #aliasWithSecondFactor(source: Source, name: string): StoredUser | undefined {
-    const state = this.#context.cluster.state()
-    if (source.settings.radius === undefined || state.secondFactor(name) !== undefined) return undefined
-    const prefix = name.slice(0, name.indexOf('@') + 1)
-    return state.users.find(
-      (user) => source.manages(user) && user.name.startsWith(prefix) && state.secondFactor(user.name) !== undefined,
-    )
   }
 
   async #recheck(source: Source): Promise<void> {
@@ -150,9 +145,14 @@ export class DirectoryService implements Service, ExternalAccounts {
     if (source !== this.#currentSource()) return
     const isComplete = grants.size === users.length
     this.#failure = isComplete ? undefined : directoryMessages.recheckFailed({ cause: failuresOf(steps) })
+    for (const { name } of grants.keys()) {
+      this.#userVerifiedMs.set(name, performance.now())
+      this.#outdated.delete(name)
+    }
     if (isComplete) {
       this.#verifiedMs = performance.now()
       this.#outdated.clear()
+      this.#userVerifiedMs.clear()
     }
     const changes = [...grants].filter(([user, grant]) => !matches(user, grant))
     for (const [{ name, generation }] of changes) this.#outdated.set(name, generation)

@@ -1,16 +1,25 @@
 /** Writes what the directory says of a user into the replicated state. */
 import { type Message, messageAt } from '../../../../messages/message.ts'
 import type { ServiceCluster } from '../../../services/context.ts'
-import { newUserLevel } from '../../../state/command.ts'
+import { newUserLevel, suspensionLevel } from '../../../state/command.ts'
 import type { Actor, StoredUser, Submission } from '../../../state/types.ts'
 import type { Grant } from './source.ts'
 
-export function matches(user: StoredUser | undefined, grant: Grant | undefined): boolean {
-  return user?.external === grant?.external && user?.role === grant?.role
+/** Whether the stored user is up to date. @param grant undefined: the user has no access */
+export function matches(user: StoredUser, grant: Grant | undefined): boolean {
+  if (grant === undefined) return user.suspended === true
+  return user.suspended !== true && user.external === grant.external && user.role === grant.role
+}
+
+/** Ends the user's sessions, and keeps the API tokens and the second factor. Older nodes cannot store that. */
+function suspension(cluster: ServiceCluster, actor: Actor, known: StoredUser): Submission[] {
+  if (cluster.state().level < suspensionLevel) return []
+  const user = { ...known, suspended: true as const, generation: known.generation + 1 }
+  return [{ kind: 'user-put', level: suspensionLevel, actor, user, expectGeneration: known.generation }]
 }
 
 /**
- * Creates, changes or removes the user. Another person with the same name inherits no token and no second factor.
+ * Creates, changes or suspends the user. A grant for another person with the same name replaces the user.
  * @returns why it failed, if it did
  */
 export async function storeUser(
@@ -19,10 +28,11 @@ export async function storeUser(
   known: StoredUser | undefined,
   grant: Grant | undefined,
 ): Promise<Message | string | undefined> {
-  if (matches(known, grant)) return undefined
+  if (known !== undefined && matches(known, grant)) return undefined
   const kept = known?.external === grant?.external ? known : undefined
   const commands: Submission[] = []
-  if (known !== undefined && kept === undefined) commands.push({ kind: 'user-delete', actor, name: known.name })
+  if (known !== undefined && grant === undefined) commands.push(...suspension(cluster, actor, known))
+  else if (known !== undefined && kept === undefined) commands.push({ kind: 'user-delete', actor, name: known.name })
   if (grant !== undefined) {
     const generation = kept === undefined ? Date.now() : kept.generation + 1
     const user = { ...grant, passwordHash: '', mustChangePassword: false, generation }

@@ -39,6 +39,7 @@ export function Users() {
         <span className="h-inline">
           <strong>{user.name}</strong>
           {user.name === own && <span className="h-tag">{t('user.you')}</span>}
+          {user.suspended === true && <Status kind="warn">{t('account.suspended')}</Status>}
         </span>
       ),
     },

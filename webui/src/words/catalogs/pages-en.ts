@@ -440,6 +440,7 @@ export const pagesEn = {
     toHttpsHint: 'Redirects all requests to this HTTPS port. Empty: off.',
   },
   account: {
+    suspended: 'Suspended',
     note: 'Your sign-in methods, sessions and API tokens.',
     tokens: 'API tokens',
     tokensNote: 'For programs, instead of a password.',

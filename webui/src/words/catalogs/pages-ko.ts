@@ -441,6 +441,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     toHttpsHint: '모든 요청을 이 포트로. 비우면 사용 안 함.',
   },
   account: {
+    suspended: '정지됨',
     note: '로그인 방법과, 내 이름으로 프로그램이 할 수 있는 일입니다.',
     tokens: 'API 토큰',
     tokensNote: '프로그램이 비밀번호 대신 사용합니다.',

@@ -53,6 +53,8 @@ export const audit: Translation<typeof auditMessages> = {
   andMore: '{{names}} 외 {{count}}개',
   userAdded: '추가됨({{role}})',
   passwordChanged: '비밀번호 변경됨',
+  userSuspended: '정지됨',
+  userReinstated: '정지 해제됨',
   sessionsEnded: '모든 세션 종료됨',
   unchanged: '변경 없음',
   unknownUser: '없는 사용자',
