@@ -5,6 +5,8 @@ haechi: 1
 pools:
   - name: by-source
     balance: hash
+    # Another pool with these servers on another port would select the same server for a client.
+    hash: { on: source, memberKey: address }
     members: &servers
       - { name: cache1, address: 127.10.2.11, port: 9001 }
       - { name: cache2, address: 127.10.2.12, port: 9001 }

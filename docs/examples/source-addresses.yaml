@@ -6,6 +6,7 @@ haechi: 1
 pools:
   - name: web
     sourceAddresses: [127.16.48.51, 127.16.48.52]
+    sourceAddressSelection: round-robin # With `client`, each client keeps one of the addresses.
     members:
       - { name: one, address: 127.16.48.11, port: 9001 }
       - { name: two, address: 127.16.48.12, port: 9001 }

@@ -79,6 +79,15 @@ const Hash = Type.Object(
       }),
       { unit: 'percent' },
     ),
+    memberKey: annotated(
+      Type.Optional(
+        Type.Union([Type.Literal('address-port'), Type.Literal('address')], {
+          description:
+            'What identifies a member in the hash table. address: pools with the same member addresses and weights send a key to the same server, whatever their ports. Left out: address-port.',
+        }),
+      ),
+      { implied: 'address-port', level: 7 },
+    ),
   },
   {
     ...closed,

@@ -21,6 +21,9 @@ interface SnatPool {
 
 export const snatRules: FeatureRules = {
   check(document, out) {
+    for (const [index, { sourceAddresses, sourceAddressSelection = 'auto' }] of document.pools.entries())
+      if (sourceAddressSelection !== 'auto' && !sourceAddresses?.length)
+        out.add(`/pools/${index}/sourceAddressSelection`, snatMessages.selectionUnused())
     if (document.pools.every(({ sourceAddresses }) => sourceAddresses === undefined)) return
     const vips = new Map(document.vips.map((vip) => [vip.address, vip]))
     const pools = new Map<string | undefined, SnatPool>()

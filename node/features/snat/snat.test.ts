@@ -3,6 +3,7 @@ import test from 'ava'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { isLost, SourceAddresses } from '../../proxy/pool/source-addresses.ts'
+import { SourceState } from '../../proxy/route/source-plan.ts'
 import { SnatService } from './service/service.ts'
 
 const [first, second] = ['192.0.2.50', '192.0.2.51']
@@ -71,4 +72,26 @@ test('a node without any of the addresses uses none, and reports the pool', (t) 
   const { service, sources } = serve(['192.0.2.60'])
   t.is(sources.take(0, undefined), undefined)
   t.like(service.problems(), [{ code: 'snat.missing' }])
+})
+
+test('by client, a lost or exhausted address moves only its own clients', (t) => {
+  const { plan } = serve([first, second, '192.0.2.100'])
+  for (const { state } of plan.sources!) state[0] = SourceState.owned
+  const sources = new SourceAddresses(plan.sources!, plan.members, true)
+  const keys = Array.from({ length: 90 }, (_, client) => sources.keyOf(Buffer.from(`198.51.100.${client}`)))
+  const taken = (failed?: string[]) => keys.map((key) => sources.take(0, failed, key)!.address)
+  const before = taken()
+  t.is(new Set(before).size, 3)
+  const after = taken([first])
+  t.deepEqual(
+    after.map((address, at) => address !== before[at]),
+    before.map((address) => address === first),
+  )
+  plan.sources![0]!.state[0] = SourceState.missing
+  t.deepEqual(taken(), after)
+})
+
+test('a selection without source addresses is refused', (t) => {
+  const result = validateDocument({ pools: [{ name: 'web', members, sourceAddressSelection: 'client' }] })
+  t.like(result, { problems: [{ field: '/pools/0/sourceAddressSelection' }] })
 })

@@ -10,6 +10,7 @@ import type { ConfigurationDocument, Pool } from '../../config/schema/document.t
 import { returnPathGraceMs } from '../../health/return-path.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { maglevTable, nobody, resolve, tableSize } from '../../proxy/pool/balance/maglev.ts'
+import { memberKeys } from '../../proxy/pool/balance/member-keys.ts'
 import { schedule } from '../../proxy/pool/balance/schedule.ts'
 import { accessOf, healthOfMembers, idleSecondsOf, selectMembers, type HealthOf } from '../shared/listeners.ts'
 
@@ -99,7 +100,7 @@ function placesOf(pool: Pool, health: readonly MemberHealth[]): number[] {
       ),
     ]
   const table = maglevTable(
-    pool.members.map(({ address, port }) => `${address} ${port}`),
+    memberKeys(pool.members, pool.hash?.memberKey === 'address'),
     weights,
     Math.min(maxPlaces, tableSize(weights)),
   )

@@ -81,6 +81,7 @@ export class Subrequest implements UpstreamOwner, Timed {
     const attempts = this.#attempts
     const client = this.#client
     attempts.begin(pool)
+    attempts.identifyForSnat(client.address)
     attempts.key = options.key ?? pool.keyOf(head, head.buffer, client.address)
     const refusal = attempts.admit()
     if (refusal !== '') return refusal

@@ -118,6 +118,12 @@ const idleMarginMs = 1000
 /** This many idle connections to a member get an orderly close when they expire. More could pile up in TIME_WAIT. */
 const maxOrderlyCloses = 8
 
+/** Removes the most recently used connection that has this SNAT address. */
+function removeLastFrom(list: MemberConnection[], address: string): MemberConnection | undefined {
+  for (let at = list.length - 1; at >= 0; at--) if (list[at]!.snat?.address === address) return list.splice(at, 1)[0]
+  return undefined
+}
+
 /** Idle connections by member. The one used last is used next: the others can run out. */
 export class Http1Pool implements Timed, IdlePool {
   #timed = noEntry
@@ -135,8 +141,9 @@ export class Http1Pool implements Timed, IdlePool {
     const { member } = attempts
     const list = this.#idle.get(connectionKey(member, clientPort))
     if (list === undefined) return undefined
+    const { requiredSnat } = attempts
     for (;;) {
-      const connection = list.pop()
+      const connection = requiredSnat === undefined ? list.pop() : removeLastFrom(list, requiredSnat)
       if (connection === undefined) return undefined
       if (
         !connection.usable ||
@@ -176,8 +183,12 @@ export class Http1Pool implements Timed, IdlePool {
     let list = this.#idle.get(key)
     if (list === undefined) this.#idle.set(key, (list = []))
     const isPrivate = connection.signedIn || connection.source !== ''
-    if (!connection.usable || isPrivate || idleMs <= 0 || list.length >= pool.maxIdle)
-      return connection.discardSurplus()
+    if (!connection.usable || isPrivate || idleMs <= 0) return connection.discardSurplus()
+    if (list.length >= pool.maxIdle) {
+      if (pool.keepsSource !== true || pool.maxIdle === 0) return connection.discardSurplus()
+      // The oldest gives way, or unused connections from one SNAT address would keep all others out.
+      list[0]!.discardSurplus()
+    }
     connection.idleUntilMs = this.#runtime.nowMs + Math.min(pool.keepAliveMs, idleMs)
     list.push(connection)
   }

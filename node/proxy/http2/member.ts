@@ -303,12 +303,13 @@ export class Http2Pool implements Timed, IdlePool {
     client: ConnectionFacts | undefined,
     exclusive: boolean,
   ): MemberSession {
-    const { member } = attempts
+    const { member, requiredSnat } = attempts
     const group = this.#groupOf(connectionKey(member, clientPort), client, exclusive)
     const tls = this.#runtime.memberTls(member)
     for (let i = 0; i < group.sessions.length; i++) {
       const session = group.sessions[i]!
       session.follow(attempts.pool!.plan)
+      if (requiredSnat !== undefined && session.snat?.address !== requiredSnat) continue
       if (session.source !== attempts.source || !attempts.adoptSource(session.snat)) continue
       if (session.hasRoom && session.tls === tls && (session.plan === member || sameMember(session.plan, member)))
         return session

@@ -87,6 +87,8 @@ export class Attempts implements Waiter {
   snat: SourceAddress | undefined = undefined
   /** Those that have failed for the current member. */
   #failedSnat: string[] | undefined = undefined
+  /** From `SourceAddresses.keyOf`. */
+  #snatKey = 0
   #sourceListenerSlot = 0
   /** How many of `#tried` were passed over because `source` cannot reach them. */
   #skipped = 0
@@ -147,10 +149,17 @@ export class Attempts implements Waiter {
     return health.gated ? health.refuses() : ''
   }
 
+  /** Notes the client for the choice of a SNAT address. `identifyRequest` and `identifyAddress` include this. */
+  identifyForSnat(address: Uint8Array): void {
+    const { sources } = this.pool!
+    if (sources !== undefined) this.#snatKey = sources.keyOf(address)
+  }
+
   /** Reads what the pick depends on from a request. Persistence may remove its cookie from the head. */
   identifyRequest(head: Head, address: Uint8Array): void {
     const pool = this.pool!
     this.key = pool.keyOf(head, head.buffer, address)
+    this.identifyForSnat(address)
     this.#persistent = pool.persistence !== undefined
     pool.persistence?.read((this.stick ??= new Stick()), head, head.buffer, address)
   }
@@ -158,6 +167,7 @@ export class Attempts implements Waiter {
   /** The same for a client of which only the address is known (as text, in bytes). */
   identifyAddress(address: Uint8Array): void {
     this.key = this.pool!.keyOfAddress(address)
+    this.identifyForSnat(address)
     this.#persistent = this.pool!.persistence !== undefined
     this.#address = address
   }
@@ -311,8 +321,13 @@ export class Attempts implements Waiter {
   /** The source of a new connection, as `Transport.connect` takes it. */
   nextSource(): string {
     const { sources } = this.pool!
-    this.snat = sources?.take(this.index, this.#failedSnat)
+    this.snat = sources?.take(this.index, this.#failedSnat, this.#snatKey)
     return sources === undefined || this.source !== '' ? this.source : ownSource(this.snat?.address)
+  }
+
+  /** The SNAT address that a shared connection must have. undefined: any. */
+  get requiredSnat(): string | undefined {
+    return this.pool!.sources?.required(this.index, this.#failedSnat, this.#snatKey)
   }
 
   /** Takes the source address of a pooled connection. @returns false: the pool or the node no longer has it */

@@ -8,6 +8,7 @@ import { cookieKey, headerKey, noKey, pathKey, uriKey } from './hash-key.ts'
 import { leastConnections } from './balance/least-connections.ts'
 import { leastResponseTime } from './balance/least-response-time.ts'
 import { maglev, maglevTable, resolve, tableSize } from './balance/maglev.ts'
+import { memberKeys } from './balance/member-keys.ts'
 import { randomTwoChoices } from './balance/random-two-choices.ts'
 import { rendezvous } from './balance/rendezvous.ts'
 import { roundRobin } from './balance/round-robin.ts'
@@ -96,7 +97,7 @@ export class PoolRuntime {
     this.#shared = shared
     this.limiter = plan.limiter === undefined ? undefined : new Limiter(plan.limiter, shared.worker)
     this.queue = plan.queue === undefined ? undefined : new PoolQueue(plan.queue, plan.slot, shared)
-    this.sources = plan.sources === undefined ? undefined : new SourceAddresses(plan.sources, members)
+    this.sources = plan.sources === undefined ? undefined : new SourceAddresses(plan.sources, members, plan.keepsSource)
     this.health = new PoolHealth(plan, shared)
     this.isAdaptive = plan.balance === 'adaptive'
     this.measures = this.isAdaptive || plan.balance === 'least-response-time' || plan.dynamicWeights
@@ -131,7 +132,12 @@ export class PoolRuntime {
     }
     this.#tableKey =
       plan.balance === 'hash' ? members.map(({ address, port, weight }) => `${address} ${port} ${weight}`).join() : ''
-    if (before !== undefined && before.#tableKey === this.#tableKey) this.#table = before.#table
+    if (
+      before !== undefined &&
+      before.plan.hashesAddressOnly === plan.hashesAddressOnly &&
+      before.#tableKey === this.#tableKey
+    )
+      this.#table = before.#table
   }
 
   /**
@@ -307,11 +313,7 @@ export class PoolRuntime {
     const { members } = this.plan
     if (this.#table.length === 0) {
       const weights = members.map((member) => member.weight)
-      this.#table = maglevTable(
-        members.map(({ address, port }) => `${address} ${port}`),
-        weights,
-        tableSize(weights),
-      )
+      this.#table = maglevTable(memberKeys(members, this.plan.hashesAddressOnly), weights, tableSize(weights))
     }
     // What the effective weight is of the configured one: that share of its keys a member keeps.
     const factors = members.map(({ weight }, member) => (weight === 0 ? 0 : Math.ceil(this.#weights[member]! / weight)))

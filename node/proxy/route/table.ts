@@ -87,6 +87,8 @@ export interface PoolPlan {
   readonly hashOn: HashOn
   /** Name of the header field in lower case, or of the cookie; else empty. */
   readonly hashName: string
+  /** The hash table ignores the members' ports. */
+  readonly hashesAddressOnly: boolean
   /** The most that a member may have of its fair share; 0: no bound. */
   readonly loadFactor: number
   readonly dynamicWeights: boolean
@@ -111,6 +113,8 @@ export interface PoolPlan {
   readonly limiter?: SharedArrayBuffer
   /** The SNAT pool, set by `node/features/snat`. */
   readonly sources?: readonly SourceAddress[]
+  /** A client keeps one of `sources`. */
+  readonly keepsSource?: boolean
   /** What keeps a client on one member; undefined: nothing. */
   readonly persistence: PersistencePlan | undefined
   readonly health: HealthPlan
@@ -167,6 +171,7 @@ export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPla
     balance: pool.balance,
     hashOn: pool.hash?.on ?? 'source',
     hashName: hashName(pool.hash),
+    hashesAddressOnly: pool.hash?.memberKey === 'address',
     loadFactor: (pool.hash?.balanceFactor ?? 0) / 100,
     dynamicWeights: pool.dynamicWeights ?? false,
     minimumMembers: pool.minimumMembers ?? 1,

@@ -5,11 +5,13 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { ListField } from '../../../../webui/src/draft/Fields.tsx'
 import { FoldingPanel } from '../../../../webui/src/draft/Fold.tsx'
 import { editPool, withOptional } from '../../../../webui/src/draft/model/operations.ts'
+import { SchemaField } from '../../../../webui/src/draft/SchemaField.tsx'
 
 export function PoolSources({ pool, pointer }: { readonly pool: Pool; readonly pointer: string }) {
   const { t } = useTranslation('snat')
   const { edit } = useEditing()
   const at = `${pointer}/sourceAddresses`
+  const selectionAt = `${pointer}/sourceAddressSelection`
   const addresses = pool.sourceAddresses ?? []
   const put = (values: string[]) =>
     edit(
@@ -23,7 +25,7 @@ export function PoolSources({ pool, pointer }: { readonly pool: Pool; readonly p
       title={t('title')}
       note={t('note')}
       testId="pool-snat"
-      pointers={[at]}
+      pointers={[at, selectionAt]}
       holds={[...addresses.slice(0, 2), addresses.length > 2 && `+${addresses.length - 2}`]}
     >
       <ListField
@@ -34,6 +36,21 @@ export function PoolSources({ pool, pointer }: { readonly pool: Pool; readonly p
         values={addresses}
         onChange={put}
       />
+      {(addresses.length > 0 || pool.sourceAddressSelection !== undefined) && (
+        <SchemaField
+          pointer={selectionAt}
+          label={t('selection')}
+          hint={t('selectionHint')}
+          value={pool.sourceAddressSelection}
+          labelOf={(value) => t(`selections.${value}`)}
+          onChange={(value) =>
+            edit(
+              selectionAt,
+              editPool(pool.name, (before) => withOptional(before, 'sourceAddressSelection', value)),
+            )
+          }
+        />
+      )}
     </FoldingPanel>
   )
 }

@@ -3,6 +3,7 @@ import { defineMessages } from '../../../../messages/message.ts'
 
 export const snatMessages = defineMessages('snat', {
   duplicate: '{{address}} is listed twice',
+  selectionUnused: 'has no effect without `sourceAddresses`',
   notUnicast: 'must be a unicast address that is not link-local',
   activeActive: 'cannot be an active-active VIP, because responses of members could reach another node',
   tooMany: 'all pools together can have at most {{max}} different source addresses',

@@ -4,6 +4,7 @@ import type { snatMessages } from './en.ts'
 
 export const snat: Translation<typeof snatMessages> = {
   duplicate: '{{address}}이(가) 두 번 나열되어 있습니다.',
+  selectionUnused: '`sourceAddresses`가 없으면 효과가 없습니다.',
   notUnicast: '링크 로컬이 아닌 유니캐스트 주소여야 합니다.',
   activeActive: '멤버의 응답이 다른 노드에 도착할 수 있으므로 액티브-액티브 VIP는 사용할 수 없습니다.',
   tooMany: '모든 풀을 합쳐 서로 다른 출발지 주소는 최대 {{max}}개입니다.',

@@ -1,7 +1,7 @@
 /** Tells the workers which source addresses this node has, and reports pools that have none. */
 import { textOf, type Message } from '../../../../messages/message.ts'
 import type { VipStatus } from '../../../../vip/kernel/types.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
 import type { Page, Sample } from '../../../observe/metrics.ts'
 import { isHostAddress } from '../../../proxy/pool/host-addresses.ts'
 import { SourceState, type SourceAddress } from '../../../proxy/route/source-plan.ts'
@@ -43,12 +43,18 @@ export class SnatService implements Service {
   extendTable(document: ConfigurationDocument, table: RouteTable): RouteTable {
     this.#readDocument(document)
     if (this.#pools.size === 0) return table
+    const byClient = new Set(document.pools.filter(selectsByClient).map(({ name }) => name))
     const pools = table.pools.map((plan) => {
       const sources = this.#pools.get(plan.name)
       if (sources === undefined) return plan
       const known = this.#plans.get(plan)?.sources
-      if (known?.length !== sources.length || known.some((source, index) => source !== sources[index]))
-        this.#plans.set(plan, { ...plan, sources })
+      const keepsSource = byClient.has(plan.name)
+      if (
+        this.#plans.get(plan)?.keepsSource !== keepsSource ||
+        known?.length !== sources.length ||
+        known.some((source, index) => source !== sources[index])
+      )
+        this.#plans.set(plan, { ...plan, sources, keepsSource })
       return this.#plans.get(plan)!
     })
     return { ...table, pools }
@@ -88,6 +94,11 @@ export class SnatService implements Service {
       ]),
     )
   }
+}
+
+function selectsByClient({ sourceAddressSelection = 'auto', persistence, balance, hash }: Pool): boolean {
+  if (sourceAddressSelection !== 'auto') return sourceAddressSelection === 'client'
+  return (persistence?.type ?? 'none') !== 'none' || (balance === 'hash' && (hash?.on ?? 'source') === 'source')
 }
 
 function stateOfVip(status: VipStatus | undefined): number {

@@ -73,6 +73,12 @@ export function BalanceFields({ pool, pointer }: { readonly pool: Pool; readonly
           )}
           {hash.on === 'value' && <TextField mono {...bind.optional('value')} textKey="limit.template" />}
           <NumberField {...bind.field('balanceFactor')} textKey="balance.factor" />
+          <SchemaField
+            {...bind.field('memberKey')}
+            textKey="hashMember.key"
+            labelOf={(value) => t(`hashMember.${value}`)}
+            onChange={(value) => putHash('memberKey', withOptional(hash, 'memberKey', value))}
+          />
         </>
       ) : pool.balance === 'first-available' ? null : (
         <SchemaField {...bindPool.field('dynamicWeights')} textKey="balance.dynamic" />

@@ -1,5 +1,11 @@
 /** The part of `en.ts` that neither the frame nor the Overview uses. It is loaded with the first other page. */
 export const pagesEn = {
+  hashMember: {
+    key: 'Member key',
+    keyHint: 'Address only: pools with the same servers on different ports select the same server.',
+    'address-port': 'Address and port',
+    address: 'Address only',
+  },
   persistence: {
     title: 'Session persistence',
     type: 'Stick on',

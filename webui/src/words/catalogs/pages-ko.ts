@@ -3,6 +3,12 @@ import type { WithoutSingular } from './en.ts'
 import type { pagesEn } from './pages-en.ts'
 
 export const pagesKo: WithoutSingular<typeof pagesEn> = {
+  hashMember: {
+    key: '멤버 키',
+    keyHint: '주소만: 서버가 같고 포트만 다른 풀들이 같은 서버를 선택합니다.',
+    'address-port': '주소와 포트',
+    address: '주소만',
+  },
   persistence: {
     title: '세션 지속성',
     type: '기준',
