@@ -117,7 +117,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   reuseAlways: 'every request may use an idle connection',
   persistenceNeedsHttp: 'persistence by cookie or header needs `mode http`',
   onePersistence: 'a pool has one kind of persistence',
-  tableShrunk: 'the persistence table has {{count}} entries, because all pools share a limit',
   cookieLearned: "Haechi learns the application's cookie and does not change it",
   cookieMode: '`cookie` needs one of the modes `insert`, `prefix` and `rewrite`',
   cookieNoCache: 'responses with the cookie get no Cache-Control header',

@@ -21,8 +21,8 @@ export const ltmPoolsMessages = defineMessages('ltmPools', {
   cookie: 'Haechi issues its own cookie values, so each client is balanced once more at the switch',
   persistence: 'persistence by `{{name}}` becomes the closest type, `{{type}}`',
   onePersistence: 'a pool has one type of persistence: {{name}} is left out',
-  tableSize:
-    'the session table is divided among the pools: this one keeps {{count}} clients (`persistence.maxEntries`)',
+  acrossPools:
+    'the pools share a persistence group, but a client stays on its server only if the selected pool contains that server',
   partialSnat:
     'SNAT {{name}} applies only to some clients or VLANs and is left out: members see the address of every client',
   snatPool:

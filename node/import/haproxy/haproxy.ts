@@ -1,6 +1,6 @@
 /** Converts a haproxy.cfg. Every line is translated, known to have no effect, or reported. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
-import { Draft, type Part } from '../draft/draft.ts'
+import { Draft } from '../draft/draft.ts'
 import { noFiles, type Files } from '../draft/files.ts'
 import { foldJwtRules, readUserlists } from './auth.ts'
 import { readBind } from './bind.ts'
@@ -13,7 +13,7 @@ import { backendsOf, emitListeners, speaksHttp } from './listeners.ts'
 import { removeUnusedMaps } from './maps.ts'
 import { Marks } from './marks.ts'
 import { block, noteUnsupported, unsupported, type Context, type Proxy } from './model.ts'
-import { fitTables } from './persistence.ts'
+import { dropSingleGroups } from './persistence.ts'
 import { PoolDraft } from './pool.ts'
 
 const readElsewhere = wordSet('global defaults frontend backend listen resolvers crt-store http-errors userlist cache')
@@ -172,7 +172,6 @@ function emitPools(frontends: readonly Proxy[], context: Context): void {
     const isHttp = speaksHttp(frontend, context)
     for (const backend of backendsOf(frontend, context)) forHttp.set(backend, isHttp && (forHttp.get(backend) ?? true))
   }
-  const tables = new Map<Line, Part>()
   const usesMaps = frontends.some(({ rules }) => rules.backend.some(({ action }) => action[0]?.includes('%')))
   for (const backend of backends.values()) {
     if (!backend.pool.hasMembers) continue
@@ -181,8 +180,6 @@ function emitPools(frontends: readonly Proxy[], context: Context): void {
     }
     const pool = backend.pool.finish(backend, forHttp.get(backend) ?? backend.isHttp, context)
     draft.pools.push(draft.from(() => [backend.section.head, ...backend.section.lines], pool))
-    const persistence = pool['persistence'] as Part | undefined
-    if (persistence !== undefined && persistence['type'] !== 'cookie') tables.set(backend.section.head, persistence)
   }
-  fitTables(tables, draft)
+  dropSingleGroups(draft.pools)
 }

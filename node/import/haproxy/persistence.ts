@@ -1,6 +1,5 @@
 /** The `cookie`, `appsession` and `stick` lines of an HAProxy backend as the persistence of a pool. Pure. */
 import { haproxyMessages } from '../../../messages/en/haproxy.ts'
-import { maxSessionEntries } from '../../config/schema/persistence.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
 import { sizeOf, timeMs, valueAfter, type Line } from './lines.ts'
 import { bounded, boundedTime, noteUnsupported, type Context } from './model.ts'
@@ -30,18 +29,11 @@ export function persistenceOf(
   return result
 }
 
-/**
- * Scales the tables of all pools down to the entries that a document may have. The keys are the heads of their
- * sections.
- */
-export function fitTables(tables: ReadonlyMap<Line, Part>, draft: Draft): void {
-  const entriesOf = (table: Part): number => Number(table['maxEntries'] ?? 100_000)
-  const total = [...tables.values()].reduce((sum, table) => sum + entriesOf(table), 0)
-  if (total <= maxSessionEntries) return
-  for (const [head, table] of tables) {
-    table['maxEntries'] = Math.max(1, Math.floor((entriesOf(table) * maxSessionEntries) / total))
-    draft.note('differs', head, haproxyMessages.tableShrunk({ count: entriesOf(table) }))
-  }
+/** Removes the persistence group from each pool that shares its stick table with no other. */
+export function dropSingleGroups(pools: readonly Part[]): void {
+  const settings = pools.flatMap((pool) => (pool['persistence'] as Part | undefined) ?? [])
+  for (const shared of Map.groupBy(settings, (persistence) => persistence['group']).values())
+    if (shared.length === 1) delete shared[0]!['group']
 }
 
 function cookieOf(line: Line, draft: Draft): Part | undefined {
@@ -74,7 +66,8 @@ function cookieOf(line: Line, draft: Draft): Part | undefined {
 
 function tableOf(line: Line, backend: string, { draft, tables }: Context): Part | undefined {
   const [keyword, first = '', key = '', ...more] = line.words
-  const table = keyword === 'appsession' ? line : tables.get(valueAfter(more, 'table') ?? backend)
+  const tableName = valueAfter(more, 'table') ?? backend
+  const table = keyword === 'appsession' ? line : tables.get(tableName)
   const ms = timeMs(valueAfter(table?.words ?? [], keyword === 'appsession' ? 'timeout' : 'expire'))
   const size = sizeOf(valueAfter(table?.words ?? [], 'size'))
   const limits = given({
@@ -87,8 +80,10 @@ function tableOf(line: Line, backend: string, { draft, tables }: Context): Part 
     return void draft.note('skipped', line, haproxyMessages.stickCondition())
   }
   const [, fetch, name] = /^(?:re[qs]\.)?(cook|cookie|hdr)\(([^),]+)\)$/.exec(key) ?? []
-  if (key === 'src') return { type: 'source', ...limits }
-  if (fetch === 'hdr' && first !== 'store-response') return { type: 'header', header: name, ...limits }
-  if (fetch !== undefined && fetch !== 'hdr') return { type: 'app-cookie', cookieName: name, ...limits }
+  // The pools of a group need the same type.
+  const stored = (type: string): Part => ({ type, ...limits, group: draft.name('persistence', `${tableName} ${type}`) })
+  if (key === 'src') return stored('source')
+  if (fetch === 'hdr' && first !== 'store-response') return { ...stored('header'), header: name }
+  if (fetch !== undefined && fetch !== 'hdr') return { ...stored('app-cookie'), cookieName: name }
   return void draft.note('skipped', line, haproxyMessages.stickKey())
 }

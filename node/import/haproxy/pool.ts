@@ -257,7 +257,7 @@ export class PoolDraft {
     const [, fetch, name] = /^(?:req\.)?(hdr|cook)\(([^),]+)\)$/.exec(how === 'hash' ? (options[0] ?? '') : how) ?? []
     const hash =
       how === 'source' || (how === 'hash' && options[0] === 'src')
-        ? { on: 'source' }
+        ? { on: 'source', memberKey: 'address' }
         : !isHttp
           ? undefined
           : how === 'uri'

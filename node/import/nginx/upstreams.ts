@@ -121,7 +121,7 @@ export class Upstreams {
           pool['balance'] = 'least-response-time'
           break
         case 'ip_hash':
-          Object.assign(pool, { balance: 'hash', hash: { on: 'source' } })
+          Object.assign(pool, { balance: 'hash', hash: { on: 'source', memberKey: 'address' } })
           this.#draft.note('differs', directive, nginxMessages.wholeAddressHashed())
           break
         case 'hash':

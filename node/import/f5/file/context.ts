@@ -87,6 +87,13 @@ export class Context {
     return name
   }
 
+  /** The name of the persistence group that virtual servers with this profile and scope share. */
+  persistenceGroup(profile: string, scope: string): string {
+    return this.once(`persistence group ${profile} ${scope}`, () =>
+      this.#shared.names.fresh('persistence', shortName(profile)),
+    )
+  }
+
   /** Runs `translate` once per file and key. Later callers get its result, with its notes, locks and objects. */
   once<T>(key: string, translate: () => T): T {
     const known = this.#shared.results.get(key)

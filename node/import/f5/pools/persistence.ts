@@ -1,6 +1,5 @@
 /** The persistence profile of a virtual server as the `persistence` of each pool that it uses. Pure. */
 import { ltmPoolsMessages } from '../../../../messages/en/ltm-pools.ts'
-import { maxSessionEntries } from '../../../config/schema/persistence.ts'
 import { duration, given, type Part } from '../../draft/draft.ts'
 import type { Context, Virtual } from '../file/context.ts'
 import { entryOf, shortName, valueOf, type Entry, type F5Object } from '../file/objects.ts'
@@ -18,7 +17,7 @@ const builtIns = new Set([
   'universal',
 ])
 const maxSeconds = 24 * 86_400
-const defaultEntries = 100_000
+const matchAcross = ['match-across-services', 'match-across-virtuals', 'match-across-pools']
 
 // Haechi always shares its session table, and its cookie never reveals a member's address.
 const profileProperties = properties(
@@ -26,6 +25,7 @@ const profileProperties = properties(
   cookie-encryption-passphrase encrypt-cookie-poolname`,
   'mask=255.255.255.255 hash-algorithm=default',
 )
+const tableProperties = { ...profileProperties, handled: new Set([...profileProperties.handled, ...matchAcross]) }
 
 export function persistenceOf(pool: F5Object, virtual: Virtual, context: Context): Part | undefined {
   const items = entryOf(virtual.object, 'persist')?.entries ?? []
@@ -36,11 +36,15 @@ export function persistenceOf(pool: F5Object, virtual: Virtual, context: Context
     if (name !== undefined) context.note('skipped', chosen, ltmPoolsMessages.onePersistence({ name }))
   const profile = profileOf(chosen, virtual.object, context)
   if (profile === undefined) return undefined
-  reportRest(profile, profileProperties, 'noted', context)
   const key = keyOf(profile, virtual, context)
+  reportRest(profile, key['type'] === 'cookie' ? profileProperties : tableProperties, 'noted', context)
   if (key['type'] === 'cookie') return insertedCookie(profile, pool, context)
   const seconds = numberOf(profile, 'timeout', /^(ssl|msrdp)$/.test(profile.type) ? 300 : 180, maxSeconds, context)
-  return given({ ...key, ttl: duration((seconds || maxSeconds) * 1000), maxEntries: tableShare(chosen, context) })
+  return given({
+    ...key,
+    ttl: duration((seconds || maxSeconds) * 1000),
+    group: groupOf(profile, String(key['type']), virtual, context),
+  })
 }
 
 /** The profile with all inherited properties. Its `type` lacks `ltm persistence`. */
@@ -115,17 +119,11 @@ function insertedCookie(profile: F5Object, pool: F5Object, context: Context): Pa
   }
 }
 
-/** A pool's part of the session table, so that the pools of all virtual servers fit. undefined: the default fits. */
-function tableShare(item: Entry, context: Context): number | undefined {
-  const count = context.once('session table share', () => {
-    const { config } = context
-    const persistent = config.all('ltm virtual').filter((virtual) => entryOf(virtual, 'persist')?.entries?.length)
-    // Rules and policies may select any pool, and each combination of profiles has its own copy of it.
-    const selecting = persistent.filter((virtual) => entryOf(virtual, 'rules') ?? entryOf(virtual, 'policies'))
-    const pools = persistent.length + Math.min(selecting.length, 2) * config.all('ltm pool').length
-    return Math.floor(maxSessionEntries / pools) || 1
-  })
-  if (count >= defaultEntries) return undefined
-  context.note('differs', item, ltmPoolsMessages.tableSize({ count }))
-  return count
+/** The persistence group: one per profile, or with only `match-across-services`, one per profile and virtual address. */
+function groupOf(profile: F5Object, type: string, virtual: Virtual, context: Context): string | undefined {
+  const [services, virtuals, pools] = matchAcross.map((name) => valueOf(profile, name) === 'enabled')
+  if (!services && !virtuals && !pools) return undefined
+  if (pools) context.note('differs', profile, ltmPoolsMessages.acrossPools())
+  const scope = virtuals || pools ? '' : `${virtual.address}%${virtual.routeDomain}`
+  return context.persistenceGroup(profile.name, `${type} ${scope}`)
 }

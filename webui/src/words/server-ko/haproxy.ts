@@ -117,7 +117,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   reuseAlways: '모든 요청이 유휴 연결을 사용할 수 있습니다.',
   persistenceNeedsHttp: '쿠키와 헤더 필드는 HTTP 요청에만 있습니다.',
   onePersistence: '풀에는 세션 유지 방식을 하나만 설정할 수 있습니다.',
-  tableShrunk: '모든 풀이 한도를 공유하므로 세션 유지 테이블의 항목 수는 {{count}}개입니다.',
   cookieLearned: '애플리케이션 쿠키를 바꾸지 않고 학습합니다.',
   cookieMode: '`cookie`에는 `insert`, `prefix`, `rewrite` 중 하나가 필요합니다.',
   cookieNoCache: '쿠키가 있는 응답에 Cache-Control 헤더를 추가하지 않습니다.',

@@ -22,8 +22,8 @@ export const ltmPools: Translation<typeof ltmPoolsMessages> = {
   cookie: 'Haechi는 자체 쿠키 값을 발급하므로 전환할 때 각 클라이언트가 한 번 다시 분산됩니다.',
   persistence: '`{{name}}` 세션 유지는 가장 가까운 유형인 `{{type}}`(으)로 바뀝니다.',
   onePersistence: '풀의 세션 유지 유형은 하나입니다. {{name}}은(는) 제외합니다.',
-  tableSize:
-    '세션 테이블을 풀들이 나누어 씁니다. 이 풀은 클라이언트 {{count}}개를 보관합니다(`persistence.maxEntries`).',
+  acrossPools:
+    '풀들이 세션 지속성 그룹을 공유하지만, 선택된 풀에 해당 서버가 있을 때만 클라이언트가 그 서버에 유지됩니다.',
   partialSnat:
     'SNAT {{name}}은(는) 일부 클라이언트 또는 VLAN에만 적용되므로 제외합니다. 멤버는 모든 클라이언트의 주소를 봅니다.',
   snatPool: 'SNAT 주소는 페일오버 때 함께 이동하는 VIP가 됩니다. 적용하기 전에 BIG-IP에서 제거하세요.',
