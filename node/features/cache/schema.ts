@@ -23,7 +23,7 @@ const Key = Type.Object(
   {
     query: Names(
       printablePattern,
-      'Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache. A name that ends in `*` is a prefix. Left out: all.',
+      'Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache, unless a rewrite sets the query or a script uses it. A name that ends in `*` is a prefix. Left out: all.',
     ),
     ignoreQuery: Names(printablePattern, 'Query parameters that are not part of the key, such as `utm_*`.'),
     headers: Names(headerNamePattern, 'Request headers whose values are part of the key.'),
@@ -77,7 +77,7 @@ const cache = FilterField(
     allowAuthenticated: Type.Boolean({
       default: false,
       description:
-        'true: authenticated requests use the cache too. Their responses are stored only with `public`, `s-maxage` or `must-revalidate`, and are shared by all users.',
+        'true: authenticated requests use the cache too. Their responses are stored only with `public` or `s-maxage`, and are shared by all users.',
     }),
   },
   'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members.',

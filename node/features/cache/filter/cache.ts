@@ -5,7 +5,6 @@ import { asksForMember } from '../../../proxy/http/member-question.ts'
 import { ascii } from '../../../proxy/http/message/bytes.ts'
 import { Method, type Head } from '../../../proxy/http/message/head.ts'
 import type { Peer } from '../../../proxy/http/stream.ts'
-import { scriptedHeaders } from '../../scripts/filter/exports.ts'
 import { ruleOf } from '../../../proxy/filters/core/rule.ts'
 import { settingsOf } from '../../../proxy/filters/core/settings.ts'
 import { forwardedStatus, servedStatus } from './cache-status.ts'
@@ -15,11 +14,12 @@ import { DiskResponse } from './disk-response.ts'
 import { Fill, type Origin } from './fill.ts'
 import { Follower, mayFollow } from './follower.ts'
 import { Miss, type Participation } from './forwarded.ts'
+import { additionsOf, identifiesClients } from './identity.ts'
 import { Invalidation, isUnsafe, urlFormsOf } from './invalidation.ts'
 import { parseCacheControl } from './policy/directives.ts'
 import { refresh } from './refresh.ts'
 import { countForRoute } from './route-counts.ts'
-import { identifiesClients, rulesOf, type CacheRules } from './rules.ts'
+import { rulesOf, type CacheRules } from './rules.ts'
 import { Counter } from './store/blocks.ts'
 import { Time } from './store/entries.ts'
 import { waitLimitMs, type Waited } from './wait-limit.ts'
@@ -83,7 +83,8 @@ export const cache: FilterFactory = (context) => {
 
 function isAuthenticated({ client, earlierRoutes }: FilterExchange, head: Head, rules: CacheRules): boolean {
   for (const route of earlierRoutes) if (identifiesClients({ ...rules.context, route })) return true
-  return rules.authenticates || client.certificateFields !== undefined || head.find(authorization) >= 0
+  if (client.certificateFields !== undefined || client.connection.tls?.clientCertificate !== undefined) return true
+  return rules.authenticates || head.find(authorization) >= 0
 }
 
 function mayUseCache(exchange: FilterExchange, head: Head, rules: CacheRules): boolean {
@@ -109,7 +110,7 @@ function lookUp(
   waited: Waited | undefined,
 ): number {
   const { store, key } = cache
-  if (!key.build(head, exchange.client, rules, exchange.chosenPool?.plan.name, scriptedHeaders.get(exchange)))
+  if (!key.build(head, exchange.client, rules, exchange.chosenPool?.plan.name, additionsOf(exchange, rules)))
     return bypass(exchange, cache, bypassed)
   const nowMs = store.nowMs()
   if (!store.lookup(key, nowMs, head.method === Method.get))
@@ -156,7 +157,7 @@ function onMiss(
     staleStore = disk.index
   }
   const nowMs = store.nowMs()
-  rules.query?.removeUnlisted(head)
+  if (additionsOf(exchange, rules)?.wholeQuery !== true) rules.query?.removeUnlisted(head)
   let { claim } = store
   if (claim !== 0 && forbidsStoring(head)) {
     store.discard(claim)

@@ -9,7 +9,7 @@ import { settingsOf } from '../../../proxy/filters/core/settings.ts'
 import type { FreshnessRules } from './policy/freshness.ts'
 import type { KeyRules } from './policy/key.ts'
 import { QueryFilter } from './policy/query.ts'
-import { hasRequestVariables } from '../../../config/values/variables.ts'
+import { derivedHeaders, hadUnkeyedIdentity, identifiesClients, rewritesQuery } from './identity.ts'
 import { rewritesWithVariables } from '../../../proxy/route/rewriting.ts'
 
 export interface CacheRules extends KeyRules, FreshnessRules {
@@ -20,6 +20,8 @@ export interface CacheRules extends KeyRules, FreshnessRules {
   /** The route has `auth`, `spiffe` or a client CA, so all its requests count as authenticated. */
   readonly authenticates: boolean
   readonly allowAuthenticated: boolean
+  /** The route's rewrite can set the query. */
+  readonly rewritesQuery: boolean
   /** Response fields that are never stored, in lower case. */
   readonly unstored: ReadonlySet<string>
 }
@@ -35,10 +37,6 @@ const unstoredFields = [
   'tracestate',
   'traceresponse',
 ]
-
-export const identifiesClients = (context: FilterContext): boolean =>
-  (settingsOf(context, 'auth') ?? settingsOf(context, 'spiffe') ?? settingsOf(context, 'access')?.clientAuthority) !==
-  undefined
 
 export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): CacheRules {
   const { plan } = context.listener
@@ -57,16 +55,17 @@ export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): 
     authenticates,
     pools.map((pool) => pool.plan.name),
     route?.pools.map(({ weight }) => weight > 0),
+    // Other routes keep the entries that an older release has stored on disk.
+    ...(settings.allowAuthenticated || hadUnkeyedIdentity(plan) ? ['identity'] : []),
   ]
-  // A member cannot know that such a header differs between clients, so it may not name it in Vary.
-  const derived = [plan, route].flatMap((owner) => owner?.headerEdits?.setRequest.filter(hasRequestVariables) ?? [])
   return {
     context,
     compressor: Compressor.forStoredVariants(context),
     scope: hash('sha256', JSON.stringify(scope), 'buffer').subarray(0, 12),
     query: QueryFilter.of(settings.key),
-    headers: lower([...(settings.key?.headers ?? []), ...derived.map(({ name }) => name)]),
+    headers: lower([...(settings.key?.headers ?? []), ...derivedHeaders(context)]),
     includesRewrite: route?.rewrite !== undefined && rewritesWithVariables(route.rewrite),
+    rewritesQuery: rewritesQuery(route),
     cookies: lower(settings.key?.cookies),
     ttl: (settings.ttl ?? []).map(({ statuses, freshFor, override }) => ({
       statuses: statuses.split(',').map((range) => [Number(range.slice(0, 3)), Number(range.slice(-3))] as const),

@@ -7,7 +7,9 @@ export type HeaderList = readonly (readonly [name: string, value: string])[]
 export interface ScriptHeaders {
   /** All values, joined. */
   get(name: string): string | null
-  entries(): HeaderList
+  /** @param only the name of the wanted lines; undefined: all */
+  entries(only?: string): HeaderList
+  cookie(name: string): string | null
   append(name: string, value: string): void
   delete(name: string): void
 }

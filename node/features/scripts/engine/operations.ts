@@ -46,18 +46,15 @@ const ofRequest: Record<string, Operation> = {
     else if (part === 'host' || part === 'authority') host.authority = check.authority(value)
     else throw new Error(`${part} is read-only`)
   },
-  cookie({ host }, name) {
-    const pairs = (host.requestHeaders.get('cookie') ?? '').split(';').map((pair) => pair.trim())
-    return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1) ?? null
-  },
+  cookie: ({ host }, name) => host.requestHeaders.cookie(name),
 
   requestHeader: ({ host }, name) => host.requestHeaders.get(name.toLowerCase()),
   responseHeader: (run, name) => hostIn(run, 'onResponse').responseHeaders.get(name.toLowerCase()),
   headers: (run, side) =>
     JSON.stringify((side === 'request' ? run.host.requestHeaders : writable(run, side)).entries()),
   headerValues(run, side, name) {
-    const entries = (side === 'request' ? run.host.requestHeaders : writable(run, side)).entries()
-    return JSON.stringify(entries.filter(([key]) => key === name.toLowerCase()).map(([, value]) => value))
+    const entries = (side === 'request' ? run.host.requestHeaders : writable(run, side)).entries(name.toLowerCase())
+    return JSON.stringify(entries.map(([, value]) => value))
   },
   appendHeader: (run, side, name, value) =>
     writable(run, side).append(check.writableName(name), check.headerValue(value)),

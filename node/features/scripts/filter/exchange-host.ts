@@ -74,6 +74,7 @@ export class ExchangeHost implements ScriptHost {
   }
 
   get query(): string {
+    this.requestHeaders.use.usesQuery = true
     return this.#search().slice(1)
   }
   set query(query: string) {
@@ -101,9 +102,11 @@ export class ExchangeHost implements ScriptHost {
   }
 
   get target(): string {
+    this.requestHeaders.use.usesQuery = true
     return this.#rawPath().toString('latin1') + this.#search()
   }
   set target(target: string) {
+    this.requestHeaders.use.usesQuery = true
     const end = target.includes('?') ? target.indexOf('?') : target.length
     this.path = target.slice(0, end)
     if (target.slice(end) !== this.#search()) this.#newSearch = target.slice(end)

@@ -6,11 +6,11 @@ import { decode } from '../engine/decode.ts'
 import type { HeaderList, ScriptHeaders } from '../engine/host.ts'
 import { normalName } from '../header-names.ts'
 import { scriptLimits } from '../limits.ts'
+import { ScriptUse } from './exports.ts'
 
 export class HeadFields implements ScriptHeaders {
   head: Head
-  /** The names that have been appended or deleted. */
-  edited: Set<string> | undefined = undefined
+  readonly use = new ScriptUse()
   /** Undefined for a response. */
   readonly #client: Peer | undefined
   readonly #readOnly: readonly string[]
@@ -23,6 +23,21 @@ export class HeadFields implements ScriptHeaders {
   }
 
   get(name: string): string | null {
+    return this.#valueOf(name, true)
+  }
+
+  cookie(name: string): string | null {
+    const pairs = (this.#valueOf('cookie', false) ?? '').split(';').map((pair) => pair.trim())
+    const value = pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1) ?? null
+    if (value !== null) (this.use.readCookies ??= new Set()).add(name.toLowerCase())
+    return value
+  }
+
+  #noteRead(name: string): void {
+    if (this.#client !== undefined) (this.use.readHeaders ??= new Set()).add(name)
+  }
+
+  #valueOf(name: string, countsAsRead: boolean): string | null {
     const { head } = this
     const separator = name === 'cookie' ? '; ' : ', '
     let joined: string | null = null
@@ -31,26 +46,29 @@ export class HeadFields implements ScriptHeaders {
       const value = decode(head.buffer, head.valueStart(i), head.valueEnd(i), 'latin1')
       joined = joined === null ? value : joined + separator + value
     }
+    if (joined !== null && countsAsRead) this.#noteRead(name)
     if (head.addedLength === 0 && this.#client?.certificateFields === undefined) return joined
     for (const [key, value] of this.#added())
       if (key === name) joined = joined === null ? value : joined + separator + value
     return joined
   }
 
-  entries(): HeaderList {
+  entries(only?: string): HeaderList {
     const { buffer, fields, count } = this.head
     const text = (at: number): string => buffer.toString('latin1', fields[at], fields[at + 1])
     const list: [string, string][] = []
     for (let i = 0; i < count; i++)
-      if (this.#isVisible(i)) list.push([text(i * fieldStride).toLowerCase(), text(i * fieldStride + 2)])
-    return [...list, ...this.#added()]
+      if (this.#isVisible(i) && (only === undefined || hasName(this.head, i, only)))
+        list.push([text(i * fieldStride).toLowerCase(), text(i * fieldStride + 2)])
+    for (const [name] of list) this.#noteRead(name)
+    return [...list, ...this.#added().filter(([name]) => only === undefined || name === only)]
   }
 
   append(name: string, value: string): void {
     this.#checkWritable(name)
     if (this.head.addedLength + name.length + value.length > scriptLimits.argumentBytes)
       throw new Error(`the added headers exceed ${scriptLimits.argumentBytes} bytes`)
-    this.edited = (this.edited ?? new Set<string>()).add(name)
+    this.use.editedHeaders = (this.use.editedHeaders ?? new Set<string>()).add(name)
     this.head.add(ascii(name), Buffer.from(value, 'latin1'))
   }
 
@@ -60,7 +78,7 @@ export class HeadFields implements ScriptHeaders {
     const bytes = ascii(name)
     for (let i = head.findAnySpelling(bytes); i >= 0; i = head.findAnySpelling(bytes, i + 1)) head.remove(i)
     head.removeAdded(bytes)
-    this.edited = (this.edited ?? new Set<string>()).add(name)
+    this.use.editedHeaders = (this.use.editedHeaders ?? new Set<string>()).add(name)
   }
 
   #checkWritable(name: string): void {

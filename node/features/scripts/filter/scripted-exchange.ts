@@ -7,7 +7,7 @@ import type { ScriptFailure, ScriptResponse } from '../engine/host.ts'
 import { ScriptRun } from '../engine/run.ts'
 import { failureMessage } from './channel.ts'
 import { ExchangeHost } from './exchange-host.ts'
-import { scriptedHeaders } from './exports.ts'
+import { scriptUse } from './exports.ts'
 import { HeadFields, linesOf } from './head-fields.ts'
 import { HeldBody } from './held-body.ts'
 import { ResponseText } from './response-text.ts'
@@ -63,11 +63,11 @@ export class ScriptedExchange {
       if (this.#endsExchange(run)) return Verdict.replied
     }
     host.body?.release()
-    scriptedHeaders.set(this.#exchange, host.requestHeaders.edited)
+    scriptUse.set(this.#exchange, host.requestHeaders.use)
     const moved = host.newTarget()
     if (this.#runs.some(hasOnResponse)) host.requestHeaders.head = this.#retained = head.retain()
     if (moved === undefined) return Verdict.continue
-    this.#isMoved = true
+    this.#isMoved = host.requestHeaders.use.changesUrl = true
     return this.#exchange.reroute(head, moved.target, moved.host)
   }
 

@@ -177,6 +177,27 @@ test('clients for whom a script sets different headers share no cached response'
   t.deepEqual(hits, [false, false, true])
 })
 
+for (const [code, name, isShared] of [
+  [`r.headers.get('X-Api-Key')`, 'x-api-key', false],
+  [`r.headers.getAll('X-Api-Key')`, 'x-api-key', false],
+  [`Array.from(r.headers)`, 'x-api-key', false],
+  [`r.cookie('Id')`, 'cookie', false],
+  [`r.cookie('other')`, 'cookie', true],
+  [`r.headers.getAll('other')`, 'x-api-key', true],
+  [`r.headers.get('user-agent')`, 'user-agent', true],
+] as const) {
+  test(`after ${code}, clients with another ${name} share ${isShared ? 'the' : 'no'} cached response`, async (t) => {
+    // Other header edits give each test its own entries.
+    await use(onRequest(code), { cache: {}, headers: { setResponse: [{ name: 'X-Test', value: code }] } })
+    const hits: boolean[] = []
+    for (const user of ['alice', 'bob', 'alice']) {
+      const { headers } = await send('/cached', { headers: { [name]: `other=1; Id=${user}` } })
+      hits.push(headers.get('cache-status')!.includes('; hit'))
+    }
+    t.deepEqual(hits, [false, isShared, true])
+  })
+}
+
 test('a failure gives 500, its line in Explain, and an alarm that ends when the script is changed', async (t) => {
   await use(onRequest(`\nr.usePool('nowhere')`))
   const { status, headers } = await send('/')

@@ -79,7 +79,8 @@ function mayStore({ status, fields, authenticated }: Received, directives: Direc
   if (directives.has('must-understand') ? !understoodStatuses.has(status) : directives.has('no-store')) return false
   if (fields.some(({ name }) => name === 'set-cookie')) return false
   if (/^text\/event-stream/i.test(valueOf(fields, 'content-type') ?? '')) return false
-  return !authenticated || directives.has('public') || directives.has('s-maxage') || directives.has('must-revalidate')
+  // §3.5 also allows must-revalidate, but applications send that with personal pages.
+  return !authenticated || directives.has('public') || directives.has('s-maxage')
 }
 
 /** §4.2.3. Date is rounded down to a second, so the first second of the apparent age does not count. */

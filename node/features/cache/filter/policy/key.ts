@@ -1,9 +1,11 @@
 /**
  * Builds the key of a request, and its variant for a Vary field. Parts end with a line feed, which no part can contain.
  *
- *     key      URL (lower-case host, path, chosen query); scope; scheme; port; exact host; chosen fields and cookies
+ *     key      URL (lower-case host, path, chosen query); scope; scheme; port; exact host; chosen fields and cookies;
+ *              a digest of the `Additions`
  *     variant  names of Vary; the values that the member would see
  */
+import { hash } from 'node:crypto'
 import { connectionNames, requestDrops } from '../../../../proxy/http/forwarding.ts'
 import { ascii, copy, equalsIgnoreCase, headerNameMatches, put } from '../../../../proxy/http/message/bytes.ts'
 import { fieldStride, maxTargetBytes, type Head } from '../../../../proxy/http/message/head.ts'
@@ -20,6 +22,14 @@ export interface KeyRules {
   readonly cookies: readonly Uint8Array[]
   /** The rewritten target and host are a part of the key, because they have variables. */
   readonly includesRewrite?: boolean
+}
+
+/** What scripts and rewrites add to the key of one request. Names are in lower case. */
+export interface Additions {
+  /** The member gets all parameters, whatever `KeyRules.query` says. */
+  readonly wholeQuery: boolean
+  readonly headers: readonly string[]
+  readonly cookies: readonly string[]
 }
 
 /** Of the header and cookie values in a key, and of a variant. */
@@ -76,7 +86,6 @@ export class RequestKey implements Lookup {
 
   /**
    * @param pool chosen by a map or a script
-   * @param edited the headers that scripts have edited
    * @returns false: the request has no host, or its key is too long
    */
   build(
@@ -84,7 +93,7 @@ export class RequestKey implements Lookup {
     client: Peer,
     { scope, query, headers, cookies, includesRewrite }: KeyRules,
     pool = '',
-    edited?: ReadonlySet<string>,
+    additions?: Additions,
   ): boolean {
     const { key } = this
     this.use(head, client)
@@ -108,12 +117,25 @@ export class RequestKey implements Lookup {
     }
     for (const name of headers) at = this.#writeValues(key, at, limit, name)
     for (const name of cookies) at = this.#writeCookies(at, limit, name)
-    if (edited !== undefined) {
-      for (const name of [...edited].map(ascii))
-        at = this.#writeValues(key, append(key, at, limit, name, 0, name.length), limit, name)
-    }
+    if (additions !== undefined) at = this.#writeAdditions(at, limit, additions)
     this.keyBytes = at
     return at <= limit
+  }
+
+  /** As a digest, because the values may be credentials, and keys are written to disk. */
+  #writeAdditions(from: number, limit: number, { wholeQuery, headers, cookies }: Additions): number {
+    const { key } = this
+    const { buffer, target, targetStart, targetEnd } = this.#head
+    let at = from
+    if (!wholeQuery) at = append(key, at, limit, buffer, 0, 0)
+    else if (target === undefined) at = append(key, at, limit, buffer, targetStart, targetEnd)
+    else at = append(key, at, limit, target, 0, target.length)
+    for (const name of headers.map(ascii))
+      at = this.#writeValues(key, append(key, at, limit, name, 0, name.length), limit, name)
+    for (const name of cookies.map(ascii)) at = this.#writeCookies(at, limit, name)
+    if (at > limit) return at
+    const digest = hash('sha256', key.subarray(from, at), 'buffer')
+    return append(key, from, limit, digest, 0, digest.length)
   }
 
   selectVariant(namesBytes: number): number {

@@ -7,6 +7,7 @@ import type { FilterExchange } from '../../../../proxy/http/filter.ts'
 import { ascii } from '../../../../proxy/http/message/bytes.ts'
 import { FieldKind, fieldStride, Head, maxFields } from '../../../../proxy/http/message/head.ts'
 import type { Peer } from '../../../../proxy/http/stream.ts'
+import { hasDerivedUrl } from '../identity.ts'
 import { RequestKey } from '../policy/key.ts'
 import type { CacheRules } from '../rules.ts'
 import { Field } from '../store/entries.ts'
@@ -69,8 +70,8 @@ export class AnonymousRequest {
     const { store } = cache
     const { entries, stored } = store
     const { client } = exchange
-    // Variables in a rewrite may hold a cookie, and an earlier route may have edited the request.
-    if (rules.includesRewrite === true || exchange.earlierRoutes.some((route) => route?.static)) return undefined
+    // Variables in a rewrite may hold a cookie.
+    if (rules.includesRewrite === true || hasDerivedUrl(exchange)) return undefined
     const key = cache.key.key.subarray(0, cache.key.keyBytes)
     const variant = store.copyOf(stored, key.length, entries.get(stored, Field.variantBytes))
     const names = variant.subarray(0, entries.get(stored, Field.namesBytes))

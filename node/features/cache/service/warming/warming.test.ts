@@ -94,6 +94,7 @@ test('each variant is warmed with the headers that browsers sent, and a purge re
   t.false(browsers.some((headers) => standby.hits('/a', ...headers)))
 })
 
+const toUserPath = { name: 'own', paths: ['/a'], rewrite: { target: '/users/${cookie.id}', last: true } }
 const fromCookie = { setRequest: [{ name: 'X-User', value: '${cookie.id}', variables: true }] }
 for (const [what, listener, response, header] of [
   ['Vary: Cookie', {}, 'Vary: Cookie', 'Cookie: id=secret'],
@@ -102,6 +103,7 @@ for (const [what, listener, response, header] of [
   ['a cookie in the key', { cache: { key: { cookies: ['id'] } } }, 'A: b', 'Cookie: id=secret'],
   ['a header in the key', { cache: { key: { headers: ['X-Token'] } } }, 'A: b', 'X-Token: secret'],
   ['a header that is set from a cookie', { headers: fromCookie }, 'A: b', 'Cookie: id=secret'],
+  ['a path that an earlier route has set from a cookie', { routes: [toUserPath] }, 'A: b', 'Cookie: id=secret'],
   ['credentials', { cache: { allowAuthenticated: true } }, 'Cache-Control: public', 'Authorization: Bearer secret'],
 ] as const) {
   test(`a hit with ${what} is not reported`, (t) => {
