@@ -36,9 +36,12 @@ export const challenge: FilterFactory = (context) => {
   const requests = rule.requests && new ClientCounter(rule.requests)
   let isSendingPage = false
   const described = ruleOf(context, 'challenge', ['requests', 'per', 'difficulty'])
+  const hasSameRule = (earlier: typeof route): boolean => earlier?.settings.challenge === route?.settings.challenge
   return {
     rules: [described],
     onRequestHead(exchange, head) {
+      // The request has passed this rule before its route was selected again, and counts once.
+      if (exchange.reroutes > 0 && exchange.earlierRoutes.some(hasSameRule)) return Verdict.continue
       const client = cache.clients.of(exchange.client.addressText)
       if (client.isIn(rule.exempt)) return Verdict.continue
       const { state } = channel

@@ -1,4 +1,5 @@
 /** The cookies of OIDC login: their names, and how they are found, set and removed (RFC 6265). */
+import { ExchangeSlot } from '../../../proxy/http/exchange-slot.ts'
 import { ascii } from '../../../proxy/http/message/bytes.ts'
 import { fieldStride, type Head } from '../../../proxy/http/message/head.ts'
 
@@ -61,6 +62,9 @@ export class CookieCursor {
     }
   }
 }
+
+/** A copy of the request with its login cookies, for the guard of a route that a rewrite or script selects later. */
+export const originalRequest = new ExchangeSlot<Head>()
 
 /** Removes all OIDC login cookies in place, as persistence does: the rest moves up, and spaces pad the line. */
 export function removeLoginCookies(head: Head): void {

@@ -15,10 +15,17 @@ import { Gate } from '../../auth/filter/exports.ts'
 import { settingsOf } from '../../../proxy/filters/core/settings.ts'
 import { isCrossSite, redirectTo, usesHttps } from './browser.ts'
 import { serveCallback, type Candidate } from './callback.ts'
-import { removeLoginCookies } from './cookies.ts'
+import { originalRequest, removeLoginCookies } from './cookies.ts'
 import { Providers } from './providers.ts'
 import { hostOf } from './seal.ts'
 import { deleteSessionCookies } from './session-cookies.ts'
+
+const releasing = {
+  onFinish(exchange: FilterExchange): void {
+    originalRequest.get(exchange)?.release()
+    originalRequest.set(exchange, undefined)
+  },
+}
 
 export const loginEndpoints: FilterFactory = (context) => {
   const { plan } = context.listener
@@ -29,7 +36,10 @@ export const loginEndpoints: FilterFactory = (context) => {
   const paths = [...new Set(plans.flatMap(({ callbackPath, logoutPath }) => [callbackPath, logoutPath]))].map(ascii)
   // The guard still needs the cookies, and removes them itself.
   const isGuarded = names.includes(settingsOf(context, 'auth')?.provider ?? '')
+  const { route } = context
+  const mayReroute = route?.rewrite?.last === true || (route?.settings.scripts ?? plan.settings.scripts) !== undefined
   return {
+    ...(mayReroute && { ...releasing, onReroute: () => releasing }),
     onRequestHead(exchange, head) {
       const pathEnd = pathEndOf(head.buffer, head.targetStart, head.targetEnd)
       for (let i = 0; i < paths.length; i++) {
@@ -37,6 +47,7 @@ export const loginEndpoints: FilterFactory = (context) => {
         const verdict = serve(context, exchange, head, names, paths[i]!.toString('latin1'))
         if (verdict !== Verdict.continue) return verdict
       }
+      if (mayReroute && exchange.reroutes === 0) originalRequest.set(exchange, head.retain())
       if (!isGuarded) removeLoginCookies(head)
       return Verdict.continue
     },

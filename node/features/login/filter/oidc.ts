@@ -6,7 +6,7 @@ import type { Runtime } from '../../../proxy/runtime/runtime.ts'
 import { unavailableGuard, type Gate, type GuardFactory } from '../../auth/filter/exports.ts'
 import { isNavigation, originOf, returnTargetOf, usesHttps } from './browser.ts'
 import type { Outcome, SessionData } from './channel.ts'
-import { removeLoginCookies } from './cookies.ts'
+import { originalRequest, removeLoginCookies } from './cookies.ts'
 import { Providers, type Provider } from './providers.ts'
 import { addCookiesToReply, addCookiesToResponse, renewals } from './renewal.ts'
 import { challengeOf } from './replies.ts'
@@ -45,7 +45,15 @@ class Guard {
   check(exchange: FilterExchange, head: Head): number {
     const { plan, sessions } = this.#provider
     const nowEpochMs = Date.now()
-    const session = sessions.find(head, usesHttps(head, exchange.client), plan, nowEpochMs)
+    // An earlier route of this request has used the refresh token already.
+    const renewal = renewals.get(exchange)
+    if (renewal?.sessions === sessions) return this.#admit(exchange, head, renewal.session)
+    const session = sessions.find(
+      originalRequest.get(exchange) ?? head,
+      usesHttps(head, exchange.client),
+      plan,
+      nowEpochMs,
+    )
     if (session === undefined) return this.#requireLogin(exchange, head)
     const isDue = plan.refreshes && (nowEpochMs >= session.dueEpochMs || this.#isExpired(session, nowEpochMs))
     return isDue ? this.#refresh(exchange, session) : this.#admit(exchange, head, session)
@@ -101,12 +109,13 @@ class Guard {
 
   #renew(exchange: FilterExchange, head: Head, data: SessionData): number {
     const { plan, sessions } = this.#provider
-    const cookies = sessionCookies(this.#gate.provider, plan, exchange, head, data)
+    const original = originalRequest.get(exchange) ?? head
+    const cookies = sessionCookies(this.#gate.provider, plan, exchange, original, data)
     if (cookies === undefined) {
       this.#runtime.failures.add(sessionTooLarge(this.#gate.provider))
       return this.#gate.deny(exchange, 'forbidden')
     }
-    const session = sessionOf(data, head)
+    const session = sessionOf(data, original)
     renewals.set(exchange, { sessions, session, cookies: cookies.lines })
     return this.#admit(exchange, head, session)
   }

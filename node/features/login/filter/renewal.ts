@@ -23,6 +23,8 @@ export function addCookiesToReply(exchange: FilterExchange, head: Head): void {
   const { sessions, session, cookies } = renewal
   // A slow response must not replace the cookies of a later refresh or login.
   if (Date.now() >= session.dueEpochMs || sessions.hasEnded(session)) return
+  // After a change of route, the guards of both routes call this.
+  if (exchange.reroutes > 0 && head.added.subarray(0, head.addedLength).includes(cookies)) return
   // A shared cache would give the session to other users.
   head.addLines(ascii(`${cookies}Cache-Control: private\r\n`))
 }

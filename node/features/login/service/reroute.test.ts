@@ -1,0 +1,27 @@
+/** A session counts on a route that a rewrite selects, although the first route has removed its cookie. */
+import test from 'ava'
+import { setUp, useClock } from '../testing/login-node.ts'
+
+const auth = { provider: 'sso' }
+const api = { headers: '' }
+
+for (const [what, first] of Object.entries({ 'an open': {}, 'a guarded': { auth } })) {
+  test.serial(`after rewrite.last on ${what} route, a session is accepted and is refreshed once`, async (t) => {
+    const routes = [
+      { name: 'old', paths: ['/old'], rewrite: { prefix: '/new', last: true }, ...first },
+      { name: 'app', pool: 'web', auth },
+    ]
+    const { provider, node, jar, logIn } = await setUp(t, {}, { routes })
+    const advance = useClock(t)
+    provider.refreshTokens = 'rotating'
+    t.is(await node.status(jar, '/old', api), 401)
+    await logIn('/doc')
+    for (const refreshes of [0, 1]) {
+      const { seen, text } = await node.visit(jar, '/old', api)
+      t.regex(seen, /^GET \/new .*X-User: kim\r\n/s)
+      t.notRegex(seen, /Cookie/)
+      t.deepEqual([provider.tokenRequests - 1, text.split('Set-Cookie').length - 1], [refreshes, refreshes])
+      advance(8)
+    }
+  })
+}
