@@ -91,8 +91,7 @@ function addReads(app: FastifyInstance, options: RouteOptions): void {
       const map = mapOf(options, name)
       if (map === undefined) return missing(reply, name)
       const table = new MapTable(await inSlices(compileMap(map)))
-      const bytes = Buffer.from(key)
-      return { value: table.lookupText(key) ?? null, entry: map.entries[table.indexOf(bytes, 0, bytes.length)] ?? null }
+      return { value: table.lookupText(key) ?? null, entry: map.entries[table.indexOf(key)] ?? null }
     },
   )
 }
@@ -149,7 +148,7 @@ function addChanges(app: FastifyInstance, options: RouteOptions): void {
       const map = mapOf(options, request.params.name)
       if (map === undefined) return missing(reply, request.params.name)
       const out = new ProblemList()
-      const entries = await inSlices(editEntries(map.entries, request.body, map.ignoreCase, out))
+      const entries = await inSlices(editEntries(map, request.body, out))
       return out.problems.length > 0
         ? invalid(reply, out.problems)
         : apply(request, reply, expected, { ...map, entries })

@@ -9,10 +9,10 @@ import { Failure, table } from '../../cli/core/terminal.ts'
 import type { MapLookupView, MapsView, MapView } from './api-schemas.ts'
 import { keyOf, kindOf, kinds, type EntryKind } from './entries.ts'
 import { readMapFile } from './map-file.ts'
-import type { NamedMap } from './schema.ts'
+import type { MapEntry, NamedMap } from './schema.ts'
 
 interface EntryOptions {
-  readonly match: EntryKind
+  readonly match?: EntryKind
   readonly comment: string
 }
 type LoadOptions = EntryOptions &
@@ -22,7 +22,18 @@ type LoadOptions = EntryOptions &
 const changeTimeoutMs = 120_000
 
 const pathOf = (name: string): string => `/maps/${encodeURIComponent(name)}`
-const matchOption = (): Option => new Option('--match <kind>', 'how the keys match').choices(kinds).default('exact')
+const matchOption = (implied = 'network in a map of networks, otherwise exact'): Option =>
+  new Option('--match <kind>', `how the keys match (default: ${implied})`).choices(kinds)
+const entriesPerPage = 5000
+
+/** Reads about `limit` of a map's present entries. */
+type EntryReader = (limit: number) => Promise<MapEntry[]>
+
+/** As text, a network would never match. */
+async function impliedKind(read: EntryReader): Promise<EntryKind> {
+  const entries = await read(entriesPerPage)
+  return entries.length > 0 && entries.every(({ network }) => network !== undefined) ? 'network' : 'exact'
+}
 
 export function addMapCommands(program: Command, context: CommandContext): void {
   const map = program.command('map').description('lookup tables for variables, pools and scripts')
@@ -100,17 +111,25 @@ function addChanges(map: Command, context: CommandContext): void {
     command: Command,
     method: 'PUT' | 'PATCH' | 'DELETE',
     name: string,
-    bodyOf?: (settings: Partial<NamedMap>) => object,
+    bodyOf?: (settings: Partial<NamedMap>, read: EntryReader) => Promise<object>,
   ): Promise<void> {
     const api = await context.connect(command)
     const { revision, maps } = await api.call<MapsView>('GET', '/maps')
-    const { name: _name, size: _size, ...settings } = maps.find((one) => one.name === name) ?? { name, size: 0 }
+    const { name: _name, size, ...settings } = maps.find((one) => one.name === name) ?? { name, size: 0 }
+    const read: EntryReader = async (limit) => {
+      const entries: MapEntry[] = []
+      for (let offset = 0; offset < Math.min(size, limit); offset += entriesPerPage) {
+        const page = await api.call<MapView>('GET', `${pathOf(name)}?offset=${offset}&limit=${entriesPerPage}`)
+        entries.push(...page.entries)
+      }
+      return entries
+    }
     const result = await api.change<ApplyResult>(
       method,
       `${pathOf(name)}?comment=${encodeURIComponent(command.opts<EntryOptions>().comment)}`,
       {
         timeoutMs: changeTimeoutMs,
-        ...(bodyOf && { body: bodyOf(settings) }),
+        ...(bodyOf && { body: await bodyOf(settings, read) }),
         headers: { 'if-match': `"${revision}"` },
       },
     )
@@ -126,19 +145,24 @@ function addChanges(map: Command, context: CommandContext): void {
     .argument('<value>')
     .addOption(matchOption())
     .action((name: string, key: string, value: string, { match }: EntryOptions, command: Command) =>
-      change(command, 'PATCH', name, () => ({ set: [{ [match]: key, value }] })),
+      change(command, 'PATCH', name, async (_settings, read) => ({
+        set: [{ [match ?? (await impliedKind(read))]: key, value }],
+      })),
     )
 
   changing('remove', 'remove entries')
     .argument('<keys...>')
     .addOption(matchOption())
     .action((name: string, keys: string[], { match }: EntryOptions, command: Command) =>
-      change(command, 'PATCH', name, () => ({ remove: keys.map((key) => ({ [match]: key })) })),
+      change(command, 'PATCH', name, async (_settings, read) => {
+        const kind = match ?? (await impliedKind(read))
+        return { remove: keys.map((key) => ({ [kind]: key })) }
+      }),
     )
 
   changing('load', 'add a map from a file, or replace all of its entries')
     .argument('<file>', 'a key and a value per line, or CSV; - for standard input')
-    .addOption(matchOption())
+    .addOption(matchOption('as they do now; exact in a new map'))
     .option('--header', 'skip the first row, which has the titles of the columns')
     .option('--key <template>', 'what requests look up, such as $host')
     .option('--default <value>', 'the result if no entry matches')
@@ -152,10 +176,12 @@ function addChanges(map: Command, context: CommandContext): void {
         command: Command,
       ) => {
         const text = textOf(file, await bytesOf(file, context))
-        await change(command, 'PUT', name, (present) => {
+        await change(command, 'PUT', name, async (present, read) => {
           const settings = { ...present, ...given }
           const { entries, problems } = readMapFile(text, {
             match,
+            present: match === undefined ? await read(Infinity) : [],
+            key: settings.key,
             header,
             ignoreCase: settings.ignoreCase,
             isCsv: /\.[ct]sv$/i.test(file),

@@ -1,9 +1,10 @@
 /** The keys of entries, and changes to a list of entries by key. Pure. */
 import type { ProblemList } from '../../config/schema/complete.ts'
 import { parseAddress } from '../../config/values/address-errors.ts'
+import { canonicalKey, keyFormOf, type KeyForm } from '../../config/values/map-keys.ts'
 import type { Steps } from '../../slices/steps.ts'
 import { mapsMessages } from './messages/en.ts'
-import type { MapEntry } from './schema.ts'
+import type { MapEntry, NamedMap } from './schema.ts'
 
 export const kinds = ['exact', 'prefix', 'suffix', 'regex', 'network'] as const
 export type EntryKind = (typeof kinds)[number]
@@ -22,8 +23,9 @@ export function keyOf(entry: EntryKey): string {
 }
 
 /** Equal for two spellings of one key. */
-export function identityOf(entry: EntryKey, ignoreCase = false): string {
-  const [kind, key] = [kindOf(entry), keyOf(entry)]
+export function identityOf(entry: EntryKey, ignoreCase = false, form: KeyForm = 'text'): string {
+  const kind = kindOf(entry)
+  const key = kind === 'regex' || kind === 'network' ? keyOf(entry) : canonicalKey(keyOf(entry), form, kind)
   if (kind === 'network') {
     const [address, bits] = key.split('/')
     const words = new Uint32Array(4)
@@ -35,18 +37,20 @@ export function identityOf(entry: EntryKey, ignoreCase = false): string {
 
 /** Removes entries, and then sets others. An existing key keeps its position, and a new one comes last. */
 export function* editEntries(
-  entries: readonly MapEntry[],
+  { entries, ignoreCase, key: template }: NamedMap,
   { set = [], remove = [] }: { readonly set?: readonly MapEntry[]; readonly remove?: readonly EntryKey[] },
-  ignoreCase: boolean | undefined,
   out: ProblemList,
 ): Steps<MapEntry[]> {
-  const missing = new Map(remove.map((key, index) => [identityOf(key, ignoreCase), index]))
-  const added = new Map(set.map((entry) => [identityOf(entry, ignoreCase), entry]))
+  const form = keyFormOf(template)
+  const missing = new Map(remove.map((key, index) => [identityOf(key, ignoreCase, form), index]))
+  const added = new Map(set.map((entry) => [identityOf(entry, ignoreCase, form), entry]))
+  const edited = new Set([...missing.keys(), ...added.keys()])
   const result: MapEntry[] = []
   for (const [index, entry] of entries.entries()) {
     if (index % entriesPerStep === 0) yield
-    const identity = missing.size + added.size === 0 ? '' : identityOf(entry, ignoreCase)
-    if (missing.delete(identity)) continue
+    const identity = edited.size === 0 ? '' : identityOf(entry, ignoreCase, form)
+    // A stored map can have several spellings of one key.
+    if (missing.delete(identity) || (edited.has(identity) && !added.has(identity))) continue
     result.push(added.get(identity) ?? entry)
     added.delete(identity)
   }

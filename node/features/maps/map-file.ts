@@ -2,12 +2,17 @@
 import { verbatim } from '../../../messages/en/common.ts'
 import { ProblemList } from '../../config/schema/complete.ts'
 import type { Problem } from '../../config/schema/document.ts'
-import { identityOf, type EntryKind } from './entries.ts'
+import { keyFormOf } from '../../config/values/map-keys.ts'
+import { identityOf, keyOf, kindOf, type EntryKind } from './entries.ts'
 import { checkKey } from './rules.ts'
 import type { MapEntry } from './schema.ts'
 
 interface FileOptions {
-  readonly match: EntryKind
+  /** Undefined: as the entries in `present` match. */
+  readonly match?: EntryKind | undefined
+  /** The entries that the file replaces, and their map's `key`. */
+  readonly present?: readonly MapEntry[]
+  readonly key?: string | undefined
   readonly ignoreCase?: boolean | undefined
   /** The file's name says that it is CSV. */
   readonly isCsv?: boolean
@@ -51,8 +56,24 @@ function splitterOf(lines: readonly string[], isCsv: boolean): Splitter {
   return separator === undefined ? splitAtSpace : csvSplitter(separator.replace('|', '\\|'))
 }
 
+/** How a key of the file matches; undefined: the map has several candidates. */
+type KindChooser = (key: string) => EntryKind | undefined
+
+function kindChooser({ match, present = [] }: FileOptions, isNginx: boolean): KindChooser {
+  if (match !== undefined) return () => match
+  const byKey = new Map<string, EntryKind | undefined>()
+  for (const entry of present) {
+    // An nginx file marks its regular expressions.
+    if (!isNginx || entry.regex === undefined)
+      byKey.set(keyOf(entry), byKey.has(keyOf(entry)) ? undefined : kindOf(entry))
+  }
+  if (byKey.size === 0) return () => 'exact'
+  const [first, ...others] = new Set(byKey.values())
+  return (key) => (others.length === 0 ? first : byKey.get(key))
+}
+
 /** @returns a text: why the columns are no entry */
-function entryOf(columns: readonly string[] | undefined, isNginx: boolean, match: EntryKind): MapEntry | string {
+function entryOf(columns: readonly string[] | undefined, isNginx: boolean, choose: KindChooser): MapEntry | string {
   const [key = '', value] = columns ?? []
   if (isNginx && /^(default|hostnames|include|volatile|ranges)$|^\*\.|\.\*$/.test(key) && !key.startsWith('~'))
     return 'this nginx syntax is not a plain entry; use haechi import, or --default for the default'
@@ -61,9 +82,10 @@ function entryOf(columns: readonly string[] | undefined, isNginx: boolean, match
     return 'column titles must be in the first row, with the key first'
   if (/[\p{Cc}\p{Cf}]/u.test(key) || /\p{Cc}/u.test(value))
     return 'has a tab or an invisible character in the key or the value'
-  return isNginx && key.startsWith('~')
-    ? { regex: key.slice(1).replace(/^\*/, '(?i)'), value }
-    : { [match]: key, value }
+  if (isNginx && key.startsWith('~')) return { regex: key.slice(1).replace(/^\*/, '(?i)'), value }
+  const kind = choose(key)
+  if (kind !== undefined) return { [kind]: key, value }
+  return 'the map has several match types; add this key with haechi map set --match, or give --match for all keys'
 }
 
 /** `text` has LF line ends. With any problem, `entries` is incomplete. */
@@ -83,15 +105,17 @@ export function readMapFile(text: string, options: FileOptions): { entries: MapE
       .toLowerCase() === 'key,value'
   )
     rows.shift()
+  const choose = kindChooser(options, split === splitNginx)
+  const form = keyFormOf(options.key)
   const found = new Map<string, { entry: MapEntry; line: number }>()
   const out = new ProblemList()
   const problems: Problem[] = []
   for (const { content, line } of rows) {
-    const entry = entryOf(split(content), split === splitNginx, options.match)
+    const entry = entryOf(split(content), split === splitNginx, choose)
     if (typeof entry === 'string') out.add('', verbatim(entry))
     else {
       checkKey(entry, '', out)
-      const identity = identityOf(entry, options.ignoreCase)
+      const identity = identityOf(entry, options.ignoreCase, form)
       const first = found.get(identity)
       if (first === undefined) found.set(identity, { entry, line })
       else if (first.entry.value !== entry.value)

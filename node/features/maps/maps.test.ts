@@ -8,6 +8,8 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateInput } from '../../config/typed.ts'
 import { frozen } from '../../config/values/frozen.ts'
 import { mapSetOf } from '../../proxy/runtime/maps.ts'
+import { ProblemList } from '../../config/schema/complete.ts'
+import { editEntries } from './entries.ts'
 import { readMapFile } from './map-file.ts'
 import { mapsRules } from './rules.ts'
 
@@ -124,4 +126,30 @@ test('map files are read as HAProxy, nginx and spreadsheets write them', (t) => 
     [2, 3],
   )
   t.like(readMapFile('10.0.0.1/8 a', { match: 'network' }).problems, [{ line: 1 }])
+})
+
+test('keys for paths, hosts and addresses match in every spelling', (t) => {
+  const paths = [{ exact: '/café' }, { prefix: '/%7ea//' }, { exact: '/a@b' }, { regex: '^/%c3%a9@(.*)', value: '$1' }]
+  t.is(lookups({ key: '$path' }, paths, ['/caf%c3%a9', '/~a/x', '/a%40b', '/%C3%A9%40x', '/A@b']), '0 1 2 x -')
+  const hosts = [{ exact: 'A.Example.' }, { suffix: '.bücher.de' }, { prefix: 'WWW.' }, { regex: '^API' }]
+  t.is(lookups({ key: '${host}' }, hosts, ['a.example', 'a.xn--bcher-kva.de', 'www.a', 'api.a', 'wwwa']), '0 1 2 3 -')
+  t.is(lookups({ key: '$host$path' }, [{ prefix: 'A.example/É' }], ['a.example/%C3%89x']), '0')
+  t.is(lookups({ key: '$client_ip' }, [{ exact: '2001:DB8:0::01' }], ['2001:db8::1']), '0')
+  t.is(lookups({ key: '${query.a}' }, [{ exact: 'A%40' }], ['A%40', 'A@', 'a%40']), '0 - -')
+})
+
+test('an edit replaces or removes every spelling of its key', (t) => {
+  const entries = ['A.example', 'a.example'].map((exact) => ({ exact, value: 'old' }))
+  const map = valid({ maps: [{ name: 'm', key: '$host', entries }] }).maps![0]!
+  const set = [{ exact: 'a.example', value: 'new' }]
+  t.deepEqual(atOnce(editEntries(map, { set }, new ProblemList())), set)
+  t.deepEqual(atOnce(editEntries(map, { remove: [{ exact: 'a.example.' }] }, new ProblemList())), [])
+})
+
+test('a file keeps the match types of the entries that it replaces', (t) => {
+  const network = { network: '10.0.0.0/8', value: 'x' }
+  t.deepEqual(readMapFile('::1 x', { present: [network] }).entries, [{ network: '::1', value: 'x' }])
+  const present = [network, { suffix: '.org', value: 'x' }]
+  t.deepEqual(readMapFile('10.0.0.0/8 x\n.org x', { present }).entries, present)
+  t.regex(readMapFile('.net x', { present }).problems[0]!.message, /several match types/)
 })

@@ -2,6 +2,7 @@
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Steps } from '../../slices/steps.ts'
 import { parseAddress } from '../shared/address.ts'
+import { canonicalKey, keyFormOf } from '../../config/values/map-keys.ts'
 import { hashKey, Kind, lowerCase, maxNetworkKeyBytes, sameCase, writeNetwork, type MapData } from './layout.ts'
 
 export type MapSettings = NonNullable<ConfigurationDocument['maps']>[number]
@@ -19,7 +20,8 @@ export function* compileMap(map: MapSettings): Steps<MapData> {
 
 function* build(map: MapSettings): Steps<MapData> {
   const { entries } = map
-  const bytes = Buffer.from(new SharedArrayBuffer(yield* sizeOf(map)))
+  const { keys, size } = yield* keysOf(map)
+  const bytes = Buffer.from(new SharedArrayBuffer(size))
   const offsets = new Int32Array(new SharedArrayBuffer(4 * (2 * entries.length + 1)))
   const capacity = 2 ** Math.ceil(Math.log2(2 * entries.length + 1))
   const slots = new Int32Array(new SharedArrayBuffer(8 * capacity))
@@ -30,7 +32,7 @@ function* build(map: MapSettings): Steps<MapData> {
   let at = 0
   for (let index = 0; index < entries.length; index++) {
     if (index % entriesPerStep === 0) yield
-    const { exact, prefix, suffix, network, regex, value } = entries[index]!
+    const { exact, prefix, network, regex, value } = entries[index]!
     const start = at
     let hash: number | undefined
     if (regex !== undefined) patterns.push({ index, regex })
@@ -43,7 +45,7 @@ function* build(map: MapSettings): Steps<MapData> {
       hash = hashKey(Kind.network, bytes, start, at, sameCase)
     } else {
       const kind = exact !== undefined ? 'exact' : prefix !== undefined ? 'prefix' : 'suffix'
-      at += bytes.write(exact ?? prefix ?? suffix!, at)
+      at += bytes.write(keys[index]!, at)
       if (kind !== 'exact') lengths[kind].add(at - start)
       hash = hashKey(Kind[kind], bytes, start, at, fold)
     }
@@ -73,13 +75,19 @@ function* build(map: MapSettings): Steps<MapData> {
   }
 }
 
-function* sizeOf({ entries }: MapSettings): Steps<number> {
+/** The canonical keys of the entries that match text, and the bytes that all entries need. */
+function* keysOf({ entries, key: template }: MapSettings): Steps<{ keys: (string | undefined)[]; size: number }> {
+  const form = keyFormOf(template)
+  const keys: (string | undefined)[] = []
   let size = 0
   for (let index = 0; index < entries.length; index++) {
     if (index % entriesPerStep === 0) yield
     const { exact, prefix, suffix, value } = entries[index]!
-    const key = exact ?? prefix ?? suffix
+    const text = exact ?? prefix ?? suffix
+    const key =
+      text && canonicalKey(text, form, exact !== undefined ? 'exact' : prefix !== undefined ? 'prefix' : 'suffix')
+    keys.push(key)
     size += (key === undefined ? maxNetworkKeyBytes : Buffer.byteLength(key)) + Buffer.byteLength(value)
   }
-  return size
+  return { keys, size }
 }

@@ -1,8 +1,11 @@
 /** Lookups in a compiled map. Only regular expressions cost more as their number grows. */
-import { regexOf, type Regex } from '../../config/values/regex.ts'
+import { canonicalPathPattern } from '../../config/values/path.ts'
+import { compilePattern } from '../../config/values/pattern.ts'
+import { Regex, regexOf } from '../../config/values/regex.ts'
 import { parseAddress } from '../shared/address.ts'
 import type { MapValue, Scope } from '../variables/scope.ts'
 import { TextTemplate } from '../variables/template.ts'
+import { canonicalKey, keyFormOf, type KeyForm } from '../../config/values/map-keys.ts'
 import {
   Counter,
   finishHash,
@@ -39,13 +42,19 @@ export class MapTable {
   readonly #templates = new Map<number, TextTemplate>()
   #key: TextTemplate | undefined
   /** By position in `patterns`, compiled on first use. */
-  readonly #regexes: Regex[] = []
-  /** The pattern that the last `indexOf` has chosen; -1: none. */
-  #pattern = -1
+  readonly #regexes: { readonly asWritten: Regex; readonly canonical: Regex }[] = []
+  readonly #form: KeyForm
+  readonly #hasPath: boolean
+  /** The pattern that the last lookup has chosen, and the part of `scratch` in which it was found. */
+  #matched: Regex | undefined
+  #matchedStart = 0
+  #matchedEnd = 0
 
   constructor(data: MapData) {
     this.id = data.id
     this.#data = data
+    this.#form = keyFormOf(data.key)
+    this.#hasPath = this.#form === 'path' || this.#form === 'url'
     this.#bytes = Buffer.from(data.bytes.buffer)
     this.#fold = data.ignoreCase ? lowerCase : sameCase
     this.#fallback = Buffer.from(data.fallback ?? '').toString('latin1')
@@ -55,32 +64,40 @@ export class MapTable {
   valueFor(scope: Scope): string | MapValue | undefined {
     const key = (this.#key ??= new TextTemplate(this.#data.key)).text(scope)
     if (key === undefined) return undefined
-    const index = this.#find(key, 'latin1')
+    // The variables for hosts and addresses are canonical already.
+    const index = this.#find(key, this.#hasPath ? canonicalKey(key, this.#form) : key, 'latin1')
     const value = index < 0 ? this.#fallback : this.#valueAt(index, 'latin1')
     if (!this.#isTemplate(value)) return value
     if (!this.#templates.has(index)) {
       if (this.#templates.size === maxTemplates) this.#templates.clear()
       this.#templates.set(index, new TextTemplate(Buffer.from(value, 'latin1').toString()))
     }
-    return { template: this.#templates.get(index)!, captures: this.#captures(key.length, 'latin1'), key: this.#key }
+    return { template: this.#templates.get(index)!, captures: this.#captures('latin1'), key: this.#key }
   }
 
   /** The value for any key, or the default. Captures are filled in, and other variables stay as they are written. */
   lookupText(key: string): string | undefined {
-    const index = this.#find(key, 'utf8')
+    const index = this.indexOf(key)
     const value = index < 0 ? this.#data.fallback : this.#valueAt(index, 'utf8')
     if (value === undefined || !this.#isTemplate(value)) return value
-    const captures = this.#captures(Buffer.byteLength(key), 'utf8')
+    const captures = this.#captures('utf8')
     return value.replaceAll(
       /\$(?:\$|(\d)|\{(\d)\})/g,
       (_whole, bare?: string, braced?: string) => captures[Number(bare ?? braced)] ?? '$',
     )
   }
 
-  /** Looks a key up, counts that, and leaves the key in `scratch`. */
-  #find(key: string, encoding: BufferEncoding): number {
-    if (scratch.length < 3 * key.length) scratch = Buffer.allocUnsafeSlow(3 * key.length)
-    const index = this.indexOf(scratch, 0, scratch.write(key, encoding))
+  /** The index of the entry that wins; -1: none matches. */
+  indexOf(key: string): number {
+    return this.#find(key, canonicalKey(key, this.#form), 'utf8')
+  }
+
+  /** Looks a key up, counts that, and leaves both of its forms in `scratch`. */
+  #find(key: string, canonical: string, encoding: BufferEncoding): number {
+    const room = 3 * (key.length + canonical.length)
+    if (scratch.length < room) scratch = Buffer.allocUnsafeSlow(room)
+    const end = scratch.write(canonical, encoding)
+    const index = this.#search(scratch, end, key === canonical ? end : end + scratch.write(key, end, encoding))
     Atomics.add(this.#data.counters, index < 0 ? Counter.misses : Counter.hits, 1n)
     return index
   }
@@ -91,32 +108,50 @@ export class MapTable {
   }
 
   #isTemplate(value: string): boolean {
-    return (this.#data.hasVariables || this.#pattern >= 0) && value.includes('$')
+    return (this.#data.hasVariables || this.#matched !== undefined) && value.includes('$')
   }
 
   /** `$0` to `$9` of the last lookup. */
-  #captures(keyBytes: number, encoding: BufferEncoding): string[] {
-    if (this.#pattern < 0) return []
-    this.#regexes[this.#pattern]!.exec(scratch, 0, keyBytes, groups.fill(-1))
+  #captures(encoding: BufferEncoding): string[] {
+    if (this.#matched === undefined) return []
+    this.#matched.exec(scratch, this.#matchedStart, this.#matchedEnd, groups.fill(-1))
     return Array.from({ length: groups.length / 2 }, (_, i) =>
       scratch.toString(encoding, groups[2 * i], groups[2 * i + 1]),
     )
   }
 
-  /** The index of the entry that wins; -1: none matches. */
-  indexOf(key: Buffer, start: number, end: number): number {
+  /** `key` has the canonical form up to `end`, followed by the original up to `originalEnd` if that differs. */
+  #search(key: Buffer, end: number, originalEnd: number): number {
     const { isListed, patterns } = this.#data
-    this.#pattern = -1
-    let best = this.#probe(hashKey(Kind.exact, key, start, end, this.#fold), key, start, end, this.#fold)
-    if (best < 0 || isListed) best = this.#byNetwork(best, key, start, end)
-    if (best < 0 || isListed) best = this.#byAffix(best, Kind.suffix, key, start, end)
-    if (best < 0 || isListed) best = this.#byAffix(best, Kind.prefix, key, start, end)
+    const originalStart = originalEnd > end ? end : 0
+    this.#matched = undefined
+    let best = this.#probe(hashKey(Kind.exact, key, 0, end, this.#fold), key, 0, end, this.#fold)
+    if (best < 0 || isListed) best = this.#byNetwork(best, key, 0, end)
+    if (best < 0 || isListed) best = this.#byAffix(best, Kind.suffix, key, 0, end)
+    if (best < 0 || isListed) best = this.#byAffix(best, Kind.prefix, key, 0, end)
     for (let i = 0; i < patterns.length && (best < 0 || (isListed && patterns[i]!.index < best)); i++) {
-      if (!(this.#regexes[i] ??= regexOf(patterns[i]!.regex)).test(key, start, end)) continue
-      this.#pattern = i
-      return patterns[i]!.index
+      const { index, regex } = patterns[i]!
+      const { asWritten, canonical } = (this.#regexes[i] ??= this.#compile(regex))
+      // The original first, so that captures keep the client's escapes.
+      if (this.#matches(asWritten, originalStart, originalEnd)) return index
+      if ((canonical !== asWritten || originalStart > 0) && this.#matches(canonical, 0, end)) return index
     }
     return best
+  }
+
+  #compile(pattern: string): { asWritten: Regex; canonical: Regex } {
+    const asWritten = regexOf(pattern, this.#form === 'host')
+    const text = this.#hasPath ? canonicalPathPattern(pattern) : pattern
+    const compiled = text === pattern ? undefined : compilePattern(text)
+    return { asWritten, canonical: compiled?.ok === true ? new Regex(compiled.pattern) : asWritten }
+  }
+
+  #matches(regex: Regex, start: number, end: number): boolean {
+    if (!regex.test(scratch, start, end)) return false
+    this.#matched = regex
+    this.#matchedStart = start
+    this.#matchedEnd = end
+    return true
   }
 
   /** @param longer an entry that is more specific than `best`, or -1 */

@@ -52,3 +52,20 @@ for (const [host, target, expected] of [
     t.is(told.pools[0]?.pool ?? (told.location || String(told.status)), expected)
   })
 }
+
+test('a deny list of paths matches every spelling of a request', (t) => {
+  const routes = [{ name: 'deny', match: { values: [{ value: '${map.denied}' }] }, respond: { status: 403 } }]
+  const proxy = new FakeProxy({
+    maps: [{ name: 'denied', key: '$path', entries: [{ exact: '/café/@a', value: 'yes' }] }],
+    listeners: [{ ...document.listeners[0], routes }],
+  })
+  for (const [target, status] of [
+    ['/caf%c3%a9/@a', '403'],
+    ['//caf%C3%A9/%40a', '403'],
+    ['/caf%C3%A9%2F@a', '400'],
+  ] as const) {
+    const client = proxy.client()
+    client.receives(`GET ${target} HTTP/1.1\r\nHost: a\r\n\r\n`)
+    t.is(client.sent.slice(9, 12), status)
+  }
+})
