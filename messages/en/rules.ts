@@ -278,6 +278,10 @@ export const rulesMessages = defineMessages('rules', {
   passthroughNeedsHosts: 'expected at least one host: a tls-passthrough listener routes by server name (SNI)',
   passthroughRequestTimeout:
     'has no meaning on a listener of protocol tls-passthrough, which does not see where a request ends; `tunnel` ends idle connections',
+  rewriteReachesGuard:
+    'can lead to paths that "{{route}}" guards with `{{guard}}`; unless that is intended, set `rewrite.last` or guard those paths here too',
+  fileReachesGuard:
+    'can serve a file that "{{route}}" guards with `{{guard}}`; unless that is intended, name another file or guard this route too',
   passthroughBypasses: 'would bypass `{{guard}}` of the listener, which needs TLS termination',
   passthroughRouteField:
     'has no meaning on a listener of protocol tls-passthrough, which routes only by server name (SNI)',

@@ -3,7 +3,7 @@ import { changesMessages } from '../../messages/en/changes.ts'
 import { reviewMessages } from '../../messages/en/review.ts'
 import type { Message } from '../../messages/message.ts'
 import type { Listener, Pool, Route } from '../config/schema/document.ts'
-import { filterSettingsOf, type FilterName } from '../config/schema/filter-settings.ts'
+import type { FilterName } from '../config/schema/filter-settings.ts'
 import { afterRedirects, beforeRateLimits } from '../features/assessments.ts'
 import { Redirection } from '../proxy/filters/redirect.ts'
 import { sourceHash } from '../proxy/http/action.ts'
@@ -15,7 +15,7 @@ import { compileMap } from '../proxy/maps/compile.ts'
 import { mappedPool, mapSourceOf } from '../proxy/maps/source.ts'
 import { predictReroute } from '../proxy/route/rerouting.ts'
 import { mapSetOf } from '../proxy/runtime/maps.ts'
-import { routePlanOf, type RoutePlan } from '../proxy/route/plan.ts'
+import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../proxy/route/plan.ts'
 import { mapSteps, type Steps } from '../slices/steps.ts'
 import { accessOf } from './access-lists.ts'
 import type { AnyAssessment, Assessment, AssessmentContext, Doubt, Reply, Verdict } from './model/assessment.ts'
@@ -29,6 +29,8 @@ export interface PredictorContext extends AssessmentContext {
   /** Both documents share these two, so that an unchanged route is compiled once. */
   readonly plans: Map<Route, RoutePlan>
   readonly rules: RuleCache
+  /** A number for each pool of either document. */
+  readonly poolSlots: ReadonlyMap<string, number>
 }
 
 /** The variables whose values a sampled request has. */
@@ -43,8 +45,6 @@ const recordedVariables: ReadonlySet<string> = new Set([
   'geo_country',
   'geo_asn',
 ])
-
-const noSlots: ReadonlyMap<string, number> = new Map()
 
 /** The reply of a pool that its configuration keeps from serving. */
 export function poolRefusal({ name, maintenance, members, discover = [] }: Pool): Reply | undefined {
@@ -72,7 +72,7 @@ export class Predictor {
 
   static *of(listener: Listener, context: PredictorContext): Steps<Predictor> {
     const routes = yield* mapSteps(listener.routes, (route) => {
-      const plan = context.plans.get(route) ?? routePlanOf(route, 0, noSlots)
+      const plan = context.plans.get(route) ?? routePlanOf(route, 0, context.poolSlots)
       context.plans.set(route, plan)
       // The matcher would otherwise compile all rules in one step.
       context.rules.rulesOf(plan, listener.normalizePath ?? 'match', ascii)
@@ -91,7 +91,11 @@ export class Predictor {
     this.#listener = listener
     this.#context = context
     this.#refusalOf = refusalOf
-    const plan = { routes, normalizePath: listener.normalizePath ?? 'match', settings: filterSettingsOf(listener) }
+    const plan = {
+      routes,
+      normalizePath: listener.normalizePath ?? 'match',
+      ...listenerDefaultsOf(listener, context.poolSlots),
+    }
     this.#matcher = new Matcher(plan, ascii, { ofClient: (address) => this.#locate(address) }, context.rules)
     this.#matcher.scope.maps = mapSourceOf(mapSetOf(context.document.maps))
     const routeOf = new Map(routes.map((one, index) => [one, listener.routes[index]]))

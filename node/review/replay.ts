@@ -35,9 +35,10 @@ export class Replay {
   constructor(active: ConfigurationDocument, draft: ConfigurationDocument, services: AssessmentContext['services']) {
     const plans = new Map<Route, RoutePlan>()
     const rules = new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules))
+    const poolSlots = new Map([...active.pools, ...draft.pools].map(({ name }, slot) => [name, slot]))
     const contextOf = (document: ConfigurationDocument): PredictorContext => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
-      return { document, services, plans, rules, canLocate, pools: byName(document.pools) }
+      return { document, services, plans, rules, poolSlots, canLocate, pools: byName(document.pools) }
     }
     this.#active = contextOf(active)
     this.#draft = contextOf(draft)

@@ -1,10 +1,11 @@
-/** Writes docs/reference/configuration.md and ../field-metadata.ts: `node node/config/reference/generate.ts`. */
+/** Writes the files that are derived from the schema: `node node/config/reference/generate.ts`. */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { metadataSource } from './metadata.ts'
+import { guardFieldsSource, metadataSource } from './metadata.ts'
 import { referenceMarkdown } from './reference.ts'
 
 const directory = fileURLToPath(new URL('../../../docs/reference/', import.meta.url))
 mkdirSync(directory, { recursive: true })
 writeFileSync(`${directory}configuration.md`, referenceMarkdown())
 writeFileSync(new URL('../field-metadata.ts', import.meta.url), metadataSource())
+writeFileSync(new URL('../values/guard-fields.ts', import.meta.url), guardFieldsSource())

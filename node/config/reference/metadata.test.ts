@@ -3,16 +3,25 @@
  */
 import test from 'ava'
 import { readFileSync } from 'node:fs'
+import { filterFields } from '../schema/feature-fields.ts'
 import { schemaFields } from '../schema/fields.ts'
 import { compile, ProblemList } from '../schema/complete.ts'
 import { ConfigurationDocument } from '../schema/document.ts'
 import { annotationsOf } from '../schema/base/parts.ts'
-import { metadataSource } from './metadata.ts'
+import { guardFieldsSource, metadataSource } from './metadata.ts'
 
 const fields = schemaFields()
 
 test('node/config/field-metadata.ts is up to date (node node/config/reference/generate.ts)', (t) => {
   t.is(readFileSync(new URL('../field-metadata.ts', import.meta.url), 'utf8'), metadataSource())
+})
+
+test('node/config/values/guard-fields.ts is up to date (node node/config/reference/generate.ts)', (t) => {
+  t.is(readFileSync(new URL('../values/guard-fields.ts', import.meta.url), 'utf8'), guardFieldsSource())
+})
+
+test('every filter states whether it is a guard', (t) => {
+  for (const [name, schema] of Object.entries(filterFields)) t.not(annotationsOf(schema).guard, undefined, name)
 })
 
 test('annotations are not part of the JSON Schema', (t) => {

@@ -64,3 +64,15 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
 ${lines.join('')}}
 `
 }
+
+/** The source text of `../values/guard-fields.ts`, for workers, which do not load the schema. */
+export function guardFieldsSource(): string {
+  const lines = schemaFields().flatMap(({ name, schema }) => {
+    const { guard } = annotationsOf(schema)
+    return guard ? [`  ${name}: '${guard}',\n`] : []
+  })
+  return `/** Generated from the \`guard\` annotations by \`node node/config/reference/generate.ts\`. Do not edit. */
+export const guardFields = {
+${[...new Set(lines)].sort().join('')}} as const
+`
+}

@@ -2,28 +2,17 @@
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { Listener, Pool } from '../schema/document.ts'
+import { guardFields } from '../values/guard-fields.ts'
+import { guardNames, isEnabled } from '../values/guards.ts'
 
 const routeFields = new Set(['name', 'hosts', 'pool', 'passthrough'])
 /** A Kubernetes TLSRoute has weighted backends. */
 const managedFields = new Set([...routeFields, 'pools'])
-const requestGuards = [
-  'access',
-  'auth',
-  'challenge',
-  'clientAddress',
-  'geo',
-  'maxRequestBodyBytes',
-  'rateLimit',
-  'scripts',
-  'waf',
-]
+const requestGuards = guardNames.filter((name) => guardFields[name] === 'request')
 
 /** The first of a listener's settings that works only on decrypted requests, and may refuse them. */
 export function requestGuardOf(settings: Readonly<Record<string, unknown>>): string | undefined {
-  return requestGuards.find((name) => {
-    const value = settings[name] as { readonly enabled?: boolean } | 0 | undefined
-    return value !== undefined && value !== 0 && value.enabled !== false
-  })
+  return requestGuards.find((name) => isEnabled(settings[name]))
 }
 
 export function checkPassthroughRoutes(

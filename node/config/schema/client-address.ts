@@ -38,5 +38,5 @@ const ClientAddress = Type.Object(
 )
 
 export const clientAddressFields = {
-  clientAddress: annotated(Type.Optional(ClientAddress), { level: 6, appliesTo: httpProtocols }),
+  clientAddress: annotated(Type.Optional(ClientAddress), { level: 6, guard: 'request', appliesTo: httpProtocols }),
 }

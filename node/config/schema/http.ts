@@ -103,7 +103,7 @@ export const listenerHttpFields = {
   ),
   maxRequestBodyBytes: annotated(
     bodyLimit('http: largest request body; a larger one gets 413. 0 or left out: no limit.'),
-    { appliesTo: httpProtocols, unit: 'bytes', implied: 0 },
+    { appliesTo: httpProtocols, unit: 'bytes', implied: 0, guard: 'request' },
   ),
   rewriteResponse: annotated(Type.Optional(RewriteResponse), { appliesTo: httpProtocols }),
   errorPages: annotated(
@@ -118,7 +118,9 @@ export const listenerHttpFields = {
 }
 
 export const routeHttpFields = {
-  maxRequestBodyBytes: bodyLimit('Overrides the listener’s `maxRequestBodyBytes`. 0: no limit.'),
+  maxRequestBodyBytes: annotated(bodyLimit('Overrides the listener’s `maxRequestBodyBytes`. 0: no limit.'), {
+    guard: 'request',
+  }),
   rewriteResponse: Type.Optional(RewriteResponse),
 }
 

@@ -5,6 +5,7 @@
 import { prependProblems } from '../rules/bgp.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import { reachableGuards } from './reachable-guards.ts'
 import { pathProblems } from './route-paths.ts'
 import { coded } from '../../../messages/message.ts'
 import { checkDocument } from '../validate.ts'
@@ -50,7 +51,7 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     return isNew ? { field, ...coded('message', fault) } : []
   })
   const ofFeatures = featureRules.flatMap((rules) => rules.warnings?.(document) ?? [])
-  return [...errors, ...variables, ...ofFeatures].slice(0, ProblemList.limit)
+  return [...errors, ...variables, ...ofFeatures, ...reachableGuards(document)].slice(0, ProblemList.limit)
 }
 
 function problemsOf(value: unknown): Problem[] {

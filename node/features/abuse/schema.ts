@@ -31,7 +31,7 @@ const ban = FilterField(
     ),
   },
   'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply.',
-  { level: 5 },
+  { level: 5, guard: 'connection' },
 )
 
 const challenge = FilterField(

@@ -81,7 +81,7 @@ const cache = FilterField(
     }),
   },
   'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members.',
-  { level: 5 },
+  { level: 5, guard: false },
 )
 
 const CacheStore = Type.Object(

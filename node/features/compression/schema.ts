@@ -56,7 +56,7 @@ export const compressionSchema = {
         }),
       },
       'Compresses responses with zstd, brotli or gzip. A route’s value replaces the listener’s. Left out: off.',
-      { level: 5 },
+      { level: 5, guard: false },
     ),
   },
   patternText: { [mediaTypePattern]: compressionMessages.mediaType() },

@@ -39,7 +39,7 @@ const cors = FilterField(
     preflightMaxAge: Duration('10m', 'How long a browser may cache the result of a preflight.'),
   },
   'Cross-origin resource sharing. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener.',
-  { level: 5 },
+  { level: 5, guard: false },
 )
 
 export const corsSchema = {

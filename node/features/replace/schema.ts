@@ -36,7 +36,7 @@ export const replaceSchema = {
         ignoreCase: Type.Boolean({ default: false, description: 'Whether ASCII letters match in either case.' }),
       },
       'Replaces text in response bodies. Members are asked for uncompressed responses.',
-      { level: 6 },
+      { level: 6, guard: false },
     ),
   },
   patternText: { [mediaRangePattern]: replaceMessages.mediaRange() },

@@ -37,5 +37,5 @@ export const scriptSchema = {
       { level: 6, describeEntry: scriptsMessages.entry, administratorOnly },
     ),
   },
-  filters: { scripts: annotated(Type.Optional(ScriptNames), { level: 6, administratorOnly }) },
+  filters: { scripts: annotated(Type.Optional(ScriptNames), { level: 6, guard: 'request', administratorOnly }) },
 } satisfies FeatureSchema

@@ -3,6 +3,7 @@
  * exceptions becomes an ordered list of routes. Pure.
  */
 import { addressBytes, contains, readNetwork } from '../../config/values/cidr.ts'
+import { isGuard } from '../../config/values/guards.ts'
 import type { Part, Source } from './draft.ts'
 
 /** All that is there must hold; within one list one entry is enough (header fields, cookies, query: each must hold). */
@@ -283,10 +284,11 @@ export function forListener(match: RouteMatch, secure: boolean): RouteMatch | un
  * would also change a rewrite.
  */
 export function routeOf(rules: RouteMatch, action: Part): Part {
-  const { respond, auth, rewrite } = action as { respond?: { status?: number }; auth?: Part; rewrite?: Part }
-  const isGuard = (respond?.status ?? 0) >= 400 || auth !== undefined
+  const { rewrite } = action as { rewrite?: Part }
   const pathRegex = /^\(\?i\)(.+)/.exec(rules.pathRegex ?? '')?.[1]
-  if (!isGuard || pathRegex === undefined || rewrite?.['regex'] !== undefined) return { ...fieldsOf(rules), ...action }
+  // Every nginx location has a body limit by default, including those that exist to admit requests.
+  const refuses = isGuard({ ...action, maxRequestBodyBytes: 0 })
+  if (!refuses || pathRegex === undefined || rewrite?.['regex'] !== undefined) return { ...fieldsOf(rules), ...action }
   const fields = fieldsOf({ ...rules, pathRegex })
   return { ...fields, match: { ...(fields['match'] as Part), ignoreCase: true }, ...action }
 }

@@ -2,14 +2,13 @@
 import { setImmediate } from 'node:timers/promises'
 import { readAddress } from '../../config/values/address.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import { Redirection } from '../filters/redirect.ts'
 import type { RouteExplanation, RouteQuestion, RouteRuleKind } from './explanation.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { Head } from '../http/message/head.ts'
 import { normalTarget, rewritesTarget, Rewriting } from '../route/rewriting.ts'
 import { Matcher, noRoute, refusedPath } from '../route/matcher.ts'
-import { routePlanOf, type RoutePlan } from '../route/plan.ts'
+import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../route/plan.ts'
 import { predictReroute } from '../route/rerouting.ts'
 import { compileMap } from '../maps/compile.ts'
 import { mappedPool, mapSourceOf } from '../maps/source.ts'
@@ -96,7 +95,11 @@ function* explainHead(
     if (routes.length % routesPerSlice === 0) yield
     routes.push({ name: plan.name, matches: takes(plan), fails: kinds.filter((kind) => !takes(only(plan, kind))) })
   }
-  const matcher = new Matcher({ routes: plans, normalizePath, settings: filterSettingsOf(listener) }, ascii, locator)
+  const matcher = new Matcher(
+    { routes: plans, normalizePath, ...listenerDefaultsOf(listener, poolIndex) },
+    ascii,
+    locator,
+  )
   matcher.scope.maps = maps
   const index = matcher.match(head, buffer, client.address, client)
   if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }

@@ -1,11 +1,12 @@
 /** Chooses a route: a listener's routes, prepared for matching on the bytes of a request head. Pure. */
 import { addressBytes, contains, type Network } from '../../config/values/cidr.ts'
+import { isDenyRoute } from '../../config/values/guards.ts'
 import { regexOf, type Regex } from '../../config/values/regex.ts'
 import { maxTargetBytes, Method, type Head } from '../http/message/head.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
-import type { RoutePlan, ValueRulePlan } from './plan.ts'
-import { isDenyRoute, skipsGuard } from './route-guards.ts'
+import type { ListenerDefaults, RoutePlan, ValueRulePlan } from './plan.ts'
+import { restrictsClients, sharesBackend, skipsGuard, skipsLimit } from './route-guards.ts'
 import { same, ValueRules, type ValueMatcher } from './rules.ts'
 import type { ListenerPlan } from './table.ts'
 import { RequestScope, type ClientLocator, type ScopeClient } from './request-scope.ts'
@@ -42,6 +43,8 @@ class Rules {
   readonly sources: readonly Network[]
   readonly countries: ReadonlySet<string> | undefined
   readonly asns: ReadonlySet<number> | undefined
+  /** The `rewrite.prefix` of a route that is open to all clients, and does not select the route again. */
+  readonly openPrefix: Uint8Array | undefined
 
   constructor(route: RoutePlan, mode: PathMode, bytes: Bytes, valuesOf: ValuesOf) {
     this.suffixes = route.hostSuffixes
@@ -68,6 +71,9 @@ class Rules {
       this.methods !== 0 ||
       route.sources.length + route.countries.length + route.asns.length > 0 ||
       route.headers.length + route.cookies.length + route.query.length > 0
+    const { rewrite } = route
+    const isOpen = rewrite?.host === '' && rewrite.last !== true && !this.more && !restrictsClients(route)
+    this.openPrefix = isOpen && rewrite.prefix !== undefined ? bytes(rewrite.prefix) : undefined
   }
 }
 
@@ -105,7 +111,9 @@ for (const [name, method] of Object.entries(Method)) methodNames[method] = name.
 
 const slashPath = Uint8Array.of(0x2f)
 
-type MatchedListener = Pick<ListenerPlan, 'routes' | 'normalizePath'> & Partial<Pick<ListenerPlan, 'settings'>>
+const maxBodyBytesOf = (head: Head): number => (head.chunked ? Infinity : head.contentLength)
+
+type MatchedListener = Pick<ListenerPlan, 'routes' | 'normalizePath'> & ListenerDefaults
 
 export class Matcher {
   readonly #listener: MatchedListener
@@ -116,6 +124,8 @@ export class Matcher {
   readonly #anyHost: readonly number[]
   readonly #needsHost: boolean
   readonly #needsPath: boolean
+  readonly #checksRewrites: boolean
+  #rewritten: Uint8Array = new Uint8Array(0)
   readonly #mode: PathMode
   readonly #locator: ClientLocator
   #scope: RequestScope | undefined
@@ -160,6 +170,9 @@ export class Matcher {
     }
     this.#anyHost = any
     this.#needsHost = this.#rules.some((rules) => !rules.anyHost)
+    this.#checksRewrites =
+      this.#rules.some((rules) => rules.openPrefix !== undefined) &&
+      listener.routes.some((route, index) => !this.#rules[index]!.anyPath && restrictsClients(route))
     this.#needsPath =
       listener.normalizePath === 'forward' ||
       listener.routes.some(
@@ -191,12 +204,53 @@ export class Matcher {
    */
   match(head: Head, buffer: Buffer, source: Uint8Array, client?: ScopeClient): number {
     if (this.#rules.length === 0 && !this.#needsPath) return noRoute
-    if (this.#needsPath) {
-      if (!this.#readPath(head, buffer)) return refusedPath
-      if (!this.#isPlain) return this.#matchReadings(head, buffer, source, client)
-      this.#requestPath.set(this.path, this.pathStart, this.pathEnd, undefined)
-    }
+    if (!this.#needsPath) return this.#firstMatch(head, buffer, source, client)
+    if (!this.#readPath(head, buffer)) return refusedPath
+    const index = this.#matchPath(head, buffer, source, client)
+    if (!this.#checksRewrites || index < 0 || this.#rules[index]!.openPrefix === undefined) return index
+    return this.#checkRewrite(index, head, buffer, source, client)
+  }
+
+  #matchPath(head: Head, buffer: Buffer, source: Uint8Array, client?: ScopeClient): number {
+    if (!this.#isPlain) return this.#matchReadings(head, buffer, source, client)
+    this.#requestPath.set(this.path, this.pathStart, this.pathEnd, undefined)
     return this.#firstMatch(head, buffer, source, client)
+  }
+
+  /**
+   * Refuses a request whose rewritten path is restricted on the same backend. A restriction on the new prefix as a
+   * whole does not count, because the route exists to lead there.
+   */
+  #checkRewrite(index: number, head: Head, buffer: Buffer, source: Uint8Array, client?: ScopeClient): number {
+    const { path, pathStart, pathEnd, prefixLength } = this
+    const listener = this.#listener
+    const prefix = this.#rules[index]!.openPrefix!
+    const length = prefix.length + pathEnd - pathStart - prefixLength
+    if (length <= prefix.length + 1) return index
+    if (this.#rewritten.length < length) this.#rewritten = new Uint8Array(2 * length)
+    this.path = this.#rewritten
+    this.path.set(prefix)
+    for (let at = prefix.length; at < length; at++) this.path[at] = path[pathEnd - length + at]!
+    this.pathStart = 0
+    this.pathEnd = length
+    this.#isPlain = this.#mode === 'off' || isNormal(this.path, 0, length)
+    const found = this.#matchPath(head, buffer, source, client)
+    const route = listener.routes[index]!
+    const other = found < 0 || this.#rules[found]!.anyPath ? undefined : listener.routes[found]
+    let result = index
+    if (found === refusedPath || (other && restrictsClients(other) && skipsGuard(route, other, listener.settings))) {
+      this.path[prefix.length] = slashPath[0]!
+      this.pathEnd = prefix.length + 1
+      const parent = this.#matchPath(head, buffer, source, client)
+      // A deny route has no backend: it protects that of the paths around it.
+      const owner = other === undefined || isDenyRoute(other) ? listener.routes[parent] : other
+      if (parent !== found && sharesBackend(route, owner, listener)) result = isDenyRoute(other) ? found : refusedPath
+    }
+    this.path = path
+    this.pathStart = pathStart
+    this.pathEnd = pathEnd
+    this.prefixLength = prefixLength
+    return result
   }
 
   /**
@@ -229,8 +283,13 @@ export class Matcher {
     const { routes, settings } = this.#listener
     for (let i = 0; i < count; i++) {
       const other = this.#candidates[i]!
-      if (other !== chosen && skipsGuard(routes[chosen]!, other === noRoute ? undefined : routes[other], settings))
-        return other !== noRoute && isDenyRoute(routes[other]) ? other : refusedPath
+      if (other === chosen) continue
+      const route = other === noRoute ? undefined : routes[other]
+      if (
+        skipsGuard(routes[chosen], route, settings) ||
+        skipsLimit(routes[chosen]!, route, this.#listener, maxBodyBytesOf(head))
+      )
+        return isDenyRoute(route) ? other : refusedPath
     }
     this.prefixLength = prefixLength
     return evadesRewrite ? refusedPath : chosen
@@ -261,7 +320,7 @@ export class Matcher {
       if (prefixLength < 0) continue
       if (rules.more && !this.#moreMatches(rules, head, buffer, source)) continue
       if (rules.conditions !== undefined) {
-        const holds = client && rules.conditions.match(this.scopeOf(head, client, index))
+        const holds = client && rules.conditions.match(this.scopeOf(head, client, index), maxBodyBytesOf(head))
         if (holds === undefined) return refusedPath
         if (!holds) continue
       }

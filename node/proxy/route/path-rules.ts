@@ -4,7 +4,7 @@ import { compilePattern } from '../../config/values/pattern.ts'
 import { Regex, regexOf } from '../../config/values/regex.ts'
 import type { PathMode } from './path.ts'
 import type { RoutePlan } from './plan.ts'
-import { isDenyRoute } from './route-guards.ts'
+import { isDenyRoute } from '../../config/values/guards.ts'
 import { same } from './rules.ts'
 
 const slash = 0x2f

@@ -3,6 +3,7 @@ import { readNetwork, type Network } from '../../config/values/cidr.ts'
 import { Priority } from './filter-plan.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { grpcStatusNames } from '../../config/values/grpc.ts'
+import type { Listener } from '../../config/schema/document.ts'
 import type { RewriteResponse } from '../../config/schema/http.ts'
 import { filterSettingsOf } from '../../config/schema/filter-settings.ts'
 import { withoutSlash } from '../../config/rules/redirect.ts'
@@ -26,7 +27,7 @@ export interface RoutePlan {
   readonly pathRegex: string
   /** For the three conditions on the path. */
   readonly ignoreCase: boolean
-  readonly hasRateLimit: boolean
+  readonly rateLimit: Route['rateLimit']
   readonly methods: readonly string[]
   readonly headers: readonly ValueRulePlan[]
   readonly cookies: readonly ValueRulePlan[]
@@ -125,6 +126,19 @@ function compact<Item>(list: readonly Item[] = emptyList): readonly Item[] {
   return list.length === 0 ? emptyList : list
 }
 
+/** What routes inherit from their listener. */
+export interface ListenerDefaults {
+  readonly settings?: RoutePlan['settings']
+  readonly maxRequestBodyBytes?: number
+  /** The slot of the default pool. */
+  readonly pool?: number
+}
+
+export function listenerDefaultsOf(listener: Listener, poolSlots: ReadonlyMap<string, number>): ListenerDefaults {
+  const { maxRequestBodyBytes = 0, pool = '' } = listener
+  return { settings: filterSettingsOf(listener), maxRequestBodyBytes, pool: poolSlots.get(pool) ?? -1 }
+}
+
 export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<string, number>): RoutePlan {
   const { match, rewrite, mirror, timeouts, retries } = route
   const settings = filterSettingsOf(route)
@@ -143,7 +157,7 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     exactPaths: compact(match?.pathsExact),
     pathRegex: match?.pathRegex ?? '',
     ignoreCase,
-    hasRateLimit: route.rateLimit !== undefined,
+    rateLimit: route.rateLimit,
     methods: compact(match?.methods),
     headers: compact(match?.headers?.map((rule) => valueRuleOf(rule, rule.name.toLowerCase()))),
     cookies: compact(match?.cookies?.map((rule) => valueRuleOf(rule, rule.name))),

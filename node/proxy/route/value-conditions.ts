@@ -11,6 +11,7 @@ export class ValueConditions {
   readonly #ports: readonly number[]
   readonly #rules: readonly { template: TextTemplate; test: (text: string) => boolean; not: boolean }[]
   readonly #isGuard: boolean
+  readonly #maxBodyBytes: number
   /** The route forwards what does not have some value, so no reading may have it. */
   readonly #excludes: boolean
 
@@ -23,15 +24,17 @@ export class ValueConditions {
     }))
     this.#excludes = (route.respond ?? route.redirect) === undefined && route.values.some(({ not }) => not)
     this.#isGuard = skipsGuard(undefined, route, undefined)
+    this.#maxBodyBytes = route.maxRequestBodyBytes || Infinity
   }
 
   /** @returns undefined: refuse the request, because a value is unreadable, or a guard matches only another reading */
-  match(scope: RequestScope): boolean | undefined {
+  match(scope: RequestScope, bodyBytes: number): boolean | undefined {
     if (this.#ports.length > 0 && !this.#ports.includes(scope.endpoints.destinationPort)) return false
     const holds = this.#holds(scope)
-    if (holds === undefined || !scope.isAmbiguous || !(holds ? this.#excludes : this.#isGuard)) return holds
+    const isGuard = this.#isGuard || bodyBytes > this.#maxBodyBytes
+    if (holds === undefined || !scope.isAmbiguous || !(holds ? this.#excludes : isGuard)) return holds
     for (const reading of alternativeReadings)
-      if (this.#holds(scope.readAs(reading)) !== holds) return this.#isGuard ? undefined : false
+      if (this.#holds(scope.readAs(reading)) !== holds) return isGuard ? undefined : false
     return holds
   }
 

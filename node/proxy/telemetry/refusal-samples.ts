@@ -1,6 +1,6 @@
 /** A worker's samples of the requests and connections that Haechi itself refuses, for the top lists. */
 import type { RefusalSample } from '../../observe/requests/top-lists.ts'
-import { isDenyRoute } from '../route/route-guards.ts'
+import { isDenyRoute } from '../../config/values/guards.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import { errorKinds, type ErrorCode } from '../shared/error-codes.ts'
 import type { RandomWords } from './random-words.ts'

@@ -1,7 +1,7 @@
 /** What a feature adds to the schema of the document. */
 import Type, { type TProperties } from 'typebox'
 import type { Message } from '../../../../messages/message.ts'
-import { annotated, closed } from './parts.ts'
+import { annotated, closed, type Annotations } from './parts.ts'
 
 /** Bounds of a duration field, both inclusive. */
 export interface DurationLimits {
@@ -36,9 +36,16 @@ const enabled = annotated(
   { implied: true },
 )
 
-/** An optional field of listeners and routes. A route's value replaces the listener's as a whole. */
+/**
+ * An optional field of listeners and routes. A route's value replaces the listener's as a whole.
+ * It is a guard unless it says otherwise, so that a new filter cannot be bypassed by omission.
+ */
 export const FilterField = <Properties extends TProperties>(
   properties: Properties,
   description: string,
-  annotations: { readonly level: number },
-) => annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), annotations)
+  annotations: { readonly level: number } & Pick<Annotations, 'guard'>,
+) =>
+  annotated(Type.Optional(Type.Object({ enabled, ...properties }, { ...closed, description })), {
+    guard: 'request',
+    ...annotations,
+  })

@@ -169,11 +169,11 @@ export const listenerLimitFields = {
         'Maximum concurrent connections per client address (IPv6: per /64) and node; excess connections are closed. Left out: no limit.',
     }),
   ),
-  rateLimit: Type.Optional(RateLimit),
+  rateLimit: annotated(Type.Optional(RateLimit), { guard: 'request' }),
   connectionRateLimit: annotated(Type.Optional(ConnectionRateLimit), { level: 6, appliesTo: streamProtocols }),
 }
 export const routeLimitFields = {
-  rateLimit: Type.Optional(RateLimit),
+  rateLimit: annotated(Type.Optional(RateLimit), { guard: 'request' }),
   priority: Type.Optional(
     Type.Union([Type.Literal('high'), Type.Literal('normal'), Type.Literal('low')], {
       description:

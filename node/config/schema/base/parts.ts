@@ -73,6 +73,11 @@ export interface Annotations<Value = unknown> {
   readonly secret?: string
   /** With `secret`: the text is a URL, and only the part after the host is secret. */
   readonly secretPart?: 'urlPath'
+  /**
+   * For a direct field of a listener or route: it can refuse HTTP requests, so no other route or spelling may bypass it.
+   * `connection`: it also applies to connections that are not decrypted. Read it through `values/guards.ts`.
+   */
+  readonly guard?: 'request' | 'connection' | false
   /** Error messages do not quote the value, although it is not sealed. */
   readonly hidden?: true
   /** Only administrators can change the field, and the certificates and pools that it names. */

@@ -1,7 +1,10 @@
 /** Takes one exchange through its scripts, and applies their outcome. It lasts when the route is selected again. */
-import { Verdict, type FilterContext, type FilterExchange } from '../../../proxy/http/filter.ts'
+import { removeTrailers } from '../../../proxy/filters/core/trailers.ts'
+import { Verdict, type BodyFilter, type FilterContext, type FilterExchange } from '../../../proxy/http/filter.ts'
+import { ascii } from '../../../proxy/http/message/bytes.ts'
 import { localReply, type LocalReply } from '../../../proxy/http/message/errors.ts'
 import { Method, type Head } from '../../../proxy/http/message/head.ts'
+import type { BodyStream } from '../../../proxy/http/stream.ts'
 import type { FilterRule } from '../../../proxy/telemetry/refusal-record.ts'
 import type { ScriptFailure, ScriptResponse } from '../engine/host.ts'
 import { ScriptRun } from '../engine/run.ts'
@@ -75,6 +78,12 @@ export class ScriptedExchange {
     const exchange = this.#exchange
     if (this.#endsExchange(run)) return
     if (this.onRequest(this.#route, this.#host.requestHeaders.head) === Verdict.continue) exchange.resume(exchange.id)
+  }
+
+  /** Removes the client's trailers that have the name of a header which a script has set or deleted. */
+  trailerFilter(head: Head, next: BodyStream): BodyFilter | undefined {
+    const edited = this.#host.requestHeaders.use.editedHeaders
+    return edited && removeTrailers(Array.from(edited, (name) => ascii(name)))(this.#exchange, head, next)
   }
 
   onResponse(head: Head): void {

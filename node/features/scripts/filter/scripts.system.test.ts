@@ -1,6 +1,6 @@
 /** Scripts in a real worker, with a real member. */
 import { once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, request as httpRequest, type IncomingMessage } from 'node:http'
 import { connect } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
@@ -22,6 +22,7 @@ const servers = ['a', 'b', 'c'].map((name) =>
     const body = await text(request).catch(() => '')
     response.setHeader('x-member', name)
     if (url === '/held') held.push(() => response.end('late'))
+    else if (url === '/trailers') response.end(JSON.stringify(request.trailers))
     else if (url === '/gzip')
       response.setHeader('content-encoding', 'gzip').setHeader('etag', '"1"').end(gzipSync('old 글'))
     else if (url === '/cached') response.setHeader('cache-control', 'max-age=600').end(`old ${name}`)
@@ -68,6 +69,24 @@ async function send(path: string, init: RequestInit = {}): Promise<{ status: num
   return { status: response.status, headers: response.headers, body: await response.text() }
 }
 const memberOf = async (path: string): Promise<string | null> => (await send(path)).headers.get('x-member')
+
+test('a header that a script sets or deletes does not arrive as a trailer', async (t) => {
+  for (const [path, more] of [
+    ['/trailers', ''],
+    ['/trailers', 'await r.text()'],
+    ['/old', `r.path = '/trailers'`],
+  ] as const) {
+    await use(onRequest(`r.headers.set('X-User', 'bob'); r.headers.delete('x-role'); ${more}`), {
+      scripts: undefined,
+      routes: [{ name: 'scripted', paths: [path], pool: 'shop', scripts: ['main'] }],
+    })
+    const request = httpRequest(origin + path, { method: 'POST', agent: false })
+    request.write('body')
+    request.addTrailers({ 'X-User': 'alice', X_User: 'alice', 'X-Role': 'admin', 'X-Sum': '1' })
+    const [response] = (await once(request.end(), 'response')) as [IncomingMessage]
+    t.is(await text(response), '{"x-sum":"1"}', more)
+  }
+})
 
 test('a script responds, redirects, and chooses a pool or a member', async (t) => {
   await use(

@@ -2,7 +2,7 @@
 import { fieldRule } from '../../../proxy/filters/core/rule.ts'
 import { ExchangeSlot } from '../../../proxy/http/exchange-slot.ts'
 import type { Filter, FilterContext, FilterFactory } from '../../../proxy/http/filter.ts'
-import { isDenyRoute } from '../../../proxy/route/route-guards.ts'
+import { isDenyRoute } from '../../../config/values/guards.ts'
 import type { ListenerPlan } from '../../../proxy/route/table.ts'
 import { ScriptedExchange, type RouteScripts } from './scripted-exchange.ts'
 import { workerScriptsOf } from './worker-scripts.ts'
@@ -35,7 +35,10 @@ export const scripts: FilterFactory = (context) => {
 }
 
 /** It outlasts a change of route, because the next route may be from a newer table that has no scripts. */
-const ending: Filter = { onFinish: (exchange) => slot.get(exchange)?.end() }
+const ending: Filter = {
+  requestBody: (exchange, head, next) => slot.get(exchange)?.trailerFilter(head, next),
+  onFinish: (exchange) => slot.get(exchange)?.end(),
+}
 
 const responseHooks: Filter = {
   choosesPool: true,

@@ -4,7 +4,8 @@ import type { Steps } from '../../../slices/steps.ts'
 import { siteMessages } from '../messages/en.ts'
 import { addressOf } from '../site.ts'
 import { type Findings, freeName } from './findings.ts'
-import { guardsOf, isUnconditional, placementOf, type Placement } from './placement.ts'
+import { guardsOf, isGuard } from '../../../config/values/guards.ts'
+import { isUnconditional, placementOf, type Placement } from './placement.ts'
 
 export interface Place {
   readonly address: string
@@ -88,9 +89,6 @@ export function* withRedirect(
   const redirect = { scheme: 'https', status: 308, ...(port === 443 ? {} : { port }) }
   return inserted(listener, placement, { hosts, redirect }, out)
 }
-
-const isGuard = (route: Partial<Route>): boolean =>
-  (route.respond?.status ?? 0) >= 400 || Object.keys(guardsOf(route)).length > 0
 
 function refuseRedirecting({ name, redirectToHttps }: Target, out: Findings): void {
   out.refuse('/httpPort', siteMessages.listenerRedirects({ name, port: String(redirectToHttps) }))

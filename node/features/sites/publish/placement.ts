@@ -1,8 +1,7 @@
 /** Where a new site's route goes: before the first route that would take all its requests, behind all others. Pure. */
 import type { Route } from '../../../config/schema/document.ts'
-import { filterNames } from '../../../config/schema/filter-settings.ts'
+import { guardsOf } from '../../../config/values/guards.ts'
 import { regexOf } from '../../../config/values/regex.ts'
-import { nonGuards } from '../../../proxy/route/route-guards.ts'
 import type { Steps } from '../../../slices/steps.ts'
 import { poolsOf } from '../site.ts'
 
@@ -56,13 +55,6 @@ function denies(route: Route, hasAllowRoute: boolean): boolean {
   const status = route.respond?.status ?? 0
   const isForEveryHost = route.hosts.length === 0 && route.match?.hostRegex === undefined
   return hasAllowRoute || (status >= 400 && !(isForEveryHost && unknownHostStatuses.includes(status)))
-}
-
-/** The settings with which a route or listener refuses requests. One that turns a guard off is not among them. */
-export function guardsOf(route: Partial<Route>): Partial<Route> {
-  const filters = filterNames.filter((name) => !nonGuards.has(name) && route[name]?.enabled !== false)
-  const fields = [...filters, 'rateLimit', 'maxRequestBodyBytes'] as const
-  return Object.fromEntries(fields.filter((name) => Boolean(route[name])).map((name) => [name, route[name]]))
 }
 
 /** Whether a route matches every request for its hosts. */

@@ -144,6 +144,8 @@ export class FileServer {
       if (access === 'guarded') return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
       if (access === 'hidden') return undefined
     }
+    if (suffix !== undefined && prefix !== '' && this.#isGuardedBelow(prefix, file, exchange, head, search))
+      return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
     const presentation = kind === 'fallback' ? this.#asFallback : this.#asFile
     if (presentation.status === 200 && head.method !== Method.get && head.method !== Method.head)
       return this.#settings.maintenance
@@ -164,6 +166,16 @@ export class FileServer {
       if (access !== 'open') return access
     }
     return 'open'
+  }
+
+  /** For a candidate such as `/cache$path`. A guard on all of `/cache` does not count: the candidate is meant to lead there. */
+  #isGuardedBelow(prefix: string, file: StaticFile, exchange: FilterExchange, head: Head, search: Search): boolean {
+    const isGuarded = (name: string): boolean => {
+      const path = directPathOf(name, search.requestPath!, search.filePath!)
+      return path !== undefined && this.#otherRoutes.accessTo(path, exchange, head) === 'guarded'
+    }
+    const name = pathOfStep(this.#steps[search.step]!, search.filePath)!
+    return [...new Set([name, file.facts.realPath])].some(isGuarded) && !isGuarded(`${prefix}/`)
   }
 
   #refuse(exchange: FilterExchange, code: ErrorCode, detail: () => Message, reply?: LocalReply): number {

@@ -184,3 +184,10 @@ test('settings that are unsafe or have no effect are refused', (t) => {
   ] as const)
     t.throws(() => proxyWith([route], listener), { message })
 })
+
+test('a tryFiles directory does not lead past the guard of a file in it', async (t) => {
+  const files = { static: { directory: writeSite(t), tryFiles: ['/private$path'] } }
+  const proxy = proxyWith([{ paths: ['/private/key.txt'], ...deny }, files])
+  t.regex(await get(proxy, '/key.txt'), /^HTTP\/1.1 403/)
+  t.regex(await get(proxy, '/index.html'), /^HTTP\/1.1 200/)
+})

@@ -259,6 +259,10 @@ export const rules: Translation<typeof rulesMessages> = {
     'tls-passthrough 리스너는 클라이언트가 요청한 이름으로 나누므로 호스트를 하나 이상 입력하십시오.',
   passthroughRequestTimeout:
     'tls-passthrough 리스너는 요청이 끝나는 시점을 알 수 없습니다. 무응답 연결은 `tunnel`로 끝내십시오.',
+  rewriteReachesGuard:
+    '"{{route}}"에서 `{{guard}}` 설정으로 보호하는 경로에 도달할 수 있습니다. 의도한 것이 아니면 `rewrite.last`를 설정하거나 여기에서도 해당 경로를 보호하십시오.',
+  fileReachesGuard:
+    '"{{route}}"에서 `{{guard}}` 설정으로 보호하는 파일을 제공할 수 있습니다. 의도한 것이 아니면 다른 파일을 지정하거나 이 라우트도 보호하십시오.',
   passthroughBypasses: 'TLS 종료가 필요한 리스너의 `{{guard}}` 설정을 우회하게 됩니다.',
   passthroughRouteField: 'tls-passthrough 리스너는 클라이언트가 요청한 이름만 보므로 의미가 없습니다.',
   authorityUnused: '`verify: false`에서는 효과가 없습니다.',

@@ -1,0 +1,31 @@
+/** The guards of a listener or route: the fields with the schema's `guard` annotation, and error responses. Pure. */
+import { guardFields } from './guard-fields.ts'
+
+type GuardName = keyof typeof guardFields
+
+export const guardNames = Object.keys(guardFields) as readonly GuardName[]
+
+/** Whether the value of a guard's field turns it on. */
+export function isEnabled(value: unknown): boolean {
+  return Boolean(value) && (value as { readonly enabled?: boolean }).enabled !== false
+}
+
+/** The settings with which a route or listener refuses requests. One that turns a guard off is not among them. */
+export function guardsOf<Owner extends object>(owner: Owner): Partial<Owner> {
+  const fields = owner as Readonly<Record<string, unknown>>
+  return Object.fromEntries(
+    guardNames.filter((name) => isEnabled(fields[name])).map((name) => [name, fields[name]]),
+  ) as Partial<Owner>
+}
+
+/** Whether a route responds to every request with an error. */
+export function isDenyRoute(
+  route: { readonly respond?: { readonly status?: number } | undefined } | undefined,
+): boolean {
+  return (route?.respond?.status ?? 0) >= 400
+}
+
+/** Whether a route or listener of a document refuses some requests or all. */
+export function isGuard(owner: object): boolean {
+  return isDenyRoute(owner) || Object.keys(guardsOf(owner)).length > 0
+}

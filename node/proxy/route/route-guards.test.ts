@@ -1,0 +1,88 @@
+/** Guards hold for other spellings of a path, and behind a rewrite of its prefix. */
+import test from 'ava'
+import { FakeProxy } from '../testing/fake-transport.ts'
+
+const deny = { respond: { status: 403 } }
+const items = { match: { pathRegex: '^/api/[^/]+$' }, pool: 'web' }
+const rateLimit = { requests: 2, per: '1h' }
+const strip = { paths: ['/v1'], pool: 'web', rewrite: { prefix: '/' } }
+
+function proxyWith(routes: object[], listener: object = {}): FakeProxy {
+  return new FakeProxy({
+    pools: ['web', 'other'].map((name) => ({ name, members: [{ name, address: '192.0.2.1', port: 80 }] })),
+    listeners: [
+      {
+        name: 'web',
+        address: '127.0.0.1',
+        port: 80,
+        pool: 'web',
+        routes: routes.map((route, i) => ({ name: `r${i}`, ...route })),
+        ...listener,
+      },
+    ],
+  })
+}
+
+/** @returns the status of a local reply, or the target that the member gets */
+function send(proxy: FakeProxy, target: string, fields = ''): string {
+  const client = proxy.client()
+  client.receives(`POST ${target} HTTP/1.1\r\nHost: a\r\n${fields}\r\n`)
+  if (client.sent === '') proxy.last.connects()
+  return (client.sent || proxy.last.sent).split(' ')[1]!
+}
+
+test('no spelling gets more past a rate limit, even through a route with an equal limit', (t) => {
+  for (const own of [rateLimit, { requests: 1000, per: '1s' }]) {
+    const proxy = proxyWith([
+      { ...items, rateLimit: own },
+      { paths: ['/api/login'], pool: 'web', rateLimit },
+    ])
+    for (let i = 0; i < 2; i++) t.is(send(proxy, '/api/login/go'), '/api/login/go')
+    for (const path of ['/api/login%2Fgo', '/api/login%5Cgo']) t.is(send(proxy, path), '400')
+    for (const path of ['//api//login/go', '/api/%6Cogin/go', '/api/login/go?x=1']) t.is(send(proxy, path), '429')
+  }
+})
+
+test('routes of one limit group count an ambiguous path instead of refusing it', (t) => {
+  const shared = { pool: 'web', rateLimit, access: { limitGroup: 'api' } }
+  const proxy = proxyWith([
+    { ...items, ...shared },
+    { paths: ['/api/a'], ...shared },
+  ])
+  t.deepEqual(
+    ['/api/a/b', '/api/a%2Fb', '/api/a%2Fb'].map((path) => send(proxy, path)),
+    ['/api/a/b', '/api/a%2Fb', '429'],
+  )
+})
+
+test('an ambiguous path is refused only if its body may exceed the limit of another reading', (t) => {
+  for (const proxy of [
+    proxyWith([items, { paths: ['/api/a'], pool: 'web', maxRequestBodyBytes: 100 }]),
+    proxyWith([{ match: { values: [{ value: '$path', equals: '/api/a/b' }] }, pool: 'web', maxRequestBodyBytes: 100 }]),
+    proxyWith([{ ...items, maxRequestBodyBytes: 0 }], { maxRequestBodyBytes: 100 }),
+  ]) {
+    for (const fields of ['Content-Length: 101\r\n', 'Transfer-Encoding: chunked\r\n'])
+      t.is(send(proxy, '/api/a%2Fb', fields), '400')
+    for (const fields of ['', 'Content-Length: 100\r\n']) t.is(send(proxy, '/api/a%2Fb', fields), '/api/a%2Fb')
+  }
+})
+
+test('a removed prefix does not lead past a deny route or an access rule of the same pool', (t) => {
+  const proxy = proxyWith([
+    { paths: ['/admin'], ...deny },
+    strip,
+    { paths: ['/office'], pool: 'web', access: { allowSources: ['10.9.9.9'] } },
+  ])
+  for (const path of ['/v1/admin', '/v1/%61dmin/x', '/v1/admin%2Fx', '/v1%2Fadmin', '/v1//admin;x'])
+    t.is(send(proxy, path), '403', path)
+  t.is(send(proxy, '/v1/office'), '400')
+  t.is(send(proxy, '/v1/a%2Fb?q'), '/a%2Fb?q')
+  t.is(send(proxy, '/v1'), '/')
+})
+
+test('a rewrite still reaches another pool, an internal prefix, and paths that only a catch-all denies', (t) => {
+  const admin = { paths: ['/admin'], ...deny }
+  t.is(send(proxyWith([admin, { ...strip, pool: 'other' }]), '/v1/admin'), '/admin')
+  t.is(send(proxyWith([admin, { ...strip, rewrite: { prefix: '/admin' } }]), '/v1/x'), '/admin/x')
+  t.is(send(proxyWith([admin, strip, deny]), '/v1/x'), '/x')
+})
