@@ -12,7 +12,7 @@ import { readMapFile } from './map-file.ts'
 import type { MapEntry, NamedMap } from './schema.ts'
 
 interface EntryOptions {
-  readonly match?: EntryKind
+  readonly match: EntryKind
   readonly comment: string
 }
 type LoadOptions = EntryOptions &
@@ -22,8 +22,10 @@ type LoadOptions = EntryOptions &
 const changeTimeoutMs = 120_000
 
 const pathOf = (name: string): string => `/maps/${encodeURIComponent(name)}`
-const matchOption = (implied = 'network in a map of networks, otherwise exact'): Option =>
-  new Option('--match <kind>', `how the keys match (default: ${implied})`).choices(kinds)
+const matchOption = (exception = 'a map of networks keeps that type'): Option =>
+  new Option('--match <kind>', `how the keys match; without it, ${exception}`).choices(kinds).default('exact')
+const givenMatch = (command: Command): EntryKind | undefined =>
+  command.getOptionValueSource('match') === 'default' ? undefined : command.opts<EntryOptions>().match
 const entriesPerPage = 5000
 
 /** Reads about `limit` of a map's present entries. */
@@ -144,25 +146,25 @@ function addChanges(map: Command, context: CommandContext): void {
     .argument('<key>')
     .argument('<value>')
     .addOption(matchOption())
-    .action((name: string, key: string, value: string, { match }: EntryOptions, command: Command) =>
+    .action((name: string, key: string, value: string, _options: unknown, command: Command) =>
       change(command, 'PATCH', name, async (_settings, read) => ({
-        set: [{ [match ?? (await impliedKind(read))]: key, value }],
+        set: [{ [givenMatch(command) ?? (await impliedKind(read))]: key, value }],
       })),
     )
 
   changing('remove', 'remove entries')
     .argument('<keys...>')
     .addOption(matchOption())
-    .action((name: string, keys: string[], { match }: EntryOptions, command: Command) =>
+    .action((name: string, keys: string[], _options: unknown, command: Command) =>
       change(command, 'PATCH', name, async (_settings, read) => {
-        const kind = match ?? (await impliedKind(read))
+        const kind = givenMatch(command) ?? (await impliedKind(read))
         return { remove: keys.map((key) => ({ [kind]: key })) }
       }),
     )
 
   changing('load', 'add a map from a file, or replace all of its entries')
     .argument('<file>', 'a key and a value per line, or CSV; - for standard input')
-    .addOption(matchOption('as they do now; exact in a new map'))
+    .addOption(matchOption('an existing map keeps its types'))
     .option('--header', 'skip the first row, which has the titles of the columns')
     .option('--key <template>', 'what requests look up, such as $host')
     .option('--default <value>', 'the result if no entry matches')
@@ -172,9 +174,10 @@ function addChanges(map: Command, context: CommandContext): void {
       async (
         name: string,
         file: string,
-        { match, header, comment: _comment, ...given }: LoadOptions,
+        { match: _match, header, comment: _comment, ...given }: LoadOptions,
         command: Command,
       ) => {
+        const match = givenMatch(command)
         const text = textOf(file, await bytesOf(file, context))
         await change(command, 'PUT', name, async (present, read) => {
           const settings = { ...present, ...given }
