@@ -86,6 +86,9 @@ export async function startSite(t: ExecutionContext) {
     async startClient(command: string, args: readonly string[], ...flags: string[]) {
       const { code, output } = await cluster.haechi('node1', 'xds', 'bootstrap', 'orders', ...flags)
       t.is(code, 0, output)
+      const audit = JSON.stringify((await cluster.api('node1', 'GET', '/audit')).body)
+      t.regex(audit, /credential apps, in a bootstrap file for pool orders/, 'printing a token is audited')
+      t.false(audit.includes(Object.values<string>(JSON.parse(output).node.metadata)[0]!))
       const env = { GRPC_XDS_BOOTSTRAP_CONFIG: output, NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] }
       return startProgram(t, command, args, { env })
     },

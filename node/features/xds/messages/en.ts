@@ -27,6 +27,7 @@ export const xdsMessages = defineMessages('xds', {
   bypassed: 'xDS clients connect directly to the members, without the routes and guards of listener {{name}}',
   notServed: 'no pool with `xds` is named {{pool}}',
   chooseCredential: 'choose one of the credentials: {{names}}',
+  tokenPrinted: 'token of credential {{credential}}, in a bootstrap file for pool {{pool}}',
   noPlaintext: 'the xDS server has no `plaintextPort`',
   caUnused: 'a CA file has no effect without TLS',
   serverRequired: 'give a server name or address that the certificate contains',

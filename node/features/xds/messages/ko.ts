@@ -29,6 +29,7 @@ export const xds: Translation<typeof xdsMessages> = {
   bypassed: 'xDS 클라이언트는 리스너 {{name}}의 라우트와 보호 설정을 거치지 않고 멤버에 직접 연결합니다.',
   notServed: '`xds`가 설정된 풀 중에 {{pool}}이(가) 없습니다.',
   chooseCredential: '자격 증명 중 하나를 선택하십시오: {{names}}',
+  tokenPrinted: '풀 {{pool}}의 부트스트랩 파일에 담긴 자격 증명 {{credential}}의 토큰',
   noPlaintext: 'xDS 서버에 `plaintextPort`가 없습니다.',
   caUnused: 'TLS를 사용하지 않으면 CA 파일은 효과가 없습니다.',
   serverRequired: '인증서에 포함된 서버 이름이나 주소를 지정하십시오.',

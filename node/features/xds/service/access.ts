@@ -13,7 +13,7 @@ import { isMarked } from '../targets.ts'
 import { tokenKey } from './thread-messages.ts'
 
 export type BootstrapResult =
-  | { readonly file: object }
+  | { readonly file: object; readonly credential: string }
   | { readonly field: keyof BootstrapRequest; readonly error: Message }
 
 /** Undefined: another cluster has sealed the secret. */
@@ -70,6 +70,7 @@ export function bootstrapOf(context: ClusterServiceContext, request: BootstrapRe
     host === undefined ? [...addressesOf(context, xds).values()].map(({ advertised }) => advertised) : [host]
   const channel = hasTls ? { type: 'tls', config: { ca_certificate_file: caFile } } : { type: 'insecure' }
   return {
+    credential: credential.name,
     file: {
       xds_servers: urisOf(hosts, port).map((uri) => ({
         server_uri: uri,
