@@ -18,7 +18,7 @@ import {
 } from '../config/schema/document.ts'
 import { endpointId, type DiscoveryResult, type DiscoveryResults, type Endpoint } from '../state/discovery.ts'
 import { loopingMembers } from './loops.ts'
-import { membersOfName, membersOfSource } from './members.ts'
+import { identityOf, membersOfName, membersOfSource } from './members.ts'
 
 export interface Expansion {
   /** Every member has an IP address. Without DNS names and sources it is the configured document itself. */
@@ -154,18 +154,27 @@ function groupsOf(pool: Pool, results: DiscoveryResults): Group[] {
   if (groups.length === 1 && hasSources(pool)) return groups
   const taken = new Set(pool.members.map(({ address, port }) => `${address} ${port}`))
   const isNew = ({ address, port }: Member): boolean => taken.size < taken.add(`${address} ${port}`).size
-  return withSharedIdentities(groups).map((group) =>
+  return withSharedIdentities(pool, groups).map((group) =>
     group.origin === undefined ? group : { ...group, members: group.members.filter(isNew) },
   )
 }
 
-/** A sidecar that the pool also lists in another way is still reached with its mesh identity. */
-function withSharedIdentities(groups: readonly Group[]): readonly Group[] {
+/** Consul's defaults for `ports.sidecar_min_port` and `ports.sidecar_max_port`. */
+const isSidecarPort = (port: number): boolean => port >= 21_000 && port <= 21_255
+
+/**
+ * A sidecar that the pool also lists in another way is still reached with its mesh identity. While the source does not
+ * list it, as after a denial, only its port identifies it, and its connections fail instead of being plain.
+ */
+function withSharedIdentities(pool: Pool, groups: readonly Group[]): readonly Group[] {
+  const mesh = pool.discover?.find(({ connect }) => connect === true)
+  if (mesh === undefined) return groups
+  const unlisted = pool.tls?.enabled === true ? undefined : identityOf(mesh, {})
   const sidecars = membersIn(groups.filter(({ members }) => members[0]?.identity !== undefined))
-  if (sidecars.length === 0) return groups
   const identities = new Map(sidecars.map((member) => [endpointId(member), member.identity]))
   const withIdentity = (member: ExpandedMember): ExpandedMember => {
-    const identity = member.identity === undefined ? identities.get(endpointId(member)) : undefined
+    if (member.identity !== undefined) return member
+    const identity = identities.get(endpointId(member)) ?? (isSidecarPort(member.port) ? unlisted : undefined)
     return identity === undefined ? member : { ...member, identity }
   }
   return groups.map((group) => ({ ...group, members: group.members.map(withIdentity) }))

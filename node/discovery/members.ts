@@ -74,7 +74,8 @@ export function membersOfSource(source: DiscoverySource, endpoints: readonly End
   return members
 }
 
-function identityOf({ connection }: DiscoverySource, { spiffeId }: Endpoint): MemberIdentity {
+/** Without a SPIFFE id, no handshake succeeds. */
+export function identityOf({ connection }: DiscoverySource, { spiffeId }: Pick<Endpoint, 'spiffeId'>): MemberIdentity {
   const name = meshCertificateName(connection!)
   return { spiffeIds: spiffeId === undefined ? [] : [spiffeId], authority: name, certificate: name }
 }

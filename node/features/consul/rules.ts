@@ -1,8 +1,9 @@
 /** What Consul sources must fulfil beyond their shape. Pure. */
+import { coded } from '../../../messages/message.ts'
 import { checkedSources } from '../../config/rules/discovery.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import type { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Pool, Problem } from '../../config/schema/document.ts'
 import { consulMessages } from './messages/en.ts'
 
 const sourceFields = {
@@ -35,6 +36,27 @@ export const consulRules: FeatureRules = {
         if (pool.tls?.[name]) out.add(`/pools/${index}/tls/${name}`, consulMessages.setByMesh())
     })
   },
+  submissionErrors: plainMemberErrors,
+}
+
+const isImplicitlyPlain = ({ tls, discover = [] }: Pool): boolean =>
+  tls === undefined && discover.some(({ connect }) => connect === true)
+
+/** Nothing identifies a configured member as a sidecar while the source does not list it. Active members may stay. */
+function plainMemberErrors({ pools }: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+  const keysOf = (pool: Pool): string[] =>
+    isImplicitlyPlain(pool) ? pool.members.map(({ address, port }) => `${pool.name} ${address} ${port}`) : []
+  const active = new Set(current?.pools.flatMap(keysOf))
+  return pools.flatMap((pool, index) =>
+    keysOf(pool).flatMap((key, at) =>
+      active.has(key)
+        ? []
+        : {
+            field: `/pools/${index}/members/${at}`,
+            ...coded('message', consulMessages.plainMember({ name: pool.members[at]!.name })),
+          },
+    ),
+  )
 }
 
 /** Refuses every setting with which bytes would reach a sidecar outside Haechi's TLS connection. */

@@ -5,6 +5,8 @@ export const consulMessages = defineMessages('consul', {
   serviceName: 'expected the name of a Consul service, not a path',
   meshName: 'a service name in the mesh may contain only letters, digits, dots, hyphens and underscores',
   needsTls: 'pool {{pool}} reaches Consul Connect sidecars with mutual TLS, which is not possible with {{setting}}',
+  plainMember:
+    'member {{name}} would be reached in plain text, although the pool has a Consul Connect source; remove it if it is a sidecar, or else set `tls` for the pool (`enabled: false` allows plain text)',
   setByMesh: 'has no effect, because Consul Connect sets it for all members of this pool',
   denied: 'a Consul intention denies connections from {{identity}} to {{service}}',
   deniedByDefault:

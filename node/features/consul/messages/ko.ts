@@ -6,6 +6,8 @@ export const consul: Translation<typeof consulMessages> = {
   serviceName: '경로가 아닌 Consul 서비스 이름이어야 합니다.',
   meshName: '메시의 서비스 이름에는 영문자, 숫자, 점, 하이픈, 밑줄만 쓸 수 있습니다.',
   needsTls: '풀 {{pool}}은(는) Consul Connect 사이드카에 상호 TLS로 연결하므로 {{setting}} 설정과 함께 쓸 수 없습니다.',
+  plainMember:
+    '풀에 Consul Connect 소스가 있지만 멤버 {{name}}에는 평문으로 연결하게 됩니다. 사이드카라면 제거하고, 아니라면 풀의 `tls`를 설정하세요(`enabled: false`는 평문을 허용합니다).',
   setByMesh: '이 풀의 모든 멤버에는 Consul Connect가 정한 값이 적용되므로 효과가 없습니다.',
   denied: 'Consul 인텐션이 {{identity}}에서 {{service}}(으)로 가는 연결을 거부합니다.',
   deniedByDefault:
