@@ -40,6 +40,7 @@ export class MemberConnection implements ConnectionOwner {
   /** As `IdleConnections.evicting`. */
   evicted = false
   closed_ = false
+  #isDistrusted = false
   idleUntilMs = Infinity
 
   constructor(
@@ -61,7 +62,12 @@ export class MemberConnection implements ConnectionOwner {
   }
 
   get usable(): boolean {
-    return !this.closed_
+    return !this.closed_ && !this.#isDistrusted
+  }
+
+  distrusted(): void {
+    this.#isDistrusted = true
+    if (this.user === undefined) this.discard()
   }
 
   connected(): void {
@@ -86,7 +92,8 @@ export class MemberConnection implements ConnectionOwner {
     const { user } = this
     this.user = undefined
     if (user === undefined) this.#pool.forget(this)
-    else user.memberClosed(error)
+    // Without an error, a response that ends with its connection would count as complete.
+    else user.memberClosed(error === '' && this.#isDistrusted ? 'SVID no longer valid' : error)
   }
 
   /** Closes it; the user hears nothing any more. */

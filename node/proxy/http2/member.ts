@@ -208,6 +208,11 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
     if (!this.#over) this.closed(this.#connection, '')
   }
 
+  distrusted(): void {
+    this.#retired = true
+    this.closeIfIdle()
+  }
+
   closed(_connection: Connection, error: string): void {
     if (this.#evicted) this.#runtime.idle.evicted()
     this.#evicted = false

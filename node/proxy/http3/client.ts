@@ -148,6 +148,10 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     return this.#open.some(({ activeMs }) => activeMs > sinceMs)
   }
 
+  get tls(): QuicPeer['connection']['tls'] {
+    return this.#peer.connection.tls
+  }
+
   /** Closes at once. */
   close(): void {
     if (this.#state === 'closed') return

@@ -27,6 +27,7 @@ import type { DatagramTransport } from '../transport/datagrams.ts'
 import type { Acceptor, Connection } from '../transport/transport.ts'
 import { UdpPort } from '../udp/port.ts'
 import { explainBindFailure } from './bind-failure.ts'
+import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
 import type { MemberPool } from './upstreams.ts'
 
 const backlog = 4096
@@ -248,6 +249,7 @@ export class Listening {
     if (this.runtime.plan.tls === undefined) return this.#begin(port, connection, sourceSlot, rest, tracked)
     // A refused handshake ends inside its constructor, before `entry` is set.
     let entry = noEntry
+    const trust = trustSettingsOf(this.#worker, this.runtime)
     const handshake = new TlsHandshake(
       this.#worker,
       this.runtime,
@@ -255,7 +257,7 @@ export class Listening {
       rest,
       (secured, hello) => {
         entry.remove()
-        this.#begin(port, secured, sourceSlot, hello, tracked, hello !== undefined)
+        this.#begin(port, secured, sourceSlot, hello, tracked, hello !== undefined, trust)
       },
       () => {
         entry.remove()
@@ -274,12 +276,15 @@ export class Listening {
     rest?: Buffer,
     tracked?: OpenConnection,
     isPassedThrough = false,
+    trust?: TrustSettings,
   ): void {
     const { runtime } = this
     let over = false
     let entry = noEntry
+    let watch = noEntry
     const gone = (): void => {
       over = true
+      watch.remove()
       tracked?.close()
       this.#worker.shared.sources.close(sourceSlot)
       entry.remove()
@@ -289,6 +294,8 @@ export class Listening {
       if (over) return
       entry.remove()
       entry = this.#clients.add(client)
+      watch.remove()
+      if (trust !== undefined) watch = watchClient(this.#worker, runtime, client, connection.tls, trust)
       if (runtime.closing) client.drain?.()
     }
     const { protocol, http2 } = runtime.plan

@@ -17,6 +17,7 @@ import type {
   QuicEndpointHandler,
   QuicSettings,
 } from '../transport/quic/quic.ts'
+import { watchClient } from './client-trust.ts'
 import { refused, type Listening } from './listener.ts'
 
 export class QuicPort implements QuicEndpointHandler, Timed {
@@ -137,7 +138,11 @@ export class QuicPort implements QuicEndpointHandler, Timed {
         if (this.owner === undefined && this.#clients.size === 0) this.close()
       },
     })
-    const entries = [this.#clients.add(client), owner.enlist(client)]
+    const entries = [
+      this.#clients.add(client),
+      owner.enlist(client),
+      watchClient(this.#worker, owner.runtime, client, client.tls),
+    ]
     return client
   }
 

@@ -157,7 +157,7 @@ export class Runtime {
   /** Of the newest table. */
   revision = 0
   readonly timed = new LinkedList<Timed>()
-  readonly tls = new TlsContexts()
+  readonly tls = new TlsContexts(undefined, this.timed)
   readonly rules = new RuleCache()
   readonly channels = new WorkerChannels()
   readonly maps = mapSourceOf(mapsOf(this.channels))

@@ -98,13 +98,13 @@ export class TestAuthority {
     this.#revoked.push(serialNumber)
   }
 
-  /** With a revocation list once something has been revoked. */
-  async material(): Promise<AuthorityMaterial> {
+  /** With a revocation list once something has been revoked. @param days until the list expires */
+  async material(days = 10): Promise<AuthorityMaterial> {
     if (this.#revoked.length === 0) return { name: this.name, certificates: this.pem, revocations: '' }
     const list = await x509.X509CrlGenerator.create({
       issuer: this.#certificate.subject,
       thisUpdate: new Date(Date.now() - dayMs),
-      nextUpdate: new Date(Date.now() + 10 * dayMs),
+      nextUpdate: new Date(Date.now() + days * dayMs),
       entries: this.#revoked.map((serialNumber) => ({ serialNumber, revocationDate: new Date() })),
       signingAlgorithm: algorithm,
       signingKey: this.#keys.privateKey,

@@ -1,8 +1,9 @@
 /**
- * A resumed session skips verification, and its ticket has no CA certificates. So when a CA certificate expires, the
- * contexts are rebuilt with another session id, and clients must present their chains again.
+ * A resumed session skips verification, and its ticket has no CA certificates. So when a CA certificate or a CRL
+ * expires, the contexts are rebuilt with another session id, and clients must present their chains again.
  */
 import { X509Certificate } from 'node:crypto'
+import { nextUpdatesOf } from '../../x509/summary.ts'
 import { expiryMsOf } from '../transport/certificate-expiry.ts'
 import { pemBlocks, type AuthorityMaterial } from './material.ts'
 
@@ -11,14 +12,14 @@ const checkIntervalMs = 60_000
 
 const known = new WeakMap<AuthorityMaterial, readonly number[]>()
 
-/** When each certificate expires, in milliseconds since the epoch. */
+/** When each certificate and CRL expires, in milliseconds since the epoch. */
 export function expiriesOf(authority: AuthorityMaterial): readonly number[] {
   if (!known.has(authority)) known.set(authority, readExpiries(authority))
   return known.get(authority)!
 }
 
-function readExpiries({ certificates }: AuthorityMaterial): number[] {
-  return pemBlocks(certificates, 'CERTIFICATE').flatMap((pem) => {
+function readExpiries({ certificates, revocations }: AuthorityMaterial): number[] {
+  const ofCertificates = pemBlocks(certificates, 'CERTIFICATE').flatMap((pem) => {
     try {
       return [expiryMsOf(new X509Certificate(pem))]
     } catch {
@@ -26,12 +27,14 @@ function readExpiries({ certificates }: AuthorityMaterial): number[] {
       return []
     }
   })
+  // OpenSSL compares whole seconds, and must refuse the list by the time that the contexts are rebuilt.
+  return [...ofCertificates, ...nextUpdatesOf(revocations).map((epochMs) => epochMs + 1000)]
 }
 
 export class AuthorityExpiry {
   #timer: NodeJS.Timeout | undefined
 
-  /** Calls back whenever a certificate of these authorities has expired. It replaces an earlier watch. */
+  /** Calls back whenever a certificate or CRL of these authorities has expired. It replaces an earlier watch. */
   watch(authorities: readonly AuthorityMaterial[], onExpiry: () => void): void {
     this.stop()
     this.#wait(authorities.flatMap(expiriesOf), Date.now(), onExpiry)

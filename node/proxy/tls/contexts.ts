@@ -8,7 +8,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { proxyMessages } from '../../../messages/en/proxy.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
 import type { ListenerTlsPlan, PoolTlsPlan } from '../route/tls-plan.ts'
-import type { ClientTls, ServerCertificate, ServerTls } from '../transport/transport.ts'
+import { LinkedList, type Entry } from '../shared/linked-list.ts'
+import type { ClientTls, Connection, ServerCertificate, ServerTls } from '../transport/transport.ts'
 import { expiriesOf } from './authority-expiry.ts'
 import { ContextCache, LazyCertificate } from './lazy-context.ts'
 import { pemBlocks } from './material.ts'
@@ -23,6 +24,7 @@ import {
   type TlsUpdate,
 } from './shared-material.ts'
 import { authorityFor } from './trust-domain.ts'
+import { TrustWatch } from './trust-watch.ts'
 
 /**
  * TLS 1.3, and the TLS 1.2 suites with forward secrecy and authenticated encryption (RFC 9325 §4.2), in server
@@ -60,7 +62,7 @@ interface PreparedListener {
   readonly plan: ListenerTlsPlan
   /** Of the material. */
   readonly version: number
-  /** The number of expired CA certificates. */
+  /** The number of expired CA certificates and CRLs. */
   readonly expired: number
   /** The ticket keys, the authority and the key pairs. */
   readonly inputs: readonly unknown[]
@@ -69,7 +71,7 @@ interface PreparedListener {
 
 export class TlsContexts {
   readonly #pairs = new Map<string, SharedKeyPair>()
-  readonly #authorities = new Map<string, SharedAuthority>()
+  #authorities = new Map<string, SharedAuthority>()
   #ticketKeys: Uint8Array | undefined
   /** Grows with every update. */
   #version = 0
@@ -82,13 +84,24 @@ export class TlsContexts {
   /** The listeners that were prepared since the last `settle`. */
   readonly #used = new Set<string>()
   #unusable: ClientTls | undefined
+  /** The next expiry of a CA certificate or CRL that a pool uses. */
+  #poolExpiryEpochMs = Infinity
+  readonly #timed: LinkedList<Pick<TrustWatch, 'sweep'>>
 
-  constructor(cacheBytes = defaultCacheBytes) {
+  /** @param timed what the worker sweeps */
+  constructor(cacheBytes = defaultCacheBytes, timed = new LinkedList<Pick<TrustWatch, 'sweep'>>()) {
+    this.#timed = timed
     this.#cache = new ContextCache((pair, authority) => buildContext(pair, authority, false, {}), cacheBytes)
+  }
+
+  /** A snapshot: a change replaces the map. */
+  get authorities(): ReadonlyMap<string, SharedAuthority> {
+    return this.#authorities
   }
 
   update({ keyPairs = [], authorities = [], ticketKeys = this.#ticketKeys }: TlsUpdate): void {
     applyChanges(this.#pairs, keyPairs)
+    if (authorities.length > 0) this.#authorities = new Map(this.#authorities)
     applyChanges(this.#authorities, authorities)
     this.#ticketKeys = ticketKeys
     this.#version++
@@ -96,6 +109,11 @@ export class TlsContexts {
 
   /** Forgets the listeners that were not prepared since the last call, and contexts that nothing uses. */
   settle(): void {
+    if (Date.now() >= this.#poolExpiryEpochMs) {
+      // The pools concerned get new clients, without the sessions and pooled connections of the old ones.
+      this.#poolExpiryEpochMs = Infinity
+      this.#version++
+    }
     for (const key of this.#listeners.keys()) if (!this.#used.has(key)) this.#listeners.delete(key)
     this.#used.clear()
     for (const cache of [this.#contexts, this.#clients])
@@ -220,7 +238,7 @@ export class TlsContexts {
     return {
       ...(this.#ticketKeys === undefined ? {} : { ticketKeys: Buffer.from(this.#ticketKeys) }),
       sessionTimeout: sessionSeconds,
-      // With another authority, revocation list or set of expired CAs, clients have to show their certificates again.
+      // With another authority, revocation list or set of expiries, clients have to show their certificates again.
       sessionIdContext: hash([
         use === 'quic' ? `quic ${scope}` : scope,
         plan.clientCertificate,
@@ -263,17 +281,42 @@ export class TlsContexts {
     const needsAuthority = plan.authority !== '' || plan.spiffeIds !== undefined
     if ((plan.certificate !== '' && pair === undefined) || (needsAuthority && authority === undefined))
       return this.#refusing()
-    const key = hash([JSON.stringify(plan), pair?.fingerprint ?? '', authority?.fingerprint ?? ''])
+    const ahead = authority === undefined ? [] : expiriesOf(authority).filter((expiryMs) => expiryMs > Date.now())
+    this.#poolExpiryEpochMs = Math.min(this.#poolExpiryEpochMs, ...ahead)
+    const key = hash([
+      JSON.stringify(plan),
+      pair?.fingerprint ?? '',
+      authority?.fingerprint ?? '',
+      String(ahead.length),
+    ])
     let client = this.#clients.get(key)?.deref()
     if (client === undefined) {
       try {
-        client = clientOf(plan, this.#context('client', pair, authority, plan.modern, {}))
+        client = clientOf(plan, this.#context('client', pair, authority, plan.modern, {}), (connection, certificate) =>
+          this.#watchMember(plan, authority, connection, certificate),
+        )
       } catch {
         return this.#refusing()
       }
       this.#clients.set(key, new WeakRef(client))
     }
     return client
+  }
+
+  #watchMember(
+    plan: PoolTlsPlan,
+    verifiedBy: SharedAuthority | undefined,
+    connection: Connection,
+    certificate: Buffer,
+  ): Entry {
+    const watch = new TrustWatch({
+      certificate,
+      verifiedBy,
+      authority: () => authorityFor(plan.trustDomain, this.#authorities.get(plan.authority)),
+      drain: () => connection.owner.distrusted?.(),
+      close: () => connection.abort(),
+    })
+    return this.#timed.add(watch)
   }
 
   /** Trusts nobody. */
@@ -303,7 +346,7 @@ export class TlsContexts {
   }
 }
 
-function applyChanges<Entry>(entries: Map<string, Entry>, changes: Changes<Entry>): void {
+function applyChanges<T>(entries: Map<string, T>, changes: Changes<T>): void {
   for (const [name, entry] of changes) {
     if (entry === undefined) entries.delete(name)
     else entries.set(name, entry)

@@ -447,6 +447,8 @@ export function connectSecurely(
       socket.off('error', failed)
       socket.off('close', closed)
       connection.attach(socket, factsOf(socket, undefined), readBuffer)
+      const watch = tls.watch?.(connection, certificate, session)
+      if (watch !== undefined) socket.once('close', () => watch.remove())
       connection.owner.connected(connection)
     })
   })

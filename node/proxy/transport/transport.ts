@@ -19,6 +19,8 @@ export interface ConnectionOwner {
   drained(connection: Connection): void
   /** Gone. `error`: empty for an orderly end, else the name of the error, such as `ECONNREFUSED` or `ECONNRESET`. */
   closed(connection: Connection, error: string): void
+  /** The member's certificate is no longer valid, so the connection must carry no further request. */
+  distrusted?(): void
 }
 
 export interface Connection {
@@ -125,6 +127,10 @@ export interface ClientTls {
   readonly anyName?: boolean
   /** With `anyName`: checks the certificate (DER) once its chain is verified. An error fails the connection. */
   readonly checkIdentity?: ((certificate: Buffer | undefined) => Error | undefined) | undefined
+  /** Called after the handshake, with the certificate or the resumed session. The result is removed on close. */
+  readonly watch?:
+    | ((connection: Connection, certificate: Buffer | undefined, session?: Buffer) => { remove(): void } | undefined)
+    | undefined
   readonly alpn: readonly string[]
   /** A session of an earlier connection to there, to go on with. */
   session(host: string, port: number): Buffer | undefined

@@ -180,6 +180,8 @@ class RingConnection implements Connection, RingUser {
   contexts: ServerTls | ClientTls | undefined = undefined
   /** Of a member: where its sessions are kept. */
   #sessions: ClientHandshake | undefined
+  /** From `ClientTls.watch`. */
+  #watch: { remove(): void } | undefined
   #hasSession = false
   /** Goes on inside TLS. */
   #isSecure = false
@@ -374,6 +376,7 @@ class RingConnection implements Connection, RingUser {
       const mismatch = handshake.tls.checkIdentity?.(facts.certificate)
       if (mismatch !== undefined) return this.#handshakeFailed(mismatch.message)
       this.tls = factsOf(facts, undefined)
+      this.#watch = handshake.tls.watch?.(this, facts.certificate)
       this.#handshake = undefined
       this.#sessions = facts.certificate === undefined ? handshake : { ...handshake, certificate: facts.certificate }
       if (this.#hasSession) this.#keepSession()
@@ -811,6 +814,7 @@ class RingConnection implements Connection, RingUser {
     this.slot = -1
     this.#descriptor = -1
     this.#waiting = 0
+    this.#watch?.remove()
     this.#gone()
     this.owner.closed(this, this.#error)
   }
