@@ -12,6 +12,7 @@ const prefixesPerSlice = 5000
 interface TestedClient {
   /** Empty: the header is malformed. */
   readonly client: string
+  readonly secure?: RouteQuestion['secure']
   /** `trustedOnly` refuses the connection. */
   readonly isRefused: boolean
 }
@@ -35,8 +36,10 @@ export async function explainClient(
   const head = new Head()
   const buffer = requestOf(question)
   const isParsed = buffer !== undefined && head.parseRequest(buffer, 0, buffer.length, 1000) === 0
+  const isTrusted = isParsed && proxies.has(source)
   return {
-    client: isParsed ? proxies.clientOf(head, source) : source,
+    client: isTrusted ? proxies.clientOf(head, source) : source,
+    secure: isTrusted ? proxies.usesHttps(head) : undefined,
     isRefused: clientAddress.trustedOnly && !proxies.has(source),
   }
 }

@@ -56,7 +56,14 @@ export async function explainFilters(
   routing: RouteExplanation,
   isUntrusted = false,
 ): Promise<ActingFilter[]> {
-  const owners = ownersOf(document, listener, routing)
+  // A trusted proxy's https passes `redirectToHttps`.
+  const { redirectToHttps: _port, ...withoutRedirect } = listener
+  const isRedirected = routing.action === 'redirect' && routing.status === 308
+  const owners = ownersOf(
+    document,
+    isRedirected || listener.clientAddress === undefined ? listener : withoutRedirect,
+    routing,
+  )
   const proxies = setOn(owners.listener, 'clientAddress').map((filter) =>
     isUntrusted ? { ...filter, refuses: true } : filter,
   )

@@ -80,7 +80,8 @@ function* explainHead(
 ): Generator<void, RouteExplanation> {
   const { buffer } = head
   const maps = mapSourceOf(mapSetOf(document.maps))
-  const client = assumedClient(listener, question.source, question.host)
+  const { secure = listener.protocol !== 'http' } = question
+  const client = { ...assumedClient(listener, question.source, question.host), secure }
   const poolIndex = new Map(document.pools.map((pool, index) => [pool.name, index]))
   const plans = listener.routes.map((route) => routePlanOf(route, 0, poolIndex))
   const normalizePath = listener.normalizePath ?? 'match'
@@ -103,7 +104,6 @@ function* explainHead(
   matcher.scope.maps = maps
   const index = matcher.match(head, buffer, client.address, client)
   if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }
-  const secure = listener.protocol !== 'http'
   const scope = matcher.scopeOf(head, client, index)
   const common = {
     ...nothing,
@@ -118,7 +118,7 @@ function* explainHead(
       ? { ...common, status: 400 }
       : { ...common, action: 'redirect', status: redirection.status, location }
   }
-  if (listener.redirectToHttps !== undefined) {
+  if (listener.redirectToHttps !== undefined && !(secure && listener.protocol === 'http')) {
     const plan = {
       status: 308,
       scheme: 'https' as const,

@@ -9,6 +9,8 @@ export interface RouteQuestion {
   readonly headers: readonly { readonly name: string; readonly value: string }[]
   /** Address of the client. */
   readonly source: string
+  /** Whether a trusted proxy reports https; left out: the listener's protocol decides. */
+  readonly secure?: boolean | undefined
   /** Of the client; left out: unknown. */
   readonly country?: string | undefined
   readonly asn?: number | undefined

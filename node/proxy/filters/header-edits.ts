@@ -46,6 +46,11 @@ export const setHeaders: FilterFactory = (context) => {
   const error = except(errorFields)
   const redirects = context.listener.plan.redirectToHttps > 0 || context.route?.redirect !== undefined
   const reply = except([redirects ? 'location' : 'content-type'])
+  // A trusted proxy's https passes `redirectToHttps`.
+  const secureReply =
+    redirects && context.route?.redirect === undefined && context.listener.plan.tls === undefined
+      ? except(['content-type'])
+      : reply
   const onRequestHead = (exchange: FilterExchange, head: Head): number => {
     const lines = evaluatesRequest ? requestValues.linesOf(exchange, head) : undefined
     if (evaluatesRequest && lines === undefined) {
@@ -64,7 +69,11 @@ export const setHeaders: FilterFactory = (context) => {
     ...(ofResponse.length > 0 && {
       onResponseHead: (exchange, head) => response(head.status).addTo(head, exchange, responseLines.get(exchange)),
       onLocalReply: (exchange, head, failed) =>
-        (failed ? error : reply)(head.status).addTo(head, exchange, responseLines.get(exchange)),
+        (failed ? error : exchange.client.secure ? secureReply : reply)(head.status).addTo(
+          head,
+          exchange,
+          responseLines.get(exchange),
+        ),
     }),
   }
 }

@@ -19,12 +19,20 @@ import { locationOf } from '../variables/url.ts'
 const slash = 0x2f
 
 export const redirect: FilterFactory = ({ listener: { plan, matcher }, route }) => {
-  const redirection = redirectionOf(plan, route)
-  if (redirection === undefined) return undefined
-  const reply = localReply(redirection.status, '', '')
+  const direct = redirectionOf(plan, route)
+  if (direct === undefined) return undefined
+  const forwarded =
+    plan.filters.clientAddress === undefined ? direct : redirectionOf(plan, route, plan.tls === undefined)
+  const directReply = localReply(direct.status, '', '')
+  const forwardedReply =
+    forwarded === undefined || forwarded.status === direct.status ? directReply : localReply(forwarded.status, '', '')
   return {
     usesVariables: route?.redirect?.location !== undefined,
     onRequestHead(exchange, head) {
+      // A trusted proxy can report another scheme than the listener's.
+      const redirection = exchange.client.secure === (plan.tls !== undefined) ? direct : forwarded
+      if (redirection === undefined) return Verdict.continue
+      const reply = redirection === direct ? directReply : forwardedReply
       const location = redirection.location(head, matcher, scopeOf(exchange, head))
       if (location === undefined) exchange.fail('bad-request')
       else exchange.reply({ ...reply, fields: ascii(`Location: ${location}\r\nContent-Length: 0\r\n`) })
@@ -56,11 +64,13 @@ export const respond: FilterFactory = (context) => {
   }
 }
 
-/** The listener's `redirectToHttps`, else the route's redirect. */
-export function redirectionOf(listener: ListenerPlan, route: RoutePlan | undefined): Redirection | undefined {
-  // The protocol of an https listener's plan is `http`.
-  const secure = listener.tls !== undefined
-  const port = listener.redirectToHttps
+/** The listener's `redirectToHttps`, else the route's redirect. @param secure the client's scheme is https */
+export function redirectionOf(
+  listener: ListenerPlan,
+  route: RoutePlan | undefined,
+  secure = listener.tls !== undefined,
+): Redirection | undefined {
+  const port = secure && listener.tls === undefined ? 0 : listener.redirectToHttps
   const unchanged = { host: undefined, path: undefined, prefix: undefined, keepQuery: true }
   if (port > 0) return new Redirection({ ...unchanged, status: 308, scheme: 'https', port }, secure)
   return route?.redirect === undefined ? undefined : new Redirection(route.redirect, secure)

@@ -51,7 +51,16 @@ export class ClientIdentity {
   /** @param head undefined: it could not be parsed. @returns false: the header is malformed */
   identify(head: Head | undefined): boolean {
     const { client } = this.#exchange
-    const named = (head && this.#router.listener.admission.proxies?.clientOf(head, this.#peer)) ?? this.#peer
+    const { proxies } = this.#router.listener.admission
+    let named = this.#peer
+    client.isTrustedProxy = proxies?.has(this.#peer)
+    client.secure = client.connection.tls !== undefined
+    if (head !== undefined && proxies !== undefined) {
+      if (client.isTrustedProxy === true) {
+        named = proxies.clientOf(head, this.#peer, true)
+        client.secure = proxies.usesHttps(head) ?? client.secure
+      } else proxies.removeHeader(head)
+    }
     const address = named || this.#peer
     if (address !== client.addressText) {
       // A member connection with a PROXY header or an NTLM sign-in belongs to the previous client.

@@ -71,7 +71,7 @@ export function requestDrops(head: Head, client: Peer): number {
   // Members believe these as they believe X-Forwarded-For.
   if (replaceForwarded) drops |= 1 << FieldKind.forwardedOther
   // Only a proxy in front that is trusted may say what certificate its client had.
-  if (client.secure || replaceForwarded) drops |= 1 << FieldKind.clientCertificate
+  if (replaceForwarded || client.connection.tls !== undefined) drops |= 1 << FieldKind.clientCertificate
   return drops
 }
 

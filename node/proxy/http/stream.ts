@@ -43,7 +43,9 @@ export interface Peer {
   readonly forwarded?: ForwardedClient | undefined
   /** The listener port that the client connected to. */
   readonly port: number
-  /** The connection uses TLS. */
+  /** Whether the connection is from one of the proxies in `clientAddress`; undefined without that setting. */
+  readonly isTrustedProxy?: boolean | undefined
+  /** The scheme is https: a trusted proxy says so, or else the connection uses TLS. */
   readonly secure: boolean
   /** Field lines about the client's certificate; undefined: none. */
   readonly certificateFields: Uint8Array | undefined
@@ -53,9 +55,11 @@ export interface Peer {
 
 /** The client side of an exchange: a codec that delivers the request and writes the response. */
 export interface Downstream extends Stream, Peer {
-  /** These two change between requests on a listener with `clientAddress` (`client-identity.ts`). */
+  /** These four change between requests on a listener with `clientAddress` (`client-identity.ts`). */
   address: Uint8Array
   forwarded: ForwardedClient | undefined
+  isTrustedProxy: boolean | undefined
+  secure: boolean
   /** `address` as a string. */
   readonly addressText: string
   /** The codec accepts a body that still has its HTTP/1.1 chunk framing (`Head.framed`). */

@@ -47,7 +47,8 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   address: Uint8Array
   forwarded: Downstream['forwarded'] = undefined
   readonly port: number
-  readonly secure: boolean
+  isTrustedProxy: boolean | undefined = undefined
+  secure: boolean
   readonly certificateFields: Uint8Array | undefined
   readonly retriesOnClose = true
   lastExchange = false
@@ -389,7 +390,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     return (this.forwarded ?? this.connection).remoteAddress
   }
   get replaceForwarded(): boolean {
-    return this.#listener.plan.replaceForwarded
+    return this.#listener.plan.replaceForwarded || this.isTrustedProxy === false
   }
 
   pauseRequest(): void {
@@ -534,7 +535,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
       return
     }
     // With no more input, no reset can overtake the response (RFC 9112 §9.6), so the kernel can finish alone.
-    if (this.#silent && this.connection.flushed && !this.secure) this.connection.close()
+    if (this.#silent && this.connection.flushed && this.connection.tls === undefined) this.connection.close()
     else this.#linger()
   }
 

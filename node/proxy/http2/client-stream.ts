@@ -45,7 +45,8 @@ export class ClientStream implements Downstream, StreamHandler {
   address: Uint8Array
   forwarded: Downstream['forwarded'] = undefined
   readonly port: number
-  readonly secure: boolean
+  isTrustedProxy: boolean | undefined = undefined
+  secure: boolean
   readonly certificateFields: Uint8Array | undefined
   readonly relaysChunks = false
   readonly retriesOnClose = false
@@ -90,7 +91,7 @@ export class ClientStream implements Downstream, StreamHandler {
     return (this.forwarded ?? this.connection).remoteAddress
   }
   get replaceForwarded(): boolean {
-    return this.#listener.plan.replaceForwarded
+    return this.#listener.plan.replaceForwarded || this.isTrustedProxy === false
   }
   get maxHeadBytes(): number {
     return this.#listener.plan.maxHeadBytes

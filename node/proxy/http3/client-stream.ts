@@ -57,7 +57,8 @@ export class ClientStream implements Downstream, QuicStreamHandler {
   address: Uint8Array
   forwarded: Downstream['forwarded'] = undefined
   readonly port: number
-  readonly secure = true
+  isTrustedProxy: boolean | undefined = undefined
+  secure = true
   readonly certificateFields: Uint8Array | undefined
   readonly relaysChunks = false
   readonly retriesOnClose = false
@@ -107,7 +108,7 @@ export class ClientStream implements Downstream, QuicStreamHandler {
     return (this.forwarded ?? this.connection).remoteAddress
   }
   get replaceForwarded(): boolean {
-    return this.#listener.plan.replaceForwarded
+    return this.#listener.plan.replaceForwarded || this.isTrustedProxy === false
   }
   get reused(): boolean {
     return this.#stream.id > 0

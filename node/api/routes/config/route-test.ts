@@ -51,12 +51,12 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
           problems: [fieldProblem('/source', apiMessages.expected({ expected: messageAt(address, 'expected') }))],
         })
       const sent = { method, target, host, headers, source: address.address }
-      const { client, isRefused } = await explainClient(document, listener, sent)
+      const { client, secure, isRefused } = await explainClient(document, listener, sent)
       const { country = '', asn = 0 } = {
         ...context.services.call('locate', client || sent.source)[0],
         ...request.body,
       }
-      const question = { ...sent, source: client, country, asn }
+      const question = { ...sent, source: client, secure, country, asn }
       const routing = await explainRouteInSlices(document, listener, question)
       const { explainFilters } = await import('../../../proxy/control/explain-filters.ts')
       return {

@@ -91,8 +91,23 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
         }
         local = { document, listener: found.name }
         const { explainClient } = await import('../../../proxy/control/explain-client.ts')
-        const { client, isRefused } = await explainClient(document, found, { method, target, host, headers, source })
-        const routing = explainRoute(document, found, { method, target, host, headers, source: client, country, asn })
+        const { client, secure, isRefused } = await explainClient(document, found, {
+          method,
+          target,
+          host,
+          headers,
+          source,
+        })
+        const routing = explainRoute(document, found, {
+          method,
+          target,
+          host,
+          headers,
+          source: client,
+          secure,
+          country,
+          asn,
+        })
         const { explainFilters } = await import('../../../proxy/control/explain-filters.ts')
         view = {
           ...routing,

@@ -17,7 +17,8 @@ function valueOf(head: Head, name: Uint8Array): string | undefined {
 
 /** Whether the browser uses https. A trusted proxy in front knows that better than this connection does. */
 export function usesHttps(head: Head, client: Peer): boolean {
-  const field = client.replaceForwarded ? -1 : head.find(forwardedProto)
+  // With `clientAddress`, `secure` already reflects the header.
+  const field = client.replaceForwarded || client.isTrustedProxy === true ? -1 : head.find(forwardedProto)
   if (field < 0) return client.secure
   const start = head.valueStart(field)
   return equalsIgnoreCase(head.buffer, start, Math.min(start + https.length, head.valueEnd(field)), https)

@@ -30,7 +30,7 @@ const releasing = {
 export const loginEndpoints: FilterFactory = (context) => {
   const { plan } = context.listener
   const names = plan.auth?.providers.filter(({ type }) => type === 'oidc').map(({ name }) => name) ?? []
-  if (names.length === 0 || plan.redirectToHttps > 0) return undefined
+  if (names.length === 0 || (plan.redirectToHttps > 0 && plan.filters.clientAddress === undefined)) return undefined
   const providers = Providers.of(context.runtime)
   const plans = names.flatMap((name) => providers.get(name)?.plan ?? [])
   const paths = [...new Set(plans.flatMap(({ callbackPath, logoutPath }) => [callbackPath, logoutPath]))].map(ascii)
@@ -41,6 +41,7 @@ export const loginEndpoints: FilterFactory = (context) => {
   return {
     ...(mayReroute && { ...releasing, onReroute: () => releasing }),
     onRequestHead(exchange, head) {
+      if (plan.redirectToHttps > 0 && !exchange.client.secure) return Verdict.continue
       const pathEnd = pathEndOf(head.buffer, head.targetStart, head.targetEnd)
       for (let i = 0; i < paths.length; i++) {
         if (!same(head.buffer, head.targetStart, pathEnd, paths[i]!)) continue

@@ -24,7 +24,8 @@ export const webdav: FilterFactory = (context) => {
   const { plan } = context.listener
   if (context.pools.length === 0) return undefined
   const hasPlainMembers = context.pools.every((pool) => pool.plan.members[0]?.tls === undefined)
-  const isPlain = plan.tls === undefined && plan.replaceForwarded && hasPlainMembers
+  const isPlain =
+    plan.tls === undefined && plan.replaceForwarded && plan.filters.clientAddress === undefined && hasPlainMembers
   if (isPlain && plan.routes.length === 0 && plan.normalizePath !== 'forward') return undefined
   const hasTlsMembers = context.pools.every((pool) => pool.plan.members[0]?.tls !== undefined)
   // The pool is chosen later, so with pools of both kinds the client's scheme stays.
