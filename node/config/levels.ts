@@ -14,6 +14,8 @@ import type { FieldLevel } from './rules/feature.ts'
 import { isUnixAddress } from './values/unix-address.ts'
 import { hasConnectionRoutes } from './rules/connection-routes.ts'
 import { overbooksSessionTable } from './rules/persistence.ts'
+import { hostNamesOf } from './rules/dns.ts'
+import { countPatterns } from './rules/pattern-count.ts'
 import { reservedPortsOf } from './rules/shared-ports.ts'
 import { hasNamedVariables, hasRequestVariables } from './values/variables.ts'
 
@@ -100,6 +102,9 @@ export const fieldLevels: readonly FieldLevel[] = [
   { field: '/pools', when: (pools) => exceedsLevel5Sources(pools as readonly Pool[]), level: 6 },
   { field: '/listeners/[]', when: (listener) => hasConnectionRoutes(listener as Listener), level: 6 },
   { field: '/vips', when: isLongerThan(256), level: 7 },
+  { field: '/accessLists', when: isLongerThan(256), level: 7 },
+  { field: '/pools', when: (pools) => hostNamesOf({ pools: pools as Pool[] }).size > 1024, level: 7 },
+  { field: '', when: (document) => countPatterns(document as ConfigurationDocument) > 2000, level: 7 },
   { field: '/pools/[]/hash/on', value: 'value', level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/replacement', when: (text) => hasNamedVariables(String(text)), level: 6 },
   { field: '/listeners/[]/routes/[]/rewrite/host', when: (text) => String(text).includes('$'), level: 6 },

@@ -244,3 +244,47 @@ test('more than 256 VIPs need level 7', (t) => {
   })
   t.deepEqual(levels, [[], [7], [7]])
 })
+
+const many = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at))
+const withNames = (count: number) => ({
+  pools: many(Math.ceil(count / 5), (pool) => ({
+    name: `p${pool}`,
+    members: many(Math.min(5, count - 5 * pool), (at) => ({
+      name: `m${at}`,
+      address: `m${at}.p${pool}.test`,
+      port: 80,
+    })),
+  })),
+})
+const withLists = (count: number) => ({
+  accessLists: many(count, (at) => ({ name: `a${at}`, prefixes: ['10.0.0.0/8'] })),
+})
+const withPatterns = (count: number) => ({
+  pools,
+  listeners: [
+    {
+      name: 'front',
+      address: '192.0.2.1',
+      port: 80,
+      routes: many(count, (at) => ({
+        name: `r${at}`,
+        hosts: [`s${at}.test`],
+        match: { pathRegex: '^/v[12]/' },
+        pool: 'web',
+      })),
+    },
+  ],
+})
+
+for (const [what, documentOf, released, large] of [
+  ['DNS names', withNames, 1024, 20_000],
+  ['access lists', withLists, 256, 5000],
+  ['regular expressions', withPatterns, 2000, 5000],
+] as const)
+  test(`${what} fit on every site of the large site, and more than ${released} need level 7`, (t) => {
+    const levels = [released, released + 1, large].map((count) => {
+      const result = validateDocument(documentOf(count))
+      return result.ok ? newerFields(result.document, 6).map(({ level }) => level) : result.problems
+    })
+    t.deepEqual(levels, [[], [7], [7]])
+  })

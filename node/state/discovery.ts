@@ -60,7 +60,8 @@ export function withUpdates(
   updates: readonly DiscoveryUpdate[],
   wanted: ReadonlySet<string>,
 ): DiscoveryResults {
-  const next = new Map([...results].filter(([key]) => wanted.has(key)))
+  const next = new Map<string, DiscoveryResult>()
+  for (const [key, result] of results) if (wanted.has(key)) next.set(key, result)
   for (const { key, endpoints, removed, ...rest } of updates) {
     if (!wanted.has(key)) continue
     const stored = next.get(key)?.endpoints ?? []

@@ -24,10 +24,17 @@ export function sourceTitle({ type, connection, namespace, service }: DiscoveryS
   return [connection, namespace, service].filter((part) => part !== undefined).join('/') || type
 }
 
+/** Each batch of results needs the keys, and a large site has hundreds of batches. */
+const knownKeys = new WeakMap<ConfigurationDocument, ReadonlySet<string>>()
+
 /** The keys of all discovery results that a document uses. */
-export function discoveryKeysOf(document: ConfigurationDocument): Set<string> {
+export function discoveryKeysOf(document: ConfigurationDocument): ReadonlySet<string> {
+  const known = knownKeys.get(document)
+  if (known !== undefined) return known
   const sources = document.pools.flatMap((pool) => (pool.discover ?? []).map((source) => resultKey(pool.name, source)))
-  return new Set([...[...hostNamesOf(document)].map(dnsKey), ...sources])
+  const keys = new Set([...[...hostNamesOf(document)].map(dnsKey), ...sources])
+  knownKeys.set(document, keys)
+  return keys
 }
 
 type Field = keyof DiscoverySource

@@ -25,7 +25,10 @@ const nat = {
   listeners: [{ name: 'front', vip: 'main', port: 80, protocol: 'tcp', forward: 'nat', pool: 'web' }],
 }
 const multicast = { resolvers: [{ address: '224.0.0.251' }] }
-const manyNames = Array.from({ length: 1025 }, (_, at) => ({ name: `m${at}`, address: `m${at}.internal`, port: 80 }))
+const manyNames = [4000, 4000, 4000, 4000, 4001].map((length, pool) => ({
+  name: `p${pool}`,
+  members: Array.from({ length }, (_, at) => ({ name: `m${at}`, address: `m${at}.p${pool}.internal`, port: 80 })),
+}))
 const refused: readonly (readonly [string, object, string, RegExp])[] = [
   ['an empty label', documentOf({ address: 'a..b' }), `${member}/address`, /or a DNS name/],
   ['a long label', documentOf({ address: 'a'.repeat(64) }), `${member}/address`, /or a DNS name/],
@@ -40,7 +43,7 @@ const refused: readonly (readonly [string, object, string, RegExp])[] = [
   ['a multicast resolver', documentOf({}, { dns: multicast }), '/dns/resolvers/0/address', /multicast/],
   ['a bad search domain', documentOf({}, { dns: { search: ['a..b'] } }), '/dns/search/0', /labels/],
   ['forward: nat', documentOf({}, nat), '/listeners/0/pool', /`forward: nat` needs IP addresses/],
-  ['too many names', { pools: [{ name: 'web', members: manyNames }] }, '/pools', /at most 1024 DNS names/],
+  ['too many names', { pools: manyNames }, '/pools', /at most 20000 DNS names/],
 ]
 for (const [title, document, field, message] of refused) {
   test(`refused: ${title}`, (t) => {

@@ -12,7 +12,7 @@ import { addressKinds } from './wording.ts'
 export const dnsKey = (name: string): string => `dns:${name}`
 
 /** The distinct DNS names of all members. */
-export function hostNamesOf({ pools }: ConfigurationDocument): Set<string> {
+export function hostNamesOf({ pools }: Pick<ConfigurationDocument, 'pools'>): Set<string> {
   const names = new Set<string>()
   for (const { members } of pools) for (const { address } of members) if (isHostName(address)) names.add(address)
   return names

@@ -32,10 +32,11 @@ const layer4: ReadonlySet<string> = new Set(['tcp', 'udp', 'tls-passthrough'])
 export function checkLimits(document: ConfigurationDocument, out: ProblemList): void {
   checkQueues(document, out)
   checkConcurrencyLimits(document, out)
+  const lists = new Set(document.accessLists?.map(({ name }) => name))
   let rateLimits = 0
   for (const [index, listener] of document.listeners.entries()) {
     const field = `/listeners/${index}`
-    checkListener(document, listener, field, out)
+    checkListener(listener, lists, field, out)
     if (listener.connectionRateLimit !== undefined) rateLimits++
     if (listener.rateLimit !== undefined) {
       rateLimits++
@@ -94,11 +95,10 @@ function checkQueues({ pools }: ConfigurationDocument, out: ProblemList): void {
   }
 }
 
-function checkListener(document: ConfigurationDocument, listener: Listener, field: string, out: ProblemList): void {
-  const lists = (document.accessLists ?? []).map((list) => list.name)
+function checkListener(listener: Listener, lists: ReadonlySet<string>, field: string, out: ProblemList): void {
   for (const which of ['allow', 'deny'] as const) {
     for (const [position, name] of (listener[which] ?? []).entries()) {
-      if (lists.includes(name)) continue
+      if (lists.has(name)) continue
       out.add(`${field}/${which}/${position}`, unknownName(rulesMessages.accessList(), name, lists))
     }
   }
@@ -119,7 +119,7 @@ function checkListener(document: ConfigurationDocument, listener: Listener, fiel
 
 function checkClientAddress(
   { clientAddress }: Listener,
-  lists: readonly string[],
+  lists: ReadonlySet<string>,
   field: string,
   out: ProblemList,
 ): void {
@@ -128,7 +128,7 @@ function checkClientAddress(
   if (trusted.length + trustedLists.length === 0) out.add(`${field}/trusted`, addressMessages.noTrustedProxies())
   for (const [index, prefix] of trusted.entries()) checkNetwork(prefix, `${field}/trusted/${index}`, out)
   for (const [index, name] of trustedLists.entries())
-    if (!lists.includes(name))
+    if (!lists.has(name))
       out.add(`${field}/trustedLists/${index}`, unknownName(rulesMessages.accessList(), name, lists))
 }
 

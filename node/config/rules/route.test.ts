@@ -254,12 +254,12 @@ test('a document with more patterns than workers can hold is refused', (t) => {
         name: 'front',
         address: '127.0.0.1',
         port: 80,
-        routes: Array.from({ length: 130 }, (_, i) => ({ name: `r${i}`, pool: 'web', match: { headers } })),
+        routes: Array.from({ length: 940 }, (_, i) => ({ name: `r${i}`, pool: 'web', match: { headers } })),
       },
     ],
   })
   t.false(result.ok)
-  if (!result.ok) t.regex(result.problems[0]!.message, /at most 2000 regular expressions/)
+  if (!result.ok) t.regex(result.problems[0]!.message, /at most 15000 regular expressions/)
 })
 
 test('what was valid before says the same, to the byte', (t) => {

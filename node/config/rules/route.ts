@@ -11,7 +11,7 @@ import type { HeaderEdits, Route, ValueRule } from '../schema/route.ts'
 import { hasNamedVariables } from '../values/variables.ts'
 
 /** The most regular expressions in all routes and health checks. Each takes up to 64 KiB per thread that uses it. */
-export const maxPatterns = 2000
+export const maxPatterns = 15_000
 
 /** Header fields of the connection and of message framing. Only the proxy writes them, in both directions. */
 export const framingHeaders = [

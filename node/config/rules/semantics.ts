@@ -19,7 +19,6 @@ import { checkGroups } from './group.ts'
 import { checkVipAnnouncements } from './failover.ts'
 import { checkPair } from './pair.ts'
 import { checkTrack } from './track.ts'
-import { patternsOfCheck } from './protocol-check.ts'
 import { checkPoolHealth } from './health.ts'
 import { checkHttp } from './http.ts'
 import { checkListenerHttp2, checkPoolHttp2 } from './http2.ts'
@@ -27,7 +26,8 @@ import { checkListenerHttp3 } from './http3.ts'
 import { checkLayer4, checkPorts, lastPortOf, transportOf } from './layer4.ts'
 import { portLimits } from '../schema/layer4.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
-import { checkHeaderEdits, checkRoute, maxPatterns, patternsOfRoute, poolsOfRoute } from './route.ts'
+import { countPatterns } from './pattern-count.ts'
+import { checkHeaderEdits, checkRoute, maxPatterns, poolsOfRoute } from './route.ts'
 import { checkAccessLists, checkLimits } from './limits.ts'
 import { checkPersistence } from './persistence.ts'
 import { checkRedirects } from './redirect.ts'
@@ -102,11 +102,7 @@ function limits(document: ConfigurationDocument, text: string, out: ProblemList)
   if (routes > documentLimits.routes) {
     out.add('/listeners', rulesMessages.tooManyRoutes({ max: documentLimits.routes, count: routes }))
   }
-  const inChecks = document.pools.reduce((sum, { healthCheck }) => sum + patternsOfCheck(healthCheck).length, 0)
-  const patterns = document.listeners.reduce(
-    (sum, listener) => sum + listener.routes.reduce((inner, route) => inner + patternsOfRoute(route), 0),
-    inChecks,
-  )
+  const patterns = countPatterns(document)
   if (patterns > maxPatterns)
     out.add('/listeners', rulesMessages.tooManyPatterns({ max: maxPatterns, count: patterns }))
   const bytes = Buffer.byteLength(text)

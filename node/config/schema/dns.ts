@@ -21,7 +21,7 @@ export const dnsDurationLimits = {
 
 export const discoveryLimits = {
   /** Different DNS names in one document. */
-  names: 1024,
+  names: 20_000,
   /** Members that one name expands to. */
   membersPerName: 256,
   /** Characters in the name of a member with a DNS name: `@` and 16 more must fit into 63. */

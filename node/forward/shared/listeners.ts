@@ -1,4 +1,5 @@
 /** What `forward: nat` and `forward: direct` read from the document in the same way. Pure. */
+import { prefixesOfList } from '../../config/rules/access-lists.ts'
 import { checksRole } from '../../config/rules/protocol-check.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
 import { defaultUdpTimeout } from '../../config/schema/layer4.ts'
@@ -27,11 +28,10 @@ export function idleSecondsOf({ protocol, udpTimeout, tunnelTimeout }: Listener)
 
 /** The prefixes of a listener's access lists. `allow` is undefined when everybody may connect. */
 export function accessOf(
-  { accessLists = [] }: ConfigurationDocument,
+  document: ConfigurationDocument,
   { allow = [], deny = [] }: Listener,
 ): { readonly allow: readonly string[] | undefined; readonly deny: readonly string[] } {
-  const prefixes = (names: readonly string[]): string[] =>
-    names.flatMap((name) => accessLists.find((list) => list.name === name)?.prefixes ?? [])
+  const prefixes = (names: readonly string[]): string[] => names.flatMap((name) => prefixesOfList(document, name))
   return { allow: allow.length === 0 ? undefined : prefixes(allow), deny: prefixes(deny) }
 }
 

@@ -1,4 +1,5 @@
 /** The access lists, limits, logging and tracing of a listener, as the workers need them. Pure. */
+import { prefixesOfList } from '../../config/rules/access-lists.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import type { RateLimit } from '../../config/schema/base/limits.ts'
 import type { AccessLog } from '../../config/schema/base/observation.ts'
@@ -72,11 +73,7 @@ export interface FilterMemory {
 
 export function filtersOf(listener: Listener, document: ConfigurationDocument, memory: FilterMemory): FiltersPlan {
   const lists = (names: readonly string[] | undefined): AddressSetData[] =>
-    (names ?? []).flatMap((name) =>
-      (document.accessLists ?? [])
-        .filter((list) => list.name === name)
-        .map((list) => memory.addressSet(name, list.prefixes)),
-    )
+    (names ?? []).map((name) => memory.addressSet(name, prefixesOfList(document, name)))
   const { accessLog, requestId, trace, clientAddress, connectionRateLimit: perSource } = listener
   const limited = listener.routes.some((route) => route.rateLimit !== undefined)
   return {

@@ -195,6 +195,6 @@ export const poolLimitFields = {
 }
 export const documentLimitFields = {
   accessLists: Type.Optional(
-    Type.Array(AccessList, { maxItems: 256, description: 'Named lists of client addresses.' }),
+    Type.Array(AccessList, { maxItems: 10_000, description: 'Named lists of client addresses.' }),
   ),
 }

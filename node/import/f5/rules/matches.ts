@@ -1,10 +1,12 @@
 /** Checks as the conditions of a route, with maps for data groups and long lists. */
-import { maxPatterns } from '../../../config/rules/route.ts'
 import { given, patternFault, type Part } from '../../draft/draft.ts'
 import { literal, oneOf } from '../../draft/route-match.ts'
 import type { Context } from '../file/context.ts'
 import type { Check } from './cases.ts'
 import type { Test } from './program.ts'
+
+/** Fits the limit of every command level, with room for health checks. */
+const maxRoutePatterns = 1500
 
 export function matchOf(checks: readonly Check[], label: string, context: Context): Part {
   let hosts: string[] | undefined
@@ -61,7 +63,7 @@ function valueRuleOf(test: Test, label: string, context: Context): Part {
     const regex = `${flags}${atStart ? '^' : ''}${operator === 'regex' ? values.join('|') : oneOf(values)}${end}`
     // A document has a limited number of regular expressions, and maps take over before it is reached.
     const used = context.once('route patterns', () => ({ count: 0 }))
-    if (used.count++ < maxPatterns * 0.75 && patternFault(regex) === undefined) return { value, regex }
+    if (used.count++ < maxRoutePatterns && patternFault(regex) === undefined) return { value, regex }
   }
   const entries = values.map((text) => ({
     ...(needsRegex ? { regex: flags + (operator === 'regex' ? text : literal(text)) } : { [operator]: text }),

@@ -38,9 +38,9 @@ export function* assemble(
   ])
   yield
   // A plan above the cluster's level would be refused as a whole, and no object would be applied during an upgrade.
-  const isUpgrading = input.level < 6
-  const result = (isUpgrading ? overLimit({ routes, certificates }) : undefined) ?? (yield* checkSteps(value, document))
-  const newer = isUpgrading && result.ok ? newerFields(result.document, input.level) : []
+  const result =
+    (input.level < 6 ? overLimit({ routes, certificates }) : undefined) ?? (yield* checkSteps(value, document))
+  const newer = result.ok ? newerFields(result.document, input.level) : []
   const problems = newer.map(({ field }) => ({ field, ...coded('message', apiMessages.needsFinish()) }))
   return { result: problems.length === 0 ? result : { ok: false, problems }, conflictsOf }
 }

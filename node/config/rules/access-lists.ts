@@ -1,0 +1,12 @@
+/** Finds access lists by name. With a list per listener, searching the document for each would be quadratic. */
+import type { ConfigurationDocument } from '../schema/document.ts'
+
+const indexes = new WeakMap<object, ReadonlyMap<string, readonly string[]>>()
+
+/** The prefixes of a list of a valid document. */
+export function prefixesOfList({ accessLists }: ConfigurationDocument, name: string): readonly string[] {
+  if (accessLists === undefined) return []
+  if (!indexes.has(accessLists))
+    indexes.set(accessLists, new Map(accessLists.map((list) => [list.name, list.prefixes])))
+  return indexes.get(accessLists)!.get(name) ?? []
+}
