@@ -248,3 +248,11 @@ test('at level 5, an Ingress whose pool would need level 6 is refused alone', as
   t.regex(first!, /^i1 served/)
   t.regex(second!, /^i2 refused .*upgrade/)
 })
+
+test('at level 6, a Service whose access list would need level 7 is refused alone', async (t) => {
+  const accessLists = Array.from({ length: 255 }, (_, i) => ({ name: `a${i}` }))
+  const services = [1, 2].map((day) => service(`shop/s${day}`, day, { loadBalancerSourceRanges: ['10.0.0.0/8'] }))
+  const [first, second] = summary(await plan({ document: documentOf({}, { accessLists }), services, level: 6 }))
+  t.regex(first!, /^s1 served/)
+  t.regex(second!, /^s2 refused .*upgrade/)
+})
