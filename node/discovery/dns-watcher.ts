@@ -25,6 +25,11 @@ interface Watched {
 const lookupsAtOnce = 32
 /** Endpoints in one command, so that it stays small. */
 const endpointsPerBatch = 512
+/** Nodes apply commands that arrive together in one pass over the document. */
+const batchesAtOnce = 16
+/** While lookups are queued, results wait this long for each of them, up to `maxGatherMs`. */
+const gatherPerLookupMs = 0.1
+const maxGatherMs = 500
 const publishRetryMs = 1000
 
 export class DnsWatcher {
@@ -93,7 +98,7 @@ export class DnsWatcher {
       this.#due.add(watched)
       this.#startLookups()
     }, refreshMs).unref()
-    if (this.#differs(watched.latest)) this.#publishIn(0)
+    if (this.#differs(watched.latest)) this.#publishIn(this.#gatherMs)
   }
 
   #differs({ key, endpoints, error }: DiscoveryUpdate): boolean {
@@ -106,20 +111,35 @@ export class DnsWatcher {
     this.#publishTimer = setTimeout(() => void this.#publish(), delayMs)
   }
 
-  async #publish(): Promise<void> {
-    this.#publishTimer = undefined
-    const updates: DiscoveryUpdate[] = []
+  get #gatherMs(): number {
+    return Math.min(maxGatherMs, this.#due.size * gatherPerLookupMs)
+  }
+
+  /** The changed results, divided into commands. */
+  *#batches(): Generator<DiscoveryUpdate[]> {
+    let updates: DiscoveryUpdate[] = []
     let endpoints = 0
     for (const { latest } of this.#watched.values()) {
       if (latest === undefined || !this.#differs(latest)) continue
       updates.push(latest)
       endpoints += latest.endpoints?.length ?? 0
-      if (updates.length === maxDiscoveryUpdates || endpoints >= endpointsPerBatch) break
+      if (updates.length < maxDiscoveryUpdates && endpoints < endpointsPerBatch) continue
+      yield updates
+      updates = []
+      endpoints = 0
     }
-    if (updates.length === 0) return
+    if (updates.length > 0) yield updates
+  }
+
+  async #publish(): Promise<void> {
+    this.#publishTimer = undefined
+    const batches: DiscoveryUpdate[][] = []
+    for (const updates of this.#batches()) if (batches.push(updates) === batchesAtOnce) break
+    if (batches.length === 0) return
     this.#isPublishing = true
-    const isStored = await this.#options.publish(updates)
+    const outcomes = await Promise.all(batches.map((updates) => this.#options.publish(updates)))
     this.#isPublishing = false
-    this.#publishIn(isStored && !updates.some((update) => this.#differs(update)) ? 0 : publishRetryMs)
+    const isStored = outcomes.every(Boolean) && !batches.flat().some((update) => this.#differs(update))
+    this.#publishIn(isStored ? this.#gatherMs : publishRetryMs)
   }
 }
