@@ -31,7 +31,7 @@ export function persistenceOf(
 
 /** Removes the persistence group from each pool that shares its stick table with no other. */
 export function dropSingleGroups(pools: readonly Part[]): void {
-  const settings = pools.flatMap((pool) => (pool['persistence'] as Part | undefined) ?? [])
+  const settings = pools.map((pool) => pool['persistence'] as Part | undefined).filter((part) => part !== undefined)
   for (const shared of Map.groupBy(settings, (persistence) => persistence['group']).values())
     if (shared.length === 1) delete shared[0]!['group']
 }
