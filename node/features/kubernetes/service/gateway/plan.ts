@@ -25,10 +25,10 @@ export interface GatewayPlan {
   readonly candidates: readonly Candidate[]
   assemble(included: readonly Candidate[]): Steps<GatewayObjects>
   /**
-   * For each route without room to block its invalid rules, refuses the routes of its namespace that share a host with it.
+   * For each route without room to block its invalid rules, refuses the routes within `scope` that share a host with it.
    * @returns the candidates that may have room now
    */
-  makeRoomToBlock(): Steps<Candidate[]>
+  makeRoomToBlock(scope: 'namespace' | 'cluster'): Steps<Candidate[]>
   /** Call it after admission, which leaves a reason with each candidate that it refuses. */
   outcomes(): Steps<Outcome[]>
 }
@@ -56,9 +56,8 @@ const hostsOf = (entries: Placement['entries'] = []): string[] => [
   ...new Set(entries.flatMap(({ route: { hosts } }) => (hosts.length === 0 ? '' : hosts))),
 ]
 
-/** Whether `other` is in the same namespace, and could get the requests that `route` must block. */
+/** Whether `other` could get the requests that `route` must block. */
 const isExposedBy = (route: AttachedRoute, other: AttachedRoute): boolean =>
-  route.object.metadata.namespace === other.object.metadata.namespace &&
   [...route.placements].some(([listener, { blocking }]) =>
     hostsOf(other.placements.get(listener)?.entries).some((outer) =>
       hostsOf(blocking).some((host) => covers(outer, host)),
@@ -130,14 +129,16 @@ export function* planGateways(translation: Translation): Steps<GatewayPlan> {
         .map((route) => (noRoom(route) === undefined ? route : blockedRoute(route)))
       return assembleGateways(gateways.filter(isIncluded), forms)
     },
-    *makeRoomToBlock() {
+    *makeRoomToBlock(scope) {
       const unplaced = routes.filter((route) => formOf(candidates.get(route)!) === undefined && mustBlock(route))
       for (const route of unplaced) {
         yield
         candidates.get(route)!.lastGood = emptyForm
         const reason = gatewayApiMessages.routeClosed({ kind: route.kind, name: keyOf(route.object) })
-        for (const other of routes)
+        for (const other of routes) {
+          if (scope === 'namespace' && other.object.metadata.namespace !== route.object.metadata.namespace) continue
           if (noRoom(other) === undefined && isExposedBy(route, other)) candidates.get(other)!.reasons.push(reason)
+        }
       }
       return unplaced.map((route) => candidates.get(route)!)
     },

@@ -58,8 +58,10 @@ export function* planDocument(input: PlanInput): Steps<Plan> {
   }
   const usable = all.filter((candidate) => formOf(candidate) !== undefined)
   if (usable.length > 0) yield* admit(usable.sort((a, b) => admissionRank(a) - admissionRank(b)))
-  const retried = yield* gateways.makeRoomToBlock()
-  if (retried.length > 0) {
+  // Other namespaces lose routes only as a last resort.
+  for (const scope of ['namespace', 'cluster'] as const) {
+    const retried = yield* gateways.makeRoomToBlock(scope)
+    if (retried.length === 0) break
     best = yield* assembleWith([])
     yield* admit(retried)
   }
