@@ -8,6 +8,8 @@ export const f5RulesMessages = defineMessages('f5Rules', {
     'the file of data group {{name}} is missing; put it beside the imported file as {{file}} and use the CLI',
   badRecord: 'record {{index}} of data group {{name}} is invalid or names a route domain',
   untranslated: '{{what}} cannot be translated to routes or access lists',
+  secret:
+    'this may hold a password or key, which viewers could read in the configuration; use an authentication filter instead',
   tooComplex: 'the policies and iRules have too many combinations of conditions',
   needsHttp: '{{what}} needs an HTTP listener',
   dropIs403: 'the request gets 403; the BIG-IP drops or resets the connection',

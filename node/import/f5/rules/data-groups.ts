@@ -3,6 +3,7 @@ import { f5RulesMessages } from '../../../../messages/en/f5Rules.ts'
 import { networkOf } from '../../draft/route-match.ts'
 import type { Context } from '../file/context.ts'
 import { entryOf, shortName, valueOf, type F5Object } from '../file/objects.ts'
+import { holdsSecrets } from './secrets.ts'
 
 interface GroupRecord {
   /** In a group of type `ip`, an address or a network in CIDR notation. */
@@ -49,6 +50,8 @@ function readGroup(object: F5Object, context: Context): DataGroup | undefined {
   const file = context.config.find('sys file data-group', fileName, object)
   const type = valueOf(object, 'type') ?? valueOf(file, 'type')
   if (type !== 'string' && type !== 'ip' && type !== 'integer') return undefined
+  if (type === 'string' && holdsSecrets(name.split('/').at(-1)!))
+    return void context.lock(object, f5RulesMessages.secret())
   const baseName = shortName(file?.name ?? fileName)
     .replace(/^\//, '')
     .replaceAll('/', '_')

@@ -36,15 +36,23 @@ export function matchOf(checks: readonly Check[], label: string, context: Contex
   return given({ hosts, match: Object.keys(match).length === 0 ? undefined : match })
 }
 
+function withoutCookieQuotes(subject: string, context: Context): string {
+  const entries = [String.raw`^\s*"(.*)"$`, String.raw`^\s*(.*)$`].map((regex) => ({ regex, value: '$1' }))
+  return subject.replaceAll(/\$\$|\$\{cookie\.([^}]+)\}/g, (key, name?: string) =>
+    name === undefined ? key : `\${map.${context.add('maps', `cookie-${name}`, { key, entries })}}`,
+  )
+}
+
 /** `$path` is normalized, so a value such as `%2e` or `//` is found only in the path as it was sent. */
 function subjectOf({ subject, operator, values }: Test, context: Context): string {
-  // Likewise, `$host` has no final dot.
+  // A cookie's value may be in quotes (RFC 6265 §4.1.1), which are not part of it.
+  const bare = values.some((value) => value.includes('"')) ? subject : withoutCookieQuotes(subject, context)
+  // `$host` has no final dot.
   if (subject === '${host}' && ['exact', 'suffix'].includes(operator) && values.some((value) => value.endsWith('.')))
     return `\${map.${context.add('maps', 'raw-host', { key: '$http_host', entries: [{ regex: String.raw`^(?:\[.*\]|[^:]*)`, value: '$0' }] })}}`
-  if (!subject.includes('${path}') || !values.some((value) => /[%;\\ ]|\/\/|\.\.|\.\/|\/\.$/.test(value)))
-    return subject
+  if (!subject.includes('${path}') || !values.some((value) => /[%;\\ ]|\/\/|\.\.|\.\/|\/\.$/.test(value))) return bare
   const name = context.add('maps', 'raw-path', { key: '$request_uri', entries: [{ regex: '^[^?]*', value: '$0' }] })
-  return subject.replaceAll('${path}', `\${map.${name}}`)
+  return bare.replaceAll('${path}', `\${map.${name}}`)
 }
 
 function valueRuleOf(test: Test, label: string, context: Context): Part {

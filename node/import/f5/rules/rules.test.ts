@@ -110,6 +110,16 @@ const routed: Record<string, [string, Record<string, string>]> = {
     ),
     { '/APIx': 'a', '/i.php': 'a', '/i.php?x': '403', '/v1/y/x': 'b', '/': '403' },
   ],
+  'a quoted cookie is denied like the bare value': [
+    rule('if { [HTTP::cookie c] eq "bad" } { reject }'),
+    {
+      '/\nCookie: c=bad': '403',
+      '/\nCookie: a=1; c="bad"': '403',
+      '/\nCookie: c=ok; c="bad"': '400',
+      '/\nCookie: c="ok"': 'web',
+      '/': 'web',
+    },
+  ],
   'nested and negated conditions': [
     rule(
       'if { [HTTP::host] eq "h" } { if { not ([HTTP::header exists A] or [HTTP::cookie c] eq "1") } { pool a } } elseif { [HTTP::header B] contains "x.y" } { pool b }',
@@ -299,4 +309,35 @@ test('a rule that reads its own edit, or has too many combinations, becomes a sc
   )
   for (const body of ['HTTP::header remove A\nif { [HTTP::header A] eq "x" } { pool a }', independent.join('\n')])
     t.like(imported(rule(body)), { locks: '', fields: { scripts: ['r'], routes: undefined } })
+})
+
+test('a credential locks the virtual server, and is in neither the document nor the report', (t) => {
+  for (const text of [
+    rule('if { [HTTP::header X-Api-Key] ne "hunter2" } { reject }'),
+    rule('if { "hunter2" ne [string tolower [HTTP::cookie token]] } { reject }'),
+    rule('set p [HTTP::password]\nif { $p ne {hunter2} } { reject }'),
+    rule('set static::a hunter2', 'RULE_INIT', 's') + rule('if { [HTTP::password] ne $static::a } { reject }'),
+    rule('set salt hunter2\nHTTP::header insert X-Sum [b64encode [md5 $salt]]'),
+    rule('HTTP::header insert Authorization "Token hunter2"'),
+    rule('HTTP::redirect "https://a.example/?token=hunter2"'),
+    rule('switch [HTTP::header X-Token] {\nhunter2 { pool a }\n}'),
+    group('string', 'hunter2') + rule('if { ![class match [HTTP::header X-Token] equals g] } { reject }'),
+    group('string', 'hunter2').replace('/g', '/api_keys') +
+      rule('if { ![class match [HTTP::query] equals api_keys] } { reject }'),
+    policy('first-match', `http-header,name X-Secret,values { hunter2 }=>${toA}`),
+  ]) {
+    const { locks, draft } = imported(text)
+    t.regex(locks, /password or key/, text)
+    t.notRegex(JSON.stringify([draft.document(), draft.notes]), /hunter2/, text)
+  }
+})
+
+test('a rule that only mentions or forwards credentials is translated', (t) => {
+  for (const body of [
+    'if { [HTTP::path] eq "/password-reset" } { pool a }',
+    'if { [HTTP::header Authorization] starts_with "Bearer " } { pool a }',
+    'if { [HTTP::password] eq "" } { HTTP::respond 401 WWW-Authenticate "Basic realm=staff" }',
+    'HTTP::header insert Authorization "Bearer [HTTP::cookie token]"',
+  ])
+    t.is(imported(rule(body)).locks, '', body)
 })

@@ -13,6 +13,7 @@ import { matchOf } from './matches.ts'
 import { readPolicy } from './policies.ts'
 import { statementsOf, Untranslatable, type Block } from './program.ts'
 import { conflictsWithScript, scriptOf } from './script.ts'
+import { secretInPolicy, secretsInRules } from './secrets.ts'
 import { readBlock } from './tcl-statements.ts'
 import { sourceAt } from './tcl-values.ts'
 
@@ -42,6 +43,12 @@ export function translateRules(virtual: Virtual, context: Context): Part {
     return []
   })
   if (rules.length + policies.length === 0) return {}
+  const secrets = [
+    ...context.once(`secrets ${rules.map(({ name }) => name).join(' ')}`, () => secretsInRules(rules)),
+    ...policies.flatMap((block) => secretInPolicy(block) ?? []),
+  ]
+  for (const source of secrets) context.lock(source, f5RulesMessages.secret())
+  if (secrets.length > 0) return {}
   const plan = attempt(virtual.object, () => planOf(policies, rules, virtual, context))
   if (!(plan instanceof Untranslatable) || !isHttp(virtual) || rules.length === 0)
     return fieldsOf(plan, virtual, context)

@@ -9,6 +9,8 @@ export const f5Rules: Translation<typeof f5RulesMessages> = {
     '데이터 그룹 {{name}}의 파일이 없습니다. 가져올 파일과 같은 폴더에 {{file}} 파일을 두고 CLI를 사용하십시오.',
   badRecord: '데이터 그룹 {{name}}의 {{index}}번째 레코드가 올바르지 않거나 라우트 도메인을 지정합니다.',
   untranslated: '{{what}} 항목은 라우트나 접근 목록으로 변환할 수 없습니다.',
+  secret:
+    '비밀번호나 키가 들어 있을 수 있으며, 가져오면 조회 권한만으로 읽을 수 있습니다. 대신 인증 필터를 사용하세요.',
   tooComplex: '정책과 iRule의 조건 조합이 너무 많습니다.',
   needsHttp: '{{what}} 항목에는 HTTP 리스너가 필요합니다.',
   dropIs403: '요청에 403으로 응답합니다. BIG-IP는 연결을 끊습니다.',
