@@ -37,6 +37,7 @@ export const gate: readonly Shard[] = [
       ...Object.values(featureTests),
       'cluster-tests/examples/!(*.long|pair).test.ts',
       'cluster-tests/interop/{nginx,import-nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
+      'cluster-tests/interop/harmless/{complete,protections.system}.test.ts',
       'cluster-tests/interop/{http2/curl,http3/gtlsclient}.test.ts',
       'node/features/cache/service/workers.system.test.ts',
       'node/proxy/pool/new-clients.system.test.ts',

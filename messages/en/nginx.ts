@@ -106,6 +106,8 @@ export const nginxMessages = defineMessages('nginx', {
   hostUnchanged: 'members get the Host header as the client sent it, with its port',
   forwardedFor: 'Haechi sets X-Forwarded-For to the client address',
   forwardedProto: 'Haechi sets X-Forwarded-Proto to the protocol of the client connection',
+  upgradesRefused:
+    'upgrade requests (WebSocket) get 403 if this value is empty or unsupported; nginx forwards them as ordinary requests',
   upgradesAutomatic: 'upgrades (WebSocket) and keep-alive connections need no configuration',
   onlyFixedRewrites: 'only fixed strings can be rewritten in redirects and cookies',
 

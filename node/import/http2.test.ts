@@ -115,7 +115,7 @@ test('nginx: grpc_pass takes the grpc_* settings, and proxy_pass the proxy_* one
     grpc_set_header X-Client $remote_addr; grpc_read_timeout 1h; grpc_send_timeout 1h; grpc_connect_timeout 2s;
     grpc_next_upstream off; grpc_hide_header X-Debug;
     location /shop.Orders { grpc_pass grpc://up; } ${pass}`)
-  const [grpc, web] = listeners[0]!.routes
+  const [, grpc, web] = listeners[0]!.routes
   t.like(grpc, {
     rewrite: { host: 'up' },
     headers: { setRequest: [{ name: 'X-Client', value: '$client_ip' }], removeResponse: ['x-debug'] },

@@ -73,6 +73,8 @@ export class Draft {
   usesCountries = false
   /** The line of a site or listener whose main route has lost all its members. */
   lostService: Source | undefined
+  /** By port and pattern: routes that refuse what the imported proxy would parse differently. */
+  readonly spellingRoutes = new Map<number, Map<string, Part>>()
   readonly #origins = new WeakMap<Part, () => readonly Source[]>()
   readonly #providers: Record<string, Part[]> = {}
   readonly #providerNames = new Map<string, string>()

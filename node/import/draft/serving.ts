@@ -18,7 +18,7 @@ export function whyNothingIsServed({ listeners, pools }: ConfigurationDocument):
     serving.has(pool ?? '') ||
     routes.some(
       (route) =>
-        (route.respond ?? route.redirect ?? route.static) !== undefined ||
+        ((route.respond ?? route.redirect ?? route.static) !== undefined && route.match?.methods?.join() !== 'TRACE') ||
         poolsOfRoute(route).some((name) => serving.has(name)),
     )
   return listeners.some(serves) ? undefined : importsMessages.noTarget()

@@ -26,10 +26,10 @@ export interface Bind {
   readonly isBlocked: boolean
 }
 
-const harmlessFlags = wordSet(
+export const harmlessFlags = wordSet(
   'tfo v4v6 defer-accept transparent prefer-client-ciphers allow-0rtt no-ca-names quic-force-retry',
 )
-const harmlessValues = wordSet(
+export const harmlessValues = wordSet(
   'name id backlog process thread shards nice mss tcp-ut npn tls-ticket-keys user group uid gid mode quic-cc-algo quic-socket',
 )
 /** Haechi is stricter without them: a client certificate with an error is refused. */

@@ -25,23 +25,25 @@ import { readErrorFile } from './replies.ts'
 import { noSpoe } from './rules.ts'
 
 /** They concern logs, tuning or administration. */
-const harmless = wordSet(`id guid description enabled bind-process backlog grace capture declare fullconn
+export const harmless = wordSet(`id guid description enabled bind-process backlog grace capture declare fullconn
   load-server-state-from-file server-state-file-name dynamic-cookie-key max-keep-alive-queue redispatch redisp
   external-check log-steps hash-preserve-affinity max-session-srv-conns .diag .notice .warning`)
-const harmlessOptions = wordSet(`dontlognull dontlog-normal logasap log-separate-errors log-health-checks contstats
+export const harmlessOptions =
+  wordSet(`dontlognull dontlog-normal logasap log-separate-errors log-health-checks contstats
   splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect abortonclose
   socket-stats http-buffer-request http-use-htx http-ignore-probes nolinger idle-close-on-response independent-streams
   http-no-delay redispatch http-keep-alive http-pretend-keepalive`)
 /** They change how long connections live, not where requests go. */
-const connectionOptions = wordSet('http-server-close httpclose forceclose prefer-last-server http-tunnel')
+export const connectionOptions = wordSet('http-server-close httpclose forceclose prefer-last-server http-tunnel')
 
 /** They have an effect that is lost, but cannot keep anybody out. */
-const lost = wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor force-persist
+export const lost = wordSet(`compression email-alert errorloc errorloc302 errorloc303 http-error monitor force-persist
   ignore-persist persist retry-on source rsprep rspirep rspadd rspdel rspidel`)
-const lostOptions = wordSet(`originalto forwarded persist accept-invalid-http-request accept-invalid-http-response
+export const lostOptions =
+  wordSet(`originalto forwarded persist accept-invalid-http-request accept-invalid-http-response
   accept-unsafe-violations-in-http-request accept-unsafe-violations-in-http-response h1-case-adjust-bogus-client
   h1-case-adjust-bogus-server http-use-proxy-header`)
-const lostFilters = wordSet('trace bwlim-in bwlim-out')
+export const lostFilters = wordSet('trace bwlim-in bwlim-out')
 
 const timeouts = wordSet('connect client server http-request http-keep-alive tunnel queue check')
 const oldTimeouts: ReadonlyMap<string, string> = new Map([

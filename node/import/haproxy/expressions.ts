@@ -8,6 +8,7 @@ import { extract, extractField, lookUp, substitute } from './maps.ts'
 import { isFailure, unsupported, type Scope } from './model.ts'
 import { isChangedBefore, rulesBefore } from './order.ts'
 import { absent, callsOf, constantOf, escaped, normalized, type Call, type Sample } from './sample.ts'
+import { refuseOtherSpellings } from './spellings.ts'
 import { scopeOfSetter, settersOf } from './variables.ts'
 
 /** The template of each fetch without arguments, and the subjects (see `Change`) that it reads. */
@@ -134,12 +135,14 @@ function readFetch({ name, args }: Call, scope: Scope, source: Source): Sample |
     }
     case 'cook':
     case 'req.cook':
+      if (isName(first)) refuseOtherSpellings('cookie', first, true, scope)
       return isName(first) && canRead('header:cookie')
         ? { template: `\${cookie.${first}}`, isOptional: true }
         : undefined
     case 'urlp':
     case 'url_param':
       if (!isName(first) || second !== undefined || !canRead('path')) return undefined
+      refuseOtherSpellings('query', first, true, scope)
       // HAProxy does not decode the value. Routes do, so an access rule must too.
       if (scope.decidesAccess === true) return { template: `\${query.${first}}`, isOptional: true }
       return extract({ template: '${query}' }, first, `(?:^|[&;])${literal(first)}=([^&;]*)`, scope)

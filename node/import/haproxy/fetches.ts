@@ -3,6 +3,7 @@ import { haproxyMessages } from '../../../messages/en/haproxy.ts'
 import type { Part, Source } from '../draft/draft.ts'
 import { isFailure, readList, unsupported, type Scope } from './model.ts'
 import { checked, compare, constant, groups, patternsOf, type Test, type Tested } from './patterns.ts'
+import { refuseOtherSpellings } from './spellings.ts'
 import { valueTest, variableTest } from './value-tests.ts'
 import { everything, networkOf, type RouteMatch } from '../draft/route-match.ts'
 
@@ -172,9 +173,11 @@ function requestTest(name: string, argument: string, test: Test, scope: Scope, s
     }
     case 'cook':
     case 'req.cook':
+      if (isName(argument)) refuseOtherSpellings('cookie', argument, how !== 'found', scope)
       return named('cookies', argument, test, false)
     case 'url_param':
     case 'urlp':
+      if (isName(argument)) refuseOtherSpellings('query', argument, how !== 'found', scope)
       return named('query', argument, test, false)
     default:
       return undefined

@@ -28,7 +28,8 @@ export interface Globals {
 }
 
 /** Settings of the process, its logs and its administration. */
-const processSettings = wordSet(`log log-tag log-send-hostname chroot user group uid gid daemon pidfile nbproc nbthread
+export const processSettings =
+  wordSet(`log log-tag log-send-hostname chroot user group uid gid daemon pidfile nbproc nbthread
   thread-groups cpu-map cpu-policy master-worker mworker-max-reloads stats ulimit-n debug quiet description node localpeer
   spread-checks max-spread-checks hard-stop-after grace close-spread-time noepoll nokqueue nopoll nosplice nogetaddrinfo
   noreuseport maxpipes busy-polling set-dumpable strict-limits zero-warning insecure-fork-wanted insecure-setuid-wanted
@@ -40,7 +41,7 @@ const processSettings = wordSet(`log log-tag log-send-hostname chroot user group
   ssl-skip-self-issued-ca issuers-chain-path prealloc-fd no-memory-trimming`)
 
 /** They have an effect that is lost, but refuse nothing themselves. A rule that uses them is reported on its own. */
-const lostSettings = new RegExp(
+export const lostSettings = new RegExp(
   `^(?:${[
     'lua-(load|load-per-thread|prepend-path)|set-var(-fmt)?|h1-case-adjust(-file)?',
     'h1-accept-payload-with-any-method|h2-workaround-bogus-websocket-clients|pp2-never-send-local|dns-accept-family',

@@ -14,6 +14,7 @@ import { removeUnusedMaps } from './maps.ts'
 import { Marks } from './marks.ts'
 import { block, noteUnsupported, unsupported, type Context, type Proxy } from './model.ts'
 import { dropSingleGroups } from './persistence.ts'
+import { addSpellingRoutes } from './spellings.ts'
 import { PoolDraft } from './pool.ts'
 
 const readElsewhere = wordSet('global defaults frontend backend listen resolvers crt-store http-errors userlist cache')
@@ -66,6 +67,7 @@ export function importHaproxy(text: string, files: Files = noFiles): Draft {
   removeUnusedMaps(draft)
   // The note that others are left out has no line, and stays last.
   draft.notes.sort((a, b) => (a.line || Infinity) - (b.line || Infinity))
+  addSpellingRoutes(draft)
   return draft
 }
 

@@ -131,7 +131,10 @@ function withRule(rule: Rule, rest: Entries, after: Entries, scope: Scope): Entr
   for (const { change, condition } of limited?.limits ?? []) result = withChange(change, condition, result, line, scope)
   const strict = {
     ...scope,
-    decidesAccess: denials.has(action[0] ?? '') || /^(allow|accept|auth|cache-use)$/.test(action[0] ?? ''),
+    decidesAccess:
+      denials.has(action[0] ?? '') ||
+      /^(allow|accept|auth|cache-use)$/.test(action[0] ?? '') ||
+      /^return\b.* status [45]/.test(action.join(' ')),
   }
   const { statuses, rest: terms = limited?.rest } = byStatus(rule, scope) ?? {}
   const condition =

@@ -39,8 +39,8 @@ export interface Server {
 }
 
 const flagOptions = wordSet('check ssl check-ssl check-send-proxy backup agent-check')
-const harmlessFlags = wordSet('ssl-reuse no-ssl-reuse tfo no-tfo stick tls-tickets no-tls-tickets allow-0rtt')
-const harmlessValues =
+export const harmlessFlags = wordSet('ssl-reuse no-ssl-reuse tfo no-tfo stick tls-tickets no-tls-tickets allow-0rtt')
+export const harmlessValues =
   wordSet(`id guid cookie resolvers init-addr resolve-opts pool-max-conn pool-low-conn pool-purge-delay
   max-reuse tcp-ut npn agent-port agent-inter agent-addr agent-send`)
 const lostFlags = wordSet('non-stick check-via-socks4')

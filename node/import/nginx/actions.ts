@@ -7,6 +7,7 @@ import { casesOf } from './conditions.ts'
 import { always, expand, within, type Context } from './context.ts'
 import {
   headerLock,
+  refusedUpgrades,
   hostOf,
   isHost,
   proxyHeaders,
@@ -57,13 +58,17 @@ export function passEntries(
     .map((found) => found[1]!)
     .find((one) => context.tables.has(one))
   const table = context.tables.get(name ?? '')
+  const refused = pass.name === 'grpc_pass' ? [] : refusedUpgrades(scope, context)
   if (table === undefined) {
     const action = proxyAction(expanded, pass, scope, arrival, context)
-    return action === undefined ? always({ respond: { status: 502 } }, missingTarget) : always(action)
+    return action === undefined ? always({ respond: { status: 502 } }, missingTarget) : [...refused, ...always(action)]
   }
   const withValue = (value: string): string => expanded.replaceAll(`\${${name}}`, () => value)
   if (table.name === 'split_clients') {
-    return always(splitAction(table, (value) => proxyAction(withValue(value), pass, scope, arrival, context), draft))
+    return [
+      ...refused,
+      ...always(splitAction(table, (value) => proxyAction(withValue(value), pass, scope, arrival, context), draft)),
+    ]
   }
   const cases = depth > 1 ? nginxMessages.unsupportedCondition() : casesOf(table, context)
   if (!Array.isArray(cases)) return lock(draft, pass, cases)

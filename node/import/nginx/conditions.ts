@@ -1,11 +1,11 @@
 /** Conditions of nginx (`if`, `map`, `geo`) as rules of routes. Pure. */
 import type { Message } from '../../../messages/message.ts'
 import { nginxMessages } from '../../../messages/en/nginx.ts'
-import { patternFault } from '../draft/draft.ts'
+import { patternFault, type Draft } from '../draft/draft.ts'
 import { expand, type Context } from './context.ts'
 import { descendants, type Directive } from './lines.ts'
 import { matches, pathPattern, portable } from './patterns.ts'
-import { testedTemplateOf } from './variables.ts'
+import { namedValue, testedTemplateOf } from './variables.ts'
 import { ignoringCase, literal, networkOf, type Branch, type RouteMatch } from '../draft/route-match.ts'
 
 /** A comparison of a variable with a text or a pattern. */
@@ -24,7 +24,7 @@ const holds = (test: Test, value: string): boolean =>
   test.regex === undefined ? value === test.equals : matches(test.regex, value)
 
 /** The alternatives under which a variable of the request passes a test; else why that cannot be said. */
-function rulesOf(variable: string, test: Test): RouteMatch[] | Message {
+function rulesOf(variable: string, test: Test, draft: Draft): RouteMatch[] | Message {
   const { regex } = test
   const value = test.regex === undefined ? test.equals : ''
   const fault = regex === undefined ? undefined : patternFault(regex)
@@ -35,12 +35,13 @@ function rulesOf(variable: string, test: Test): RouteMatch[] | Message {
     return [/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(value) ? { hosts: [value] } : { hostRegex: `^${literal(value)}$` }]
   }
   const [, kind, field = ''] = /^(http|cookie|arg)_(\w+)$/.exec(variable) ?? []
-  if (kind !== undefined) {
-    const list = kind === 'http' ? 'headers' : kind === 'arg' ? 'query' : 'cookies'
-    const name = kind === 'http' ? field.replaceAll('_', '-') : field
+  if (kind === 'arg' || kind === 'cookie')
+    return [{ values: [{ value: `\${${namedValue(kind, field, draft)}}`, ...test }] }]
+  if (kind === 'http') {
+    const name = field.replaceAll('_', '-')
     // To nginx a missing value is an empty one.
-    const empty = holds(test, '') ? [{ [list]: [{ name, regex: '.', not: true }] }] : []
-    return regex === undefined && value === '' ? empty : [{ [list]: [{ name, ...test }] }, ...empty]
+    const empty = holds(test, '') ? [{ headers: [{ name, regex: '.', not: true }] }] : []
+    return regex === undefined && value === '' ? empty : [{ headers: [{ name, ...test }] }, ...empty]
   }
   if (variable === 'request_method') {
     const methods = (regex?.replace(/^(\(\?i\))?\^?(\((\?:)?)?|\)?\$?$/g, '') ?? value).split('|')
@@ -77,7 +78,7 @@ function geoCases({ args, block = [] }: Directive): Case[] | Message {
   return [...cases.toReversed().toSorted((a, b) => b.bits - a.bits), { match: {}, value: '' }]
 }
 
-function mapCases({ args: [source = ''], block = [] }: Directive, { variables }: Context): Case[] | Message {
+function mapCases({ args: [source = ''], block = [] }: Directive, { variables, draft }: Context): Case[] | Message {
   const known = expand(source, variables)
   const variable = /^\$\{(\w+)\}$/.exec(known)?.[1]
   if (variable === undefined && known.includes('$')) return notUnderstood
@@ -103,7 +104,7 @@ function mapCases({ args: [source = ''], block = [] }: Directive, { variables }:
     else if (isWildcard) test = { regex: `^${literal(key).replace(/^\\\./, '(?:.*\\.)?').replace('\\*', '.+')}$` }
     else if (variable === 'request_method') test = { equals: key.toUpperCase() }
     else if (variable !== 'host' && /[a-z]/i.test(key)) test = { regex: `(?i)^${literal(key)}$` }
-    const rules = variable === undefined ? (holds(test, known) ? [{}] : []) : rulesOf(variable, test)
+    const rules = variable === undefined ? (holds(test, known) ? [{}] : []) : rulesOf(variable, test, draft)
     if (!Array.isArray(rules)) return rules
     const order = pattern !== undefined ? 1000 : isWildcard ? (key.endsWith('*') ? 900 : 500) - key.length : 0
     for (const match of rules) cases.push({ match, value, order })
@@ -228,11 +229,7 @@ function plainBranches(subject: string, test: Test, isNegated: boolean, context:
   if (variable === undefined) return notUnderstood
   const table = context.tables.get(variable)
   if (table === undefined) {
-    // The names of cookies and parameters keep their case.
-    const rules = rulesOf(
-      subject.slice(1).toLowerCase() === variable && /^\$(cookie|arg)_/.test(subject) ? subject.slice(1) : variable,
-      test,
-    )
+    const rules = rulesOf(variable, test, context.draft)
     if (!Array.isArray(rules)) return rules
     return isNegated ? [{ match: {}, except: rules }] : rules.map((match) => ({ match, except: [] }))
   }

@@ -12,16 +12,16 @@ import { descendants, type Directive } from './lines.ts'
 const anyOf = (...names: readonly string[]): RegExp => new RegExp(`^(?:${names.join('|')})$`)
 
 /** No effect on which request gets which response: processes, buffers, hash tables, logs of nginx itself. */
-const withoutEffect = anyOf(
+export const withoutEffect = anyOf(
   'user|pid|daemon|master_process|load_module|env|events|thread_pool|pcre_jit|lock_file|timer_resolution|worker_\\w+',
   'error_log|log_format|log_not_found|log_subrequest|rewrite_log|open_log_file_cache|limit_(req|conn)_log_level',
   'uninitialized_variable_warn|sendfile(_max_chunk)?|tcp_nopush|tcp_nodelay|aio(_write)?|directio|read_ahead',
-  'types|server_tokens|\\w+_hash_(max|bucket)_size|\\w+_temp_path|open_file_cache\\w*|output_buffers|postpone_output',
+  'server_tokens|\\w+_hash_(max|bucket)_size|\\w+_temp_path|open_file_cache\\w*|output_buffers|postpone_output',
   'proxy_(http_version|buffering|buffers|buffer_size|busy_buffers_size|request_buffering)',
   'grpc_(buffer_size|socket_\\w+|send_timeout)',
   'quic_(bpf|gso|retry|host_key|active_connection_id_limit)|http3_stream_buffer_size',
   'proxy_(max_temp_file_size|temp_file_write_size|send_timeout)|send_timeout|chunked_transfer_encoding',
-  'client_(body|header)_buffer_size|client_body_in_(single_buffer|file_only)|large_client_header_buffers',
+  'client_(body|header)_buffer_size|client_body_in_(single_buffer|file_only)',
   '(connection|request)_pool_size|reset_timedout_connection|keepalive_(requests|time|disable)|lingering_\\w+',
   'ssl_(prefer_server_ciphers|session_cache|session_timeout|session_ticket_key|dhparam|buffer_size)',
   '(gzip|brotli|zstd)_buffers|gzip_vary|modsecurity_transaction_id|auth_jwt_key_cache',
@@ -32,20 +32,21 @@ const withoutEffect = anyOf(
 )
 
 /** Serving files, and gateways to other protocols. */
-const fileServing = anyOf(
+export const fileServing = anyOf(
   'root|alias|index|autoindex\\w*|random_index|disable_symlinks|etag|if_modified_since|max_ranges|empty_gif|mp4\\w*',
   'flv|dav_\\w+|create_full_put_path|(fastcgi|uwsgi|scgi|memcached)_\\w+',
   'fancyindex\\w*|passenger_\\w+|echo(_\\w+)?|min_delete_depth|hls\\w*',
 )
 
-const cachingOrCompression = anyOf(
+export const cachingOrCompression = anyOf(
   'expires|proxy_cache\\w*|proxy_no_cache|proxy_store\\w*|(proxy|grpc)_ignore_headers|slice',
   'gzip\\w*|gunzip\\w*|brotli\\w*|zstd\\w*',
 )
 
-/** Features that are lost, and that cannot refuse a request. */
-const harmlessLoss = anyOf(
+/** Features that are lost, and that are not access rules. */
+export const harmlessLoss = anyOf(
   'auth_basic_user_file|auth_request_set|auth_delay|valid_referers|secure_link\\w*|modsecurity_rules\\w*',
+  'large_client_header_buffers',
   'charset\\w*|source_charset|override_charset|sub_filter\\w*|ssi\\w*|add_(before|after)_body|add_trailer|userid\\w*',
   'stub_status|status_zone|vhost_traffic_status\\w*|mirror\\w*|limit_rate\\w*|proxy_(limit|upload|download)_rate',
   'http[23]_\\w+|quic_\\w+|geoip\\w*|health_check\\w*|match|otel_\\w+|more_(set|clear)_headers',
@@ -65,7 +66,7 @@ const switches = anyOf('auth_\\w+|modsecurity|ssl_ocsp|app_protect_\\w+|testcook
 const tlsTuning = /^(Options|Ciphersuites|CipherString|Curves|Groups|SignatureAlgorithms|RecordPadding|NumTickets)$/i
 
 /** Switches with the value at which nginx behaves as Haechi does. */
-const neutralValues = new Map([
+export const neutralValues = new Map([
   ['proxy_intercept_errors', 'off'],
   ['grpc_intercept_errors', 'off'],
   ['proxy_pass_request_headers', 'on'],

@@ -10,8 +10,8 @@ import { isHarmlessHeader } from '../draft/lost-headers.ts'
 import type { Entry } from '../draft/route-match.ts'
 import { expand, type Context } from './context.ts'
 import { nginxMs, type Directive } from './lines.ts'
-import { templateOf } from './variables.ts'
-import { lock, type Scope } from './scope.ts'
+import { templateOf, testedTemplateOf } from './variables.ts'
+import { forbidden, lock, type Scope } from './scope.ts'
 
 /** Without `always`, nginx adds headers only to these. */
 const successes = ['200', '201', '204', '206', '301', '302', '303', '304', '307', '308']
@@ -117,6 +117,21 @@ export function hostOf(scope: Scope, proxyHost: string, context: Context): strin
   return undefined
 }
 
+const passesUpgrades = (value: string): boolean => /^(\$\{http_upgrade\}|[^$]+)$/.test(value)
+
+/** Refuses the upgrades for which nginx empties the Upgrade header. A route cannot remove that header. */
+export function refusedUpgrades(scope: Scope, context: Context): Entry[] {
+  const directive = scope.all('proxy_set_header').findLast(({ args }) => args[0]?.toLowerCase() === 'upgrade')
+  const text = expand(directive?.args[1] ?? '', context.variables)
+  if (directive === undefined || passesUpgrades(text)) return []
+  context.draft.note('differs', directive, nginxMessages.upgradesRefused())
+  const value = text === '' ? undefined : testedTemplateOf(text, context)
+  // Some clients offer these with every request, and Haechi never passes them on.
+  const headers = [{ name: 'Upgrade' }, { name: 'Upgrade', regex: '^(?:h2c|TLS/1\\.\\d)$', not: true }]
+  const match = { headers, ...(value !== undefined && { values: [{ value, equals: '' }] }) }
+  return [{ match, action: forbidden, base: 'no-upgrade' }]
+}
+
 /** Handles the headers that Haechi writes itself. @returns false for any other */
 function isOwnHeader(directive: Directive, value: string, { draft, secure }: Context): boolean {
   switch (directive.args[0]?.toLowerCase()) {
@@ -135,6 +150,8 @@ function isOwnHeader(directive: Directive, value: string, { draft, secure }: Con
       }
       return true
     case 'upgrade':
+      if (passesUpgrades(value)) draft.note('needless', directive, nginxMessages.upgradesAutomatic())
+      return true
     case 'connection':
       draft.note('needless', directive, nginxMessages.upgradesAutomatic())
       return true

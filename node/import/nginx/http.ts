@@ -68,6 +68,7 @@ const translated = new Set([
   'try_files',
   'expires',
   'error_page',
+  'types',
   'default_type',
   'access_log',
   'allow',
@@ -374,6 +375,14 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     .map(({ match, action, base, origin = lines }) =>
       draft.from(origin, { name: names.fresh(base, 'all'), ...resolveCaptures(routeOf(match, action), context) }),
     )
+  // nginx refuses TRACE before it selects a location.
+  if (
+    routes.some(
+      (route) =>
+        route['pool'] !== undefined || (route['respond'] ?? route['redirect'] ?? route['static']) === undefined,
+    )
+  )
+    routes.unshift({ name: names.fresh('trace', 'all'), match: { methods: ['TRACE'] }, respond: { status: 405 } })
   const settingsFor = (site: Site): Part => ({
     ...settingsOf(site, shared, files),
     ...(clientAddress === undefined

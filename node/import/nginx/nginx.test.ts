@@ -123,7 +123,7 @@ test('includes are followed, reported under their own name, and cannot loop', (t
   )
   t.is(site('include loop;', { loop: 'include loop; include loop;' }).at('/'), '403')
   t.is(site('include broken;', { broken: 'deny all' }).at('/'), '403')
-  t.like(site('include proxy_params;').listeners[0]!.routes[0]!.headers!.setRequest, [
+  t.like(site('include proxy_params;').listeners[0]!.routes[1]!.headers!.setRequest, [
     { name: 'X-Real-IP', value: '$client_ip' },
   ])
 })
@@ -154,19 +154,19 @@ test('servers on different addresses of one port keep their own clients', (t) =>
   const families = two('81', '[::]:81')
   t.deepEqual([families.at('/'), families.at('/', '2001:db8::1')], ['a', 'b'])
   t.deepEqual(
-    two('81', '192.0.2.9:81').listeners.map(({ address, routes }) => `${address} ${routes[0]!.pool}`),
+    two('81', '192.0.2.9:81').listeners.map(({ address, routes }) => `${address} ${routes[1]!.pool}`),
     ['0.0.0.0 a', '192.0.2.9 b'],
   )
 })
 
 test('a header that cannot be set is removed, so that a client cannot forge it', (t) => {
-  t.deepEqual(site('proxy_set_header X-User $ssl_client_s_dn;').listeners[0]!.routes[0]!.headers!.removeRequest, [
+  t.deepEqual(site('proxy_set_header X-User $ssl_client_s_dn;').listeners[0]!.routes[1]!.headers!.removeRequest, [
     'x-user',
   ])
 })
 
 test('body limits, tunnel timeouts, cookie flags, request ids and error pages', (t) => {
-  const route = (inside: string): unknown => site(inside).listeners[0]!.routes[0]
+  const route = (inside: string): unknown => site(inside).listeners[0]!.routes[1]
   t.like(route(''), { maxRequestBodyBytes: 1_048_576 })
   t.like(route('client_max_body_size 0;'), { maxRequestBodyBytes: undefined })
   t.like(route('proxy_set_header Upgrade $http_upgrade; proxy_read_timeout 1d;'), {
@@ -229,12 +229,15 @@ test('a final negative look-ahead for fixed words is translated', (t) => {
 test('the methods of a map share their routes', (t) => {
   const map = 'map $request_method $no { default 1; GET 0; post 0; }'
   const { listeners } = imported(`${upstreams} ${map} server { if ($no) { return 405; } location / { ${pass} } }`)
-  t.like(listeners[0]!.routes, [{ match: { methods: ['GET', 'POST'] }, pool: 'a' }, { respond: { status: 405 } }])
+  t.like(listeners[0]!.routes.slice(1), [
+    { match: { methods: ['GET', 'POST'] }, pool: 'a' },
+    { respond: { status: 405 } },
+  ])
 })
 
 test('a Unix socket becomes a member', (t) => {
   const { pools, listeners, notes } = imported('server { location / { proxy_pass http://unix:/run/app.sock:/v1/; } }')
-  t.like(listeners[0]!.routes, [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])
+  t.like(listeners[0]!.routes.slice(1), [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])
   t.deepEqual([pools[0]!.members.map(({ address }) => address), notes], [['unix:/run/app.sock'], []])
 })
 
@@ -363,5 +366,5 @@ test('an upstream name with an underscore is the default Host', (t) => {
   const { listeners } = imported(
     'upstream my_app { server 10.0.0.1; } server { location / { proxy_pass http://my_app; } }',
   )
-  t.is(listeners[0]!.routes[0]!.rewrite?.host, 'my_app')
+  t.is(listeners[0]!.routes[1]!.rewrite?.host, 'my_app')
 })

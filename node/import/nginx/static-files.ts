@@ -1,5 +1,6 @@
 /** `root`, `alias`, `index` and `try_files` as the `static` action of a route. Pure. */
 import { nginxMessages } from '../../../messages/en/nginx.ts'
+import { builtInTypes } from '../../config/values/mime-types.ts'
 import { given, type Part } from '../draft/draft.ts'
 import { literal, type RouteMatch } from '../draft/route-match.ts'
 import { compressionOf } from './cache.ts'
@@ -75,6 +76,22 @@ function candidatesOf(tryFiles: Directive, root: Root, { context }: State): stri
   })
 }
 
+/** A `types` block replaces the inherited types: an empty one keeps browsers from running uploaded HTML. */
+function typesOf({ scope }: State): Part {
+  const lines = scope.all('types')
+  // A line without a block stands for the stock mime.types.
+  const replacesAll =
+    lines.length > 0 && descendants(lines).every(({ name, block }) => name !== 'types' || block !== undefined)
+  const defaultType = scope.value('default_type') ?? (replacesAll ? 'text/plain' : undefined)
+  const types = new Map(replacesAll ? [...builtInTypes.keys()].map((extension) => [extension, defaultType]) : [])
+  for (const { name, args } of lines.flatMap(({ block = [] }) => block))
+    for (const extension of args) if (/^[\w+-]+$/.test(extension)) types.set(extension.toLowerCase(), name)
+  const mimeTypes = [...types]
+    .filter(([extension, type]) => builtInTypes.get(extension) !== type)
+    .map(([extension, type]) => ({ extension, type }))
+  return { mimeTypes: mimeTypes.length === 0 ? undefined : mimeTypes, defaultType }
+}
+
 /** The files of a location. undefined: it has none, or nginx may not send them as they are. */
 export function staticFilesOf(tryFiles: Directive | undefined, state: State): StaticFiles | undefined {
   const { scope, context } = state
@@ -97,7 +114,7 @@ export function staticFilesOf(tryFiles: Directive | undefined, state: State): St
     index: scope.last('index') && index,
     tryFiles: candidates,
     dotFiles: true,
-    defaultType: scope.value('default_type'),
+    ...typesOf(state),
   })
   const filters = given({
     rewrite: root.rewrite,

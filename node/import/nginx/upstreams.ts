@@ -13,13 +13,13 @@ const maxWeight = 256
 const notAMember = nginxMessages.badMember()
 
 /** Balancing, health checks and discovery: without them, requests still go only to the listed servers. */
-const harmless = new RegExp(
+export const harmless = new RegExp(
   `^(?:${[
     'resolver(_timeout)?|state|include|fair|consistent_hash|hash_(again|method)|session_sticky|vnswrr|jdomain',
     'check(_\\w+)?|health_?check\\w*|dynamic_resolve|upsync\\w*|keepalive_\\w+',
   ].join('|')})$`,
 )
-const harmlessOptions = new Set(['route', 'sid', 'service', 'id'])
+export const harmlessOptions = new Set(['route', 'sid', 'service', 'id'])
 
 type TemplateOf = (text: string) => string | undefined
 

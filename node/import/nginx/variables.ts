@@ -39,6 +39,15 @@ const counterparts = new Map(
   }),
 )
 
+/** Unlike `${query.NAME}` and `${cookie.NAME}`, nginx ignores the case of the name and does not decode the value. */
+export function namedValue(kind: 'arg' | 'cookie', name: string, draft: Context['draft']): string {
+  const [subject, regex] =
+    kind === 'arg'
+      ? ['$query', `(?i)(?:^|&)${name}=([^&]*)`]
+      : ['${header.cookie}', `(?i)(?:^|[;,]) *${name} *= *([^;]*)`]
+  return captureMap({ subject, regex, group: 1 }, draft, `${kind}_${name}`)
+}
+
 /** The name of Haechi's variable for one of nginx. */
 function variableOf(name: string, context: Variables): string | undefined {
   const { draft, tables } = context
@@ -57,10 +66,9 @@ function variableOf(name: string, context: Variables): string | undefined {
     case 'http':
       return `header.${field.replaceAll('_', '-')}`
     case 'cookie':
-      return `cookie.${field}`
-    // Unlike `${query.NAME}`, nginx ignores the case of the name and does not decode the value.
+      return context.reads === undefined ? `cookie.${field}` : namedValue(kind, field, draft)
     case 'arg':
-      return captureMap({ subject: '$query', regex: `(?i)(?:^|&)${field}=([^&]*)`, group: 1 }, draft, name)
+      return namedValue(kind, field, draft)
     case 'group':
       return /^\d$/.test(field) ? field : undefined
     case 'capture':

@@ -97,6 +97,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   hostUnchanged: '멤버는 클라이언트가 보낸 Host 헤더를 포트와 함께 그대로 받습니다.',
   forwardedFor: 'X-Forwarded-For에는 클라이언트의 주소가 있습니다.',
   forwardedProto: 'X-Forwarded-Proto로 TLS 접속 여부를 알립니다.',
+  upgradesRefused:
+    '이 값이 비어 있거나 지원되지 않으면 업그레이드(WebSocket) 요청에 403으로 응답합니다. nginx는 일반 요청으로 전달합니다.',
   upgradesAutomatic: '업그레이드(WebSocket)와 연결 유지에는 규칙이 필요하지 않습니다.',
   onlyFixedRewrites: '리디렉션과 쿠키에서는 고정된 문자열만 바꿀 수 있습니다.',
 
