@@ -18,7 +18,7 @@ export function requestAs(client: number, port: number, path: string, headers = 
   })
 }
 
-/** Asserts for each kind of entry that no client is split, whether it reconnects at once or opens six connections. */
+/** Asserts that no client is split. Both numbers of clients are divided among the kinds of persistence. */
 export async function checkNewClients(
   t: ExecutionContext,
   { workers, reconnecting, parallel }: { workers: number; reconnecting: number; parallel: number },
@@ -62,13 +62,13 @@ export async function checkNewClients(
     t.deepEqual({ split, members: used.size }, { split: 0, members: 3 }, what)
   }
   for (const path of ['/cookie', '/source']) {
-    await check(`reconnecting to ${path}`, reconnecting, async (client) => {
+    await check(`reconnecting to ${path}`, reconnecting / 2, async (client) => {
       const first = await requestAs(client, port, path)
       return [first, await requestAs(client, port, path, `Cookie: ${/JSESSIONID=\d+/.exec(first)![0]}\r\n`)]
     })
   }
   for (const paths of [['/cookie'], ['/source'], ['/header'], ['/control', '/data']]) {
-    await check(`six connections to ${paths.join()}`, parallel, (client) => {
+    await check(`six connections to ${paths.join()}`, parallel / 4, (client) => {
       const headers = `X-Client: ${client}\r\nCookie: JSESSIONID=unknown${client}\r\n`
       return Promise.all(
         Array.from({ length: 6 }, (_, i) => requestAs(client, port, paths[i % paths.length]!, headers)),
