@@ -164,7 +164,7 @@ function receive(message: ToChild): void {
         plane.direct.hold(held)
       }
       plane.services.call('useVips', vips, message.status.consensus.leader !== '')
-      if (hasChanged) reports.publishChange()
+      if (hasChanged) reports.publishVipChange(vips.length)
       return
     }
     case 'reply':

@@ -9,7 +9,7 @@ import { datacenterDocument } from './datacenter.ts'
 import { createLab } from './lab.ts'
 import { waitFor } from './wait.ts'
 
-demand('whole-core')
+demand('whole-machine')
 
 const inLab = skipIf(test.serial, await whyNoHosts('nft'))
 

@@ -14,6 +14,8 @@ const reportGapMs = 250
 const messageGapMs = 10
 /** Least time between two reports with all rows that other nodes ask for. */
 const snapshotGapMs = 3000
+/** With at most this many VIPs, each change of their states is reported at once. */
+const promptReportVips = 256
 
 interface Options {
   readonly nodeId: NodeId
@@ -68,6 +70,12 @@ export class Reports {
   publishChange(): void {
     this.publish()
     this.notify()
+  }
+
+  /** Many VIPs change in many steps, and a report on all of them is too costly to build for each step. */
+  publishVipChange(vipCount: number): void {
+    if (vipCount <= promptReportVips) this.publishChange()
+    else this.publishChangeSoon()
   }
 
   /** A burst of changes shares one report. */

@@ -23,6 +23,7 @@ import type { HeartStatus } from '../ipc/link.ts'
 import type { ListenerCounters } from './counters.ts'
 import { Rates } from './rates.ts'
 import { PoolViews } from './pool-views.ts'
+import { listenerAddresses } from '../config/values/listener-address.ts'
 
 export { Rates }
 
@@ -202,7 +203,7 @@ function listenerViews(
   reports: readonly NodeReport[],
   rates: Rates,
 ): ListenerView[] {
-  const addresses = new Map(document.vips.map((vip) => [vip.name, vip.address]))
+  const addressOf = listenerAddresses(document.vips)
   const found = index(
     reports,
     (report) => report.listeners,
@@ -217,7 +218,7 @@ function listenerViews(
       if (item.transparent?.problem) problems.push(about(report.id, messageAt(item.transparent, 'problem')))
     return {
       name: listener.name,
-      address: listener.address ?? addresses.get(listener.vip ?? '') ?? '',
+      address: addressOf(listener),
       port: listener.port,
       ...(listener.portEnd === undefined ? {} : { portEnd: listener.portEnd }),
       protocol: listener.protocol,

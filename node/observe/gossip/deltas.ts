@@ -41,7 +41,10 @@ function mapLists(report: NodeReport, replace: (list: string, rows: readonly Row
 
 export function countRows(report: NodeReport): number {
   const routes = report.listeners.reduce((sum, listener) => sum + (listener.routes?.length ?? 0), 0)
-  return listFields.reduce((sum, field) => sum + (report[field]?.length ?? 0), routes)
+  return listFields.reduce(
+    (sum, field) => sum + (report[field]?.length ?? 0),
+    routes + report.listeners.length + report.vips.length,
+  )
 }
 
 export class DeltaWriter {

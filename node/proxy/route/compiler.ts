@@ -17,6 +17,7 @@ import {
   type Slots,
 } from './table.ts'
 import { reservedPortsOf } from '../../config/rules/shared-ports.ts'
+import { listenerAddresses } from '../../config/values/listener-address.ts'
 
 export interface Compilation {
   readonly table: RouteTable
@@ -73,6 +74,7 @@ export class TableCompiler {
 
     // A listener's plan may depend on any other section: access lists, VIPs, authentication providers and so on.
     const hasSameSections = same(otherSections(this.#document), otherSections(document))
+    const addressOf = listenerAddresses(document.vips)
     const listeners = new Map<string, CompiledListener>()
     for (const listener of document.listeners) {
       yield
@@ -86,7 +88,8 @@ export class TableCompiler {
       ) {
         for (const request of before.memoryRequests) request()
         listeners.set(listener.name, { ...before, source: listener })
-      } else listeners.set(listener.name, this.#compileListener(listener, routes, document, poolSlots))
+      } else
+        listeners.set(listener.name, this.#compileListener(listener, addressOf(listener), routes, document, poolSlots))
     }
     this.#document = document
     this.#pools = pools
@@ -134,6 +137,7 @@ export class TableCompiler {
 
   #compileListener(
     source: Listener,
+    address: string,
     routes: readonly RoutePlan[],
     document: ConfigurationDocument,
     poolSlots: ReadonlyMap<string, number>,
@@ -149,7 +153,7 @@ export class TableCompiler {
     }
     const slot = this.#slots.listener(source.name)
     const pool = poolSlots.get(source.pool ?? '') ?? -1
-    return { source, memoryRequests, plan: listenerPlanOf(source, { slot, pool, routes }, document, memory) }
+    return { source, memoryRequests, plan: listenerPlanOf(source, { slot, address, pool, routes }, document, memory) }
   }
 }
 

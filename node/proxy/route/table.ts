@@ -199,14 +199,14 @@ function featurePlansOf(listener: Listener, document: ConfigurationDocument, mem
 
 export function listenerPlanOf(
   listener: Listener,
-  { slot, pool, routes }: Pick<ListenerPlan, 'slot' | 'pool' | 'routes'>,
+  { slot, address, pool, routes }: Pick<ListenerPlan, 'slot' | 'address' | 'pool' | 'routes'>,
   document: ConfigurationDocument,
   memory: FilterMemory,
 ): ListenerPlan {
   return {
     name: listener.name,
     slot,
-    address: listener.address ?? document.vips.find(({ name }) => name === listener.vip)?.address ?? '',
+    address,
     port: listener.port,
     portEnd: listener.portEnd ?? listener.port,
     reserved: reservedPortsOf(listener, document),

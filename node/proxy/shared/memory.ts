@@ -284,6 +284,15 @@ export class Shared {
       sum += this.#listeners[(worker * maxListeners + slot) * listenerStride + field]!
     return sum - (this.#listenerBase.get(slot)?.[field] ?? 0)
   }
+  /** A number that grows whenever one of the listener's totals does. Exact below 2^53, which is 9 PB of traffic. */
+  listenerVersion(slot: number): number {
+    let sum = 0
+    for (let worker = 0; worker < this.#workers; worker++) {
+      const start = (worker * maxListeners + slot) * listenerStride
+      for (let at = start; at < start + listenerStride; at++) sum += this.#listeners[at]!
+    }
+    return sum
+  }
   memberTotal(slot: number, field: number): number {
     let sum = 0
     for (let worker = 0; worker < this.#workers; worker++)

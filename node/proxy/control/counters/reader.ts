@@ -61,6 +61,8 @@ export class CounterReader {
   readonly #poolRows: (Versioned<PoolRow> | undefined)[] = []
   readonly #memberRows: (MemberCounters | undefined)[] = []
   readonly #adaptiveRows: ({ counters: MemberCounters; estimates: object; row: MemberCounters } | undefined)[] = []
+  /** By listener plan. */
+  readonly #listenerRows = new WeakMap<object, Versioned<ListenerCounters>>()
   readonly #routeLists = new WeakMap<readonly RoutePlan[], RouteList>()
   #lists: PoolLists | undefined
   #healthVersion = 0
@@ -72,8 +74,17 @@ export class CounterReader {
 
   listeners(): readonly ListenerCounters[] {
     const errors = new Map(this.#sources.failures().map((failure) => [failure.listener, messageAt(failure, 'error')]))
-    return this.#sources.table().listeners.map(({ name, slot, routes, http3, layer4 }) => {
+    return this.#sources.table().listeners.map((plan) => {
+      const { name, slot, routes, http3, layer4 } = plan
       const taken = routes.length === 0 ? undefined : this.#routesTaken(routes)
+      const grpcResponsesTotal = this.#shared.traffic.grpc.read('listeners', slot)
+      const version = this.#shared.listenerVersion(slot)
+      const connections = this.#shared.connections(slot)
+      // These parts of a row change without its version.
+      const isVersioned = !http3 && !layer4.transparent && grpcResponsesTotal === undefined && !errors.has(name)
+      const known = isVersioned ? this.#listenerRows.get(plan) : undefined
+      if (known?.version === version && known.row.connections === connections && known.row.routes === taken)
+        return known.row
       const total = (field: number): number => this.#shared.listenerTotal(slot, field)
       const classes = [0, 1, 2, 3, 4].map((status) =>
         total(ListenerField.status1 + status),
@@ -85,10 +96,9 @@ export class CounterReader {
         connectionsTotal: total(ListenerField.http2Connections),
         requestsTotal: total(ListenerField.http2Requests),
       }
-      const grpcResponsesTotal = this.#shared.traffic.grpc.read('listeners', slot)
-      return {
+      const row: ListenerCounters = {
         name,
-        connections: this.#shared.connections(slot),
+        connections,
         connectionsTotal: total(ListenerField.connectionsTotal),
         requestsTotal: total(ListenerField.requests),
         responsesTotal: classes,
@@ -108,6 +118,8 @@ export class CounterReader {
         ...(taken === undefined ? {} : { routes: taken }),
         ...coded('error', errors.get(name)),
       }
+      if (isVersioned) this.#listenerRows.set(plan, { version, row })
+      return row
     })
   }
 
