@@ -1,7 +1,7 @@
 /**
  * A worker's queues for pools whose members are all at their limits. A connection slot that is freed on any worker
- * wakes every worker with waiters. They race for it, and the losers keep waiting. Within a worker the order is that of
- * `wait-queue.ts`; between workers there is none.
+ * wakes every worker with waiters. Those with the highest priority race for it, and the losers keep waiting. Within
+ * a worker the order is that of `wait-queue.ts`.
  */
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Shared } from '../shared/memory.ts'
@@ -11,6 +11,8 @@ import type { Head } from '../http/message/head.ts'
 import { WaitQueue, type Ticket } from './wait-queue.ts'
 
 const classes = 3
+
+const rankOf = (ticket: Ticket<Waiter> | undefined): number => (ticket === undefined ? 0 : classes - ticket.priority)
 
 /** A request or connection in a queue. */
 export interface Waiter {
@@ -86,6 +88,7 @@ export class Queues {
     if (ticket === undefined) return undefined
     this.#length++
     this.#shared.addWaiting(slot, 1)
+this.#publishRank(slot)
     this.#listen()
     // A slot may be free that none of the other waiters could use.
     this.#serveSoon()
@@ -102,6 +105,13 @@ export class Queues {
   #left(slot: number): void {
     this.#length--
     this.#shared.addWaiting(slot, -1)
+this.#publishRank(slot)
+}
+
+#publishRank(slot: number): void {
+let rank = 0
+for (const { line } of this.#queues.get(slot) ?? []) rank = Math.max(rank, rankOf(line.first()))
+this.#shared.setQueueRank(slot, rank)
   }
 
   /** One promise for each wake-up, not for each request; none while nobody waits. */
@@ -136,7 +146,7 @@ export class Queues {
     for (const pools of this.#queues.values()) {
       for (let pool = nextOf(pools); pool !== undefined; pool = nextOf(pools)) {
         const ticket = pool.line.first()!
-        if (ticket.item.takeSlot()) this.leave(pool, ticket)
+        if (!this.#shared.isOutranked(pool.slot, rankOf(ticket)) && ticket.item.takeSlot()) this.leave(pool, ticket)
         else pool.passed = true
       }
       for (const pool of pools) pool.passed = false

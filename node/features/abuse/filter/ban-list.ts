@@ -3,11 +3,11 @@ import type { ConnectionFilter } from '../../../proxy/runtime/connection-filter.
 import type { WorkerChannel } from '../../../proxy/runtime/channels.ts'
 import type { Runtime, Timed } from '../../../proxy/runtime/runtime.ts'
 import type { ListenerPlan } from '../../../proxy/route/table.ts'
+import { Notices } from '../../../proxy/shared/notices.ts'
+import { decodeNotice, encodeNotice, provisionalMs } from './ban-notices.ts'
 import type { BanChannel, Offense } from './channels.ts'
 import { Clients } from './clients.ts'
 
-/** A worker enforces a ban that it has reported for this long, unless the service confirms it. */
-const provisionalMs = 2000
 const maxReportsPerSecond = 1000
 const maxProxies = 1024
 const purgeEveryMs = 10_000
@@ -39,6 +39,7 @@ export class BanList implements Timed {
   /** The end of each ban on the coarse clock, by listener and client. */
   readonly #untilMs = new Map<string, Map<string, number>>()
   readonly #proxies = new Set<string>()
+#notices: Notices | undefined
   #reports = 0
   #reportsSinceMs = 0
   #purgedMs = 0
@@ -48,6 +49,8 @@ export class BanList implements Timed {
     this.clients = new Clients(runtime.shared.keyHash)
     this.#channel = runtime.channels.get<BanChannel>('bans')
     this.#channel.onMessage = (changes) => {
+// An older notice must not undo these changes later.
+this.#readNotices()
       for (const { listener, client, remainingMs } of changes) this.#set(listener, client, remainingMs)
     }
     this.#channel.post('subscribe')
@@ -56,6 +59,7 @@ export class BanList implements Timed {
 
   /** @param plan of a listener that `hasBans` */
   refuses(plan: ListenerPlan, address: string): boolean {
+this.#readNotices()
     const bans = this.#untilMs.get(plan.name)
     if (bans === undefined) return false
     const untilMs = bans.get(this.clients.of(address).name)
@@ -73,7 +77,7 @@ export class BanList implements Timed {
     return address !== '' && !this.#isProtected(plan, address) && !this.refuses(plan, address)
   }
 
-  /** Bans the client on this worker at once, and tells the service. @returns false: too many reports this second */
+  /** Bans the client on all workers at once, and tells the service. @returns false: too many reports this second */
   report(offense: Offense): boolean {
     const { nowMs } = this.#runtime
     if (nowMs - this.#reportsSinceMs >= 1000) {
@@ -82,6 +86,7 @@ export class BanList implements Timed {
     }
     if (++this.#reports > maxReportsPerSecond) return false
     this.#set(offense.listener, offense.client, Math.min(provisionalMs, offense.remainingMs))
+this.#notices?.write(encodeNotice(offense))
     this.#channel.post(offense)
     return true
   }
@@ -94,6 +99,20 @@ export class BanList implements Timed {
       if (bans.size === 0) this.#untilMs.delete(listener)
     }
   }
+
+#readNotices(): void {
+const { state } = this.#channel
+if (state === undefined) return
+const notices = (this.#notices ??= new Notices(state.notices))
+for (let text = notices.next(); text !== undefined; text = notices.next()) {
+const change = decodeNotice(text)
+if (change === undefined) continue
+const { listener, client, remainingMs } = change
+const knownUntilMs = this.#untilMs.get(listener)?.get(client) ?? 0
+// A provisional ban never shortens a confirmed one.
+if (remainingMs === 0 || this.#runtime.nowMs + remainingMs > knownUntilMs) this.#set(listener, client, remainingMs)
+}
+}
 
   #isProtected(plan: ListenerPlan, address: string): boolean {
     const client = this.clients.of(address)

@@ -17,7 +17,8 @@ export interface Offense extends BanChange {
 }
 
 export interface BanChannel {
-  readonly state: { readonly nodeAddresses: AddressSetData }
+/** `notices` is always the same memory (`ban-notices.ts`). */
+readonly state: { readonly nodeAddresses: AddressSetData; readonly notices: SharedArrayBuffer }
   readonly toWorker: readonly BanChange[]
   /** `subscribe`: the worker asks for all bans, and for every change from now on. */
   readonly toService: Offense | 'subscribe'

@@ -89,10 +89,12 @@ export interface LoginChannel {
   readonly state: {
     readonly forward: ReadonlyMap<string, ForwardProvider>
     readonly oidc: ReadonlyMap<string, OidcPlan>
+/** `Notices` with the ids of ended sessions. Always the same memory. */
+readonly ended: SharedArrayBuffer
   }
   readonly toService:
     | { readonly ticket: string; readonly provider: string; readonly question: Question }
     | { readonly provider: string; readonly logout: Refresh }
-  readonly toWorker: { readonly ticket: string; readonly outcome: Outcome } | { readonly endedId: string }
+  readonly toWorker: { readonly ticket: string; readonly outcome: Outcome }
 }
 export const loginChannel = 'login'

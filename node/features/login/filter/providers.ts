@@ -6,13 +6,12 @@ import type { WorkerChannel } from '../../../proxy/runtime/channels.ts'
 import type { Runtime } from '../../../proxy/runtime/runtime.ts'
 import type { Gate } from '../../auth/filter/exports.ts'
 import { loginChannel, type LoginChannel, type OidcPlan, type Outcome, type Question, type Refresh } from './channel.ts'
+import { EndedSessions } from './ended-sessions.ts'
 import { redirectToProvider, type NewLogin } from './replies.ts'
 import { Sessions } from './sessions.ts'
 
 /** A worker's requests that wait for one provider. Users without a session cannot take the others' share. */
 const maxWaiting = { login: 256, refresh: 2048 } as const
-/** A session that has been forgotten here still ends at its next refresh. */
-const maxEndedIds = 10_000
 
 export interface Provider {
   plan: OidcPlan
@@ -27,8 +26,7 @@ export class Providers {
   #byName = new Map<string, Provider>()
   /** By ticket. Tickets are random, because a worker may get outcomes that were meant for its predecessor. */
   readonly #waiting = new Map<string, (outcome: Outcome) => void>()
-  /** Of the sessions that a logout or the provider has ended, the oldest first. */
-  readonly #endedIds = new Set<string>()
+#ended: EndedSessions | undefined
 
   static of(runtime: Runtime): Providers {
     const providers = byRuntime.get(runtime) ?? new Providers(runtime.channels.get(loginChannel))
@@ -40,7 +38,7 @@ export class Providers {
     this.#channel = channel
     channel.onState = () => this.#update()
     channel.onMessage = (message) =>
-      'endedId' in message ? this.#end(message.endedId) : this.#waiting.get(message.ticket)?.(message.outcome)
+      this.#waiting.get(message.ticket)?.(message.outcome)
     this.#update()
   }
 
@@ -84,20 +82,16 @@ export class Providers {
 
   /** Ends a session on all workers and nodes, and at the provider. */
   logOut(provider: string, refresh: Refresh): void {
-    this.#end(refresh.id)
+    this.#ended!.add(refresh.id)
     this.#channel.post({ provider, logout: refresh })
-  }
-
-  #end(id: string): void {
-    const ids = this.#endedIds.add(id)
-    if (ids.size > maxEndedIds) ids.delete(ids.values().next().value!)
   }
 
   #update(): void {
     const before = this.#byName
     this.#byName = new Map()
     for (const [name, plan] of this.#channel.state?.oidc ?? []) {
-      const newSessions = (): Sessions => new Sessions(name, plan.sessionKey, this.#endedIds)
+const ended = (this.#ended ??= new EndedSessions(this.#channel.state!.ended))
+const newSessions = (): Sessions => new Sessions(name, plan.sessionKey, ended)
       const provider = before.get(name) ?? { plan, sessions: newSessions(), waiting: { login: 0, refresh: 0 } }
       provider.plan = plan
       if (Buffer.compare(provider.sessions.key, plan.sessionKey) !== 0) provider.sessions = newSessions()

@@ -5,6 +5,7 @@ import { nameEnd } from '../../../proxy/route/matcher.ts'
 import { VerdictCache, type Identity } from '../../auth/filter/exports.ts'
 import { sessionEndOf, type OidcPlan, type Refresh, type SessionData } from './channel.ts'
 import { CookieCursor, cookieName } from './cookies.ts'
+import type { EndedSessions } from './ended-sessions.ts'
 import { hostOf } from './seal.ts'
 import { maxSessionHeaderBytes, readSession } from './session-cookies.ts'
 
@@ -41,7 +42,7 @@ export function sessionOf({ claims, lines, confirmedEpochMs, refresh }: SessionD
 
 export class Sessions {
   readonly key: Uint8Array
-  readonly #endedIds: ReadonlySet<string>
+  readonly #endedIds: EndedSessions
   readonly #plainStart: Uint8Array
   readonly #secureStart: Uint8Array
   readonly #cursor = new CookieCursor()
@@ -49,7 +50,7 @@ export class Sessions {
   readonly #cache = new VerdictCache<Session>(hashedBytes)
 
   /** @param endedIds of the sessions that a logout or the provider has ended */
-  constructor(provider: string, key: Uint8Array, endedIds: ReadonlySet<string>) {
+  constructor(provider: string, key: Uint8Array, endedIds: EndedSessions) {
     this.key = key
     this.#endedIds = endedIds
     this.#plainStart = ascii(`${cookieName(provider, false)}=`)

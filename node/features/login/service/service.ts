@@ -8,6 +8,7 @@ import type { Page } from '../../../observe/metrics.ts'
 import type { ServiceChannel } from '../../../proxy/control/channels.ts'
 import { loginChannel } from '../filter/channel.ts'
 import type { LoginChannel, OidcPlan, Outcome, Question } from '../filter/channel.ts'
+import { allocateNotices, Notices } from '../../../proxy/shared/notices.ts'
 import { FailureLog } from '../../../proxy/telemetry/failure-log.ts'
 import type { TlsMaterial } from '../../../proxy/tls/material.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
@@ -36,6 +37,8 @@ export class LoginService implements Service {
   readonly #context: ServiceContext
   readonly #channel: ServiceChannel<LoginChannel>
   readonly #failures = new FailureLog()
+/** Holds more ids than a worker keeps, although both the worker and the service write a logout. */
+readonly #ended = new Notices(allocateNotices(32_768, 30))
   readonly #refresher: Refresher
   readonly #optionalWaitMs: number
   /** Whether the cluster has reached `restartAndRefreshLevel`. */
@@ -50,9 +53,7 @@ export class LoginService implements Service {
     this.#context = context
     const channel = (this.#channel = context.channels.get<LoginChannel>(loginChannel))
     this.#isUpgraded = context.cluster === undefined
-    this.#refresher = new Refresher(context.nodeId, context.peers, (endedId) => {
-      for (let worker = 0; worker < channel.workers; worker++) channel.send(worker, { endedId })
-    })
+    this.#refresher = new Refresher(context.nodeId, context.peers, (id) => this.#ended.write(id))
     channel.onMessage = (worker, message) => {
       const provider = this.#oidc.get(message.provider)
       if ('ticket' in message) {
@@ -162,7 +163,7 @@ export class LoginService implements Service {
   #publish(): void {
     const forward = new Map(this.#forward.map((provider) => [provider.name, provider]))
     const oidc = new Map([...this.#oidc].map(([name, provider]) => [name, this.#planOf(provider)]))
-    this.#channel.publish(forward.size + oidc.size === 0 ? undefined : { forward, oidc })
+    this.#channel.publish(forward.size + oidc.size === 0 ? undefined : { forward, oidc, ended: this.#ended.memory })
   }
 
   #planOf({ settings, policy, lifetimeMs, connection }: Provider): OidcPlan {

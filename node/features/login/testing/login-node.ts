@@ -72,7 +72,10 @@ export interface NodeOptions extends Partial<Pick<ServiceContext, 'nodeId' | 'pe
 export class Node {
   readonly service: LoginService
   readonly log: string[] = []
-  readonly #workers: readonly FakeProxy[]
+  /** While true, the service gets no messages from the workers. */
+isServiceBusy = false
+readonly #workers: FakeProxy[]
+readonly #channels: ServiceChannels
 
   constructor(
     t: ExecutionContext,
@@ -85,8 +88,8 @@ export class Node {
       if (post.type === 'channel-state') worker.setState(post.name, structuredClone(post.state))
       else if (post.type === 'channel') worker.get(post.name).onMessage?.(structuredClone(post.message))
     })
-    for (const [index, { runtime }] of this.#workers.entries())
-      runtime.channels.post = (name, message) => channels.get(name).onMessage?.(index, structuredClone(message))
+this.#channels = channels
+for (const index of this.#workers.keys()) this.#connect(index)
     this.service = new LoginService(
       testContext({
         log: (_level, line) => this.log.push(line),
@@ -99,6 +102,19 @@ export class Node {
     t.teardown(() => this.service.stop())
     this.configure(document)
   }
+
+#connect(index: number): void {
+this.#workers[index]!.runtime.channels.post = (name, message) => {
+if (!this.isServiceBusy) this.#channels.get(name).onMessage?.(index, structuredClone(message))
+}
+}
+
+replaceWorker(index: number, document: object): void {
+const worker = (this.#workers[index] = new FakeProxy(document))
+this.#connect(index)
+this.#channels.workerStarted(index)
+worker.listener.onUpdate!()
+}
 
   /** Only changes of the providers take effect. */
   configure(document: object): void {

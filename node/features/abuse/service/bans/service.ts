@@ -7,6 +7,8 @@ import type { Page } from '../../../../observe/metrics.ts'
 import type { ServiceChannel } from '../../../../proxy/control/channels.ts'
 import type { BanChange, BanChannel, Offense } from '../../filter/channels.ts'
 import { buildAddressSet } from '../../../../proxy/shared/address-set.ts'
+import { allocateNotices, Notices } from '../../../../proxy/shared/notices.ts'
+import { encodeNotice } from '../../filter/ban-notices.ts'
 import type { ServiceContext, Service } from '../../../../services/context.ts'
 import { KernelBans } from './kernel.ts'
 import { banListenersOf, clusterEndpointsOf, type BanListener } from './listeners.ts'
@@ -34,6 +36,7 @@ export class BanService implements Service {
   readonly #table: BanTable
   readonly #replication: BanReplication
   readonly #kernel: KernelBans | undefined
+readonly #notices = new Notices(allocateNotices(2048, 382))
   readonly #subscribers = new Set<number>()
   readonly #created: Record<BanReason, number> = { requests: 0, errors: 0, manual: 0 }
   #dropped = 0
@@ -68,7 +71,7 @@ export class BanService implements Service {
     this.#endpoints = endpoints.join()
     this.#listeners = banListenersOf(document, cluster)
     const isUsed = this.#listeners.length > 0
-    this.#channel.publish(isUsed ? { nodeAddresses: buildAddressSet(cluster.addresses) } : undefined)
+    this.#channel.publish(isUsed ? { nodeAddresses: buildAddressSet(cluster.addresses), notices: this.#notices.memory } : undefined)
     this.#kernel?.configure(this.#listeners.filter(({ proxyOnly }) => proxyOnly === undefined))
     void this.#kernel?.sync()
   }
@@ -115,7 +118,8 @@ export class BanService implements Service {
       (listener) => this.#table.write({ listener, client, reason: 'manual', route: '' }, durationMs, nowMs) ?? [],
     )
     if (durationMs > 0) this.#created.manual += entries.length
-    for (const entry of entries) this.#enforce(entry)
+    for (const change of changesOf(entries)) this.#notices.write(encodeNotice(change))
+for (const entry of entries) this.#enforce(entry)
     this.#context.peers.broadcast(topic, this.#replication.messageOf(entries, nowMs))
     void this.#kernel?.sync()
   }
