@@ -6,6 +6,7 @@
 import {
   createServer,
   request as httpRequest,
+  type Agent,
   type IncomingHttpHeaders,
   type Server,
   type ServerResponse,
@@ -47,6 +48,8 @@ export interface ExampleRequest {
   readonly listener?: string
   /** Address to connect from, of loopback. */
   readonly from?: string
+  /** Default: a new connection, which any worker may accept. */
+  readonly agent?: Agent
 }
 
 export interface Example {
@@ -192,7 +195,7 @@ export async function startText(
           method: what.method ?? 'GET',
           path: what.path ?? '/',
           headers: what.headers ?? {},
-          agent: false,
+          agent: what.agent ?? false,
           ...(what.from === undefined ? {} : { localAddress: what.from }),
         },
         (incoming) => {

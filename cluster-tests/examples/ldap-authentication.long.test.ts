@@ -26,8 +26,6 @@ testWith('slapd')('LDAP on routes: groups, the cache, a removed user, a wrong CA
   writeFileSync(join(certificates, 'other.ca.pem'), await writeServerCertificate(scratchDirectory(t), '127.0.0.1'))
   const metrics = `127.0.0.1:${await freePort()}`
   const example = await startExample(t, 'ldap-authentication', {
-    // The cache of credentials is per worker.
-    workers: 1,
     arguments: ['--certificates', certificates, '--metrics', metrics],
     changes: {
       'ldaps://127.29.47.21': `ldaps://127.0.0.1:${await freePort()}`,
@@ -45,7 +43,7 @@ testWith('slapd')('LDAP on routes: groups, the cache, a removed user, a wrong CA
   for (const response of await Promise.all(Array.from({ length: 20 }, () => get('ALICE', passwordOf('alice')))))
     t.like(response, { status: 200, seen: { headers: { 'x-user': 'alice', authorization: undefined } } })
   const { body } = await fetchOnce(`http://${metrics}/metrics`, { timeoutMs: 60_000 })
-  t.regex(body, /^haechi_auth_ldap_checks_total\{provider="company",result="accepted"\} 1$/m)
+  t.regex(body, /^haechi_auth_ldap_checks_total\{provider="company",result="accepted"\} [12]$/m, 'one check per worker')
 
   for (const password of ['', 'wrong', passwordOf('bob')]) t.is(await status('ALICE', password), 401)
   for (const name of ['al*', 'alice)(uid=*', 'nobody']) t.is(await status(name, passwordOf('alice')), 401)

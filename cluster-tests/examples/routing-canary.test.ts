@@ -1,20 +1,22 @@
 /**
  * Weighted pools: the share of the canary, a split by source, and the switch from blue to green, which cuts nobody off.
  */
-import type { ServerResponse } from 'node:http'
+import { Agent, type ServerResponse } from 'node:http'
 import test from 'ava'
 import { startExample, until } from './example.ts'
 
 test('routing-canary: shares by weight, and by the client where that is wanted', async (t) => {
   let held: ServerResponse | undefined
   const { request, change } = await startExample(t, 'routing-canary', {
-    // Shares by weight are exact only within a worker.
-    workers: 1,
     answer: ({ target }, response) => target === '/shop/hold' && (held = response) !== undefined,
   })
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+  t.teardown(() => agent.destroy())
   let canary = 0
-  for (let i = 0; i < 40; i++) if ((await request({ path: '/' })).seen?.member === 'canary') canary++
-  t.is(canary, 2)
+  for (let i = 0; i < 40; i++) if ((await request({ agent })).seen?.member === 'canary') canary++
+  t.is(canary, 2, 'one connection gets the exact share')
+  for (let i = 0; i < 160; i++) if ((await request()).seen?.member === 'canary') canary++
+  t.true(Math.abs(canary - 10) <= 1, `${canary} of 200: each of the two workers rounds its share`)
   for (let i = 0; i < 10; i++) t.is((await request({ path: '/shop/cart' })).seen?.member, 'blue')
   const members = new Map<string, Set<string | undefined>>()
   for (let i = 0; i < 60; i++) {

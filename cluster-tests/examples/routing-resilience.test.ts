@@ -5,8 +5,6 @@ import { startExample, until } from './example.ts'
 test('routing-resilience: another member after 503, an end after the time, copies that nobody waits for', async (t) => {
   let busy = 'web1'
   const example = await startExample(t, 'routing-resilience', {
-    // The retry budget and the share of mirrored requests are per worker.
-    workers: 1,
     answer: (seen, response) => {
       // The shadow never answers, which is nobody's trouble; a report is never done.
       if (seen.member === 'shadow' || seen.target === '/reports') return true
@@ -45,7 +43,8 @@ test('routing-resilience: another member after 503, an end after the time, copie
   t.is(late.status, 504)
   t.is(late.headers['x-haechi-error'], 'route-timeout')
 
-  for (let i = 0; i < 6; i++)
+  // Each worker mirrors every second request, so any split of seven between two workers gives three.
+  for (let i = 0; i < 7; i++)
     t.is((await example.request({ path: `/search?n=${i}`, method: 'POST', body: `question ${i}` })).status, 200)
   const copies = () => example.seen.filter(({ member }) => member === 'shadow')
   await until('three copies have come', () => copies().length >= 3)

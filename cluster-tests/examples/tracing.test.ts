@@ -2,7 +2,7 @@
  * docs/examples/tracing.yaml, standalone and in a cluster. An independent OTLP reader decodes what the collector gets.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createServer, type ServerResponse } from 'node:http'
+import { Agent, createServer, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { Client, credentials, Metadata, Server, ServerCredentials, status } from '@grpc/grpc-js'
 import type { sendUnaryData, ServerUnaryCall } from '@grpc/grpc-js'
@@ -47,8 +47,6 @@ test('HTTP/1.1: retries, the queue, a failed connection, sampling and its limits
   const held: ServerResponse[] = []
   let refusals = 1
   const example = await startExample(t, 'tracing', {
-    // Pooled connections are per worker.
-    workers: 1,
     changes: { [exampleEndpoint]: endpoint },
     members: ['web'],
     arguments: ['--metrics', '127.27.4.1:9100'],
@@ -59,8 +57,13 @@ test('HTTP/1.1: retries, the queue, a failed connection, sampling and its limits
       return true
     },
   })
+  // One client connection, because each worker has its own pooled connections.
+  const agent = new Agent({ keepAlive: true, maxSockets: 1 })
+  t.teardown(() => agent.destroy())
   const send = async (traceparent?: string): Promise<unknown> =>
-    (await example.request({ headers: traceparent === undefined ? {} : { traceparent } })).seen?.headers['traceparent']
+    (await example.request({ agent, headers: traceparent === undefined ? {} : { traceparent } })).seen?.headers[
+      'traceparent'
+    ]
   const metrics = async (): Promise<string> => (await fetch('http://127.27.4.1:9100/metrics')).text()
 
   const beforeUs = Date.now() * 1000
@@ -105,9 +108,9 @@ test('HTTP/1.1: retries, the queue, a failed connection, sampling and its limits
   for (const response of held) response.end()
   await Promise.all([...holding, waiting])
 
-  // Both members have a pooled connection now.
+  // These leave a pooled connection to each member.
   const unsampled = contextOf('2', '00')
-  t.is(await send(unsampled), unsampled)
+  for (let i = 0; i < 2; i++) t.is(await send(unsampled), unsampled)
   const started = await send('not a context')
   const root = await spansOf(exports, started)
   t.is(treeOf(root), 'server(client response)', 'a pooled connection needs no connect span')

@@ -12,7 +12,11 @@ function twoWorkers() {
     const shared = new Shared(buffers, worker)
     const queues = new Queues(shared)
     const pool = new PoolQueue({ maxLength: 4, timeoutMs: 1000, priorityHeader: '' }, 3, shared)
-    const waiter = { takeSlot: () => served.push(priority) > 0, onQueueFailure: () => undefined, refusal: () => '' as const }
+    const waiter = {
+      takeSlot: () => served.push(priority) > 0,
+      onQueueFailure: () => undefined,
+      refusal: () => '' as const,
+    }
     return { shared, queues, pool, ticket: queues.join(pool, waiter, Priority[priority], 0)! }
   }
   return { served, low: start(0, 'low'), high: start(1, 'high') }

@@ -88,7 +88,7 @@ export class Queues {
     if (ticket === undefined) return undefined
     this.#length++
     this.#shared.addWaiting(slot, 1)
-this.#publishRank(slot)
+    this.#publishRank(slot)
     this.#listen()
     // A slot may be free that none of the other waiters could use.
     this.#serveSoon()
@@ -105,13 +105,13 @@ this.#publishRank(slot)
   #left(slot: number): void {
     this.#length--
     this.#shared.addWaiting(slot, -1)
-this.#publishRank(slot)
-}
+    this.#publishRank(slot)
+  }
 
-#publishRank(slot: number): void {
-let rank = 0
-for (const { line } of this.#queues.get(slot) ?? []) rank = Math.max(rank, rankOf(line.first()))
-this.#shared.setQueueRank(slot, rank)
+  #publishRank(slot: number): void {
+    let rank = 0
+    for (const { line } of this.#queues.get(slot) ?? []) rank = Math.max(rank, rankOf(line.first()))
+    this.#shared.setQueueRank(slot, rank)
   }
 
   /** One promise for each wake-up, not for each request; none while nobody waits. */

@@ -102,8 +102,8 @@ export interface SharedBuffers {
   readonly sources: SharedArrayBuffer
   /** Queued requests by pool, in total and by worker; and how often a connection slot was freed while some waited. */
   readonly waiting: SharedArrayBuffer
-/** By pool and worker: the rank of its next queued request. A higher rank goes first; 0: it has none. */
-readonly queueRanks: SharedArrayBuffer
+  /** By pool and worker: the rank of its next queued request. A higher rank goes first; 0: it has none. */
+  readonly queueRanks: SharedArrayBuffer
   /** Lines of the access log on their way to the main thread, by worker. */
   readonly logToFile: readonly SharedArrayBuffer[]
   readonly logToStdout: readonly SharedArrayBuffer[]
@@ -171,7 +171,7 @@ export function allocate(
     trafficSizes,
     sources: allocateSourceConnections(workers),
     waiting: new SharedArrayBuffer(4 * (2 + maxPools * (1 + workers))),
-queueRanks: new SharedArrayBuffer(maxPools * workers),
+    queueRanks: new SharedArrayBuffer(maxPools * workers),
     logToFile: Array.from({ length: workers }, allocateRing),
     logToStdout: Array.from({ length: workers }, allocateRing),
     hashSeeds: [randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()],
@@ -207,7 +207,7 @@ export class Shared {
   readonly #turns: Int32Array
   /** Slots freed while requests were queued; then queued requests in total, by pool, and by worker and pool. */
   readonly #waiting: Int32Array
-readonly #queueRanks: Uint8Array
+  readonly #queueRanks: Uint8Array
   readonly #descriptors: Int32Array
   readonly #idleLimit: number
   readonly #descriptorLimits: DescriptorLimits
@@ -248,7 +248,7 @@ readonly #queueRanks: Uint8Array
     this.#versions = new Int32Array(buffers.versions)
     this.#turns = new Int32Array(buffers.turns)
     this.#waiting = new Int32Array(buffers.waiting)
-this.#queueRanks = new Uint8Array(buffers.queueRanks)
+    this.#queueRanks = new Uint8Array(buffers.queueRanks)
     this.#descriptors = new Int32Array(buffers.descriptors)
     this.#descriptorLimits = buffers.descriptorLimits
     this.#idleLimit = idleLimit(buffers.descriptorLimits)
@@ -401,17 +401,18 @@ this.#queueRanks = new Uint8Array(buffers.queueRanks)
     Atomics.add(this.#waiting, 2 + poolSlot, amount)
     this.#waiting[2 + maxPools * (1 + this.#worker) + poolSlot]! += amount
   }
-/** Publishes the rank of this worker's next queued request, and wakes the workers that may have yielded to it. */
-setQueueRank(poolSlot: number, rank: number): void {
-const before = Atomics.exchange(this.#queueRanks, poolSlot * this.#workers + this.#worker, rank)
-if (rank < before && this.waiting(poolSlot) > 0) this.#tellWaiting()
-}
-/** Whether another worker has a queued request of a higher rank. */
-isOutranked(poolSlot: number, rank: number): boolean {
-for (let worker = 0; worker < this.#workers; worker++)
-if (worker !== this.#worker && Atomics.load(this.#queueRanks, poolSlot * this.#workers + worker) > rank) return true
-return false
-}
+  /** Publishes the rank of this worker's next queued request, and wakes the workers that may have yielded to it. */
+  setQueueRank(poolSlot: number, rank: number): void {
+    const before = Atomics.exchange(this.#queueRanks, poolSlot * this.#workers + this.#worker, rank)
+    if (rank < before && this.waiting(poolSlot) > 0) this.#tellWaiting()
+  }
+  /** Whether another worker has a queued request of a higher rank. */
+  isOutranked(poolSlot: number, rank: number): boolean {
+    for (let worker = 0; worker < this.#workers; worker++)
+      if (worker !== this.#worker && Atomics.load(this.#queueRanks, poolSlot * this.#workers + worker) > rank)
+        return true
+    return false
+  }
   /** The number of requests in the pool's queue. */
   waiting(poolSlot: number): number {
     return Atomics.load(this.#waiting, 2 + poolSlot)
@@ -430,7 +431,7 @@ return false
       Atomics.sub(this.#waiting, 1, this.#waiting[at]!)
       Atomics.sub(this.#waiting, 2 + pool, this.#waiting[at]!)
       this.#waiting[at] = 0
-Atomics.store(this.#queueRanks, pool * this.#workers + worker, 0)
+      Atomics.store(this.#queueRanks, pool * this.#workers + worker, 0)
     }
     for (let slot = 0; slot < maxListeners; slot++) {
       const at = worker * maxListeners + slot

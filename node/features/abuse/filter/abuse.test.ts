@@ -50,40 +50,43 @@ test('a client above the request rate is reported once and refused until its ban
 
 /** Two workers that get the service's state, but none of its messages. */
 function twoWorkers() {
-const ban = { requests: 2, per: '24h' }
-const workers = [banning({ ban }), banning({ ban })] as const
-const channels = new ServiceChannels(2, (worker, post) => {
-if (post.type === 'channel-state') workers[worker]!.proxy.runtime.channels.setState(post.name, post.state)
-})
-const checked = validateDocument({ haechi: 1, listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes: [open], ban }] })
-if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
-const service = new BanService(testContext({ channels }))
-service.configure(checked.document)
-return { service, first: workers[0], second: workers[1] }
+  const ban = { requests: 2, per: '24h' }
+  const workers = [banning({ ban }), banning({ ban })] as const
+  const channels = new ServiceChannels(2, (worker, post) => {
+    if (post.type === 'channel-state') workers[worker]!.proxy.runtime.channels.setState(post.name, post.state)
+  })
+  const checked = validateDocument({
+    haechi: 1,
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes: [open], ban }],
+  })
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  const service = new BanService(testContext({ channels }))
+  service.configure(checked.document)
+  return { service, first: workers[0], second: workers[1] }
 }
 
 test('a banned client that reconnects to another worker is refused before the service confirms the ban', (t) => {
-const { first, second } = twoWorkers()
-first.get('192.0.2.7', '/open', 3)
-t.deepEqual([...second.get('192.0.2.7', '/open'), ...second.get('192.0.2.8', '/open')], ['client-banned', '200'])
+  const { first, second } = twoWorkers()
+  first.get('192.0.2.7', '/open', 3)
+  t.deepEqual([...second.get('192.0.2.7', '/open'), ...second.get('192.0.2.8', '/open')], ['client-banned', '200'])
 })
 
 test('a manual ban and its removal apply to all workers at once', (t) => {
-const { service, first, second } = twoWorkers()
-service.set(['web'], '192.0.2.7', 60_000)
-for (const { get } of [first, second]) t.deepEqual(get('192.0.2.7', '/open'), ['client-banned'])
-service.set(['web'], '192.0.2.7', 0)
-for (const { get } of [first, second]) t.deepEqual(get('192.0.2.7', '/open'), ['200'])
+  const { service, first, second } = twoWorkers()
+  service.set(['web'], '192.0.2.7', 60_000)
+  for (const { get } of [first, second]) t.deepEqual(get('192.0.2.7', '/open'), ['client-banned'])
+  service.set(['web'], '192.0.2.7', 0)
+  for (const { get } of [first, second]) t.deepEqual(get('192.0.2.7', '/open'), ['200'])
 })
 
 test("another worker's report neither shortens a ban nor restores a lifted one", (t) => {
-const { first, second } = twoWorkers()
-second.tell([{ listener: 'web', client: '192.0.2.7', remainingMs: 60_000 }])
-for (const client of ['192.0.2.7', '192.0.2.8']) first.get(client, '/open', 3)
-second.tell([{ listener: 'web', client: '192.0.2.8', remainingMs: 0 }])
-t.deepEqual(second.get('192.0.2.8', '/open'), ['200'])
-second.proxy.passes(30_000)
-t.deepEqual(second.get('192.0.2.7', '/open'), ['client-banned'])
+  const { first, second } = twoWorkers()
+  second.tell([{ listener: 'web', client: '192.0.2.7', remainingMs: 60_000 }])
+  for (const client of ['192.0.2.7', '192.0.2.8']) first.get(client, '/open', 3)
+  second.tell([{ listener: 'web', client: '192.0.2.8', remainingMs: 0 }])
+  t.deepEqual(second.get('192.0.2.8', '/open'), ['200'])
+  second.proxy.passes(30_000)
+  t.deepEqual(second.get('192.0.2.7', '/open'), ['client-banned'])
 })
 
 test('errors of members and of Haechi count, by /64 and only with the chosen statuses', (t) => {

@@ -39,7 +39,7 @@ export class BanList implements Timed {
   /** The end of each ban on the coarse clock, by listener and client. */
   readonly #untilMs = new Map<string, Map<string, number>>()
   readonly #proxies = new Set<string>()
-#notices: Notices | undefined
+  #notices: Notices | undefined
   #reports = 0
   #reportsSinceMs = 0
   #purgedMs = 0
@@ -49,8 +49,8 @@ export class BanList implements Timed {
     this.clients = new Clients(runtime.shared.keyHash)
     this.#channel = runtime.channels.get<BanChannel>('bans')
     this.#channel.onMessage = (changes) => {
-// An older notice must not undo these changes later.
-this.#readNotices()
+      // An older notice must not undo these changes later.
+      this.#readNotices()
       for (const { listener, client, remainingMs } of changes) this.#set(listener, client, remainingMs)
     }
     this.#channel.post('subscribe')
@@ -59,7 +59,7 @@ this.#readNotices()
 
   /** @param plan of a listener that `hasBans` */
   refuses(plan: ListenerPlan, address: string): boolean {
-this.#readNotices()
+    this.#readNotices()
     const bans = this.#untilMs.get(plan.name)
     if (bans === undefined) return false
     const untilMs = bans.get(this.clients.of(address).name)
@@ -86,7 +86,7 @@ this.#readNotices()
     }
     if (++this.#reports > maxReportsPerSecond) return false
     this.#set(offense.listener, offense.client, Math.min(provisionalMs, offense.remainingMs))
-this.#notices?.write(encodeNotice(offense))
+    this.#notices?.write(encodeNotice(offense))
     this.#channel.post(offense)
     return true
   }
@@ -100,19 +100,20 @@ this.#notices?.write(encodeNotice(offense))
     }
   }
 
-#readNotices(): void {
-const { state } = this.#channel
-if (state === undefined) return
-const notices = (this.#notices ??= new Notices(state.notices))
-for (let text = notices.next(); text !== undefined; text = notices.next()) {
-const change = decodeNotice(text)
-if (change === undefined) continue
-const { listener, client, remainingMs } = change
-const knownUntilMs = this.#untilMs.get(listener)?.get(client) ?? 0
-// A provisional ban never shortens a confirmed one.
-if (remainingMs === 0 || this.#runtime.nowMs + remainingMs > knownUntilMs) this.#set(listener, client, remainingMs)
-}
-}
+  #readNotices(): void {
+    const { state } = this.#channel
+    if (state === undefined) return
+    const notices = (this.#notices ??= new Notices(state.notices))
+    for (let text = notices.next(); text !== undefined; text = notices.next()) {
+      const change = decodeNotice(text)
+      if (change === undefined) continue
+      const { listener, client, remainingMs } = change
+      const knownUntilMs = this.#untilMs.get(listener)?.get(client) ?? 0
+      // A provisional ban never shortens a confirmed one.
+      if (remainingMs === 0 || this.#runtime.nowMs + remainingMs > knownUntilMs)
+        this.#set(listener, client, remainingMs)
+    }
+  }
 
   #isProtected(plan: ListenerPlan, address: string): boolean {
     const client = this.clients.of(address)

@@ -17,8 +17,8 @@ export interface Offense extends BanChange {
 }
 
 export interface BanChannel {
-/** `notices` is always the same memory (`ban-notices.ts`). */
-readonly state: { readonly nodeAddresses: AddressSetData; readonly notices: SharedArrayBuffer }
+  /** `notices` is always the same memory (`ban-notices.ts`). */
+  readonly state: { readonly nodeAddresses: AddressSetData; readonly notices: SharedArrayBuffer }
   readonly toWorker: readonly BanChange[]
   /** `subscribe`: the worker asks for all bans, and for every change from now on. */
   readonly toService: Offense | 'subscribe'

@@ -89,8 +89,8 @@ export interface LoginChannel {
   readonly state: {
     readonly forward: ReadonlyMap<string, ForwardProvider>
     readonly oidc: ReadonlyMap<string, OidcPlan>
-/** `Notices` with the ids of ended sessions. Always the same memory. */
-readonly ended: SharedArrayBuffer
+    /** `Notices` with the ids of ended sessions. Always the same memory. */
+    readonly ended: SharedArrayBuffer
   }
   readonly toService:
     | { readonly ticket: string; readonly provider: string; readonly question: Question }

@@ -26,7 +26,7 @@ export class Providers {
   #byName = new Map<string, Provider>()
   /** By ticket. Tickets are random, because a worker may get outcomes that were meant for its predecessor. */
   readonly #waiting = new Map<string, (outcome: Outcome) => void>()
-#ended: EndedSessions | undefined
+  #ended: EndedSessions | undefined
 
   static of(runtime: Runtime): Providers {
     const providers = byRuntime.get(runtime) ?? new Providers(runtime.channels.get(loginChannel))
@@ -37,8 +37,7 @@ export class Providers {
   private constructor(channel: WorkerChannel<LoginChannel>) {
     this.#channel = channel
     channel.onState = () => this.#update()
-    channel.onMessage = (message) =>
-      this.#waiting.get(message.ticket)?.(message.outcome)
+    channel.onMessage = (message) => this.#waiting.get(message.ticket)?.(message.outcome)
     this.#update()
   }
 
@@ -90,8 +89,8 @@ export class Providers {
     const before = this.#byName
     this.#byName = new Map()
     for (const [name, plan] of this.#channel.state?.oidc ?? []) {
-const ended = (this.#ended ??= new EndedSessions(this.#channel.state!.ended))
-const newSessions = (): Sessions => new Sessions(name, plan.sessionKey, ended)
+      const ended = (this.#ended ??= new EndedSessions(this.#channel.state!.ended))
+      const newSessions = (): Sessions => new Sessions(name, plan.sessionKey, ended)
       const provider = before.get(name) ?? { plan, sessions: newSessions(), waiting: { login: 0, refresh: 0 } }
       provider.plan = plan
       if (Buffer.compare(provider.sessions.key, plan.sessionKey) !== 0) provider.sessions = newSessions()

@@ -179,22 +179,22 @@ test.serial('a logout revokes the latest token, and ends copies on all nodes and
 })
 
 test.serial('a logout holds on another worker before the main thread has heard of it', async (t) => {
-const { provider, jar } = await setUpSession(t)
-const node = new Node(t, documentOf(provider.issuer), { workers: 2 })
-const copy = jar.copy()
-t.is(await node.status(copy, '/', { ...api, worker: 1 }), 200)
-node.isServiceBusy = true
-await node.visit(jar, '/.haechi/logout')
-t.is(await node.status(copy, '/', { ...api, worker: 1 }), 401)
+  const { provider, jar } = await setUpSession(t)
+  const node = new Node(t, documentOf(provider.issuer), { workers: 2 })
+  const copy = jar.copy()
+  t.is(await node.status(copy, '/', { ...api, worker: 1 }), 200)
+  node.isServiceBusy = true
+  await node.visit(jar, '/.haechi/logout')
+  t.is(await node.status(copy, '/', { ...api, worker: 1 }), 401)
 })
 
 test.serial('a worker that starts after a logout refuses that session, and accepts others', async (t) => {
-const { provider, node, jar, logIn } = await setUpSession(t)
-const copy = jar.copy()
-await node.visit(jar, '/.haechi/logout')
-await logIn()
-node.replaceWorker(0, documentOf(provider.issuer))
-t.deepEqual([await node.status(copy, '/', api), await node.status(jar, '/', api)], [401, 200])
+  const { provider, node, jar, logIn } = await setUpSession(t)
+  const copy = jar.copy()
+  await node.visit(jar, '/.haechi/logout')
+  await logIn()
+  node.replaceWorker(0, documentOf(provider.issuer))
+  t.deepEqual([await node.status(copy, '/', api), await node.status(jar, '/', api)], [401, 200])
 })
 
 test.serial('a logout during a refresh also revokes the new token', async (t) => {

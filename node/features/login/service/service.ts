@@ -37,8 +37,8 @@ export class LoginService implements Service {
   readonly #context: ServiceContext
   readonly #channel: ServiceChannel<LoginChannel>
   readonly #failures = new FailureLog()
-/** Holds more ids than a worker keeps, although both the worker and the service write a logout. */
-readonly #ended = new Notices(allocateNotices(32_768, 30))
+  /** Holds more ids than a worker keeps, although both the worker and the service write a logout. */
+  readonly #ended = new Notices(allocateNotices(32_768, 30))
   readonly #refresher: Refresher
   readonly #optionalWaitMs: number
   /** Whether the cluster has reached `restartAndRefreshLevel`. */

@@ -73,9 +73,9 @@ export class Node {
   readonly service: LoginService
   readonly log: string[] = []
   /** While true, the service gets no messages from the workers. */
-isServiceBusy = false
-readonly #workers: FakeProxy[]
-readonly #channels: ServiceChannels
+  isServiceBusy = false
+  readonly #workers: FakeProxy[]
+  readonly #channels: ServiceChannels
 
   constructor(
     t: ExecutionContext,
@@ -88,8 +88,8 @@ readonly #channels: ServiceChannels
       if (post.type === 'channel-state') worker.setState(post.name, structuredClone(post.state))
       else if (post.type === 'channel') worker.get(post.name).onMessage?.(structuredClone(post.message))
     })
-this.#channels = channels
-for (const index of this.#workers.keys()) this.#connect(index)
+    this.#channels = channels
+    for (const index of this.#workers.keys()) this.#connect(index)
     this.service = new LoginService(
       testContext({
         log: (_level, line) => this.log.push(line),
@@ -103,18 +103,18 @@ for (const index of this.#workers.keys()) this.#connect(index)
     this.configure(document)
   }
 
-#connect(index: number): void {
-this.#workers[index]!.runtime.channels.post = (name, message) => {
-if (!this.isServiceBusy) this.#channels.get(name).onMessage?.(index, structuredClone(message))
-}
-}
+  #connect(index: number): void {
+    this.#workers[index]!.runtime.channels.post = (name, message) => {
+      if (!this.isServiceBusy) this.#channels.get(name).onMessage?.(index, structuredClone(message))
+    }
+  }
 
-replaceWorker(index: number, document: object): void {
-const worker = (this.#workers[index] = new FakeProxy(document))
-this.#connect(index)
-this.#channels.workerStarted(index)
-worker.listener.onUpdate!()
-}
+  replaceWorker(index: number, document: object): void {
+    const worker = (this.#workers[index] = new FakeProxy(document))
+    this.#connect(index)
+    this.#channels.workerStarted(index)
+    worker.listener.onUpdate!()
+  }
 
   /** Only changes of the providers take effect. */
   configure(document: object): void {

@@ -36,7 +36,7 @@ export class BanService implements Service {
   readonly #table: BanTable
   readonly #replication: BanReplication
   readonly #kernel: KernelBans | undefined
-readonly #notices = new Notices(allocateNotices(2048, 382))
+  readonly #notices = new Notices(allocateNotices(2048, 382))
   readonly #subscribers = new Set<number>()
   readonly #created: Record<BanReason, number> = { requests: 0, errors: 0, manual: 0 }
   #dropped = 0
@@ -71,7 +71,9 @@ readonly #notices = new Notices(allocateNotices(2048, 382))
     this.#endpoints = endpoints.join()
     this.#listeners = banListenersOf(document, cluster)
     const isUsed = this.#listeners.length > 0
-    this.#channel.publish(isUsed ? { nodeAddresses: buildAddressSet(cluster.addresses), notices: this.#notices.memory } : undefined)
+    this.#channel.publish(
+      isUsed ? { nodeAddresses: buildAddressSet(cluster.addresses), notices: this.#notices.memory } : undefined,
+    )
     this.#kernel?.configure(this.#listeners.filter(({ proxyOnly }) => proxyOnly === undefined))
     void this.#kernel?.sync()
   }
@@ -119,7 +121,7 @@ readonly #notices = new Notices(allocateNotices(2048, 382))
     )
     if (durationMs > 0) this.#created.manual += entries.length
     for (const change of changesOf(entries)) this.#notices.write(encodeNotice(change))
-for (const entry of entries) this.#enforce(entry)
+    for (const entry of entries) this.#enforce(entry)
     this.#context.peers.broadcast(topic, this.#replication.messageOf(entries, nowMs))
     void this.#kernel?.sync()
   }
