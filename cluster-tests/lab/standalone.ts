@@ -14,6 +14,10 @@ export interface StandaloneOptions {
   readonly core?: number
   /** Further arguments of `haechi run`. */
   readonly arguments?: readonly string[]
+  /** The source tree of a release. Default: this one. */
+  readonly checkout?: { readonly directory: string; readonly node: string } | undefined
+  /** Of the configuration file, which identifies a disk cache. Default: a new one. */
+  readonly directory?: string
 }
 
 export interface Standalone extends Program {
@@ -27,14 +31,15 @@ export async function startHaechi(
   configuration: object | string,
   options: StandaloneOptions = {},
 ): Promise<Standalone> {
-  const { core, workers = core === undefined ? defaultWorkers : 1 } = options
-  const directory = scratchDirectory(owner)
+  const { checkout, core, workers = core === undefined ? defaultWorkers : 1 } = options
+  const directory = options.directory ?? scratchDirectory(owner)
   const isText = typeof configuration === 'string'
   const file = join(directory, isText ? 'haechi.yaml' : 'haechi.json')
   writeFileSync(file, isText ? configuration : JSON.stringify({ haechi: 1, ...configuration }))
-  const args = [cli, 'run', '--config', file, '--workers', String(workers), ...(options.arguments ?? [])]
+  const main = checkout === undefined ? cli : join(checkout.directory, 'node/cli/main.ts')
+  const args = [main, 'run', '--config', file, '--workers', String(workers), ...(options.arguments ?? [])]
   const env = { ...process.env, CACHE_DIRECTORY: join(directory, 'cache') }
-  const program = startProgram(owner, process.execPath, args, { core, env })
+  const program = startProgram(owner, checkout?.node ?? process.execPath, args, { core, env })
   // A clean stop would wait for the connections that a test has left open.
   owner.teardown(() => program.stop('SIGKILL'))
   const { listeners = [] } = (isText ? parse(configuration) : configuration) as { listeners?: { name: string }[] }
