@@ -17,7 +17,7 @@ import type { MeshView } from './api-schemas.ts'
 import { certificateState, meshTroubles } from './service/mesh-status.ts'
 import { ConsulService } from './service/service.ts'
 import { memberTlsOf } from '../../proxy/route/tls-plan.ts'
-import { submissionErrors } from '../../config/submission/submission.ts'
+import { submissionErrors, warningsOf } from '../../config/submission/submission.ts'
 
 const source = { name: 'mesh', type: 'consul', connection: 'main', service: 'web', connect: true }
 const pool = { name: 'web', members: [], discover: [source] }
@@ -86,12 +86,12 @@ test('a sidecar never becomes a plain member: not in a mixed pool, and not when 
 test('bug: a sidecar that is also a configured member was plain while the source did not list it', (t) => {
   const members = [{ name: 'sidecar', address: '10.0.0.1', port: 21_000 }]
   const active = documentOf({ pools: [{ ...pool, members }] })
-  t.like(submissionErrors(active), [{ field: '/pools/0/members/0' }])
+  t.like(warningsOf(active), [{ field: '/pools/0/members/0' }])
   const document = documentOf({ pools: [{ ...pool, members, tls: { enabled: false } }] })
   const [expanded] = expandDocument(document, new Map(), []).document.pools
   t.like(memberTlsOf(expanded!)(expanded!.members[0]!), { verify: true, spiffeIds: [] })
-  t.deepEqual(submissionErrors(document), [])
-  t.deepEqual(submissionErrors(active, active), [])
+  t.deepEqual(warningsOf(document), [])
+  t.deepEqual(submissionErrors(active), [], 'a file of an earlier release is still accepted')
 })
 
 test('bug: plain members stayed in service after connect was turned on', (t) => {

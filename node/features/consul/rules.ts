@@ -36,26 +36,19 @@ export const consulRules: FeatureRules = {
         if (pool.tls?.[name]) out.add(`/pools/${index}/tls/${name}`, consulMessages.setByMesh())
     })
   },
-  submissionErrors: plainMemberErrors,
+  warnings: plainMemberWarnings,
 }
 
 const isImplicitlyPlain = ({ tls, discover = [] }: Pool): boolean =>
   tls === undefined && discover.some(({ connect }) => connect === true)
 
-/** Nothing identifies a configured member as a sidecar while the source does not list it. Active members may stay. */
-function plainMemberErrors({ pools }: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
-  const keysOf = (pool: Pool): string[] =>
-    isImplicitlyPlain(pool) ? pool.members.map(({ address, port }) => `${pool.name} ${address} ${port}`) : []
-  const active = new Set(current?.pools.flatMap(keysOf))
+/** Nothing identifies a configured member as a sidecar while the source does not list it. */
+function plainMemberWarnings({ pools }: ConfigurationDocument): Problem[] {
   return pools.flatMap((pool, index) =>
-    keysOf(pool).flatMap((key, at) =>
-      active.has(key)
-        ? []
-        : {
-            field: `/pools/${index}/members/${at}`,
-            ...coded('message', consulMessages.plainMember({ name: pool.members[at]!.name })),
-          },
-    ),
+    (isImplicitlyPlain(pool) ? pool.members : []).map(({ name }, at) => ({
+      field: `/pools/${index}/members/${at}`,
+      ...coded('message', consulMessages.plainMember({ name })),
+    })),
   )
 }
 
