@@ -2,7 +2,6 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import test from 'ava'
 import type { Draft } from '../../../node/import/draft/draft.ts'
 import type { Files } from '../../../node/import/draft/files.ts'
 import { importHaproxy } from '../../../node/import/haproxy/haproxy.ts'
@@ -76,11 +75,9 @@ for (const subject of [nginx, haproxy]) {
           if (!/unknown|not allowed here|invalid parameter|but got|no(t| longer) supported/.test(stderr))
             faults.push(`${keyword} needs a case, because ${program} knows it: ${stderr}`)
         }
+        t.log(`${casesOf(absent).length} entries are untested, because this build of ${program} rejects them`)
         t.deepEqual(faults, [])
       },
-    )
-    test.serial.skip(`${program}, ${name}: ${casesOf(absent).length} entries need another version or module`, (t) =>
-      t.fail(),
     )
   }
 }
