@@ -85,6 +85,7 @@ export function RadiusFields({ value, onChange }: Omit<Edited<Radius>, 'pointer'
       />
       <ListField
         {...field('newUsers')}
+        placeholder=""
         values={value.newUsers ?? []}
         onChange={(names) =>
           onChange('newUsers', withOptional(value, 'newUsers', names.length > 0 ? [...names] : undefined))
