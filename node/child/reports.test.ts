@@ -3,7 +3,7 @@ import { Reports } from './reports.ts'
 
 test('a node that starts late asks for the members that it has missed, and gets them', async (t) => {
   const members = Array.from({ length: 2000 }, (_, at) => ({ pool: 'web', member: `m${at}` }))
-  const ownReport = (id, rows) => () => ({ id, startedEpochMs: 1, listeners: [], members: rows })
+  const ownReport = (id, rows) => () => ({ id, startedEpochMs: 1, vips: [], listeners: [], members: rows })
   let deliver
   const early = new Reports({ nodeId: 'a', ownReport: ownReport('a', members), broadcast: (data) => deliver?.(data) })
   const late = new Reports({

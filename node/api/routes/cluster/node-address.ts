@@ -6,7 +6,7 @@ import { loadIdentity } from '../../../../consensus/identity/identity.ts'
 import { auditMessages } from '../../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { about } from '../../../../messages/en/common.ts'
-import { coded, type Message } from '../../../../messages/message.ts'
+import { causeOf, coded, type Message } from '../../../../messages/message.ts'
 import { listenObstacle } from '../../../membership/local-address.ts'
 import { addressesOf, addressLevel } from '../../../state/membership.ts'
 import { actorOf } from '../../auth/guard.ts'
@@ -61,7 +61,12 @@ export function nodeAddressRoutes(app: FastifyInstance, { context }: RouteOption
     async (request, reply) => {
       const invalid = (field: string, reason: Message) =>
         problem(reply, 'invalid-request', reason, { problems: [{ field: `/${field}`, ...coded('message', reason) }] })
-      const before = loadIdentity(context.directory)
+      let before: ReturnType<typeof loadIdentity>
+      try {
+        before = loadIdentity(context.directory)
+      } catch (error) {
+        return problem(reply, 'membership-refused', causeOf(error as Error))
+      }
       const { membership, document } = context.state()
       const plan = planAddresses(before, membership, request.body)
       if (!plan.ok) return invalid(plan.field, plan.reason)
