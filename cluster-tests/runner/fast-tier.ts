@@ -2,8 +2,8 @@
 import { matchesGlob } from 'node:path'
 import type { Batch } from './batch.ts'
 import { checks, ringNeeds, sim } from './commands.ts'
-import { inOrder, inParallel, type Group } from './steps.ts'
-import { filesOfTier, isIsolated, sourceOf, tierOf } from './test-files.ts'
+import { inParallel, type Group } from './steps.ts'
+import { filesOfTier, isBatched, isIsolated, sourceOf, testFiles } from './test-files.ts'
 
 /**
  * The fast tier's batches, longest first. A file belongs to the first pattern that it matches. The files of one area
@@ -37,34 +37,37 @@ function batchesOf(files: readonly string[], settings: Omit<Batch, 'files'>): Ba
   return fastBatches.flatMap((pattern) => (groups.has(pattern) ? [{ ...settings, files: groups.get(pattern)! }] : []))
 }
 
-/** `bundled` is the environment in which programs run from their bundle. */
-export function fastTier(bundled: NodeJS.ProcessEnv): Group {
-  const files = filesOfTier('fast')
+/** Runs files in the batches of their areas. `bundled` is the environment in which programs run from their bundle. */
+export function inBatches(files: readonly string[], bundled: NodeJS.ProcessEnv): Group {
   const env = { ...bundled, ...fewerInputs }
   const proxy = files.filter((file) => matchesGlob(file, proxyFiles))
-  const needs = ringNeeds()
+  const needs = proxy.length === 0 ? '' : ringNeeds()
   const onRing =
-    needs === '' && proxy.length > 0
+    needs === ''
       ? batchesOf(proxy, { env, transport: 'io_uring' })
       : [{ name: 'the data plane on io_uring', steps: [], concurrency: 1, needs }]
-  return {
-    ...inParallel(
-      { steps: [...batchesOf(files, { env, transport: 'net' }), ...onRing], concurrency: fastConcurrency },
-      inOrder(...checks.steps, sim('seeds 1 to 100', '--seeds', '1..100', '--jobs', '1')),
-    ),
-    name: 'fast tier',
-  }
+  return { steps: [...batchesOf(files, { env, transport: 'net' }), ...onRing], concurrency: fastConcurrency }
 }
 
-/** The fast tier's fuzz and property tests, with all their inputs. */
+export function fastTier(bundled: NodeJS.ProcessEnv): Group {
+  const commands: Group = {
+    steps: [...checks.steps, sim('seeds 1 to 100', '--seeds', '1..100', '--jobs', '1')],
+    concurrency: 2,
+  }
+  return { ...inParallel(inBatches(filesOfTier('fast'), bundled), commands), name: 'fast tier' }
+}
+
+/** The fuzz and property tests, with all their inputs. */
 export function randomizedTests(env: NodeJS.ProcessEnv): Group {
-  const files = filesOfTier('fast').filter((file) => /fast-check|HAECHI_SEED|inputCount/.test(sourceOf(file)))
+  const files = testFiles().filter(
+    (file) => isBatched(file) && /fast-check|HAECHI_SEED|inputCount/.test(sourceOf(file)),
+  )
   return { name: 'randomized tests', steps: batchesOf(files, { env, transport: 'net' }), concurrency: 2 }
 }
 
 /** Runs chosen files in one process, with the settings of their tier. */
 export function batchAsInTier(files: readonly string[], env: NodeJS.ProcessEnv): Batch {
-  if (!files.every((file) => tierOf(file) === 'fast')) return { files, env, isIsolated: files.every(isIsolated) }
+  if (!files.every(isBatched)) return { files, env, isIsolated: files.every(isIsolated) }
   const transport = process.env['HAECHI_TRANSPORT'] === 'io_uring' ? 'io_uring' : 'net'
   return { files, transport, env: { ...fewerInputs, ...process.env, ...env } }
 }

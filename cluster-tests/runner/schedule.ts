@@ -1,8 +1,9 @@
 /** Decides which system and long test files run at the same time, from what each demands (`testing/demands.ts`). */
 import type { Demand } from '../../testing/demands.ts'
 import { hasNamespaces, type Batch } from './batch.ts'
+import { inBatches } from './fast-tier.ts'
 import { inOrder, type Group } from './steps.ts'
-import { demandsOf, isIsolated, sourceOf, tierOf } from './test-files.ts'
+import { demandsOf, isBatched, isIsolated, sourceOf, tierOf } from './test-files.ts'
 
 /** Files that run at once, by their strictest demand. The classes run one after the other. */
 const classes: readonly { readonly demand?: Demand; readonly concurrency: number }[] = [
@@ -24,7 +25,9 @@ function processesOf(files: readonly string[]): string[][] {
 }
 
 /** Larger files start first, so that no core is idle while the last one ends. */
-export function schedule(files: readonly string[], env: NodeJS.ProcessEnv): Group {
+export function schedule(all: readonly string[], env: NodeJS.ProcessEnv): Group {
+  const batched = all.filter(isBatched)
+  const files = all.filter((file) => !batched.includes(file))
   const sizes = new Map(files.map((file) => [file, sourceOf(file).length]))
   const byClass = Map.groupBy(
     files.toSorted((a, b) => sizes.get(b)! - sizes.get(a)!),
@@ -37,6 +40,7 @@ export function schedule(files: readonly string[], env: NodeJS.ProcessEnv): Grou
     },
   )
   return inOrder(
+    ...(batched.length === 0 ? [] : [inBatches(batched, env)]),
     ...classes
       .filter((one) => byClass.has(one))
       .map((one) => ({

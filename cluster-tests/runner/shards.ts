@@ -7,7 +7,7 @@ import { fastTier, randomizedTests } from './fast-tier.ts'
 import { featureTests } from './feature-tests.ts'
 import { schedule } from './schedule.ts'
 import { inOrder, type Group, type Step } from './steps.ts'
-import { matchesAny, testFiles, tierOf } from './test-files.ts'
+import { integrationFiles, matchesAny, testFiles, tierOf } from './test-files.ts'
 
 export interface Shard {
   readonly name: string
@@ -22,6 +22,14 @@ const fast: Shard = { name: 'gate-fast' }
 
 export const gate: readonly Shard[] = [
   fast,
+  {
+    name: 'gate-core',
+    files: [
+      'node/api/{access,core/document,routes/config/config,routes/users/session}.test.ts',
+      'node/proxy/{http/{exchange,strictness},pool/persistence}.test.ts',
+      'consensus/driver/driver.test.ts',
+    ],
+  },
   {
     name: 'gate-failover',
     files: [
@@ -54,6 +62,7 @@ const named = (prefixes: string): string[] => [
 ]
 
 export const shards: readonly Shard[] = [
+  { name: 'integration', files: integrationFiles },
   { name: 'console', files: ['webui/**/*.system.test.ts'] },
   { name: 'console-features', files: ['webui/**', ...named('browser,overview,pages,together')] },
   { name: 'large-site', files: ['cluster-tests/load/**', 'cluster-tests/**/*-{large-site,scale}.*'] },

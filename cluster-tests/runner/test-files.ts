@@ -16,6 +16,23 @@ const systemFiles: readonly string[] = [
   'consensus/recovery/{recovery,repair}.test.ts',
 ]
 
+/**
+ * Integration tests need only Node and run like the fast tier. They are in the system tier because each takes several
+ * CPU-seconds, for real workers, API servers or Raft logs.
+ */
+export const integrationFiles: readonly string[] = [
+  'node/cli/{cli,run}.test.ts',
+  'node/api/{access,server,client/client,core/document,live/live}.test.ts',
+  'node/api/routes/config/{addresses,backup,certificates,certificates-openssl,config,import,registrations}.test.ts',
+  'node/api/routes/users/{api-tokens,second-factor,session}.test.ts',
+  'node/proxy/{connections,member-health,control/proxy,filters/limits,pool/persistence,udp/udp}.test.ts',
+  'node/proxy/http/{application-settings,exchange,real-members,reuse,strictness}.test.ts',
+  'node/proxy/{http2/{node-http2,proxying},tcp/{layer4,proxy-tls},telemetry/{observer,request-tap}}.test.ts',
+  'node/proxy/{tls/{members,tls},transport/{key-updates,net,uring},worker/{worker,worker-table}}.test.ts',
+  'consensus/{driver/{driver,preferred,replaced,snapshots},transport/transport}.test.ts',
+  'cluster-tests/{fuzz/api,history/linearizability}.test.ts',
+]
+
 /** The fast tier's one cluster start. */
 const clusterStart = 'cluster-tests/e2e/start.test.ts'
 
@@ -34,12 +51,15 @@ export const matchesAny = (file: string, patterns: readonly string[]): boolean =
 export function tierOf(file: string): Tier {
   if (file.endsWith('.long.test.ts')) return 'long'
   if (file === clusterStart) return 'fast'
-  return matchesAny(file, systemFiles) || demandsOf(file).length > 0 ? 'system' : 'fast'
+  return matchesAny(file, [...systemFiles, ...integrationFiles]) || demandsOf(file).length > 0 ? 'system' : 'fast'
 }
 
 export const filesOfTier = (tier: Tier): string[] => testFiles().filter((file) => tierOf(file) === tier)
 
+/** Whether a test file runs in one process with the others of its area. */
+export const isBatched = (file: string): boolean => tierOf(file) === 'fast' || matchesAny(file, integrationFiles)
+
 /** Whether a test file runs in a network namespace of its own. */
 export function isIsolated(file: string): boolean {
-  return tierOf(file) !== 'fast' && !demandsOf(file).includes('host-network')
+  return !isBatched(file) && !demandsOf(file).includes('host-network')
 }
