@@ -65,7 +65,7 @@ export function nodeAddressRoutes(app: FastifyInstance, { context }: RouteOption
       try {
         before = loadIdentity(context.directory)
       } catch (error) {
-        return problem(reply, 'membership-refused', causeOf(error as Error))
+        return problem(reply, 'membership-refused', about('identity.json', causeOf(error)))
       }
       const { membership, document } = context.state()
       const plan = planAddresses(before, membership, request.body)
