@@ -115,7 +115,10 @@ test('says who the voters are, what the log holds, what may be lost, and asks fo
     /start them instead: then nothing is lost/,
   ])
     t.regex(done.err, said)
-  t.regex(done.out, /a is the only voter of its cluster now \(from index 5, term 8\)\.\nIf this machine has a new address: haechi node set-address .*\nStart it with: haechi start/)
+  t.regex(
+    done.out,
+    /a is the only voter of its cluster now \(from index 5, term 8\)\.\nIf this machine has a new address: haechi node set-address .*\nStart it with: haechi start/,
+  )
   const state = await stateOf(directory)
   t.deepEqual(
     state.membership.voters.map(({ id }) => id),
