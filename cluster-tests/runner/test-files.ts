@@ -23,6 +23,7 @@ const systemFiles: readonly string[] = [
 export const integrationFiles: readonly string[] = [
   'node/cli/{cli,run}.test.ts',
   'node/config/skipped-parts.test.ts',
+  'node/features/buffering/filter/spooled-body.test.ts',
   'node/features/kubernetes/service/ingress/migration.test.ts',
   'node/api/{access,server,client/client,core/document,live/live}.test.ts',
   'node/api/routes/config/{addresses,backup,certificates,certificates-openssl,change-effects,config,import,registrations}.test.ts',

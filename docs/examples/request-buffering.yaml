@@ -4,6 +4,9 @@
 haechi: 1
 requestBuffers:
   maxBytesPerWorker: 67108864
+  memoryBytesPerBody: 2048 # larger bodies go to disk
+  maxDiskBytes: 1073741824
+  minFreeBytes: 268435456
 pools:
   - name: app
     members:

@@ -136,8 +136,8 @@ export const nginxMessages = defineMessages('nginx', {
 
   // TLS.
   oldTlsOff: 'TLS 1.0 and 1.1 stay off, as in nginx with OpenSSL 3; `tls.profile: insecure` turns them on',
-  largeBodiesStreamed:
-    'a body without Content-Length gets one only up to {{bytes}} bytes (`requestBuffering`); a larger one reaches members in chunks',
+  largeBodiesRefused:
+    'a body without Content-Length gets 413 above {{bytes}} bytes; for larger ones, raise `requestBuffering.maxBytes` and `requestBuffers.maxDiskBytes`',
   tlsOfDefaultServer: 'the TLS settings are taken from the default server of the listener (line {{line}})',
   clientAuthPerListener:
     'client certificate verification applies to a whole listener, so this server needs its own address or port',

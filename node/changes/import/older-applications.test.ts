@@ -61,8 +61,19 @@ test('nginx: bodies without a length are buffered, unless nginx would stream the
   const buffering = (lines: string) => nginx(lines).listener.routes.at(-1)!.requestBuffering
   t.like(buffering('proxy_request_buffering off;'), { bodies: 'without-length', maxBytes: 2 ** 20 })
   t.like(buffering('client_max_body_size 8m;'), { maxBytes: 2 ** 23, oversizedBody: 'reject' })
-  t.like(buffering('client_max_body_size 0;'), { oversizedBody: 'stream' })
+  for (const [size, maxBytes] of Object.entries({ '0': 2 ** 32, '1g': 2 ** 30, '50g': 2 ** 32 }))
+    t.like(buffering(`client_max_body_size ${size};`), { maxBytes, oversizedBody: 'reject' })
   t.is(buffering('proxy_request_buffering off; proxy_http_version 1.1;'), undefined)
+})
+
+test('bug: nginx: the limit of buffered bodies and the added Vary are reported as differences', (t) => {
+  const differences = (lines: string): string => {
+    const result = convert(`http { server { ${lines} location / { proxy_pass http://192.0.2.1; } } }`, 'nginx')
+    return typeof result === 'string' ? result : JSON.stringify(result.notes.filter(({ kind }) => kind === 'differs'))
+  }
+  t.regex(differences('client_max_body_size 0;'), /413 above/)
+  for (const lines of ['gzip on;', 'gzip on; gzip_vary on;']) t.regex(differences(lines), /Vary/)
+  t.notRegex(differences('client_max_body_size 4g; gzip_vary on;'), /413 above|Vary/)
 })
 
 test('F5: cipher strings in BIG-IP’s spelling, and a profile without TLS 1.2', (t) => {

@@ -2,7 +2,9 @@
 import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
 import { annotated, closed, OneOf, OptionalField } from '../../config/schema/base/parts.ts'
-import { bufferBytes } from '../../config/values/request-buffering.ts'
+import { bufferBytes, bufferDefaults } from '../../config/values/request-buffering.ts'
+
+const tebibyte = 2 ** 40
 
 const Bytes = (minimum: number, maximum: number, fallback: number, description: string) =>
   annotated(Type.Integer({ minimum, maximum, default: fallback, description }), { unit: 'bytes' })
@@ -14,26 +16,53 @@ const requestBuffering = FilterField(
       description:
         'without-length: only bodies without Content-Length, such as chunked ones. all: every body, so that slow uploads do not occupy members.',
     }),
-    maxBytes: Bytes(1, bufferBytes.bodyMax, bufferBytes.bodyDefault, 'The largest body that is buffered.'),
+    maxBytes: Bytes(
+      1,
+      tebibyte,
+      bufferBytes.bodyDefault,
+      'The largest body that is buffered. `requestBuffers.maxDiskBytes` also limits it.',
+    ),
     oversizedBody: OneOf(['reject', 'stream'], {
       default: 'reject',
-      description: 'reject: a larger body gets 413. stream: it is forwarded as it arrives, and no length is added.',
+      description:
+        'reject: a larger body gets 413. stream: it is forwarded as it arrives, and no length is added; the disk is not used, and `maxBytes` is at most 64 MiB.',
     }),
   },
-  'Reads a request body into memory before a member is chosen, and sends it with Content-Length. gRPC calls and WebSockets are not buffered.',
+  'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. gRPC calls and WebSockets are not buffered.',
   { level: 7, guard: false },
 )
 
 const RequestBuffers = Type.Object(
   {
     maxBytesPerWorker: Bytes(
-      bufferBytes.bodyMax,
+      bufferBytes.memoryMax,
       2 ** 34,
-      bufferBytes.workerDefault,
-      'The total size of the bodies that one worker holds. At the limit, the uploads that have been silent longest get 503.',
+      bufferDefaults.maxBytesPerWorker,
+      'The total size of the bodies that one worker holds in memory. At the limit, the uploads that have been silent longest get 503.',
+    ),
+    memoryBytesPerBody: Bytes(
+      1024,
+      bufferBytes.memoryMax,
+      bufferDefaults.memoryBytesPerBody,
+      'A larger body is buffered on disk.',
+    ),
+    maxDiskBytes: Bytes(
+      0,
+      tebibyte,
+      bufferDefaults.maxDiskBytes,
+      'The total size of the bodies on the disk of one node. At the limit, uploads get 503. 0: the disk is not used.',
+    ),
+    minFreeBytes: OptionalField(
+      Type.Integer({
+        minimum: bufferBytes.leastFree,
+        maximum: 16 * tebibyte,
+        description:
+          'An upload that would leave less of the file system free gets 503. Left out: a tenth of the file system, from 256 MiB to 2 GiB.',
+      }),
+      { unit: 'bytes' },
     ),
   },
-  { ...closed, description: 'The memory for `requestBuffering`, shared by all listeners.' },
+  { ...closed, description: 'The memory and disk space for `requestBuffering`, shared by all listeners.' },
 )
 
 export const bufferingSchema = {

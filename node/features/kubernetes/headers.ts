@@ -31,7 +31,7 @@ export function profileFields(
   if (!hasProfile(settings) || (protocol !== 'http' && protocol !== 'https')) return {}
   return {
     requestId: { header: 'X-Request-ID', trust: true, respond: false },
-    requestBuffering: { maxBytes: bufferBytes.bodyMax },
+    requestBuffering: { maxBytes: bufferBytes.ingressDefault },
     // CGI programs read `Proxy` as HTTP_PROXY.
     headers: {
       setRequest: [...forwarding, ...originals],

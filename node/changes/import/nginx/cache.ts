@@ -113,6 +113,7 @@ export function compressionOf(scope: Scope, { draft }: Context): Part | undefine
     return [`${module}Level`, (line && countOf(line.args[0], line, draft, 1, maxLevel)) ?? level]
   })
   const source = types[0] ?? scope.last(used[0]!.module)!
+  draft.note('differs', scope.last(used[0]!.module)!, nginxMessages.varyAutomatic())
   if (used.length > 1) draft.note('differs', source, importsMessages.sharedMediaTypes())
   return given({
     encodings: used.map(({ encoding }) => encoding),

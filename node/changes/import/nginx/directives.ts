@@ -110,7 +110,7 @@ export function report(directive: Directive, draft: Draft): void {
   if (name === 'include' || logsToSyslog(directive)) return
   const neutral = neutralValues.get(name) ?? 'off'
   if (withoutEffect.test(name) || first === neutral) {
-    draft.note('needless', directive, name === 'gzip_vary' ? nginxMessages.varyAutomatic() : nginxMessages.notNeeded())
+    draft.note('needless', directive, nginxMessages.notNeeded())
   } else if (/^ssl_stapling(_verify)?$/.test(name)) draft.note('needless', directive, nginxMessages.staplingAutomatic())
   else if (name.startsWith('ssl_stapling')) draft.note('differs', directive, nginxMessages.staplingAutomatic())
   else if (/^(stub_status|status_zone|\w+_traffic_status\w*)$/.test(name)) {

@@ -4,7 +4,7 @@ import type { Message } from '../../../../messages/message.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
 import type { Entry } from '../draft/route-match.ts'
 import type { Context } from './context.ts'
-import { bufferBytes, unlimitedBuffering } from '../../../config/values/request-buffering.ts'
+import { bufferBytes } from '../../../config/values/request-buffering.ts'
 import { descendants, nginxBytes, type Directive } from './lines.ts'
 import { countOf, lock, type Scope } from './scope.ts'
 import { templateOf } from './variables.ts'
@@ -111,10 +111,10 @@ export function requestBufferingOf(scope: Scope, draft: Draft): Part | undefined
   const canStream = (scope.value('proxy_http_version') ?? '1.0') !== '1.0'
   if (canStream && scope.value('proxy_request_buffering') === 'off') return undefined
   const maxBytes = bodyLimitOf(scope, draft) ?? Infinity
-  if (maxBytes <= bufferBytes.bodyMax) return { maxBytes }
-  const note = nginxMessages.largeBodiesStreamed({ bytes: unlimitedBuffering.maxBytes })
+  if (maxBytes <= bufferBytes.importedMax) return { maxBytes }
+  const note = nginxMessages.largeBodiesRefused({ bytes: bufferBytes.importedMax })
   draft.note('differs', scope.last('client_max_body_size')!, note)
-  return { ...unlimitedBuffering }
+  return { maxBytes: bufferBytes.importedMax }
 }
 
 /** nginx checks the body size before a location's `return`. One note stands for the whole file. */

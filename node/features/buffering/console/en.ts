@@ -13,7 +13,12 @@ export const en = {
       maxBytes: ['Maximum size', 'Of one body.'],
       oversizedBody: ['Larger bodies', 'A streamed body gets no Content-Length.'],
     },
-    requestBuffers: { maxBytesPerWorker: ['Memory per worker', 'At the limit, stalled uploads get 503.'] },
+    requestBuffers: {
+      maxBytesPerWorker: ['Memory per worker', 'At the limit, stalled uploads get 503.'],
+      memoryBytesPerBody: ['Memory per body', 'Larger bodies are buffered on disk.'],
+      maxDiskBytes: ['Disk space per node', 'At the limit, uploads get 503. With 0, the disk is not used.'],
+      minFreeBytes: ['Free space reserve', 'Default: a tenth of the file system, from 256 MiB to 2 GiB.'],
+    },
   },
   choices: { 'without-length': 'Without Content-Length', all: 'All', reject: 'Reject (413)', stream: 'Stream' },
 }

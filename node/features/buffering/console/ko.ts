@@ -10,7 +10,15 @@ export const ko: typeof en = {
       maxBytes: ['최대 크기', '본문 하나의 크기입니다.'],
       oversizedBody: ['더 큰 본문', '스트리밍하는 본문에는 Content-Length를 추가하지 않습니다.'],
     },
-    requestBuffers: { maxBytesPerWorker: ['워커당 메모리', '한도에 도달하면 멈춘 업로드에 503을 반환합니다.'] },
+    requestBuffers: {
+      maxBytesPerWorker: ['워커당 메모리', '한도에 도달하면 멈춘 업로드에 503을 반환합니다.'],
+      memoryBytesPerBody: ['본문당 메모리', '더 큰 본문은 디스크에 버퍼링합니다.'],
+      maxDiskBytes: [
+        '노드당 디스크 공간',
+        '한도에 도달하면 업로드에 503을 반환합니다. 0이면 디스크를 사용하지 않습니다.',
+      ],
+      minFreeBytes: ['최소 여유 공간', '기본값은 파일 시스템의 10%(256 MiB~2 GiB)입니다.'],
+    },
   },
   choices: { 'without-length': 'Content-Length가 없는 본문', all: '모두', reject: '거부 (413)', stream: '스트리밍' },
 }

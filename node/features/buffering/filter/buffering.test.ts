@@ -1,6 +1,7 @@
 /** Request buffering on fake connections: framing, limits and backpressure. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import test from 'ava'
+import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import { FakeQuicConnection } from '../../../traffic/proxy/testing/fake-quic.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
 
@@ -88,7 +89,11 @@ test('a large body is sent only as fast as the member reads', async (t) => {
 
 test('at the total limit a stalled upload gets 503, and a body counts until it is sent or abandoned', async (t) => {
   const proxy = proxyWith()
-  proxy.runtime.channels.setState('buffering', { maxBytesPerWorker: 5, counters: new BigUint64Array(4) })
+  proxy.runtime.channels.setState('buffering', {
+    ...bufferDefaults,
+    maxBytesPerWorker: 5,
+    counters: new BigUint64Array(4),
+  })
   const whole = chunk('abcd') + end
   const stalled = await post(proxy, chunk('abc'))
   const waiting = await post(proxy, whole)

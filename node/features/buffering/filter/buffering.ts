@@ -1,4 +1,5 @@
 /** Pauses a request until its body has been read, and gives it a Content-Length. */
+import type { Message } from '../../../../messages/message.ts'
 import type { SettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
@@ -16,6 +17,7 @@ import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record
 import { bufferingMessages } from '../messages/en.ts'
 import { Result } from './channel.ts'
 import { PacedBody } from './paced-body.ts'
+import { SpooledBody, type SpoolOwner } from './spooled-body.ts'
 import { WorkerBuffers } from './worker-buffers.ts'
 
 interface BufferingRoute extends SettingsOf<'requestBuffering'> {
@@ -23,6 +25,7 @@ interface BufferingRoute extends SettingsOf<'requestBuffering'> {
   readonly rule: FilterRule
   /** Logs that a body is forwarded without a length. */
   readonly warn: () => void
+  readonly logRefusal: (cause: Message) => void
 }
 
 const pieceBytes = 64 * 1024
@@ -38,7 +41,8 @@ export const requestBuffering: FilterFactory = (context) => {
     failures.add(
       `request body above requestBuffering.maxBytes (${settings.maxBytes}) on ${where}: sent without Content-Length, which some applications read as empty`,
     )
-  const route = { ...settings, rule, warn, buffers: WorkerBuffers.of(context.runtime) }
+  const logRefusal = ({ text }: Message): void => failures.add(`request body refused on ${where}: ${text}`)
+  const route = { ...settings, rule, warn, logRefusal, buffers: WorkerBuffers.of(context.runtime) }
   return {
     rules: [rule],
     onRequestHead: (exchange, head) => (exchange.hasBody ? begin(route, exchange, head) : Verdict.continue),
@@ -51,11 +55,14 @@ function begin(route: BufferingRoute, exchange: FilterExchange, head: Head): num
   // Their clients may wait for a response before they end the request.
   if (exchange.isGrpc || (head.upgrade && head.major > 1)) return Verdict.continue
   if (head.contentLength >= 0 && route.bodies !== 'all') return Verdict.continue
-  if (head.contentLength <= route.maxBytes) {
-    const request = new BufferedRequest(route, exchange)
+  const { memoryBytesPerBody, maxDiskBytes } = route.buffers.limits
+  const memoryBytes = route.oversizedBody === 'stream' ? route.maxBytes : Math.min(route.maxBytes, memoryBytesPerBody)
+  const maxBytes = Math.max(memoryBytes, Math.min(route.maxBytes, maxDiskBytes))
+  if (head.contentLength <= maxBytes) {
+    const request = new BufferedRequest(route, exchange, maxBytes)
     requests.set(exchange, request)
     exchange.collectBody(
-      route.maxBytes,
+      head.contentLength > memoryBytes ? 0 : memoryBytes,
       (body, isComplete) => request.onCollected(body, isComplete),
       (bytes) => request.reserve(bytes),
     )
@@ -65,26 +72,35 @@ function begin(route: BufferingRoute, exchange: FilterExchange, head: Head): num
     route.buffers.count(Result.streamed)
     return Verdict.continue
   }
-  refuse(route, exchange, Result.oversized)
+  refuse(route, exchange, Result.oversized, bufferingMessages.tooLarge())
   return Verdict.replied
 }
 
-function refuse({ buffers, rule }: BufferingRoute, exchange: FilterExchange, result: number): void {
+function refuse(
+  { buffers, rule, logRefusal }: BufferingRoute,
+  exchange: FilterExchange,
+  result: number,
+  cause: Message,
+): void {
   const isOversized = result === Result.oversized
   buffers.count(result)
-  exchange.trail.explain(rule, isOversized ? bufferingMessages.tooLarge : bufferingMessages.full)
+  exchange.trail.explain(rule, () => cause)
+  if (!isOversized) logRefusal(cause)
   exchange.fail(isOversized ? 'body-too-large' : 'resource-limit')
 }
 
-class BufferedRequest implements BodyHolder {
+class BufferedRequest implements BodyHolder, SpoolOwner {
   readonly #route: BufferingRoute
   readonly #exchange: FilterExchange
   readonly #id: number
+  readonly #maxBytes: number
+  #spooled: SpooledBody | undefined
   #isRefused = false
   /** Set while it counts in `WorkerBuffers.leavingBytes`. */
   #body: Buffer | undefined
 
-  constructor(route: BufferingRoute, exchange: FilterExchange) {
+  constructor(route: BufferingRoute, exchange: FilterExchange, maxBytes: number) {
+    this.#maxBytes = maxBytes
     this.#route = route
     this.#exchange = exchange
     this.#id = exchange.id
@@ -98,12 +114,12 @@ class BufferedRequest implements BodyHolder {
   }
 
   evict(): void {
-    this.#refuse(Result.evicted)
+    this.refuse(Result.evicted, bufferingMessages.full())
   }
 
   onCollected(body: Buffer, isComplete: boolean): void {
     const { buffers, oversizedBody } = this.#route
-    if (!isComplete && oversizedBody === 'reject') return this.#refuse(Result.oversized)
+    if (!isComplete && oversizedBody === 'reject') return this.#spool(body.length)
     this.reserve(body.length)
     if (this.#isRefused) return
     buffers.arriving.release(this)
@@ -117,7 +133,31 @@ class BufferedRequest implements BodyHolder {
     })
   }
 
-  bodyStage(head: Head, next: BodyStream): BodyFilter {
+  /** @param bytes the body is larger than this */
+  #spool(bytes: number): void {
+    if (bytes >= this.#maxBytes) return this.refuse(Result.oversized, bufferingMessages.tooLarge())
+    this.#defer(() => {
+      this.#spooled = new SpooledBody(this.#route.buffers.disk, this, this.#maxBytes)
+      this.#exchange.storeBody(this.#spooled)
+    })
+  }
+
+  onDiskReady(): void {
+    this.#exchange.resumeRequest()
+  }
+
+  onStored(length: number): void {
+    const { buffers } = this.#route
+    buffers.arriving.release(this)
+    this.#defer((head) => {
+      if (head.contentLength < 0) head.setLength(length)
+      buffers.count(Result.spooled)
+      this.#exchange.resume(this.#id)
+    })
+  }
+
+  bodyStage(head: Head, next: BodyStream): BodyFilter | undefined {
+    if (this.#spooled !== undefined) return undefined
     const { buffer } = this.#body!
     // An early NTLM challenge keeps its connection only if the whole body has been written to it.
     if (head.signsIn) return new PacedBody(next, buffer, Infinity, () => undefined)
@@ -129,19 +169,24 @@ class BufferedRequest implements BodyHolder {
     buffers.arriving.release(this)
     buffers.leavingBytes -= this.#body?.length ?? 0
     this.#body = undefined
+    this.#spooled?.close()
   }
 
-  #refuse(result: number): void {
+  refuse(result: number, cause: Message): void {
     if (this.#isRefused) return
     this.#isRefused = true
-    this.#defer(() => refuse(this.#route, this.#exchange, result))
+    this.#spooled?.close()
+    const exchange = this.#exchange
+    setImmediate(() => {
+      if (exchange.id === this.#id && exchange.isInProgress) refuse(this.#route, exchange, result, cause)
+    })
   }
 
   /** An exchange must not continue or end while a codec is delivering a body. */
   #defer(action: (head: Head) => void): void {
     setImmediate(() => {
       const head = this.#exchange.pausedHead(this.#id)
-      if (head !== undefined) action(head)
+      if (head !== undefined && !this.#isRefused) action(head)
     })
   }
 }

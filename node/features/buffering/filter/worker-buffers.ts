@@ -1,10 +1,12 @@
-/** The memory limit and the counters that all buffering routes of one worker share. */
-import { bufferBytes } from '../../../config/values/request-buffering.ts'
+/** The limits, the disk and the counters that all buffering routes of one worker share. */
+import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import type { BufferingChannel } from './channel.ts'
+import { WorkerDisk } from './worker-disk.ts'
 
+const withoutDisk = { ...bufferDefaults, maxDiskBytes: 0 }
 const instances = new WeakMap<Runtime, WorkerBuffers>()
 
 export class WorkerBuffers {
@@ -13,8 +15,11 @@ export class WorkerBuffers {
   /** The bodies that wait for a member or are being sent. They are never evicted. */
   leavingBytes = 0
   readonly #channel: WorkerChannel<BufferingChannel>
+  readonly #worker: number
+  #disk: WorkerDisk | undefined
 
   private constructor(runtime: Runtime) {
+    this.#worker = runtime.shared.worker
     this.#channel = runtime.channels.get<BufferingChannel>('buffering')
   }
 
@@ -23,9 +28,17 @@ export class WorkerBuffers {
     return instances.get(runtime)!
   }
 
+  get limits(): Readonly<typeof bufferDefaults> {
+    return this.#channel.state ?? withoutDisk
+  }
+
+  get disk(): WorkerDisk {
+    return (this.#disk ??= new WorkerDisk(this.#worker, () => this.#channel.state!))
+  }
+
   /** The limit for all arriving bodies. */
   get roomBytes(): number {
-    return (this.#channel.state?.maxBytesPerWorker ?? bufferBytes.workerDefault) - this.leavingBytes
+    return this.limits.maxBytesPerWorker - this.leavingBytes
   }
 
   /** @param result one of `Result` */

@@ -3,6 +3,12 @@ import { defineMessages } from '../../../../messages/message.ts'
 
 export const bufferingMessages = defineMessages('buffering', {
   noMembers: 'has no effect on a route without a pool',
-  tooLarge: 'the body is larger than `maxBytes`',
+  tooLarge: 'the body is larger than `maxBytes` or `requestBuffers.maxDiskBytes`',
+  streamLimit: 'must be at most 64 MiB with `oversizedBody: stream`, which buffers only in memory',
+  diskLimit: 'the bodies on disk have reached `requestBuffers.maxDiskBytes`',
+  tooManyFiles: '{{max}} bodies are already on disk',
+  diskReserve: 'the free space of {{directory}} would fall below `requestBuffers.minFreeBytes`',
+  diskStalled: 'the disk of {{directory}} does not respond',
+  diskError: 'cannot buffer the body in {{directory}}: {{cause}}',
   full: 'the buffered bodies have reached `requestBuffers.maxBytesPerWorker`',
 })

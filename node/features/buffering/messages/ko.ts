@@ -4,6 +4,12 @@ import type { bufferingMessages } from './en.ts'
 
 export const buffering: Translation<typeof bufferingMessages> = {
   noMembers: '풀이 없는 라우트에는 효과가 없습니다',
-  tooLarge: '본문이 `maxBytes`보다 큽니다',
+  tooLarge: '본문이 `maxBytes` 또는 `requestBuffers.maxDiskBytes`보다 큽니다',
+  streamLimit: '`oversizedBody: stream`은 메모리에만 버퍼링하므로 64 MiB 이하여야 합니다',
+  diskLimit: '디스크의 본문이 `requestBuffers.maxDiskBytes`에 도달했습니다',
+  tooManyFiles: '이미 본문 {{max}}개가 디스크에 있습니다',
+  diskReserve: '{{directory}}의 여유 공간이 `requestBuffers.minFreeBytes`보다 적어집니다',
+  diskStalled: '{{directory}}의 디스크가 응답하지 않습니다',
+  diskError: '{{directory}}에 본문을 버퍼링할 수 없습니다: {{cause}}',
   full: '버퍼링된 본문이 `requestBuffers.maxBytesPerWorker`에 도달했습니다',
 }

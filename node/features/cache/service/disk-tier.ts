@@ -1,8 +1,8 @@
 /** Opens and closes the disk tier as the document says, and lets it serve once it has applied the purges it missed. */
-import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Message } from '../../../../messages/message.ts'
+import { standaloneCacheDirectory } from '../../../services/cache-directory.ts'
 import type { ServiceContext } from '../../../services/context.ts'
 import type { CacheChannel } from '../filter/channel.ts'
 import { Phase, Signal } from '../filter/disk/protocol.ts'
@@ -60,14 +60,7 @@ export class DiskTier {
 
   #defaultDirectory(): string {
     const { cluster } = this.#context
-    if (cluster !== undefined) return join(cluster.directory, 'cache')
-    const { CACHE_DIRECTORY, XDG_CACHE_HOME } = process.env
-    try {
-      return CACHE_DIRECTORY?.split(':')[0] || join(XDG_CACHE_HOME || join(homedir(), '.cache'), 'haechi')
-    } catch {
-      // The user has no home directory.
-      return '/var/cache/haechi'
-    }
+    return cluster === undefined ? standaloneCacheDirectory() : join(cluster.directory, 'cache')
   }
 
   #open(startsEmpty: boolean): void {

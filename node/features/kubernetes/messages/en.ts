@@ -56,6 +56,8 @@ export const kubernetesMessages = defineMessages('kubernetes', {
   canaryIgnored: 'this Ingress gets no requests, because {{annotation}} is not supported',
   annotationValue: '{{annotation}}: "{{value}}" is not supported; valid values include {{example}}',
   annotationCapped: '{{annotation}} is reduced to the maximum of {{max}} seconds',
+  bufferingCapped:
+    'proxy-body-size: a body without Content-Length gets 413 above {{bytes}} bytes, unless proxy-request-buffering is off',
   annotationVariable: '{{annotation}}: the variable {{variable}} is not supported',
   canaryWithoutMain:
     'the canary gets no requests for {{path}}, because no Ingress of this namespace forwards that path to a Service',

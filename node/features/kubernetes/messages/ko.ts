@@ -56,6 +56,8 @@ export const kubernetes: Translation<typeof kubernetesMessages> = {
   canaryIgnored: '{{annotation}}을(를) 지원하지 않으므로 이 Ingress는 요청을 받지 않습니다.',
   annotationValue: '{{annotation}}: "{{value}}" 값은 지원하지 않습니다. 올바른 값의 예: {{example}}',
   annotationCapped: '{{annotation}} 값을 최댓값인 {{max}}초로 줄였습니다.',
+  bufferingCapped:
+    'proxy-body-size: proxy-request-buffering이 off가 아니면 Content-Length가 없는 본문이 {{bytes}}바이트를 넘을 때 413을 반환합니다.',
   annotationVariable: '{{annotation}}: {{variable}} 변수는 지원하지 않습니다.',
   canaryWithoutMain:
     '이 네임스페이스에 {{path}} 경로를 Service로 전달하는 Ingress가 없어 카나리가 요청을 받지 않습니다.',

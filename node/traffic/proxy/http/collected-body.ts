@@ -9,6 +9,14 @@ export type BodyCallback = (body: Buffer, complete: boolean) => void
 /** Reports more body while the filter waits. It must not end or resume an exchange. @param bytes held now */
 export type GrowthCallback = (bytes: number) => void
 
+/** Takes a whole body from the client, and later takes the client's place as its sender. */
+export interface BodyStore extends BodyStream {
+  /** The exchange waits for the store, which has its own timeout and calls `resumeRequest` when it is ready. */
+  readonly isBusy: boolean
+  /** Called whenever `next` takes more. */
+  sendTo(next: BodyStream): void
+}
+
 const nothing = Buffer.alloc(0)
 const continueText = ascii('HTTP/1.1 100 Continue\r\n\r\n')
 const continueHead = new Head(0)
@@ -23,6 +31,7 @@ export function sendContinue(client: Downstream, request: Head): void {
 }
 
 export class CollectedBody implements BodyStream {
+  store: BodyStore | undefined
   readonly #onEnough: () => void
   #limit = 0
   #callback: BodyCallback | undefined

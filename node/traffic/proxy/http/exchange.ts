@@ -25,7 +25,13 @@ import type { Finished, Observer } from '../telemetry/observer.ts'
 import { noteRequest, noteRequestLine, releaseNote } from '../telemetry/request-note.ts'
 import type { Connection } from '../transport/transport.ts'
 import type { Action } from './action.ts'
-import { CollectedBody, sendContinue, type BodyCallback, type GrowthCallback } from './collected-body.ts'
+import {
+  CollectedBody,
+  sendContinue,
+  type BodyCallback,
+  type BodyStore,
+  type GrowthCallback,
+} from './collected-body.ts'
 import { clientRetriesOnClose, mayReuseConnection, proxyRetriesOnClose } from './connection-reuse.ts'
 import { BodyChain, withRemaining, type EntryPoint, type FilterChain } from './filter-chain.ts'
 import { Verdict, type FilterExchange } from './filter.ts'
@@ -319,6 +325,12 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (this.phase === Phase.paused) this.#collect()
   }
 
+  storeBody(store: BodyStore): void {
+    this.phase = Phase.collecting
+    this.#collected!.store = store
+    if (this.#collected!.passTo(store)) this.onDrained()
+  }
+
   #collect(): void {
     const head = this.#retained!
     const limit = this.action.maxRequestBodyBytes
@@ -495,7 +507,22 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   onDrained(): void {
     this.client.activeMs = this.#runtime.nowMs
-    if (this.#requestChain?.drained() !== false) this.client.resumeRequest()
+    if (this.#requestChain?.drained() !== false) {
+      this.client.resumeRequest()
+      if (this.#hasStoredBody) this.#sendStored()
+    }
+    if (this.#collected?.store !== undefined && !this.#hasStoredBody) this.requestEnded()
+  }
+
+  /** A `BodyStore` has a part of the body, and the member is ready for it. */
+  get #hasStoredBody(): boolean {
+    if (this.#collected?.store === undefined || this.served) return false
+    return (this.phase === Phase.awaited || this.phase === Phase.body) && !this.#body!.isComplete
+  }
+
+  #sendStored(): void {
+    this.attempts.startClock()
+    this.#collected!.store!.sendTo(this.#requestChain?.first ?? this.#body!)
   }
 
   /** Sends the request to another member if that is safe (RFC 9110 §9.2.2) and allowed. @returns whether it has */
@@ -574,6 +601,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   /** A filter may still hold a part of a body that the client has finished. */
   get #isRequestSent(): boolean {
+    if (this.#hasStoredBody) return false
     return this.client.requestComplete && (this.#requestChain === undefined || this.#body!.isComplete)
   }
 
@@ -802,7 +830,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
 
   #responseEnded(): void {
     const { client } = this
-    this.awaitsRequest = !client.requestComplete && !client.lastExchange && this.forwardsWholeBody
+    this.awaitsRequest =
+      (!client.requestComplete || this.#hasStoredBody) && !client.lastExchange && this.forwardsWholeBody
     if (this.awaitsRequest) return
     this.#upstream.release()
     this.attempts.release()
@@ -867,7 +896,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** The time of an unfinished upload is the client's, and says nothing about the member. */
   #recordWait(): void {
     if (this.phase === Phase.connecting) this.attempts.recordWait(Math.max(this.chosenMs, this.client.activeMs))
-    else if (this.phase === Phase.awaited && this.client.requestComplete) this.attempts.recordWait()
+    else if (this.phase === Phase.awaited && this.#isRequestSent) this.attempts.recordWait()
   }
 
   /** Counts and logs the exchange exactly once, then lets go of its table and buffers. */
@@ -914,7 +943,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   expire(nowMs: number): boolean {
     const { shared } = this.#runtime
     const { attempts } = this
-    if (this.phase === Phase.awaited) this.#permit?.setUploading(!this.client.requestComplete)
+    if (this.phase === Phase.awaited) this.#permit?.setUploading(!this.#isRequestSent)
     if (attempts.index >= 0 && shared.isCut(attempts.member.slot)) {
       this.client.lastExchange = true
       this.fail(shared.cutReason(attempts.member.slot))
@@ -927,7 +956,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** The idle timeouts while the exchange waits for a member or a filter. */
   sweep(nowMs: number): void {
     const { activeMs } = this.client
-    if (this.attempts.queued) return
+    if (this.attempts.queued || this.#collected?.store?.isBusy === true) return
     if (this.phase === Phase.paused || this.phase >= Phase.flushing || this.served) {
       if (nowMs - activeMs >= this.#listener.plan.clientIdleMs) this.fail('route-timeout')
       return

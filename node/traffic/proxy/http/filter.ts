@@ -9,7 +9,7 @@ import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Finished } from '../telemetry/observer.ts'
 import type { FilterRule } from '../telemetry/refusal-record.ts'
-import type { BodyCallback, GrowthCallback } from './collected-body.ts'
+import type { BodyCallback, BodyStore, GrowthCallback } from './collected-body.ts'
 import type { LocalReply } from './message/errors.ts'
 import type { Head } from './message/head.ts'
 import type { RequestTrace } from './request-trace.ts'
@@ -72,6 +72,11 @@ export interface FilterExchange {
    * Call it while paused, or in `onRequestHead` before returning `Verdict.pause`. No callback comes after the end.
    */
   collectBody(limit: number, callback: BodyCallback, onGrowth?: GrowthCallback): void
+  /**
+   * In a later turn than that callback: writes the collected bytes and the rest of the body to `store`. After `resume`,
+   * the store sends the body through the stages of all filters. No later filter may collect it.
+   */
+  storeBody(store: BodyStore): void
 
   /**
    * Ends the exchange with a local reply.

@@ -124,8 +124,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   streamLimitOfDefaultServer: '스트림 제한은 리스너의 기본 서버 설정을 따릅니다.',
 
   oldTlsOff: 'OpenSSL 3을 쓰는 nginx처럼 TLS 1.0과 1.1은 꺼 둡니다. 켜려면 `tls.profile: insecure`를 설정하십시오.',
-  largeBodiesStreamed:
-    'Content-Length가 없는 본문에는 {{bytes}}바이트까지만 길이를 추가합니다(`requestBuffering`). 더 큰 본문은 청크로 전달합니다.',
+  largeBodiesRefused:
+    'Content-Length가 없는 본문이 {{bytes}}바이트를 넘으면 413을 반환합니다. 더 큰 본문을 받으려면 `requestBuffering.maxBytes`와 `requestBuffers.maxDiskBytes`를 늘리십시오.',
   tlsOfDefaultServer: 'TLS 설정은 리스너의 기본 server({{line}}행)에서 가져옵니다.',
   clientAuthPerListener: '클라이언트 인증서는 리스너 전체에 설정되므로 이 서버에는 별도의 주소나 포트가 필요합니다.',
   clientAuthNeedsCa: '클라이언트 인증서는 인증 기관이 있어야 검증할 수 있습니다.',

@@ -1,4 +1,5 @@
 /** What Ingresses that were written for ingress-nginx rely on: solvers, defaults, sharing and snippets. */
+import { inspect } from 'node:util'
 import test from 'ava'
 import { gateway, planOf, route as gatewayRoute } from '../gateway/testing/objects.ts'
 import { annotated, documentOf, ingress, responses, summary } from '../plan/testing/plans.ts'
@@ -218,11 +219,11 @@ test('the profile buffers bodies without a length, unless an Ingress turns that 
   t.is(routeFor(await planSite(profile, [site()]), 'https://a.test/').requestBuffering, undefined)
 })
 
-test('bug: the profile streams a body without a length only where proxy-body-size exceeds the largest buffer', async (t) => {
-  const whole = { maxBytes: 64 * 2 ** 20, oversizedBody: 'reject' }
-  const streamed = { oversizedBody: 'stream' }
-  for (const [size, expected] of Object.entries({ '': whole, '64m': whole, '65M': streamed, '0': streamed })) {
+test('bug: the profile never streams a body without a length, whatever proxy-body-size is', async (t) => {
+  for (const [size, mebibytes] of Object.entries({ '': 64, '64m': 64, '65M': 65, '0': 4096, '50g': 4096 })) {
+    const expected = { maxBytes: mebibytes * 2 ** 20, oversizedBody: 'reject' }
     const result = await planSite(profile, [site({ 'proxy-body-size': size })])
+    t.is(inspect(result, { depth: 6 }).includes('gets 413 above'), mebibytes === 4096, size)
     t.like(
       routeFor(result, 'https://a.test/').requestBuffering ?? result.document.listeners[1]!.requestBuffering,
       expected,

@@ -1,5 +1,6 @@
 /** Adapts the request buffering of the ingress-nginx profile to one Ingress. Pure. */
-import { bufferBytes, unlimitedBuffering } from '../../../../config/values/request-buffering.ts'
+import { bufferBytes } from '../../../../config/values/request-buffering.ts'
+import { kubernetesMessages } from '../../messages/en.ts'
 import type { Ingress } from '../model/objects.ts'
 import type { AnnotationGroup } from './effects.ts'
 import { Annotations, bytesOf } from './reader.ts'
@@ -13,10 +14,9 @@ export function bufferingOf(ingress: Ingress): AnnotationGroup {
       annotations.matching('proxy-request-buffering', /^(?:on|off)$/, 'on, off') === 'off' ||
       snippet.some((statement) => statement.join(' ') === 'proxy_request_buffering off')
     if (isOff) return { route: () => ({ requestBuffering: { enabled: false } }) }
-    // Registries and Git servers take chunked bodies that no buffer can hold.
-    const limit = bytesOf(new Annotations(ingress).read('proxy-body-size') ?? '')
-    return limit === 0 || (limit ?? 0) > bufferBytes.bodyMax
-      ? { route: () => ({ requestBuffering: unlimitedBuffering }) }
-      : {}
+    const limit = bytesOf(new Annotations(ingress).read('proxy-body-size') ?? '') ?? bufferBytes.ingressDefault
+    const maxBytes = Math.min(limit || Infinity, bufferBytes.importedMax)
+    if (maxBytes !== limit) annotations.warnings.push(kubernetesMessages.bufferingCapped({ bytes: maxBytes }))
+    return maxBytes > bufferBytes.ingressDefault ? { route: () => ({ requestBuffering: { maxBytes } }) } : {}
   }
 }

@@ -1,0 +1,135 @@
+/** Request bodies on a real disk, between fake connections. Holding the disk's lock stands for a stalled disk. */
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import test, { type ExecutionContext } from 'ava'
+import { untilWith } from '../../../../testing/until.ts'
+import { bufferDefaults } from '../../../config/values/request-buffering.ts'
+import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
+import { maxFiles, Result, type BufferingState } from './channel.ts'
+import { DiskLedger } from './disk-ledger.ts'
+import { WorkerBuffers } from './worker-buffers.ts'
+import { blockBytes } from './worker-disk.ts'
+
+const until = untilWith({ timeoutMs: 15_000, everyMs: 2 })
+const body = randomBytes(2 * blockBytes).toString('hex')
+const otherWorker = 1
+
+function siteWith(t: ExecutionContext, limits: Partial<BufferingState> = {}) {
+  const directory = mkdtempSync(join(tmpdir(), 'haechi-bodies-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  const proxy = FakeProxy.with(2, { requestBuffering: { maxBytes: body.length } }, { passiveHealth: {} })
+  const ledger = new DiskLedger()
+  const counters = new BigUint64Array(Object.keys(Result).length)
+  const state = { ...bufferDefaults, memoryBytesPerBody: 1024, minFreeBytes: 0, directory, counters, ...limits }
+  proxy.runtime.channels.setState('buffering', { ...state, ledger: ledger.memory })
+  const post = (text = body, { end = '0\r\n\r\n', fields = '' } = {}) => {
+    const client = proxy.client()
+    client.receives(`POST / HTTP/1.1\r\nHost: a\r\n${fields}Transfer-Encoding: chunked\r\n\r\n`)
+    client.receives(`${text.length.toString(16)}\r\n${text}\r\n${end}`)
+    return client
+  }
+  const refusalOf = async (client: { sent: string }): Promise<string> => {
+    await until('a response', () => client.sent !== '')
+    const lines = [client.sent.slice(9, 12)]
+    proxy.runtime.failures.flush(Infinity, ({ text }) => lines.push(text))
+    return lines.join(' ')
+  }
+  const untilFiles = (count: number) => until(`${count} files`, () => ledger.total().files === count)
+  const untilStored = () => until('a member is chosen', () => proxy.connections.length > 0)
+  const { disk } = WorkerBuffers.of(proxy.runtime)
+  return { proxy, ledger, disk, directory, post, refusalOf, untilFiles, untilStored }
+}
+
+test('a body on disk survives a failed connection, and is sent as fast as the member reads', async (t) => {
+  for (const text of [body, body.slice(1)]) {
+    const { proxy, post, untilStored, untilFiles, directory } = siteWith(t)
+    post(text, { end: '0\r\nX-User: admin\r\n\r\n' })
+    await untilStored()
+    t.deepEqual(readdirSync(directory), [])
+    proxy.last.breaks('ECONNREFUSED')
+    proxy.last.connects()
+    proxy.last.stuck = true
+    await until('the first block', () => proxy.last.sent.length > blockBytes)
+    t.true(proxy.last.sent.length < 2 * blockBytes)
+    proxy.last.drains()
+    await untilFiles(0)
+    t.true(proxy.last.taken.endsWith(`ength: ${text.length}\r\n\r\n${text}`))
+  }
+})
+
+test('after an early NTLM challenge, the member gets the rest of the file and the next request', async (t) => {
+  const { proxy, post, untilStored } = siteWith(t)
+  const client = post(body, { fields: 'Authorization: NTLM TlRMTVNTUAAB\r\n' })
+  await untilStored()
+  proxy.last.connects()
+  proxy.last.receives('HTTP/1.1 401 No\r\nWWW-Authenticate: NTLM TlRMTVNTUAAC\r\nContent-Length: 0\r\n\r\n')
+  client.receives('GET /next HTTP/1.1\r\nHost: a\r\n\r\n')
+  await until('the next request', () => proxy.last.sent.includes(`${body}GET /next`))
+  t.is(proxy.connections.length, 1)
+})
+
+test('each limit and an unusable directory refuse the body, and name the cause', async (t) => {
+  const { post, refusalOf, untilFiles, ledger, directory } = siteWith(t, { maxDiskBytes: body.length })
+  t.is(await refusalOf(post(`${body}x`)), '413')
+  const unfinished = post(body, { end: '' })
+  await untilFiles(1)
+  t.regex(await refusalOf(post()), /^503 .*maxDiskBytes/)
+  unfinished.breaks('ECONNRESET')
+  await untilFiles(0)
+  await ledger.lock(otherWorker)
+  ledger.record(otherWorker, { bytes: 0, files: maxFiles })
+  await ledger.unlock(otherWorker)
+  t.regex(await refusalOf(post()), /^503 .*512 bodies/)
+  writeFileSync(join(directory, 'file'), '')
+  for (const [limits, expected] of [
+    [{ maxDiskBytes: 0 }, /^413/],
+    [{ minFreeBytes: 2 ** 52 }, /^503 .*minFreeBytes/],
+    [{ directory: join(directory, 'file/below') }, /^503 .*below: ENOTDIR/],
+  ] as const) {
+    const site = siteWith(t, limits)
+    t.regex(await site.refusalOf(site.post()), expected)
+  }
+})
+
+test('a silent upload gives up its disk space to a new one', async (t) => {
+  const { disk, post, untilStored, ledger } = siteWith(t, { maxDiskBytes: body.length })
+  const silent = { silentMs: 5000, fail: (): void => disk.remove(silent) }
+  await new Promise<void>((done) => disk.append(silent, [Buffer.alloc(1)], done))
+  const client = post()
+  await untilStored()
+  t.deepEqual(ledger.total(), { bytes: body.length, files: 1 })
+  client.breaks('ECONNRESET')
+})
+
+test('a stalled disk refuses only large bodies, is not counted against the member, and recovers', async (t) => {
+  const { proxy, disk, ledger, post, refusalOf, untilStored, untilFiles } = siteWith(t)
+  const client = post()
+  await untilStored()
+  ledger.record(otherWorker, { bytes: 0, files: 0 })
+  await ledger.lock(otherWorker)
+  proxy.last.connects()
+  for (let second = 0; second < 10; second++) disk.everySecond()
+  for (const refused of [client, post()]) t.regex(await refusalOf(refused), /^503/)
+  t.true(proxy.shared.failures.every((count) => count === 0))
+  post('small')
+  await until('a small body is forwarded', () => proxy.connections.length === 2)
+  await ledger.unlock(otherWorker)
+  await untilFiles(0)
+  const later = post()
+  await until('a large body is forwarded', () => proxy.connections.length === 3)
+  proxy.last.connects()
+  proxy.last.breaks('ECONNRESET')
+  t.regex(later.sent, /^HTTP\/1.1 502/)
+  t.true(proxy.shared.failures.every((count) => count === 0))
+  await untilFiles(0)
+})
+
+test('the lock of a worker that no longer reports is taken over', async (t) => {
+  const { ledger, post, untilStored } = siteWith(t)
+  await ledger.lock(otherWorker)
+  const client = post()
+  await t.notThrowsAsync(untilStored())
+  client.breaks('ECONNRESET')
+})

@@ -1,0 +1,173 @@
+/** Runs one worker's disk operations in order, enforces the limits of the disk, and notices when it stalls. */
+import { randomUUID } from 'node:crypto'
+import { mkdir, open, statfs, unlink, type FileHandle } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Message } from '../../../../messages/message.ts'
+import { defaultReserveBytes } from '../../../config/values/request-buffering.ts'
+import { bufferingMessages } from '../messages/en.ts'
+import { maxFiles, Result, type BufferingState } from './channel.ts'
+import { DiskLedger, type DiskUsage } from './disk-ledger.ts'
+
+export interface DiskUser {
+  /** How long its client has sent nothing; 0 if the body is complete or waits for the disk. */
+  readonly silentMs: number
+  /** Must call `WorkerDisk.remove` at once. @param result one of `Result` */
+  fail(result: number, cause: Message): void
+}
+
+interface BodyFile {
+  handle?: FileHandle
+  bytes: number
+}
+
+export const blockBytes = 128 * 1024
+const maxSpareBlocks = 16
+const stallSeconds = 10
+const evictableAfterMs = 5000
+
+export class WorkerDisk {
+  readonly #worker: number
+  readonly #state: () => BufferingState
+  readonly #ledger: DiskLedger
+  readonly #usage: DiskUsage = { bytes: 0, files: 0 }
+  readonly #files = new Map<DiskUser, BodyFile>()
+  /** At most one for each user. */
+  readonly #jobs = new Map<DiskUser, () => Promise<void>>()
+  readonly #closing: BodyFile[] = []
+  readonly #spareBlocks: Buffer[] = []
+  #isRunning = false
+  #waitedSeconds = 0
+  #timer: NodeJS.Timeout | undefined
+
+  constructor(worker: number, state: () => BufferingState) {
+    this.#worker = worker
+    this.#state = state
+    this.#ledger = new DiskLedger(state().ledger)
+  }
+
+  takeBlock(): Buffer {
+    return this.#spareBlocks.pop() ?? Buffer.allocUnsafeSlow(blockBytes)
+  }
+
+  returnBlock(block: Buffer): void {
+    if (block.length === blockBytes && this.#spareBlocks.length < maxSpareBlocks) this.#spareBlocks.push(block)
+  }
+
+  /** Appends to the user's file, which the first call creates. */
+  append(user: DiskUser, blocks: Buffer[], done: () => void): void {
+    const bytes = blocks.reduce((sum, { length }) => sum + length, 0)
+    this.#enqueue(user, done, async (file) => {
+      const { directory } = this.#state()
+      if (file.handle === undefined) await mkdir(directory, { recursive: true, mode: 0o700 })
+      const shortage = await this.#makeRoom(file, bytes)
+      if (shortage !== undefined) return user.fail(Result['disk-full'], shortage)
+      if (file.handle === undefined) {
+        const path = join(directory, randomUUID())
+        file.handle = await open(path, 'wx+', 0o600)
+        this.#usage.files++
+        await unlink(path)
+      }
+      const { bytesWritten } = await file.handle.writev(blocks, file.bytes)
+      file.bytes += bytesWritten
+      this.#usage.bytes += bytesWritten
+      if (bytesWritten < bytes) throw new Error('incomplete write')
+    })
+  }
+
+  /** Fills `block` from the user's file. */
+  read(user: DiskUser, block: Buffer, position: number, done: () => void): void {
+    this.#enqueue(user, done, async ({ handle }) => {
+      const { bytesRead } = await handle!.read(block, 0, block.length, position)
+      if (bytesRead < block.length) throw new Error('incomplete read')
+    })
+  }
+
+  /** Cancels the user's operation, and closes its file. */
+  remove(user: DiskUser): void {
+    const file = this.#files.get(user)
+    if (file === undefined) return
+    this.#files.delete(user)
+    this.#jobs.delete(user)
+    this.#closing.push(file)
+    void this.#run()
+  }
+
+  #enqueue(user: DiskUser, done: () => void, operation: (file: BodyFile) => Promise<void>): void {
+    if (this.#waitedSeconds >= stallSeconds) return this.#failStalled(user)
+    const file = this.#files.get(user) ?? { bytes: 0 }
+    this.#files.set(user, file)
+    this.#jobs.set(user, async () => {
+      await operation(file).catch(({ code, message }: NodeJS.ErrnoException) => {
+        const cause = bufferingMessages.diskError({ directory: this.#state().directory, cause: code ?? message })
+        user.fail(Result[code === 'ENOSPC' || code === 'EDQUOT' ? 'disk-full' : 'disk-failed'], cause)
+      })
+      if (this.#jobs.delete(user)) done()
+    })
+    void this.#run()
+  }
+
+  async #run(): Promise<void> {
+    if (this.#isRunning) return
+    this.#isRunning = true
+    this.#timer ??= setInterval(() => this.everySecond(), 1000).unref()
+    this.#ledger.record(this.#worker, this.#usage)
+    while (this.#jobs.size + this.#closing.length > 0) {
+      await this.#ledger.lock(this.#worker)
+      await this.#closeRemoved()
+      await this.#jobs.values().next().value?.()
+      this.#waitedSeconds = 0
+      this.#ledger.record(this.#worker, this.#usage)
+      await this.#ledger.unlock(this.#worker)
+    }
+    this.#isRunning = false
+    if (this.#files.size > 0) return
+    clearInterval(this.#timer)
+    this.#timer = undefined
+  }
+
+  /** A stall is counted in steps, because a pause of the worker is not the disk's fault. */
+  everySecond(): void {
+    this.#ledger.record(this.#worker, this.#usage)
+    if (this.#isRunning && ++this.#waitedSeconds >= stallSeconds)
+      for (const user of this.#jobs.keys()) this.#failStalled(user)
+  }
+
+  #failStalled(user: DiskUser): void {
+    user.fail(Result['disk-failed'], bufferingMessages.diskStalled({ directory: this.#state().directory }))
+  }
+
+  /** @param inUse stays open until its operation has ended */
+  async #closeRemoved(inUse?: BodyFile): Promise<void> {
+    for (const file of this.#closing.splice(0)) {
+      if (file === inUse) this.#closing.push(file)
+      if (file === inUse || file.handle === undefined) continue
+      // The descriptor is released even if the call reports an error.
+      await file.handle.close().catch(() => undefined)
+      this.#usage.files--
+      this.#usage.bytes -= file.bytes
+      this.#ledger.record(this.#worker, this.#usage)
+    }
+  }
+
+  /** Evicts silent uploads, so that they cannot block all others. @returns the limit that is still in the way */
+  async #makeRoom(file: BodyFile, bytes: number): Promise<Message | undefined> {
+    for (;;) {
+      const shortage = await this.#shortage(file, bytes)
+      if (shortage === undefined) return undefined
+      const silent = this.#files.keys().find(({ silentMs }) => silentMs >= evictableAfterMs)
+      if (silent === undefined) return shortage
+      silent.fail(Result['disk-full'], shortage)
+      await this.#closeRemoved(file)
+    }
+  }
+
+  async #shortage(file: BodyFile, bytes: number): Promise<Message | undefined> {
+    const { directory, maxDiskBytes, minFreeBytes } = this.#state()
+    const total = this.#ledger.total()
+    if (file.handle === undefined && total.files >= maxFiles) return bufferingMessages.tooManyFiles({ max: maxFiles })
+    if (total.bytes + bytes > maxDiskBytes) return bufferingMessages.diskLimit()
+    const { bavail, blocks, bsize } = await statfs(directory)
+    const fits = bavail * bsize - bytes >= (minFreeBytes ?? defaultReserveBytes(blocks * bsize))
+    return fits ? undefined : bufferingMessages.diskReserve({ directory })
+  }
+}
