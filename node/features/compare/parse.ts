@@ -32,6 +32,8 @@ const quoted = String.raw`"((?:[^"\\]|\\.)*)"`
 // The log patterns are not anchored, so that any syslog prefix is accepted.
 const combinedPattern = new RegExp(String.raw`\[\d[^\]]{15,35}\] ${quoted} (?:\d{3}|-) \S+(?: ${quoted} ${quoted})?`)
 const haproxyPattern = /\[\d[^\]]{15,35}\] (\S+?)(~?) \S+ (?:[-+]?\d+\/){4}[-+]?\d+ [^{"]*(?:\{([^}]*)\}[^"]*)?"([^"]*)/
+/** A line of a JSON array or of an indented record. */
+const jsonFragmentPattern = /^(?:[[\]{}],?$|\[? *\{ *"|"[^"]*" *:)/
 const listPattern = /^(?:([A-Z]{3,20})[ \t]+)?((?:[Hh][Tt][Tt][Pp][Ss]?:\/)?\/[^ \t]*)(?: HTTP\/[\d.]+)?$/
 
 /** @param hostCapture position of Host among HAProxy's captured request headers, from 1 */
@@ -56,7 +58,11 @@ export function parseLine(raw: string, hostCapture?: number): Parsed {
     )
   }
   const combined = combinedPattern.exec(line)
-  if (combined === null) return unread('not a URL or an HTTP access log line')
+  if (combined === null) {
+    return jsonFragmentPattern.test(line)
+      ? unread('JSON must have one complete record per line; convert it with jq -c')
+      : unread('not a URL or an HTTP access log line')
+  }
   // Apache's vhost_combined starts with the server's name and port.
   const virtualHost = /(?:^| )([\w.-]+:\d+) [\da-f.:]+ \S+ \S+ $/.exec(line.slice(0, combined.index))
   return parseRequestLine(unescapeField(combined[1]) ?? '', {
