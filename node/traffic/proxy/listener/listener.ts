@@ -106,20 +106,31 @@ export class Listening {
     return true
   }
 
-  /** Listens on every port of the plan, as far as that is possible. @returns why some ports failed, if any did */
-  async listen(plan: ListenerPlan): Promise<Message | undefined> {
+  /**
+   * Listens on every port of the plan, as far as that is possible. If descriptors do not suffice for both the old and
+   * the new ports of a moved range, each new port replaces an old one.
+   * @param previous holds the old ports
+   * @returns why some ports failed, if any did
+   */
+  async listen(plan: ListenerPlan, previous: Listening = this): Promise<Message | undefined> {
+    const { port: first, portEnd: last } = previous.runtime.plan
+    const obsolete = [...previous.#ports.keys()].filter(
+      (port) => last > first && (previous !== this || port < plan.port || port > plan.portEnd),
+    )
     const failed = new Map<string, number[]>()
     const fail = (why: string, port: number): void => void (failed.get(why) ?? failed.set(why, []).get(why)!).push(port)
     for (let port = plan.port; port <= plan.portEnd; port++) {
       if (this.#ports.has(port)) continue
       // A range must leave descriptors for the clients of all listeners.
-      if (port > plan.port && this.#worker.shared.excessDescriptors() > 0) {
+      const isShort = port > plan.port && this.#worker.shared.excessDescriptors() > 0
+      if (isShort && obsolete.length === 0) {
         fail('EMFILE', port)
         continue
       }
       if ((port - plan.port + 1) % portsPerSlice === 0) await setImmediate()
       try {
         this.#ports.set(port, await (plan.protocol === 'udp' ? this.#bind(plan, port) : this.#listen(plan, port)))
+        if (isShort) previous.#closePort(obsolete.pop()!)
       } catch (error) {
         const { code, message } = error as NodeJS.ErrnoException
         fail(code ?? message, port)
@@ -163,11 +174,12 @@ export class Listening {
 
   /** Stops listening on ports that the plan does not name. */
   leaveOthers(plan: ListenerPlan): void {
-    for (const [port, acceptor] of this.#ports) {
-      if (port >= plan.port && port <= plan.portEnd) continue
-      this.#ports.delete(port)
-      acceptor.close()
-    }
+    for (const port of this.#ports.keys()) if (port < plan.port || port > plan.portEnd) this.#closePort(port)
+  }
+
+  #closePort(port: number): void {
+    this.#ports.get(port)?.close()
+    this.#ports.delete(port)
   }
 
   /** Whether a UDP port is draining: it refuses new sessions, but still has some. */

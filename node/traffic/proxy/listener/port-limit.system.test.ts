@@ -64,3 +64,21 @@ test.serial('a range that lacks descriptors reports its ports, and leaves enough
   t.regex(proxy.proxy.listeners()[0]!.error ?? '', /too few file descriptors/)
   t.is(await exchange('tcp', 10_000), 'ping')
 })
+
+for (const [what, before] of Object.entries({
+  'other ports': { port: 11_000, portEnd: 11_199 },
+  'another address': { address: '127.15.66.2' },
+})) {
+  test.serial(`a range moves to ${what} although descriptors suffice for only one copy of it`, async (t) => {
+    const backend = await Backend.start((socket, data) => socket.write(data))
+    const proxy = await TestProxy.start(2)
+    t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
+    proxy.proxy.reserveDescriptors(idleLimit(descriptorLimits(softLimit(), 2)) - 450)
+    const after = { address, port: 10_000, portEnd: 10_199, protocol: 'tcp' }
+    for (const listener of [{ ...after, ...before }, after]) {
+      await proxy.apply(proxy.document([backend.port], { listener }))
+      t.falsy(proxy.proxy.listeners()[0]!.error)
+    }
+    t.is(await exchange('tcp', after.portEnd), 'ping')
+  })
+}

@@ -274,7 +274,8 @@ class ProxyWorker {
         before.leaveOthers(plan)
         continue
       }
-      const error = await listening.listen(plan)
+      const old = moving.get(plan.name)
+      const error = await listening.listen(plan, old?.[1])
       if (error !== undefined) failures.push({ listener: plan.name, ...coded('error', error) })
       if (listening.listens) this.#listeners.set(key, listening)
       // If some of its new ports are in use, the listener keeps its old ports and its old table.
@@ -282,7 +283,6 @@ class ProxyWorker {
         listening.update(plan, pools)
         listening.leaveOthers(plan)
       }
-      const old = moving.get(plan.name)
       if (error === undefined && old !== undefined) this.#remove(...old, false)
     }
     if (this.#quicPorts !== undefined || table.listeners.some(({ http3 }) => http3)) await this.#applyHttp3(table)
