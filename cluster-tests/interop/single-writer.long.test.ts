@@ -12,11 +12,12 @@ import { untilWith } from '../../testing/until.ts'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import type { LabNode } from '../lab/cluster.ts'
+import { makeHardware, setHardware } from '../lab/hardware.ts'
 import { createLab, openLab, type Lab } from '../lab/lab.ts'
 
 const run = promisify(execFile)
 const until = untilWith({ timeoutMs: 60_000, everyMs: 300, retriesErrors: true })
-const impossible = await whyNoHosts('nft', 'mariadbd', 'mariadb', 'mariadb-install-db')
+const impossible = await whyNoHosts('nft', 'curl', 'mariadbd', 'mariadb', 'mariadb-install-db')
 const servers = ['backend1', 'backend2', 'backend3'] as const
 const [a, b, c] = servers
 
@@ -51,15 +52,38 @@ async function startDatabases(lab: Lab) {
   return { sql, start, kill: (server: string) => processes.get(server)!.kill('SIGKILL') }
 }
 
-function documentOf(lab: Lab, pool: string): object {
+function documentOf(lab: Lab, pool: string, minimumChecks = 2): object {
   const members = servers.map((name) => ({ name, address: lab.host(name).address, port: 3306 }))
   const healthCheck = { type: 'mysql', user: 'haechi', role: 'primary', interval: '300ms', timeout: '5s', rise: 1 }
   return {
     vips: [{ name: 'front', address: lab.plan.vip, prefixLength: 24 }],
-    pools: [{ name: pool, balance: 'single-active', members, healthCheck }],
+    pools: [
+      {
+        name: pool,
+        balance: 'single-active',
+        members,
+        healthCheck,
+        additionalChecks: [{ ...healthCheck, interval: '1s' }],
+        minimumChecks,
+      },
+      { name: `${pool}-follower`, members, healthCheck: { type: 'none' }, trackPool: pool },
+    ],
     listeners: [
       { name: 'vip', vip: 'front', port: 3306, protocol: 'tcp', pool },
       { name: 'own', address: '0.0.0.0', port: 3307, protocol: 'tcp', pool },
+      {
+        name: 'health',
+        vip: 'front',
+        port: 80,
+        routes: [
+          {
+            name: 'complete',
+            match: { poolHealth: [{ pool: `${pool}-follower`, minimumUp: 3 }] },
+            respond: { status: 200 },
+          },
+          { name: 'reduced', respond: { status: 500 } },
+        ],
+      },
     ],
   }
 }
@@ -77,6 +101,7 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   t.timeout(400_000)
   t.teardown(() => openLab({ name }).destroy())
   const lab = await createLab({ name })
+  await makeHardware(lab)
   const { sql, start, kill } = await startDatabases(lab)
   await lab.startCluster({ document: documentOf(lab, 'db') })
   const nodes = [lab.node('node1'), lab.node('node2')]
@@ -98,15 +123,23 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
     return [lab.node(holder), nodes.find((node) => node.name !== holder)!]
   }
 
+  const routeGives = (status: number) =>
+    until(`the health route gives ${status}`, async () => {
+      const { stdout } = await lab.host('client').exec(['curl', '-sim2', '--noproxy', '*', `http://${lab.plan.vip}/`])
+      return stdout.startsWith(`HTTP/1.1 ${status}`)
+    })
+
   await writesReach(a, 'at the start')
   kill(a)
   await writesReach(b, 'after a crash')
+  await routeGives(500)
   await start(a)
   let [holder, standby] = await roles()
   await writesReach(b, 'after the first member has returned')
 
   holder.kill9Tree()
   await writesReach(b, 'after a failover', [standby])
+  await routeGives(200)
   holder.start()
   ;[holder, standby] = await roles()
   await writesReach(b, 'after the node has restarted')
@@ -119,8 +152,28 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   t.like(switched, { code: 0, stderr: '' })
   await writesReach(c, 'after a switch by hand')
   t.regex(JSON.stringify(await standby.get('/audit')), /pool\.switch/)
-  await lab.startCluster({ document: documentOf(lab, 'renamed') })
+  await lab.startCluster({ document: documentOf(lab, 'renamed', 1) })
   await writesReach(c, 'after the pool is renamed')
+  await routeGives(200)
+  await lab.startCluster({ document: { ...documentOf(lab, 'renamed'), pools: [], listeners: [] } })
+  await until('the pool is removed', async () => (await viewOf(holder)) === undefined)
+  await lab.startCluster({ document: documentOf(lab, 'renamed') })
+  await writesReach(c, 'after the pool is created again')
+
+  // A change leaves the stalled standby behind the log. Then the other disks stall, too.
+  ;[holder, standby] = await roles()
+  setHardware(lab, standby, { isStalled: true })
+  t.is((await holder.api('PUT', '/pools/renamed/active-member', { member: b })).status, 200)
+  await writesReach(b, 'while one disk is stalled')
+  const voters = [...nodes, lab.node('witness')]
+  for (const node of voters) setHardware(lab, node, { isStalled: true })
+  const change = holder.api('PUT', '/pools/renamed/active-member', { member: a })
+  await writesReach(b, 'while all disks are stalled, for longer than a lease', nodes, 6000)
+  for (const node of voters) setHardware(lab, node, { isStalled: false })
+  await Promise.allSettled([change])
+  await writesReach(a, 'after the disks have recovered')
+  t.is((await holder.api('PUT', '/pools/renamed/active-member', { member: c })).status, 200)
+  await writesReach(c, 'after another switch')
 
   // This node still reaches clients and servers, and its own checks give it no reason to stop.
   ;[holder, standby] = await roles()
@@ -160,13 +213,39 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
     async () => (await sql(b, "SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'app'")) === '0',
   )
 
+  // The standby misses a switch, and is the only node to start after a power cut.
+  const witness = lab.node('witness')
+  standby.kill9Tree()
+  await until(
+    'the switch starts',
+    async () => (await holder.api('PUT', '/pools/renamed/active-member', { member: c })).status === 200,
+  )
+  await writesReach(c, 'while a node is down', [holder])
+  for (const node of [holder, witness]) node.kill9Tree()
+  standby.start()
+  await until(
+    'the node serves alone',
+    async () => (await standby.api('POST', '/quorum/serve-alone', { poweredOff: true })).status === 200,
+  )
+  await until('the alarm is raised', async () =>
+    JSON.stringify(await standby.get('/alarms')).includes('missed a switch'),
+  )
+  t.like(await viewOf(standby), { member: null, state: 'no-quorum' })
+  t.is((await standby.api('PUT', '/pools/renamed/active-member', { member: c })).status, 200)
+  await writesReach(c, 'after the operator has named the member', [standby])
+  for (const node of [holder, witness]) node.start()
+  ;[holder, standby] = await roles()
+  await until('the choice is audited', async () =>
+    JSON.stringify(await holder.get('/audit')).includes('named as active'),
+  )
+
   await standby.stop()
   await until(
     'the node is the anchor',
     async () => (await holder.get<{ dynamicQuorum?: object }>('/status')).dynamicQuorum,
   )
-  lab.node('witness').kill9Tree()
-  await writesReach(a, 'on the anchor node, for longer than a lease', [holder], 7000)
+  witness.kill9Tree()
+  await writesReach(c, 'on the anchor node, for longer than a lease', [holder], 7000)
 
   const rows = await Promise.all(
     servers.map(async (server) =>
@@ -181,6 +260,6 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   t.log(`${history.length} writes; ${turns.map(({ server, gapMs }) => `${server} after ${gapMs} ms`).join(', ')}`)
   t.deepEqual(
     turns.map(({ server }) => server),
-    [a, b, c, a, b, a],
+    [a, b, c, b, a, c, a, b, a, c],
   )
 })

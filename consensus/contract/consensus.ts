@@ -138,7 +138,8 @@ export type ProposeResult =
   | ({ readonly ok: false; readonly code: ProposeErrorCode; readonly retrySafe: boolean } & Coded<'detail'>)
 
 export type ReadIndexResult =
-  | { readonly ok: true; readonly index: number }
+  /** `mayBeStale`: the index is that of a node that serves alone. `readIndex` never sets it. */
+  | { readonly ok: true; readonly index: number; readonly mayBeStale?: boolean }
   | ({ readonly ok: false; readonly code: 'no-leader' | 'timeout' | 'overloaded' | 'stopped' } & Coded<'detail'>)
 
 export interface ConsensusHooks {

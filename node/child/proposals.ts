@@ -81,7 +81,8 @@ export class Proposals {
         ...detail,
       }
     }
-    if (await this.#replica.appliedUpTo(confirmed.index, deadlineMs - performance.now())) return { ok: true }
+    if (await this.#replica.appliedUpTo(confirmed.index, deadlineMs - performance.now()))
+      return confirmed.mayBeStale === true ? { ok: true, mayBeStale: true } : { ok: true }
     const { appliedIndex } = this.#replica.state
     const detail = clusterMessages.notCaughtUp({ applied: appliedIndex, needed: confirmed.index })
     return { ok: false, code: 'not-ready', ...coded('detail', detail) }

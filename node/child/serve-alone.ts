@@ -54,7 +54,7 @@ export class ServeAloneRequests {
     const { heart, replica } = this.#options
     await this.#follow()
     const detail = auditMessages.serveAloneRequested({ ...this.#nodeAndTime(), revision: replica.state.revision })
-    await this.#record(actor, 'cluster.serve-alone', detail)
+    await this.record(actor, 'cluster.serve-alone', detail)
     const result = await heart.request((id) => ({ type: 'serve-alone', id, wanted: true }))
     if (result.ok) {
       this.#isServing = true
@@ -99,10 +99,10 @@ export class ServeAloneRequests {
   }
 
   #recordEnd(actor: Actor, action: string, cause: Reason): Promise<void> {
-    return this.#record(actor, action, auditMessages.serveAloneEnded({ ...this.#nodeAndTime(), cause }))
+    return this.record(actor, action, auditMessages.serveAloneEnded({ ...this.#nodeAndTime(), cause }))
   }
 
-  #record(actor: Actor, action: string, detail: Message): Promise<void> {
+  record(actor: Actor, action: string, detail: Message): Promise<void> {
     this.#options.log('warn', action, { user: actor.name, from: actor.from, detail: detail.text })
     return this.#store([...this.#entries, { id: randomUUID(), actor, action, detail }].slice(-maxEntries))
   }

@@ -33,9 +33,11 @@ export interface ServiceCluster {
   isStopping(): boolean
   /**
    * `ok`: this node has applied everything that the cluster had committed at the time of the call.
-   * @param orAlone also succeeds on a node that serves without a majority
+   * @param orAlone also succeeds on a node that serves without a majority; `mayBeStale` unless it is the anchor
    */
-  readBarrier(orAlone?: boolean): Promise<{ readonly ok: boolean }>
+  readBarrier(
+    orAlone?: boolean,
+  ): Promise<{ readonly ok: boolean; readonly code?: string; readonly mayBeStale?: boolean }>
   /** This node's data directory. */
   readonly directory: string
   readonly systemActor: Actor

@@ -20,7 +20,7 @@ import type { AlarmHistoryItem, AlarmsView, ClusterOverview } from '../contract/
 export type { Submission, SubmitResult }
 
 export type ReadBarrier =
-  | { readonly ok: true }
+  | { readonly ok: true; readonly mayBeStale?: true }
   /** `no-quorum`: no majority confirmed the leader. `not-ready`: it did, but this node is too far behind. */
   | {
       readonly ok: false
@@ -61,6 +61,8 @@ export interface NodeContext {
   readonly serveAlone: {
     start(actor: Actor): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
     end(actor: Actor): Promise<void>
+    /** Keeps an audit entry until the cluster has a quorum. */
+    record(actor: Actor, action: string, detail: Message): Promise<void>
   }
   /** Elects a leader without the anchor node, which an operator has confirmed to be off. */
   overrideAnchor(anchor: NodeId): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>

@@ -349,6 +349,7 @@ export class TestNode implements NodeContext {
 
   serveAloneStatus: HeartStatus['serveAlone']
   readonly serveAlone = {
+    record: async () => undefined,
     start: async () => {
       this.serveAloneStatus = { state: 'serving', reason: '' }
       return { ok: true } as const

@@ -26,11 +26,11 @@ interface Recipients {
   readonly shutdown: { continueAlone(command: Uint8Array): Promise<LinkResult>; restart(): Promise<LinkResult> }
 }
 
-/** Nothing commits while this node holds its lease without a majority, so its own commit index is the newest. */
+/** Nothing commits while this node holds its lease without a majority, but only an anchor has missed nothing before. */
 function readIndexOrAlone(consensus: Recipients['node']['consensus']): Promise<LinkResult> {
   const { alone, quorum, leaseRemainingMs, commitIndex } = consensus.status()
   const isAlone = leaseRemainingMs > 0 && (alone === true || quorum?.state === 'alone')
-  return isAlone ? Promise.resolve({ ok: true, index: commitIndex }) : consensus.readIndex()
+  return isAlone ? Promise.resolve({ ok: true, index: commitIndex, mayBeStale: alone === true }) : consensus.readIndex()
 }
 
 export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart): void {

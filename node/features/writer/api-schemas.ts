@@ -6,7 +6,8 @@ export const ActiveMemberView = Type.Object({
   pool: Type.String(),
   member: Nullable(Type.String({ description: 'The member that the cluster has selected.' })),
   state: Type.Enum(['active', 'switching', 'down', 'no-quorum'], {
-    description: 'down: no member is up. no-quorum: this node has lost its lease, and refuses the pool’s traffic.',
+    description:
+      'down: no member is up. no-quorum: this node has lost its lease or may have missed a switch, and refuses the pool’s traffic.',
   }),
   sinceEpochMs: Nullable(EpochMs),
   standbys: Type.Array(Type.String(), { description: 'The other members that are up and can take over.' }),

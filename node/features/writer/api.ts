@@ -47,6 +47,12 @@ export function activeMemberRoutes(app: FastifyInstance, { context }: RouteOptio
         const cause = singleActiveMessages.notStandby({ pool, member })
         return invalidField(reply, cause, '/member', cause)
       }
+      if (service().needsOperator(pool)) {
+        const named = singleActiveMessages.named({ pool, member, time: new Date().toISOString() })
+        await context.serveAlone.record(actorOf(reply.request, context), 'pool.switch', named)
+        await service().nameActive(pool, member)
+        return viewOf(pool) ?? view
+      }
       const outcome = await submitAsCaller(reply, context, commandOf([service().switchTo(pool, member)]))
       if (outcome === undefined) return reply
       const detail = coded('detail', singleActiveMessages.switchRequested({ pool, member }))

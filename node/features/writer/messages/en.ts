@@ -7,6 +7,9 @@ export const singleActiveMessages = defineMessages('singleActive', {
   tooMany: 'at most {{max}} pools can be `single-active`',
   udp: '`single-active` needs TCP or HTTP, but listener {{name}} uses UDP; use `first-available`',
   noLease: 'single-active pools refuse traffic on this node, because no quorum has confirmed their active members',
+  unconfirmed:
+    'Pool {{pool}} refuses traffic, because this node serves alone and may have missed a switch. Name the server with the latest writes: `haechi active-member switch {{pool}} MEMBER`.',
+  named: 'pool {{pool}}: member {{member}} named as active without a quorum at {{time}}',
   unknownPool: 'There is no pool named {{pool}} with `balance: single-active`.',
   notStandby: 'Pool {{pool}} has no member {{member}} that is up and has a weight above 0.',
   switchRequested: 'pool {{pool}}: switch to member {{member}}',

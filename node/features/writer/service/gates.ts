@@ -33,7 +33,7 @@ function isIdle(gate: Gate): boolean {
 export class Gates {
   readonly #workers: number
   readonly #fence: MemberFence | undefined
-  readonly #untilMs = new Float64Array(new SharedArrayBuffer(8))
+  readonly #untilMs = new Float64Array(new SharedArrayBuffer(16))
   #gates = new Map<string, Gate>()
   /** Gates of removed pools. A renamed pool waits for their connections. */
   #retired: Gate[] = []
@@ -83,7 +83,7 @@ export class Gates {
    * @param untilMs the end of the lease, on the clock of `performance.now()`
    * @returns the pools whose gates it has opened
    */
-  update(selections: Selections, untilMs: number): string[] {
+  update(selections: Selections, untilMs: number, untilEpochMs: number): string[] {
     const hasLease = performance.now() < untilMs
     const opening = new Map<string, number>()
     for (const [name, gate] of this.#gates) {
@@ -100,6 +100,7 @@ export class Gates {
     if (permitted !== this.#permitted) this.#fence?.permit(grants, untilMs)
     this.#permitted = permitted
     this.#untilMs[0] = sharedClockMs(untilMs)
+    this.#untilMs[1] = untilEpochMs
     for (const [name, grant] of opening) {
       const { cells } = this.#gates.get(name)!
       Atomics.store(cells, GateCell.isFenced, Number(this.#fence?.isInPlace === true))

@@ -26,3 +26,21 @@ test('bug: two pools of the same servers that are renamed at once each keep thei
     )
   }
 })
+
+test('bug: a pool that is removed and created again does not fail back', async (t) => {
+  const context = { log: () => undefined, peers: new Peers(), channels: { workers: 1, get: () => ({}) } }
+  const service = new SingleActiveService(context as unknown as ServiceContext)
+  t.teardown(() => service.stop())
+  const activeIn = async (name: string, ...ids: number[]): Promise<string | null> => {
+    const members = ids.map((id) => ({ name: `db${id}`, address: `192.0.2.${id}`, port: 3306, weight: 1 }))
+    const pools = [{ name, balance: 'single-active', members }]
+    const applied = { pools, healthOf: () => 'up' } as unknown as AppliedPools
+    service.extendTable(applied.document, { pools } as unknown as RouteTable)
+    service.usePools(applied)
+    await until('the pool is active', () => service.views()[0]!.state === 'active')
+    return service.views()[0]!.member
+  }
+  t.is(await activeIn('db', 2, 1), 'db2')
+  t.is(await activeIn('unrelated', 3), 'db3')
+  t.is(await activeIn('db', 1, 2), 'db2')
+})

@@ -1,8 +1,9 @@
 /** Runs the pools with `balance: single-active`: renews this node's lease, and drives its gates and the switches. */
-import type { Message } from '../../../../messages/message.ts'
+import { coded, type Message } from '../../../../messages/message.ts'
 import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Member, Pool } from '../../../config/schema/document.ts'
 import type { Page, Sample } from '../../../observe/metrics.ts'
+import type { NodeTrouble } from '../../../observe/report.ts'
 import type { AppliedPools, Service, ServiceContext } from '../../../services/context.ts'
 import { preferredBy, serverOf, type Selections } from '../../../state/active-members.ts'
 import type { RecordWrite } from '../../../state/records.ts'
@@ -11,6 +12,7 @@ import type { ActiveMemberView } from '../api-schemas.ts'
 import { singleActiveMessages } from '../messages/en.ts'
 import { MemberFence } from './fence.ts'
 import { Gates } from './gates.ts'
+import { Lease } from './lease.ts'
 import { leaseMs } from './selection.ts'
 import { SelectionStore, writeOf } from './store.ts'
 import { Switcher } from './switcher.ts'
@@ -30,7 +32,7 @@ export class SingleActiveService implements Service {
   /** Removed pools that may still have a record. */
   #removed: readonly Pool[] = []
   #selections: Selections | undefined
-  #leaseUntilMs: number
+  readonly #lease: Lease
   /** When renewals began. */
   #startedMs = 0
   #renewal: NodeJS.Timeout | undefined
@@ -45,7 +47,7 @@ export class SingleActiveService implements Service {
     this.#fence = context.nftables && new MemberFence(context.log)
     this.#gates = new Gates(context.channels.workers, this.#fence)
     this.#switcher = new Switcher(context, this.#store, this.#gates)
-    this.#leaseUntilMs = context.cluster === undefined ? Infinity : 0
+    this.#lease = new Lease(context, this.#store)
   }
 
   extendTable(_document: ConfigurationDocument, table: RouteTable): RouteTable {
@@ -93,17 +95,16 @@ export class SingleActiveService implements Service {
       this.#renewal = undefined
       return
     }
-    const askedMs = performance.now()
-    if ((await this.#context.cluster?.readBarrier(true))?.ok !== true) return
-    this.#leaseUntilMs = Math.max(this.#leaseUntilMs, askedMs + leaseMs)
+    await this.#lease.renew()
     this.#update()
   }
 
   #update(): void {
     this.#selections = this.#store.selections
     this.#switcher.observe()
-    for (const pool of this.#gates.update(this.#selections, this.#leaseUntilMs)) {
-      const member = this.#activeOf(pool)?.name ?? this.#selections.get(pool)!.active
+    const { selections, untilMs, untilEpochMs } = this.#lease
+    for (const pool of this.#gates.update(selections, untilMs, untilEpochMs)) {
+      const member = this.#activeOf(pool)?.name ?? selections.get(pool)!.active
       this.#context.log('info', `the active member of pool ${pool} is ${member}`)
     }
     this.#scheduleStep(0)
@@ -145,7 +146,7 @@ export class SingleActiveService implements Service {
   }
 
   #activeOf(pool: string): Member | undefined {
-    const active = this.#store.selections.get(pool)?.active
+    const active = this.#lease.selections.get(pool)?.active
     return this.#pools.get(pool)?.members.find((member) => serverOf(member) === active)
   }
 
@@ -160,8 +161,8 @@ export class SingleActiveService implements Service {
       return {
         pool,
         member,
-        state: this.#hasLostLease ? 'no-quorum' : state,
-        sinceEpochMs: this.#store.selections.get(pool)?.sinceEpochMs ?? null,
+        state: this.#hasLostLease || this.needsOperator(pool) ? 'no-quorum' : state,
+        sinceEpochMs: this.#lease.selections.get(pool)?.sinceEpochMs ?? null,
         standbys: candidates.filter((name) => name !== member),
       }
     })
@@ -175,8 +176,30 @@ export class SingleActiveService implements Service {
     return writeOf(pool, selection?.version ?? 0, { preferred })
   }
 
+  needsOperator(pool: string): boolean {
+    return this.#lease.needsOperator(pool)
+  }
+
+  /** Sets the active member of a pool that `needsOperator`. */
+  async nameActive(pool: string, member: string): Promise<void> {
+    const named = this.#pools.get(pool)?.members.find(({ name }) => name === member)
+    if (named !== undefined) await this.#lease.name(pool, serverOf(named))
+    this.#update()
+  }
+
+  troubles(): readonly NodeTrouble[] {
+    return [...this.#pools.keys()]
+      .filter((pool) => this.needsOperator(pool))
+      .map((pool) => ({
+        condition: 'no-quorum',
+        object: `${this.#context.nodeId}/${pool}`,
+        severity: 'critical',
+        ...coded('detail', singleActiveMessages.unconfirmed({ pool })),
+      }))
+  }
+
   get #hasLostLease(): boolean {
-    return performance.now() >= Math.max(this.#leaseUntilMs, this.#startedMs + leaseMs)
+    return performance.now() >= Math.max(this.#lease.untilMs, this.#startedMs + leaseMs)
   }
 
   problems(): readonly Message[] {

@@ -12,6 +12,11 @@ export function writeOf(pool: string, expect: number, selection: Omit<Selection,
   return { key: pool, expect, value: JSON.stringify({ ...selection, sinceEpochMs: Date.now() }) }
 }
 
+/** The record that lists the last servers of removed pools. No pool can have this name. */
+const removedKey = '(removed)'
+const maxRemoved = 32
+type LastServer = readonly [pool: string, server: string]
+
 export class SelectionStore {
   readonly #cluster: ServiceCluster | undefined
   readonly #local = new RecordStore()
@@ -23,11 +28,29 @@ export class SelectionStore {
 
   /** The same object until a record changes. */
   get selections(): Selections {
-    const records = this.#cluster?.state().records('active-members') ?? this.#local
+    const records = this.#records
     if (this.#parsed?.records === records && this.#parsed.changes === records.changes) return this.#parsed.selections
-    const selections = selectionsOf(records)
+    const selections = new Map(selectionsOf(records))
+    selections.delete(removedKey)
     this.#parsed = { records, changes: records.changes, selections }
     return selections
+  }
+
+  get #records(): Records {
+    return this.#cluster?.state().records('active-members') ?? this.#local
+  }
+
+  /** Of removed pools, newest first. */
+  get lastServers(): readonly LastServer[] {
+    const record = this.#records.entries.get(removedKey)
+    return record === undefined ? [] : (JSON.parse(record.value) as { pools: LastServer[] }).pools
+  }
+
+  /** Adds to `lastServers`. */
+  async remember(servers: readonly LastServer[]): Promise<void> {
+    const older = this.lastServers.filter(([pool]) => !servers.some(([name]) => name === pool))
+    const value = JSON.stringify({ pools: [...servers, ...older].slice(0, maxRemoved) })
+    await this.write([{ key: removedKey, value, expect: this.#records.entries.get(removedKey)?.version ?? 0 }])
   }
 
   /** The result shows in `selections`. */

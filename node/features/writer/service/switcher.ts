@@ -51,16 +51,18 @@ export class Switcher {
   }
 
   /**
-   * Adds and removes records with their pools. A renamed pool prefers the server that it had.
+   * Adds and removes records with their pools. A renamed or re-created pool prefers the server that it had.
    * @param before the pools of earlier configurations; their members tell several renamed pools apart
    */
   async reconcile(pools: readonly Pool[], before: readonly Pool[]): Promise<void> {
-    const { selections } = this.#store
+    const { selections, lastServers } = this.#store
     const names = new Set(pools.map(({ name }) => name))
     const removed = [...selections].filter(([name]) => !names.has(name))
     const inheritedBy = (pool: Pool): string[] => {
       const alike = removed.filter(([name]) => before.some((old) => old.name === name && hasSameServers(old, pool)))
-      return [...new Set([...alike, ...removed].flatMap(([, selection]) => preferredBy(selection)))]
+      const renamed = [...alike, ...removed].flatMap(([, selection]) => preferredBy(selection))
+      const earlier = [...lastServers.filter(([name]) => name === pool.name), ...lastServers]
+      return [...new Set([...renamed, ...earlier.map(([, server]) => server)])]
     }
     const writes = [
       ...removed.map(([key, { version }]) => ({ key, value: null, expect: version })),
@@ -68,6 +70,12 @@ export class Switcher {
         .filter(({ name }) => !selections.has(name))
         .map((pool) => writeOf(pool.name, 0, { preferred: inheritedBy(pool) })),
     ]
+    const last = removed.flatMap(([name, selection]) =>
+      preferredBy(selection)
+        .slice(0, 1)
+        .map((server) => [name, server] as const),
+    )
+    if (last.length > 0) await this.#store.remember(last)
     if (writes.length > 0) await this.#store.write(writes)
   }
 

@@ -3,6 +3,7 @@ import test from 'ava'
 import { FakeConnection, FakeProxy } from '../testing/fake-transport.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { MemberWatch } from './member-watch.ts'
+import { GateCell } from '../shared/gate.ts'
 import { Factor } from '../shared/memory.ts'
 import { TcpSession } from '../tcp/session.ts'
 import { maskReferences } from '../testing/reference.ts'
@@ -569,3 +570,23 @@ test('tcp: connections are refused while maintenance is enabled', (t) => {
   t.is(bench.proxy.connections.length, 0)
   t.deepEqual(bench.proxy.errors(), { maintenance: 1 })
 })
+
+for (const when of ['the same', 'an earlier'])
+  test(`bug: a single-active pool first closes the connections of a pool that ${when} change renamed`, (t) => {
+    const bench = new Bench(2, {})
+    const { table, shared } = bench.proxy
+    const old = table.pools[0]!
+    const renamed = { ...old, name: 'renamed', slot: 1, members: [{ ...old.members[0]!, slot: 2 }] }
+    const gate = { cells: new Int32Array(8), untilMs: new Float64Array(2), servers: [1] }
+    const isHeldLater = (): boolean => {
+      for (let second = 0; second < 10; second++) bench.passes(1000)
+      return gate.cells[GateCell.isConverting] === 1
+    }
+    shared.addActive(1, 1)
+    if (when === 'an earlier') atOnce(bench.watch.configure({ ...table, pools: [renamed] }, bench.nowMs))
+    t.deepEqual([isHeldLater(), shared.isCut(1)], [false, false])
+    atOnce(bench.watch.configure({ ...table, pools: [{ ...renamed, gate }] }, bench.nowMs))
+    t.deepEqual([isHeldLater(), shared.isCut(1)], [true, true])
+    shared.addActive(1, -1)
+    t.false(isHeldLater())
+  })

@@ -16,6 +16,7 @@ import { sixteenths } from '../pool/balance/weights.ts'
 import { sameMember } from '../runtime/runtime.ts'
 import { Factor, MemberField, type Shared } from '../shared/memory.ts'
 import { GateCell } from '../shared/gate.ts'
+import { StrayMembers } from './stray-members.ts'
 
 /** The interval between updates, in milliseconds. */
 export const lookEveryMs = 250
@@ -77,10 +78,12 @@ export class MemberWatch {
   readonly #leaving = new Map<number, number>()
   /** By slot: pools that have just become `single-active`, and since when they have been without connections. */
   readonly #converting = new Map<number, number>()
+  readonly #strays: StrayMembers
 
   constructor(shared: Shared, log: Log) {
     this.#shared = shared
     this.#log = log
+    this.#strays = new StrayMembers(shared)
   }
 
   /** Call before a new table becomes active. */
@@ -90,7 +93,20 @@ export class MemberWatch {
       else this.#updatePool(before, pool, nowMs)
       yield
     }
+    const gated = pools.filter(({ gate }) => gate !== undefined)
+    const names = new Set(gated.length === 0 ? [] : pools.map(({ name }) => name))
+    for (const pool of gated) {
+      // An open gate keeps its own connections.
+      if (this.#strays.cutFor(pool, names) && Atomics.load(pool.gate!.cells, GateCell.grant) === 0)
+        this.#beginConversion(pool, nowMs)
+      yield
+    }
     this.#pools = pools
+  }
+
+  #beginConversion({ gate, slot }: PoolPlan, nowMs: number): void {
+    Atomics.store(gate!.cells, GateCell.isConverting, 1)
+    this.#converting.set(slot, nowMs)
   }
 
   #removePool(pool: PoolPlan, nowMs: number): void {
@@ -111,14 +127,10 @@ export class MemberWatch {
     const { slot, health } = pool
     const hasSameSettings = same(before?.health, health)
     this.#poolsBySlot.set(slot, pool)
-    if (before !== undefined && before.gate === undefined && pool.gate !== undefined) {
-      Atomics.store(pool.gate.cells, GateCell.isConverting, 1)
-      this.#converting.set(slot, nowMs)
-    }
+    if (before !== undefined && before.gate === undefined && pool.gate !== undefined) this.#beginConversion(pool, nowMs)
     for (const [old, member] of changedPlans(before?.members, pool.members)) {
       if (member === undefined) {
         this.#leave(old!, before!, health.closeOnDown, nowMs)
-        if (this.#converting.has(slot)) this.#leaving.set(old!.slot, nowMs)
         continue
       }
       this.#poolSlots.set(member.slot, slot)
@@ -147,7 +159,9 @@ export class MemberWatch {
     this.#show(slot, one)
   }
 
-  #leave({ slot, name }: MemberPlan, { health }: PoolPlan, closeOnDown: boolean, nowMs: number): void {
+  #leave({ slot, name }: MemberPlan, pool: PoolPlan, closeOnDown: boolean, nowMs: number): void {
+    const { health } = pool
+    if (pool.gate === undefined || this.#converting.has(pool.slot)) this.#strays.add(slot, pool, nowMs)
     this.#poolSlots.delete(slot)
     this.#members.delete(slot)
     this.#firstVerdicts.delete(slot)
@@ -158,6 +172,7 @@ export class MemberWatch {
 
   #stay({ slot }: MemberPlan, { health }: PoolPlan): void {
     this.#leaving.delete(slot)
+    this.#strays.delete(slot)
     // This includes a member that was disconnected on removal and has been idle since.
     if (!this.#draining.has(slot))
       this.#shared.cut(slot, health.closeOnDown && this.#members.get(slot)?.base === 'down')
@@ -171,6 +186,7 @@ export class MemberWatch {
 
   /** Clears the state of a slot that is being reassigned. */
   forget(slot: number): void {
+    this.#strays.delete(slot)
     this.#members.delete(slot)
     this.#firstVerdicts.delete(slot)
     this.#draining.delete(slot)
@@ -202,6 +218,7 @@ export class MemberWatch {
 
   /** Visits the pools and members that have failed or that wait for a deadline. */
   look(nowMs: number): void {
+    this.#strays.prune(nowMs)
     for (const slot of this.#shared.takeFailedPools()) this.#unsettled.add(slot)
     for (const slot of this.#unsettled) {
       const pool = this.#poolsBySlot.get(slot)
@@ -227,7 +244,8 @@ export class MemberWatch {
   /** Closes the connections from before the pool had a gate, because they would outlast a switch. */
   #convert(pool: PoolPlan, idleSinceMs: number, nowMs: number): void {
     const { gate, members } = pool
-    const isPending = members.some(({ slot }) => !this.#shared.isCut(slot) || this.#shared.active(slot) > 0)
+    const isPending =
+      this.#strays.isClosing || members.some(({ slot }) => !this.#shared.isCut(slot) || this.#shared.active(slot) > 0)
     if (isPending) this.#converting.set(pool.slot, nowMs)
     for (const { slot } of members) this.#shared.cut(slot, true)
     if (gate !== undefined && (isPending || nowMs - idleSinceMs < convertMs)) return

@@ -19,7 +19,7 @@ export const GateCell = {
 
 export interface GatePlan {
   readonly cells: Int32Array
-  /** One value: the end of the node's lease, on the clock that all threads share. */
+  /** The end of the node's lease: on the monotonic clock that all threads share, and on the wall clock. */
   readonly untilMs: Float64Array
   /** For each member, a number that identifies its address and port. */
   readonly servers: readonly number[]
@@ -29,7 +29,7 @@ export interface GatePlan {
 export function grantFor({ cells, untilMs, servers }: GatePlan, member: number): number {
   const grant = Atomics.load(cells, GateCell.grant)
   const isActive = Atomics.load(cells, GateCell.server) === servers[member]
-  return isActive && sharedClockMs(performance.now()) < untilMs[0]! ? grant : 0
+  return isActive && sharedClockMs(performance.now()) < untilMs[0]! && Date.now() < untilMs[1]! ? grant : 0
 }
 
 /** The index of the member that may be used now, or -1. */
