@@ -17,7 +17,7 @@ import { createLab, openLab, type Lab } from '../lab/lab.ts'
 
 const run = promisify(execFile)
 const until = untilWith({ timeoutMs: 60_000, everyMs: 300, retriesErrors: true })
-const impossible = await whyNoHosts('nft', 'curl', 'mariadbd', 'mariadb', 'mariadb-install-db')
+const impossible = await whyNoHosts('nft', 'cc', 'curl', 'mariadbd', 'mariadb', 'mariadb-install-db')
 const servers = ['backend1', 'backend2', 'backend3'] as const
 const [a, b, c] = servers
 
@@ -102,6 +102,8 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   t.teardown(() => openLab({ name }).destroy())
   const lab = await createLab({ name })
   await makeHardware(lab)
+  const voters = ['node1', 'node2', 'witness'].map((id) => lab.node(id))
+  for (const node of voters) node.usesRunnerCache = true
   const { sql, start, kill } = await startDatabases(lab)
   await lab.startCluster({ document: documentOf(lab, 'db') })
   const nodes = [lab.node('node1'), lab.node('node2')]
@@ -165,7 +167,6 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   setHardware(lab, standby, { isStalled: true })
   t.is((await holder.api('PUT', '/pools/renamed/active-member', { member: b })).status, 200)
   await writesReach(b, 'while one disk is stalled')
-  const voters = [...nodes, lab.node('witness')]
   for (const node of voters) setHardware(lab, node, { isStalled: true })
   const change = holder.api('PUT', '/pools/renamed/active-member', { member: a })
   await writesReach(b, 'while all disks are stalled, for longer than a lease', nodes, 6000)

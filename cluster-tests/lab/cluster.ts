@@ -58,6 +58,8 @@ export class LabNode {
   /** The source tree that its next command runs, and the Node.js for it. Default: this one. */
   checkout: { readonly directory: string; readonly node: string } | undefined
   readonly #lab: Lab
+  /** Start from the test runner's compiled code even with simulated hardware, which is much faster. */
+  usesRunnerCache = false
 
   constructor(lab: Lab, host: LabHost) {
     this.#lab = lab
@@ -86,7 +88,7 @@ export class LabNode {
     const hardware = hardwareEnvironment(this.#lab, this.name)
     // With simulated storage faults the compile cache stays in the data directory, where they reach it as in
     // production.
-    const cache = Object.keys(hardware).length === 0 ? runnerEnvironment() : {}
+    const cache = this.usesRunnerCache || Object.keys(hardware).length === 0 ? runnerEnvironment() : {}
     const workers = isTest() || this.#lab.plan.kind === 'datacenter' ? ['--workers', String(defaultWorkers)] : []
     this.host.spawn(this.command('start', '--dir', this.directory, ...workers), {
       sharesSession: !hasRealTiming(),
