@@ -18,7 +18,8 @@ function keepWriting(host: string, port: number): void {
   const login = Buffer.concat([Buffer.alloc(32), Buffer.from('app\0\0')])
   login.writeUInt32LE(protocol41 | secureConnection)
   const insert = packet(0, Buffer.from(`\x03INSERT INTO app.log VALUES (UNIX_TIMESTAMP(NOW(6)), '${host}')`))
-  const socket = connect({ host, port, noDelay: true })
+  // Just after a partition, a new VIP holder does not yet know which waiting clients to reset.
+  const socket = connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: 1000 })
   let credit = 0
   const timer = setInterval(() => credit-- > 0 && socket.write(insert), 30)
   socket.once('data', () => socket.on('data', () => (credit = maxOutstanding)).write(packet(1, login)))
