@@ -214,6 +214,8 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
     async () => (await sql(b, "SELECT COUNT(*) FROM information_schema.processlist WHERE user = 'app'")) === '0',
   )
 
+  await passCheck(b)
+
   // The standby misses a switch, and is the only node to start after a power cut.
   const witness = lab.node('witness')
   standby.kill9Tree()
