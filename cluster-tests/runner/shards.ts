@@ -47,7 +47,7 @@ export const gate: readonly Shard[] = [
       'cluster-tests/examples/!(*.long|alarm-services|cluster|health-passive|pair).test.ts',
       'cluster-tests/interop/{nginx,import-nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
       'cluster-tests/interop/harmless/{complete,protections.system}.test.ts',
-      'cluster-tests/interop/waf/screen/core-rules.test.ts',
+      'cluster-tests/interop/waf/screen/{core-rules,history}.test.ts',
       'cluster-tests/interop/http3/gtlsclient.test.ts',
       'node/features/cache/service/workers.system.test.ts',
       'node/traffic/proxy/pool/new-clients.system.test.ts',

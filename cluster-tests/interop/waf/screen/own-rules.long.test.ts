@@ -64,10 +64,12 @@ wafTest('each variable has the values that it has in the library, in both phases
   }
 })
 
-const variables =
+const allVariables =
   words(`ARGS ARGS ARGS:a ARGS:B ARGS:/^a/ ARGS:'/a|b/' ARGS|!ARGS:a ARGS|!ARGS:/b$/ ARGS_NAMES|!ARGS:a &ARGS &ARGS:a
   ARGS_GET|ARGS_POST ARGS_NAMES ARGS_NAMES:a REQUEST_COOKIES|ARGS:a TX:a TX:A TX:b TX:0 TX:1 &TX:a TX:/^a/ ARGS:a|TX:a
   MATCHED_VAR MATCHED_VARS &MATCHED_VARS MATCHED_VAR_NAME REQUEST_BODY REQBODY_PROCESSOR REMOTE_ADDR`)
+/** Rules with these mostly become shortcuts. */
+const txVariables = words('TX:a TX:b TX:1 &TX:a &TX:b TX:a|TX:b ARGS:a ARGS:b MATCHED_VAR &MATCHED_VARS')
 const operators =
   String.raw`@rx ^(a)?(.),@rx (\d)$,a,@rx ^%{tx.a}$,@streq a,@streq a ,@streq %{tx.1},@streq %{ARGS.b},@contains b,
 @strmatch 1,@beginsWith A,@endsWith %{MATCHED_VAR},@within a ab 1,@eq 0,@eq 1,@gt 1,@ge %{tx.b},@le 1,@lt 0,@pm ab 2,@unconditionalMatch,
@@ -87,7 +89,7 @@ const directives = [
   'SecRuleUpdateTargetByTag x "REQUEST_COOKIES"',
 ]
 
-function randomRules(inputs: Inputs): string {
+function randomRules(inputs: Inputs, variables: readonly string[]): string {
   const condition = (): string =>
     `SecRule ${inputs.pick(variables)} "${inputs.pick(['', '', '!'])}${inputs.pick(operators)}"`
   const more = (): string => inputs.some(1, 3, () => inputs.pick(actions)).join(',')
@@ -111,13 +113,13 @@ wafTest('with random rules, the screen passes no request that the library refuse
   const value = (): string => inputs.pick(['a', 'A', 'ab', 'b', '1', '2', '-1', '+1x', '', 'a+', '\\a', '4294967297'])
   const pairs = (): string => inputs.some(0, 2, () => `${inputs.pick(['a', 'A', 'b', 'ab'])}=${value()}`).join('&')
   let passed = 0
-  for (let round = 0; round < 300; round++)
-    passed += expectAgreement(t, randomRules(inputs), 150, () => {
+  for (let round = 0; round < 600; round++)
+    passed += expectAgreement(t, randomRules(inputs, round < 300 ? allVariables : txVariables), 150, () => {
       const parts = inputs.pick<Parts>([{}, form(pairs()), json(JSON.stringify({ b: value() }))])
       const headers = { ...parts.headers, cookie: pairs(), 'x-hash2': inputs.below(16).toString(16) }
       return [{ ...parts, target: `/?${pairs()}`, headers }]
     })
-  t.true(passed > 10_000, String(passed))
+  t.true(passed > 20_000, String(passed))
 })
 
 wafTest('a text that PCRE matches has the required bytes of the pattern', async (t) => {

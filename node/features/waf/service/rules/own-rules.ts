@@ -21,6 +21,8 @@ export function transactionId(settings: RuleSettings, words: readonly string[]):
   return `${settings.paranoiaLevel}_${settings.anomalyThreshold}_${settings.maxArguments}_${words.join('_')}_`
 }
 
+export const paranoiaLevelOf = (id: string): number => id.charCodeAt(0) - 0x30
+
 /** The screen (`../screen/`) relies on these values. */
 const directives = `SecRuleEngine On
 SecRequestBodyAccess On

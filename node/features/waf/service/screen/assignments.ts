@@ -66,7 +66,7 @@ function assignmentOf(text: string, context: Context): Assignment {
   return (state) => {
     const key = keyOf(state)
     const value = expand(state)
-    if (removed !== undefined) state.tx.delete(key)
+    if (removed !== undefined) state.tx.set(key, undefined)
     else if (sign === '') state.tx.set(key, value)
     else {
       const before = state.tx.get(key)

@@ -1,6 +1,6 @@
 /** A rule with those chained to it, and what happens when all of them match. Parts compile when they first run. */
 import type { Action } from '../rules/syntax.ts'
-import { Condition } from './condition.ts'
+import { Condition, type RequestTest } from './condition.ts'
 import { idRange, type Link, type Phase } from './program.ts'
 import { selects, type Context, type RuleSelector, type State } from './state.ts'
 import { giveUp, Undecided } from './undecided.ts'
@@ -12,6 +12,8 @@ const withoutEffect = new Set('id phase t chain capture multimatch setvar pass l
 
 export class Chain {
   readonly id: number
+  /** False once a run has read anything but named TX variables, or has had a `ctl` action. */
+  hasUsedOnlyTx = true
   readonly #links: readonly Link[]
   readonly #phase: Phase
   readonly #index: number
@@ -36,15 +38,30 @@ export class Chain {
     for (let i = 0; i < this.#links.length; i++) {
       const condition = (this.#conditions[i] ??= this.#compile(this.#links[i]!))
       if (condition instanceof Undecided) throw condition
+      if (!condition.testsOnlyTx) this.hasUsedOnlyTx = false
       if (!condition.holds(state)) return this.#index + 1
+      if (!condition.assignsOnlyTx) this.hasUsedOnlyTx = false
     }
     if (this.#outcome === undefined) {
       // The library runs the actions of the last rule first.
       const actions = this.#links.toReversed().flatMap((link) => link.actions)
       this.#outcome = { effects: actions.flatMap((action) => effectOf(action) ?? []), next: this.#next(actions) }
     }
+    if (this.#outcome.effects.length > 0) this.hasUsedOnlyTx = false
     for (const effect of this.#outcome.effects) effect(state)
     return this.#outcome.next
+  }
+
+  /** Of the first rule. */
+  requestTest(): RequestTest | undefined {
+    if (this.#isRemoved) return undefined
+    const condition = (this.#conditions[0] ??= this.#compile(this.#links[0]!))
+    return condition instanceof Undecided ? undefined : condition.requestTest()
+  }
+
+  /** Replaces `run` when `requestTest` is known not to match. */
+  miss(state: State): void {
+    if (!this.#isRemovedFor(state)) state.clearMatches()
   }
 
   #compile(link: Link): Condition | Undecided {
@@ -90,14 +107,12 @@ function controlOf(text: string): Effect | undefined {
   const control = name.toLowerCase()
   // The library ignores this one.
   if (control === 'forcerequestbodyvariable') return undefined
-  if (control === 'requestbodyprocessor')
-    return (state) => {
-      state.request.useProcessor(argument.toUpperCase())
-      state.reads = []
-    }
+  if (control === 'requestbodyprocessor') return (state) => state.request.useProcessor(argument.toUpperCase())
   if (!control.startsWith(target === undefined ? 'ruleremoveby' : 'ruleremovetargetby')) giveUp(`ctl:${text}`)
   // With a target, the library reads only the first id of a range.
   const rules = control.endsWith('tag') ? argument : idRange(target === undefined ? argument : argument.split('-')[0]!)
   if (target === undefined) return (state) => void state.removedRules.push(rules)
-  return (state) => void state.removedTargets.push({ rules, target })
+  // One object for all requests, so that shortcuts can compare it.
+  const removal = { rules, target }
+  return (state) => void state.removedTargets.push(removal)
 }

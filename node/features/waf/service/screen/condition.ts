@@ -7,7 +7,7 @@ import { selects, type Context, type Match, type State } from './state.ts'
 import { giveUp } from './undecided.ts'
 import { ValueTest } from './value-test.ts'
 import type { Value } from './value.ts'
-import { hasMacro, isAlwaysEmpty, nameTest, readerOf, readSlotOf, type Reader } from './variables.ts'
+import { hasMacro, hasOnlyTxMacros, isAlwaysEmpty, nameTest, readerOf, readSlotOf, type Reader } from './variables.ts'
 
 interface Target {
   readonly variable: Variable
@@ -18,7 +18,17 @@ interface Target {
   exclusionTests: readonly ((name: Value) => boolean)[] | undefined
 }
 
+/** A rule that matches only if `test` matches a value of one of `targets`, whatever earlier rules have done. */
+export interface RequestTest {
+  readonly test: ValueTest
+  readonly targets: readonly Pick<Target, 'slot' | 'read'>[]
+}
+
 export class Condition {
+  /** Whether the test reads nothing but TX variables that it names. */
+  readonly testsOnlyTx: boolean
+  /** The same for the `setvar` actions. */
+  readonly assignsOnlyTx: boolean
   readonly #link: Link
   readonly #context: Context
   readonly #targets: readonly Target[]
@@ -48,6 +58,10 @@ export class Condition {
     })
     this.#test = operator && new ValueTest(operator, link, context)
     const argument = operator?.argument ?? ''
+    this.testsOnlyTx =
+      hasOnlyTxMacros(argument) &&
+      tested.every((one) => isAlwaysEmpty(one) || (one.name === 'TX' && !one.selector.startsWith('/')))
+    this.assignsOnlyTx = link.actions.every(({ name, value }) => name !== 'setvar' || hasOnlyTxMacros(value))
     const later = tested.slice(1).map(({ name }) => name)
     this.#hasFeedback =
       (has(link, 'setvar', 'capture') && (hasMacro(argument) || later.includes('TX'))) ||
@@ -55,12 +69,16 @@ export class Condition {
       later.some((name) => name.startsWith('MATCHED_'))
   }
 
+  requestTest(): RequestTest | undefined {
+    const [test, targets] = [this.#test, this.#targets]
+    return test?.dependsOnlyOnValue && targets.every(({ slot }) => slot >= 0) ? { test, targets } : undefined
+  }
+
   /** @throws Undecided */
   holds(state: State): boolean {
     const matches = this.#test === undefined ? [] : this.#find(this.#test, state)
     if (matches === undefined) {
-      if (state.matches.length > 0) state.matches = []
-      state.lastMatch = undefined
+      state.clearMatches()
       return false
     }
     this.#assignments ??= new Assignments(this.#link.actions, this.#context)

@@ -8,6 +8,8 @@ export class Phrases {
   readonly #phrases: string[] = []
   /** Those of fewer than three bytes. */
   readonly #short: string[] = []
+  /** By a first byte, a bit for each second byte modulo 32. It saves most reads of the larger table. */
+  readonly #pairs = new Int32Array(256)
   readonly #starts = new Uint8Array(2 ** tableBits / 8)
 
   constructor(phrases: readonly string[]) {
@@ -17,6 +19,7 @@ export class Phrases {
       else if (previous === undefined || !phrase.startsWith(previous)) {
         const slot = slotOf((phrase.charCodeAt(0) << 16) | (phrase.charCodeAt(1) << 8) | phrase.charCodeAt(2))
         this.#starts[slot >> 3]! |= 1 << (slot & 7)
+        this.#pairs[phrase.charCodeAt(0)]! |= 1 << (phrase.charCodeAt(1) & 31)
         this.#phrases.push(phrase)
       }
     }
@@ -24,9 +27,11 @@ export class Phrases {
 
   /** @param text in lower case */
   occurIn(text: string): boolean {
+    const pairs = this.#pairs
     const starts = this.#starts
     for (let i = 0, window = 0; i < text.length; i++) {
       window = ((window << 8) | text.charCodeAt(i)) & 0xff_ffff
+      if ((pairs[window >> 16]! & (1 << ((window >> 8) & 31))) === 0) continue
       const slot = slotOf(window)
       if (starts[slot >> 3]! & (1 << (slot & 7)) && i >= 2 && this.#startsAt(text, i - 2)) return true
     }

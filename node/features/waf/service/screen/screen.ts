@@ -1,6 +1,8 @@
 /** Proves that the library would neither score nor refuse a request, or leaves the request to it. See README.md. */
 import type { ModSecurity, Transaction } from '../library/library.ts'
+import { paranoiaLevelOf } from '../rules/own-rules.ts'
 import { Chain } from './chain.ts'
+import { PhaseRunner } from './phase-runner.ts'
 import { readProgram, type Program } from './program.ts'
 import { RequestVariables } from './request.ts'
 import { State, type Context } from './state.ts'
@@ -31,6 +33,9 @@ export interface LoadedRules {
 export class Screen {
   readonly #cache = new ValueCache()
   readonly #phases: readonly (readonly Chain[])[]
+  readonly #context: Context
+  /** One for each phase, by the paranoia level, which decides most of the rules that a request reaches. */
+  readonly #runners: (readonly PhaseRunner[] | undefined)[] = []
 
   /** @throws Undecided if no request can be screened with this library or these rules */
   constructor(library: ModSecurity, { text, dataFiles }: LoadedRules, transformations?: Transformations) {
@@ -47,6 +52,7 @@ export class Screen {
       readSlots: new Map(),
       nextTestId: () => tests++,
     }
+    this.#context = context
     this.#phases = program.phases.map((phase) =>
       phase.chains.map((_, index) => new Chain(phase, index, program.removed, context)),
     )
@@ -54,21 +60,24 @@ export class Screen {
 
   /** @returns undefined: the request is clean */
   check(transaction: Transaction): Referral | undefined {
-    let rule = 0
+    let state: State | undefined
     try {
-      const state = new State(new RequestVariables(transaction, this.#cache))
-      for (const chains of this.#phases) {
-        if (chains !== this.#phases[0]) {
-          rule = 0
-          state.request.readBody()
-          state.reads = []
-        }
-        for (let index = 0; index < chains.length; index = chains[index]!.run(state)) rule = chains[index]!.id
-      }
+      const runners = (this.#runners[paranoiaLevelOf(transaction.id)] ??= this.#phases.map(
+        (chains) => new PhaseRunner(chains, this.#context),
+      ))
+      state = new State(new RequestVariables(transaction, this.#cache))
+      runners[0]!.run(state)
+      state.rule = 0
+      state.request.readBody()
+      state.reads = []
+      runners[1]!.run(state)
       return undefined
     } catch (error) {
       // A bug must not cost the request its verdict. The error's message could quote the request.
-      return { rule, unsupported: error instanceof Undecided ? error.unsupported : (error as Error).name }
+      return {
+        rule: state?.rule ?? 0,
+        unsupported: error instanceof Undecided ? error.unsupported : (error as Error).name,
+      }
     }
   }
 }

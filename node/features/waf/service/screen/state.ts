@@ -2,6 +2,7 @@
 import type { Matchers } from '../library/matchers.ts'
 import type { Collection, RequestVariables } from './request.ts'
 import type { Transformations } from './transformations.ts'
+import { Tx } from './tx.ts'
 import { Value, type Captures, type ValueCache } from './value.ts'
 
 export interface Context {
@@ -44,18 +45,28 @@ export function selects(selector: RuleSelector, { id, tags }: RuleIdentity): boo
 
 export class State {
   readonly request: RequestVariables
-  /** By the name in lower case. */
-  readonly tx = new Map<string, Value>()
-  /** What rules have read of the request, by `Context.readSlots`. Cleared when the request's variables change. */
+  readonly tx = new Tx()
+  /** The id of the chain that is running. */
+  rule = 0
+  /** What rules have read of the request, by `Context.readSlots`. Cleared between the phases. */
   reads: (Collection | undefined)[] = []
   /** `MATCHED_VARS`. The library clears it only when a rule does not match. */
   matches: Match[] = []
   /** `MATCHED_VAR`; undefined if the screen does not know it. */
   lastMatch: Match | undefined
+  /** Calls of `clearMatches`. */
+  clearCount = 0
   readonly removedRules: RuleSelector[] = []
   readonly removedTargets: { readonly rules: RuleSelector; readonly target: string }[] = []
 
   constructor(request: RequestVariables) {
     this.request = request
+  }
+
+  /** The only effect of a rule that does not match. */
+  clearMatches(): void {
+    if (this.matches.length > 0) this.matches = []
+    this.lastMatch = undefined
+    this.clearCount++
   }
 }

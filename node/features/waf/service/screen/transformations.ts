@@ -51,11 +51,13 @@ export function createTransformations(decodeBase64: Transformation['apply']): Tr
 /** Rules share most of their transformations, so a value keeps the results. */
 export function transform(value: Value, { index, trigger, apply }: Transformation): Value | undefined {
   if (trigger !== undefined && !overlap(trigger, value.classes)) return value
-  const known = value.transformed?.[index]
-  if (known !== undefined) return known
+  for (let known = value.transformed; known !== undefined; known = known.next)
+    if (known.index === index) return known.result
   const text = apply(value.text)
   if (text === undefined) return undefined
-  return ((value.transformed ??= [])[index] = text === value.text ? value : new Value(text))
+  const result = text === value.text ? value : new Value(text)
+  value.transformed = { index, result, next: value.transformed }
+  return result
 }
 
 /** @returns -1 unless there are so many hexadecimal digits */

@@ -18,7 +18,7 @@ export class ValueTest {
   /** Pairs of `marks` and `others`: a value can match only if it overlaps each. */
   readonly #required: readonly number[] = []
   readonly #isMultiMatch: boolean
-  /** -1: the result depends on more than the value, and is not remembered. */
+  /** -1: the result depends on more than the value or is not modelled, and is not remembered. */
   readonly #id: number
 
   constructor(operator: Operator, rule: Pick<Rule, 'actions'>, context: Context) {
@@ -36,23 +36,25 @@ export class ValueTest {
       if (!(error instanceof Undecided)) throw error
       // Requests without the rule's variables can still be screened.
       this.#operator = () => giveUp(error.unsupported)
+      this.#id = -1
     }
     const triggers = this.#steps.map(({ trigger }) => trigger)
     this.#trigger = triggers.reduce((all, one) => all && one && union(all, one), classesOf(''))
   }
 
+  get dependsOnlyOnValue(): boolean {
+    return this.#id >= 0
+  }
+
   /** @throws Undecided */
   run(value: Value, state: State): Result {
-    const { misses } = value
     const id = this.#id
-    if (misses === undefined || id < 0) return this.#evaluate(value, state)
-    const word = id >> 5
-    while (misses.length <= word) misses.push(0)
-    if (misses[word]! & (1 << (id & 31))) return false
+    if (value.misses === undefined || id < 0) return this.#evaluate(value, state)
+    if (value.isKnownMiss(id)) return false
     const known = value.matches?.get(id)
     if (known !== undefined) return known
     const result = this.#evaluate(value, state)
-    if (result === false) misses[word]! |= 1 << (id & 31)
+    if (result === false) value.rememberMiss(id)
     else if (result !== undefined) (value.matches ??= new Map()).set(id, result)
     return result
   }

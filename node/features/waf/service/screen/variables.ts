@@ -37,7 +37,7 @@ export function readerOf(variable: Variable, context: Context): Reader {
 
 /** Where `State.reads` keeps a variable. -1: rules can change it. */
 export function readSlotOf({ prefix, name, selector }: Variable, { readSlots }: Context): number {
-  if (name === 'TX' || name.startsWith('MATCHED_')) return -1
+  if (name === 'TX' || name === 'REQBODY_PROCESSOR' || name.startsWith('MATCHED_')) return -1
   const key = `${prefix}${name}:${selector}`
   if (!readSlots.has(key)) readSlots.set(key, readSlots.size)
   return readSlots.get(key)!
@@ -67,11 +67,12 @@ function collectionReader({ name, selector }: Variable, context: Context): Reade
     : ({ request }) => collectionOf(request)
   if (selector === '') return whole
   const isSelected = nameTest(selector, context)
+  const length = selector.startsWith('/') ? undefined : selector.length
   return (state) => {
     const { names, values } = whole(state)
     let found = nothing
     for (let i = 0; i < names.length; i++) {
-      if (!isSelected(names[i]!)) continue
+      if ((length !== undefined && names[i]!.text.length !== length) || !isSelected(names[i]!)) continue
       if (found === nothing) found = { names: [names[i]!], values: [values[i]!] }
       else {
         found.names.push(names[i]!)
@@ -129,6 +130,8 @@ function patternTest(selector: string, { matchers }: Context): (key: string) => 
 }
 
 export const hasMacro = (text: string): boolean => text.includes('%{')
+
+export const hasOnlyTxMacros = (text: string): boolean => !/%\{(?!tx[.:]\w)/i.test(text)
 
 /** A text with macros such as `%{tx.limit}`. @throws Undecided */
 export function templateOf(text: string, context: Context): Template {
