@@ -1,6 +1,7 @@
 /**
  * CPU per request of the WAF, engine processes included, against Debian's nginx with ModSecurity and the same rules.
- * Each proxy has one core. `npm run bench -- waf [--seconds 2] [--rounds 3] [--rules CRS.tar.gz]`
+ * Each proxy has one core.
+ * `npm run bench -- waf [--case page,form,JSON,blocked] [--seconds 2] [--rounds 3] [--rules CRS.tar.gz]`
  */
 import { execFileSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
@@ -20,13 +21,17 @@ import { wafScript, type WafCase } from '../../interop/waf/wrk-scripts.ts'
 
 /** Against nginx, and for a request that the screen refers, against Haechi without the screen. */
 const limits = { screened: 0.2, referred: 1.15 }
+const allCases: readonly WafCase[] = ['page', 'form', 'JSON', 'blocked']
 const { values } = parseArgs({
   options: {
+    case: { type: 'string', default: allCases.join() },
     seconds: { type: 'string', default: '2' },
     rounds: { type: 'string', default: '3' },
     rules: { type: 'string' },
   },
 })
+const cases = values.case.split(',') as WafCase[]
+if (!cases.every((kind) => allCases.includes(kind))) throw new Error(`--case: choose from ${allCases.join(', ')}`)
 
 interface Side {
   readonly name: string
@@ -43,18 +48,18 @@ function totalCpuUs(pid: number): number {
   return childrenOf(pid).reduce((sum, child) => sum + totalCpuUs(child), user + system)
 }
 
-/** Waits until both engines have loaded their rules, which is when they have both seccomp filters. */
-async function enginesReady(pid: number): Promise<void> {
+/** Waits until an engine has loaded its rules, which is when it has both seccomp filters. */
+async function engineReady(pid: number): Promise<void> {
   const filtersOf = (one: number): number =>
     Number(/Seccomp_filters:\s*(\d+)/.exec(readFileSync(`/proc/${one}/status`, 'utf8'))?.[1])
-  await until('both engines are ready', () => {
+  await until('an engine is ready', () => {
     const engines = childrenOf(pid)
     // On a busy machine, their low priority would leave so few requests that the idle cost of a node decides the
     // result.
     if (process.getuid?.() === 0)
       for (const engine of engines)
         for (const thread of readdirSync(`/proc/${engine}/task`)) setPriority(Number(thread), 0)
-    return engines.filter((engine) => filtersOf(engine) === filtersOf(pid) + 2).length === 2
+    return engines.some((engine) => filtersOf(engine) === filtersOf(pid) + 2)
   })
 }
 
@@ -117,7 +122,7 @@ async function startHaechi(name: string, screen: boolean): Promise<Side> {
     const main = join(import.meta.dirname, '../../../node/cli/main.ts')
     return [process.execPath, main, 'run', '--config', file, '--files', files, '--workers', '1']
   })
-  await enginesReady(side.child.pid!)
+  await engineReady(side.child.pid!)
   return side
 }
 
@@ -134,10 +139,12 @@ try {
   ])
   const haechi = await startHaechi('Haechi', true)
   await measure(nginx, 'page', 1)
-  for (const kind of ['page', 'form', 'JSON'] as const) await compare(kind, haechi, nginx, limits.screened)
-  const unscreened = await startHaechi('without the screen', false)
-  for (let i = 0; i < 2; i++) await warmUp(unscreened, 'blocked')
-  await compare('blocked', haechi, unscreened, limits.referred)
+  for (const kind of cases) if (kind !== 'blocked') await compare(kind, haechi, nginx, limits.screened)
+  if (cases.includes('blocked')) {
+    const unscreened = await startHaechi('without the screen', false)
+    for (let i = 0; i < 2; i++) await warmUp(unscreened, 'blocked')
+    await compare('blocked', haechi, unscreened, limits.referred)
+  }
   const sizes = childrenOf(haechi.child.pid!).map((pid) => (residentBytes(pid) / 2 ** 20).toFixed(0))
   console.log(`resident memory of the engines: ${sizes.join(' and ')} MiB`)
 } finally {

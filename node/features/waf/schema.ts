@@ -113,7 +113,8 @@ const WafEngine = Type.Object(
       minimum: 1,
       maximum: 64,
       default: wafEngineDefaults.processes,
-      description: 'Engine processes per node and rule set. Each uses at most one core.',
+      description:
+        'Engine processes per node and rule set. Half of them, rounded down, run only under load. Each uses at most one core.',
     }),
     screen: OptionalField(
       Type.Boolean({

@@ -72,7 +72,7 @@ export const en = {
     },
     exclusions: { rule: ['Rule ID'], tag: ['Tag'], path: ['Path'], target: ['Target'] },
     wafEngine: {
-      processes: ['WAF processes', 'Per node and rule set.'],
+      processes: ['WAF processes', 'Per node and rule set. Half of them run only under load.'],
       screen: ['WAF screen', 'Requests that no rule can match skip the full inspection.'],
       maxQueuedRequests: ['WAF queue length', 'Per worker and rule set.'],
       maxQueuedBytes: ['WAF queue size', 'Total size of the queued requests.'],

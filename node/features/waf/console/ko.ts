@@ -73,7 +73,7 @@ export const ko: typeof en = {
     },
     exclusions: { rule: ['규칙 ID'], tag: ['태그'], path: ['경로'], target: ['대상'] },
     wafEngine: {
-      processes: ['WAF 프로세스', '노드 및 규칙 세트당 개수입니다.'],
+      processes: ['WAF 프로세스', '노드 및 규칙 세트당 개수입니다. 절반은 부하가 높을 때만 실행됩니다.'],
       screen: ['WAF 사전 검사', '어떤 규칙에도 일치할 수 없는 요청은 전체 검사를 건너뜁니다.'],
       maxQueuedRequests: ['WAF 대기열 길이', '워커 및 규칙 세트당 요청 수입니다.'],
       maxQueuedBytes: ['WAF 대기열 크기', '대기 중인 요청의 전체 크기입니다.'],

@@ -7,6 +7,13 @@ const startWaitMs = 20_000
 /** An engine that has not responded so long after a request's time limit is not merely slow. */
 const stuckAfterMs = 15_000
 const reconnectMs = 500
+/** A request without a verdict after so long, or after half of its time limit, calls for more engines. */
+const slowAfterMs = 250
+/** Small requests that are already waiting go to an engine together, which saves switches between the processes. */
+const maxBatchRequests = 8
+const maxBatchBytes = 8192
+
+const readBuffer = Buffer.allocUnsafeSlow(4096)
 
 export interface Inspection {
   readonly frame: Buffer
@@ -37,14 +44,16 @@ interface Backlog {
   bytes: number
 }
 
-/** It carries one request at a time, so that a slow one holds up no other of this worker. */
+/** It carries one batch at a time, so that later requests can go to whichever engine is free first. */
 interface Link {
   readonly path: string
   readonly socket: Socket
-  /** Also after its exchange has ended: the response is still to come. */
-  entry: Entry | undefined
+  /** Those whose verdicts are still to come, even if their exchanges have ended. */
+  readonly entries: Entry[]
+  /** Of the batch, or of its latest verdict. */
   sentMs: number
   policy: string
+  /** latin1 */
   response: string
 }
 
@@ -63,7 +72,7 @@ export class EngineQueue {
   }
 
   get isBusy(): boolean {
-    return this.#open.size > 0 || [...this.#links.values()].some((link) => link.entry !== undefined)
+    return this.#open.size > 0 || [...this.#links.values()].some((link) => link.entries.length > 0)
   }
 
   /** @param state undefined: the rule set is no longer used */
@@ -96,22 +105,26 @@ export class EngineQueue {
     this.#dequeue(entry)
   }
 
-  /** Ends the requests whose time is up. */
-  sweep(nowMs: number): void {
+  /** Ends the requests whose time is up. @returns whether the engines are too slow */
+  sweep(nowMs: number): boolean {
+    let isSlow = false
     for (const entry of this.#open.values()) {
-      if (this.#state.phase === 'starting' && nowMs - entry.addedMs < startWaitMs)
-        entry.deadlineMs = nowMs + entry.inspection.timeoutMs
+      const { timeoutMs } = entry.inspection
+      isSlow ||= nowMs - (entry.deadlineMs - timeoutMs) >= Math.min(slowAfterMs, timeoutMs / 2)
+      if (this.#state.phase === 'starting' && nowMs - entry.addedMs < startWaitMs) entry.deadlineMs = nowMs + timeoutMs
       else if (nowMs >= entry.deadlineMs) {
         const isWaiting = this.#backlogOf(entry.inspection).entries.has(entry)
         this.#finish(entry, this.#state.engines.length === 0 && isWaiting ? 'unavailable' : 'timeout')
       }
     }
     for (const link of this.#links.values()) {
-      if (link.entry === undefined || nowMs - link.sentMs < link.entry.inspection.timeoutMs + stuckAfterMs) continue
+      const [entry] = link.entries
+      if (entry === undefined || nowMs - link.sentMs < entry.inspection.timeoutMs + stuckAfterMs) continue
       link.sentMs = nowMs
       this.#onStuck(link.path)
     }
     this.#dispatch()
+    return isSlow && this.#state.phase === 'running'
   }
 
   #backlogOf(inspection: Inspection): Backlog {
@@ -136,7 +149,7 @@ export class EngineQueue {
     inspection.finish(outcome)
   }
 
-  /** Gives each idle engine a request, and closes idle connections to retired engines. */
+  /** Gives each idle engine a batch, and closes idle connections to retired engines. */
   #dispatch(): void {
     const { engines } = this.#state
     if (engines.some(({ path }) => !this.#links.has(path)) && performance.now() - this.#connectedMs >= reconnectMs) {
@@ -145,7 +158,7 @@ export class EngineQueue {
     }
     let idle: Link[] | undefined
     for (const link of this.#links.values()) {
-      if (link.entry !== undefined) continue
+      if (link.entries.length > 0) continue
       if (engines.some(({ path }) => path === link.path)) (idle ??= []).push(link)
       else {
         this.#links.delete(link.path)
@@ -158,49 +171,68 @@ export class EngineQueue {
   }
 
   #sendTo(idle: Link[], backlog: Backlog): void {
-    for (const entry of backlog.entries) {
+    while (idle.length > 0 && backlog.entries.size > 0) {
+      const share = Math.ceil(backlog.entries.size / this.#links.size)
       // At random, because other workers use the same engines.
       const [link] = idle.splice(Math.floor(Math.random() * idle.length), 1)
-      if (link === undefined) return
-      this.#send(link, entry)
+      this.#send(link!, backlog, Math.min(share, maxBatchRequests))
     }
   }
 
-  #send(link: Link, entry: Entry): void {
-    const { frame, policy } = entry.inspection
-    this.#dequeue(entry)
-    link.entry = entry
+  #send(link: Link, backlog: Backlog, maxRequests: number): void {
+    const frames: Buffer[] = []
+    let bytes = 0
+    for (const entry of backlog.entries) {
+      const { frame, policy } = entry.inspection
+      // A retry goes alone, so that a request that crashes engines takes no other with it twice.
+      bytes += entry.isRetry ? Infinity : frame.length
+      if (frames.length === maxRequests || (frames.length > 0 && bytes > maxBatchBytes)) break
+      this.#dequeue(entry)
+      link.entries.push(entry)
+      frames.push(policy === link.policy ? frame : withPolicy(frame, policy))
+      link.policy = policy
+    }
     link.sentMs = performance.now()
-    link.socket.write(policy === link.policy ? frame : withPolicy(frame, policy))
-    link.policy = policy
+    link.socket.write(frames.length === 1 ? frames[0]! : Buffer.concat(frames))
   }
 
   #connect({ path, token }: EngineAddress): void {
-    const socket = connect(path).setEncoding('utf8').unref()
-    const link: Link = { path, socket, entry: undefined, sentMs: 0, policy: '', response: '' }
+    // `onread` saves an allocation and the stream's events for each response.
+    const callback = (length: number): boolean => {
+      this.#received(link, readBuffer.toString('latin1', 0, length))
+      return true
+    }
+    const socket = connect({ path, onread: { buffer: readBuffer, callback } }).unref()
+    const link: Link = { path, socket, entries: [], sentMs: 0, policy: '', response: '' }
     this.#links.set(path, link)
     socket.write(token)
-    socket.on('data', (text: string) => this.#received(link, text))
     socket.on('error', () => undefined).on('close', () => this.#closed(link))
   }
 
   #received(link: Link, text: string): void {
-    const { entry } = link
-    link.response += text
-    if (entry === undefined || !text.endsWith('\n')) return
-    const finding = link.response === '\n' ? undefined : (JSON.parse(link.response) as Finding)
-    link.response = ''
-    link.entry = undefined
+    const lines = link.response + text
+    const verdicts: [Entry, Finding | undefined][] = []
+    let start = 0
+    for (let end: number; (end = lines.indexOf('\n', start)) >= 0; start = end + 1) {
+      const line = lines.slice(start, end)
+      const finding = line.startsWith('{') ? (JSON.parse(Buffer.from(line, 'latin1').toString()) as Finding) : undefined
+      const [entry] = link.entries.splice(finding === undefined ? Number(line) : 0, 1)
+      if (entry !== undefined) verdicts.push([entry, finding])
+    }
+    link.response = lines.slice(start)
+    link.sentMs = performance.now()
     this.#dispatch()
-    this.#finish(entry, finding)
+    for (const [entry, finding] of verdicts) this.#finish(entry, finding)
+  }
+
+  #closed(link: Link): void {
+    if (this.#links.get(link.path) === link) this.#links.delete(link.path)
+    this.#connectedMs = performance.now()
+    for (const entry of link.entries) if (this.#open.has(entry.inspection)) this.#retry(entry)
   }
 
   /** The request may not be what ended the engine, so it gets one more try if it has time left. */
-  #closed(link: Link): void {
-    const { entry } = link
-    if (this.#links.get(link.path) === link) this.#links.delete(link.path)
-    this.#connectedMs = performance.now()
-    if (entry === undefined || !this.#open.has(entry.inspection)) return
+  #retry(entry: Entry): void {
     if (performance.now() >= entry.deadlineMs) return this.#finish(entry, 'timeout')
     if (entry.isRetry || this.#state.phase === 'failed') return this.#finish(entry, 'unavailable')
     entry.isRetry = true

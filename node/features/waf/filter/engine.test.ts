@@ -18,9 +18,8 @@ async function start(t: ExecutionContext, waf: object = {}, maxQueuedBytes = 100
     let bytes = Buffer.alloc(0)
     link = socket.on('data', (chunk: Buffer) => {
       bytes = Buffer.concat([bytes, chunk])
-      if (bytes.length < frameLength(bytes)) return
-      requests.push(decodeRequest(bytes))
-      bytes = Buffer.alloc(0)
+      for (; bytes.length >= frameLength(bytes); bytes = bytes.subarray(frameLength(bytes)))
+        requests.push(decodeRequest(bytes.subarray(0, frameLength(bytes))))
     })
   })
   const path = `\0haechi-test-${randomUUID()}`
@@ -49,8 +48,40 @@ async function start(t: ExecutionContext, waf: object = {}, maxQueuedBytes = 100
     proxy.last.connects()
     return request
   }
-  return { proxy, judge, admit }
+  return { proxy, judge, admit, requests, link: link! }
 }
+
+async function startWithBatch(t: ExecutionContext) {
+  const site = await start(t)
+  const clients = ['/first', '/a', '/b'].map((path) => {
+    const client = site.proxy.client()
+    client.receives(`GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`)
+    return client
+  })
+  await site.judge('attack')
+  await until('the engine has both waiting requests', () => site.requests.length === 2)
+  return { ...site, clients }
+}
+
+test('a later request of a batch can pass before an earlier one has its verdict', async (t) => {
+  const { proxy, link, clients } = await startWithBatch(t)
+  link.write('1\n{"score":5,')
+  await until('one is forwarded', () => proxy.connections.length > 0)
+  proxy.last.connects()
+  t.regex(proxy.last.sent, /^GET \/b /)
+  link.write('"rules":[]}\n')
+  await until('the other is refused', () => clients[1]!.sent.startsWith('HTTP/1.1 403 '))
+  t.is(proxy.connections.length, 1)
+})
+
+test('after a crash, the requests of a batch are retried one at a time', async (t) => {
+  const { link, requests, judge } = await startWithBatch(t)
+  requests.length = 0
+  link.destroy()
+  t.is((await judge()).target, '/a')
+  t.is(requests.length, 0)
+  t.is((await judge()).target, '/b')
+})
 
 test('requests in detect mode get an engine after all others, and do not fill their queue', async (t) => {
   const { proxy, judge } = await start(t)

@@ -1,6 +1,7 @@
 /**
  * The messages between proxy workers, WAF engines and the WAF service. A worker sends an engine a frame per request,
- * and gets one line back: empty if the request may pass, else a `Finding` as JSON.
+ * and gets one line back. For the oldest request without a verdict, that is empty if the request may pass, or else a
+ * `Finding` as JSON. A number lets a later request pass: it counts the older ones that still have no verdict.
  */
 import type { WafExclusion } from '../schema.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
@@ -65,6 +66,7 @@ export interface WafChannel {
   readonly toWorker: never
   readonly toService:
     | { readonly type: 'stuck'; readonly path: string }
+    | { readonly type: 'slow'; readonly ruleSet: string }
     | {
         readonly type: 'report'
         /** By listener, since the last report. */

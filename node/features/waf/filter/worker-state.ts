@@ -73,7 +73,8 @@ export class WorkerState {
   }
 
   #tick(): void {
-    for (const queue of this.#queues.values()) queue.sweep(performance.now())
+    for (const [ruleSet, queue] of this.#queues)
+      if (queue.sweep(performance.now())) this.#channel.post({ type: 'slow', ruleSet })
     if (this.#counts.size > 0) {
       this.#channel.post({ type: 'report', counts: this.#counts, events: this.#events })
       this.#counts = new Map()

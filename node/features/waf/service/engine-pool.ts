@@ -1,4 +1,5 @@
 /** A rule set's engine processes: starts them, restarts them with back-off, and replaces them when rules change. */
+import { availableParallelism } from 'node:os'
 import { wafMessages } from '../messages/en.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { Log } from '../../../observe/log.ts'
@@ -15,6 +16,8 @@ const restartDelaysMs = [0, 0, 250, 1000, 2000, 5000, 10_000, 30_000]
 const stableMs = 10_000
 /** So many failures in a row are a crash loop. */
 const crashLoopFailures = 3
+/** The engines that load has started end after so long without it. */
+const scaleDownSeconds = 300
 
 /** What engines have loaded. Engines of different programs run side by side until one of the new ones is ready. */
 export interface Program {
@@ -53,7 +56,8 @@ export class EnginePool {
   #tally = new ScreenTally()
   /** Keeps the screen off until the rule file or the setting changes. */
   #disagreement: Message | undefined
-  #size = 0
+  #maxSize = 0
+  #secondsSinceLoad = Infinity
   /** Of `#program`. */
   readonly #current = new Set<EngineProcess>()
   /** Of an earlier program; they serve until one of the current ones is ready. */
@@ -107,8 +111,8 @@ export class EnginePool {
   }
 
   /** The caller publishes `state` afterwards. */
-  configure(program: Program, size: number): void {
-    if (keyOf(program) === keyOf(this.#program) && size === this.#size) return
+  configure(program: Program, maxSize: number): void {
+    if (keyOf(program) === keyOf(this.#program) && maxSize === this.#maxSize) return
     for (const engine of this.#current)
       if (engine.address === undefined) this.#retire(engine)
       else this.#previous.add(engine)
@@ -117,12 +121,33 @@ export class EnginePool {
     this.#program = program
     this.#tally = new ScreenTally()
     this.#enforceScreenOff()
-    this.#size = size
+    this.#maxSize = maxSize
     this.#failuresInRow = 0
     this.#hasServed = this.#previous.size > 0
     this.#problem = undefined
     this.#repeatedCrash = undefined
     this.#fillAfter(0)
+  }
+
+  /** Starts the second half of the engines, or keeps it running. */
+  scaleUp(): void {
+    const size = this.#size
+    this.#secondsSinceLoad = 0
+    // If an engine is missing, its start is pending, and the back-off holds.
+    if (this.#size === size || this.#current.size < size) return
+    this.#failuresInRow = 0
+    this.#repeatedCrash = undefined
+    this.#fillAfter(0)
+  }
+
+  everySecond(): void {
+    if (++this.#secondsSinceLoad !== scaleDownSeconds) return
+    const spare = [...this.#current].slice(this.#size)
+    for (const engine of spare) this.#current.delete(engine)
+    // No further start would clear the failure of a spare engine.
+    if (this.#current.size === this.#size && this.status.state === 'ready') this.#problem = undefined
+    this.#onChange()
+    for (const engine of spare) this.#retire(engine)
   }
 
   /** Kills the engine with this socket, if it is one of this pool. */
@@ -138,6 +163,10 @@ export class EnginePool {
     this.#previous.clear()
     for (const engine of all) engine.kill()
     await Promise.all(all.map(({ ended }) => ended))
+  }
+
+  get #size(): number {
+    return this.#secondsSinceLoad < scaleDownSeconds ? this.#maxSize : Math.ceil(this.#maxSize / 2)
   }
 
   #all(): EngineProcess[] {
@@ -206,6 +235,9 @@ export class EnginePool {
       {
         onReady: () => this.#ready(engine),
         onScreenReport: (report) => this.#screenReported(engine, report),
+        onBusy: () => {
+          if (availableParallelism() > Math.ceil(this.#maxSize / 2)) this.scaleUp()
+        },
         onEnd: (_engine, cause) => this.#ended(engine, cause),
       },
     )
@@ -233,6 +265,8 @@ export class EnginePool {
     this.#retired.delete(engine)
     if (!this.#current.delete(engine) && !this.#previous.delete(engine)) return
     this.failures++
+    // What has ended one engine may end the next, and another one should be ready by then.
+    if (engine.address !== undefined) this.#secondsSinceLoad = 0
     // A signal during the start says nothing about the rules, unless it happens again.
     const isCrash = cause.code === wafMessages.engineEnded({ cause: '' }).code && this.#failuresInRow < 2
     this.#failed(cause, engine.address === undefined && !isCrash)

@@ -20,6 +20,8 @@ const allocatorSettings = 'glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:g
 export interface EngineEvents {
   onReady(engine: EngineProcess): void
   onScreenReport?(report: ScreenReport): void
+  /** It has used most of a core for a second. */
+  onBusy?(): void
   /** Exactly once, and never during the constructor. */
   onEnd(engine: EngineProcess, cause: Message): void
 }
@@ -74,7 +76,7 @@ export class EngineProcess {
       const args = [
         '--disable-sigusr1',
         '--disable-warning=ExperimentalWarning',
-        '--max-semi-space-size=2',
+        '--max-semi-space-size=1',
         '--expose-gc',
         '--v8-pool-size=1',
         program,
@@ -107,7 +109,10 @@ export class EngineProcess {
   }
 
   #reported(report: EngineReport, events: EngineEvents): void {
-    if ('screen' in report) return events.onScreenReport?.(report.screen)
+    if ('screen' in report) {
+      if (report.isBusy) events.onBusy?.()
+      return events.onScreenReport?.(report.screen)
+    }
     if ('problem' in report) return void (this.#cause = report.problem)
     clearTimeout(this.#timer)
     this.address = report.address

@@ -1,6 +1,6 @@
-/** The screen in real engines: its status, its metrics, its setting, and a disagreement with the library. */
+/** The screen in real engines: its status, its metrics, its setting, a disagreement, batches and scaling. */
 import { once } from 'node:events'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -20,7 +20,10 @@ async function startSite(t: ExecutionContext) {
   const member = createServer((_request, response) => response.end())
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close().closeAllConnections())
-  const proxy = await startServiceProxy(2, { log: () => undefined })
+  const pids: number[] = []
+  const proxy = await startServiceProxy(2, {
+    log: (_level, _text, fields) => void (fields?.['engine'] && pids.push(Number(fields['engine']))),
+  })
   t.teardown(() => proxy.stop())
   const bytes = await ruleSetArchive({ 'rules/a.conf': rules })
   const content = { read: async () => bytes, readSync: () => bytes }
@@ -30,11 +33,14 @@ async function startSite(t: ExecutionContext) {
   const listener = { waf: { ruleSet: 'own', inspectionTimeout: '60s' } }
   const document = proxy.test.document([(member.address() as AddressInfo).port], { listener }) as object
   return {
+    pids,
+    service,
+    status,
     async configure(wafEngine: { processes: number; screen?: boolean }) {
       await proxy.test.apply({ ...document, wafEngine })
       await until('the engines are ready', async () => {
         const { state, engines } = await status()
-        return state === 'ready' && engines === wafEngine.processes
+        return state === 'ready' && engines >= Math.ceil(wafEngine.processes / 2)
       })
       // The workers confirm a table after they have learned of the engines.
       await proxy.test.apply({ ...document, wafEngine })
@@ -77,6 +83,34 @@ wafTest(
   },
 )
 
+wafTest('concurrent clean, referred and refused requests each get their own verdict', async (t) => {
+  const site = await startSite(t)
+  await site.configure({ processes: 1 })
+  const queries = Array.from({ length: 200 }, (_, i) => ['a=1', 'a=forbidden', 'b=1', 'a=2', 'a=forbidden'][i % 5]!)
+  t.deepEqual(
+    await Promise.all(queries.map((query) => site.get(query))),
+    queries.map((query) => (query === 'a=forbidden' ? 403 : 200)),
+  )
+})
+
+wafTest('the second engine starts when a request waits, and ends after five minutes without load', async (t) => {
+  const site = await startSite(t)
+  await site.configure({ processes: 2 })
+  const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim().split(' ')
+  t.is(children.filter((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('engine/main')).length, 1)
+  process.kill(site.pids[0]!, 'SIGSTOP')
+  const waiting = site.get('a=forbidden')
+  await until('a second engine is ready', async () => (await site.status()).engines === 2)
+  process.kill(site.pids[0]!, 'SIGCONT')
+  t.is(await waiting, 403)
+  await site.screenAfter(1)
+  for (let second = 0; second < 300; second++) site.service.everySecond()
+  t.is((await site.status()).engines, 1)
+  await until('it has ended', () => !existsSync(`/proc/${site.pids[1]}`))
+  t.is(await site.get('a=1'), 200)
+  t.regex(site.metrics(), /engine_failures_total\{rule_set="own"\} 0\n/)
+})
+
 wafTest('a disagreement blocks the sample, turns the screen off in all engines and degrades the node', async (t) => {
   const { execPath } = process
   const directory = mkdtempSync(join(tmpdir(), 'haechi-waf-'))
@@ -93,7 +127,7 @@ String.prototype.endsWith = function (end, at) { return end !== 'forbidden' && e
   })
   const site = await startSite(t)
   process.execPath = join(directory, 'node')
-  await site.configure({ processes: 2 })
+  await site.configure({ processes: 3 })
   t.is(await site.get('a=forbidden'), 403)
   t.is((await site.screenAfter(1)).state, 'failed')
   t.regex(site.problems().join(), /^WAF own: the screen passed a request that matches rule 1,/)

@@ -53,7 +53,8 @@ export class WafService implements Service {
       if (message.type === 'report') {
         this.#activity.add(message.counts, message.events)
         this.#events.add(message.events)
-      } else for (const pool of this.#pools.values()) pool.killStuck(message.path)
+      } else if (message.type === 'slow') this.#pools.get(message.ruleSet)?.scaleUp()
+      else for (const pool of this.#pools.values()) pool.killStuck(message.path)
     }
     files.onChange(() => this.#configurePools())
     context.peers.listen('waf-status', () => this.#localStatus())
@@ -84,6 +85,7 @@ export class WafService implements Service {
   everySecond(): void {
     this.#events.everySecond()
     for (const [name, pool] of this.#pools) {
+      pool.everySecond()
       const seconds = this.#used.has(name) ? 0 : (this.#unusedSeconds.get(name) ?? 0) + 1
       this.#unusedSeconds.set(name, seconds)
       if (seconds < lingerSeconds) continue

@@ -40,6 +40,9 @@ export function preparePolicy(policy: Policy): PreparedPolicy {
   return { ...policy, keys }
 }
 
+/** Runs the library. @returns undefined: the request may pass */
+export type FullInspection = () => Finding | undefined
+
 export class Inspector {
   readonly version: string
   /** The first rule that has no effect. An upload with one is refused, but a stored rule set must still load. */
@@ -92,17 +95,24 @@ export class Inspector {
     return undefined
   }
 
-  /** @returns undefined: the request may pass. The process ends if this takes more CPU time than the policy allows. */
-  inspect(request: EngineRequest, policy: PreparedPolicy): Finding | undefined {
+  /**
+   * The process ends if this, or the returned function, takes more CPU time than the policy allows.
+   * @returns undefined: the request may pass
+   */
+  screen(request: EngineRequest, policy: PreparedPolicy): FullInspection | undefined {
     const path = request.target.split('?', 1)[0]!
     limitCpuTime(policy.timeoutMs + compileMarginMs)
     const transaction = transactionOf(request, policy, path)
     const result = this.screening.check(transaction)
-    if (result === 'clean') return void limitCpuTime(0)
+    limitCpuTime(0)
+    return result === 'clean' ? undefined : () => this.#inspect(transaction, policy, path, result === 'sample')
+  }
+
+  #inspect(transaction: Transaction, policy: Policy, path: string, isSample: boolean): Finding | undefined {
     limitCpuTime(policy.timeoutMs + cpuMarginMs)
     const { denied, logLines } = this.#library.inspect(transaction)
     limitCpuTime(0)
-    if (result === 'sample') {
+    if (isSample) {
       const [report] = logLines.flatMap((line) => readReport(this.#marker, line) ?? [])
       if (denied || report !== undefined) this.screening.reportDisagreement(report?.id ?? 0)
     }

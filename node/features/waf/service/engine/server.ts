@@ -10,7 +10,7 @@ import { MessageError, type Message } from '../../../../../messages/message.ts'
 import { decodeRequest, frameLength, type EngineAddress, type Policy } from '../../filter/protocol.ts'
 import { readUpload, readInstalled } from '../rules/source.ts'
 import type { ScreenReport } from '../screen/tally.ts'
-import { Inspector, preparePolicy, type PreparedPolicy } from './inspector.ts'
+import { Inspector, preparePolicy, type FullInspection, type PreparedPolicy } from './inspector.ts'
 
 export interface EngineSetup {
   /** Undefined: the installed rule set. */
@@ -23,7 +23,7 @@ export interface EngineSetup {
   readonly usesScreen: boolean
 }
 
-/** A line of JSON. The first says whether the rules have loaded, and the others are about the screen. */
+/** A line of JSON. The first says whether the rules have loaded, and the others are about the screen and the load. */
 export type EngineReport =
   | {
       readonly address: EngineAddress
@@ -31,16 +31,23 @@ export type EngineReport =
       readonly warning: Message | undefined
       readonly unscreenable: string | undefined
     }
-  | { readonly screen: ScreenReport }
+  | { readonly screen: ScreenReport; readonly isBusy: boolean }
   | { readonly problem: Message }
 
 /** For a connection to send the token. */
 const tokenTimeoutMs = 60_000
 const reportDelayMs = 1000
+/** CPU time since the previous report, from which an engine counts as busy. */
+const busyMs = 0.75 * reportDelayMs
 /** While requests arrive. */
 const trimIntervalMs = 30_000
 
 const report = (what: EngineReport): boolean => process.stdout.write(`${JSON.stringify(what)}\n`)
+
+function cpuMs(): number {
+  const { user, system } = process.threadCpuUsage()
+  return (user + system) / 1000
+}
 
 export async function runEngine(): Promise<void> {
   const { upload, name, exclusions, usesScreen } = deserialize(await buffer(process.stdin)) as EngineSetup
@@ -58,6 +65,7 @@ export async function runEngine(): Promise<void> {
     const { version, warning, screening } = inspector
     let timer: NodeJS.Timeout | undefined
     let trimTimer: NodeJS.Timeout | undefined
+    let reportedCpuMs = 0
     const trim = (): void => {
       trimTimer = undefined
       libc.mallocTrim(0)
@@ -65,7 +73,9 @@ export async function runEngine(): Promise<void> {
     const reportScreen = (): void => {
       clearTimeout(timer)
       timer = undefined
-      report({ screen: screening.takeReport() })
+      const previousMs = reportedCpuMs
+      reportedCpuMs = cpuMs()
+      report({ screen: screening.takeReport(), isBusy: reportedCpuMs - previousMs >= busyMs })
     }
     const onInspected = (): void => {
       if (screening.hasDisagreement) reportScreen()
@@ -79,6 +89,7 @@ export async function runEngine(): Promise<void> {
     // Loading leaves much garbage, in both heaps.
     globalThis.gc?.({ type: 'major', flavor: 'last-resort' })
     trim()
+    reportedCpuMs = cpuMs()
     report({ address, version, warning, unscreenable: screening.unsupported })
   } catch (error) {
     report({ problem: error instanceof MessageError ? error.coded : wafMessages.engineEnded({ cause: String(error) }) })
@@ -86,7 +97,7 @@ export async function runEngine(): Promise<void> {
   }
 }
 
-/** A worker sends the token, and then one request at a time. */
+/** A worker sends the token, and then batches of requests. Clean ones get their verdicts before the library runs. */
 function serve(socket: Socket, token: Buffer, inspector: Inspector, onInspected: () => void): void {
   let pending: Buffer[] = []
   let pendingBytes = 0
@@ -104,13 +115,24 @@ function serve(socket: Socket, token: Buffer, inspector: Inspector, onInspected:
       socket.setTimeout(0)
       bytes = bytes.subarray(token.length)
     }
+    const referred: FullInspection[] = []
+    let verdicts = ''
     while (bytes.length >= (neededBytes = frameLength(bytes))) {
       const request = decodeRequest(bytes.subarray(0, neededBytes))
       if (request.policy !== '') policy = preparePolicy(JSON.parse(request.policy) as Policy)
-      const finding = inspector.inspect(request, policy!)
+      const inspect = inspector.screen(request, policy!)
+      if (inspect === undefined) verdicts += `${referred.length}\n`
+      else referred.push(inspect)
+      bytes = bytes.subarray(neededBytes)
+    }
+    if (verdicts !== '') {
+      socket.write(verdicts)
+      onInspected()
+    }
+    for (const inspect of referred) {
+      const finding = inspect()
       socket.write(finding === undefined ? '\n' : `${JSON.stringify(finding)}\n`)
       onInspected()
-      bytes = bytes.subarray(neededBytes)
     }
     pending = bytes.length === 0 ? [] : [bytes]
     pendingBytes = bytes.length
