@@ -1,18 +1,27 @@
-/** The WAF in a real cluster: events and exclusions through another node, and a VIP that outlasts the engines. */
-import { execFile } from 'node:child_process'
+/** The WAF in a real cluster: events, exclusions, a VIP that outlasts the engines, and the screen through changes. */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { join } from 'node:path'
-import { promisify } from 'node:util'
+import type { ExecutionContext } from 'ava'
 import type { WafEventsView, WafStatusView } from '../../node/features/waf/api-schemas.ts'
 import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { wafTest } from '../../node/features/waf/service/testing.ts'
+import { demand } from '../../testing/demands.ts'
 import { DevCluster, freeBasePort, fetchOnce, until } from './dev-cluster.ts'
+
+// A VIP on loopback refuses connections as soon as its lease lapses. The VIP must stay while the test overloads the
+// machine, so the nodes need the priority that they have in production.
+demand('real-timing')
 
 const address = '127.61.1.1'
 const port = 18_161
+const url = `http://${address}:${port}`
+const attack = `/post?text=${encodeURIComponent('<script>alert(1)</script>')}`
+/** An address as Host scores, so the screen would refer every request. */
+const headers = { host: 'shop.example', 'user-agent': 'test', accept: '*/*' }
+const statusOf = async (path: string): Promise<number> =>
+  (await fetchOnce(url + path, { headers, timeoutMs: 30_000 })).status
 
 /** The engine processes below a process. */
 function enginesBelow(pid: number): number[] {
@@ -26,12 +35,17 @@ function enginesBelow(pid: number): number[] {
   }
 }
 
-wafTest('with the WAF saturated or killed, a route without it fails no request and the VIP stays', async (t) => {
+async function startSite(t: ExecutionContext) {
   t.timeout(240_000)
   const member = createServer((request, response) => request.resume().on('end', () => response.end('ok')))
   await once(member.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => member.close().closeAllConnections())
-  const cluster = new DevCluster({ vip: `${address}:${port}`, basePort: await freeBasePort() })
+  const cluster = new DevCluster({
+    vip: `${address}:${port}`,
+    basePort: await freeBasePort(),
+    workers: 2,
+    restarts: false,
+  })
   t.teardown(() => cluster.destroy())
   await cluster.ready()
   const read = async <T>(id: string, path: string): Promise<T> => (await cluster.api<T>(id, 'GET', path)).body
@@ -42,22 +56,27 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
     })
   const { vips } = (await read<ConfigView>('node1', '/config')).document
   const members = [{ name: 'm', address: '127.0.0.1', port: (member.address() as AddressInfo).port }]
+  const configure = (id: string, wafEngine: object, listener: object) =>
+    change(id, 'PUT', '/config', {
+      haechi: 1,
+      vips,
+      failover: { timing: 'wan' },
+      wafEngine,
+      pools: [{ name: 'web', members, healthCheck: { type: 'none' } }],
+      listeners: [{ name: 'web', vip: vips[0]!.name, port, pool: 'web', ...listener }],
+    })
+  const vip = async () => (await read<ClusterOverview>('node1', '/status')).vips[0]!
+  return { cluster, read, change, configure, vip }
+}
+
+wafTest('with the WAF saturated or killed, a route without it fails no request and the VIP stays', async (t) => {
+  const { cluster, read, change, configure, vip } = await startSite(t)
   const routes = [{ name: 'plain', paths: ['/plain'], pool: 'web', waf: { enabled: false } }]
-  await change('node1', 'PUT', '/config', {
-    haechi: 1,
-    vips,
-    wafEngine: { processes: 1, maxQueuedRequests: 4 },
-    pools: [{ name: 'web', members, healthCheck: { type: 'none' } }],
-    listeners: [{ name: 'web', vip: vips[0]!.name, port, pool: 'web', routes, waf: { mode: 'block' } }],
-  })
+  await configure('node1', { processes: 1, maxQueuedRequests: 4 }, { routes, waf: { mode: 'block' } })
   await until('both nodes have an engine', async () => {
     const { ruleSets } = await read<WafStatusView>('node1', '/waf')
     return ruleSets.filter(({ state }) => state === 'ready').length === 2
   })
-  const url = `http://${address}:${port}`
-  const statusOf = async (path: string): Promise<number> => (await fetchOnce(url + path, { timeoutMs: 30_000 })).status
-  const vip = async () => (await read<ClusterOverview>('node1', '/status')).vips[0]!
-  const attack = `/post?text=${encodeURIComponent('<script>alert(1)</script>')}`
   await until('the attack is blocked', async () => (await statusOf(attack).catch(() => 0)) === 403)
 
   const { holder } = await vip()
@@ -72,9 +91,9 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   await until('the exclusions allow it', async () => (await statusOf(attack)) === 200)
 
   const haechi = async (...args: string[]): Promise<string> => {
-    const env = { ...process.env, HAECHI_DIR: join(cluster.directory, other), NO_COLOR: '1' }
-    const cli = join(import.meta.dirname, '../../node/cli/main.ts')
-    return (await promisify(execFile)(process.execPath, [cli, 'waf', ...args], { env })).stdout
+    const { code, output } = await cluster.haechi(other, 'waf', ...args)
+    t.is(code, 0, output)
+    return output
   }
   t.regex(await haechi('status'), /\(installed\) +OWASP_CRS\S+ +\w+ +\d +(on|[\d.]+%)/)
   t.regex(
@@ -114,4 +133,59 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   await Promise.all(load)
   await until('the WAF works again', async () => (await statusOf('/')) === 200)
   t.is((await vip()).holder, holder)
+})
+
+wafTest('the screen works through a failover, its setting, new rules, a rename and a removal', async (t) => {
+  const { cluster, read, configure, vip } = await startSite(t)
+  const upload = (id: string, name: string, word: string) =>
+    until(`the upload of ${name}`, async () => {
+      const rules = `SecRule ARGS:q "@streq ${word}" "id:1,phase:2,deny"\n`
+      const { status } = await cluster.api(id, 'PUT', `/files/${name}`, rules, {
+        'Content-Type': 'application/octet-stream',
+      })
+      return status < 300
+    })
+  const ruleSetOn = async (id: string) =>
+    (await read<WafStatusView>(id, '/waf')).ruleSets.find(({ node }) => node === id)
+  /** Sends enough new connections to reach both workers, and more clean requests than an engine's first samples. */
+  const expectVerdicts = async (id: string, name: string, state: 'on' | 'off', [clean, refused]: readonly string[]) => {
+    await until(`${name} is ready on ${id} with the screen ${state}`, async () => {
+      const found = await ruleSetOn(id)
+      return found?.name === name && found.state === 'ready' && found.screen?.state === state
+    })
+    const paths = Array.from({ length: 20 }, () => [`/?q=${clean}`, `/?q=${refused}`, attack]).flat()
+    await until('the rules apply', async () => (await statusOf(paths[1]!)) === 403)
+    t.deepEqual(
+      await Promise.all(paths.map(statusOf)),
+      paths.map((_, i) => (i % 3 === 0 ? 200 : 403)),
+    )
+    const screen = await until('the requests are counted', async () => {
+      const counts = (await ruleSetOn(id))!.screen!
+      return counts.screened + counts.referred >= paths.length && counts.screened >= (state === 'on' ? 20 : 0) && counts
+    })
+    t.like(screen, { state, screened: state === 'on' ? 20 : 0 })
+  }
+
+  const listener = { waf: { ruleSet: 'own', inspectionTimeout: '30s' } }
+  await upload('node1', 'own', 'red')
+  await configure('node1', {}, listener)
+  const { holder } = await vip()
+  const other = holder === 'node1' ? 'node2' : 'node1'
+  await expectVerdicts(holder, 'own', 'on', ['blue', 'red'])
+  await cluster.kill(holder)
+  await expectVerdicts(other, 'own', 'on', ['blue', 'red'])
+  for (const screen of [false, true]) {
+    await configure(other, { screen }, listener)
+    await expectVerdicts(other, 'own', screen ? 'on' : 'off', ['blue', 'red'])
+  }
+
+  // The screen has remembered that `blue` matches no rule.
+  await upload(other, 'own', 'blue')
+  await expectVerdicts(other, 'own', 'on', ['red', 'blue'])
+  await upload(other, 'renamed', 'blue')
+  await configure(other, {}, { name: 'shop', waf: { ...listener.waf, ruleSet: 'renamed' } })
+  await expectVerdicts(other, 'renamed', 'on', ['red', 'blue'])
+  await configure(other, {}, { name: 'shop' })
+  await until('the attack passes', async () => (await statusOf(attack)) === 200)
+  t.is(await ruleSetOn(other), undefined)
 })

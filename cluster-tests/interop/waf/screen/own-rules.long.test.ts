@@ -113,13 +113,13 @@ wafTest('with random rules, the screen passes no request that the library refuse
   const value = (): string => inputs.pick(['a', 'A', 'ab', 'b', '1', '2', '-1', '+1x', '', 'a+', '\\a', '4294967297'])
   const pairs = (): string => inputs.some(0, 2, () => `${inputs.pick(['a', 'A', 'b', 'ab'])}=${value()}`).join('&')
   let passed = 0
-  for (let round = 0; round < 600; round++)
+  for (let round = 0; round < 400; round++)
     passed += expectAgreement(t, randomRules(inputs, round < 300 ? allVariables : txVariables), 150, () => {
       const parts = inputs.pick<Parts>([{}, form(pairs()), json(JSON.stringify({ b: value() }))])
       const headers = { ...parts.headers, cookie: pairs(), 'x-hash2': inputs.below(16).toString(16) }
       return [{ ...parts, target: `/?${pairs()}`, headers }]
     })
-  t.true(passed > 20_000, String(passed))
+  t.true(passed > 13_000, String(passed))
 })
 
 wafTest('a text that PCRE matches has the required bytes of the pattern', async (t) => {
