@@ -132,6 +132,9 @@ try {
   if (values.rules !== undefined) {
     copyFileSync(values.rules, join(files, 'crs.tar.gz'))
     execFileSync('tar', ['-xf', values.rules, '-C', release, '--strip-components=1'])
+    // The library cannot parse Core Rule Set 4.25's exemption of XML attributes. Haechi leaves it out too.
+    const file = join(release, 'rules/REQUEST-901-INITIALIZATION.conf')
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/^ *ctl:.*;XML:\/\/@\*,\\\n/gm, ''))
   }
   const nginx = await start('nginx', (port) => [
     'nginx',
