@@ -9,6 +9,9 @@ import type { Link, ToChild, ToHeart } from '../../base/ipc/link.ts'
 /** Log lines kept for the next child, and the longest line that is forwarded, in characters. */
 const maxKeptLines = 100
 const maxLineLength = 4096
+/** A bind-mode VIP fails if the child is silent for `holdSilenceMs`, or does not listen within `holdLimitMs`. */
+const holdSilenceMs = 5000
+const holdLimitMs = 60_000
 
 export type ChildLink = Link<ToHeart, ToChild>
 type Response = (Coded<'error'> & { readonly connections?: number }) | JoinResult
@@ -20,10 +23,16 @@ export class ChildChannel {
   readonly #lines: string[] = []
   readonly #pending = new Map<number, (response: Response) => void>()
   #nextId = 1
+  #messagesHeard = 0
 
   attach(link: ChildLink): void {
     this.link = link
     for (const line of this.#lines) link.send({ type: 'log', line, again: true })
+  }
+
+  /** Call it for every message from the child. */
+  heard(): void {
+    this.#messagesHeard++
   }
 
   /** Drops the message if the child does not keep up, so that nothing piles up in the heart. */
@@ -50,9 +59,19 @@ export class ChildChannel {
     link.send({ type: 'restore-end' })
   }
 
-  /** Bind mode: makes the child listen on these VIP addresses. Resolves with an error text, empty on success. */
+  /**
+   * Bind mode: makes the child listen on these VIP addresses. Resolves with an error text, empty on success. The child
+   * first finishes loading its configuration, which can take seconds and would take as long on any other node.
+   */
   async hold(addresses: readonly string[]): Promise<Reason> {
-    const response = await this.request((id) => ({ type: 'hold', id, addresses }), 5000)
+    const id = this.#nextId
+    let heard = this.#messagesHeard
+    const watch = setInterval(() => {
+      if (heard === this.#messagesHeard) this.#timeOut(id)
+      heard = this.#messagesHeard
+    }, holdSilenceMs)
+    const response = await this.request(() => ({ type: 'hold', id, addresses }), holdLimitMs)
+    clearInterval(watch)
     return 'error' in response ? messageAt(response, 'error') : ''
   }
 
@@ -67,16 +86,17 @@ export class ChildChannel {
     if (link === undefined) return Promise.resolve({ ok: false, ...coded('error', nodeMessages.dataPlaneNotRunning()) })
     const id = this.#nextId++
     return new Promise((resolve) => {
-      const timer = setTimeout(
-        () => this.resolve(id, { ok: false, ...coded('error', nodeMessages.dataPlaneTimeout()) }),
-        timeoutMs,
-      )
+      const timer = setTimeout(() => this.#timeOut(id), timeoutMs)
       this.#pending.set(id, (response) => {
         clearTimeout(timer)
         resolve(response)
       })
       link.send(message(id))
     })
+  }
+
+  #timeOut(id: number): void {
+    this.resolve(id, { ok: false, ...coded('error', nodeMessages.dataPlaneTimeout()) })
   }
 
   resolve(id: number, response: Response): void {

@@ -134,6 +134,7 @@ export class ChildSupervisor {
       return link.close()
     }
     own.liveness.spoke()
+    channel.heard()
     received(link, message)
   }
 
