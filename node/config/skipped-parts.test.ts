@@ -13,6 +13,7 @@ import { usesOf } from './schema/filter-settings.ts'
 import { warningsOf } from './submission/submission.ts'
 import { checkDocument } from './validate.ts'
 import { frozen } from './values/frozen.ts'
+import { entriesWhere } from './values/per-part.ts'
 import { sha256Hex, sha256Steps } from './values/sha256.ts'
 
 const members = (address, port = 80) => ({ members: [{ name: 'one', address, port }] })
@@ -103,6 +104,32 @@ test('along random edits, passes over shared parts give the same results as full
   })
   fc.assert(property, randomness(t, 100))
   t.is(outcomes.size, 2)
+})
+
+test('after a splice of a frozen list, only the new items are tested, and all entries have their new index', (t) => {
+  const splices = fc.array(fc.tuple(fc.nat(50), fc.nat(2), fc.array(fc.boolean(), { maxLength: 3 })), { maxLength: 8 })
+  const property = fc.property(splices, (all) => {
+    const tested = []
+    const marked = entriesWhere((item) => (tested.push(item), item.isMarked))
+    let list = frozen(Array.from({ length: 40 }, (_, n) => ({ isMarked: n % 2 === 0 })))
+    marked(list)
+    for (const [start, count, marks] of all) {
+      tested.length = 0
+      list = frozen(list.toSpliced(start, count, ...marks.map((isMarked) => ({ isMarked }))))
+      t.is(JSON.stringify(marked(list)), JSON.stringify([...list.entries()].filter(([, item]) => item.isMarked)))
+      t.is(tested.length, marks.length)
+    }
+  })
+  fc.assert(property, randomness(t, 100))
+})
+
+test('an unchanged pool is refused when its connection is removed', (t) => {
+  const discovery = (name) => ({ consul: [{ name, url: 'http://127.0.0.1:1' }] })
+  const pools = [{ name: 'web', discover: [{ name: 'app', type: 'consul', connection: 'dc1', service: 'web' }] }]
+  const known = frozen(checkDocument({ discovery: discovery('dc1'), pools }).document)
+  t.like(checkDocument({ ...known, discovery: discovery('dc2') }, known).problems, [
+    { field: '/pools/0/discover/0/connection' },
+  ])
 })
 
 test('a certificate name in a long list of pools is found at its position', (t) => {

@@ -53,10 +53,13 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   const document = reader.read(withParts, '', out) as ConfigurationDocument
   // References between parts that are not even well-formed would only repeat the same complaints.
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
+  // Rules remember their findings only for frozen lists.
+  if (known !== undefined) frozen(document)
   yield
   if (known !== undefined) for (const map of document.maps ?? []) yield* cacheMapText(map)
   const text = canonicalText(document)
   out.hasSameRouting = known !== undefined && hasSameRouting(known, document)
+  out.hasSameConnections = known !== undefined && same(known.discovery, document.discovery)
   yield* checkSemantics(document, text, out)
   for (const { check, checkInSteps } of featureRules) {
     if (checkInSteps !== undefined) yield* checkInSteps(document, out)
@@ -65,7 +68,7 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
     yield
   }
   if (out.problems.length > 0) return { ok: false, problems: out.problems }
-  if (known !== undefined) validated.add(frozen(document))
+  if (known !== undefined) validated.add(document)
   return { ok: true, document, text }
 }
 

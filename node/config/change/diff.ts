@@ -15,6 +15,8 @@ import { unifiedText } from './unified.ts'
 import { toYaml } from '../yaml/yaml.ts'
 import { annotationsOf } from '../schema/base/parts.ts'
 import { schemaFields } from '../schema/fields.ts'
+import { entriesWhere } from '../values/per-part.ts'
+import { commonEnds } from '../values/list-edit.ts'
 
 export type ChangeKind = 'added' | 'removed' | 'changed'
 
@@ -212,18 +214,20 @@ function compareLists(
   found: Changes,
 ): void {
   const named = singular[key]!
-  if (old.length === now.length && old.every(({ name }, index) => name === now[index]!.name)) {
-    for (const [index, item] of old.entries()) {
-      if (!same(item, now[index]))
-        compareFields(item, now[index]!, [...path, key, item.name], [...who, named({ name: item.name })], found)
+  const { head, tail } = commonEnds(old, now)
+  const [before, after] = [old.slice(head, old.length - tail), now.slice(head, now.length - tail)]
+  if (old.length === now.length && before.every(({ name }, index) => name === after[index]!.name)) {
+    for (const [index, item] of before.entries()) {
+      if (!same(item, after[index]))
+        compareFields(item, after[index]!, [...path, key, item.name], [...who, named({ name: item.name })], found)
     }
     return
   }
   const summary = (name: string, values: readonly [unknown, unknown]): Message | undefined =>
     found.summaryOf(named({ name }), [...path, key, name], values)
-  const byName = new Map(now.map((item) => [item.name, item]))
-  const oldNames = new Set(old.map((item) => item.name))
-  for (const item of old) {
+  const byName = new Map(after.map((item) => [item.name, item]))
+  const oldNames = new Set(before.map((item) => item.name))
+  for (const item of before) {
     const other = byName.get(item.name)
     if (other === item) continue
     const where = [...path, key, item.name]
@@ -241,7 +245,7 @@ function compareLists(
         ),
       }))
   }
-  for (const item of now) {
+  for (const item of after) {
     if (oldNames.has(item.name)) continue
     const where = [...path, key, item.name]
     found.add(() => ({
@@ -254,8 +258,8 @@ function compareLists(
       ),
     }))
   }
-  const commonBefore = old.filter((item) => byName.has(item.name)).map((item) => item.name)
-  const commonAfter = now.filter((item) => oldNames.has(item.name)).map((item) => item.name)
+  const commonBefore = before.filter((item) => byName.has(item.name)).map((item) => item.name)
+  const commonAfter = after.filter((item) => oldNames.has(item.name)).map((item) => item.name)
   // An insertion does not reorder the other objects, but the position of an added route or member is significant.
   if (same(commonBefore, commonAfter)) return
   found.add(() => ({
@@ -313,6 +317,8 @@ function isNamedList(key: string, old: unknown, now: unknown): boolean {
   return singular[key] !== undefined && isListOfNamed(old) && isListOfNamed(now)
 }
 
+const unnamedIn = entriesWhere((item: unknown) => !isFields(item) || typeof item['name'] !== 'string')
+
 function isListOfNamed(value: unknown): boolean {
-  return Array.isArray(value) && value.every((item) => isFields(item) && typeof item['name'] === 'string')
+  return Array.isArray(value) && unnamedIn(value).length === 0
 }

@@ -10,6 +10,7 @@ import { checkDocument, type ValidationResult } from '../validate.ts'
 import { same } from '../values/same.ts'
 import { poolReferencesOf } from '../schema/certificate-names.ts'
 import { changesMessages } from '../../../messages/en/changes.ts'
+import { entriesWith } from '../values/per-part.ts'
 
 /** The lists whose objects a controller can manage. */
 const objectLists = ['vips', 'pools', 'listeners', 'accessLists'] as const
@@ -39,10 +40,15 @@ function objectsOf(document: ConfigurationDocument, list: List): readonly Named[
   return (isProviderList(list) ? document.authProviders?.[list] : document[list]) ?? []
 }
 const hasManaged = (document: ConfigurationDocument): boolean =>
-  allLists.some((list) => objectsOf(document, list).some(({ managedBy }) => managedBy !== undefined))
+  allLists.some((list) => entriesWith(objectsOf(document, list), 'managedBy').length > 0)
 
 /** The Kubernetes connection that a `managedBy` value names. */
-export const connectionOfOwner = (managedBy: string): string => managedBy.split('/', 2)[1] ?? ''
+export function connectionOfOwner(managedBy: string): string {
+  // Several times faster than `split`, and each change asks this of every object.
+  const start = managedBy.indexOf('/') + 1
+  const end = managedBy.indexOf('/', start)
+  return start === 0 ? '' : managedBy.slice(start, end < 0 ? undefined : end)
+}
 
 /** Names of the Kubernetes connections that have a controller. */
 export function controllersOf({ discovery }: ConfigurationDocument): string[] {

@@ -6,6 +6,7 @@ import type { ConfigurationDocument, HealthCheck, Member, Pool, Route } from '..
 import { isHostName, isServiceName } from '../values/host-name.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 import { checkActiveHealth } from './health.ts'
+import { entriesWith } from '../values/per-part.ts'
 
 /** The pool as one of its further checks sees it. */
 export function withCheck(pool: Pool, healthCheck: HealthCheck): Pool {
@@ -81,12 +82,12 @@ export function* checkHealthReferences({ pools, listeners }: ConfigurationDocume
     if (!byName.has(name)) out.add(field, rulesMessages.healthOfUnknownPool({ name }))
     return byName.get(name)
   }
-  for (const [index, pool] of pools.entries()) {
-    const tracked = pool.trackPool === undefined ? undefined : find(pool.trackPool, `/pools/${index}/trackPool`)
+  for (const [index, pool] of entriesWith(pools, 'trackPool')) {
+    const tracked = find(pool.trackPool!, `/pools/${index}/trackPool`)
     if (tracked !== undefined) yield checkTracking(pool, tracked, `/pools/${index}`, out)
   }
   for (const [index, { routes }] of listeners.entries()) {
-    for (const [position, { match }] of routes.entries()) {
+    for (const [position, { match }] of entriesWith(routes, 'match')) {
       if (match?.poolHealth === undefined) continue
       for (const [at, rule] of match.poolHealth.entries()) {
         const field = `/listeners/${index}/routes/${position}/match/poolHealth/${at}`

@@ -3,12 +3,13 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { sourceLimits, type Discovery, type DiscoverySource } from '../schema/discovery.ts'
 import { discoveryLimits } from '../schema/dns.ts'
-import type { ConfigurationDocument } from '../schema/document.ts'
+import type { ConfigurationDocument, Pool } from '../schema/document.ts'
 import { checkNetwork } from '../values/cidr.ts'
 import { checkOverrides, dnsKey, hostNamesOf } from './dns.ts'
 import { unknownName } from './wording.ts'
 import { ofFeatures } from '../schema/feature-fields.ts'
 import { claimName } from './unique-names.ts'
+import { entriesWith, perPart } from '../values/per-part.ts'
 
 /** The key under which the members of a `discover` entry are stored. */
 export const sourceKey = (pool: string, source: string): string => `source:${pool}/${source}`
@@ -25,6 +26,11 @@ export function sourceTitle({ type, connection, namespace, service }: DiscoveryS
   return [connection, namespace, service].filter((part) => part !== undefined).join('/') || type
 }
 
+/** The `resultKey` of each source of a pool. */
+export const resultKeysOf = perPart(({ name, discover = [] }: Pool) =>
+  discover.map((source) => resultKey(name, source)),
+)
+
 /** Each batch of results needs the keys, and a large site has hundreds of batches. */
 const knownKeys = new WeakMap<ConfigurationDocument, ReadonlySet<string>>()
 
@@ -32,8 +38,8 @@ const knownKeys = new WeakMap<ConfigurationDocument, ReadonlySet<string>>()
 export function discoveryKeysOf(document: ConfigurationDocument): ReadonlySet<string> {
   const known = knownKeys.get(document)
   if (known !== undefined) return known
-  const sources = document.pools.flatMap((pool) => (pool.discover ?? []).map((source) => resultKey(pool.name, source)))
-  const keys = new Set([...[...hostNamesOf(document)].map(dnsKey), ...sources])
+  const keys = new Set([...hostNamesOf(document)].map(dnsKey))
+  for (const [, pool] of entriesWith(document.pools, 'discover')) for (const key of resultKeysOf(pool)) keys.add(key)
   knownKeys.set(document, keys)
   return keys
 }
@@ -50,22 +56,20 @@ export const queryFields = [
   'networks',
 ] as Field[]
 
-/** Returns the discovery sources of one type, and reports their missing required fields and unsupported fields. */
+/** Returns the changed pools' sources of one type, and reports their missing and unsupported fields. */
 export function checkedSources(
   { pools }: ConfigurationDocument,
   type: DiscoverySource['type'],
   { required, optional }: { readonly required: readonly Field[]; readonly optional: readonly Field[] },
   out: ProblemList,
-): { source: DiscoverySource; field: string; isUnchanged: boolean }[] {
+): { source: DiscoverySource; field: string }[] {
   const found: ReturnType<typeof checkedSources> = []
-  pools.forEach(({ discover }, index) =>
-    discover?.forEach((source, at) => {
-      if (source.type === type)
-        found.push({ source, field: `/pools/${index}/discover/${at}`, isUnchanged: out.unchanged.has(pools[index]!) })
-    }),
-  )
-  for (const { source, field, isUnchanged } of found) {
-    if (isUnchanged) continue
+  for (const [index, pool] of entriesWith(pools, 'discover')) {
+    if (out.unchanged.has(pool)) continue
+    for (const [at, source] of pool.discover!.entries())
+      if (source.type === type) found.push({ source, field: `/pools/${index}/discover/${at}` })
+  }
+  for (const { source, field } of found) {
     for (const name of queryFields) {
       if (source[name] === undefined) {
         if (required.includes(name)) out.add(`${field}/${name}`, rulesMessages.sourceFieldMissing({ type }))
@@ -83,15 +87,16 @@ export function checkDiscovery(document: ConfigurationDocument, out: ProblemList
   checkedSources(document, 'registration', { required: [], optional: ['maxTtl', 'maxMembers', 'networks'] }, out)
   let count = 0
   let pollingCount = 0
-  for (const [index, { members, discover = [] }] of pools.entries()) {
-    if (discover.length === 0) continue
+  for (const [index, pool] of entriesWith(pools, 'discover')) {
+    const { members, discover = [] } = pool
     count += discover.length
+    for (const { type } of discover) if (type !== 'kubernetes') pollingCount++
+    if (out.unchanged.has(pool) && out.hasSameConnections) continue
     // Members and sources share one namespace, because both names become prefixes of discovered members.
     const names = new Map(members.map(({ name }, position) => [name, `/pools/${index}/members/${position}`]))
     for (const [position, source] of discover.entries()) {
       const field = `/pools/${index}/discover/${position}`
       claimName(names, source.name, field, out)
-      if (source.type !== 'kubernetes') pollingCount++
       checkSource(source, discovery, field, out)
       if (source.type === 'registration' && discover.findIndex(({ type }) => type === source.type) < position)
         out.add(`${field}/type`, rulesMessages.oneRegistration())

@@ -7,17 +7,18 @@ import { durationMs } from '../values/duration.ts'
 import { configuredNameOf, isHostName, isServiceName } from '../values/host-name.ts'
 import type { ConfigurationDocument, Member, Pool } from '../schema/document.ts'
 import { addressKinds } from './wording.ts'
-import { perPart } from '../values/per-part.ts'
+import { perPart, entriesWhere } from '../values/per-part.ts'
 
 /** The key under which the discovery result for a DNS name is stored. Other sources take other prefixes. */
 export const dnsKey = (name: string): string => `dns:${name}`
 
 export const hasNamedMembers = perPart(({ members }: Pool) => members.some(({ address }) => isHostName(address)))
+const poolsWithNames = entriesWhere(hasNamedMembers)
 
 /** The distinct DNS names of all members. */
 export function hostNamesOf({ pools }: Pick<ConfigurationDocument, 'pools'>): Set<string> {
   const names = new Set<string>()
-  for (const { members } of pools.filter(hasNamedMembers))
+  for (const [, { members }] of poolsWithNames(pools))
     for (const { address } of members) if (isHostName(address)) names.add(address)
   return names
 }

@@ -4,6 +4,7 @@ import type { ProblemList } from '../schema/complete.ts'
 import type { Listener, Pool } from '../schema/document.ts'
 import { guardFields } from '../values/guard-fields.ts'
 import { guardNames, isEnabled } from '../values/guards.ts'
+import { entriesWith } from '../values/per-part.ts'
 
 const routeFields = new Set(['name', 'description', 'enabled', 'hosts', 'pool', 'passthrough'])
 /** A Kubernetes TLSRoute has weighted backends. */
@@ -21,7 +22,7 @@ export function checkPassthroughRoutes(
   pools: ReadonlyMap<string, Pool>,
   out: ProblemList,
 ): void {
-  for (const [index, route] of listener.routes.entries()) {
+  for (const [index, route] of entriesWith(listener.routes, 'passthrough')) {
     if (route.passthrough !== true) continue
     const at = `${field}/routes/${index}`
     if (listener.protocol !== 'https')

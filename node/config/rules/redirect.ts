@@ -7,6 +7,7 @@ import type { ProblemList } from '../schema/complete.ts'
 import { lastPortOf } from './layer4.ts'
 import type { Redirect, Route } from '../schema/route.ts'
 import type { Listener } from '../schema/document.ts'
+import { entriesWith } from '../values/per-part.ts'
 
 /** Refuses a listener's redirects that lead back to themselves. `field` is the listener's JSON pointer. */
 export function checkRedirects(listener: Listener, field: string, out: ProblemList): void {
@@ -17,7 +18,7 @@ export function checkRedirects(listener: Listener, field: string, out: ProblemLi
   }
   // Kubernetes objects share a listener. Refusing one's redirect would send its requests to another's broader route.
   if (listener.managedBy !== undefined) return
-  for (const [index, { redirect }] of routes.entries()) {
+  for (const [index, { redirect }] of entriesWith(routes, 'redirect')) {
     if (redirect !== undefined && redirect.location === undefined)
       checkRedirect(listener, index, redirect, `${field}/routes/${index}/redirect`, out)
   }

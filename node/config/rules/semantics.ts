@@ -85,7 +85,7 @@ function unique(items: readonly { readonly name: string }[], field: string, kind
 
 function uniqueNames(document: ConfigurationDocument, out: ProblemList): void {
   unique(document.vips, '/vips', rulesMessages.vip(), out)
-  unique(document.pools, '/pools', rulesMessages.pool(), out)
+  if (!out.hasSameRouting) unique(document.pools, '/pools', rulesMessages.pool(), out)
   unique(document.listeners, '/listeners', rulesMessages.listener(), out)
   for (const [index, pool] of document.pools.entries())
     if (!out.unchanged.has(pool)) unique(pool.members, `/pools/${index}/members`, rulesMessages.member(), out)

@@ -40,6 +40,7 @@ export function checkListenersOfUnixMembers(
     for (const pool of [listener.pool, ...poolsOfRoutes(listener.routes, { maps })])
       conflicts.set(pool, { setting, name: listener.name })
   }
+  if (conflicts.size === 0) return
   for (const [index, { name, members }] of pools.entries()) {
     const conflict = conflicts.get(name)
     if (conflict === undefined) continue

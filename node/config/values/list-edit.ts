@@ -7,16 +7,27 @@ export interface ListEdit<Item> {
   readonly inserted: readonly (readonly [index: number, item: Item])[]
 }
 
+/** How many items at the start, and how many further ones at the end, are identical in both lists. */
+export function commonEnds<Item>(before: readonly Item[], after: readonly Item[]): { head: number; tail: number } {
+  const limit = Math.min(before.length, after.length)
+  let [head, tail] = [0, 0]
+  while (head < limit && before[head] === after[head]) head++
+  while (head + tail < limit && before[before.length - 1 - tail] === after[after.length - 1 - tail]) tail++
+  return { head, tail }
+}
+
 /** No item may be twice in a list. */
 export function listEdit<Item extends object>(before: readonly Item[], after: readonly Item[]): ListEdit<Item> {
   const removed: number[] = []
   const inserted: [number, Item][] = []
   let ahead: Set<Item> | undefined
-  for (let from = 0, to = 0; from < before.length || to < after.length;) {
+  const { head, tail } = commonEnds(before, after)
+  const [fromEnd, toEnd] = [before.length - tail, after.length - tail]
+  for (let from = head, to = head; from < fromEnd || to < toEnd;) {
     if (before[from] === after[to]) {
       from++
       to++
-    } else if (from < before.length && !(ahead ??= new Set(after)).has(before[from]!)) {
+    } else if (from < fromEnd && !(ahead ??= new Set(after.slice(to, toEnd))).has(before[from]!)) {
       removed.push(from++)
     } else {
       ahead?.delete(after[to]!)

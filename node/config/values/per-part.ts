@@ -1,4 +1,5 @@
 /** Results that depend on one part of a document alone, and so hold for every revision that shares the part. */
+import { commonEnds } from './list-edit.ts'
 
 /** Remembers the results of `compute` for frozen parts. Callers must not modify a result. */
 export function perPart<Part extends object, Result extends NonNullable<unknown>>(
@@ -14,13 +15,57 @@ export function perPart<Part extends object, Result extends NonNullable<unknown>
   }
 }
 
-/** Makes a function that lists the entries of a list that pass `test`. It visits a frozen list only once. */
-export function entriesWhere<Item>(
-  test: (item: Item) => boolean,
-): (list: readonly Item[]) => readonly (readonly [index: number, item: Item])[] {
-  return perPart((list: readonly Item[]) => {
+type Entries<Item> = readonly (readonly [index: number, item: Item])[]
+
+/** A shorter list is quick to visit, and must not displace a long one as the base of the next comparison. */
+const minComparedItems = 16
+
+const latestEnds = new WeakMap<object, { readonly before: WeakRef<object> } & ReturnType<typeof commonEnds>>()
+
+/** `commonEnds` of frozen lists. All passes over a revision share one comparison. */
+function sharedEnds(before: readonly unknown[], after: readonly unknown[]): ReturnType<typeof commonEnds> {
+  if (latestEnds.get(after)?.before.deref() !== before)
+    latestEnds.set(after, { before: new WeakRef(before), ...commonEnds(before, after) })
+  return latestEnds.get(after)!
+}
+
+/**
+ * Makes a function that lists the entries of a list that pass `test`. It visits a frozen list only once, and skips the
+ * items at both ends that the previous one had too.
+ */
+export function entriesWhere<Item>(test: (item: Item) => boolean): (list: readonly Item[]) => Entries<Item> {
+  let previous: WeakRef<readonly Item[]> | undefined
+  const visit = (list: readonly Item[], start: number, end: number): Entries<Item> => {
     const entries: [number, Item][] = []
-    for (let index = 0; index < list.length; index++) if (test(list[index]!)) entries.push([index, list[index]!])
+    for (let index = start; index < end; index++) if (test(list[index]!)) entries.push([index, list[index]!])
+    return entries
+  }
+  const entriesOf = perPart((list: readonly Item[]): Entries<Item> => {
+    if (list.length < minComparedItems || !Object.isFrozen(list)) return visit(list, 0, list.length)
+    const before = previous?.deref() ?? []
+    const { head, tail } = sharedEnds(before, list)
+    const [known, shift] = [entriesOf(before), list.length - before.length]
+    const entries = [
+      ...known.filter(([index]) => index < head),
+      ...visit(list, head, list.length - tail),
+      ...known
+        .filter(([index]) => index >= before.length - tail)
+        .map(([index, item]) => [index + shift, item] as const),
+    ]
+    previous = new WeakRef(list)
     return entries
   })
+  return entriesOf
+}
+
+const findersByField = new Map<PropertyKey, (list: readonly object[]) => Entries<object>>()
+
+/** `entriesWhere` for the parts that have an optional field. */
+export function entriesWith<Item extends object>(list: readonly Item[], field: keyof Item): Entries<Item> {
+  if (!findersByField.has(field))
+    findersByField.set(
+      field,
+      entriesWhere((item) => (item as Item)[field] !== undefined),
+    )
+  return findersByField.get(field)!(list) as Entries<Item>
 }

@@ -6,6 +6,7 @@ import type { Listener } from '../../config/schema/document.ts'
 import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import { requestAccessMessages } from './messages/en.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
 
 export const accessRules: FeatureRules = {
   check(document, out) {
@@ -27,7 +28,7 @@ function checkAuthorities(listener: Listener, listenerField: string, out: Proble
   if (listener.access?.clientAuthority !== undefined)
     out.add(`${listenerField}/access/clientAuthority`, requestAccessMessages.needsHosts())
   const byHost = new Map<string, string>()
-  for (const [at, { access, hosts, match }] of listener.routes.entries()) {
+  for (const [at, { access, hosts, match }] of entriesWith(listener.routes, 'access')) {
     if (access?.clientAuthority === undefined || access.enabled === false) continue
     const field = `${listenerField}/routes/${at}/access/clientAuthority`
     if ((listener.tls?.clientAuth.mode ?? 'none') !== 'none') out.add(field, requestAccessMessages.listenerVerifies())

@@ -22,8 +22,7 @@ export const kubernetesRules: FeatureRules = {
       for (const [position, text] of controller.addressPool.entries())
         if (readAddressRange(text) === undefined) out.add(`${field}/${position}`, kubernetesMessages.badAddressRange())
     }
-    for (const { source, field, isUnchanged } of checkedSources(document, 'kubernetes', sourceFields, out)) {
-      if (isUnchanged) continue
+    for (const { source, field } of checkedSources(document, 'kubernetes', sourceFields, out)) {
       for (const name of ['namespace', 'service', 'portName'] as const)
         if (!label.test(source[name] ?? 'a')) out.add(`${field}/${name}`, kubernetesMessages.expectedName())
       if (source.port !== undefined && source.portName !== undefined)

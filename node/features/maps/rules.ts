@@ -14,6 +14,7 @@ import type { Steps } from '../../base/slices/steps.ts'
 import { entriesPerStep, identityOf, keyOf, kindOf } from './entries.ts'
 import { mapsMessages } from './messages/en.ts'
 import { mapLimits, type MapEntry, type NamedMap } from './schema.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
 
 export const mapsRules: FeatureRules = {
   check: checkPoolMaps,
@@ -142,9 +143,8 @@ export function checkKey(entry: MapEntry, field: string, out: ProblemList): numb
 function checkPoolMaps({ maps = [], pools, listeners }: ConfigurationDocument, out: ProblemList): void {
   const users = new Map<NamedMap, string>()
   for (const [i, { routes }] of listeners.entries()) {
-    for (const [j, { name, poolMap }] of routes.entries()) {
-      const map =
-        poolMap === undefined ? undefined : usableMap(maps, poolMap, `/listeners/${i}/routes/${j}/poolMap`, out)
+    for (const [j, { name, poolMap }] of entriesWith(routes, 'poolMap')) {
+      const map = usableMap(maps, poolMap!, `/listeners/${i}/routes/${j}/poolMap`, out)
       if (map !== undefined) users.set(map, name)
     }
   }

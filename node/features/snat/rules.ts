@@ -7,6 +7,7 @@ import { familyOf, kindOf } from '../../config/values/address.ts'
 import { isHostName } from '../../config/values/host-name.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import { snatMessages } from './messages/en.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
 
 /** Distinct addresses of all pools. Each has shared memory and a metric. */
 const maxAddresses = 1024
@@ -21,10 +22,13 @@ interface SnatPool {
 
 export const snatRules: FeatureRules = {
   check(document, out) {
-    for (const [index, { sourceAddresses, sourceAddressSelection = 'auto' }] of document.pools.entries())
+    for (const [index, { sourceAddresses, sourceAddressSelection }] of entriesWith(
+      document.pools,
+      'sourceAddressSelection',
+    ))
       if (sourceAddressSelection !== 'auto' && !sourceAddresses?.length)
         out.add(`/pools/${index}/sourceAddressSelection`, snatMessages.selectionUnused())
-    if (document.pools.every(({ sourceAddresses }) => sourceAddresses === undefined)) return
+    if (entriesWith(document.pools, 'sourceAddresses').length === 0) return
     const vips = new Map(document.vips.map((vip) => [vip.address, vip]))
     const pools = new Map<string | undefined, SnatPool>()
     const all = new Set<string>()

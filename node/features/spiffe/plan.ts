@@ -1,5 +1,6 @@
 /** The headers in which a listener passes SPIFFE ids. Pure. */
 import type { Listener } from '../../config/schema/document.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
 
 /** One spelling for the names that a member may take for the same header. */
 export const normalName = (name: string): string => name.toLowerCase().replaceAll(/[_.]/g, '-')
@@ -7,7 +8,7 @@ export const normalName = (name: string): string => name.toLowerCase().replaceAl
 /** A header counts even where `spiffe` is turned off, because members may still trust it. */
 export function spiffeHeadersOf(listener: Listener): readonly string[] {
   const names = new Set<string>()
-  for (const { spiffe } of [listener, ...listener.routes])
+  for (const { spiffe } of [listener, ...entriesWith(listener.routes, 'spiffe').map(([, route]) => route)])
     if (spiffe?.header !== undefined) names.add(normalName(spiffe.header))
   return [...names]
 }

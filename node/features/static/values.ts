@@ -1,5 +1,6 @@
 /** What the rules, the service and the filter share. */
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
 
 export type StaticSettings = NonNullable<Route['static']>
 
@@ -14,11 +15,12 @@ interface StaticUse {
 /** Every route that serves files. */
 export function staticUses({ listeners }: ConfigurationDocument): StaticUse[] {
   return listeners.flatMap((listener, i) =>
-    listener.routes.flatMap((route, j) =>
-      route.static === undefined
-        ? []
-        : { settings: route.static, listener, route, field: `/listeners/${i}/routes/${j}/static` },
-    ),
+    entriesWith(listener.routes, 'static').map(([j, route]) => ({
+      settings: route.static!,
+      listener,
+      route,
+      field: `/listeners/${i}/routes/${j}/static`,
+    })),
   )
 }
 

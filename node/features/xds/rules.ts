@@ -9,6 +9,7 @@ import { isEnabled } from '../../config/values/guards.ts'
 import { xdsMessages } from './messages/en.ts'
 import { proxyOnlyInPool } from './support.ts'
 import { isMarked, targetsOf } from './targets.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
 
 const knownWarnings = new WeakMap<ConfigurationDocument, Problem[]>()
 
@@ -45,6 +46,7 @@ function checkServer({ xds, listeners, vips }: ConfigurationDocument, out: Probl
 }
 
 function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
+  if (entriesWith(document.pools, 'xds').length === 0) return
   for (const [field, message] of (yield* targetsOf(document)).errors) out.add(field, message)
   for (const [at, pool] of document.pools.entries()) {
     if (!isMarked(pool)) continue

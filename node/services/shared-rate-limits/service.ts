@@ -1,5 +1,5 @@
 /** Carries the usage of rate limits with `scope: cluster` between this node's workers and the other nodes. */
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import type { Page } from '../../observe/metrics.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
 import {
@@ -11,9 +11,14 @@ import {
 } from '../../traffic/proxy/shared/rate-usage.ts'
 import type { ServiceContext, Service } from '../context.ts'
 import type { Peers } from '../peers.ts'
+import { perPart } from '../../config/values/per-part.ts'
 
 const topic = 'rates'
 const keyBytes = usageWords * Int32Array.BYTES_PER_ELEMENT
+
+const hasClusterLimit = perPart((listener: Listener) =>
+  [listener, ...listener.routes].some(({ rateLimit }) => rateLimit?.scope === 'cluster'),
+)
 
 export class RateService implements Service {
   readonly #peers: Peers
@@ -32,8 +37,7 @@ export class RateService implements Service {
   }
 
   configure({ listeners }: ConfigurationDocument): void {
-    const owners = listeners.flatMap((listener) => [listener, ...listener.routes])
-    const isUsed = owners.some(({ rateLimit }) => rateLimit?.scope === 'cluster')
+    const isUsed = listeners.some(hasClusterLimit)
     this.#usage = isUsed ? (this.#usage ?? new RateUsage(4 * maxBatchKeys)) : undefined
   }
 

@@ -9,6 +9,7 @@ import type { AddressSetData } from '../shared/address-set.ts'
 import type { RateMemory } from '../shared/pooled-rate-table.ts'
 import { limitIdOf } from '../shared/rate-usage.ts'
 import { rateOf, withDebt, type Rate } from '../shared/token-bucket.ts'
+import { perPart } from '../../../config/values/per-part.ts'
 
 export interface RateLimitPlan {
   readonly rate: Rate
@@ -116,19 +117,23 @@ function bucketsNameOf(listener: Listener, { name, access = listener.access, rat
   return group === undefined ? `${listener.name}/${name}` : `${group} ${JSON.stringify(rateLimit)}`
 }
 
-function rateLimitOf(limit: RateLimit | undefined, name: string, memory: FilterMemory): RateLimitPlan | undefined {
-  if (limit === undefined) return undefined
+/** A change of one route compiles the limits of all others again. */
+const settingsOf = perPart((limit: RateLimit): Pick<RateLimitPlan, 'rate' | 'values'> => {
   const rate = rateOf(limit.requests, durationMs(limit.per), limit.burst ?? limit.requests)
   const shown = (['requests', 'per', 'burst', 'header', 'value', 'scope'] as const).filter(
     (field) => limit[field] !== undefined,
   )
-  return {
-    values: shown.map((field) => `${field}: ${limit[field]}`).join(', '),
-    ...(limit.scope === 'cluster' ? { rate: withDebt(rate), clusterId: limitIdOf(name), clusterName: name } : { rate }),
-    header: limit.key === 'header' ? (limit.header ?? '').toLowerCase() : '',
-    value: limit.value,
-    table: memory.rateTable(name),
-  }
+  return { rate, values: shown.map((field) => `${field}: ${limit[field]}`).join(', ') }
+})
+
+function rateLimitOf(limit: RateLimit | undefined, name: string, memory: FilterMemory): RateLimitPlan | undefined {
+  if (limit === undefined) return undefined
+  const { rate, values } = settingsOf(limit)
+  const header = limit.key === 'header' ? (limit.header ?? '').toLowerCase() : ''
+  const plan = { values, rate, header, value: limit.value, table: memory.rateTable(name) }
+  return limit.scope === 'cluster'
+    ? { ...plan, rate: withDebt(rate), clusterId: limitIdOf(name), clusterName: name }
+    : plan
 }
 
 /** Priority classes in a queue. A lower number is served first. */

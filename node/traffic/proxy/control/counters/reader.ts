@@ -12,6 +12,7 @@ import type { MemberPlan, PoolPlan, RouteTable } from '../../route/table.ts'
 import { errorCodes } from '../../shared/error-codes.ts'
 import { Factor, ListenerField, MemberField, sharedNowMs, type Shared } from '../../shared/memory.ts'
 import { SlotRows } from './slot-rows.ts'
+import { listEdit, withListEdit } from '../../../../config/values/list-edit.ts'
 
 type RoutePlan = RouteTable['listeners'][number]['routes'][number]
 type PoolRow = TrafficReport['pools'][number]
@@ -45,13 +46,19 @@ interface RouteList {
 }
 
 interface PoolLists {
-  /** The pool of each member. */
-  readonly owners: readonly PoolPlan[]
+  /** The position of each pool's first member. */
+  readonly starts: readonly number[]
   readonly plans: readonly PoolPlan[]
   readonly pools: SlotRows<PoolPlan, PoolRow>
   readonly members: SlotRows<MemberPlan, MemberCounters>
   /** The positions of the members of adaptive pools, whose estimates also change with time. */
   readonly adaptive: readonly (readonly [start: number, end: number])[]
+}
+
+/** For each plan of `after`: its position in `before`, or -1 if it is new or has moved. */
+function originsOf(before: readonly PoolPlan[], after: readonly PoolPlan[]): number[] {
+  const { removed, inserted } = listEdit(before, after)
+  return withListEdit([...before.keys()], { removed, inserted: inserted.map(([at]) => [at, -1] as const) })
 }
 
 /** `Proxy` documents the methods. */
@@ -168,29 +175,40 @@ export class CounterReader {
     const memberPlans: MemberPlan[] = []
     const owners: PoolPlan[] = []
     const adaptive: [number, number][] = []
+    const earlier = this.#lists
+    const poolOrigins = originsOf(earlier?.plans ?? [], plans)
+    const memberOrigins: number[] = []
+    const starts: number[] = []
     for (const pool of plans) {
+      const from = poolOrigins[starts.push(owners.length) - 1]!
       if (pool.balance === 'adaptive') adaptive.push([owners.length, owners.length + pool.members.length])
-      for (const member of pool.members) {
-        memberPlans.push(member)
+      for (let at = 0; at < pool.members.length; at++) {
+        memberOrigins.push(from < 0 ? -1 : earlier!.starts[from]! + at)
+        memberPlans.push(pool.members[at]!)
         owners.push(pool)
       }
     }
-    const pools = new SlotRows(plans, {
-      total: (slot) => shared.traffic.version('pools', slot),
-      gauge: (slot) => shared.waiting(slot),
-      read: (pool, waiting) => this.#pool(pool, waiting),
-    })
-    const members = new SlotRows(memberPlans, {
-      total: (slot) => shared.memberEvents(slot) + shared.traffic.version('members', slot),
-      gauge: (slot) => shared.active(slot),
-      read: ({ name, slot }, active, at) => this.#member(owners[at]!, name, slot, active),
-    })
-    const earlier = this.#lists
-    if (earlier !== undefined) {
-      pools.inherit(earlier.pools)
-      members.inherit(earlier.members, (at, from) => Object.is(owners[at], earlier.owners[from]))
-    }
-    return (this.#lists = { plans, owners, pools, members, adaptive })
+    const pools = new SlotRows(
+      plans,
+      {
+        total: (slot) => shared.traffic.version('pools', slot),
+        gauge: (slot) => shared.waiting(slot),
+        read: (pool, waiting) => this.#pool(pool, waiting),
+      },
+      earlier?.pools,
+      poolOrigins,
+    )
+    const members = new SlotRows(
+      memberPlans,
+      {
+        total: (slot) => shared.memberEvents(slot) + shared.traffic.version('members', slot),
+        gauge: (slot) => shared.active(slot),
+        read: ({ name, slot }, active, at) => this.#member(owners[at]!, name, slot, active),
+      },
+      earlier?.members,
+      memberOrigins,
+    )
+    return (this.#lists = { plans, starts, pools, members, adaptive })
   }
 
   listenerTraffic(): TrafficReport['listeners'] {

@@ -10,11 +10,12 @@ test('a list that inherits rows equals one that reads all of them', (t) => {
     const totals = all.map(() => 0)
     const counters = { total: (slot) => totals[slot], gauge: () => 0, read: ({ slot }) => `${slot} ${totals[slot]}` }
     let list = new SlotRows([], counters)
+    let before = []
     for (const [items, busySlot, isRead] of changes) {
       totals[busySlot]++
-      const earlier = list
-      list = new SlotRows(items, counters)
-      list.inherit(earlier)
+      const origins = items.map((item) => before.indexOf(item))
+      list = new SlotRows(items, counters, list, origins)
+      before = items
       if (isRead) t.is(list.rows().join(), new SlotRows(items, counters).rows().join())
     }
   })

@@ -17,33 +17,35 @@ export class SlotRows<Item extends { readonly slot: number }, Row> {
   readonly #slots: Int32Array
   readonly #totals: Float64Array
   readonly #gauges: Int32Array
-  #rows: readonly Row[] = []
+  #rows: readonly Row[]
 
-  constructor(items: readonly Item[], counters: Counters<Item, Row>) {
+  /** @param origins by item: its position in `earlier`, whose row is then not read again, or -1 */
+  constructor(
+    items: readonly Item[],
+    counters: Counters<Item, Row>,
+    earlier?: SlotRows<Item, Row>,
+    origins: readonly number[] = [],
+  ) {
     this.#items = items
     this.#counters = counters
-    this.#slots = new Int32Array(items.map(({ slot }) => slot))
+    this.#slots = new Int32Array(items.length)
     this.#totals = new Float64Array(items.length).fill(NaN)
     this.#gauges = new Int32Array(items.length)
-  }
-
-  /**
-   * Takes over the rows of an earlier list, so that they are not read again. Call it before `rows`.
-   * @param isSame whether the item at `at`, which `earlier` has at `from`, is still read in the same way
-   */
-  inherit(earlier: SlotRows<Item, Row>, isSame: (at: number, from: number) => boolean = () => true): void {
-    const [items, old] = [this.#items, earlier.#items]
-    const shift = old.length - items.length
-    const rows = earlier.#rows.slice(0, items.length)
+    const rows: (Row | undefined)[] = []
     for (let at = 0; at < items.length; at++) {
-      const from = Object.is(old[at], items[at]) ? at : at + shift
-      rows[at] = earlier.#rows[from]!
-      // The row of a changed item is replaced before it is returned, because its total stays NaN.
-      if (!Object.is(old[from], items[at]) || !isSame(at, from)) continue
-      this.#totals[at] = earlier.#totals[from]!
-      this.#gauges[at] = earlier.#gauges[from]!
+      const from = origins[at] ?? -1
+      if (earlier === undefined || from < 0) {
+        this.#slots[at] = items[at]!.slot
+        rows.push(undefined)
+      } else {
+        this.#slots[at] = earlier.#slots[from]!
+        this.#totals[at] = earlier.#totals[from]!
+        this.#gauges[at] = earlier.#gauges[from]!
+        rows.push(earlier.#rows[from])
+      }
     }
-    this.#rows = rows
+    // A missing row is read before it is returned, because its total is NaN.
+    this.#rows = rows as Row[]
   }
 
   /** The next call of `rows` reads these rows again. Default: all. */
@@ -63,7 +65,7 @@ export class SlotRows<Item extends { readonly slot: number }, Row> {
       this.#totals[at] = total
       this.#gauges[at] = gauge
       const row = counters.read(this.#items[at]!, gauge, at)
-      if (at >= this.#rows.length || row !== this.#rows[at]) (rows ??= this.#rows.slice())[at] = row
+      if (row !== this.#rows[at]) (rows ??= this.#rows.slice())[at] = row
     }
     return (this.#rows = rows ?? this.#rows)
   }
