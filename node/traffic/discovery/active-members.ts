@@ -29,8 +29,8 @@ export class ActiveMembers {
   #configured: ConfigurationDocument | undefined
   #active: Expansion | undefined
   #hasOverlap = false
-  /** What was last logged, by `pool/member`. */
-  #logged = new Map<string, Logged>()
+  /** What was last logged, by pool and then by `pool/member`. */
+  readonly #logged = new Map<string, ReadonlyMap<string, Logged>>()
 
   constructor(options: ActiveMembersOptions) {
     this.#options = options
@@ -50,8 +50,8 @@ export class ActiveMembers {
     this.#hasOverlap = overlapping !== next.document
     const document = this.#hasOverlap ? withServerStates(overlapping, serverStatesOf(configured, results)) : overlapping
     this.#configured = configured
+    this.#logChanges(next, this.#active?.sources)
     this.#active = { document, sources: next.sources }
-    this.#logChanges(next)
     return document
   }
 
@@ -67,22 +67,28 @@ export class ActiveMembers {
     return { document: withServerStates(document, serverStatesOf(configured, results)), sources }
   }
 
-  #logChanges({ document, sources }: Expansion): void {
+  #logChanges({ document, sources }: Expansion, previous: Expansion['sources'] | undefined): void {
     const { log } = this.#options
-    const before = this.#logged
-    this.#logged = new Map()
-    for (const pool of document.pools.filter(({ name }) => sources.has(name))) {
-      for (const view of sources.get(pool.name)!) {
+    for (const name of this.#logged.keys()) if (!sources.has(name)) this.#logged.delete(name)
+    for (const pool of sources.size === 0 ? [] : document.pools) {
+      const views = sources.get(pool.name)
+      // A pool keeps its views for as long as its members stay the same.
+      if (views === undefined || views === previous?.get(pool.name)) continue
+      const [before, logged] = [this.#logged.get(pool.name), new Map<string, Logged>()]
+      this.#logged.set(pool.name, logged)
+      for (const view of views) {
         const { member, name, error, type } = view
         const key = `${pool.name}/${member}`
         if (type !== undefined) {
-          this.#logSource(key, view, before.get(key))
+          if (view.state === 'pending') continue
+          logged.set(key, { members: '', error })
+          this.#logSource(key, view, before?.get(key))
           continue
         }
         const prefix = `${member}@`
         const names = pool.members.filter((one) => one.name.startsWith(prefix)).map((one) => one.name)
-        const last = before.get(key) ?? { members: '', error: '' }
-        this.#logged.set(key, { members: names.join(), error })
+        const last = before?.get(key) ?? { members: '', error: '' }
+        logged.set(key, { members: names.join(), error })
         if (names.join() !== last.members) {
           log('info', `member ${key}: ${name} resolved`, { count: names.length, members: names.slice(0, maxLogged) })
         }
@@ -94,9 +100,7 @@ export class ActiveMembers {
   }
 
   /** A source can change many times a second, so only its first list and its failures are logged. */
-  #logSource(key: string, { name, state, members, error }: DiscoveryView, last: Logged | undefined): void {
-    if (state === 'pending') return
-    this.#logged.set(key, { members: '', error })
+  #logSource(key: string, { name, members, error }: DiscoveryView, last: Logged | undefined): void {
     if (error === last?.error) return
     if (error === '') this.#options.log('info', `source ${key}: watching ${name}`, { count: members })
     else this.#options.log('warn', `source ${key}: ${error}`, { membersInUse: members })

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { discoveryMessages } from '../../../messages/en/discovery.ts'
 import { causeOf, MessageError, type Message } from '../../../messages/message.ts'
-import { queryFields, resultKey } from '../../config/rules/discovery.ts'
+import { queryFields, resultKeysOf } from '../../config/rules/discovery.ts'
 import { sourceDefaults, type DiscoverySource } from '../../config/schema/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
@@ -54,6 +54,7 @@ const checkEveryMs = 1000
 const changesPerBatch = 2048
 /** Sources that are started or stopped in one turn of the event loop. */
 const tasksPerTurn = 100
+const minPauseMs = 50
 
 /**
  * The pause after a batch. Each batch costs every node a few passes over all members, so the pause grows with their
@@ -62,7 +63,7 @@ const tasksPerTurn = 100
 function pauseMs(results: DiscoveryResults): number {
   let endpoints = 0
   for (const result of results.values()) endpoints += result.endpoints.length
-  return Math.min(500, Math.max(50, endpoints * 0.08))
+  return Math.min(500, Math.max(minPauseMs, endpoints * 0.08))
 }
 
 const isSameQuery = (a: DiscoverySource, b: DiscoverySource): boolean =>
@@ -79,6 +80,8 @@ export class SourceWatcher {
   #checkTimer: NodeJS.Timeout | undefined
   #isPublishing = false
   #isDue = false
+  /** A source has reported for the first time since the last batch. */
+  #hasFirstReport = false
 
   constructor(options: SourceWatcherOptions) {
     this.#options = options
@@ -92,9 +95,9 @@ export class SourceWatcher {
     this.#credentials = credentials
     const obsolete = new Map(this.#watched)
     const connections = new Map<string, { readonly source: Source<SourceContext>; readonly digest: string }>()
-    for (const { name: pool, discover = [] } of document?.pools ?? []) {
-      for (const settings of discover) {
-        const key = resultKey(pool, settings)
+    for (const pool of document?.pools ?? []) {
+      for (const [at, settings] of pool.discover?.entries() ?? []) {
+        const key = resultKeysOf(pool)[at]!
         const connection = `${settings.type} ${settings.connection}`
         if (!connections.has(connection)) {
           const { source, inputs } = this.#prepare(settings, document!, credentials)
@@ -109,7 +112,7 @@ export class SourceWatcher {
         }
         const watched = { settings, digest, controller: new AbortController() }
         this.#watched.set(key, watched)
-        this.#tasks.push(() => void this.#run(watched, source, pool, settings))
+        this.#tasks.push(() => void this.#run(watched, source, pool.name, settings))
       }
     }
     for (const [key, watched] of obsolete) {
@@ -165,6 +168,7 @@ export class SourceWatcher {
       const { signal } = attempt
       const note = (endpoints: Latest['endpoints'], problem: Latest['problem'], maxGraceMs = 0): void => {
         if (signal.aborted) return
+        this.#hasFirstReport ||= watched.latest === undefined
         watched.latest = { endpoints, problem, maxGraceMs }
         if (endpoints !== null) delayMs = restartMs.first
         this.#publishSoon()
@@ -196,10 +200,19 @@ export class SourceWatcher {
     // Reports that arrive together share a batch.
     await sleep(0)
     while (this.#isDue) {
-      this.#isDue = false
+      this.#isDue = this.#hasFirstReport = false
       const batch = this.#nextBatch()
-      const isStored = batch.length === 0 || (await this.#options.publish(batch))
-      await sleep(isStored ? pauseMs(this.#options.results()) : checkEveryMs, undefined, { ref: false })
+      if (batch.length === 0) await this.#pause(minPauseMs)
+      else if (await this.#options.publish(batch)) await this.#pause(pauseMs(this.#options.results()))
+      else await sleep(checkEveryMs, undefined, { ref: false })
+    }
+  }
+
+  /** Ends early for a new source, because its pool has no members until the first result is stored. */
+  async #pause(totalMs: number): Promise<void> {
+    for (let leftMs = totalMs; leftMs > 0; leftMs -= minPauseMs) {
+      await sleep(Math.min(leftMs, minPauseMs), undefined, { ref: false })
+      if (this.#hasFirstReport) return
     }
   }
 

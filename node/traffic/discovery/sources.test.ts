@@ -5,6 +5,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { untilWith } from '../../../testing/until.ts'
 import { withOpenedPasswords, withSealedPasswords } from '../certificates/passwords.ts'
 import { sealerOf } from '../certificates/seal.ts'
@@ -223,6 +224,18 @@ function watcherOf(t: ExecutionContext) {
   const until = untilWith({ timeoutMs: Infinity })
   return { state, runs, watcher, until, result: () => state.results.get(key) }
 }
+
+test('the first result of a new source does not wait for the long pause after a large batch', async (t) => {
+  const { state, runs, watcher, until, result } = watcherOf(t)
+  watcher.watch(documentOf())
+  runs[0]!.report(Array.from({ length: 5000 }, (_, host) => at(host + 1)))
+  await until(() => result() !== undefined)
+  watcher.watch(documentOf({ tags: ['v2'] }))
+  runs[1]!.report([at(1)])
+  // Timers fire in order, however slow the machine is. The full pause is 400 ms.
+  await sleep(100)
+  t.is(state.published.length, 2)
+})
 
 test('the watcher batches reports, and restarts a source that fails or whose query changes', async (t) => {
   const { state, runs, watcher, until, result } = watcherOf(t)

@@ -94,7 +94,7 @@ export class Controller {
   /** `unlisted`: the lists are incomplete. `again`: the state changed meanwhile. Rejects if the cluster refuses. */
   async reconcile(settings: KubernetesController, sealer: Sealer): Promise<readonly Outcome[] | 'unlisted' | 'again'> {
     const [host, connection, watches] = [this.#host, this.#connection, this.#watches]
-    const { document, revision, membership, level } = host.state()
+    const { document, membership, level } = host.state()
     const gateways = ownerOf(connection, 'Gateway', '')
     watches.gatewayApi.isServing = document.vips.some(({ managedBy }) => managedBy?.startsWith(gateways))
     if (!watches.isSynced) return 'unlisted'
@@ -150,7 +150,7 @@ export class Controller {
     }
     if (this.#isStopped || isSecretRejected || !same(host.state().document.discovery, document.discovery))
       return 'again'
-    if (!same(plan.document, document) && !(await this.#change(document, revision, plan.document))) return 'again'
+    if (!same(plan.document, document) && !(await this.#change(document, plan.document))) return 'again'
     await turn()
     const released = releasedOutcomes(input, plan.outcomes)
     void this.#publisher.publish(
@@ -161,23 +161,24 @@ export class Controller {
   }
 
   /** Applies a plan for `document`, new pools first. False: a conflicting change came first, or the controller stopped. */
-  async #change(document: ConfigurationDocument, revision: number, planned: ConfigurationDocument): Promise<boolean> {
+  async #change(document: ConfigurationDocument, planned: ConfigurationDocument): Promise<boolean> {
     const { level } = this.#host.state()
     const staging = await inSlices(stagePools(document, planned, this.#connection, level))
-    if (staging.document !== undefined && !(await this.#apply(document, revision, staging.document))) return false
+    if (staging.document !== undefined && !(await this.#apply(document, staging.document))) return false
     const deadlineMs = performance.now() + discoveryWaitMs
     const isDiscovered = (): boolean => staging.keys.every((key) => this.#host.state().discovery.has(key))
     while (!this.#isStopped && !isDiscovered() && performance.now() < deadlineMs) await sleep(10)
-    if (!(await this.#apply(staging.document ?? document, revision, planned))) return false
+    if (!(await this.#apply(staging.document ?? document, planned))) return false
     await this.#host.logEffects(this.#connection, document, planned)
     return true
   }
 
-  /** `planned` has the other writers' objects of `revision`, and replaces the controller's objects of `base`. */
-  async #apply(base: ConfigurationDocument, revision: number, planned: ConfigurationDocument): Promise<boolean> {
+  /** `planned` is `base` with the controller's objects replaced. */
+  async #apply(base: ConfigurationDocument, planned: ConfigurationDocument): Promise<boolean> {
     const { document: current, revision: expectRevision } = this.#host.state()
-    const document =
-      expectRevision === revision ? planned : await inSlices(rebasePlan(this.#connection, base, planned, current))
+    const document = same(current, base)
+      ? planned
+      : await inSlices(rebasePlan(this.#connection, base, planned, current))
     if (this.#isStopped || document === undefined) return false
     const principal = { controller: this.#connection }
     const result = await submitChange(this.#host, principal, {

@@ -46,7 +46,9 @@ export function attach(
       return from === 'All' || (from === 'Same' && route.metadata.namespace === gateway.object.metadata.namespace)
     })
     if (allowing.length === 0) return refuse('NotAllowedByListeners', gatewayApiMessages.notAllowed())
-    const listeners = allowing.filter(({ hostname }) => intersect(hostname, route.spec.hostnames).length > 0)
+    const listeners = allowing.filter(
+      ({ hostname }) => hostname === '' || intersect(hostname, route.spec.hostnames).length > 0,
+    )
     if (listeners.length === 0) return refuse('NoMatchingListenerHostname', gatewayApiMessages.noMatchingHostname())
     return { reference, gateway, listeners }
   })

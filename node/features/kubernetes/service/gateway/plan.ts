@@ -39,7 +39,7 @@ const ranks = { servedGateway: -1, served: 0, growingGateway: 0.5, growing: 1, a
 function candidateOf(
   kind: Kind,
   { object, owner }: { readonly object: { readonly metadata: Metadata }; readonly owner: string },
-  rank: number,
+  rank: () => number,
 ): Candidate {
   return { kind, object, owner, rank, wanted: emptyForm, lastGood: undefined, servedSize: 0, reasons: [] }
 }
@@ -111,11 +111,15 @@ export function* planGateways(translation: Translation): Steps<GatewayPlan> {
   const candidates = new Map<CheckedGateway | AttachedRoute, Candidate>()
   if (gateways.length > 0) {
     const rank = yield* rankers(translation)
-    for (const gateway of gateways) candidates.set(gateway, candidateOf('Gateway', gateway, rank.ofGateway(gateway)))
+    for (const gateway of gateways)
+      candidates.set(
+        gateway,
+        candidateOf('Gateway', gateway, () => rank.ofGateway(gateway)),
+      )
     for (const route of routes) {
       yield
       const lastGood = mustBlock(route) ? emptyForm : undefined
-      candidates.set(route, { ...candidateOf(route.kind, route, rank.ofRoute(route)), lastGood })
+      candidates.set(route, { ...candidateOf(route.kind, route, () => rank.ofRoute(route)), lastGood })
     }
   }
   const noRoom = (one: CheckedGateway | AttachedRoute) => candidates.get(one)!.reasons[0]

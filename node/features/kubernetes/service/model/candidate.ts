@@ -32,7 +32,7 @@ export interface Candidate {
   /** The `sizeOf` its form in the current document. */
   readonly servedSize: number
   /** Its place in the order of admission, if its forms do not show its size. */
-  readonly rank?: number
+  readonly rank?: () => number
   /** Whether its forms respond with 403, because it has a guard that is not enforced. */
   isBlocked?: boolean
   /** Set if it has guards: replaces both forms by blocking ones, when the wanted form cannot be served. */

@@ -3,7 +3,7 @@
  * Each Service and Ingress is admitted on its own: in its new form, else as the document has it, else not at all.
  */
 import { MessageError } from '../../../../../messages/message.ts'
-import type { Steps } from '../../../../base/slices/steps.ts'
+import { mapSteps, type Steps } from '../../../../base/slices/steps.ts'
 import { kubernetesMessages } from '../../messages/en.ts'
 import { coveringHostsOf } from '../ingress/blocking.ts'
 import { ingressListeners } from '../ingress/listeners.ts'
@@ -17,8 +17,13 @@ import { translate } from './translate.ts'
 
 /** At a shared limit, what is served keeps its place. Objects that grow come next, and new ones last. */
 function admissionRank(candidate: Candidate): number {
-  if (candidate.rank !== undefined) return candidate.rank
+  if (candidate.rank !== undefined) return candidate.rank()
   return candidate.servedSize === 0 ? 2 : Number(sizeOf(formOf(candidate)) > candidate.servedSize)
+}
+
+function* inAdmissionOrder(candidates: readonly Candidate[]): Steps<Candidate[]> {
+  const ranked = yield* mapSteps(candidates, (candidate) => ({ candidate, rank: admissionRank(candidate) }))
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ candidate }) => candidate)
 }
 
 /** In short steps, so that a large plan does not block the event loop. */
@@ -39,14 +44,16 @@ export function* planDocument(input: PlanInput): Steps<Plan> {
   }
   let best = yield* assembleWith([])
   // Shared limits and conflicts between objects show only in the whole document. Bisection finds the faulty object.
-  function* admit(group: readonly Candidate[]): Steps {
+  function* admit(group: readonly Candidate[], isOrdered = true): Steps {
     const attempt = yield* assembleWith(group)
     if (attempt.result.ok) {
       for (const candidate of group) admitted.add(candidate)
       best = attempt
     } else if (group.length > 1) {
-      yield* admit(group.slice(0, group.length >> 1))
-      yield* admit(group.slice(group.length >> 1))
+      // The order matters only when not all of them fit.
+      const ordered = isOrdered ? group : yield* inAdmissionOrder(group)
+      yield* admit(ordered.slice(0, group.length >> 1))
+      yield* admit(ordered.slice(group.length >> 1))
     } else {
       const candidate = group[0]!
       if (candidate.wanted === undefined) candidate.lastGood = undefined
@@ -57,7 +64,7 @@ export function* planDocument(input: PlanInput): Steps<Plan> {
     }
   }
   const usable = all.filter((candidate) => formOf(candidate) !== undefined)
-  if (usable.length > 0) yield* admit(usable.sort((a, b) => admissionRank(a) - admissionRank(b)))
+  if (usable.length > 0) yield* admit(usable, false)
   // Other namespaces lose routes only as a last resort.
   for (const scope of ['namespace', 'cluster'] as const) {
     const retried = yield* gateways.makeRoomToBlock(scope)
