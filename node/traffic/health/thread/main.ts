@@ -1,4 +1,5 @@
 /** Entry point of the health-check thread: a `ProbeScheduler` behind a message port. */
+import { flushCompileCache } from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import { lowerThisThread } from '../../proxy/worker/thread-priority.ts'
 import type { JobKey, Report } from '../orders.ts'
@@ -34,6 +35,7 @@ async function createScheduler(): Promise<ProbeScheduler> {
 }
 
 const scheduler = await createScheduler()
+flushCompileCache() // Frees this thread's copies of the cached code.
 lowerThisThread()
 setInterval(() => Atomics.add(data.heartbeat, 0, 1), 1000)
 

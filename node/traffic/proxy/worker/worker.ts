@@ -1,4 +1,5 @@
 /** One proxy thread. It accepts its own connections, keeps them for life, and applies tables from the main thread. */
+import { flushCompileCache } from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import { coded, type Coded, type Message } from '../../../../messages/message.ts'
 import { memberQuestion } from '../../../state/sessions/keys.ts'
@@ -392,6 +393,8 @@ function post(message: FromWorker): void {
 lowerThisThread()
 const { sentinelDescriptor } = workerData as WorkerData
 if (sentinelDescriptor !== undefined) postSentinel(sentinelDescriptor)
+// Frees this thread's copies of the cached code, and stores new code for the next start.
+flushCompileCache()
 const worker = new ProxyWorker(workerData as WorkerData)
 parentPort?.on('message', (message: ToWorker) => {
   if (message.type === 'apply') worker.apply(message.id, message.revision, message.held)
