@@ -57,7 +57,8 @@ async function startClusterWithProbe(lab: Lab): Promise<void> {
   for (const node of lab.cluster.serving()) {
     await node.stop()
     node.start({
-      NODE_OPTIONS: `--require ${probe}`,
+      // The runner's options select its bundle. Without it, both nodes would compile the whole product first.
+      NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --require ${probe}`,
       STALL_PROBE_DIRECTORY: lab.directory,
       STALL_PROBE_PROFILE: profiles,
     })
