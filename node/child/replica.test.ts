@@ -1,4 +1,5 @@
 import test from 'ava'
+import { until } from '../../testing/until.ts'
 import { encodeCommand } from '../state/command.ts'
 import { Replica } from './replica.ts'
 
@@ -17,17 +18,16 @@ const entryOf = (index, body) => ({
   }),
 })
 
-test('a long replay lets the event loop turn, keeps the order of messages, and leads to a snapshot', async (t) => {
+test('a long replay lets the event loop turn, keeps the message order, and leads to a snapshot after a pause', async (t) => {
   const entries = [
     entryOf(1, { kind: 'config-apply', document: { pools } }),
     entryOf(2, { kind: 'config-apply', document: { pools: pools.slice(1) } }),
     ...Array.from({ length: 20 }, (_, n) => entryOf(n + 3, { kind: 'config-rollback', toRevision: 1 + (n % 2) })),
   ]
-  const { promise, resolve } = Promise.withResolvers()
   const sent = []
   const revisions = []
   const replica = new Replica({
-    send: (message) => sent.push(message) === 2 && resolve(),
+    send: (message) => sent.push(message),
     onRevision: () => revisions.push(replica.state.revision),
     onOutcome() {},
     onApplied() {},
@@ -36,10 +36,11 @@ test('a long replay lets the event loop turn, keeps the order of messages, and l
   replica.receive({ type: 'caught-up', index: 21 })
   replica.receive({ type: 'entries', entries: entries.slice(-1) })
   t.false(replica.caughtUp)
-  await promise
+  await until(() => sent.length === 3)
   t.deepEqual(revisions, [21, 22])
   t.deepEqual(sent, [
     { type: 'applied', index: 21 },
+    { type: 'applied', index: 22 },
     { type: 'applied', index: 22, wantsSnapshot: true },
   ])
 })

@@ -43,6 +43,9 @@ interface Options {
  * A long history makes snapshots large, so they are then taken less often.
  */
 const maxReplayParts = ({ historyBytes }: ClusterState): number => Math.max(30_000, historyBytes / 256)
+/** A snapshot would delay changes, so it waits for this pause between revisions, or for this multiple of the parts. */
+const quietMs = 2000
+const maxDeferral = 8
 
 const partCount = ({ pools, listeners }: ConfigurationDocument): number =>
   listeners.reduce((sum, { routes }) => sum + 1 + routes.length, pools.length)
@@ -62,6 +65,8 @@ export class Replica {
   readonly #pending: ReplicaMessage[] = []
   /** The parts of all revisions since the last snapshot. */
   #replayParts = 0
+  /** Set for `quietMs` after each new revision. */
+  #quietTimer: NodeJS.Timeout | undefined
   #restoring: ReturnType<typeof ClusterState.restoration> | undefined
 
   constructor(options: Options) {
@@ -99,8 +104,7 @@ export class Replica {
         return
       case 'entries': {
         for (const entry of message.entries) yield* this.#unlessOutdated(this.#apply(entry))
-        const snapshot = this.caughtUp && this.#replayParts > maxReplayParts(this.state) ? { wantsSnapshot: true } : {}
-        this.#options.send({ type: 'applied', index: this.state.appliedIndex, ...snapshot })
+        this.#reportApplied()
         this.#releaseReads()
         return this.#options.onApplied(this.caughtUp)
       }
@@ -112,6 +116,26 @@ export class Replica {
       case 'snapshot-credit':
         return this.#snapshots.credit(message.id, message.ok)
     }
+  }
+
+  get #wantsSnapshot(): boolean {
+    const factor = this.#quietTimer === undefined ? 1 : maxDeferral
+    return this.caughtUp && this.#replayParts > factor * maxReplayParts(this.state)
+  }
+
+  #reportApplied(): void {
+    const snapshot = this.#wantsSnapshot ? { wantsSnapshot: true } : {}
+    this.#options.send({ type: 'applied', index: this.state.appliedIndex, ...snapshot })
+  }
+
+  #countRevision(): void {
+    this.#replayParts += partCount(this.state.document)
+    clearTimeout(this.#quietTimer)
+    this.#quietTimer = setTimeout(() => {
+      this.#quietTimer = undefined
+      // Otherwise the pending entries report it.
+      if (this.#wantsSnapshot && this.#pending.length === 0) this.#reportApplied()
+    }, quietMs).unref()
   }
 
   /** Resolves with true once `index` is applied, with false after `timeoutMs`. */
@@ -171,7 +195,7 @@ export class Replica {
     yield
     const { revision, discovery, level } = this.state
     const outcome = yield* this.state.applySteps(entry)
-    if (this.state.revision !== revision) this.#replayParts += partCount(this.state.document)
+    if (this.state.revision !== revision) this.#countRevision()
     if (this.state.level !== level && this.caughtUp) this.#options.onLevel()
     if (outcome !== undefined) this.#options.onOutcome(outcome)
     if (entry.type === 'membership') this.#options.onMembership()
