@@ -10,7 +10,6 @@ import type { HostPort } from './address.ts'
 import { DatagramSocket } from './datagrams.ts'
 import type { PathStatus } from '../contract/consensus.ts'
 
-export const probeEveryMs = 100
 /** A path is down after this long without a probe reply, plus twice its round-trip time. */
 const silentMs = 500
 const tripsKept = 20

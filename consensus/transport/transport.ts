@@ -12,13 +12,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { SecureContextOptions, TLSSocket } from 'node:tls'
 import { WebSocket, WebSocketServer } from 'ws'
 import { datagramTypes, type NodeId, type Peer, type PeerMessage } from '../core/types.ts'
-import type {
-  Network,
-  NetworkHandlers,
-  NetworkParts,
-  Request,
-  SnapshotMessage,
-  SnapshotPayload,
+import {
+  realClock,
+  type Network,
+  type NetworkHandlers,
+  type NetworkParts,
+  type Request,
+  type SnapshotMessage,
+  type SnapshotPayload,
 } from '../contract/environment.ts'
 import { commonNameOf, memberAgent, pinnedFingerprint, verifiedPeer } from './trust.ts'
 import type { KnownNetworks } from './known-networks.ts'
@@ -27,7 +28,8 @@ import { DatagramSocket } from './datagrams.ts'
 import { HandshakeBudget } from './handshake-budget.ts'
 import { JoinServer } from './join.ts'
 import type { Credentials, PathStatus } from '../contract/consensus.ts'
-import { recordProbeReply, isUp, newPath, Paths, probeEveryMs, statusOf, type Path } from './paths.ts'
+import { recordProbeReply, isUp, newPath, Paths, statusOf, type Path } from './paths.ts'
+import { ProbeSchedule } from './probe-schedule.ts'
 import { ReceivingSessions, SendingSession } from './sessions.ts'
 import { IncomingSnapshot, OutgoingSnapshots } from './snapshots.ts'
 import { defaultVersions, type Versions } from '../contract/versions.ts'
@@ -135,7 +137,7 @@ export class Transport implements Network {
   #upgrades!: WebSocketServer
   #datagrams!: DatagramSocket
   #alive: NodeJS.Timeout | undefined
-  #probing: NodeJS.Timeout | undefined
+  #probing: ProbeSchedule | undefined
   #paths!: Paths
   #closed = false
   #rejectedDatagrams = 0
@@ -162,7 +164,7 @@ export class Transport implements Network {
     const transport = new Transport(options)
     await transport.#listen()
     transport.#alive = setInterval(() => transport.#checkStreams(), aliveEveryMs)
-    transport.#probing = setInterval(() => transport.#probe(), probeEveryMs)
+    transport.#probing = new ProbeSchedule(realClock, () => transport.#probe())
     return transport
   }
 
@@ -254,6 +256,7 @@ export class Transport implements Network {
         for (const path of link.paths) if (path.datagrams !== this.#datagrams) path.datagrams.send(datagram, path.to)
       }
       link.datagramsSent += 1
+      this.#probing?.datagramSent()
       if (link.datagramsArrive) return true
     }
     if (link.active === undefined || link.active.bufferedBytes > maxBufferedBytes) return false
@@ -295,7 +298,7 @@ export class Transport implements Network {
     if (this.#closed) return
     this.#closed = true
     clearInterval(this.#alive)
-    clearInterval(this.#probing)
+    this.#probing?.stop()
     const streams = [...this.#links.values()].flatMap((link) => link.streams)
     for (const link of this.#links.values()) this.#drop(link)
     const closed = new Promise((resolve) => this.#server.close(resolve))
