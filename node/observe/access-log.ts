@@ -43,6 +43,10 @@ class Outlet {
     return this.#rings.reduce((sum, ring) => sum + ring.dropped, 0)
   }
 
+  get hasWork(): boolean {
+    return this.#task !== undefined || this.#rings.some((ring) => !ring.empty)
+  }
+
   /** Writes the pending lines, unless a write is already running. */
   pump(): Promise<void> {
     this.#running ??= this.#all().finally(() => (this.#running = undefined))
@@ -119,8 +123,8 @@ export class AccessLog {
   start(): void {
     if (this.#timer !== undefined) return
     this.#timer = setInterval(() => {
-      void this.#file.pump()
-      void this.#stdout.pump()
+      if (this.#file.hasWork) void this.#file.pump()
+      if (this.#stdout.hasWork) void this.#stdout.pump()
     }, readEveryMs)
     this.#timer.unref()
   }

@@ -537,7 +537,7 @@ function heartMetrics(page: Page, heart: HeartStatus, reported: NodeReport['vips
   )
   page.gauge(
     'haechi_heart_loop_gap_seconds',
-    'Longest event-loop gap of the heart since its last report.',
+    'Longest event-loop gap of the heart within about the last second.',
     heart.loopGapMs / 1000,
   )
   page.gauge(

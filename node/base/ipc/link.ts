@@ -66,7 +66,7 @@ export interface HeartStatus {
   readonly cutOff?: string
   /** The previous child ended a short while ago with a worker missing. The new one raises the alarm for it. */
   readonly restartedForWorker?: boolean
-  /** Longest event-loop gap of the heart since the last report, milliseconds. */
+  /** Longest event-loop gap of the heart within about the last second, milliseconds. */
   readonly loopGapMs: number
   /** Longest event-loop gap of the last minute in milliseconds, so that one scrape per minute misses none. */
   readonly loopGapMaxMs: number

@@ -1,9 +1,9 @@
 /** Sends the heart's status to the child, and measures the gaps of the heart's event loop for it. */
 import { residentBytes } from '../../../libc/last-known.ts'
-import { tickMs } from '../failover/gossip.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { HeartStatus, PairStatus, ServeAloneStatus } from '../../base/ipc/link.ts'
 import { droppedLogLines } from '../../observe/log-sink.ts'
+import { LoopDelay } from '../../observe/scrape/loop-delay.ts'
 import type { ChildChannel } from './child-channel.ts'
 
 export const statusEveryMs = 250
@@ -22,23 +22,14 @@ export class StatusReporter {
   #queued = false
   /** Which child last got the list of VIPs, and the version of that list. */
   #sentVips: { readonly link: unknown; readonly version: number | undefined } | undefined
-  #loopGapMs = 0
-  /** The longest gap of each tick of the last minute. */
-  readonly #loopGaps: number[] = []
+  readonly #loopDelay = new LoopDelay(sampleEveryMs)
 
   constructor(deps: Dependencies) {
     this.#deps = deps
-    let last = performance.now()
-    setInterval(() => {
-      const now = performance.now()
-      this.#loopGapMs = Math.max(this.#loopGapMs, now - last - sampleEveryMs)
-      last = now
-    }, sampleEveryMs).unref()
   }
 
   tick(): void {
-    if (this.#loopGaps.push(this.#loopGapMs) > 60_000 / tickMs) this.#loopGaps.shift()
-    this.#loopGapMs = 0
+    this.#loopDelay.tick(performance.now())
   }
 
   /** All calls in one turn of the event loop yield one message. */
@@ -62,8 +53,8 @@ export class StatusReporter {
     const status: HeartStatus = {
       consensus: node.consensus.status(),
       vips: hasSameVips ? [] : (node.vips?.status() ?? []),
-      loopGapMs: this.#loopGapMs,
-      loopGapMaxMs: Math.max(this.#loopGapMs, ...this.#loopGaps),
+      loopGapMs: this.#loopDelay.recentMs,
+      loopGapMaxMs: this.#loopDelay.longestMs,
       residentBytes: residentBytes(),
       ...this.#deps.measured(),
       heartPid: process.pid,

@@ -1,15 +1,22 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
-import { watchLoopDelay } from './loop-delay.ts'
+import { LoopDelay } from './loop-delay.ts'
 import { until } from '../../../testing/until.ts'
 
-test('the longest delay is kept for a minute', async (t) => {
-  const instants = [0, 40_025, 40_050, 70_075, 100_090]
-  let readings = 0
-  const seen = []
-  const longest = watchLoopDelay(() => {
-    if (readings > 0 && seen.length < 5) seen.push(longest())
-    return instants[readings++] ?? instants.at(-1)
+test('a stall between two ticks of one turn is measured, and kept for a minute', async (t) => {
+  const delay = new LoopDelay(5)
+  // Each turn takes a sample.
+  for (let turn = 0; turn < 3; turn++) await sleep(10)
+  delay.tick(0)
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300)
+  delay.tick(0)
+  await until('the stall is measured', () => delay.recentMs >= 290)
+  await until('it is no longer recent', () => {
+    delay.tick(1000)
+    return delay.recentMs < 290
   })
-  await until('five readings', () => seen.length >= 5)
-  t.deepEqual(seen, [0, 40_000, 40_000, 40_000, 30_000])
+  delay.tick(61_000)
+  t.true(delay.longestMs >= 290)
+  delay.tick(61_001)
+  t.true(delay.longestMs < 290)
 })
