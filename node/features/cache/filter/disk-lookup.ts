@@ -82,10 +82,13 @@ export function lookUpOnDisk(
   if (stored === 0) return OnDisk.nothing
   disk.extents.maxBytes = store.blocks.totalBlocks * store.blocks.blockBytes * extentShare
 
-  // The first chunk is read before the head is sent, while a failure can still become a miss.
+  // The first chunk is read before the head is sent, while a failure can still become a miss, unless its
+  // verified copy will be sent.
   const location = locationOf(index.entries, stored)
   const chunk = firstChunk(head, disk, stored, location)
-  if (chunk >= 0 && !reader.readNow(location, chunk)) {
+  const sendsCopy =
+    isFresh && location.bodyBytes > chunkBytes && range.end > chunkBytes && exchange.client.acceptsFiles === true
+  if (chunk >= 0 && !(sendsCopy && disk.extents.hasChunk(location, chunk)) && !reader.readNow(location, chunk)) {
     if (reader.isBusy) {
       index.release(stored)
       return OnDisk.nothing

@@ -26,7 +26,7 @@ export interface FilterExchange {
   /** Changes with every request. Note it before waiting for anything. */
   readonly id: number
   /** Set `lastExchange` to close the connection after this response. */
-  readonly client: Peer & { lastExchange: boolean; readonly addressText: string }
+  readonly client: Peer & { lastExchange: boolean; readonly addressText: string; readonly acceptsFiles?: boolean }
   /** An index into the listener's routes; -1: its default. */
   readonly route: number
   /** One of `Method`. */

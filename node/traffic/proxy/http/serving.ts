@@ -40,6 +40,8 @@ export interface ServedResponse {
 
 /** After this many bytes in one go, the worker's other connections get a turn. */
 const turnBytes = 1024 * 1024
+/** So many bytes of a file count as one, because they are not copied. */
+const fileDiscount = 4
 
 const nothing = Buffer.alloc(0)
 const servedHead = new Head()
@@ -100,7 +102,7 @@ export class Serving implements FileSink {
 
   sendFile(file: number, position: number, length: number): number {
     const sent = this.#exchange.client.sendFile!(file, position, length)
-    this.#sent += sent
+    this.#sent += Math.ceil(sent / fileDiscount)
     return sent
   }
 

@@ -2,7 +2,8 @@
 import { lastErrno, libc } from '../../../../libc/libc.ts'
 
 const [F_GETFL, F_SETFL, O_NONBLOCK, EINVAL, ENOSYS, EPERM] = [3, 4, 0o4000, 22, 38, 1]
-const offset = new BigInt64Array(1)
+/** An off_t, little-endian. A BigInt would be allocated for each call. */
+const offset = new Uint32Array(2)
 
 /**
  * @param file a memory file, because one on disk could block the worker
@@ -14,7 +15,8 @@ export function sendFile(socket: number, file: number, position: number, length:
   const flags = fcntl(socket, F_GETFL, 0)
   const isBlocking = (flags & O_NONBLOCK) === 0
   if (isBlocking && fcntl(socket, F_SETFL, flags | O_NONBLOCK) < 0) return undefined
-  offset[0] = BigInt(position)
+  offset[0] = position
+  offset[1] = position / 2 ** 32
   const sent = sendfile(socket, file, offset, length)
   const errno = sent < 0 ? lastErrno() : 0
   if (isBlocking) fcntl(socket, F_SETFL, flags)

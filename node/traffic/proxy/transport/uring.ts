@@ -624,8 +624,14 @@ class RingConnection implements Connection, RingUser {
     if (sent === length || this.#broken) return length
     // The next bytes go through the ring, whose completion tells that the socket has room again.
     const copied = Math.min(length - sent, filePart.length)
-    if (libc.pread(file, filePart, copied, position + sent) !== copied) this.#writeFailed('EIO')
-    this.writePart(filePart, 0, copied)
+    if (libc.pread(file, filePart, copied, position + sent) !== copied) {
+      this.#writeFailed('EIO')
+      return length
+    }
+    this.#append(filePart, 0, copied)
+    this.#written += copied
+    this.#waiting += copied
+    if (!this.#sends && !this.#connecting) this.#send(result === 0 ? Op.send : Op.sendLater)
     this.#awaited ||= sent + copied < length
     return sent + copied
   }

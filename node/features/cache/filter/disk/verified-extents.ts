@@ -56,10 +56,11 @@ export class VerifiedExtents {
 
   /** Counts a request for an extent, and copies it if that is due. It displaces no other, so a scan costs nothing. */
   request(location: Location, extent: number): void {
-    const { file, states, keys } = this.#memory
+    const { file, states } = this.#memory
     const key = location.seed + extent
+    if (file < 0 || this.#find(key) >= 0) return
     const slot = states.indexOf(SlotState.free)
-    if (file < 0 || !this.#isUsable(slot) || keys.includes(key)) return
+    if (slot < 0 || slot >= this.#usableSlots) return
     this.#scheduleSweep()
     if (this.#candidates.delete(key)) this.#copy(slot, location, extent)
     else if (this.#candidates.size < maxCandidates) this.#candidates.add(key)
@@ -69,8 +70,8 @@ export class VerifiedExtents {
   send(sink: FileSink, location: Location, start: number, end: number): number {
     const { file, states, keys, positions, bodyLengths, usedMs } = this.#memory
     const key = location.seed + Math.floor(start / extentBytes)
-    const slot = keys.indexOf(key)
-    if (!this.#isUsable(slot) || !this.#pin(slot)) return 0
+    const slot = this.#find(key)
+    if (slot < 0 || !this.#pin(slot)) return 0
     let sent = 0
     if (keys[slot] === key && positions[slot] === location.position && bodyLengths[slot] === location.bodyBytes) {
       const offset = start % extentBytes
@@ -81,8 +82,24 @@ export class VerifiedExtents {
     return sent
   }
 
-  #isUsable(slot: number): boolean {
-    return slot >= 0 && (slot + 1) * extentBytes <= this.maxBytes
+  /** Whether a chunk has a copy. That counts as a use, so the copy stays for the `send` that follows. */
+  hasChunk(location: Location, chunk: number): boolean {
+    const { states, usedMs } = this.#memory
+    const slot = this.#find(location.seed + Math.floor(chunk / chunksPerExtent))
+    if (slot < 0) return false
+    usedMs[slot] = this.#nowMs()
+    return Atomics.load(states, slot) >= SlotState.ready
+  }
+
+  get #usableSlots(): number {
+    return Math.min(maxSlots, Math.floor(this.maxBytes / extentBytes))
+  }
+
+  /** @returns the slot; -1: none */
+  #find(key: number): number {
+    const { keys } = this.#memory
+    for (let slot = 0, end = this.#usableSlots; slot < end; slot++) if (keys[slot] === key) return slot
+    return -1
   }
 
   #changeState(slot: number, from: number, to: number): boolean {

@@ -173,7 +173,7 @@ onRing(
     await site.store(first)
     await requestUntil(first, 10_000_000)
     const stalled = await site.open(first)
-    for (const at of [1_000_000, 9_000_000]) flipByte(site.files('.bodies')[0]!, at)
+    for (const at of [5, 1_000_000, 9_000_000]) flipByte(site.files('.bodies')[0]!, at)
     for (let i = 0; i < 4; i++) t.is(await site.get(first), fromDisk)
     for (const [start, end] of [
       [2_097_151, 2_097_153],

@@ -209,6 +209,13 @@ static void submit(struct ring *ring) {
 		case OP_SEND_LAST:
 			prepare_send(ring, sqe, slot, argument);
 			break;
+		case OP_SEND_LATER:
+			/* Nothing is offered, so `sent` waits for room. A send now would fill each small gap that the peer makes. */
+			prepare_send(ring, sqe, slot, argument);
+			sqe->opcode = IORING_OP_SEND;
+			sqe->len = 0;
+			sqe->user_data = tag(OP_SEND, slot);
+			break;
 		case OP_DATAGRAMS:
 			sqe->opcode = IORING_OP_RECVMSG;
 			sqe->addr = (uintptr_t)&datagram_header;

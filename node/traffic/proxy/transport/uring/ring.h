@@ -10,7 +10,7 @@
 
 /* The numbers that ring.ts shares. */
 enum { OP_RECEIVE = 1, OP_SEND, OP_SEND_LAST, OP_CANCEL, OP_CANCEL_RECEIVE, OP_CLOSE, OP_ACCEPT, OP_CONNECT, OP_BARRIER, OP_FINISH, OP_SECURED, OP_SESSION,
-	OP_DATAGRAMS, OP_DATAGRAM,
+	OP_DATAGRAMS, OP_DATAGRAM, OP_SEND_LATER,
 	/* Never told to JavaScript: what goes on by itself, how that is read, sends and closes that have not been done, and ciphertext. */
 	OP_RELAY, OP_BULK, OP_BULK_ENDED, OP_UNSENT, OP_UNCLOSED, OP_CIPHER, OP_WAKE };
 enum {

@@ -28,6 +28,8 @@ export const Op = {
   session: 12,
   datagrams: 13,
   datagram: 14,
+  /** A send to a full socket, outside TLS. It begins when the socket is writable, and completes as `send`. */
+  sendLater: 15,
 } as const
 const maxCommands = 8192
 const commandWords = 4
