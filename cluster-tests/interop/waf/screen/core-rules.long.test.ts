@@ -16,6 +16,6 @@ for (const [index, requests] of [100_000, 100_000, 5000, 5000].entries())
   )
 
 for (const broken of ['cmdline', 'htmlentitydecode', 'jsdecode', 'lowercase', 'utf8tounicode'])
-  wafTest(`the comparison fails when the screen skips t:${broken}`, async (t) => {
+  wafTest(`the comparison fails when the screen's t:${broken} is broken`, async (t) => {
     t.truthy(compare(loadPair(await coreRuleSet(), { broken }), 1, 100_000).disagreement)
   })

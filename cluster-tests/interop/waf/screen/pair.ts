@@ -19,7 +19,7 @@ export interface Pair {
 interface Options {
   /** As `exclusionActions` gives them. */
   readonly exclusions?: readonly string[]
-  /** The screen skips this transformation. */
+  /** In the screen, this transformation decodes nothing. */
   readonly broken?: string
 }
 
@@ -46,7 +46,9 @@ export function loadPair(files: RuleFiles, { exclusions = [], broken }: Options 
   const refusal = library.addRules(rules.text)
   if (refusal !== undefined) throw new Error(refusal)
   const transformations = new Map(createTransformations(library.matchers()!.decodeBase64))
-  if (broken !== undefined) transformations.set(broken, { ...transformations.get(broken)!, apply: (text) => text })
+  // A backslash that is left would make t:cssDecode refer the request, which hides the fault.
+  const apply = (text: string): string => (broken === 'jsdecode' ? text.replaceAll('\\', '') : text)
+  if (broken !== undefined) transformations.set(broken, { ...transformations.get(broken)!, apply })
   const screen = new Screen(library, rules, transformations)
   for (const descriptor of descriptors) closeSync(descriptor)
   return {
