@@ -166,7 +166,8 @@ onRing(
   'a body in demand is verified once, and neither damage nor the reuse of its copy reaches a client',
   async (t) => {
     const site = await siteOf(t, {}, (site) => (site.memoryBytes = 2 ** 26))
-    const [first, second] = ['/10000000/first', '/20000000/second']
+    // The second has only whole extents, so it does not matter which of them get the slots.
+    const [first, second] = ['/10000000/first', '/20971520/second']
     // One of the two workers gets a second request.
     const requestUntil = (path: string, bytes: number): Promise<unknown> =>
       until('the extents are copied', async () => t.is(await site.get(path), fromDisk) && site.extentBytes >= bytes)
