@@ -37,6 +37,26 @@ test('a survivor whose lease never ended keeps the active member', async (t) => 
   t.deepEqual([await renew(), await renew(alone)], ['a', 'a'])
 })
 
+test.serial('bug: after a step of the wall clock, a survivor resumes without an operator', async (t) => {
+  const [wallClock, monotonicClock] = [Date.now, performance.now]
+  let [nowMs, stepMs] = [0, 0]
+  performance.now = () => nowMs
+  Date.now = () => nowMs + stepMs
+  t.teardown(() => void ([Date.now, performance.now] = [wallClock, monotonicClock]))
+  const { renew, lease } = nodesWith('a')[0]!
+  const after = (ms: number) => {
+    nowMs += ms
+    return renew(alone)
+  }
+  t.deepEqual([await renew(), await after(500)], ['a', 'a'])
+  stepMs = 3_600_000
+  t.deepEqual([await after(500), await after(4500), await after(500)], [undefined, undefined, 'a'])
+  stepMs = 0
+  t.is(await after(500), 'a')
+  t.is(await after(5000), undefined, 'the lease has ended on the monotonic clock')
+  t.true(lease.needsOperator('db'))
+})
+
 test('bug: a node that may have missed a switch serves alone only with the member that an operator names', async (t) => {
   const [node, other] = nodesWith('a', 'a')
   const { renew, lease, store } = node!

@@ -34,6 +34,8 @@ export class Lease {
   #last: Confirmation
   /** The node serves alone after a time without a lease, in which the cluster may have switched. */
   #isInDoubt = false
+  /** A step of the wall clock looks like a pause, so a node that serves alone first waits for returned nodes. */
+  #resumesAtMs = 0
   /** The operator's choices on a node that serves alone, until the cluster has stored them. */
   readonly #named = new Map<string, Entry>()
   #copy: Copy | undefined
@@ -53,7 +55,7 @@ export class Lease {
 
   /** On the clock of `performance.now()`. The wall clock can only shorten the lease: it reveals a paused machine. */
   get untilMs(): number {
-    return Date.now() < this.#last.untilEpochMs ? this.#last.untilMs : 0
+    return Date.now() < this.#last.untilEpochMs && performance.now() >= this.#resumesAtMs ? this.#last.untilMs : 0
   }
 
   get untilEpochMs(): number {
@@ -99,7 +101,12 @@ export class Lease {
       confirmed = await this.#confirm(cluster)
     }
     if (confirmed === undefined || confirmed.untilMs < this.#last.untilMs) return
-    this.#isInDoubt = confirmed.mayBeStale === true && (this.#isInDoubt || !this.#isValid)
+    const isAlone = confirmed.mayBeStale === true
+    const staysAlone = isAlone && this.#last.mayBeStale === true && performance.now() < this.#last.untilMs
+    if (!staysAlone) {
+      this.#isInDoubt = isAlone && (this.#isInDoubt || !this.#isValid)
+      this.#resumesAtMs = 0
+    } else if (Date.now() >= this.#last.untilEpochMs) this.#resumesAtMs = performance.now() + leaseMs
     this.#last = confirmed
   }
 
