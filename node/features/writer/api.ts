@@ -51,7 +51,9 @@ export function activeMemberRoutes(app: FastifyInstance, { context }: RouteOptio
         const named = singleActiveMessages.named({ pool, member, time: new Date().toISOString() })
         await context.serveAlone.record(actorOf(reply.request, context), 'pool.switch', named)
         await service().nameActive(pool, member)
-        return viewOf(pool) ?? view
+        // If the quorum has just returned, the choice needs an ordinary switch.
+        const after = viewOf(pool) ?? view
+        if (after.member === member) return after
       }
       const outcome = await submitAsCaller(reply, context, commandOf([service().switchTo(pool, member)]))
       if (outcome === undefined) return reply
