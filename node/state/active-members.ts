@@ -26,3 +26,13 @@ export function selectionsOf({ entries }: Records): Selections {
     [...entries].map(([pool, { value, version }]) => [pool, { ...(JSON.parse(value) as Selection), version }]),
   )
 }
+
+/** The record that lists the last servers of removed pools. No pool can have this name. */
+export const removedKey = '(removed)'
+export type LastServer = readonly [pool: string, server: string]
+
+/** Newest first. */
+export function lastServersOf({ entries }: Records): readonly LastServer[] {
+  const record = entries.get(removedKey)
+  return record === undefined ? [] : (JSON.parse(record.value) as { pools: LastServer[] }).pools
+}

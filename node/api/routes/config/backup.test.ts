@@ -10,7 +10,7 @@ import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import { certificateLimitsAt } from '../../../state/certificates.ts'
-import { selectionsOf } from '../../../state/active-members.ts'
+import { removedKey, selectionsOf } from '../../../state/active-members.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { createApi } from '../../server.ts'
 import { passwords, TestNode } from '../../testing/node.ts'
@@ -60,7 +60,7 @@ test('a restore brings back a grant, without its tokens and without another user
   )
 })
 
-test('bug: a restore prefers the active member of the backup, unless the cluster has its own choice', async (t) => {
+test('bug: a restore prefers the active member of the backup, unless the cluster has its own choice, even of a removed pool', async (t) => {
   const world = t.context
   const { node } = world
   await ready(node)
@@ -91,6 +91,11 @@ test('bug: a restore prefers the active member of the backup, unless the cluster
     t.deepEqual(selection(), before)
     await choose(name)
   }
+  const writes = [{ key: removedKey, value: JSON.stringify({ pools: [['db', '192.0.2.3 3306']] }) }]
+  await node.submit({ kind: 'records', level: 7, actor, table: 'active-members', writes })
+  await restores('kept')
+  t.is(selection(), undefined)
+  await choose(removedKey)
   await restores('added')
   t.like(selection(), { active: undefined, preferred: ['192.0.2.2 3306'] })
 })

@@ -1,7 +1,14 @@
 /** Reads and writes the selections: replicated records in a cluster, and memory in `haechi run`. */
 import type { ServiceCluster } from '../../../services/context.ts'
 import { activeMemberRecordsLevel, RecordStore, type Records, type RecordWrite } from '../../../state/records.ts'
-import { selectionsOf, type Selection, type Selections } from '../../../state/active-members.ts'
+import {
+  lastServersOf,
+  removedKey,
+  selectionsOf,
+  type LastServer,
+  type Selection,
+  type Selections,
+} from '../../../state/active-members.ts'
 
 /** The command that makes these writes, without its actor. */
 export const commandOf = (writes: readonly RecordWrite[]) =>
@@ -12,10 +19,7 @@ export function writeOf(pool: string, expect: number, selection: Omit<Selection,
   return { key: pool, expect, value: JSON.stringify({ ...selection, sinceEpochMs: Date.now() }) }
 }
 
-/** The record that lists the last servers of removed pools. No pool can have this name. */
-const removedKey = '(removed)'
 const maxRemoved = 32
-type LastServer = readonly [pool: string, server: string]
 
 export class SelectionStore {
   readonly #cluster: ServiceCluster | undefined
@@ -42,8 +46,7 @@ export class SelectionStore {
 
   /** Of removed pools, newest first. */
   get lastServers(): readonly LastServer[] {
-    const record = this.#records.entries.get(removedKey)
-    return record === undefined ? [] : (JSON.parse(record.value) as { pools: LastServer[] }).pools
+    return lastServersOf(this.#records)
   }
 
   /** Adds to `lastServers`. */
