@@ -154,7 +154,7 @@ export class WorkerDisk {
     for (;;) {
       const shortage = await this.#shortage(file, bytes)
       if (shortage === undefined) return undefined
-      const silent = this.#files.keys().find(({ silentMs }) => silentMs >= evictableAfterMs)
+      const silent = [...this.#files.keys()].find(({ silentMs }) => silentMs >= evictableAfterMs)
       if (silent === undefined) return shortage
       silent.fail(Result['disk-full'], shortage)
       await this.#closeRemoved(file)
