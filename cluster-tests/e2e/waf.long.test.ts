@@ -56,11 +56,11 @@ async function startSite(t: ExecutionContext) {
     })
   const { vips } = (await read<ConfigView>('node1', '/config')).document
   const members = [{ name: 'm', address: '127.0.0.1', port: (member.address() as AddressInfo).port }]
-  const configure = (id: string, wafEngine: object, listener: object) =>
+  const configure = (id: string, wafEngine: object, listener: object, failover: object = {}) =>
     change(id, 'PUT', '/config', {
       haechi: 1,
       vips,
-      failover: { timing: 'wan' },
+      failover: { timing: 'wan', ...failover },
       wafEngine,
       pools: [{ name: 'web', members, healthCheck: { type: 'none' } }],
       listeners: [{ name: 'web', vip: vips[0]!.name, port, pool: 'web', ...listener }],
@@ -188,4 +188,32 @@ wafTest('the screen works through a failover, its setting, new rules, a rename a
   await configure(other, {}, { name: 'shop' })
   await until('the attack passes', async () => (await statusOf(attack)) === 200)
   t.is(await ruleSetOn(other), undefined)
+})
+
+wafTest('a restarted node is no full standby, and gets no VIP back, until its WAF has loaded', async (t) => {
+  const { cluster, configure, vip } = await startSite(t)
+  await configure('node1', { processes: 1 }, { waf: {} }, { preferredNode: 'node2', preempt: true, preemptDelay: '1s' })
+  await until('node2 holds the VIP', async () => (await vip()).holder === 'node2')
+  await cluster.kill('node2')
+  await until('node1 holds the VIP', async () => (await vip()).holder === 'node1')
+
+  cluster.start('node2')
+  const [engine] = await until('its engine starts', async () => {
+    const engines = enginesBelow(cluster.pid('node2'))
+    return engines.length > 0 && engines
+  })
+  process.kill(engine!, 'SIGSTOP')
+  const faultsOf = ({ nodes }: ClusterOverview) => nodes.find(({ id }) => id === 'node2')?.faults ?? []
+  const loading = await cluster.until('node1', 'the status names the fault', (status) => faultsOf(status).length > 0)
+  t.like(faultsOf(loading), [{ kind: 'listener', text: 'listener web: WAF: the rules are still loading' }])
+  t.is(loading.state!.redundancy.state, 'lost')
+  // Several times the preemption delay.
+  for (const endMs = performance.now() + 5000; performance.now() < endMs;) {
+    t.is((await vip()).holder, 'node1')
+    t.is(await statusOf('/'), 200)
+  }
+
+  process.kill(engine!, 'SIGCONT')
+  await until('the VIP returns', async () => (await vip()).holder === 'node2')
+  await until('the attack is blocked', async () => (await statusOf(attack).catch(() => 0)) === 403)
 })

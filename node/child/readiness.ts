@@ -23,7 +23,7 @@ const isPortTaken = (error: Parameter): boolean =>
     : error.some(isPortTaken))
 
 interface Options extends Pick<Parts, 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'> {
-  readonly plane: Pick<ClusterPlane, 'proxy' | 'direct' | 'activeActive' | 'listeners'>
+  readonly plane: Pick<ClusterPlane, 'proxy' | 'direct' | 'activeActive' | 'listeners' | 'services'>
   appliedRevision(): number
 }
 
@@ -49,6 +49,8 @@ export class Readiness {
   /** Tells the heart that this node is ready, unless it has failed for good. */
   announce(): void {
     const { heart, replica } = this.#options
+    // Otherwise a node that has just started would look faultless until its next report.
+    this.reportFaults()
     if (this.proxyFailure === '' && replica.outdated === '') heart.send({ type: 'fit', fit: true, reason: '' })
   }
 
@@ -122,13 +124,14 @@ export class Readiness {
     return { unfit, listeners: [...plane.listeners(), ...refused], others, withdrawals }
   }
 
-  /** Listeners whose port another program has had for a while, and `direct` listeners that cannot forward. */
+  /** Listeners whose port another program has had for a while, that cannot forward, or that a service fails. */
   #failedListeners(): Map<string, Reason> {
     const { plane } = this.#options
     const nowMs = performance.now()
     const taken = plane.listeners().filter(({ errorCoded = '' }) => isPortTaken(errorCoded))
     this.#portTakenSinceMs = new Map(taken.map(({ name }) => [name, this.#portTakenSinceMs.get(name) ?? nowMs]))
     const errors = new Map<string, Reason>(plane.direct.errors().map(({ name, error }) => [name, error]))
+    for (const failed of plane.services.call('failedListeners')) for (const [name, why] of failed) errors.set(name, why)
     for (const one of taken)
       if (nowMs - this.#portTakenSinceMs.get(one.name)! > portTakenMs) errors.set(one.name, messageAt(one, 'error'))
     return errors

@@ -170,6 +170,8 @@ export interface Service {
   locate?(address: string): ReturnType<Locator['locate']>
   /** The status of its own listeners. One with an error counts against the node's readiness. */
   ownListeners?(): readonly ListenerCounters[]
+  /** By name: listeners whose requests the service cannot handle on this node. Their VIPs move to a node that can. */
+  failedListeners?(): ReadonlyMap<string, Message>
   /** Shown as reasons why the node is degraded. They do not move its VIPs. */
   problems?(): readonly Message[]
   /** Conditions that raise an alarm of their own. A critical one fails `/health` of `haechi run`. */

@@ -5,10 +5,10 @@
  */
 import { execFileSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { setPriority, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { until } from '../../../node/traffic/proxy/testing/proxy.ts'
@@ -53,13 +53,7 @@ async function engineReady(pid: number): Promise<void> {
   const filtersOf = (one: number): number =>
     Number(/Seccomp_filters:\s*(\d+)/.exec(readFileSync(`/proc/${one}/status`, 'utf8'))?.[1])
   await until('an engine is ready', () => {
-    const engines = childrenOf(pid)
-    // On a busy machine, their low priority would leave so few requests that the idle cost of a node decides the
-    // result.
-    if (process.getuid?.() === 0)
-      for (const engine of engines)
-        for (const thread of readdirSync(`/proc/${engine}/task`)) setPriority(Number(thread), 0)
-    return engines.some((engine) => filtersOf(engine) === filtersOf(pid) + 2)
+    return childrenOf(pid).some((engine) => filtersOf(engine) === filtersOf(pid) + 2)
   })
 }
 

@@ -40,6 +40,7 @@ export const wafMessages = defineMessages('waf', {
   markerMissing: 'no SecMarker "{{name}}" follows, so skipAfter would skip all remaining rules',
   pluginNotLoaded: '{{file}} would not be loaded; its name must end in -config.conf, -before.conf or -after.conf',
   rulesRefused: 'libmodsecurity refuses the rules: {{cause}}',
+  loading: 'the rules are still loading',
   engineEnded: 'the WAF engine ended: {{cause}}',
   crashLoop: 'engines crash repeatedly ({{cause}})',
   timeLimit: 'the WAF engine was stopped because it exceeded its time limit',

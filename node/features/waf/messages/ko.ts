@@ -42,6 +42,7 @@ export const waf: Translation<typeof wafMessages> = {
   pluginNotLoaded:
     '{{file}}은(는) 불러오지 않습니다. 이름이 -config.conf, -before.conf 또는 -after.conf로 끝나야 합니다',
   rulesRefused: 'libmodsecurity가 규칙을 거부했습니다: {{cause}}',
+  loading: '규칙을 아직 불러오는 중입니다',
   engineEnded: 'WAF 엔진이 종료되었습니다: {{cause}}',
   crashLoop: '엔진이 반복해서 비정상 종료됩니다({{cause}})',
   timeLimit: '제한 시간을 초과하여 WAF 엔진을 중지했습니다',

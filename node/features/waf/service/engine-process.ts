@@ -1,6 +1,6 @@
 /** One engine process, as its parent sees it. */
 import { spawn, type ChildProcess } from 'node:child_process'
-import { setPriority } from 'node:os'
+import { getPriority, setPriority } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { serialize } from 'node:v8'
 import { wafMessages } from '../messages/en.ts'
@@ -135,8 +135,8 @@ function parseReport(line: string): EngineReport | undefined {
 /** A child starts with the raised priority of this thread. It sets the same value again for its later threads. */
 function lowerPriority(pid: number): void {
   try {
-    setPriority(pid, 10)
+    if (getPriority(pid) < 0) setPriority(pid, 0)
   } catch {
-    // It has ended, or the node already runs at a lower priority.
+    // It has ended.
   }
 }

@@ -50,3 +50,31 @@ wafTest('a missing rule set and a crash loop are problems of the node while a li
   await configure({})
   t.deepEqual(problems(), [])
 })
+
+wafTest('a blocking listener fails while the first rules load and while rules cannot load', async (t) => {
+  const proxy = await startServiceProxy(1)
+  t.teardown(() => proxy.stop())
+  const waf = proxy.services.get(WafService)
+  const causes = (): string[] => [...waf.failedListeners().values()].map(({ text }) => text)
+  const configure = (settings: object) => proxy.test.apply(proxy.test.document([9], { listener: { waf: settings } }))
+  const bytes = await ruleSetArchive({ 'rules/a.conf': 'SecMarker first\n' })
+  const { promise: isReadable, resolve: allowRead } = Promise.withResolvers()
+  const file = (name: string, read: () => Promise<Buffer>) => ({ name, kind: 'waf-rules', sha256: name, read })
+  const files = [file('first', () => isReadable.then(() => bytes)), file('later', () => new Promise(() => {}))]
+  proxy.services.get(FileService).use(files)
+
+  await configure({ ruleSet: 'first' })
+  t.deepEqual(causes(), ['WAF first: the rules are still loading'])
+  allowRead()
+  await until('the rules have loaded', () => causes().length === 0)
+  t.is((await waf.status()).items[0]!.state, 'ready')
+
+  await configure({ ruleSet: 'later' })
+  t.deepEqual(causes(), [], 'all nodes load a new rule set at the same time')
+
+  await configure({ ruleSet: 'absent' })
+  await until('the listener fails', () => causes().length > 0)
+  t.deepEqual(causes(), ['WAF absent: there is no uploaded rule set named "absent"'])
+  await configure({ ruleSet: 'absent', mode: 'detect' })
+  t.deepEqual(causes(), [])
+})

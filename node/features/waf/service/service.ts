@@ -21,6 +21,8 @@ import { WafEvent, WafRuleSetStatus, type WafEventFilter } from './views.ts'
 /** Requests keep the table that they began with, so the engines of a rule set outlive its last use. */
 const lingerSeconds = 60
 
+const aboutRuleSet = (name: string, message: Message): Message => about(name === '' ? 'WAF' : `WAF ${name}`, message)
+
 export interface FromCluster<Item> {
   readonly items: readonly Item[]
   /** The nodes that did not respond. */
@@ -37,6 +39,10 @@ export class WafService implements Service {
   readonly #pools = new Map<string, EnginePool>()
   /** The exclusions of each rule set in use. */
   #used = new Map<string, Set<string>>()
+  /** The names of the listeners that block with each rule set. */
+  #listeners = new Map<string, Set<string>>()
+  /** The rule sets of the node's first document. Later ones load on all nodes at once, so their start moves no VIP. */
+  #initial: ReadonlySet<EnginePool> | undefined
   readonly #unusedSeconds = new Map<string, number>()
   #engine: NonNullable<ConfigurationDocument['wafEngine']> = wafEngineDefaults
   /** The keys of the exclusions that have had their warning. */
@@ -64,14 +70,20 @@ export class WafService implements Service {
     const uses = usesOf(document, 'waf')
     this.#engine = document.wafEngine ?? wafEngineDefaults
     this.#used = new Map()
-    for (const { settings } of uses) {
-      const exclusions = this.#used.get(settings.ruleSet ?? '') ?? new Set()
+    this.#listeners = new Map()
+    for (const { settings, listener } of uses) {
+      const name = settings.ruleSet ?? ''
+      const exclusions = this.#used.get(name) ?? new Set()
       for (const exclusion of settings.exclusions) exclusions.add(exclusionActions(exclusion))
-      this.#used.set(settings.ruleSet ?? '', exclusions)
+      this.#used.set(name, exclusions)
+      // `detect` neither delays nor refuses requests.
+      if (settings.mode !== 'detect')
+        this.#listeners.set(name, (this.#listeners.get(name) ?? new Set()).add(listener.name))
     }
     this.#activity.useListeners(uses.map(({ listener }) => listener.name))
     this.#warnOfWildcards(document)
     this.#configurePools()
+    this.#initial ??= new Set(this.#pools.values())
   }
 
   /** A new exclusion with `*` is refused, but a stored revision may have one. */
@@ -98,10 +110,21 @@ export class WafService implements Service {
 
   problems(): Message[] {
     return this.#poolsInUse().flatMap(({ fault, screenFault, status: { name } }) =>
-      [fault, screenFault].flatMap((one) =>
-        one === undefined ? [] : [about(name === '' ? 'WAF' : `WAF ${name}`, one)],
-      ),
+      [fault, screenFault].flatMap((one) => (one === undefined ? [] : [aboutRuleSet(name, one)])),
     )
+  }
+
+  failedListeners(): Map<string, Message> {
+    const failed = new Map<string, Message>()
+    for (const [name, listeners] of this.#listeners) {
+      const pool = this.#pools.get(name)
+      if (pool === undefined) continue
+      const { phase } = pool.state
+      if (phase === 'running' || (phase === 'starting' && this.#initial?.has(pool) !== true)) continue
+      const cause = aboutRuleSet(name, pool.fault ?? wafMessages.loading())
+      for (const listener of listeners) failed.set(listener, cause)
+    }
+    return failed
   }
 
   /** Of each rule set on each node. */

@@ -4,6 +4,7 @@ import { createServer } from 'node:http'
 import { once } from 'node:events'
 import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2'
 import { connect, type AddressInfo } from 'node:net'
+import { getPriority } from 'node:os'
 import { text } from 'node:stream/consumers'
 import test from 'ava'
 import { FakeQuicConnection } from '../../../traffic/proxy/testing/fake-quic.ts'
@@ -345,13 +346,13 @@ test.serial('neither a reroute nor the pool of a script gets a body that was not
   await configure({})
 })
 
-wafTest('an engine has low priority, is first for the OOM killer, and inherits nothing', async (t) => {
+wafTest('an engine has no raised priority, is first for the OOM killer, and inherits nothing', async (t) => {
   await ready()
   const folder = `/proc/${engines.at(-1)}`
   const read = (name: string): string => readFileSync(`${folder}/${name}`, 'latin1')
   t.is(read('oom_score_adj'), '1000\n')
   for (const thread of readdirSync(`${folder}/task`))
-    t.true(Number(read(`task/${thread}/stat`).split(') ')[1]!.split(' ')[16]) >= 10)
+    t.is(Number(read(`task/${thread}/stat`).split(') ')[1]!.split(' ')[16]), Math.max(0, getPriority()))
   t.notRegex(read('environ'), /HAECHI/)
   t.regex(read('status'), /NoNewPrivs:\t1\nSeccomp:\t2/)
   const files = readdirSync(`${folder}/fd`).map((name) => readlinkSync(`${folder}/fd/${name}`))

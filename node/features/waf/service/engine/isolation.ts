@@ -1,6 +1,6 @@
 /** The system calls with which an engine process limits itself. Constants are from the Linux UAPI headers. */
 import { readdirSync, writeFileSync } from 'node:fs'
-import { setPriority } from 'node:os'
+import { getPriority, setPriority } from 'node:os'
 import { addressOf, lastErrno, libc } from '../../../../../libc/libc.ts'
 
 const { prctl, fcntl, setitimer, memfdCreate, iconvOpen } = libc
@@ -12,8 +12,6 @@ const setDescriptorFlags = 2
 const closeOnExec = 1
 const virtualTimer = 1
 const seccompFilterMode = 2
-
-const engineNice = 10
 
 /** What this sets up holds for all threads after the next execve(2). */
 export function dropInheritance(parent: number): void {
@@ -29,11 +27,8 @@ export function dropInheritance(parent: number): void {
   } catch {
     // /proc is read-only in some containers.
   }
-  try {
-    setPriority(engineNice)
-  } catch {
-    // The node already runs at a lower priority.
-  }
+  // Below the proxy's threads, but not so far that busy workers would starve the inspections.
+  if (getPriority() < 0) setPriority(0)
 }
 
 const timer = new BigInt64Array(4)
