@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
+import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { portLimits } from '../../../node/config/schema/layer4.ts'
 import { makeCertificate } from '../../../node/traffic/certificates/testing/chain.ts'
 import { descriptorLimits, idleLimit, softLimit } from '../../../node/traffic/proxy/shared/descriptors.ts'
@@ -233,7 +234,10 @@ step('after the holder is killed, RDP users and forwarded connections keep their
     (await holder.get<{ total: number }>('/sessions')).total === desktops.size
   await waitFor('replicated RDP entries', hasEntries, wait)
   killed.kill9Tree()
-  await waitForPorts(original.rangeStart, proxiedPorts)
+  // A standby listens too, so open ports do not show that the VIPs have moved.
+  const holdsAll = async (): Promise<boolean> =>
+    (await holder.get<ClusterOverview>('/status')).vips.every((vip) => vip.holder === holder.name)
+  await waitFor('the failover', holdsAll, wait)
   await checkTraffic(t, original)
 })
 
