@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import { findProgram } from '../../testing/find-program.ts'
 import { networks, portOf, type Network } from './links.ts'
 import {
   behindScript,
@@ -77,7 +78,9 @@ export function runCommand(argv: readonly string[], options: CommandOptions = {}
  * Arguments that run `argv` inside a host's namespace. `ip netns exec` replaces itself, so the pid is the program's.
  */
 export function inside(namespace: string, argv: readonly string[]): string[] {
-  return ['ip', 'netns', 'exec', namespace, ...argv]
+  // Under npm, PATH would find an unrelated `nft` in node_modules/.bin.
+  const [program = '', ...args] = argv
+  return ['ip', 'netns', 'exec', namespace, program === 'nft' ? (findProgram(program) ?? program) : program, ...args]
 }
 
 /**
