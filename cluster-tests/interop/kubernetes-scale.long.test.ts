@@ -24,7 +24,7 @@ import { gatewayObjects, largeCluster, namespaceObjects, routeObject, type Route
 import { createAll, installGatewayCrds, pathOf, whyNoGatewayCrds, type Manifest } from './kube/manifests.ts'
 import { demand } from '../../testing/demands.ts'
 
-demand('real-timing')
+demand('real-timing', 'whole-machine')
 
 const missing = kubePrograms.filter((program) => findProgram(program) === undefined)
 const obstacle = missing.length > 0 ? `needs ${missing.join(', ')}` : await whyNoHosts('nft', 'ss', 'curl')

@@ -4,12 +4,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
 import { members } from '../../node/features/snmp/mib/objects.ts'
+import { demand } from '../../testing/demands.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { membersPerPool, siteDocument, siteSize } from '../load/large-site/site.ts'
 import { startMembers } from '../load/large-site/traffic.ts'
 import { mainThreadMs, stallsOf } from '../load/large-site/usage.ts'
 import { agentIs, apply, example, outputOf, root, until, v3, whyNoSnmp } from './snmp.ts'
+
+demand('whole-machine')
 
 skipIf(test.serial, whyNoSnmp())('a walk at the large site causes no main-thread stall over 100 ms', async (t) => {
   t.timeout(900_000)
