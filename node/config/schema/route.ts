@@ -377,7 +377,7 @@ export const Route = Type.Object(
     match: Type.Optional(Match),
     pool: Type.Optional(
       NameOf(
-        'Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`, or has `static` with or without a pool.',
+        'Name of the pool where matching requests go. A route has exactly one of `pool`, `pools`, `redirect` and `respond`, unless it has `static`, `poolMap` or `rewrite.last`.',
       ),
     ),
     pools: Type.Optional(

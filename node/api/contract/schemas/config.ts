@@ -88,7 +88,7 @@ export const PartQuery = ClosedObject({
       maxLength: 2000,
       pattern: '^[a-z0-9-]*\\*?(,[a-z0-9-]*\\*?)*$',
       description:
-        'Comma-separated names of VIPs, pools, listeners and access lists to remove unless the body contains them. `shop-*` matches a prefix. Default: none.',
+        'Comma-separated names of VIPs, pools, listeners, access lists and maps to remove unless the body contains them. `shop-*` matches a prefix. Default: none.',
     }),
   ),
 })

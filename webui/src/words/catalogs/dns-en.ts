@@ -2,7 +2,7 @@
 export const dnsEn = {
   title: 'DNS resolution',
   resolvers: 'Resolvers',
-  resolversHint: 'Address or address:port, tried in order. Empty: use /etc/resolv.conf.',
+  resolversHint: 'Address or address:port. The server that responded last is asked first. Empty: use /etc/resolv.conf.',
   search: 'Search domains',
   searchHint: 'For names that do not end in a dot.',
   family: 'Address family',
