@@ -101,6 +101,8 @@ export class Attempts implements Waiter {
   /** A client address whose persistence entry is looked up at the next pick. */
   #address: Uint8Array | undefined
   #persistent = false
+  /** The member replaces the client's own, and gets its persistence entry at `confirmMember`. */
+  #isReplacement = false
   #ticket: Ticket<Waiter> | undefined
   /** Where the ticket is: the queue of the version that the wait began with. */
   #queue: PoolQueue | undefined
@@ -134,6 +136,7 @@ export class Attempts implements Waiter {
     this.pool = pool
     this.#policy = policy
     this.#persistent = false
+    this.#isReplacement = false
     this.#shortageRetries = 0
     this.source = ''
     this.snat = undefined
@@ -254,7 +257,11 @@ export class Attempts implements Waiter {
     this.#address = undefined
     for (let conflicts = 0; ; conflicts++) {
       const index = this.#pickFor(stick, pool)
-      if (index < 0 || stick.stays || persistence.chosen(stick, index) || conflicts === maxConflicts) return index
+      if (index < 0) return index
+      // A node that has lost its link to all members must not move their clients, which another node will serve.
+      this.#isReplacement = !stick.stays && index !== stick.named && this.#hasMember(stick)
+      if (stick.stays || this.#isReplacement || persistence.chosen(stick, index) || conflicts === maxConflicts)
+        return index
       pool.release(index)
     }
   }
@@ -267,8 +274,23 @@ export class Attempts implements Waiter {
       if (pool.take(named)) return named
       stick.stays = pool.keeps(named)
     }
-    const seeds = stick.keyed ? pool.persistence!.seeds : undefined
+    const persistence = pool.persistence!
+    // Until the entry has moved, only a hash makes the client's concurrent requests agree on the replacement.
+    const isMoving = !stick.stays && this.#hasMember(stick)
+    const seeds = isMoving ? persistence.replacementSeeds : stick.keyed ? persistence.seeds : undefined
     return pool.pick(this.#tried, seeds === undefined ? this.key : stick.low, seeds)
+  }
+
+  /** Whether the client has an entry for one of the pool's members, from an earlier request or attempt. */
+  #hasMember(stick: Stick): boolean {
+    return stick.keyed && (stick.named >= 0 || this.count > 0)
+  }
+
+  /** The member can be reached: if it replaces the client's own, the client stays with it from now on. */
+  confirmMember(): void {
+    if (!this.#isReplacement) return
+    this.#isReplacement = false
+    if (this.index >= 0) this.pool!.persistence?.chosen(this.stick!, this.index)
   }
 
   // — the queue, while all members are at their limits —
@@ -429,6 +451,7 @@ export class Attempts implements Waiter {
 
   /** Passive health: the member has sent a response with this status. */
   responded(status: number): void {
+    this.confirmMember()
     const { health } = this.pool!
     if (health.counts) health.answered(this.member.slot, status)
   }

@@ -25,6 +25,8 @@ interface Owner {
 
 export class Entries implements PoolPersistence {
   readonly seeds: readonly number[] | undefined
+  readonly #plan: PoolPlan
+  #replacementSeeds: readonly number[] | undefined
   readonly #type: EntryType
   /** The name of the cookie or header field. */
   readonly #name: Uint8Array
@@ -46,9 +48,8 @@ export class Entries implements PoolPersistence {
 
   constructor(plan: PoolPlan, owner: Owner, secret: Uint8Array, table: SessionTableWriter, updates: SessionUpdates) {
     const { type, cookieName, header, ttlMs, ipv6PrefixLength, isHashed } = plan.persistence!
-    this.seeds = isHashed
-      ? serverNames(plan.members).map((name) => xxHash32(ascii(name), 0, name.length, 0))
-      : undefined
+    this.#plan = plan
+    this.seeds = isHashed ? this.replacementSeeds : undefined
     this.#type = type as EntryType
     this.#name = ascii(type === 'header' ? header : cookieName)
     this.#ipv6PrefixLength = ipv6PrefixLength
@@ -60,6 +61,12 @@ export class Entries implements PoolPersistence {
     this.#hashing = hashKey(secret, owner.name, this.#type)
     this.#table = table
     this.#updates = updates
+  }
+
+  get replacementSeeds(): readonly number[] | undefined {
+    const { balance, members } = this.#plan
+    if (balance === 'hash' || balance === 'first-available' || balance === 'single-active') return undefined
+    return (this.#replacementSeeds ??= serverNames(members).map((name) => xxHash32(ascii(name), 0, name.length, 0)))
   }
 
   read(stick: Stick, head: Head, buffer: Buffer, address: Uint8Array): void {

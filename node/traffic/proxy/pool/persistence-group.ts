@@ -17,6 +17,10 @@ export class GroupEntries implements PoolPersistence {
     this.#own = own
   }
 
+  get replacementSeeds(): readonly number[] | undefined {
+    return this.#group.replacementSeeds
+  }
+
   read(stick: Stick, head: Head, buffer: Buffer, address: Uint8Array): void {
     this.#group.read(stick, head, buffer, address)
     const own = resetOwn(stick)

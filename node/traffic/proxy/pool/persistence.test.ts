@@ -228,6 +228,21 @@ test('header: a client moves to another member when its own is down, and stays t
   for (let i = 0; i < 4; i++) t.is((await ask('X-Tenant: a\r\n')).member, moved)
 })
 
+test('bug: a client keeps its member if the replacement never responds, as when the node loses its server LAN', async (t) => {
+  const { ask, proxy } = await setup(t, { type: 'header', header: 'x-tenant' }, { workers: 2 })
+  const { member } = await ask('X-Tenant: a\r\n')
+  await entries(proxy, 1)
+  proxy.proxy.setMemberHealth('web', member, 'down')
+  const waiting = Array.from({ length: 6 }, () => new Client(proxy.port))
+  for (const client of waiting) client.send('GET / HTTP/1.1\r\nHost: a\r\nX-Tenant: a\r\nX-Hold: 1\r\n\r\n')
+  const active = (): number[] => proxy.proxy.members().map((one) => one.active)
+  await until('all requests wait at a member', () => active().reduce((sum, count) => sum + count) === waiting.length)
+  t.deepEqual(active().filter(Boolean), [waiting.length], 'all workers choose the same replacement')
+  for (const client of waiting) client.close()
+  proxy.proxy.setMemberHealth('web', member, 'up')
+  for (let i = 0; i < 4; i++) t.is((await ask('X-Tenant: a\r\n')).member, member)
+})
+
 test('source: clients are told apart by address, and the entry is readable', async (t) => {
   const { proxy, apply } = await setup(t, { type: 'source' })
   await apply()

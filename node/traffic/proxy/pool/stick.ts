@@ -36,6 +36,8 @@ export class Stick {
 export interface PoolPersistence {
   /** Set if a hash of the key places new clients: a hash of each member's identity. */
   readonly seeds?: readonly number[] | undefined
+  /** The same for a client whose member is unavailable. Undefined: all workers balance it alike anyway. */
+  readonly replacementSeeds?: readonly number[] | undefined
   /** Reads a request's persistence key, and may remove the cookie. Call before anything else uses the head. */
   read(stick: Stick, head: Head, buffer: Buffer, address: Uint8Array): void
   /** The same for a client of which only the address is known (as ASCII text). */

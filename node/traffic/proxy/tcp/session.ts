@@ -160,6 +160,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     this.#facts.connectedMs = performance.now()
     attempts.connected()
     attempts.reached()
+    attempts.confirmMember()
     attempts.recordLatency()
     this.#deadlineMs = this.#runtime.nowMs + (this.#responseMs > 0 ? this.#responseMs : provenMs)
     // The member is judged at the end in any case; only passive health needs the verdict sooner.

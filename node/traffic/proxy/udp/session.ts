@@ -109,6 +109,8 @@ export class UdpSession implements DatagramOwner {
       this.#proven = false
       runtime.shared.countDescriptors(1)
       attempts.connected()
+      // Some protocols never reply.
+      attempts.confirmMember()
       attempts.startClock()
       return true
     }
