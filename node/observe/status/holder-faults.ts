@@ -10,16 +10,17 @@ interface HolderFaults {
 }
 
 function affects(fault: Fault, holder: string, vip: VipView): boolean {
-  // A listener's failure has a reason of its own, and a node that is about to restart still serves.
-  if (fault.kind === 'listener' || fault.kind === 'leaving' || fault.kind === 'unspecified') return false
+  // A node that is about to restart still serves.
+  if (fault.kind === 'leaving' || fault.kind === 'unspecified') return false
   return weightOf(fault, scopeOf(vip)) > 0 && (fault.kind !== 'vip' || vip.error.includes(`${holder}: `))
 }
 
-/** `used`: the names of the VIPs that have a listener. */
+/** `used`: the names of the VIPs that have a listener. `closed`: the nodes whose closed listeners have a reason of their own. */
 export function holderFaults(
   nodes: readonly ComparedNode[],
   vips: readonly VipView[],
   used: ReadonlySet<string | undefined>,
+  closed: ReadonlySet<string>,
 ): HolderFaults {
   const reasons: HolderFaults['reasons'][number][] = []
   const cutOff = new Set<string>()
@@ -27,6 +28,7 @@ export function holderFaults(
     if (faults.length === 0) continue
     const held = vips.filter(({ holder, holders }) => holders?.includes(id) ?? holder === id)
     for (const fault of faults) {
+      if (fault.kind === 'listener' && closed.has(id)) continue
       if (held.some((vip) => used.has(vip.name) && affects(fault, id, vip)))
         reasons.push({ code: 'holder-fault', object: id, ...coded('detail', fault.reason) })
     }

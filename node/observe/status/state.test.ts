@@ -170,6 +170,7 @@ for (const [fault, alarm] of [
   [{ ...lostGateway, kind: 'loss' }, 'warning packet-loss'],
   [{ ...lostGateway, kind: 'tracked' }, 'warning gateway-down'],
   [{ kind: 'network' }, 'warning node-fault'],
+  [{ kind: 'listener' }, 'warning node-fault'],
   [{ kind: 'pool', advisory: true }, 'warning node-fault'],
   [{ kind: 'workers' }, 'critical workers-missing'],
 ] as const) {

@@ -100,7 +100,11 @@ function trafficOf(
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
   const unheld = new Set<string>()
   const reasons: Traffic['reasons'][number][] = []
-  const faults = holderFaults(compared, overview.vips, new Set(document.listeners.map(({ vip }) => vip)))
+  const withClosedPort = overview.listeners.flatMap(({ problems }) =>
+    problems.map((problem) => problem.split(': ', 1)[0]!),
+  )
+  const used = new Set(document.listeners.map(({ vip }) => vip))
+  const faults = holderFaults(compared, overview.vips, used, new Set(withClosedPort))
   let unavailable = 0
   for (const listener of document.listeners) {
     const { name } = listener

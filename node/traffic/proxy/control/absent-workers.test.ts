@@ -24,3 +24,12 @@ test('the loss of the last worker is reported at once', (t) => {
   absent.serves(0)
   t.is(absent.problem(0), undefined)
 })
+
+test('a hung worker is reported at once, and until its replacement serves', (t) => {
+  const absent = new AbsentWorkers(2)
+  absent.hangs(1)
+  absent.ended(1, 0)
+  t.is(absent.problem(0)?.text, '1 of 2 proxy workers has not restarted')
+  absent.serves(1)
+  t.is(absent.problem(0), undefined)
+})

@@ -21,6 +21,11 @@ export class AbsentWorkers {
     if (!this.#sinceMs.has(worker)) this.#sinceMs.set(worker, nowMs)
   }
 
+  /** Its clients have been waiting already, so it is reported at once. */
+  hangs(worker: number): void {
+    this.#sinceMs.set(worker, -Infinity)
+  }
+
   serves(worker: number): void {
     this.#sinceMs.delete(worker)
   }

@@ -226,7 +226,7 @@ class Manager implements Proxy {
       const finding = thread.watchdog.check(this.#shared.turns(thread.index))
       if (finding === 'hangs') {
         this.#options.log('error', `proxy worker ${thread.index} hangs: ending it`)
-        this.#absent.ended(thread.index, performance.now())
+        this.#absent.hangs(thread.index)
         this.#options.workersChanged?.()
         void thread.handle.worker.terminate()
       } else if (finding === 'stuck') {
