@@ -1,19 +1,20 @@
-/** A real Pebble, the test CA of Let's Encrypt, on loopback. */
+/** A real Pebble, the test CA of Let's Encrypt, on loopback or on a host of a lab. It needs curl. */
 import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import type { IncomingMessage } from 'node:http'
-import { get } from 'node:https'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { makeCertificate } from '../../node/traffic/certificates/testing/chain.ts'
-import { accepts, scratchDirectory, startProgram, type Owner, type Program } from './programs.ts'
+import type { LabHost } from '../lab/lab.ts'
+import { inside, runCommand, type CommandResult } from '../lab/network.ts'
+import { scratchDirectory, startProgram, type Owner, type Program } from '../lab/program.ts'
+import { findProgram } from '../../testing/find-program.ts'
 import { freePort } from '../../testing/ports.ts'
 
 export interface PebbleOptions {
   /** IPv4. */
   readonly address?: string
   readonly port?: number
+  /** Runs it on this host of a lab, which has `address`. */
+  readonly host?: LabHost
   /** Resolves every name that Pebble validates, such as a `Knot`. Required, so that no query leaves the machine. */
   readonly dns: { readonly address: string; readonly port: number }
   /** The ports that Pebble connects to for HTTP-01 and TLS-ALPN-01. Left out: free ones. */
@@ -68,33 +69,35 @@ export async function startPebble(owner: Owner, options: PebbleOptions): Promise
     certificateValidityPeriod: options.validitySeconds,
     domainBlocklist: options.blockedHosts,
   }
-  const program = startProgram(
-    owner,
-    'pebble',
-    [
-      '-strict',
-      '-config',
-      write('pebble.json', JSON.stringify({ pebble })),
-      '-dnsserver',
-      `${dns.address}:${dns.port}`,
-    ],
-    {
-      env: {
-        PEBBLE_VA_NOSLEEP: '1',
-        PEBBLE_WFE_NONCEREJECT: String(options.badNoncePercent ?? 0),
-        PEBBLE_AUTHZREUSE: String(options.authorizationReusePercent ?? 0),
-      },
-    },
+  const onHost = (...argv: string[]): string[] => (options.host ? inside(options.host.namespace, argv) : argv)
+  const settings = write('pebble.json', JSON.stringify({ pebble }))
+  const [command, ...args] = onHost(
+    findProgram('pebble') ?? 'pebble',
+    '-strict',
+    '-config',
+    settings,
+    '-dnsserver',
+    `${dns.address}:${dns.port}`,
   )
-  await program.until('pebble serves', async () => (await accepts(port, address)) && accepts(managementPort, address))
-  const request = get(`https://${address}:${managementPort}/roots/0`, { ca: authority.pem, agent: false })
-  const [response] = (await once(request, 'response')) as [IncomingMessage]
+  const program = startProgram(owner, command!, args, {
+    env: {
+      PEBBLE_VA_NOSLEEP: '1',
+      PEBBLE_WFE_NONCEREJECT: String(options.badNoncePercent ?? 0),
+      PEBBLE_AUTHZREUSE: String(options.authorizationReusePercent ?? 0),
+    },
+  })
+  const curl = ['curl', '--silent', '--fail', '--noproxy', '*', '--cacert', write('authority.pem', authority.pem)]
+  const download = (url: string): Promise<CommandResult> => runCommand(onHost(...curl, url))
+  const directoryUrl = `https://${address}:${port}/dir`
+  const rootUrl = `https://${address}:${managementPort}/roots/0`
+  const serves = async (url: string): Promise<boolean> => (await download(url)).code === 0
+  await program.until('pebble serves', async () => (await serves(directoryUrl)) && serves(rootUrl))
   const count = (line: string): number => program.output().split(line).length - 1
   return {
     ...program,
-    directoryUrl: `https://${address}:${port}/dir`,
+    directoryUrl,
     authorityPem: authority.pem,
-    rootPem: await text(response),
+    rootPem: (await download(rootUrl)).stdout,
     httpPort,
     tlsPort,
     externalAccount,

@@ -9,7 +9,7 @@ import { repository } from '../../appliance-image/build/places.ts'
 import { addMethods } from '../../node/features/terraform/cli/grpc.ts'
 import type { Methods } from '../../node/features/terraform/cli/protocol.ts'
 import { providerSource } from '../../node/features/terraform/mapping.ts'
-import { scratchDirectory, type Owner } from './programs.ts'
+import { scratchDirectory, type Owner } from '../lab/program.ts'
 
 export const tofuProgram: string = process.env['HAECHI_OPENTOFU'] ?? 'tofu'
 

@@ -57,6 +57,8 @@ export class LabNode {
   readonly directory: string
   /** The source tree that its next command runs, and the Node.js for it. Default: this one. */
   checkout: { readonly directory: string; readonly node: string } | undefined
+  /** The entry point of the `haechi` command, within that tree. */
+  program = 'node/cli/main.ts'
   readonly #lab: Lab
   /** Start from the test runner's compiled code even with simulated hardware, which is much faster. */
   usesRunnerCache = false
@@ -79,7 +81,7 @@ export class LabNode {
 
   /** Arguments of the `haechi` command as run on this host. */
   command(...args: string[]): string[] {
-    return [this.checkout?.node ?? process.execPath, join(this.checkout?.directory ?? '', 'node/cli/main.ts'), ...args]
+    return [this.checkout?.node ?? process.execPath, join(this.checkout?.directory ?? '', this.program), ...args]
   }
 
   /** Runs `haechi start` unless it is running, without waiting for readiness. `env`: extra variables. */
@@ -115,7 +117,7 @@ export class LabNode {
   childPid(): number | undefined {
     const heart = this.heartPid()
     if (heart === undefined) return undefined
-    return processTree(heart).find((pid) => pid !== heart && commandLine(pid).includes('node/main.ts'))
+    return processTree(heart).find((pid) => pid !== heart && /node\/main\.[jt]s/.test(commandLine(pid)))
   }
 
   /** SIGKILL to the heart, its child and all else below it. */

@@ -50,7 +50,8 @@ const Dns = Type.Object(
     resolvers: Type.Array(Resolver, {
       maxItems: 8,
       default: [],
-      description: 'DNS servers. For members, the one that responded last is asked first, then the others in order. Empty: the servers and search domains of /etc/resolv.conf.',
+      description:
+        'DNS servers. For members, the one that responded last is asked first, then the others in order. Empty: the servers and search domains of /etc/resolv.conf.',
     }),
     search: Type.Array(Type.String({ pattern: domainPattern, maxLength: 253 }), {
       maxItems: 8,

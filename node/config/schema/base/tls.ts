@@ -105,7 +105,8 @@ export const ListenerTls = Type.Object(
       minimum: 1,
       maximum: 100_000,
       default: 1000,
-      description: 'Maximum concurrent TLS handshakes per worker; a further connection replaces a handshake that has taken 1 s or longer, or is refused.',
+      description:
+        'Maximum concurrent TLS handshakes per worker; a further connection replaces a handshake that has taken 1 s or longer, or is refused.',
     }),
   },
   { ...closed, description: 'https and tcp: TLS termination. Required for https, optional for tcp.' },

@@ -2,7 +2,8 @@
 export const dnsKo = {
   title: 'DNS 조회',
   resolvers: '리졸버',
-  resolversHint: '주소 또는 주소:포트. 마지막으로 응답한 서버에 먼저 질의합니다. 비워 두면 /etc/resolv.conf를 사용합니다.',
+  resolversHint:
+    '주소 또는 주소:포트. 마지막으로 응답한 서버에 먼저 질의합니다. 비워 두면 /etc/resolv.conf를 사용합니다.',
   search: '검색 도메인',
   searchHint: '점으로 끝나지 않는 이름에 적용합니다.',
   family: '주소 체계',
