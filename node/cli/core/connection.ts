@@ -4,7 +4,7 @@
  * 1. `--server URL` (or HAECHI_SERVER), with HAECHI_TOKEN or the stored sign-in of that server
  * 2. `--dir DIR` (or HAECHI_DIR): the unix socket of the node on this machine, as the local administrator
  * 3. the server of the last `haechi login`, until the sign-in ends
- * 4. the first Unix socket that responds: /var/lib/haechi, then the nodes of a development cluster in `.haechi/dev`
+ * 4. the first Unix socket that responds: /var/lib/haechi, the appliance's /data/haechi, then those in `.haechi/dev`
  */
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync, existsSync } from 'node:fs'
@@ -23,6 +23,7 @@ export interface ConnectionOptions {
 }
 
 export const systemDirectory = '/var/lib/haechi'
+const applianceDirectory = '/data/haechi'
 
 /** A node's API, with failures turned into `Failure`. */
 export class Connection {
@@ -120,9 +121,9 @@ export function readCa(path: string, terminal: Terminal): string {
 }
 
 /** Data directories of nodes that may run here. */
-function localDirectories(cwd: string): string[] {
+export function localDirectories(cwd: string): string[] {
   const checkout = fileURLToPath(new URL('../../..', import.meta.url))
-  const found = [systemDirectory]
+  const found = [systemDirectory, applianceDirectory]
   for (const root of new Set([...ancestors(cwd), checkout.replace(/\/$/, '')])) {
     const development = join(root, '.haechi', 'dev')
     try {

@@ -46,7 +46,10 @@ export function addImportCommand(program: Command, context: CommandContext): voi
       'format of the first file: haproxy, nginx, keepalived or f5 (default: detected from the content)',
       parseFormat,
     )
-    .option('--node <name>', 'the node that replaces the machine of the keepalived.conf (default: its router_id)')
+    .option(
+      '--node <name>',
+      'the node that replaces the machine of the keepalived.conf (default: its first @name, or its router_id)',
+    )
     .option('--env <name=value>', 'the value of an environment variable that the file uses; repeatable', addVariable)
     .option(
       '--virtual <name>',

@@ -137,7 +137,7 @@ export const listenerLimitFields = {
   deny: listNames('Names of access lists: addresses on one of them may not connect, even if `allow` names them.'),
   maxConnectionsPerSource: Type.Optional(
     PositiveCount(
-      'Maximum concurrent connections per client address (IPv6: per /64) and node; excess connections are closed. Left out: no limit.',
+      'Maximum concurrent connections per client address (IPv6: per /64) and node; excess connections are closed. Left out: no limit, or 100 on a `dns` listener.',
     ),
   ),
   rateLimit: OptionalField(RateLimit, { guard: 'request' }),
