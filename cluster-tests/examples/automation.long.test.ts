@@ -39,9 +39,7 @@ test.before(async (t) => {
   const launcher = `#!/bin/sh\nexec '${process.execPath}' '${root}/node/cli/main.ts' "$@"\n`
   writeFileSync(join(home, 'haechi'), launcher, { mode: 0o755 })
   env = { ...process.env, HOME: home, PATH: `${home}:${process.env['PATH']}`, LC_ALL: 'C.UTF-8', NO_COLOR: '1' }
-  const created = await run(
-    'haechi token create ci --role operator --topic configuration --user admin --dir ../data/node1',
-  )
+  const created = await run('haechi token create ci --role operator --topic configuration --user admin --dir ../node1')
   env = { ...env, HAECHI_SERVER: cluster.consoleUrl(1), HAECHI_TOKEN: /haechi_[\w-]+/.exec(created)![0] }
 })
 test.after.always(() => cluster.destroy())
