@@ -4,7 +4,7 @@ import { Type } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { Pace } from '../../api/auth/rate-limit.ts'
-import { problem } from '../../api/contract/problems.ts'
+import { invalidField, problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { closed } from '../../config/schema/base/parts.ts'
 import { OutboundTest } from './api-schemas.ts'
@@ -25,7 +25,7 @@ export function outboundRoutes(app: FastifyInstance, { context, log, now }: Rout
     async (request, reply) => {
       const url = URL.parse(request.body.url)
       if (url === null || !['http:', 'https:'].includes(url.protocol))
-        return problem(reply, 'invalid-request', outboundMessages.testUrl())
+        return invalidField(reply, outboundMessages.testUrl(), '/url', outboundMessages.testUrl())
       const { name } = identityOfRequest(request)
       const retryAfterMs = pace.take(name, now())
       if (retryAfterMs > 0) return problem(reply, 'too-many-requests', apiMessages.tooManyTrials(), { retryAfterMs })

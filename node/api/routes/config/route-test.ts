@@ -39,8 +39,10 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const listener = document.listeners.find((one) => one.name === name)
       if (listener === undefined)
         return problem(reply, 'not-found', apiMessages.noListener({ name: JSON.stringify(name) }))
-      if (isDisabled(listener))
-        return problem(reply, 'invalid-request', apiMessages.listenerDisabled({ name: listener.name }))
+      if (isDisabled(listener)) {
+        const cause = apiMessages.listenerDisabled({ name: listener.name })
+        return invalidField(reply, cause, '/listener', cause)
+      }
       if ((listener.protocol === 'tcp' && listener.routes.length === 0) || listener.protocol === 'udp') {
         return invalidField(
           reply,

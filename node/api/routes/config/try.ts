@@ -184,8 +184,10 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       const address = listener === undefined ? undefined : addressOf(document, listener)
       if (listener === undefined || address === undefined)
         return problem(reply, 'not-found', apiMessages.noListener({ name: JSON.stringify(name) }))
-      if (isDisabled(listener))
-        return problem(reply, 'invalid-request', apiMessages.listenerDisabled({ name: listener.name }))
+      if (isDisabled(listener)) {
+        const cause = apiMessages.listenerDisabled({ name: listener.name })
+        return invalidField(reply, cause, '/listener', cause)
+      }
       const detail = notTestable[listener.protocol]
       if (detail !== undefined) {
         return invalidField(reply, detail, '/listener', apiMessages.hasProtocol({ protocol: listener.protocol }))
