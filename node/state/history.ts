@@ -3,7 +3,9 @@
  * so a revision is stored as a splice of the previous text, and each group of revisions starts with a full text. The
  * oldest groups are dropped at the limits. Texts are ASCII (config/schema/canonical.ts), so a character is a byte.
  * A controller's revisions are in groups of their own with separate limits, so the kept numbers can have gaps.
+ * Writers that take turns start a group at each turn, so full texts are compressed in memory.
  */
+import { StoredText } from './stored-text.ts'
 
 /** Builds a text from the previous one: its first `keepStart` characters, `insert`, its last `keepEnd` characters. */
 export interface Splice {
@@ -30,8 +32,11 @@ export interface HistoryLimits {
 export const historyLimits: HistoryLimits = { revisions: 10_000, bytes: 256 * 1024 * 1024, groupSize: 64 }
 const controllerLimits = { revisions: 1000, bytes: 64 * 1024 * 1024 }
 
-interface Group extends RevisionGroup {
+interface Group {
+  readonly first: number
+  readonly base: StoredText
   readonly splices: Splice[]
+  /** Uncompressed, so that all nodes and versions drop the same groups. */
   bytes: number
 }
 
@@ -51,6 +56,8 @@ export class DocumentHistory {
   readonly #controller: Queue = { groups: [], revisions: 0, bytes: 0 }
   #newest = 0
   #newestText = ''
+  /** Texts are compressed one at a time, because a snapshot can bring thousands. */
+  #compressing: Promise<void> = Promise.resolve()
 
   constructor(limits: HistoryLimits = historyLimits) {
     this.#limits = limits
@@ -90,9 +97,9 @@ export class DocumentHistory {
     this.#newest++
     this.#newestText = text
     // Start a new group if most of the text has changed: it is cheaper to read, and lets older groups be dropped.
-    if (splice === undefined || splice.insert.length > text.length / 2) startGroup(queue, this.#newest, text)
+    if (splice === undefined || splice.insert.length > text.length / 2) this.#startGroup(queue, this.#newest, text)
     else appendSplice(queue, splice)
-    return [...trim(this.#users, this.#limits), ...trim(this.#controller, controllerLimits)]
+    return [...trim(this.#users, this.#limits), ...trim(this.#controller, controllerLimits)].map((one) => copyOf(one))
   }
 
   /** Counts the newest revision as a user's, so that later revisions of a controller do not displace it. */
@@ -106,7 +113,21 @@ export class DocumentHistory {
     group.bytes -= bytes
     queue.bytes -= bytes
     queue.revisions--
-    startGroup(this.#users, this.#newest, this.#newestText)
+    this.#startGroup(this.#users, this.#newest, this.#newestText)
+  }
+
+  #startGroup(queue: Queue, first: number, text: string): void {
+    const base = new StoredText(text)
+    queue.groups.push({ first, base, splices: [], bytes: text.length })
+    queue.bytes += text.length
+    queue.revisions++
+    this.#compressing = this.#compressing.then(() => base.compress())
+  }
+
+  /** The memory that the full texts take once they are compressed. */
+  async fullTextBytes(): Promise<number> {
+    await this.#compressing
+    return [...this.#users.groups, ...this.#controller.groups].reduce((sum, { base }) => sum + base.storedBytes, 0)
   }
 
   /** Text of a revision; undefined when it does not exist or is not kept any more. */
@@ -114,15 +135,14 @@ export class DocumentHistory {
     if (revision === this.#newest && revision > 0) return this.#newestText
     const group = groupWith(this.#users, revision) ?? groupWith(this.#controller, revision)
     if (group === undefined || !Number.isInteger(revision)) return undefined
-    return applySplices(group.base, group.splices.slice(0, revision - group.first))
+    return applySplices(group.base.read(), group.splices.slice(0, revision - group.first))
   }
 
   /** A copy of the stored groups for a snapshot, oldest first. Later revisions do not change it. */
   groups(): RevisionGroup[] {
-    const copy = ({ first, base, splices }: Group): RevisionGroup => ({ first, base, splices: [...splices] })
     return [
-      ...this.#users.groups.map(copy),
-      ...this.#controller.groups.map((group) => ({ ...copy(group), byController: true })),
+      ...this.#users.groups.map((group) => copyOf(group)),
+      ...this.#controller.groups.map((group) => Object.assign(copyOf(group), { byController: true })),
     ].sort((a, b) => a.first - b.first)
   }
 
@@ -138,7 +158,7 @@ export class DocumentHistory {
       if (first <= history.#newest || (isGap && !mayHaveGaps))
         throw new RangeError(`revision ${first} follows ${history.#newest}`)
       const queue = byController === true ? history.#controller : history.#users
-      startGroup(queue, first, base)
+      history.#startGroup(queue, first, base)
       history.#newest = first
       let { length } = base
       for (const splice of splices) {
@@ -161,10 +181,15 @@ function groupWith({ groups }: Queue, revision: number): Group | undefined {
   return group !== undefined && revision <= group.first + group.splices.length ? group : undefined
 }
 
-function startGroup(queue: Queue, first: number, base: string): void {
-  queue.groups.push({ first, base, splices: [], bytes: base.length })
-  queue.bytes += base.length
-  queue.revisions++
+/** `base` is decompressed when it is read, so that a snapshot holds one full text at a time. */
+function copyOf({ first, base, splices }: Group): RevisionGroup {
+  return {
+    first,
+    get base() {
+      return base.read()
+    },
+    splices: [...splices],
+  }
 }
 
 function appendSplice(queue: Queue, splice: Splice): void {
