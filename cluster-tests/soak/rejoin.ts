@@ -12,7 +12,8 @@ import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 import { Hopeless, waitFor } from '../lab/wait.ts'
 import { Clients } from '../drills/clients.ts'
-import { calm, equalHashes } from './settle.ts'
+import { equalHashes } from '../lab/agreement.ts'
+import { calm } from './settle.ts'
 import { Watcher, type HeartFigures } from './watcher.ts'
 
 export interface RejoinOptions {

@@ -88,7 +88,7 @@ async function schedule(name: string, node: LabNode): Promise<void> {
     ...document.pools.filter((pool) => !pool.name.startsWith('by-schedule')),
     { name, members: sites[0]!.members },
   ]
-  const headers = { 'if-match': `"${revision}"` }
+  const headers = { 'haechi-base-revision': String(revision) }
   await send(node, 'POST', `/config/schedules?dueEpochMs=${Date.now() + 5000}`, { ...document, pools }, { headers })
   await untilStored(node, name)
 }
