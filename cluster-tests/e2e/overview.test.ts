@@ -1,7 +1,7 @@
 /**
  * The Overview on real nodes with real traffic: members that return 500, a dead member, and a failover.
  *
- * With HAECHI_PICTURES=1 the traffic runs long enough to fill the charts, and docs/pictures/overview.png is written.
+ * With HAECHI_PICTURES=1 the traffic runs long enough to fill the charts, and the Overview's pictures are written.
  */
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -106,7 +106,7 @@ withBrowser(
     const row = (pool: string) => page.getByTestId('pools').locator(`[data-row=${pool}]`)
     const errorRate = async (pool: string) => parseFloat(await row(pool).getByTestId('error-rate').innerText())
     t.is(await errorRate('shop'), 0)
-    if (isPictured) await sleep(25_000)
+    if (isPictured) await takePicture(page, 'overview-healthy', 62_000)
 
     members.isFailing = true
     const failingMs = performance.now()
@@ -170,16 +170,20 @@ withBrowser(
     const history = (await cluster.api(standby, 'GET', '/history?series=cluster&range=5m')).body as HistoryView
     t.like(history.events!.at(-1), { kind: 'failover', object: 'main', from: holder, to: standby })
     t.true(history.values['serverErrorsPerSecond']!.some((errors) => errors !== null && errors > 5))
-    if (isPictured) await takePicture(page)
+    if (isPictured) await takePicture(page, 'overview', 10_000)
   },
 )
 
-async function takePicture(page: Page): Promise<void> {
-  await sleep(10_000)
+async function takePicture(page: Page, name: string, afterMs: number): Promise<void> {
+  const [overviewUrl, viewport] = [page.url(), page.viewportSize()!]
+  await sleep(afterMs)
   await page.setViewportSize({ width: 1280, height: 1012 })
-  await page.goto(`${page.url()}?range=60s`)
-  await page.getByTestId('chart-events').waitFor()
-  await page.getByRole('button', { expanded: true }).click()
+  await page.goto(`${overviewUrl}?range=60s`)
+  await page.getByTestId('pools').waitFor()
+  await sleep(2000)
+  for (const notice of await page.getByRole('button', { expanded: true }).all()) await notice.click()
   await page.mouse.move(0, 0)
-  await page.screenshot({ path: join(import.meta.dirname, '../../docs/pictures/overview.png') })
+  await page.screenshot({ path: join(import.meta.dirname, `../../docs/pictures/${name}.png`) })
+  await page.setViewportSize(viewport)
+  await page.goto(overviewUrl)
 }
