@@ -182,7 +182,9 @@ class World {
         `${what}\n${operation.method} ${url} → ${answer.status} ${JSON.stringify(answer.body).slice(0, 1000)}\n${this.#failures.join('\n')}`,
       )
     }
-    if (answer.status >= 500) fail('the node failed')
+    // The other node exists only in the membership, so a task for it cannot arrive.
+    const isForAbsentNode = answer.status === 502 && /^\/api\/v1\/system\/n2\b/.test(url)
+    if (answer.status >= 500 && !isForAbsentNode) fail('the node failed')
     const mayChange =
       operation.method !== 'GET' && answer.status < 400 && as !== 'nobody' && request.query['dryRun'] !== 'true'
     if (!mayChange && before !== after) fail(`something was changed: ${before} → ${after}`)
