@@ -13,6 +13,7 @@ import { LevelError } from '../state/level.ts'
 import { ClusterState } from '../state/machine/state.ts'
 import type { Outcome } from '../state/types.ts'
 import { version } from '../operations/support/version.ts'
+import { HistoryCompressor } from './history-compressor.ts'
 
 type ReplicaMessage = Extract<
   ToChild,
@@ -61,6 +62,7 @@ export class Replica {
   caughtUp = false
   readonly #options: Options
   readonly #snapshots = new SnapshotFeed()
+  readonly #compressor = new HistoryCompressor(() => this.state.takeUncompressedText())
   readonly #waitingReads = new Set<{ readonly index: number; readonly resolve: (applied: boolean) => void }>()
   readonly #pending: ReplicaMessage[] = []
   /** The parts of all revisions since the last snapshot. */
@@ -129,6 +131,7 @@ export class Replica {
   }
 
   #countRevision(): void {
+    void this.#compressor.run()
     this.#replayParts += partCount(this.state.document)
     clearTimeout(this.#quietTimer)
     this.#quietTimer = setTimeout(() => {
@@ -183,6 +186,7 @@ export class Replica {
   #install(state: ClusterState): void {
     this.#replayParts = 0
     this.state = state
+    void this.#compressor.run()
     this.#options.onRestored()
     this.#options.send({ type: 'applied', index: state.appliedIndex })
     this.#options.onOutcomesLost(nodeMessages.snapshotInstalled())

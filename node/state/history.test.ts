@@ -88,15 +88,3 @@ test('inconsistent revision groups are refused', (t) => {
     instanceOf: RangeError,
   })
 })
-
-test('bug: a user and a controller that take turns do not keep an uncompressed document for each revision', async (t) => {
-  const history = new DocumentHistory()
-  const textOf = (revision) =>
-    JSON.stringify(Array.from({ length: 2000 }, (_, at) => ({ name: `pool-${at}`, revision: at === 0 ? revision : 0 })))
-  for (let revision = 1; revision <= 100; revision++) history.add(textOf(revision), revision % 2 === 0)
-  t.true(history.bytes > 50 * textOf(1).length, 'the limits count uncompressed bytes')
-  t.true((await history.fullTextBytes()) < history.bytes / 5)
-  const restored = DocumentHistory.from(history.groups(), undefined, true)
-  for (let revision = 1; revision <= 100; revision++)
-    t.deepEqual([history.text(revision), restored.text(revision)], [textOf(revision), textOf(revision)])
-})

@@ -3,7 +3,7 @@
  * so a revision is stored as a splice of the previous text, and each group of revisions starts with a full text. The
  * oldest groups are dropped at the limits. Texts are ASCII (config/schema/canonical.ts), so a character is a byte.
  * A controller's revisions are in groups of their own with separate limits, so the kept numbers can have gaps.
- * Writers that take turns start a group at each turn, so full texts are compressed in memory.
+ * Writers that take turns start a group at each turn, so the caller compresses the full texts.
  */
 import { StoredText } from './stored-text.ts'
 
@@ -35,6 +35,7 @@ const controllerLimits = { revisions: 1000, bytes: 64 * 1024 * 1024 }
 interface Group {
   readonly first: number
   readonly base: StoredText
+  wantsCompression: boolean
   readonly splices: Splice[]
   /** Uncompressed, so that all nodes and versions drop the same groups. */
   bytes: number
@@ -49,6 +50,8 @@ interface Queue {
 
 /** The bookkeeping cost of a splice, so that empty ones count against the limit too. */
 const spliceOverheadBytes = 32
+/** Compressing shorter texts would save too little. */
+const minCompressedLength = 16 * 1024
 
 export class DocumentHistory {
   readonly #limits: HistoryLimits
@@ -56,8 +59,6 @@ export class DocumentHistory {
   readonly #controller: Queue = { groups: [], revisions: 0, bytes: 0 }
   #newest = 0
   #newestText = ''
-  /** Texts are compressed one at a time, because a snapshot can bring thousands. */
-  #compressing: Promise<void> = Promise.resolve()
 
   constructor(limits: HistoryLimits = historyLimits) {
     this.#limits = limits
@@ -97,7 +98,7 @@ export class DocumentHistory {
     this.#newest++
     this.#newestText = text
     // Start a new group if most of the text has changed: it is cheaper to read, and lets older groups be dropped.
-    if (splice === undefined || splice.insert.length > text.length / 2) this.#startGroup(queue, this.#newest, text)
+    if (splice === undefined || splice.insert.length > text.length / 2) startGroup(queue, this.#newest, text)
     else appendSplice(queue, splice)
     return [...trim(this.#users, this.#limits), ...trim(this.#controller, controllerLimits)].map((one) => copyOf(one))
   }
@@ -113,21 +114,15 @@ export class DocumentHistory {
     group.bytes -= bytes
     queue.bytes -= bytes
     queue.revisions--
-    this.#startGroup(this.#users, this.#newest, this.#newestText)
+    startGroup(this.#users, this.#newest, this.#newestText)
   }
 
-  #startGroup(queue: Queue, first: number, text: string): void {
-    const base = new StoredText(text)
-    queue.groups.push({ first, base, splices: [], bytes: text.length })
-    queue.bytes += text.length
-    queue.revisions++
-    this.#compressing = this.#compressing.then(() => base.compress())
-  }
-
-  /** The memory that the full texts take once they are compressed. */
-  async fullTextBytes(): Promise<number> {
-    await this.#compressing
-    return [...this.#users.groups, ...this.#controller.groups].reduce((sum, { base }) => sum + base.storedBytes, 0)
+  /** A full text that is worth compressing, and that no earlier call has returned. */
+  takeUncompressed(): StoredText | undefined {
+    const isWanted = (group: Group): boolean => group.wantsCompression
+    const group = this.#users.groups.findLast(isWanted) ?? this.#controller.groups.findLast(isWanted)
+    if (group !== undefined) group.wantsCompression = false
+    return group?.base
   }
 
   /** Text of a revision; undefined when it does not exist or is not kept any more. */
@@ -158,7 +153,7 @@ export class DocumentHistory {
       if (first <= history.#newest || (isGap && !mayHaveGaps))
         throw new RangeError(`revision ${first} follows ${history.#newest}`)
       const queue = byController === true ? history.#controller : history.#users
-      history.#startGroup(queue, first, base)
+      startGroup(queue, first, base)
       history.#newest = first
       let { length } = base
       for (const splice of splices) {
@@ -190,6 +185,13 @@ function copyOf({ first, base, splices }: Group): RevisionGroup {
     },
     splices: [...splices],
   }
+}
+
+function startGroup(queue: Queue, first: number, text: string): void {
+  const wantsCompression = text.length >= minCompressedLength
+  queue.groups.push({ first, base: new StoredText(text), wantsCompression, splices: [], bytes: text.length })
+  queue.bytes += text.length
+  queue.revisions++
 }
 
 function appendSplice(queue: Queue, splice: Splice): void {

@@ -1,10 +1,5 @@
-/** A text that is rarely read, and is compressed in the background. The content never depends on when that happens. */
-import { promisify } from 'node:util'
-import { constants, deflateRaw, inflateRawSync } from 'node:zlib'
-
-const deflate = promisify(deflateRaw)
-/** Shorter texts would save too little. */
-const minLength = 16 * 1024
+/** A text that is rarely read, and may be held compressed. Its content does not depend on that. */
+import { inflateRawSync } from 'node:zlib'
 
 export class StoredText {
   #content: string | Uint8Array
@@ -13,24 +8,12 @@ export class StoredText {
     this.#content = text
   }
 
-  /** The memory that it takes now. */
-  get storedBytes(): number {
-    return this.#content.length
-  }
-
   read(): string {
     return typeof this.#content === 'string' ? this.#content : inflateRawSync(this.#content).toString()
   }
 
-  /** Never rejects: if memory is short, the text stays as it is. */
-  async compress(): Promise<void> {
-    const text = this.#content
-    if (typeof text !== 'string' || text.length < minLength || !text.isWellFormed()) return
-    try {
-      // The copy frees the rest of zlib's output buffer.
-      this.#content = new Uint8Array(await deflate(text, { level: constants.Z_BEST_SPEED }))
-    } catch {
-      // It can be read either way.
-    }
+  /** Frees the text. @param deflated the same text in UTF-8, as a raw DEFLATE stream (RFC 1951) */
+  useCompressed(deflated: Uint8Array): void {
+    this.#content = deflated
   }
 }

@@ -2,6 +2,7 @@
  * The replicated state machine: takes log entries in order, passes each command to its handler, and writes the audit
  * log. It is deterministic: any sequence of entries gives the same state on every node, byte for byte.
  */
+import type { StoredText } from '../stored-text.ts'
 import { auditMessages } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { textOf, type Message } from '../../../messages/message.ts'
@@ -184,6 +185,11 @@ export class ClusterState {
   /** The approximate size of all stored revisions. */
   get historyBytes(): number {
     return this.#parts.history.bytes
+  }
+
+  /** See `DocumentHistory.takeUncompressed`. */
+  takeUncompressedText(): StoredText | undefined {
+    return this.#parts.history.takeUncompressed()
   }
 
   /** The active document. Frozen. */
