@@ -20,7 +20,7 @@ export const alarmsMessages = defineMessages('alarms', {
   memoryHigh: 'memory use is near the limit of {{limit}} MiB, so idle connections are closed',
   memoryCritical: 'memory use is near the limit of {{limit}} MiB, so new connections are rejected',
   settingsExceedMemory:
-    'caches, members and WAF engines need up to {{needed}} MiB, but node {{node}} has only {{available}} of its {{limit}} MiB for them; lower this setting or add memory',
+    'caches, buffers, members and WAF engines need up to {{needed}} MiB, but node {{node}} has only {{available}} of its {{limit}} MiB for them; lower this setting or add memory',
   connectionsExceedMemory:
     'this many connections need at least {{needed}} MiB, but node {{node}} has only {{available}} of its {{limit}} MiB for them; lower the limit or add memory',
   expiry: '{{what}}, {{time}}',

@@ -36,7 +36,7 @@ export interface FeatureRules {
   readonly derivedErrors?: (document: ConfigurationDocument, problemsOf: ProblemsOf) => Problem[]
   readonly warnings?: (document: ConfigurationDocument) => Problem[]
   /** The memory that its settings take on each node when they are fully used. */
-  readonly memory?: (document: ConfigurationDocument) => MemoryNeed[]
+  readonly memory?: (document: ConfigurationDocument, workers: number) => MemoryNeed[]
   /** The settings that `haechi run` refuses, because they need a cluster. */
   readonly standaloneErrors?: (document: ConfigurationDocument) => Problem[]
   /** For each listener protocol of this feature, why the API cannot send a test request to such a listener. */

@@ -15,6 +15,8 @@ export interface NodeMemory {
   readonly id: string
   readonly limitBytes: number
   readonly budgetBytes: number
+  /** Absent from older versions. */
+  readonly workers?: number
 }
 
 /** What the processes take without a configuration. */
@@ -35,7 +37,7 @@ export function memoryWarnings(document: ConfigurationDocument, nodes: readonly 
   const members = document.pools.reduce((sum, pool) => sum + pool.members.length, 0)
   const needs = [
     { field: '/pools', bytes: members * memberBytes },
-    ...featureRules.flatMap((rules) => rules.memory?.(document) ?? []),
+    ...featureRules.flatMap((rules) => rules.memory?.(document, node.workers ?? 1) ?? []),
   ].sort((a, b) => b.bytes - a.bytes)
   const total = needs.reduce((sum, { bytes }) => sum + bytes, 0)
   // Listeners are not added up, because they rarely reach their limits together.

@@ -4,6 +4,7 @@ import { validateDocument } from '../../config/validate.ts'
 import { Page } from '../../observe/metrics.ts'
 import { ServiceChannels } from '../../traffic/proxy/control/channels.ts'
 import { readMemoryUsage, type MemoryUsage } from './usage.ts'
+import { memoryWarnings } from './fit.ts'
 import { MemoryService } from './service.ts'
 
 const mebibyte = 1024 * 1024
@@ -148,6 +149,15 @@ test('settings that the smallest node cannot hold get a warning at the field to 
   t.regex(warnings({ maxConnections: 1_000_000 }), /^\/listeners\/0\/maxConnections/)
   t.is(warnings({}, { cacheStore }), '', 'no route uses the cache')
   t.is(warnings({ cache: {}, waf: {} }), '')
+})
+
+test('the request buffers of every worker count against the memory of a node', (t) => {
+  const pools = [{ name: 'web', members: [{ name: 'a', address: '127.0.0.1', port: 81 }] }]
+  const listeners = [{ name: 'front', address: '127.0.0.1', port: 80, pool: 'web', requestBuffering: {} }]
+  const { document } = validateDocument({ haechi: 1, pools, listeners })
+  const node = { id: 'small', limitBytes: 1024 * mebibyte, budgetBytes: 500 * mebibyte }
+  const fields = (workers) => memoryWarnings(document, [{ ...node, workers }]).map(({ field }) => field)
+  t.deepEqual([fields(3), fields(4)], [[], ['/requestBuffers/maxBytesPerWorker']])
 })
 
 test('bug: a node rejects no clients because other programs fill the machine', (t) => {

@@ -123,7 +123,7 @@ export class MemoryService implements Service {
     const { limitBytes } = this.#smallest
     const idle = idleBytes(this.#channel.workers, this.#context.cluster !== undefined)
     const budgetBytes = Math.max(0, limitBytes - freeShares.cache * baseOf(this.#smallest) - idle)
-    return { memory: { limitBytes, budgetBytes } }
+    return { memory: { limitBytes, budgetBytes, workers: this.#channel.workers } }
   }
 
   /** The settings of a document that this node or another one cannot hold. */

@@ -26,7 +26,7 @@ export const alarms: Translation<typeof alarmsMessages> = {
   memoryHigh: '메모리 사용량이 한도 {{limit}} MiB에 가까워 유휴 연결을 닫습니다',
   memoryCritical: '메모리 사용량이 한도 {{limit}} MiB에 가까워 새 연결을 거부합니다',
   settingsExceedMemory:
-    '캐시, 멤버, WAF 엔진에 최대 {{needed}} MiB가 필요하지만 {{node}} 노드는 {{limit}} MiB 중 {{available}} MiB만 사용할 수 있습니다. 이 설정을 낮추거나 메모리를 늘리십시오.',
+    '캐시, 버퍼, 멤버, WAF 엔진에 최대 {{needed}} MiB가 필요하지만 {{node}} 노드는 {{limit}} MiB 중 {{available}} MiB만 사용할 수 있습니다. 이 설정을 낮추거나 메모리를 늘리십시오.',
   connectionsExceedMemory:
     '이 연결 수에는 최소 {{needed}} MiB가 필요하지만 {{node}} 노드는 {{limit}} MiB 중 {{available}} MiB만 사용할 수 있습니다. 한도를 낮추거나 메모리를 늘리십시오.',
   expiry: '{{what}}, {{time}}',
