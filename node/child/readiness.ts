@@ -124,7 +124,7 @@ export class Readiness {
     return { unfit, listeners: [...plane.listeners(), ...refused], others, withdrawals }
   }
 
-  /** Listeners whose port another program has had for a while, that cannot forward, or that a service fails. */
+  /** The listeners that cannot work here: their port stays taken, forwarding fails, or a feature such as the WAF is not ready. */
   #failedListeners(): Map<string, Reason> {
     const { plane } = this.#options
     const nowMs = performance.now()

@@ -100,7 +100,7 @@ export class DocumentHistory {
     // Start a new group if most of the text has changed: it is cheaper to read, and lets older groups be dropped.
     if (splice === undefined || splice.insert.length > text.length / 2) startGroup(queue, this.#newest, text)
     else appendSplice(queue, splice)
-    return [...trim(this.#users, this.#limits), ...trim(this.#controller, controllerLimits)].map((one) => copyOf(one))
+    return [...trim(this.#users, this.#limits), ...trim(this.#controller, controllerLimits)].map(copyOf)
   }
 
   /** Counts the newest revision as a user's, so that later revisions of a controller do not displace it. */
@@ -136,7 +136,7 @@ export class DocumentHistory {
   /** A copy of the stored groups for a snapshot, oldest first. Later revisions do not change it. */
   groups(): RevisionGroup[] {
     return [
-      ...this.#users.groups.map((group) => copyOf(group)),
+      ...this.#users.groups.map(copyOf),
       ...this.#controller.groups.map((group) => Object.assign(copyOf(group), { byController: true })),
     ].sort((a, b) => a.first - b.first)
   }

@@ -63,7 +63,7 @@ export class PersistenceGroups {
     const pools = table.pools.map((pool) => {
       const { persistence } = pool
       if (persistence === undefined) return pool
-      const isHashed = activeActive.has(persistence.group ?? pool.name) && needsHash(pool)
+      const isHashed = activeActive.has(persistence.group ?? pool.name) && hasKeyAtFirstRequest(persistence)
       if (!isHashed && persistence.group === undefined) return pool
       let plan = before.get(pool)
       if (plan === undefined || plan.persistence!.isHashed !== isHashed) plan = this.#planOf(pool, isHashed)
@@ -113,14 +113,9 @@ export class PersistenceGroups {
   }
 }
 
-/** Whether the first request carries the key, and the balancing method would choose differently on each node. */
-function needsHash({ persistence, balance }: PoolPlan): boolean {
-  const { type } = persistence!
-  return (
-    (type === 'source' || type === 'header' || type === 'rdp-cookie') &&
-    balance !== 'hash' &&
-    balance !== 'first-available'
-  )
+/** Whether a client's first request carries the key, so that all nodes can hash it to the same member. */
+function hasKeyAtFirstRequest({ type }: NonNullable<PoolPlan['persistence']>): boolean {
+  return type === 'source' || type === 'header' || type === 'rdp-cookie'
 }
 
 function activeActivePools(document: ConfigurationDocument): Set<string> {

@@ -65,6 +65,7 @@ export class Entries implements PoolPersistence {
 
   get replacementSeeds(): readonly number[] | undefined {
     const { balance, members } = this.#plan
+    // These methods choose the same member on every node already.
     if (balance === 'hash' || balance === 'first-available' || balance === 'single-active') return undefined
     return (this.#replacementSeeds ??= serverNames(members).map((name) => xxHash32(ascii(name), 0, name.length, 0)))
   }
