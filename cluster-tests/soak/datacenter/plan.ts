@@ -59,15 +59,15 @@ export const plannedFaults: readonly PlannedFault[] = [
   { name: 'dead-port', fault: datacenterFaults['dead-port'], ...fastGrey },
   { name: 'pulled-cable', fault: datacenterFaults['pulled-cable'], ...fastGrey },
   { name: 'lossy-port', fault: datacenterFaults['lossy-port'], ...slowGrey },
-  // Default health checks need three intervals and a timeout.
+  // The status shows it when a default health check of each member of a pool has timed out.
   {
     name: 'server-lan',
     fault: datacenterFaults['dead-port'],
     words: { path: 'server-b' },
     ...slowGrey,
-    detectionMs: 8000,
+    detectionMs: 5000,
   },
-  { name: 'stuck-worker', fault: datacenterFaults['stuck-worker'], ...slowGrey, restarts: true },
+  { name: 'stuck-worker', fault: datacenterFaults['stuck-worker'], ...slowGrey, detectionMs: 4000, restarts: true },
   // Nothing can be served while the gateway is down.
   {
     name: 'gateway-restart',

@@ -14,9 +14,17 @@ import { domain, memberPorts, siteVips } from './sites.ts'
 /** Visitors verify certificates, so a missed renewal fails their requests. */
 export const certificateSeconds = 600
 
+/**
+ * Clients and members have machines of their own in a datacenter. Here they get the data plane's priority, or a node
+ * that starts beside them would take their CPU.
+ */
+export const ownMachine: readonly string[] = ['nice', '-n', '-10']
+
 export async function startMembers(lab: Lab, name: string): Promise<void> {
   const host = lab.host(name)
-  host.spawn([process.execPath, join(import.meta.dirname, 'member.ts'), name], { daemon: `members-${name}` })
+  host.spawn([...ownMachine, process.execPath, join(import.meta.dirname, 'member.ts'), name], {
+    daemon: `members-${name}`,
+  })
   const listens = async (): Promise<boolean> =>
     (await host.exec(['ss', '-Hltn', `sport = :${memberPorts.at(-1)}`])).stdout !== ''
   await waitFor(`the members on ${name}`, listens, { timeoutMs: 15_000, everyMs: 200 })
