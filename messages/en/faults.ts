@@ -17,6 +17,10 @@ export const faultsMessages = defineMessages('faults', {
   noConnection: 'no connection to {{names}} on any network',
   restarted: 'the data plane was restarted because a worker had stopped',
 
+  // Early signs of an outage.
+  silentWorkers: 'a proxy worker is not responding',
+  failingPool: 'all members of pool {{name}} failed their latest health check',
+
   // What would break after a failover.
   unmeasured: 'not checked: it reports no measurements',
   undecided: 'not checked: the nodes do not reach each other on {{device}}, and no gateway shows which one is cut off',

@@ -18,7 +18,13 @@ const probe = { code: 'test.probe', params: {}, text: 'probed' }
 function received({ vips = [], listeners = [], health = [], problems = [], troubles = [] }) {
   const members = health.map((one, at) => ({ pool: 'web', member: `m${at}`, active: 0, health: one }))
   const noProblems = { problems: none }
-  const proxy = { ...noProblems, absence: () => undefined, circuits: none, concurrencyLimits: none }
+  const proxy = {
+    ...noProblems,
+    absence: () => undefined,
+    silentWorkers: () => 0,
+    circuits: none,
+    concurrencyLimits: none,
+  }
   const report = buildReport({
     identity: { id: 'n1' },
     heart: { vips, consensus: { role: 'follower', peers: [] } },
@@ -27,7 +33,10 @@ function received({ vips = [], listeners = [], health = [], problems = [], troub
       proxy: { ...proxy, listeners: () => listeners, members: () => members, poolTraffic: none, listenerTraffic: none },
       forwarding: { ...noProblems, listeners: none, active: () => 0 },
       direct: { ...noProblems, listeners: none, activeFlows: () => new Map() },
-      health: { statusOf: (_pool, name) => ({ ...members[name.slice(1)], ...coded('lastProbe', probe) }) },
+      health: {
+        failingPools: none,
+        statusOf: (_pool, name) => ({ ...members[name.slice(1)], ...coded('lastProbe', probe) }),
+      },
       activeActive: { report: () => ({ vips: [], problems: [] }) },
       certificates: { problems: [] },
       services: { call: (hook) => [{ problems, troubles }[hook] ?? []] },

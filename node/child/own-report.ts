@@ -136,6 +136,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     revisionInForce: reconciler.appliedRevision,
     ...coded('degraded', joined(problems)),
     troubles: [...troublesOf(sources, workers, unalarmed), ...serviceTroubles],
+    ...earlySignsOf(plane),
     ...(shared === undefined ? {} : { alarms: shared }),
     alarmHistory: monitoring.alarms.sharedHistory,
     people: sources.people.list,
@@ -169,6 +170,14 @@ export function buildSummary(sources: ReportSources): ReportSummary {
       : { heartPid: heart.heartPid, heard: heardOf(heart), ...silenceOf(heart.consensus.peers) }),
     stateHash: replica.state.hash(sha256),
   }
+}
+
+const maxFailingPools = 100
+
+function earlySignsOf({ proxy, health }: ReportSources['plane']): Pick<NodeReport, 'earlySigns'> {
+  const silentWorkers = proxy.silentWorkers()
+  const failingPools = health.failingPools().slice(0, maxFailingPools)
+  return silentWorkers + failingPools.length === 0 ? {} : { earlySigns: { silentWorkers, failingPools } }
 }
 
 function joined(problems: readonly Reason[]): Reason {

@@ -108,6 +108,14 @@ export const NodeReport = Type.Object({
       }),
     ),
   ),
+  /** Signs of an outage that are too new to move VIPs or raise alarms. Absent without any. */
+  earlySigns: Type.Optional(
+    Type.Object({
+      silentWorkers: Type.Integer({ description: 'Proxy workers that have made no progress for a second.' }),
+      /** Up to 100 pools in which every member that is up has failed its latest health check. */
+      failingPools: List(Type.String()),
+    }),
+  ),
   /** Present on the node that sends notifications. */
   alarms: Type.Optional(
     Type.Object({
@@ -186,6 +194,7 @@ export const NodeReport = Type.Object({
     Type.Object({
       limitBytes: Type.Number({ description: 'The memory of the machine, or a lower cgroup limit.' }),
       budgetBytes: Type.Number({ description: 'The part of it that caches, members and connections can use.' }),
+      workers: Type.Optional(Type.Integer({ description: 'The number of proxy workers.' })),
     }),
   ),
   version: Type.String(),

@@ -166,6 +166,24 @@ test('bug: a holder without its gateway is not shown as "Traffic served, Redunda
   ])
 })
 
+test('early signs of an outage impair traffic only where clients are served, and raise no alarm', (t) => {
+  const sceneOf = (id, signs) => {
+    const earlySigns = { silentWorkers: 0, failingPools: [], ...signs }
+    const withSigns = (node) => (node.id === id ? { ...node, report: { ...report, earlySigns } } : node)
+    return { more: { nodes: ['n1', 'n2', 'w'].map(nodeOf).map(withSigns) } }
+  }
+  for (const [signs, detail] of [
+    [{ silentWorkers: 1 }, 'a proxy worker is not responding'],
+    [{ failingPools: ['unused', 'web'] }, 'all members of pool web failed their latest health check'],
+  ]) {
+    t.is(stateOf(sceneOf('n1', signs)), 'impaired holder-fault:n1; redundant')
+    t.is(overviewOf(sceneOf('n1', signs)).state.traffic.reasons[0].detail, detail)
+    t.deepEqual(alarmsOf(sceneOf('n1', signs)), [])
+    t.is(stateOf(sceneOf('n2', signs)), 'served; redundant')
+  }
+  t.is(stateOf(sceneOf('n1', { failingPools: ['unused'] })), 'served; redundant')
+})
+
 for (const [fault, alarm] of [
   [{ ...lostGateway, kind: 'loss' }, 'warning packet-loss'],
   [{ ...lostGateway, kind: 'tracked' }, 'warning gateway-down'],

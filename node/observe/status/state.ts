@@ -3,6 +3,7 @@ import { coded } from '../../../messages/message.ts'
 import type { ComparedNode } from '../../base/ipc/measurements.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview, OverviewState, NodeView, PoolView, ServiceView } from '../schemas.ts'
+import { earlySigns } from './early-signs.ts'
 import { holderFaults } from './holder-faults.ts'
 import { redundancyOf } from './redundancy.ts'
 import { viewsByListener } from './serving-pools.ts'
@@ -87,6 +88,9 @@ function isDown({ up, members, circuit, service }: PoolView): boolean {
   return circuit === 'open' || !members.some(({ health }) => health === 'up' || health === 'checking')
 }
 
+const hasProblemOn = (node: string, problems: readonly string[]): boolean =>
+  problems.some((problem) => problem.startsWith(`${node}: `))
+
 function trafficOf(
   overview: ClusterOverview,
   document: ConfigurationDocument,
@@ -100,9 +104,9 @@ function trafficOf(
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
   const unheld = new Set<string>()
   const reasons: Traffic['reasons'][number][] = []
-  const withClosedPort = overview.listeners.flatMap(({ problems }) =>
-    problems.map((problem) => problem.split(': ', 1)[0]!),
-  )
+  const withClosedPort = dataNodes
+    .map(({ id }) => id)
+    .filter((id) => overview.listeners.some(({ problems }) => hasProblemOn(id, problems)))
   const used = new Set(document.listeners.map(({ vip }) => vip))
   const faults = holderFaults(compared, overview.vips, used, new Set(withClosedPort))
   let unavailable = 0
@@ -113,7 +117,7 @@ function trafficOf(
     const pools = poolsByListener.get(name)!
     // A standby that cannot listen costs redundancy, not traffic.
     const serving = vip === undefined ? reporting : (vip.holders ?? [vip.holder])
-    const closed = serving.filter((id) => problems.some((problem) => problem.startsWith(`${id}: `))).length
+    const closed = serving.filter((id) => hasProblemOn(id, problems)).length
     if (vip?.holder === '') unheld.add(vip.name)
     if (closed > 0) reasons.push({ code: 'listener-down', object: name })
     else if (isFailing(service) && !pools.some((pool) => down.has(pool) || isFailing(pool.service)))
@@ -130,13 +134,14 @@ function trafficOf(
   // A node that is cut off cannot know whether the others hold the VIPs.
   if (unheld.size > 0 && overview.leader === '' && reporting.length < dataNodes.length)
     return { state: 'unknown', reasons: [] }
-  const all: Traffic['reasons'] = [
+  const all: Traffic['reasons'][number][] = [
     ...faults.reasons,
     ...[...unheld].map((object) => ({ code: 'vip-unheld', object }) as const),
     ...[...down].slice(0, maxReasons).map(({ name }) => ({ code: 'pool-down', object: name }) as const),
     ...[...failing].map(({ name }) => ({ code: 'pool-errors', object: name }) as const),
     ...reasons,
   ]
+  if (all.length === 0) all.push(...earlySigns(overview, document, poolsByListener))
   const state = unavailable === document.listeners.length ? 'down' : all.length > 0 ? 'impaired' : 'served'
   return { state, reasons: all.slice(0, maxReasons) }
 }

@@ -114,6 +114,24 @@ test('checking, up at the first success, down after fall failures, up after rise
   t.deepEqual(bench.logged, ['info member web/a is up', 'warn member web/a is down', 'info member web/a is up'])
 })
 
+test('a pool is failing while every member that is up has failed its latest probe', async (t) => {
+  const bench = new Bench()
+  t.teardown(() => bench.monitor.stop())
+  const configured = { a: {}, b: {}, off: { state: 'disabled' } }
+  bench.monitor.configure(pools(configured, { fall: 2 }))
+  const probe = async (port, success) => {
+    const running = await bench.next(port)
+    running.answer(success)
+    await bench.next(port)
+    return bench.monitor.failingPools().join()
+  }
+  t.deepEqual([await probe(1000, true), await probe(1001, true)], ['', ''])
+  t.deepEqual([await probe(1000, false), await probe(1001, false), await probe(1001, true)], ['', 'web', ''])
+  t.deepEqual([await probe(1000, false), await probe(1001, false)], ['', 'web'], 'a is down')
+  bench.monitor.configure(pools(configured, { type: 'none' }))
+  t.deepEqual(bench.monitor.failingPools(), [])
+})
+
 test('disabled and unchecked members are not probed, draining ones are', async (t) => {
   const bench = new Bench()
   t.teardown(() => bench.monitor.stop())

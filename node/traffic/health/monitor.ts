@@ -67,6 +67,8 @@ export interface HealthMonitor {
   statusOf(pool: string, member: string): MemberHealthStatus | undefined
   /** Undefined: the member is not configured. */
   healthOf(pool: string, member: string): MemberHealth | undefined
+  /** The pools that still have members up, although each of these has failed its latest probe. */
+  failingPools(): string[]
   /**
    * Probes once, immediately, as the pool's check would. The pool need not be configured, and nothing is stored.
    * Without a check it only connects. `limitMs`: time limit in milliseconds, even if the check allows more.
@@ -121,6 +123,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   readonly #pending = new Map<string, Pool | undefined>()
   /** Ids whose order the scheduler does not have yet. */
   readonly #unsent = new Set<number>()
+  /** Members whose latest probe has failed, but not yet often enough to take them down. */
+  readonly #failing = new Set<Watched>()
   #followUpPools: ReadonlySet<string> = new Set()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
   #scheduler: Scheduler | undefined
@@ -183,6 +187,13 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       .flatMap(({ members }) => [...members.values()].map((one) => this.#status(one)))
   }
 
+  failingPools(): string[] {
+    const hasOnlyFailing = ({ members }: WatchedPool): boolean =>
+      members.values().every((one) => one.health !== 'up' || this.#failing.has(one))
+    const pools = new Set(this.#failing.values().flatMap(({ health, pool }) => (health === 'up' ? [pool] : [])))
+    return [...pools].filter(hasOnlyFailing).flatMap(({ config: { name } }) => (isHiddenPool(name) ? [] : name))
+  }
+
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
     const plan = new Planner(this.#certificates, this.#options.openPassword).planOf(pool, member)
     const target = targetOf(plan, endpointOf(pool, member))
@@ -201,6 +212,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     this.#pools.clear()
     this.#pending.clear()
     this.#unsent.clear()
+    this.#failing.clear()
     this.#byId.length = 0
   }
 
@@ -210,6 +222,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     watched.verdict = report.verdict
     watched.turns = report.turns
     watched.lastProbe = report.detail
+    if (report.verdict === 'up' && !report.success) this.#failing.add(watched)
+    else this.#failing.delete(watched)
     const { name } = watched.pool.config
     if (isAgentPool(name)) watched.agent = afterAgentReply(watched.agent ?? initialAgentState, report.detail)
     if (!isHiddenPool(name)) this.#options.onProbe?.(name, watched.member.name, report)
@@ -371,7 +385,9 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     this.#publish(watched, 'configured', startsOver)
   }
 
-  #remove({ id, serial, pool, member }: Watched): void {
+  #remove(watched: Watched): void {
+    const { id, serial, pool, member } = watched
+    this.#failing.delete(watched)
     pool.members.delete(member.name)
     if (pool.config.agentCheck !== undefined) this.#options.onWeight?.(pool.config.name, member.name, 100)
     this.#byId[id] = undefined
@@ -381,6 +397,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
 
   /** Reports of the previous job are ignored from now on. */
   #replaceJob(watched: Watched): void {
+    this.#failing.delete(watched)
     const isProbed = watched.member.state !== 'disabled' && watched.pool.config.healthCheck.type !== 'none'
     if (isProbed || watched.serial !== 0) this.#unsent.add(watched.id)
     watched.serial = isProbed ? ++this.#lastSerial : 0

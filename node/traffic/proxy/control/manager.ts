@@ -357,6 +357,10 @@ class Manager implements Proxy {
     return this.#absent.problem(performance.now())
   }
 
+  silentWorkers(): number {
+    return this.#threads.filter(({ dead, watchdog }) => !dead && watchdog.isSilent).length
+  }
+
   /** Sends the active table. Resolves when each worker has applied it or has died. */
   async #applyTableOn(threads: readonly ProxyWorker[], type: 'apply' | 'members'): Promise<Failures[]> {
     const sent = this.#sending.then(() => inSlices(this.#sendTable([...threads], type)))

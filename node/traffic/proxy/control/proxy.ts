@@ -107,6 +107,8 @@ export interface Proxy {
   problems(): readonly Message[]
   /** The problem that a failover could solve: workers that are not serving. Undefined if all are. */
   absence(): Message | undefined
+  /** How many running workers have made no progress for a second. */
+  silentWorkers(): number
   listeners(): readonly ListenerCounters[]
   /** Counters and histograms by route, pool and member. A row's counters are read on access. */
   traffic(): TrafficReport

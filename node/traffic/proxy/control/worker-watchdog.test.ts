@@ -28,3 +28,9 @@ test('a slow worker that makes progress is left alone', (t) => {
     '',
   )
 })
+
+test('a serving worker is silent from the first check without progress until it makes some', (t) => {
+  const watchdog = Object.assign(new WorkerWatchdog(), { isServing: true })
+  const silent = [1, 2, 2, 2, 3].map((turns) => (watchdog.check(turns), watchdog.isSilent))
+  t.deepEqual(silent, [false, false, true, true, false])
+})

@@ -13,6 +13,11 @@ export class WorkerWatchdog {
   #turns: number = -1
   #silence: number = 0
 
+  /** Its clients have been waiting since the check before the last one. It may still recover. */
+  get isSilent(): boolean {
+    return this.isServing && this.#silence > 0
+  }
+
   /** Call once a second with the worker's progress counter, until it ends. Returns each finding once. */
   check(turns: number): 'hangs' | 'stuck' | undefined {
     this.#silence = turns === this.#turns || this.#silence >= hangChecks ? this.#silence + 1 : 0

@@ -16,6 +16,8 @@ export const faults: Translation<typeof faultsMessages> = {
   noHeartbeats: '{{device}}에서 {{names}}의 하트비트가 수신되지 않습니다',
   noConnection: '어느 네트워크에서도 {{names}}에 연결되지 않습니다',
   restarted: '워커가 멈춰 데이터 플레인을 다시 시작했습니다',
+  silentWorkers: '프록시 워커가 응답하지 않습니다',
+  failingPool: '풀 {{name}}의 모든 멤버가 최근 헬스 체크에 실패했습니다',
   unmeasured: '확인되지 않음: 측정값을 보고하지 않습니다',
   undecided: '확인되지 않음: {{device}}에서 노드 간 통신이 끊겼으며 단절된 쪽을 판별할 게이트웨이가 없습니다',
   noMajority: '연결되는 투표 노드가 부족해 {{holder}} 없이는 선출될 수 없습니다',
