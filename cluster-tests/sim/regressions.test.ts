@@ -3,9 +3,17 @@ import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import test from 'ava'
 
-test('a leader that receives nothing does not block the next election, with an anchor delay below the wan timeout', (t) => {
-  const argv = [join(import.meta.dirname, 'main.ts'), '--seed', '7045853']
-  const { status, stdout } = spawnSync(process.execPath, argv, { encoding: 'utf8' })
-  t.is(status, 0, stdout)
-  t.regex(stdout, /^seed 7045853 is green/)
-})
+for (const [seed, title] of [
+  [
+    7045853,
+    'a leader that receives nothing does not block the next election, with an anchor delay below the wan timeout',
+  ],
+  [1671371835, 'a name that a leader gives up while it divides its lease never has two holders'],
+]) {
+  test(title, (t) => {
+    const argv = [join(import.meta.dirname, 'main.ts'), '--seed', String(seed)]
+    const { status, stdout } = spawnSync(process.execPath, argv, { encoding: 'utf8' })
+    t.is(status, 0, stdout)
+    t.true(stdout.startsWith(`seed ${seed} is green`))
+  })
+}

@@ -172,6 +172,25 @@ test("a leader's lease on all names and other nodes' claims on single names excl
   t.is(a.held(bench.now + 100, bench.now), undefined)
 })
 
+test('bug: a leader divides its lease only after it has stopped serving the names that the voters refused it', (t) => {
+  const bench = new Bench('a', 'b', 'w!')
+  const a = bench.nodes.get('a')!
+  bench.run(1)
+  a.voted('b', bench.term, false)
+  t.is(a.held(bench.now + 100, bench.now), undefined, 'everything')
+  bench.lost = () => true
+  bench.hold('a', 'x')
+  bench.run(20)
+  t.true(a.held(bench.now + 100, bench.now)!.names.has('x'), 'by the whole lease alone')
+
+  bench.hold('a')
+  a.tick(bench.now + heartbeatMs)
+  t.deepEqual([[...a.closing.keys()], a.isWhole], [['x'], true])
+  a.closed([...a.closing])
+  a.tick(bench.now + 2 * heartbeatMs)
+  t.false(a.isWhole)
+})
+
 test('bug: a promise renewed with a shorter timing profile still outlasts the lease that depends on it', (t) => {
   const bench = new Bench('a', 'b', 'w!')
   bench.timing = timings.wan

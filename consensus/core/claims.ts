@@ -397,8 +397,9 @@ export class Claims {
    * resource that this node keeps, so that service has no gap, and until this node has stopped serving the others.
    */
   #considerDividing(now: number): void {
-    if (this.#closing.has(everything)) return
-    if (this.#wanted.except(this.#closing.keys()).some(({ untilMs }) => untilMs <= now)) return
+    // A resource that is being given up may have no grant of its own, so only the whole lease protects it.
+    if (this.#closing.size > 0) return
+    if (this.#wanted.cohorts().some(({ untilMs }) => untilMs <= now)) return
     this.#whole = false
   }
 
