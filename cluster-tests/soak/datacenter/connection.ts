@@ -42,6 +42,11 @@ export class Connection {
     return this.#session === undefined ? this.#socket.writable : !this.#session.closed && !this.#session.destroyed
   }
 
+  get #phase(): string {
+    if (this.#socket.connecting) return 'while connecting'
+    return this.#socket.authorized ? `in request ${this.requests} of the connection` : 'in the TLS handshake'
+  }
+
   close(error?: Error): void {
     ;(this.#session ?? this.#socket).destroy(error)
   }
@@ -49,7 +54,7 @@ export class Connection {
   /** @throws Error if no whole response arrives within `timeoutMs`; the connection is closed then */
   async send(message: Request, timeoutMs: number): Promise<Response> {
     this.requests++
-    const timer = setTimeout(() => this.close(new Error('timeout')), timeoutMs)
+    const timer = setTimeout(() => this.close(new Error(`timeout ${this.#phase}`)), timeoutMs)
     try {
       const [status, headers, bytes] = await (this.#session ? this.#sendHttp2(message) : this.#sendHttp1(message))
       if (headers.connection === 'close') this.close()

@@ -152,7 +152,10 @@ function behaviorOf(proxy: FakeProxy): unknown {
       const client = proxy.client()
       proxy.connections.length = 0
       client.receives(`GET ${path} HTTP/1.1\r\nHost: ${host}.test\r\n\r\n`)
-      return [client.sent.slice(0, 12), ...proxy.connections.map(({ address }) => address)]
+      const outcome = [client.sent.slice(0, 12), ...proxy.connections.map(({ address }) => address)]
+      // Mirrored requests that never end would reach their limit.
+      for (const connection of proxy.connections.slice()) connection.breaks('ECONNREFUSED')
+      return outcome
     }),
   )
   const filters = [-1, ...proxy.listener.plan.routes.keys()].map((route) =>
@@ -196,7 +199,7 @@ test('a sequence of incremental updates equals a fresh compilation', (t) => {
         }
       },
     ),
-    { numRuns: 10, endOnFailure: true, seed: Number(process.env['HAECHI_SEED'] ?? 1) },
+    { numRuns: 10, endOnFailure: true, includeErrorInReport: true, seed: Number(process.env['HAECHI_SEED'] ?? 1) },
   )
   t.pass()
 })
