@@ -21,3 +21,22 @@ test('bug: a user and a controller that take turns do not keep an uncompressed d
   for (let revision = 1; revision <= 100; revision++)
     t.deepEqual([history.text(revision), restored.text(revision)], [textOf(revision), textOf(revision)])
 })
+
+test('changes in two distant places are compressed, and every revision is still read correctly', async (t) => {
+  const changed = (revision) =>
+    textOf(0)
+      .replace('pool-100"', `${revision}"`)
+      .replace(`pool-${500 + (revision % 7)}"`, '"')
+  const history = new DocumentHistory()
+  for (let revision = 1; revision <= 100; revision++) history.add(changed(revision))
+  let compressed = 0
+  await new HistoryCompressor(() => {
+    const stored = history.takeUncompressed()
+    compressed += Number(stored !== undefined)
+    return stored
+  }).run()
+  t.deepEqual([history.groups().length, compressed], [2, 100])
+  const restored = DocumentHistory.from(history.groups())
+  for (let revision = 1; revision <= 100; revision++)
+    t.deepEqual([history.text(revision), restored.text(revision)], [changed(revision), changed(revision)])
+})

@@ -1,4 +1,4 @@
-/** Compresses the full texts of the revision history on the thread pool, one at a time. */
+/** Compresses the long texts of the revision history on the thread pool, one at a time. */
 import { promisify } from 'node:util'
 import { constants, deflateRaw } from 'node:zlib'
 import type { StoredText } from '../state/stored-text.ts'

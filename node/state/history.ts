@@ -3,7 +3,8 @@
  * so a revision is stored as a splice of the previous text, and each group of revisions starts with a full text. The
  * oldest groups are dropped at the limits. Texts are ASCII (config/schema/canonical.ts), so a character is a byte.
  * A controller's revisions are in groups of their own with separate limits, so the kept numbers can have gaps.
- * Writers that take turns start a group at each turn, so the caller compresses the full texts.
+ * Writers that take turns start a group at each turn, and a splice spans all the places that a change touches,
+ * so the caller compresses the long texts of both kinds.
  */
 import { StoredText } from './stored-text.ts'
 
@@ -32,11 +33,16 @@ export interface HistoryLimits {
 export const historyLimits: HistoryLimits = { revisions: 10_000, bytes: 256 * 1024 * 1024, groupSize: 64 }
 const controllerLimits = { revisions: 1000, bytes: 64 * 1024 * 1024 }
 
+interface StoredSplice extends Omit<Splice, 'insert'> {
+  readonly insert: StoredText
+}
+
 interface Group {
   readonly first: number
   readonly base: StoredText
-  wantsCompression: boolean
-  readonly splices: Splice[]
+  readonly splices: StoredSplice[]
+  /** Its texts that `takeUncompressed` has yet to return. */
+  readonly uncompressed: StoredText[]
   /** Uncompressed, so that all nodes and versions drop the same groups. */
   bytes: number
 }
@@ -51,7 +57,7 @@ interface Queue {
 /** The bookkeeping cost of a splice, so that empty ones count against the limit too. */
 const spliceOverheadBytes = 32
 /** Compressing shorter texts would save too little. */
-const minCompressedLength = 16 * 1024
+const minCompressedLength = 2 * 1024
 
 export class DocumentHistory {
   readonly #limits: HistoryLimits
@@ -117,12 +123,10 @@ export class DocumentHistory {
     startGroup(this.#users, this.#newest, this.#newestText)
   }
 
-  /** A full text that is worth compressing, and that no earlier call has returned. */
+  /** A text that is worth compressing, and that no earlier call has returned. */
   takeUncompressed(): StoredText | undefined {
-    const isWanted = (group: Group): boolean => group.wantsCompression
-    const group = this.#users.groups.findLast(isWanted) ?? this.#controller.groups.findLast(isWanted)
-    if (group !== undefined) group.wantsCompression = false
-    return group?.base
+    const hasAny = (group: Group): boolean => group.uncompressed.length > 0
+    return (this.#users.groups.findLast(hasAny) ?? this.#controller.groups.findLast(hasAny))?.uncompressed.pop()
   }
 
   /** Text of a revision; undefined when it does not exist or is not kept any more. */
@@ -130,7 +134,7 @@ export class DocumentHistory {
     if (revision === this.#newest && revision > 0) return this.#newestText
     const group = groupWith(this.#users, revision) ?? groupWith(this.#controller, revision)
     if (group === undefined || !Number.isInteger(revision)) return undefined
-    return applySplices(group.base.read(), group.splices.slice(0, revision - group.first))
+    return applySplices(group.base, group.splices.slice(0, revision - group.first))
   }
 
   /** A copy of the stored groups for a snapshot, oldest first. Later revisions do not change it. */
@@ -163,40 +167,52 @@ export class DocumentHistory {
         history.#newest++
       }
     }
-    const last = groups.at(-1)
+    const last = groupWith(history.#users, history.#newest) ?? groupWith(history.#controller, history.#newest)
     if (last !== undefined) history.#newestText = applySplices(last.base, last.splices)
     return history
   }
 }
 
-const bytesOf = ({ insert }: Splice): number => insert.length + spliceOverheadBytes
+const bytesOf = ({ insert }: Splice | StoredSplice): number => insert.length + spliceOverheadBytes
 
 function groupWith({ groups }: Queue, revision: number): Group | undefined {
   const group = groups.findLast(({ first }) => first <= revision)
   return group !== undefined && revision <= group.first + group.splices.length ? group : undefined
 }
 
-/** `base` is decompressed when it is read, so that a snapshot holds one full text at a time. */
+/** Texts are decompressed when they are read, so that a snapshot holds one at a time. */
 function copyOf({ first, base, splices }: Group): RevisionGroup {
   return {
     first,
     get base() {
       return base.read()
     },
-    splices: [...splices],
+    splices: splices.map(({ keepStart, keepEnd, insert }) => ({
+      keepStart,
+      keepEnd,
+      get insert() {
+        return insert.read()
+      },
+    })),
   }
 }
 
+function store(text: string, uncompressed: StoredText[]): StoredText {
+  const stored = new StoredText(text)
+  if (text.length >= minCompressedLength) uncompressed.push(stored)
+  return stored
+}
+
 function startGroup(queue: Queue, first: number, text: string): void {
-  const wantsCompression = text.length >= minCompressedLength
-  queue.groups.push({ first, base: new StoredText(text), wantsCompression, splices: [], bytes: text.length })
+  const uncompressed: StoredText[] = []
+  queue.groups.push({ first, base: store(text, uncompressed), splices: [], uncompressed, bytes: text.length })
   queue.bytes += text.length
   queue.revisions++
 }
 
 function appendSplice(queue: Queue, splice: Splice): void {
   const group = queue.groups.at(-1)!
-  group.splices.push(splice)
+  group.splices.push({ ...splice, insert: store(splice.insert, group.uncompressed) })
   group.bytes += bytesOf(splice)
   queue.bytes += bytesOf(splice)
   queue.revisions++
@@ -242,23 +258,33 @@ export function applySplice(text: string, { keepStart, keepEnd, insert }: Splice
   return text.slice(0, keepStart) + insert + text.slice(text.length - keepEnd)
 }
 
-/** Applies valid splices in order, and copies the text only once. */
-function applySplices(base: string, splices: readonly Splice[]): string {
-  let pieces = [base]
+/** The characters from `start` to `end` of a stored text. */
+interface Piece {
+  readonly source: StoredText
+  readonly start: number
+  readonly end: number
+}
+
+/** Applies valid splices in order. It copies the text only once, and reads no text that later splices replace. */
+function applySplices(base: StoredText, splices: readonly StoredSplice[]): string {
+  const whole = (source: StoredText): Piece => ({ source, start: 0, end: source.length })
+  let pieces = [whole(base)]
   let { length } = base
-  const range = (from: number, to: number): string[] => {
-    let end = 0
-    return pieces.flatMap((piece) => {
-      const start = end
-      end += piece.length
-      return end <= from || start >= to ? [] : piece.slice(Math.max(0, from - start), to - start)
+  const range = (from: number, to: number): Piece[] => {
+    let next = 0
+    return pieces.flatMap(({ source, start, end }) => {
+      const shift = start - next
+      next += end - start
+      const piece = { source, start: Math.max(start, from + shift), end: Math.min(end, to + shift) }
+      return piece.start < piece.end ? piece : []
     })
   }
   for (const { keepStart, keepEnd, insert } of splices) {
-    pieces = [...range(0, keepStart), insert, ...range(length - keepEnd, length)]
+    pieces = [...range(0, keepStart), whole(insert), ...range(length - keepEnd, length)]
     length = keepStart + insert.length + keepEnd
   }
-  return pieces.join('')
+  const texts = new Map([...new Set(pieces.map(({ source }) => source))].map((source) => [source, source.read()]))
+  return pieces.map(({ source, start, end }) => texts.get(source)!.slice(start, end)).join('')
 }
 
 function copied(text: string): string {

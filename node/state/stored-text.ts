@@ -2,9 +2,11 @@
 import { inflateRawSync } from 'node:zlib'
 
 export class StoredText {
+  readonly length: number
   #content: string | Uint8Array
 
   constructor(text: string) {
+    this.length = text.length
     this.#content = text
   }
 
