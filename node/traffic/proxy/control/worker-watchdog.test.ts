@@ -15,10 +15,10 @@ test('a worker without progress hangs after 4 s, and is stuck if it has not ende
   )
 })
 
-test('a worker that is still starting gets two minutes to end', (t) => {
+test('a worker that is still starting gets half a minute to load, and two minutes to end', (t) => {
   t.is(
     findings(false, () => 0),
-    '4,hangs 124,stuck',
+    '30,hangs 150,stuck',
   )
 })
 

@@ -2,6 +2,8 @@
 
 /** A worker hangs if its counter has not changed for this many checks. */
 const hangChecks: number = 4
+/** The same for a worker that is still starting. Loading its code counts no progress, and is slow on a busy machine. */
+const hangChecksAtStart: number = 30
 /** A worker that has not ended this many checks later is stuck in a system call or in native code. */
 const endChecks: number = 5
 /** The same for a worker that is still starting. It has no clients, and may only be waiting for the disk. */
@@ -12,6 +14,8 @@ export class WorkerWatchdog {
   isServing: boolean = false
   #turns: number = -1
   #silence: number = 0
+  /** Counts down once the worker hangs. */
+  #checksToEnd: number | undefined
 
   /** Its clients have been waiting since the check before the last one. It may still recover. */
   get isSilent(): boolean {
@@ -20,9 +24,11 @@ export class WorkerWatchdog {
 
   /** Call once a second with the worker's progress counter, until it ends. Returns each finding once. */
   check(turns: number): 'hangs' | 'stuck' | undefined {
-    this.#silence = turns === this.#turns || this.#silence >= hangChecks ? this.#silence + 1 : 0
+    if (this.#checksToEnd !== undefined) return --this.#checksToEnd === 0 ? 'stuck' : undefined
+    this.#silence = turns === this.#turns ? this.#silence + 1 : 0
     this.#turns = turns
-    if (this.#silence === hangChecks) return 'hangs'
-    return this.#silence === hangChecks + (this.isServing ? endChecks : endChecksAtStart) ? 'stuck' : undefined
+    if (this.#silence < (this.isServing ? hangChecks : hangChecksAtStart)) return undefined
+    this.#checksToEnd = this.isServing ? endChecks : endChecksAtStart
+    return 'hangs'
   }
 }
