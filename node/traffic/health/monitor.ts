@@ -189,8 +189,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
 
   failingPools(): string[] {
     const hasOnlyFailing = ({ members }: WatchedPool): boolean =>
-      members.values().every((one) => one.health !== 'up' || this.#failing.has(one))
-    const pools = new Set(this.#failing.values().flatMap(({ health, pool }) => (health === 'up' ? [pool] : [])))
+      [...members.values()].every((one) => one.health !== 'up' || this.#failing.has(one))
+    const pools = new Set([...this.#failing].flatMap(({ health, pool }) => (health === 'up' ? [pool] : [])))
     return [...pools].filter(hasOnlyFailing).flatMap(({ config: { name } }) => (isHiddenPool(name) ? [] : name))
   }
 
