@@ -22,6 +22,7 @@ function ownMemoryMib(pid: number): number {
 
 export class Observers {
   requests = 0
+  longestStallMs = 0
   readonly anomalies: Anomaly[] = []
   /** When a node was asked for a status that showed served traffic. */
   readonly greenMs: number[] = []
@@ -39,8 +40,9 @@ export class Observers {
     this.#visitors = lab.host('client').spawn(program, { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#visitors.on('exit', () => this.#isStopped || this.ended.add('the visitors'))
     createInterface({ input: this.#visitors.stdout! }).on('line', (line) => {
-      const { requests, anomalies } = JSON.parse(line) as VisitorReport
+      const { requests, anomalies, longestStallMs } = JSON.parse(line) as VisitorReport
       this.requests = requests
+      this.longestStallMs = longestStallMs
       this.anomalies.push(...anomalies)
     })
     for (const node of lab.cluster.serving()) void this.#watchStatus(node)

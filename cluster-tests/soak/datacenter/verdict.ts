@@ -17,6 +17,8 @@ export interface VisitorReport {
   /** Since the start. */
   readonly requests: number
   readonly anomalies: readonly Anomaly[]
+  /** The longest delay of the visitors' own event loop. A second or more means that the machine was overloaded. */
+  readonly longestStallMs: number
 }
 
 /** One injected fault, and what it may cost. */

@@ -4,6 +4,7 @@
  * `VisitorReport` a second, as JSON. It ends with standard input.
  */
 import { createHmac, randomInt, randomUUID } from 'node:crypto'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createSecureContext } from 'node:tls'
 import { monotonicMs } from '../../drills/measure/clock.ts'
@@ -16,6 +17,8 @@ const secureContext = createSecureContext({ ca: process.argv[2]! })
 const requestsPerConnection = 20
 const requestsPerSession = 150
 const attack = `?q=${encodeURIComponent('<script>alert(1)</script>')}`
+const stalls = monitorEventLoopDelay()
+stalls.enable()
 let requests = 0
 let anomalies: Anomaly[] = []
 
@@ -121,7 +124,9 @@ async function visit(site: Site, usesHttp2: boolean): Promise<never> {
 
 for (const site of sites) for (const usesHttp2 of [false, true]) void visit(site, usesHttp2)
 setInterval(() => {
-  process.stdout.write(`${JSON.stringify({ requests, anomalies } satisfies VisitorReport)}\n`)
+  process.stdout.write(
+    `${JSON.stringify({ requests, anomalies, longestStallMs: stalls.max / 1e6 } satisfies VisitorReport)}\n`,
+  )
   anomalies = []
 }, 1000)
 process.stdin.resume().once('end', () => process.exit(0))
