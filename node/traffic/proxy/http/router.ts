@@ -3,6 +3,7 @@ import type { RoutePlan } from '../route/plan.ts'
 import type { RetryBudget } from '../route/retry-budget.ts'
 import type { ListenerPlan } from '../route/table.ts'
 import type { ListenerRuntime, Runtime } from '../runtime/runtime.ts'
+import { unpooled } from '../shared/unpooled.ts'
 import { Action } from './action.ts'
 import type { FilterFactory } from './filter.ts'
 import type { Upstreams } from './stream.ts'
@@ -59,11 +60,8 @@ export class Router {
 
   #build(route: RoutePlan | undefined): Action {
     const { runtime, listener, upstreams } = this
-    const action = new Action(
-      { runtime, listener, upstreams, route },
-      this.#filters,
-      this.#budgets.get(route?.name ?? ''),
-    )
+    const budget = this.#budgets.get(route?.name ?? '')
+    const action = unpooled(() => new Action({ runtime, listener, upstreams, route }, this.#filters, budget))
     if (action.budget !== undefined) this.#budgets.set(action.name, action.budget)
     return action
   }

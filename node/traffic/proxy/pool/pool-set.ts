@@ -3,6 +3,7 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import type { PoolPlan } from '../route/table.ts'
 import type { Shared } from '../shared/memory.ts'
+import { unpooled } from '../shared/unpooled.ts'
 import { PoolRuntime } from './pool.ts'
 
 /** `before`: the runtime of the same pool in the previous table. */
@@ -20,12 +21,12 @@ class Entry {
     this.plan = plan
     this.#create = create
     this.versions = before !== undefined && isSuccessor(before.plan, plan) ? before.versions : { newest: this }
-    this.runtime = before?.runtime && create(plan, before.runtime)
+    this.runtime = before?.runtime && unpooled(() => create(plan, before.runtime))
   }
 
   open(): PoolRuntime {
     if (this.runtime !== undefined) return this.runtime
-    this.runtime = this.#create(this.plan, undefined)
+    this.runtime = unpooled(() => this.#create(this.plan, undefined))
     if (this.versions.newest !== this) this.retire()
     return this.runtime
   }
