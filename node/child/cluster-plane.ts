@@ -133,6 +133,7 @@ export function createClusterPlane(options: Options) {
     // With an older revision applied, the leader would expire the entries of members that it does not know yet.
     leads: () => heart.isLeader && options.appliedRevision() === replica.state.revision,
     propose: (id, entries) => proposals.proposeSessions(id, entries),
+    catchUp: async () => (await proposals.readBarrier()).ok,
   })
   sessions.watch(replica.state)
   const vipChecks = new VipChecks({

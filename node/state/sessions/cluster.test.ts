@@ -57,6 +57,8 @@ function setup() {
   const node = {
     state: stateOf(['web', 'other']),
     leads: true,
+    isCutOff: false,
+    failures: 0,
     get keeper() {
       return keeper
     },
@@ -79,9 +81,8 @@ function setup() {
         },
         0,
       )
-      keeper.configure([
-        { name: 'web', slot: 1, type: 'source', ttlMs: 10_000, maxEntries: 20_000, members: [{ name: 'a', slot: 1 }] },
-      ])
+      const members = ['a', 'b'].map((name, at) => ({ name, slot: at + 1 }))
+      keeper.configure([{ name: 'web', slot: 1, type: 'source', ttlMs: 10_000, maxEntries: 20_000, members }])
       return keeper
     },
   }
@@ -89,7 +90,9 @@ function setup() {
     keeper: () => keeper,
     state: () => node.state,
     leads: () => node.leads,
+    catchUp: async () => !node.isCutOff || (node.failures++, false),
     propose: async (id, entries) => {
+      if (node.isCutOff) return (node.failures++, 'again')
       node.apply(id, entries)
       return 'done'
     },
@@ -115,6 +118,30 @@ test('committed entries are written to the table when it is created, and later o
   node.apply('2', [entry(7000), { ...entry(3), ttlMs: 0 }])
   t.is(keeper.remainingMs(key(7000)), 10_000)
   t.is(keeper.remainingMs(key(3)), 0)
+})
+
+test('bug: a node that was cut off does not move clients back that the new holder has placed since', async (t) => {
+  const { node, sessions } = setup()
+  t.teardown(() => sessions.stop())
+  const keeper = node.makeKeeper()
+  node.isCutOff = true
+  // Two batches are retried, and the last update waits in the queue.
+  for (const i of [1, 2, 3]) {
+    keeper.apply(entry(i))
+    sessions.replicate(entry(i))
+    await until('a failed proposal', () => node.failures >= Math.min(i, 2))
+  }
+  sessions.replicate({ ...entry(5), ttlMs: 0 })
+  keeper.apply(entry(4))
+  sessions.replicate(entry(4))
+  node.apply(
+    'by the new holder',
+    [1, 3, 5].map((i) => ({ ...entry(i), member: 'web/b' })),
+  )
+  node.isCutOff = false
+  await until('the other updates', () => [2, 4].every((i) => node.state.session(key(i)) !== undefined))
+  const members = [1, 2, 3, 4, 5].map((i) => node.state.session(key(i))?.member)
+  t.deepEqual(members, ['web/b', 'web/a', 'web/b', 'web/a', 'web/b'])
 })
 
 test('restoring a snapshot replaces the table’s entries', async (t) => {

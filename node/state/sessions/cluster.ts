@@ -13,6 +13,8 @@ export interface ClusterSessionsOptions {
   readonly state: () => ClusterState
   readonly leads: () => boolean
   readonly propose: SessionReplicationOptions['propose']
+  /** Resolves with true once this node has applied everything that is committed, or with false if it cannot. */
+  readonly catchUp: () => Promise<boolean>
 }
 
 export interface ClusterSessionCounters extends SessionTableCounters {
@@ -36,7 +38,19 @@ export class ClusterSessions {
 
   constructor(options: ClusterSessionsOptions) {
     this.#options = options
-    this.#replication = new SessionReplication({ propose: options.propose })
+    this.#replication = new SessionReplication({
+      propose: options.propose,
+      withoutReplaced: async (entries) =>
+        (await options.catchUp()) ? entries.filter((update) => this.#isCurrent(update)) : undefined,
+    })
+  }
+
+  /** Whether the client's entry is still as this update left it. After a failover, the new holder may have changed it. */
+  #isCurrent({ key, member, ttlMs }: SessionUpdate): boolean {
+    const live = this.#options.keeper()?.memberOf(key)
+    if (ttlMs === 0) return live === undefined
+    // The table is empty for a while after a snapshot.
+    return member === (live ?? this.#options.state().session(key)?.member ?? member)
   }
 
   /** Replicates an entry that this node has set. */

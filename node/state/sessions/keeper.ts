@@ -200,6 +200,13 @@ export class SessionKeeper {
       : 0
   }
 
+  /** The member of a live entry, as an update names it. */
+  memberOf(key: string): string | undefined {
+    const pool = this.remainingMs(key) > 0 ? this.#locate(key) : undefined
+    const name = pool?.names.get(this.#table.member)
+    return name === undefined ? undefined : `${pool!.name}/${name}`
+  }
+
   /** Whether the entry's pool uses the table, but the entry is not live in it. */
   expired(key: string): boolean {
     return this.#locate(key) !== undefined && this.remainingMs(key) === 0

@@ -12,6 +12,11 @@ export interface SessionReplicationOptions {
    * retried (also when the outcome is unknown), or `refused` if it will never be accepted.
    */
   readonly propose: (id: string, entries: readonly SessionUpdate[]) => Promise<'done' | 'again' | 'refused'>
+  /**
+   * Called before updates are proposed that have waited through a failure. Resolves with those that no other node has
+   * replaced meanwhile, or with undefined if this node cannot know that yet.
+   */
+  readonly withoutReplaced?: (entries: readonly SessionUpdate[]) => Promise<readonly SessionUpdate[] | undefined>
   /** Returns the current time in milliseconds, on a monotonic clock. */
   readonly now?: () => number
   /** The delay before a batch is proposed again. */
@@ -23,16 +28,20 @@ const maxInFlight = 2
 
 export class SessionReplication {
   readonly #propose: SessionReplicationOptions['propose']
+  readonly #withoutReplaced: SessionReplicationOptions['withoutReplaced']
   readonly #now: () => number
   readonly #retryMs: number
   readonly #batch = new SessionBatch()
   #inFlight = 0
   #refused = 0
+  /** Whether queued updates may have waited through a failed proposal. */
+  #isQueueLate = false
   #timer: NodeJS.Timeout | undefined
   #stopped = false
 
-  constructor({ propose, now, retryMs }: SessionReplicationOptions) {
+  constructor({ propose, withoutReplaced, now, retryMs }: SessionReplicationOptions) {
     this.#propose = propose
+    this.#withoutReplaced = withoutReplaced
     this.#now = now ?? (() => performance.now())
     this.#retryMs = retryMs ?? 500
   }
@@ -72,11 +81,17 @@ export class SessionReplication {
   async #send(entries: readonly SessionUpdate[], takenMs: number): Promise<void> {
     this.#inFlight++
     const id = randomUUID()
+    let isLate = this.#isQueueLate
+    if (this.#batch.size === 0) this.#isQueueLate = false
     for (;;) {
       const waitedMs = this.#now() - takenMs
-      const result = await this.#propose(id, waitedMs < 1000 ? entries : aged(entries, waitedMs))
+      let current: readonly SessionUpdate[] | undefined = waitedMs < 1000 ? entries : aged(entries, waitedMs)
+      if (isLate && this.#withoutReplaced !== undefined) current = await this.#withoutReplaced(current)
+      if (current?.length === 0) break
+      const result = current === undefined ? 'again' : await this.#propose(id, current)
       if (result === 'refused') this.#refused += entries.length
       if (result !== 'again' || this.#stopped) break
+      isLate = this.#isQueueLate = true
       await new Promise((resolve) => setTimeout(resolve, this.#retryMs))
     }
     this.#inFlight--
