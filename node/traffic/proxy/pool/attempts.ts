@@ -290,7 +290,8 @@ export class Attempts implements Waiter {
   confirmMember(): void {
     if (!this.#isReplacement) return
     this.#isReplacement = false
-    if (this.index >= 0) this.pool!.persistence?.chosen(this.stick!, this.index)
+    // A response from a member that is down is late, as when a lost link returns. Another node may serve the client now.
+    if (this.index >= 0 && this.pool!.keeps(this.index)) this.pool!.persistence?.chosen(this.stick!, this.index)
   }
 
   // — the queue, while all members are at their limits —

@@ -243,6 +243,22 @@ test('bug: a client keeps its member if the replacement never responds, as when 
   for (let i = 0; i < 4; i++) t.is((await ask('X-Tenant: a\r\n')).member, member)
 })
 
+test('bug: a late response from a replacement that is down moves no client, as when the server LAN returns', async (t) => {
+  const { ask, proxy, backends } = await setup(t, { type: 'header', header: 'x-tenant' })
+  const { member } = await ask('X-Tenant: a\r\n')
+  await entries(proxy, 1)
+  proxy.proxy.setMemberHealth('web', member, 'down')
+  const late = ask('X-Tenant: a\r\nX-Hold: 1\r\n')
+  const holds = (backend, at) => `m${at + 1}` !== member && backend.received.join('').includes('X-Hold')
+  await until('the request waits at a replacement', () => backends.some(holds))
+  const at = backends.findIndex(holds)
+  proxy.proxy.setMemberHealth('web', `m${at + 1}`, 'down')
+  for (const socket of backends[at].sockets) socket.write('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok')
+  t.is((await late).member, 'ok')
+  for (const name of [member, `m${at + 1}`]) proxy.proxy.setMemberHealth('web', name, 'up')
+  t.is((await ask('X-Tenant: a\r\n')).member, member)
+})
+
 test('source: clients are told apart by address, and the entry is readable', async (t) => {
   const { proxy, apply } = await setup(t, { type: 'source' })
   await apply()
