@@ -758,6 +758,8 @@ test('a missing or unreachable node gives an error with a hint', async (t) => {
   const none = await haechi('status --dir empty')
   t.is(none.code, 1)
   t.regex(none.err, /no node runs in .*empty.*\n.*haechi start --dir/)
+  writeFileSync(join(directory, 'empty/identity.json'), '{ "role": "witness" }')
+  t.regex((await haechi('status --dir empty')).err, /this is a witness.*\n.*on a node/)
   const dead = await haechi('status --server http://127.0.0.1:1')
   t.is(dead.code, 1)
   t.regex(dead.err, /does not respond/)

@@ -98,10 +98,27 @@ export async function connection(options: ConnectionOptions, terminal: Terminal)
       exit.error,
       `Sign in again: haechi login --server ${stored.current}`,
     )
+  if ([systemDirectory, applianceDirectory].some(isWitnessDirectory)) throw onWitness()
   throw new Failure(
     'no node found on this machine',
     exit.error,
     'Name one with --server https://HOST:PORT (after haechi login) or --dir DIRECTORY, or start a cluster to try: npm start',
+  )
+}
+
+function isWitnessDirectory(directory: string): boolean {
+  try {
+    return (JSON.parse(readFileSync(join(directory, 'identity.json'), 'utf8')) as { role?: string }).role === 'witness'
+  } catch {
+    return false
+  }
+}
+
+function onWitness(): Failure {
+  return new Failure(
+    'this is a witness, which only votes and has no API',
+    exit.error,
+    'Run the command on a node, or name one with --server https://HOST:PORT.',
   )
 }
 
@@ -187,6 +204,7 @@ function unreachable({ name, target }: Connection, error: ConnectionFailed): Fai
       'The socket belongs to the user that runs the node: become that user, or use --server URL.',
     )
   }
+  if (isWitnessDirectory(name)) return onWitness()
   return new Failure(`no node runs in ${name} (${error.code})`, exit.error, `Start it with: haechi start --dir ${name}`)
 }
 
