@@ -146,6 +146,11 @@ test.serial(
     ])
     const password = / Password: (\S+)/.exec(added)![1]!
     await fetchOnce(cluster.vipUrl)
+    // Only a pool in maintenance has the metric that silences its alerts.
+    const part = join(cluster.directory, 'maintenance.json')
+    const members = [{ name: 'a', address: '127.0.0.1', port: cluster.basePort + 21 }]
+    writeFileSync(part, JSON.stringify({ pools: [{ name: 'planned', members, maintenance: { enabled: true } }] }))
+    await run(process.execPath, [join(root, 'node/cli/main.ts'), 'config', 'apply', '--part', '-f', part, '--yes'])
     const authorization = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
     const pages = async (): Promise<string> => {
       const answers = await Promise.all(

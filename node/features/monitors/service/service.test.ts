@@ -44,6 +44,21 @@ test('the alarm waits for `fall` failures and ends with a pause; the log gets on
   t.is(seen.commands, 3)
 })
 
+test('bug: only a node that was cut off postpones storing its results, not one that took part in a failover', async (t) => {
+  const commandsAfter = async (leaderlessMs) => {
+    const { service, state, seen, monitor } = await failingNode(t)
+    service.everySecond()
+    for (let run = 0; run < 2; run++) await service.runNow(monitor)
+    state.document = { ...state.document, monitors: [{ ...monitor, enabled: false }] }
+    service.useVips([], false)
+    seen.nowMs += leaderlessMs
+    service.useVips([], true)
+    for (; seen.nowMs <= 70_000; seen.nowMs += 1000) service.everySecond()
+    return seen.commands
+  }
+  t.deepEqual([await commandsAfter(1000), await commandsAfter(10_000)], [1, 0])
+})
+
 test('at most 32 monitors run at once, and each only once', async (t) => {
   const { service, state, seen, monitor } = await failingNode(t)
   const monitors = Array.from({ length: 33 }, (_, index) => ({ ...monitor, name: `m${index}` }))

@@ -25,6 +25,8 @@ import { maintenanceIn } from '../../../observe/maintenance.ts'
 const maxConcurrentRuns = 32
 const maxStartsPerSecond = 20
 const storeEveryMs = 60_000
+/** A node that had no leader for longer was cut off. After a mere failover, it must store before the restarted node. */
+const maxElectionMs = 3000
 /** Lets new listeners open, and a node that has just started learn of the others. */
 const settleMs = 3000
 
@@ -53,6 +55,7 @@ export class MonitorService implements Service {
   #entries = new Map<string, Entry>()
   #storeAtMs = 0
   #hasLeader = true
+  #leaderLostMs = 0
 
   /** @param now a monotonic clock, in milliseconds */
   constructor(context: ClusterServiceContext, now: () => number = () => performance.now()) {
@@ -88,9 +91,10 @@ export class MonitorService implements Service {
   /** A node that was cut off saw failures that clients did not. It tests again, and lets the others store first. */
   useVips(_vips: unknown, hasLeader: boolean): void {
     if (hasLeader && !this.#hasLeader) {
-      this.#storeAtMs = this.#now() + storeEveryMs * 1.5
+      if (this.#now() - this.#leaderLostMs > maxElectionMs) this.#storeAtMs = this.#now() + storeEveryMs * 1.5
       for (const entry of this.#entries.values()) if (entry.failures > 0) entry.dueMs = this.#now()
     }
+    if (!hasLeader && this.#hasLeader) this.#leaderLostMs = this.#now()
     this.#hasLeader = hasLeader
   }
 
