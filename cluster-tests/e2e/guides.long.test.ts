@@ -19,8 +19,8 @@ const host = '127.65.5.1'
 const vip = '127.65.5.100'
 const [httpPort, tlsPort] = [18_080, 18_443]
 const shopUrl = `http://${vip}:18081/`
-/** These need lost nodes or a new one. */
-const recoveryCommands = /^(?:quorum \w|recover|restore|init|start)/
+/** These need lost nodes or new ones. */
+const recoveryCommands = /^(?:quorum \w|recover|restore|init|start|node join)/
 
 interface Scene {
   readonly t: ExecutionContext
@@ -128,6 +128,8 @@ async function changeAndRevert({ t, cluster, guides }: Scene): Promise<void> {
     await guides.run(revert, values)
     t.deepEqual((await config()).document, document, revert)
   }
+  t.regex(await guides.run('server drain', { '10.0.0.22': '127.0.0.1' }), /shop/)
+  await guides.haechi('server enable 127.0.0.1')
   await guides.run('vip hand-over')
   await cluster.until('node1', 'node2 holds the VIP', ({ vips }) => vips[0]?.holder === 'node2')
   await guides.haechi('vip hand-over --to node1')
@@ -196,10 +198,26 @@ async function loseNodes({ cluster, guides }: Scene): Promise<void> {
   })
   // This runs the command in a process of its own.
   cluster.start('new')
-  guides.pending.delete('start --dir /var/lib/haechi')
+  for (const command of ['start', 'start --dir /var/lib/haechi']) guides.pending.delete(command)
   await cluster.until('new', 'it leads', ({ quorum }) => quorum)
   await guides.run('restore', { FILE: 'cluster.backup' })
   await untilServed()
+}
+
+async function joinNewNodes({ cluster, guides }: Scene): Promise<void> {
+  for (const [name, role] of Object.entries({ node2: 'node', witness: 'witness' })) {
+    const directory = `new-${name}`
+    const [TOKEN = ''] = (await guides.run(`node token --role ${role}`)).split('\n')
+    await guides.run(`node join TOKEN --dir /var/lib/haechi --name ${name}`, {
+      TOKEN,
+      '/var/lib/haechi': directory,
+      '10.0.0.12:7400': `${host}:7401`,
+      '10.0.0.12:8443': `${host}:8444`,
+      '10.0.0.13:7400': `${host}:7402`,
+    })
+    cluster.start(directory)
+    await cluster.until('new', `${name} votes`, ({ nodes }) => nodes.some(({ id, voter }) => id === name && voter))
+  }
 }
 
 testWith('pebble', 'knotd')('every command of the guides succeeds', async (t) => {
@@ -215,5 +233,6 @@ testWith('pebble', 'knotd')('every command of the guides succeeds', async (t) =>
     if (!recoveryCommands.test(command)) await guides.run(command).catch((error: Error) => failures.push(error.message))
   t.deepEqual(failures, [])
   await loseNodes(scene)
+  await joinNewNodes(scene)
   t.deepEqual([...guides.pending], [])
 })
