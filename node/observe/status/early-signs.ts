@@ -3,6 +3,7 @@ import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview, OverviewState, PoolView } from '../schemas.ts'
+import { vipsHeldBy } from './holder-faults.ts'
 
 /** At most one reason for each node. Only listeners that the node serves now count. */
 export function earlySigns(
@@ -12,9 +13,7 @@ export function earlySigns(
 ): OverviewState['traffic']['reasons'] {
   return nodes.flatMap(({ id, report }) => {
     if (report?.earlySigns === undefined) return []
-    const held = new Set(
-      vips.filter(({ holder, holders }) => holders?.includes(id) ?? holder === id).map(({ name }) => name),
-    )
+    const held = new Set(vipsHeldBy(id, vips).map(({ name }) => name))
     const served = listeners.filter(({ vip }) => vip === undefined || held.has(vip))
     const failingPools = new Set(report.earlySigns.failingPools)
     const pool = served

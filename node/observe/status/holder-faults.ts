@@ -9,6 +9,10 @@ interface HolderFaults {
   readonly cutOff: ReadonlySet<string>
 }
 
+export function vipsHeldBy(node: string, vips: readonly VipView[]): VipView[] {
+  return vips.filter(({ holder, holders }) => holders?.includes(node) ?? holder === node)
+}
+
 function affects(fault: Fault, holder: string, vip: VipView): boolean {
   // A node that is about to restart still serves.
   if (fault.kind === 'leaving' || fault.kind === 'unspecified') return false
@@ -26,7 +30,7 @@ export function holderFaults(
   const cutOff = new Set<string>()
   for (const { id, faults } of nodes) {
     if (faults.length === 0) continue
-    const held = vips.filter(({ holder, holders }) => holders?.includes(id) ?? holder === id)
+    const held = vipsHeldBy(id, vips)
     for (const fault of faults) {
       if (fault.kind === 'listener' && closed.has(id)) continue
       if (held.some((vip) => used.has(vip.name) && affects(fault, id, vip)))

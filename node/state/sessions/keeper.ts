@@ -193,16 +193,12 @@ export class SessionKeeper {
 
   /** The remaining lifetime of an entry; 0 if it has expired or its pool does not use the table. */
   remainingMs(key: string): number {
-    const pool = this.#locate(key)
-    if (pool === undefined) return 0
-    return this.#table.find(this.#hash[0]!, this.#hash[1]!) && this.#table.pool === pool.slot
-      ? this.#table.remaining * tickMs
-      : 0
+    return this.#find(key) === undefined ? 0 : this.#table.remaining * tickMs
   }
 
   /** The member of a live entry, as an update names it. */
   memberOf(key: string): string | undefined {
-    const pool = this.remainingMs(key) > 0 ? this.#locate(key) : undefined
+    const pool = this.#find(key)
     const name = pool?.names.get(this.#table.member)
     return name === undefined ? undefined : `${pool!.name}/${name}`
   }
@@ -252,6 +248,13 @@ export class SessionKeeper {
 
   #hashingOf(pool: Pool): Int32Array {
     return (pool.hashing ??= hashKey(this.#options.secret, pool.name, pool.type))
+  }
+
+  /** Returns the pool of a live entry, and leaves the entry's fields in `#table`. */
+  #find(key: string): Pool | undefined {
+    const pool = this.#locate(key)
+    if (pool === undefined || !this.#table.find(this.#hash[0]!, this.#hash[1]!)) return undefined
+    return this.#table.pool === pool.slot ? pool : undefined
   }
 
   /** Returns the pool of an entry key, and leaves the key's hash in `#hash`. */
