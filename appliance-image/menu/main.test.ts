@@ -183,7 +183,7 @@ async function lab(t: ExecutionContext, address = ownAddress): Promise<Lab> {
   }
 }
 
-/** A person's pace: a "y" that comes with other text does not count. */
+/** A person's pace: a confirmation that comes with other text does not count. */
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 250))
 
 onTerminal('the menu shows the node and its alarms, and the initial password until it is changed', async (t) => {
@@ -208,6 +208,7 @@ onTerminal('network settings can be changed and confirmed with keys that every t
   await screen.until(/> Address from {2}DHCP/)
   screen.press(' \r10.0.0.12/24\r10.0.0.1\r10.0.0.2 10.0.0.3\r')
   await screen.until(/Addresses {5}10\.0\.0\.12\/24[\s\S]*> \[ Try these settings \]/)
+  await pause()
   screen.press('\r')
   await screen.until(/Keep them\?/)
   await pause()
@@ -248,6 +249,7 @@ onTerminal('an unconfigured machine bootstraps again at its new address; a confi
   await screen.until(/> Address from/)
   screen.press(' \r10.0.0.12/24\r\r\r')
   await screen.until(/> \[ Try these settings \]/)
+  await pause()
   screen.press('\r')
   await screen.until(/Keep them\?/)
   await pause()
@@ -268,7 +270,10 @@ onTerminal('a member that loses its address is asked for the new one', async (t)
   await pause()
   screen.press('y')
   await screen.until(/> Node address/)
-  screen.press('\rnode2=10.0.1.12\r\r')
+  screen.press('\rnode2=10.0.1.12\r')
+  await screen.until(/> \[ Change and restart \]/)
+  await pause()
+  screen.press('\r\n')
   await screen.until(/n Node address/)
   t.regex(machine.asked.at(-1)!, /^POST \/node-address {"address":"[\da-f.:]+","peers":"node2=10\.0\.1\.12"}$/)
 })
@@ -401,7 +406,10 @@ onTerminal('output of another machine on the line restarts nothing', async (t) =
   const screen = machine.start()
   await screen.until(/5 Restart/)
   screen.press('\u001b[1;1H5 Restart  5y  y: yes  n: no  y')
-  screen.press('5')
+  // The "n" has opened a form, and line ends have reached its button.
+  screen.press('\r\n\r\n\r\n\r\n')
+  await screen.until(/> \[ Change and restart \]/)
+  screen.press('\u000385')
   await screen.until(/Restart this machine\?/)
   t.deepEqual(machine.asked, [])
 })

@@ -2,7 +2,7 @@
 import { difference, type Picture, type Size } from './canvas.ts'
 import { type Key, keysOf, nothingPending, settled } from './keys.ts'
 import type { Machine } from './machine.ts'
-import { clockSet, ended, firstModel, type Language, looked, pressed, type Step } from './menu.ts'
+import { clockSet, ended, firstModel, type Language, looked, pressed, type Step, type Task } from './menu.ts'
 import { picture } from './screens.ts'
 
 /** What the session needs of a terminal. */
@@ -25,8 +25,17 @@ const attendedMs = 5 * 60_000
 const lookMs = { attended: 2000, alone: 15_000 } as const
 /** An arrow key's sequence arrives within this time even on a slow line. After it, Escape is a key of its own. */
 const escapeMs = 100
-/** A `y` that arrives with other text was not typed: it is another machine's output on a serial cable. */
+/** A key that starts a task needs this much silence first. Otherwise it may be another machine's output on a serial cable. */
 const deliberateMs = 150
+/** These tasks change nothing, restore the old settings, or follow the machine's typed name. */
+const needsNoPause: ReadonlySet<Task['kind']> = new Set([
+  'read-network',
+  'read-links',
+  'read-seed',
+  'revert-network',
+  'factoryReset',
+  'serveAlone',
+])
 const repaintMs = 60_000
 /** The smallest change that counts as a clock step, as when a new machine first gets the time. Less is slewing. */
 const clockStepMs = 1000
@@ -91,9 +100,10 @@ export function openSession(tty: Tty, machine: Machine, language: Language, now:
   function press(keys: readonly Key[], isDeliberate: boolean): void {
     for (const key of keys) {
       const { kind } = model.page
-      if ((kind === 'confirm' || kind === 'trial' || kind === 'seed') && key === 'y' && !isDeliberate) continue
+      const step = pressed(looked(model, undefined, time()), key)
+      if (step.task !== undefined && !isDeliberate && !needsNoPause.has(step.task.kind)) continue
       if (key === 'redraw' || (key === 'enter' && kind === 'home')) shown = undefined
-      take(pressed(looked(model, undefined, time()), key))
+      take(step)
     }
   }
 
@@ -114,7 +124,7 @@ export function openSession(tty: Tty, machine: Machine, language: Language, now:
       clearTimeout(escape)
       const read = keysOf(pending, text)
       pending = read.pending
-      press(read.keys, quietMs >= deliberateMs && text.length === 1)
+      press(read.keys, quietMs >= deliberateMs && (text.length === 1 || text === '\r\n'))
       if (pending.text !== '') {
         escape = setTimeout(() => {
           const late = settled(pending)

@@ -7,7 +7,7 @@ import { dilation } from '../lab/slow-clock.ts'
 
 /** The escape sequence that starts a full redraw. */
 const wholeScreen = '\u001b(B\u001b[m'
-/** The menu takes a `y` only after silence, by its own clock. */
+/** The menu accepts a confirmation only after silence, by its own clock. */
 const pauseMs = 500 * dilation
 
 export class Screen {

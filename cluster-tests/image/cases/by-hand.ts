@@ -81,7 +81,7 @@ export const byHand: Case = {
     machine.serial.type(`${cluster.secret}\r`)
     await screen.press(`${addressOf('node1')}\r`, /10\.79\.0\.11/)
     await screen.press('\r', /Join/)
-    machine.serial.type('\r')
+    await screen.type('\r')
     await waitFor(
       'node2 in the cluster of node1',
       async () => {

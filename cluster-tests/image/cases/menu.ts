@@ -51,7 +51,7 @@ export const menu: Case = {
     machine.serial.type('10.99.0.11/24')
     await screen.press('\r', /10\.99\.0\.11/)
     for (let field = 0; field < 4 && !/Keep them\?/.test(screen.text()); field++) {
-      machine.serial.type('\r')
+      await screen.type('\r')
       await delay(3000)
     }
     show(await screen.shows(/Keep them\?/, 60_000))
