@@ -104,7 +104,7 @@ async function startBoth(
     '-g',
     'daemon off; pid nginx.pid;',
   ])
-  await startHaechi(t, conversion.yaml, { arguments: ['--transport', transport] })
+  await startHaechi(t, conversion.yaml, { arguments: ['--transport', transport], cwd: directory })
   await nginx.until('nginx listens', () => accepts(ports[0]!))
   return { ports, source, directory }
 }

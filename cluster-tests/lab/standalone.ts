@@ -18,6 +18,8 @@ export interface StandaloneOptions {
   readonly checkout?: { readonly directory: string; readonly node: string } | undefined
   /** Of the configuration file, which identifies a disk cache. Default: a new one. */
   readonly directory?: string
+  /** The working directory, where relative log paths start. Default: that of the test. */
+  readonly cwd?: string
 }
 
 export interface Standalone extends Program {
@@ -31,7 +33,7 @@ export async function startHaechi(
   configuration: object | string,
   options: StandaloneOptions = {},
 ): Promise<Standalone> {
-  const { checkout, core, workers = core === undefined ? defaultWorkers : 1 } = options
+  const { checkout, core, cwd = process.cwd(), workers = core === undefined ? defaultWorkers : 1 } = options
   const directory = options.directory ?? scratchDirectory(owner)
   const isText = typeof configuration === 'string'
   const file = join(directory, isText ? 'haechi.yaml' : 'haechi.json')
@@ -39,7 +41,7 @@ export async function startHaechi(
   const main = checkout === undefined ? cli : join(checkout.directory, 'node/cli/main.ts')
   const args = [main, 'run', '--config', file, '--workers', String(workers), ...(options.arguments ?? [])]
   const env = { ...process.env, CACHE_DIRECTORY: join(directory, 'cache') }
-  const program = startProgram(owner, checkout?.node ?? process.execPath, args, { core, env })
+  const program = startProgram(owner, checkout?.node ?? process.execPath, args, { core, cwd, env })
   // A clean stop would wait for the connections that a test has left open.
   owner.teardown(() => program.stop('SIGKILL'))
   const { listeners = [] } = (isText ? parse(configuration) : configuration) as { listeners?: { name: string }[] }
