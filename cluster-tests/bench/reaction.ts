@@ -14,7 +14,15 @@ interface Case {
   /** Selects tests by title. Default: all, for a file whose tests build on each other. */
   readonly match?: string
   readonly limitMs: number
+  /** The limits of single times, by name, instead of `limitMs`. */
+  readonly limitsMs?: Readonly<Record<string, number>>
+  /** Further options of the test runner. */
+  readonly options?: readonly string[]
 }
+
+const stallLimitMs: number = 100
+/** The large site runs bundled code, like an installed node. */
+const bundled: readonly string[] = ['--as-tier', '--verbose']
 
 const cases: Readonly<Record<string, Case>> = {
   'event-source': { file: 'e2e/client-resets.long.test.ts', match: 'an EventSource*', limitMs: 1500 },
@@ -25,6 +33,14 @@ const cases: Readonly<Record<string, Case>> = {
   kubernetes: { file: 'interop/kubernetes.test.ts', limitMs: 1000 },
   xds: { file: 'interop/xds.test.ts', limitMs: 1000 },
   'xds-python': { file: 'interop/xds.long.test.ts', match: '*Python*', limitMs: 1000 },
+  'kubernetes-scale': {
+    file: 'interop/kubernetes-scale.long.test.ts',
+    limitMs: 1000,
+    limitsMs: { 'longest stall': stallLimitMs },
+    options: bundled,
+  },
+  'xds-large-site': { file: 'interop/xds-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
+  'snmp-large-site': { file: 'interop/snmp-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
 }
 
 const { values } = parseArgs({ options: { case: { type: 'string' }, json: { type: 'string' } } })
@@ -37,9 +53,9 @@ if (unknown !== undefined) {
 
 const results = []
 for (const name of names) {
-  const { file, match, limitMs } = cases[name]!
+  const { file, match, limitMs: defaultLimitMs, limitsMs = {}, options = [] } = cases[name]!
   const args = ['--fail-on-skip', `cluster-tests/${file}`, ...(match === undefined ? [] : ['--match', match])]
-  const { status, stdout } = spawnSync(process.execPath, ['cluster-tests/run-tests.ts', ...args], {
+  const { status, stdout } = spawnSync(process.execPath, ['cluster-tests/run-tests.ts', ...options, ...args], {
     cwd: join(import.meta.dirname, '../..'),
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -50,6 +66,7 @@ for (const name of names) {
     process.exitCode = 1
   }
   for (const { what, ms } of times) {
+    const limitMs = limitsMs[what] ?? defaultLimitMs
     const isMet = ms < limitMs
     console.log(`${name}: ${what}: ${ms} ms, ${isMet ? 'within' : 'over'} the limit of ${limitMs} ms`)
     results.push({ case: name, what, ms, limitMs })

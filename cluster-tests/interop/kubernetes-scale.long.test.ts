@@ -1,6 +1,6 @@
 /**
  * 2,000 routes in 200 namespaces, with a lab cluster and a real kube-apiserver. Each change moves a route to another
- * Service, which is the slowest kind: it takes two revisions. The time limits need an otherwise idle machine.
+ * Service, which is the slowest kind: it takes two revisions. `npm run bench -- reaction` applies the time limits.
  * `HAECHI_KUBE_CHANGES` sets another number of changes, and `STALL_PROBE_PROFILE` a folder for CPU profiles.
  */
 import { readFileSync } from 'node:fs'
@@ -12,6 +12,7 @@ import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.
 import type { ApiObject } from '../../node/features/kubernetes/service/model/objects.ts'
 import { resources } from '../../node/features/kubernetes/service/model/resources.ts'
 import { findProgram } from '../../testing/find-program.ts'
+import { logTime } from '../../testing/logged-times.ts'
 import { whyNoHosts } from '../../vip/testing/hosts.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { seedDocument, type LabNode } from '../lab/cluster.ts'
@@ -161,7 +162,7 @@ async function checkFailover(t: ExecutionContext, site: Site, leader: LabNode, o
 
 for (const kind of ['Ingress', 'HTTPRoute'] as const) {
   const labTest = skipIf(test.serial, obstacle || (kind === 'HTTPRoute' ? whyNoGatewayCrds() : ''))
-  labTest(`${kind}: a change is active within 1 s, no request fails, and a failover changes nothing`, async (t) => {
+  labTest(`${kind}: every change becomes active, no request fails, and a failover changes nothing`, async (t) => {
     t.timeout(1_200_000)
     const site = await startSite(t, kind)
     const { lab } = site
@@ -177,9 +178,11 @@ for (const kind of ['Ingress', 'HTTPRoute'] as const) {
     const { timesMs, requests, failures } = await moveRoutes(site, indexes)
     const stalls = pids.flatMap((one) => stallsOf(lab.directory, one))
     const stallMs = Math.max(0, ...stalls.filter((one) => one.endEpochMs > startEpochMs).map(({ cpuMs }) => cpuMs))
-    t.log(`${changes} changes: median ${timesMs[changes >> 1]} ms, slowest ${timesMs.at(-1)} ms`)
+    t.log(`${changes} changes: median ${timesMs[changes >> 1]} ms`)
+    logTime(t, 'slowest change', timesMs.at(-1)!)
     t.log(`leader's main thread: ${Math.round((mainThreadMs(pid) - startCpuMs) / changes)} ms of CPU per change`)
-    t.log(`longest stall: ${stallMs} ms of CPU, or ${Math.max(...stalls.map(({ cpuMs }) => cpuMs))} ms with the start`)
+    logTime(t, 'longest stall', stallMs)
+    t.log(`longest stall with the start: ${Math.max(...stalls.map(({ cpuMs }) => cpuMs))} ms of CPU`)
     t.log(`${requests} requests, ${failures.length} failed`)
     if (profiles !== '') process.kill(pid, 'SIGUSR2')
     t.deepEqual(failures, [])
@@ -189,7 +192,5 @@ for (const kind of ['Ingress', 'HTTPRoute'] as const) {
     t.deepEqual(single.failures, [])
     await checkFailover(t, site, leader, other)
     t.log('the failover changed no address or status')
-    t.true(stallMs <= 100, 'no stall over 100 ms')
-    t.true(timesMs.at(-1)! <= 1000, 'every change within 1 s')
   })
 }

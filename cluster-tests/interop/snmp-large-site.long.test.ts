@@ -6,6 +6,7 @@ import test from 'ava'
 import { members } from '../../node/features/snmp/mib/objects.ts'
 import { demand } from '../../testing/demands.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
+import { logTime } from '../../testing/logged-times.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { membersPerPool, siteDocument, siteSize } from '../load/large-site/site.ts'
 import { startMembers } from '../load/large-site/traffic.ts'
@@ -14,7 +15,7 @@ import { agentIs, apply, example, outputOf, root, until, v3, whyNoSnmp } from '.
 
 demand('whole-machine')
 
-skipIf(test.serial, whyNoSnmp())('a walk at the large site causes no main-thread stall over 100 ms', async (t) => {
+skipIf(test.serial, whyNoSnmp())('a walk at the large site returns every member', async (t) => {
   t.timeout(900_000)
   const directory = mkdtempSync(join(tmpdir(), 'haechi-snmp-'))
   const probe = JSON.stringify(join(import.meta.dirname, '../load/large-site/stall-probe.cjs'))
@@ -54,11 +55,11 @@ skipIf(test.serial, whyNoSnmp())('a walk at the large site causes no main-thread
   t.log(
     `${lines.length} values in ${Date.now() - startEpochMs} ms; main thread: ${Math.round(mainThreadMs(pid) - startCpuMs)} ms of CPU`,
   )
-  t.log(`longest turn: ${longest('cpuMs')} ms of CPU, ${longest('ms')} ms by the clock`)
+  logTime(t, 'longest stall', longest('cpuMs'))
+  t.log(`longest stall by the clock: ${longest('ms')} ms`)
   t.is(
     lines.filter((line) => line.startsWith(`${root}.1.6.`)).length,
     size.pools * membersPerPool * members.columns.length,
     lines.at(-1),
   )
-  t.true(longest('cpuMs') <= 100)
 })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import test from 'ava'
 import { resourceTypes } from '../../node/features/xds/service/protocol.ts'
 import { openStream } from '../../node/features/xds/testing/stream.ts'
+import { logTime } from '../../testing/logged-times.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { hostName, poolName, siteDocument, siteSize } from '../load/large-site/site.ts'
 import { startMembers } from '../load/large-site/traffic.ts'
@@ -11,7 +12,7 @@ import { stallsOf } from '../load/large-site/usage.ts'
 import { scratchDirectory } from './programs.ts'
 import { apply, example, nodesAre, until } from './xds.ts'
 
-test('500 xDS clients at the large site cause no main-thread stall over 100 ms', async (t) => {
+test('500 xDS clients at the large site get their resources and every change', async (t) => {
   t.timeout(300_000)
   const directory = scratchDirectory(t)
   const probe = JSON.stringify(join(import.meta.dirname, '../load/large-site/stall-probe.cjs'))
@@ -73,8 +74,8 @@ test('500 xDS clients at the large site cause no main-thread stall over 100 ms',
   )
   const stalls = stallsOf(directory, pid).filter(({ endEpochMs, ms }) => endEpochMs - ms >= startEpochMs)
   const longest = (field: 'ms' | 'cpuMs'): number => Math.max(0, ...stalls.map((stall) => stall[field]))
-  t.log(`longest main-thread stall: ${longest('cpuMs')} ms of CPU, ${longest('ms')} ms by the clock`)
+  logTime(t, 'longest stall', longest('cpuMs'))
+  t.log(`longest stall by the clock: ${longest('ms')} ms`)
   const early = stalls.filter(({ endEpochMs }) => endEpochMs <= connectedEpochMs)
   t.log(`before the first configuration change: ${Math.max(0, ...early.map(({ cpuMs }) => cpuMs))} ms of CPU`)
-  t.true(longest('cpuMs') <= 100)
 })
