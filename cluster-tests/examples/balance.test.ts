@@ -35,9 +35,12 @@ test('balance: round robin follows weights, and other methods avoid busy or slow
   t.deepEqual(await counts('in-turn', '/', 40), { app1: 20, app2: 10, app3: 10 })
 
   for (const listener of ['least-busy', 'two-choices']) {
-    // Requests that are held open are spread.
-    const waiting = Array.from({ length: 8 }, () => example.request({ listener, path: '/hold' }))
-    await until('eight are held', () => held.length === 8)
+    // Requests that are held open are spread. They start one by one: two workers that pick at once see the same counts.
+    const waiting: Promise<unknown>[] = []
+    while (waiting.length < 8) {
+      waiting.push(example.request({ listener, path: '/hold' }))
+      await until(`${waiting.length} are held`, () => held.length === waiting.length)
+    }
     const open = ['app1', 'app2', 'app3'].map((member) => held.filter(({ seen }) => seen.member === member).length)
     if (listener === 'least-busy') t.deepEqual(open, [4, 2, 2], 'by weight')
     else {
