@@ -13,9 +13,8 @@ interface Case {
   readonly file: string
   /** Selects tests by title. Default: all, for a file whose tests build on each other. */
   readonly match?: string
+  /** For every time except the longest stall of a main thread, which has `stallLimitMs`. */
   readonly limitMs: number
-  /** The limits of single times, by name, instead of `limitMs`. */
-  readonly limitsMs?: Readonly<Record<string, number>>
   /** Further options of the test runner. */
   readonly options?: readonly string[]
 }
@@ -36,7 +35,6 @@ const cases: Readonly<Record<string, Case>> = {
   'kubernetes-scale': {
     file: 'interop/kubernetes-scale.long.test.ts',
     limitMs: 1000,
-    limitsMs: { 'longest stall': stallLimitMs },
     options: bundled,
   },
   'xds-large-site': { file: 'interop/xds-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
@@ -53,7 +51,7 @@ if (unknown !== undefined) {
 
 const results = []
 for (const name of names) {
-  const { file, match, limitMs: defaultLimitMs, limitsMs = {}, options = [] } = cases[name]!
+  const { file, match, limitMs: defaultLimitMs, options = [] } = cases[name]!
   const args = ['--fail-on-skip', `cluster-tests/${file}`, ...(match === undefined ? [] : ['--match', match])]
   const { status, stdout } = spawnSync(process.execPath, ['cluster-tests/run-tests.ts', ...options, ...args], {
     cwd: join(import.meta.dirname, '../..'),
@@ -66,7 +64,7 @@ for (const name of names) {
     process.exitCode = 1
   }
   for (const { what, ms } of times) {
-    const limitMs = limitsMs[what] ?? defaultLimitMs
+    const limitMs = what === 'longest stall' ? stallLimitMs : defaultLimitMs
     const isMet = ms < limitMs
     console.log(`${name}: ${what}: ${ms} ms, ${isMet ? 'within' : 'over'} the limit of ${limitMs} ms`)
     results.push({ case: name, what, ms, limitMs })
