@@ -18,12 +18,13 @@ import {
   writeSync,
 } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
-import { cpus, loadavg, release, setPriority, tmpdir } from 'node:os'
+import { cpus, loadavg, release, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { untilWith } from '../../testing/until.ts'
 import { caFingerprint, encodeJoinToken, initCluster, joinCluster } from '../../consensus/identity/identity.ts'
 import { heartEnvironment, heartFlags } from '../../node/cluster/control-process/settings.ts'
+import { matchNodePriority } from '../lab/priority.ts'
 import { type PutLoad, type SessionLoad, type SessionResult, valueBytes } from './consensus-load.ts'
 import type { MemberReport, MemberStatus, Question } from './consensus-member.ts'
 import { etcdVersion, startEtcd, type EtcdCluster } from './etcd.ts'
@@ -87,19 +88,6 @@ async function freePorts(count: number): Promise<number[]> {
   return ports
 }
 
-/**
- * Raises the priority of a process and its session, as the heart does. etcd gets the same, so that other load on the
- * machine affects both equally.
- */
-function urgent(pid: number): void {
-  try {
-    setPriority(pid, -15)
-    writeFileSync(`/proc/${pid}/autogroup`, '-15')
-  } catch {
-    // Without root, both run at normal priority.
-  }
-}
-
 /** One load in a process of its own. */
 function load<T>(what: PutLoad | SessionLoad): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -140,7 +128,7 @@ class Member {
       detached: true,
     })
     started.add(child)
-    urgent(child.pid!)
+    matchNodePriority(child.pid!)
     const member = new Member(child)
     return new Promise((resolve, reject) => {
       child.on('message', (message: { ready?: true; id?: number; value?: never }) => {
@@ -365,7 +353,8 @@ async function startedEtcd(directory: string): Promise<EtcdCluster> {
   ])
   for (const pid of cluster.pids) {
     etcdPids.add(pid)
-    urgent(pid)
+    // Other load on the machine then affects etcd and Haechi equally.
+    matchNodePriority(pid)
   }
   return cluster
 }

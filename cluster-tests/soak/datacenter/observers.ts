@@ -8,7 +8,7 @@ import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { LabNode } from '../../lab/cluster.ts'
 import type { Lab } from '../../lab/lab.ts'
-import { ownMachine } from './surroundings.ts'
+import { matchNodePriority } from '../../lab/priority.ts'
 import type { Anomaly, VisitorReport } from './verdict.ts'
 
 const statusEveryMs = 500
@@ -36,8 +36,10 @@ export class Observers {
 
   /** @param lasting the node whose processes must last for the whole run */
   constructor(lab: Lab, rootPem: string, lasting: LabNode) {
-    const program = [...ownMachine, process.execPath, join(import.meta.dirname, 'visitors.ts'), rootPem]
+    const program = [process.execPath, join(import.meta.dirname, 'visitors.ts'), rootPem]
     this.#visitors = lab.host('client').spawn(program, { stdio: ['pipe', 'pipe', 'inherit'] })
+    // Real clients have their own machines. A node that restarts must not take their CPU.
+    matchNodePriority(this.#visitors.pid!)
     this.#visitors.on('exit', () => this.#isStopped || this.ended.add('the visitors'))
     createInterface({ input: this.#visitors.stdout! }).on('line', (line) => {
       const { requests, anomalies, longestStallMs } = JSON.parse(line) as VisitorReport

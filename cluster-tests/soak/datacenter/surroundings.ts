@@ -6,6 +6,7 @@ import { namespaceObjects } from '../../interop/kube/large-cluster.ts'
 import { createAll } from '../../interop/kube/manifests.ts'
 import { startPebble, type Pebble } from '../../interop/pebble.ts'
 import { repository, type Lab } from '../../lab/lab.ts'
+import { matchNodePriority } from '../../lab/priority.ts'
 import { signal } from '../../lab/processes.ts'
 import type { Owner } from '../../lab/program.ts'
 import { waitFor } from '../../lab/wait.ts'
@@ -14,17 +15,10 @@ import { domain, memberPorts, siteVips } from './sites.ts'
 /** Visitors verify certificates, so a missed renewal fails their requests. */
 export const certificateSeconds = 600
 
-/**
- * Clients and members have machines of their own in a datacenter. Here they get the data plane's priority, or a node
- * that starts beside them would take their CPU.
- */
-export const ownMachine: readonly string[] = ['nice', '-n', '-10']
-
 export async function startMembers(lab: Lab, name: string): Promise<void> {
   const host = lab.host(name)
-  host.spawn([...ownMachine, process.execPath, join(import.meta.dirname, 'member.ts'), name], {
-    daemon: `members-${name}`,
-  })
+  const program = [process.execPath, join(import.meta.dirname, 'member.ts'), name]
+  matchNodePriority(host.spawn(program, { daemon: `members-${name}` }).pid!)
   const listens = async (): Promise<boolean> =>
     (await host.exec(['ss', '-Hltn', `sport = :${memberPorts.at(-1)}`])).stdout !== ''
   await waitFor(`the members on ${name}`, listens, { timeoutMs: 15_000, everyMs: 200 })
