@@ -32,11 +32,7 @@ const cases: Readonly<Record<string, Case>> = {
   kubernetes: { file: 'interop/kubernetes.test.ts', limitMs: 1000 },
   xds: { file: 'interop/xds.test.ts', limitMs: 1000 },
   'xds-python': { file: 'interop/xds.long.test.ts', match: '*Python*', limitMs: 1000 },
-  'kubernetes-scale': {
-    file: 'interop/kubernetes-scale.long.test.ts',
-    limitMs: 1000,
-    options: bundled,
-  },
+  'kubernetes-scale': { file: 'interop/kubernetes-scale.long.test.ts', limitMs: 1000, options: bundled },
   'xds-large-site': { file: 'interop/xds-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
   'snmp-large-site': { file: 'interop/snmp-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
 }
