@@ -1,16 +1,26 @@
-/** The scheduling priority of programs that share the cores with nodes. */
+/**
+ * The scheduling priority of programs that share the cores with nodes. With autogroups (sched(7)), only the priority of
+ * a session counts against a node, whose session has 28 times the default weight.
+ */
 import { writeFileSync } from 'node:fs'
 import { setPriority } from 'node:os'
 
-/**
- * Gives a process the priority of a node's control process. The process must lead its own session: with autogroups
- * (sched(7)), only the session's priority counts against a node, whose session has 28 times the default weight.
- */
-export function matchNodePriority(pid: number): void {
+export const nodePriority: number = -15
+
+export function setSessionPriority(pid: number, priority: number): void {
   try {
-    setPriority(pid, -15)
-    writeFileSync(`/proc/${pid}/autogroup`, '-15')
+    writeFileSync(`/proc/${pid}/autogroup`, String(priority))
   } catch {
-    // Without root or without autogroups, a node cannot raise these priorities either.
+    // Without root or without autogroups, a node cannot raise its session's priority either.
+  }
+}
+
+/** Gives a process the priority of a node's control process. The process must lead its own session. */
+export function matchNodePriority(pid: number): void {
+  setSessionPriority(pid, nodePriority)
+  try {
+    setPriority(pid, nodePriority)
+  } catch {
+    // Not permitted.
   }
 }

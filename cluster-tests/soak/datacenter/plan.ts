@@ -1,6 +1,7 @@
 /** The faults of the datacenter soak, with the times that the manual states for them, and their random order. */
 import { datacenterFaults } from '../../drills/datacenter-faults.ts'
 import { faults, type Fault, type FaultWords } from '../../drills/faults.ts'
+import { nodePriority, setSessionPriority } from '../../lab/priority.ts'
 import { startMembers, stopMembers } from './surroundings.ts'
 
 export type Role = 'holder' | 'standby' | 'witness'
@@ -34,10 +35,19 @@ const memberDeath: Fault = {
   end: (_node, { lab }) => startMembers(lab, 'backend1'),
 }
 
+/** The data plane restarts during the takeover. On a machine of its own, it could not take the new holder's CPU. */
+const crash: Fault = {
+  begin(node, context, words) {
+    setSessionPriority(node.heartPid()!, 0)
+    return faults.crash.begin(node, context, words)
+  },
+  end: async (node) => setSessionPriority(node.heartPid()!, nodePriority),
+}
+
 export const plannedFaults: readonly PlannedFault[] = [
   { name: 'power-off', fault: faults['power-off'], roles: anyone, ...hard, restarts: true },
   { name: 'kill', fault: faults.kill, roles: anyone, ...hard, restarts: true },
-  { name: 'crash', fault: faults.crash, roles: nodes, ...hard, restarts: true },
+  { name: 'crash', fault: crash, roles: nodes, ...hard, restarts: true },
   { name: 'freeze', fault: faults.freeze, roles: anyone, ...hard },
   { name: 'partition', fault: faults.partition, roles: anyone, ...hard },
   { name: 'unplug', fault: faults.unplug, roles: anyone, ...hard },
