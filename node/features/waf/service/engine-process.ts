@@ -17,6 +17,12 @@ const graceMs = 90_000
  */
 const allocatorSettings = 'glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.arena_max=1'
 
+/**
+ * A nice value below the workers' priority, and above that of V8's compiler threads and of engines that load their
+ * rules. All of these are busy right after a takeover, while requests wait for the engine.
+ */
+const inspectionPriority = -5
+
 export interface EngineEvents {
   onReady(engine: EngineProcess): void
   onScreenReport?(report: ScreenReport): void
@@ -115,6 +121,7 @@ export class EngineProcess {
     }
     if ('problem' in report) return void (this.#cause = report.problem)
     clearTimeout(this.#timer)
+    raisePriority(this.pid!)
     this.address = report.address
     this.version = report.version
     this.warning = report.warning
@@ -138,5 +145,14 @@ function lowerPriority(pid: number): void {
     if (getPriority(pid) < 0) setPriority(pid, 0)
   } catch {
     // It has ended.
+  }
+}
+
+/** On Linux this affects only the main thread, which inspects the requests. */
+function raisePriority(pid: number): void {
+  try {
+    setPriority(pid, inspectionPriority)
+  } catch {
+    // Not permitted, or it has ended.
   }
 }

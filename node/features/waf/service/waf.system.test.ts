@@ -1,6 +1,7 @@
 /** The WAF in a real proxy with real engines: verdicts, events, limits, changes of rules, and engine failures. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { connect as connectHttp2, createServer as createHttp2Server } from 'node:http2'
 import { connect, type AddressInfo } from 'node:net'
@@ -346,13 +347,20 @@ test.serial('neither a reroute nor the pool of a script gets a body that was not
   await configure({})
 })
 
-wafTest('an engine has no raised priority, is first for the OOM killer, and inherits nothing', async (t) => {
+wafTest('an engine inspects at a priority between the workers and background threads', async (t) => {
+  await ready()
+  const pid = engines.at(-1)
+  const mayRaise = Number(spawnSync('nice', ['-n', '-40', 'nice']).stdout) <= -5
+  const background = Math.max(0, getPriority())
+  for (const thread of readdirSync(`/proc/${pid}/task`).map(Number))
+    t.is(getPriority(thread), thread === pid && mayRaise ? -5 : background)
+})
+
+wafTest('an engine is first for the OOM killer, and inherits nothing', async (t) => {
   await ready()
   const folder = `/proc/${engines.at(-1)}`
   const read = (name: string): string => readFileSync(`${folder}/${name}`, 'latin1')
   t.is(read('oom_score_adj'), '1000\n')
-  for (const thread of readdirSync(`${folder}/task`))
-    t.is(Number(read(`task/${thread}/stat`).split(') ')[1]!.split(' ')[16]), Math.max(0, getPriority()))
   t.notRegex(read('environ'), /HAECHI/)
   t.regex(read('status'), /NoNewPrivs:\t1\nSeccomp:\t2/)
   const files = readdirSync(`${folder}/fd`).map((name) => readlinkSync(`${folder}/fd/${name}`))

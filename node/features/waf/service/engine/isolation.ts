@@ -27,7 +27,7 @@ export function dropInheritance(parent: number): void {
   } catch {
     // /proc is read-only in some containers.
   }
-  // Below the proxy's threads, but not so far that busy workers would starve the inspections.
+  // Loading the rules must not delay requests. The parent raises the priority once they are loaded.
   if (getPriority() < 0) setPriority(0)
 }
 
