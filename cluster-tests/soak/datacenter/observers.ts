@@ -13,6 +13,8 @@ import type { Anomaly, VisitorReport } from './verdict.ts'
 
 const statusEveryMs = 500
 const memoryEveryMs = 5000
+/** The default lease. A pause of the whole machine for this long can move the VIPs. */
+const notableStallMs = 200
 
 /** Without mapped files, whose resident part depends on the machine's page cache. */
 function ownMemoryMib(pid: number): number {
@@ -23,6 +25,8 @@ function ownMemoryMib(pid: number): number {
 export class Observers {
   requests = 0
   longestStallMs = 0
+  /** Notable stalls of the visitors, each within the second before `atMs`. */
+  readonly stalls: { readonly atMs: number; readonly lengthMs: number }[] = []
   readonly anomalies: Anomaly[] = []
   /** When a node was asked for a status that showed served traffic. */
   readonly greenMs: number[] = []
@@ -44,7 +48,8 @@ export class Observers {
     createInterface({ input: this.#visitors.stdout! }).on('line', (line) => {
       const { requests, anomalies, longestStallMs } = JSON.parse(line) as VisitorReport
       this.requests = requests
-      this.longestStallMs = longestStallMs
+      this.longestStallMs = Math.max(this.longestStallMs, longestStallMs)
+      if (longestStallMs >= notableStallMs) this.stalls.push({ atMs: monotonicMs(), lengthMs: longestStallMs })
       this.anomalies.push(...anomalies)
     })
     for (const node of lab.cluster.serving()) void this.#watchStatus(node)

@@ -17,7 +17,7 @@ export interface VisitorReport {
   /** Since the start. */
   readonly requests: number
   readonly anomalies: readonly Anomaly[]
-  /** The longest delay of the visitors' own event loop. A second or more means that the machine was overloaded. */
+  /** The longest delay of the visitors' own event loop since the previous report. */
   readonly longestStallMs: number
 }
 

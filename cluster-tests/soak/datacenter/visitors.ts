@@ -128,5 +128,6 @@ setInterval(() => {
     `${JSON.stringify({ requests, anomalies, longestStallMs: stalls.max / 1e6 } satisfies VisitorReport)}\n`,
   )
   anomalies = []
+  stalls.reset()
 }, 1000)
 process.stdin.resume().once('end', () => process.exit(0))
