@@ -13,8 +13,9 @@ interface Case {
   readonly file: string
   /** Selects tests by title. Default: all, for a file whose tests build on each other. */
   readonly match?: string
-  /** For every time except the longest stall of a main thread, which has `stallLimitMs`. */
   readonly limitMs: number
+  /** Logged times that have their own limit, by name. */
+  readonly otherLimitsMs?: Readonly<Record<string, number>>
   /** Further options of the test runner. */
   readonly options?: readonly string[]
 }
@@ -32,7 +33,12 @@ const cases: Readonly<Record<string, Case>> = {
   kubernetes: { file: 'interop/kubernetes.test.ts', limitMs: 1000 },
   xds: { file: 'interop/xds.test.ts', limitMs: 1000 },
   'xds-python': { file: 'interop/xds.long.test.ts', match: '*Python*', limitMs: 1000 },
-  'kubernetes-scale': { file: 'interop/kubernetes-scale.long.test.ts', limitMs: 1000, options: bundled },
+  'kubernetes-scale': {
+    file: 'interop/kubernetes-scale.long.test.ts',
+    limitMs: 1000,
+    otherLimitsMs: { 'longest stall': stallLimitMs },
+    options: bundled,
+  },
   'xds-large-site': { file: 'interop/xds-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
   'snmp-large-site': { file: 'interop/snmp-large-site.long.test.ts', limitMs: stallLimitMs, options: bundled },
 }
@@ -47,7 +53,7 @@ if (unknown !== undefined) {
 
 const results = []
 for (const name of names) {
-  const { file, match, limitMs: defaultLimitMs, options = [] } = cases[name]!
+  const { file, match, limitMs: defaultLimitMs, otherLimitsMs, options = [] } = cases[name]!
   const args = ['--fail-on-skip', `cluster-tests/${file}`, ...(match === undefined ? [] : ['--match', match])]
   const { status, stdout } = spawnSync(process.execPath, ['cluster-tests/run-tests.ts', ...options, ...args], {
     cwd: join(import.meta.dirname, '../..'),
@@ -60,7 +66,7 @@ for (const name of names) {
     process.exitCode = 1
   }
   for (const { what, ms } of times) {
-    const limitMs = what === 'longest stall' ? stallLimitMs : defaultLimitMs
+    const limitMs = otherLimitsMs?.[what] ?? defaultLimitMs
     const isMet = ms < limitMs
     console.log(`${name}: ${what}: ${ms} ms, ${isMet ? 'within' : 'over'} the limit of ${limitMs} ms`)
     results.push({ case: name, what, ms, limitMs })
