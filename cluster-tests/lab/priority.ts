@@ -4,8 +4,7 @@
  */
 import { writeFileSync } from 'node:fs'
 import { setPriority } from 'node:os'
-
-export const nodePriority: number = -15
+import { heartPriority } from '../../node/cluster/control-process/priority.ts'
 
 export function setSessionPriority(pid: number, priority: number): void {
   try {
@@ -17,9 +16,9 @@ export function setSessionPriority(pid: number, priority: number): void {
 
 /** Gives a process the priority of a node's control process. The process must lead its own session. */
 export function matchNodePriority(pid: number): void {
-  setSessionPriority(pid, nodePriority)
+  setSessionPriority(pid, heartPriority)
   try {
-    setPriority(pid, nodePriority)
+    setPriority(pid, heartPriority)
   } catch {
     // Not permitted.
   }

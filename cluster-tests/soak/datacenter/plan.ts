@@ -1,7 +1,8 @@
 /** The faults of the datacenter soak, with the times that the manual states for them, and their random order. */
+import { heartPriority } from '../../../node/cluster/control-process/priority.ts'
 import { datacenterFaults } from '../../drills/datacenter-faults.ts'
 import { faults, type Fault, type FaultWords } from '../../drills/faults.ts'
-import { nodePriority, setSessionPriority } from '../../lab/priority.ts'
+import { setSessionPriority } from '../../lab/priority.ts'
 import { startMembers, stopMembers } from './surroundings.ts'
 
 export type Role = 'holder' | 'standby' | 'witness'
@@ -35,13 +36,16 @@ const memberDeath: Fault = {
   end: (_node, { lab }) => startMembers(lab, 'backend1'),
 }
 
-/** The data plane restarts during the takeover. On a machine of its own, it could not take the new holder's CPU. */
+/**
+ * A crashed node restarts its data plane while the other node takes over. Real nodes have their own CPUs, but here they
+ * share the cores, so the crashed node runs at a lower priority until the fault ends.
+ */
 const crash: Fault = {
   begin(node, context, words) {
     setSessionPriority(node.heartPid()!, 0)
     return faults.crash.begin(node, context, words)
   },
-  end: async (node) => setSessionPriority(node.heartPid()!, nodePriority),
+  end: async (node) => setSessionPriority(node.heartPid()!, heartPriority),
 }
 
 export const plannedFaults: readonly PlannedFault[] = [

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { setPriority } from 'node:os'
 import type { Log } from '../../observe/log.ts'
 
-/** The `nice` value of the heart. */
-const heartPriority = -15
+/** The `nice` value of the control process. */
+export const heartPriority: number = -15
 
 /** Best effort: an unprivileged process keeps its priority and still works. */
 export function raisePriority(log: Log): void {
