@@ -103,6 +103,8 @@ export class Attempts implements Waiter {
   #persistent = false
   /** The member replaces the client's own, and gets its persistence entry at `confirmMember`. */
   #isReplacement = false
+  /** The replacement's `Shared.outages` when it was picked. */
+  #outagesBefore = 0
   #ticket: Ticket<Waiter> | undefined
   /** Where the ticket is: the queue of the version that the wait began with. */
   #queue: PoolQueue | undefined
@@ -260,6 +262,7 @@ export class Attempts implements Waiter {
       if (index < 0) return index
       // A node that has lost its link to all members must not move their clients, which another node will serve.
       this.#isReplacement = !stick.stays && index !== stick.named && this.#hasMember(stick)
+      if (this.#isReplacement) this.#outagesBefore = this.#host.shared.outages(pool.plan.members[index]!.slot)
       if (stick.stays || this.#isReplacement || persistence.chosen(stick, index) || conflicts === maxConflicts)
         return index
       pool.release(index)
@@ -290,8 +293,10 @@ export class Attempts implements Waiter {
   confirmMember(): void {
     if (!this.#isReplacement) return
     this.#isReplacement = false
-    // A response from a member that is down is late, as when a lost link returns. Another node may serve the client now.
-    if (this.index >= 0 && this.pool!.keeps(this.index)) this.pool!.persistence?.chosen(this.stick!, this.index)
+    if (this.index < 0 || !this.pool!.keeps(this.index)) return
+    // After an outage of the member, the response is late, as when a lost link returns. Another node may serve the client now.
+    if (this.#host.shared.outages(this.member.slot) !== this.#outagesBefore) return
+    this.pool!.persistence?.chosen(this.stick!, this.index)
   }
 
   // — the queue, while all members are at their limits —

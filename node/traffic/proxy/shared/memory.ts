@@ -89,6 +89,7 @@ export interface SharedBuffers {
   readonly activeParts: SharedArrayBuffer
   readonly poolActiveParts: SharedArrayBuffer
   readonly health: SharedArrayBuffer
+  readonly outages: SharedArrayBuffer
   readonly cursors: SharedArrayBuffer
   readonly versions: SharedArrayBuffer
   /** The tick count of each worker's timer, for the watchdog. */
@@ -163,6 +164,7 @@ export function allocate(
     poolActive: new SharedArrayBuffer(4 * slots.pools),
     poolActiveParts: new SharedArrayBuffer(4 * workers * slots.pools),
     health: new SharedArrayBuffer(slots.members),
+    outages: new SharedArrayBuffer(slots.members),
     cursors: new SharedArrayBuffer(4 * slots.pools),
     versions: new SharedArrayBuffer(4),
     turns: new SharedArrayBuffer(4 * workers),
@@ -204,6 +206,7 @@ export class Shared {
   readonly #poolActive: Int32Array
   readonly #poolActiveParts: Int32Array
   readonly #health: Uint8Array
+  readonly #outages: Uint8Array
   readonly #cursors: Int32Array
   readonly #versions: Int32Array
   readonly #turns: Int32Array
@@ -246,6 +249,7 @@ export class Shared {
     this.#poolActive = new Int32Array(buffers.poolActive)
     this.#poolActiveParts = new Int32Array(buffers.poolActiveParts)
     this.#health = new Uint8Array(buffers.health)
+    this.#outages = new Uint8Array(buffers.outages)
     this.#cursors = new Int32Array(buffers.cursors)
     this.#versions = new Int32Array(buffers.versions)
     this.#turns = new Int32Array(buffers.turns)
@@ -557,11 +561,16 @@ export class Shared {
   }
 
   setHealth(slot: number, health: MemberHealth): void {
+    if (health === 'down' || health === 'ejected') Atomics.add(this.#outages, slot, 1)
     Atomics.store(this.#health, slot, healthValues.indexOf(health))
     Atomics.add(this.#versions, 0, 1)
   }
   health(slot: number): MemberHealth {
     return healthValues[Atomics.load(this.#health, slot)]!
+  }
+  /** Changes whenever the member is marked down or ejected. */
+  outages(slot: number): number {
+    return Atomics.load(this.#outages, slot)
   }
   /** Changes whenever any health or factor does. */
   healthVersion(): number {
