@@ -18,8 +18,8 @@ const graceMs = 90_000
 const allocatorSettings = 'glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.arena_max=1'
 
 /**
- * A nice value below the workers' priority, and above that of V8's compiler threads and of engines that load their
- * rules. All of these are busy right after a takeover, while requests wait for the engine.
+ * The nice value for inspections. Workers (-10) get more CPU. V8's compiler threads and engines that load their rules
+ * (both 0) get less, because they are busy right after a takeover, while requests wait for an inspection.
  */
 const inspectionPriority = -5
 
