@@ -1,7 +1,7 @@
-/** The measured faults of the nodes that hold VIPs, as far as clients notice them. Pure. */
+/** The measured faults of the nodes that hold or drain VIPs, as far as clients notice them. Pure. */
 import { coded } from '../../../messages/message.ts'
 import { type ComparedNode, type Fault, scopeOf, weightOf } from '../../base/ipc/measurements.ts'
-import type { OverviewState, VipView } from '../schemas.ts'
+import type { ClusterOverview, OverviewState, VipView } from '../schemas.ts'
 
 interface HolderFaults {
   readonly reasons: OverviewState['traffic']['reasons']
@@ -13,6 +13,14 @@ export function vipsHeldBy(node: string, vips: readonly VipView[]): VipView[] {
   return vips.filter(({ holder, holders }) => holders?.includes(node) ?? holder === node)
 }
 
+/** Includes the VIPs that it still reports as held: its report of a drain arrives up to a second after the hand-over. */
+function vipsWithClientsOn(node: string, { nodes, vips }: ClusterOverview): VipView[] {
+  const reported = nodes.find(({ id }) => id === node)?.report?.vips ?? []
+  const active = reported.filter(({ state, drain }) => state === 'held' || (drain?.connections ?? 0) > 0)
+  const names = new Set([...vipsHeldBy(node, vips), ...active].map(({ name }) => name))
+  return vips.filter(({ name }) => names.has(name))
+}
+
 function affects(fault: Fault, holder: string, vip: VipView): boolean {
   // A node that is about to restart still serves.
   if (fault.kind === 'leaving' || fault.kind === 'unspecified') return false
@@ -22,7 +30,7 @@ function affects(fault: Fault, holder: string, vip: VipView): boolean {
 /** `used`: the names of the VIPs that have a listener. `closed`: the nodes whose closed listeners have a reason of their own. */
 export function holderFaults(
   nodes: readonly ComparedNode[],
-  vips: readonly VipView[],
+  overview: ClusterOverview,
   used: ReadonlySet<string | undefined>,
   closed: ReadonlySet<string>,
 ): HolderFaults {
@@ -30,14 +38,14 @@ export function holderFaults(
   const cutOff = new Set<string>()
   for (const { id, faults } of nodes) {
     if (faults.length === 0) continue
-    const held = vipsHeldBy(id, vips)
+    const served = vipsWithClientsOn(id, overview).filter(({ name }) => used.has(name))
     for (const fault of faults) {
       if (fault.kind === 'listener' && closed.has(id)) continue
-      if (held.some((vip) => used.has(vip.name) && affects(fault, id, vip)))
+      if (served.some((vip) => affects(fault, id, vip)))
         reasons.push({ code: 'holder-fault', object: id, ...coded('detail', fault.reason) })
     }
     const gateways = faults.filter(({ kind }) => kind === 'gateway')
-    for (const [scope, list] of Map.groupBy(held, scopeOf)) {
+    for (const [scope, list] of Map.groupBy(vipsHeldBy(id, overview.vips), scopeOf)) {
       const affected = gateways.reduce((sum, fault) => sum + weightOf(fault, scope), 0)
       if (affected >= list.length) for (const { name } of list) cutOff.add(name)
     }

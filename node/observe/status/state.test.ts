@@ -201,6 +201,20 @@ for (const [fault, alarm] of [
   })
 }
 
+test('a fault of the former holder impairs traffic until its connections have drained', (t) => {
+  const loss: Fault = { ...lostGateway, kind: 'loss' }
+  const stateWith = (vip, faults = [loss]) => {
+    const withVip = (node) => (node.id === 'n2' ? { ...node, report: { ...report, vips: [vip] } } : node)
+    return stateOf({ ...faulty([], faults), more: { nodes: ['n1', 'n2', 'w'].map(nodeOf).map(withVip) } })
+  }
+  const released = { name: 'main', state: 'released' }
+  const draining = { ...released, drain: { connections: 3, remainingMs: 29_000 } }
+  t.is(stateWith(draining), 'impaired holder-fault:n2; lost node-fault:n2')
+  t.is(stateWith({ ...released, state: 'held' }), 'impaired holder-fault:n2; lost node-fault:n2', 'an earlier report')
+  t.is(stateWith(released), 'served; lost node-fault:n2')
+  t.is(stateWith(draining, []), 'served; redundant')
+})
+
 test('an unused VIP that no node can hold changes neither state, and hides no other fault', (t) => {
   const unplaceable: Fault = { kind: 'vip', reason: 'no interface', scopes: { default: 1 } }
   t.is(stateOf(faulty([unplaceable], [unplaceable])), 'served; redundant')

@@ -108,7 +108,7 @@ function trafficOf(
     .map(({ id }) => id)
     .filter((id) => overview.listeners.some(({ problems }) => hasProblemOn(id, problems)))
   const used = new Set(document.listeners.map(({ vip }) => vip))
-  const faults = holderFaults(compared, overview.vips, used, new Set(withClosedPort))
+  const faults = holderFaults(compared, overview, used, new Set(withClosedPort))
   let unavailable = 0
   for (const listener of document.listeners) {
     const { name } = listener
