@@ -5,6 +5,7 @@
  * The child locks all of Node.js and its libraries. The heart runs the same files and shares their page cache, so it
  * stays small: it locks its addons, and of the rest only the pages that it has touched.
  */
+import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { libc } from '../../../libc/libc.ts'
 
@@ -49,6 +50,12 @@ export async function lockCode(
   }
   if (!isLocked) log('info', 'code is not locked in memory, so a stalled disk can stop this node; raise LimitMEMLOCK')
   return isLocked
+}
+
+/** For a process without a thread pool: locks the pages that it has touched, or touches later. Best effort. */
+export function lockTouchedCodeSync(): void {
+  for (const { start, length } of codeMappings(readFileSync('/proc/self/maps', 'utf8')))
+    mlock2(start, length, mlockOnFault)
 }
 
 /** Runs `release`, which gives pages of the range back; the kernel refuses that for locked ones. */

@@ -18,10 +18,12 @@ const graceMs = 90_000
 const allocatorSettings = 'glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.arena_max=1'
 
 /**
- * The nice value for inspections. Workers (-10) get more CPU. V8's compiler threads and engines that load their rules
- * (both 0) get less, because they are busy right after a takeover, while requests wait for an inspection.
+ * Nice values for inspections. Requests wait for them, so an engine runs at the workers' priority: below it, a busy
+ * machine can keep it waiting for seconds. Under heavy load it gives way to the routes without the WAF.
  */
-const inspectionPriority = -5
+const priorities = { normal: -10, heavy: -5 }
+/** Shares of a core in the last second. */
+const cpuShares = { heavy: 0.2, busy: 0.75 }
 
 export interface EngineEvents {
   onReady(engine: EngineProcess): void
@@ -83,6 +85,8 @@ export class EngineProcess {
         '--disable-sigusr1',
         '--disable-warning=ExperimentalWarning',
         '--max-semi-space-size=1',
+        // It would wait for a helper thread, which has a lower priority.
+        '--no-parallel-scavenge',
         '--expose-gc',
         '--v8-pool-size=1',
         program,
@@ -116,17 +120,29 @@ export class EngineProcess {
 
   #reported(report: EngineReport, events: EngineEvents): void {
     if ('screen' in report) {
-      if (report.isBusy) events.onBusy?.()
+      this.#setPriority(report.cpuShare >= cpuShares.heavy ? priorities.heavy : priorities.normal)
+      if (report.cpuShare >= cpuShares.busy) events.onBusy?.()
       return events.onScreenReport?.(report.screen)
     }
     if ('problem' in report) return void (this.#cause = report.problem)
     clearTimeout(this.#timer)
-    raisePriority(this.pid!)
+    this.#setPriority(priorities.normal)
     this.address = report.address
     this.version = report.version
     this.warning = report.warning
     this.unscreenable = report.unscreenable
     events.onReady(this)
+  }
+
+  /** On Linux this affects only the main thread, which inspects the requests. */
+  #setPriority(priority: number): void {
+    // The last report can arrive after the exit, when another process may have the pid.
+    if (this.#child?.exitCode !== null || this.#child.signalCode !== null) return
+    try {
+      setPriority(this.pid!, priority)
+    } catch {
+      // Not permitted.
+    }
   }
 }
 
@@ -145,14 +161,5 @@ function lowerPriority(pid: number): void {
     if (getPriority(pid) < 0) setPriority(pid, 0)
   } catch {
     // It has ended.
-  }
-}
-
-/** On Linux this affects only the main thread, which inspects the requests. */
-function raisePriority(pid: number): void {
-  try {
-    setPriority(pid, inspectionPriority)
-  } catch {
-    // Not permitted, or it has ended.
   }
 }

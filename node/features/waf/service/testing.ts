@@ -8,10 +8,12 @@ import { installedRules } from './rules/source.ts'
 
 export const hasWaf = existsSync(installedRules) && globSync('/usr/lib/*/libmodsecurity.so.3').length > 0
 
+export const whyNoWaf = hasWaf ? '' : 'needs libmodsecurity3, modsecurity-crs'
+
 /** Declares a serial test, or skips it with the reason. */
 export function wafTest(title: string, run: (t: ExecutionContext) => Promise<void>): void {
   if (hasWaf) test.serial(title, run)
-  else test.serial.skip(`${title} (needs libmodsecurity3, modsecurity-crs)`, run)
+  else test.serial.skip(`${title} (${whyNoWaf})`, run)
 }
 
 /** A tar.gz like a release: `files` and a setup file below one top folder. `links`: symbolic links by name. */

@@ -8,12 +8,13 @@ import { connect, type AddressInfo } from 'node:net'
 import { getPriority } from 'node:os'
 import { text } from 'node:stream/consumers'
 import test from 'ava'
+import { skipIf, whyNoRoot } from '../../../../vip/testing/prerequisites.ts'
 import { FakeQuicConnection } from '../../../traffic/proxy/testing/fake-quic.ts'
 import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { startServiceProxy, type ServiceProxy } from '../../../services/testing/service-proxy.ts'
 import { checkRuleSet } from './rule-set-check.ts'
-import { ruleSetArchive, wafTest } from './testing.ts'
+import { ruleSetArchive, wafTest, whyNoWaf } from './testing.ts'
 import type { WafEvent } from './views.ts'
 import { FileService } from '../../../services/file-service.ts'
 import { WafService } from './service.ts'
@@ -347,13 +348,30 @@ test.serial('neither a reroute nor the pool of a script gets a body that was not
   await configure({})
 })
 
-wafTest('an engine inspects at a priority between the workers and background threads', async (t) => {
+wafTest('an engine inspects at the priority of the workers, and below it under heavy load', async (t) => {
   await ready()
   const pid = engines.at(-1)
-  const mayRaise = Number(spawnSync('nice', ['-n', '-40', 'nice']).stdout) <= -5
+  const mayRaise = Number(spawnSync('nice', ['-n', '-40', 'nice']).stdout) <= -10
   const background = Math.max(0, getPriority())
+  const sendUntil = (priority, body) =>
+    until(`nice ${priority}`, async () => {
+      await send('/', body)
+      return getPriority(pid) === (mayRaise ? priority : background)
+    })
+  await sendUntil(-5, Array.from({ length: 500 }, (_, at) => `q${at}=${attack}`).join('&'))
+  await sendUntil(-10, undefined)
   for (const thread of readdirSync(`/proc/${pid}/task`).map(Number))
-    t.is(getPriority(thread), thread === pid && mayRaise ? -5 : background)
+    if (thread !== pid) t.is(getPriority(thread), background)
+})
+
+skipIf(
+  test.serial,
+  whyNoRoot(),
+  whyNoWaf,
+)('an engine locks the library in memory, so that a stalled disk does not stop it', async (t) => {
+  await ready()
+  const mappings = readFileSync(`/proc/${engines.at(-1)}/smaps`, 'latin1')
+  t.regex(/r-xp .*libmodsecurity[^]*?VmFlags:(.*)/.exec(mappings)[1], / lo /)
 })
 
 wafTest('an engine is first for the OOM killer, and inherits nothing', async (t) => {

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { closeSync } from 'node:fs'
 import { wafMessages } from '../../messages/en.ts'
 import { MessageError, type Message } from '../../../../../messages/message.ts'
+import { lockTouchedCodeSync } from '../../../../state/disk-stalls/locked-code.ts'
 import type { EngineRequest, Finding, MatchedRule, Policy } from '../../filter/protocol.ts'
 import { compileRules, type CompiledRules } from '../rules/compile.ts'
 import { appliesTo, exclusionActions, exclusionFor, exclusionKey, targetOf } from '../rules/exclusions.ts'
@@ -74,7 +75,10 @@ export class Inspector {
     this.warning = this.#invalidPattern(compiled) ?? compiled.warnings[0]
     this.screening = new Screening(this.#library, { text, dataFiles }, usesScreen, warmUp)
     for (const descriptor of descriptors) closeSync(descriptor)
+    lockTouchedCodeSync()
     forbid('files')
+    // This reads the library's code from the disk, which a standby's first requests should not wait for.
+    this.#library.inspect(warmUp)
   }
 
   /** The library's line numbers refer to the generated text, so the refused directive is found by trying each. */

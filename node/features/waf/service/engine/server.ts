@@ -31,14 +31,12 @@ export type EngineReport =
       readonly warning: Message | undefined
       readonly unscreenable: string | undefined
     }
-  | { readonly screen: ScreenReport; readonly isBusy: boolean }
+  | { readonly screen: ScreenReport; readonly cpuShare: number }
   | { readonly problem: Message }
 
 /** For a connection to send the token. */
 const tokenTimeoutMs = 60_000
 const reportDelayMs = 1000
-/** CPU time since the previous report, from which an engine counts as busy. */
-const busyMs = 0.75 * reportDelayMs
 /** While requests arrive. */
 const trimIntervalMs = 30_000
 
@@ -75,7 +73,7 @@ export async function runEngine(): Promise<void> {
       timer = undefined
       const previousMs = reportedCpuMs
       reportedCpuMs = cpuMs()
-      report({ screen: screening.takeReport(), isBusy: reportedCpuMs - previousMs >= busyMs })
+      report({ screen: screening.takeReport(), cpuShare: (reportedCpuMs - previousMs) / reportDelayMs })
     }
     const onInspected = (): void => {
       if (screening.hasDisagreement) reportScreen()
