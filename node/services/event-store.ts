@@ -6,8 +6,9 @@ export interface StoredEvent {
   readonly time: number
   readonly kind: string
   readonly client: string
-  /** As text, which is compact and has a known size. */
   readonly json: string
+  /** The length of `json`. */
+  readonly characters: number
 }
 
 export interface EventLimits {
@@ -59,8 +60,8 @@ export class EventStore<Event extends StoredEvent> {
     for (const list of [kind.events, ofClient])
       list.splice(list.findLastIndex(({ time }) => time <= event.time) + 1, 0, event)
     if (ofClient.length > clientShare) kind.floods.add(ofClient)
-    kind.characters += event.json.length
-    this.#characters += event.json.length
+    kind.characters += event.characters
+    this.#characters += event.characters
     while (this.#characters > this.#limits.characters) this.#evict(({ characters }) => characters)
     while (this.#byId.size > this.#limits.events) this.#evict(({ events }) => events.length)
   }
@@ -81,8 +82,8 @@ export class EventStore<Event extends StoredEvent> {
     if (ofClient.length <= clientShare) kind.floods.delete(ofClient)
     if (ofClient.length === 0) kind.byClient.delete(event.client)
     if (kind.events.length === 0) this.#kinds.delete(event.kind)
-    kind.characters -= event.json.length
-    this.#characters -= event.json.length
+    kind.characters -= event.characters
+    this.#characters -= event.characters
     this.#byId.delete(event.id)
   }
 }

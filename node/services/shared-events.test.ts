@@ -1,4 +1,5 @@
 /** Events survive floods, lost messages and restarts. */
+import { randomBytes } from 'node:crypto'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import test from 'ava'
 import { maxGossipBytes } from '../../consensus/transport/wire.ts'
@@ -89,4 +90,18 @@ test('old events expire, and malformed ones from a peer are skipped', async (t) 
   cluster.nodes.get('a')!.peers.broadcast('test', { run: 'x', last: 0, after: 0, upTo: 0, copiesUpTo: 0, events })
   await cluster.run(3)
   t.deepEqual(idsOf(b), ['{}'])
+})
+
+test('events are read back unchanged on every node, while the dictionary grows and afterwards', async (t) => {
+  const cluster = new Cluster()
+  const nodes = [cluster.start('a'), cluster.start('b')]
+  const texts = ['', '한국어 \u{1f600} \ud800', randomBytes(20_000).toString('base64'), 'x'.repeat(5000), 'last']
+  const events = texts.map((text, at) => ({ ...event('192.0.2.1', Date.now() - 1000 * at), text }))
+  for (const [at, value] of events.entries()) nodes[0].add(String(at), '403', value)
+  await cluster.run(3)
+  for (const node of nodes)
+    t.deepEqual(
+      node.newestFirst().map(({ json }) => JSON.parse(json)),
+      events,
+    )
 })

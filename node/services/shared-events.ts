@@ -6,6 +6,7 @@
 import { randomUUID } from 'node:crypto'
 import { parseAddress } from '../traffic/proxy/shared/address.ts'
 import { clientName } from '../traffic/proxy/shared/client-name.ts'
+import { CompressedEvent, withSample, type WireEvent } from './compressed-event.ts'
 import { EventStore, type EventLimits, type StoredEvent } from './event-store.ts'
 import type { Peers } from './peers.ts'
 
@@ -17,9 +18,8 @@ const batchBytes = 96 * 1024
 const pushBudget = { all: 256 * 1024, kind: 48 * 1024, client: 16 * 1024 } as const
 /** After so many seconds without a message, a peer is no longer asked. */
 const silentSeconds = 3
-
-type Numbered = StoredEvent & { readonly number: number; readonly isOwn: boolean }
-type WireEvent = readonly [id: string, time: number, kind: string, client: string, json: string]
+/** Further events stay uncompressed, so that a flood does not load the main thread. */
+const maxCompressedPerSecond = 100
 
 interface Batch {
   /** Changes when the sender restarts. */
@@ -48,10 +48,12 @@ const words = new Uint32Array(4)
 export class SharedEvents {
   readonly #topic: string
   readonly #peers: Peers
-  readonly #store: EventStore<Numbered>
+  readonly #store: EventStore<CompressedEvent>
   readonly #run = randomUUID()
   readonly #progress = new Map<string, Progress>()
   readonly #pushedBytes = new Map<string, number>()
+  #dictionary: Buffer = Buffer.alloc(0)
+  #keptThisSecond = 0
   #last = 0
   /** Every own event above this number is in `#unsent`. */
   #pushAfter = 0
@@ -96,6 +98,7 @@ export class SharedEvents {
   everySecond(): void {
     this.#store.removeBefore(Date.now() - maxAgeMs)
     this.#pushedBytes.clear()
+    this.#keptThisSecond = 0
     if (this.#store.events.size > 0) this.#push()
     for (const [node, progress] of this.#progress) {
       if (needsResend(progress)) this.#peers.broadcast(`${this.#topic}-resend`, progress)
@@ -103,8 +106,10 @@ export class SharedEvents {
     }
   }
 
-  #keep([id, time, kind, client, json]: WireEvent, isOwn: boolean): void {
-    this.#store.add({ id, time, kind, client, json, number: ++this.#last, isOwn })
+  #keep(event: WireEvent, isOwn: boolean): void {
+    this.#dictionary = withSample(this.#dictionary, event[4])
+    const dictionary = ++this.#keptThisSecond <= maxCompressedPerSecond ? this.#dictionary : undefined
+    this.#store.add(new CompressedEvent(event, ++this.#last, isOwn, dictionary))
   }
 
   #mayPush(kind: string, client: string, bytes: number): boolean {
@@ -130,9 +135,10 @@ export class SharedEvents {
     if (run !== this.#run) return
     const events: WireEvent[] = []
     let bytes = 0
-    for (const { number, isOwn, id, time, kind, client, json } of this.#store.events.values()) {
+    for (const event of this.#store.events.values()) {
+      const { number, isOwn, id, time, kind, client } = event
       if (number <= after || (!isOwn && number > copiesUpTo)) continue
-      events.push([id, time, kind, client, json])
+      events.push([id, time, kind, client, event.json])
       if ((bytes += bytesOf(events.at(-1)!)) >= batchBytes)
         return this.#send({ after, upTo: number, copiesUpTo, events })
     }

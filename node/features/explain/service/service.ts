@@ -95,10 +95,10 @@ export class ExplainService implements Service {
   *#search(filter: RefusalFilter, isRecord: Check): Steps<Omit<RefusalsView, 'catchingUp'>> {
     const { since = 0, until = Infinity, limit = 100 } = filter
     const refusals: RefusalRecord[] = []
-    for (const { time, json } of this.#records.newestFirst()) {
-      if (time < since || time > until) continue
+    for (const event of this.#records.newestFirst()) {
+      if (event.time < since || event.time > until) continue
       yield
-      const record: unknown = JSON.parse(json)
+      const record: unknown = JSON.parse(event.json)
       if (!matches(record as Partial<RefusalRecord>, filter) || !isRecord(record)) continue
       if (refusals.length === limit) return { refusals, more: true }
       refusals.push(record)
