@@ -1,6 +1,7 @@
 /** The ring's batching of system calls and packets must not lose or mix bytes. */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
 import { freePort } from '../../../../testing/ports.ts'
 import { skipIf } from '../testing/prerequisites.ts'
@@ -82,4 +83,24 @@ onRing('the last response arrives when a connection is closed with unread input'
   connection.write(Buffer.from('response'))
   connection.close()
   t.is(String(await once(client, 'data')), 'response')
+})
+
+onRing('a series of slow batches does not keep timers and other sockets of the thread waiting', async (t) => {
+  const { native } = threadRing()
+  const { client, connection } = (await acceptPaused(t, ['x']))[0]!
+  const { _handle: handle } = client.setNoDelay() as unknown as { readonly _handle: { readonly fd: number } }
+  let batches = 0
+  const received = (): void => {
+    if (++batches < 40) native.write(handle.fd, Buffer.from('x'), 0, 1)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5)
+  }
+  connection.owner = { ...noOwner, received }
+  connection.resume()
+  const perLoopIteration = []
+  for (let before = 0; before < 40; before = batches) {
+    await setImmediate()
+    perLoopIteration.push(batches - before)
+  }
+  // One before the event loop polls, and one after.
+  t.true(Math.max(...perLoopIteration) <= 2, String(perLoopIteration))
 })

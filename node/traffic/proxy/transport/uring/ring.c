@@ -488,10 +488,14 @@ static int tell(struct ring *ring) {
 	return 1;
 }
 
+static void on_resume(uv_idle_t *handle) { (void)handle; }
+
 /* Submits and tells JavaScript what is done, until nothing more is, or others have to have their turn. */
 static void turn(struct ring *ring) {
 	if (ring->inside || ring->fd < 0) return;
 	ring->inside = 1;
+	uv_idle_stop(&ring->resume);
+	uint64_t deadline = uv_hrtime() + MAX_TURN_NS;
 	submit(ring);
 	for (int round = 0; round < MAX_ROUNDS; round++) {
 		if (take(ring) == 0 && ring->events == 0) {
@@ -504,6 +508,9 @@ static void turn(struct ring *ring) {
 		ring->events = 0;
 		buffers_return(ring);
 		submit(ring);
+		if (uv_hrtime() < deadline) continue;
+		uv_idle_start(&ring->resume, on_resume);
+		break;
 	}
 	ring->inside = 0;
 }
@@ -527,7 +534,8 @@ static void on_room(uv_poll_t *handle, int status, int events) {
 }
 static void on_prepare(uv_prepare_t *handle) {
 	struct ring *ring = handle->data;
-	if (ring->tables->commands[0] > 0 || ring->early_count > 0 || ring->tail != ring->submitted || has_more(ring)) turn(ring);
+	int is_due = uv_is_active((uv_handle_t *)&ring->resume);
+	if (is_due || ring->tables->commands[0] > 0 || ring->early_count > 0 || ring->tail != ring->submitted || has_more(ring)) turn(ring);
 }
 
 static void *shared(size_t size) {
@@ -597,12 +605,13 @@ static void on_handle_closed(uv_handle_t *handle) {
 static void on_cleanup(napi_async_cleanup_hook_handle handle, void *data) {
 	(void)handle;
 	struct ring *ring = data;
-	ring->closing_handles = 4;
+	ring->closing_handles = 5;
 	ring->inside = 1;
 	uv_close((uv_handle_t *)&ring->poll, on_handle_closed);
 	uv_close((uv_handle_t *)&ring->bulk_poll, on_handle_closed);
 	uv_close((uv_handle_t *)&ring->room_poll, on_handle_closed);
 	uv_close((uv_handle_t *)&ring->prepare, on_handle_closed);
+	uv_close((uv_handle_t *)&ring->resume, on_handle_closed);
 }
 
 static int make_ring(struct ring *ring) {
@@ -921,8 +930,9 @@ static napi_value js_ring(napi_env env, napi_callback_info info) {
 	/* The loop knows of the first one: the ring stays where it is. */
 	if (uv_poll_init(loop, &ring->bulk_poll, bulk_descriptor(ring)) != 0 || uv_poll_init(loop, &ring->room_poll, room_descriptor(ring)) != 0) return js_result(env, ENOSYS);
 	ring->env = env;
-	ring->poll.data = ring->bulk_poll.data = ring->room_poll.data = ring->prepare.data = ring;
+	ring->poll.data = ring->bulk_poll.data = ring->room_poll.data = ring->prepare.data = ring->resume.data = ring;
 	uv_prepare_init(loop, &ring->prepare);
+	uv_idle_init(loop, &ring->resume);
 	uv_poll_start(&ring->poll, UV_READABLE, on_poll);
 	uv_poll_start(&ring->bulk_poll, UV_READABLE, on_bulk);
 	uv_poll_start(&ring->room_poll, UV_READABLE, on_room);
@@ -931,6 +941,7 @@ static napi_value js_ring(napi_env env, napi_callback_info info) {
 	uv_unref((uv_handle_t *)&ring->bulk_poll);
 	uv_unref((uv_handle_t *)&ring->room_poll);
 	uv_unref((uv_handle_t *)&ring->prepare);
+	uv_unref((uv_handle_t *)&ring->resume);
 	napi_create_reference(env, arguments[0], 1, &ring->callback);
 	napi_create_string_latin1(env, "haechi.ring", NAPI_AUTO_LENGTH, &name);
 	napi_async_init(env, NULL, name, &ring->context);

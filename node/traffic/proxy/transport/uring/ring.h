@@ -56,6 +56,8 @@ enum {
 	MAX_ROOM = 64,
 	/* Batches handled before other handles of the event loop have their turn. */
 	MAX_ROUNDS = 8,
+	/* No further batch begins after this time. A batch of TLS handshakes can take a hundred milliseconds. */
+	MAX_TURN_NS = 2000000,
 };
 
 /* What all connections receive into; then plaintext; then datagrams. */
@@ -132,6 +134,8 @@ struct ring {
 	napi_async_context context;
 	uv_poll_t poll, bulk_poll, room_poll;
 	uv_prepare_t prepare;
+	/* Active after a turn that ran out of time, so that the event loop does not wait before the next one. */
+	uv_idle_t resume;
 	int closing_handles;
 	int inside;
 	napi_async_cleanup_hook_handle cleanup;
