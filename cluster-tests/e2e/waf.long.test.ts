@@ -105,7 +105,8 @@ wafTest('with the WAF saturated or killed, a route without it fails no request a
   // The empty key makes the screen refer the request to the library.
   const body = JSON.stringify({ '': Array.from({ length: 900 }, () => 'some ordinary words '.repeat(6)) })
   const state = { isLoading: true, refused: 0 }
-  const load = Array.from({ length: 8 }, async () => {
+  // More than the two workers can hold, whichever gets the connections: each queues four, and has one at the engine.
+  const load = Array.from({ length: 12 }, async () => {
     while (state.isLoading) {
       const response = await fetch(url, {
         method: 'POST',
