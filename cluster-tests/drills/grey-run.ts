@@ -51,7 +51,12 @@ async function waitRedundant(lab: Lab): Promise<Roles> {
 }
 
 /** Polls the API of the node without the fault, until all that the case expects has happened. */
-async function watchReaction(wanted: GreyCase, roles: Roles, observer: Observer, faultMs: number): Promise<Reaction> {
+async function watchReaction(
+  wanted: GreyCase,
+  roles: Roles,
+  observer: Observer,
+  { faultMs, earlierAlarms }: { readonly faultMs: number; readonly earlierAlarms: ReadonlySet<string> },
+): Promise<Reaction> {
   const [faulty, other] = wanted.set === 'standby' ? [roles.standby, roles.holder] : [roles.holder, roles.standby]
   const { cause, lengthMs = 0 } = wanted
   const elapsedMs = (): number => Math.round(monotonicMs() - faultMs)
@@ -64,7 +69,8 @@ async function watchReaction(wanted: GreyCase, roles: Roles, observer: Observer,
     if (cause !== undefined && found.alarm === null) {
       const alarm = (await other.get<AlarmsView>('/alarms')).present.find(
         ({ object, title, sinceEpochMs }) =>
-          (sinceEpochMs >= faultEpochMs || wanted.besides !== undefined) &&
+          // An alarm keeps its start if a node had another fault shortly before, but its title changes.
+          (sinceEpochMs >= faultEpochMs || !earlierAlarms.has(title) || wanted.besides !== undefined) &&
           (object === faulty.name || wanted.set === 'both') &&
           cause.test(title),
       )
@@ -113,9 +119,11 @@ export async function runGreyCase(wanted: GreyCase, options: GreyRunOptions): Pr
     if (vips[0]?.holder !== holder.name) throw new Error('the VIPs moved before the fault')
     if (state?.redundancy.state === 'lost') throw new Error(`no redundancy before the fault: ${JSON.stringify(state)}`)
 
+    const alarms = await Promise.all([holder, standby].map((node) => node.get<AlarmsView>('/alarms')))
+    const earlierAlarms = new Set(alarms.flatMap(({ present }) => present.map(({ title }) => title)))
     const faultMs = monotonicMs()
     await Promise.all(targets.map((node) => fault.begin(node, context, wanted)))
-    const reaction = await watchReaction(wanted, roles, observer, faultMs)
+    const reaction = await watchReaction(wanted, roles, observer, { faultMs, earlierAlarms })
     await options.inspect?.(roles)
     if (wanted.lengthMs !== undefined) {
       await repair()
