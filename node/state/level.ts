@@ -20,9 +20,10 @@ import type { NodeId } from '../../consensus/core/types.ts'
  * - 4: creating a user never replaces an existing one. Release b65acb7 supports up to this level.
  * - 5: what release 637b7df6 added.
  * - 6: what release db377591 added.
- * - 7: everything added since.
+ * - 7: what release b4c5c4df added.
+ * - 8: everything added since.
  */
-export const commandLevel = 7
+export const commandLevel = 8
 
 /** The command level from which audit entries and refused schedules store a translatable message beside the English. */
 export const messageLevel = 5
