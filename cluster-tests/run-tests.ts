@@ -22,6 +22,7 @@ import { buildClient } from '../testing/client-types.ts'
 import { runAvaCommand } from './runner/ava-command.ts'
 import { bundlePrograms } from './runner/bundled-programs.ts'
 import { checks } from './runner/commands.ts'
+import { buildConsole, usesConsole } from './runner/console-build.ts'
 import { batchAsInTier } from './runner/fast-tier.ts'
 import { PassedShards } from './runner/passed-shards.ts'
 import { cacheFolder, root } from './runner/paths.ts'
@@ -127,6 +128,9 @@ if (usesShards && args.length + match.length > 0) refuse(`${args[0] ?? '--match'
 
 // The checks need these types. A test that reads them asks for them itself, so that other single files start at once.
 if (checksOnly || args.length === 0) buildClient()
+// The arguments of ava's command are not parsed here, so they may name any file.
+if (!checksOnly && !listsShards && (args.length === 0 || needsAva || args.flatMap(filesOf).some(usesConsole)))
+  buildConsole()
 if (checksOnly) await run([[checks, 1]])
 else if (usesShards) await runShards()
 else if (needsAva) await runAvaCommand([...args, ...match.map((pattern) => `--match=${pattern}`)], report)

@@ -272,10 +272,11 @@ function run(script, args) {
   })
 }
 
-/** Installs and builds whatever is missing or out of date. */
-async function prepare() {
+/** Installs and builds whatever `script` needs and is missing or out of date. */
+async function prepare(script) {
   await install()
-  buildConsole()
+  // The test runner builds the console itself, for the tests that use it. The formatter and the simulator never do.
+  if (!/^(cluster-tests\/(run-tests|sim\/main)\.ts|node_modules\/.*)$/.test(script)) buildConsole()
   buildRing()
   buildQuic()
   buildFeatureAddons()
@@ -297,7 +298,7 @@ exports.run = run
 if (require.main === module) {
   var target = process.argv[2]
   if (!target) fail('usage: node node/cli/bootstrap.cjs SCRIPT [ARGUMENT …]')
-  prepare().then(function () {
+  prepare(target).then(function () {
     run(target, process.argv.slice(3))
   })
 }
