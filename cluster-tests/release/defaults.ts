@@ -17,6 +17,10 @@ import { defaultBindLockPort } from '../../vip/announce/bind.ts'
 import { defaultTable } from '../../vip/fence/ruleset.ts'
 import { defaultFact } from './facts.ts'
 import { defaultHealth } from '../../node/features/consul/schema.ts'
+import { bufferBytes, bufferDefaults } from '../../node/config/values/request-buffering.ts'
+import { withDefaults } from '../../node/features/syslog/values.ts'
+
+const { name, host, ...collectorDefaults } = withDefaults({ name: '', host: '' })
 
 const defaults: Readonly<Record<string, object>> = {
   alarms: thresholdDefaults,
@@ -30,11 +34,14 @@ const defaults: Readonly<Record<string, object>> = {
   waf: wafEngineDefaults,
   failover: { drainTimeout: defaultDrainTimeout, group: defaultGroup },
   host: { mtu: defaultMtu, bindLockPort: defaultBindLockPort, nftablesTable: defaultTable },
+  requestBuffers: bufferDefaults,
+  requestBuffering: { maxBytes: bufferBytes.bodyDefault, ingressMaxBytes: bufferBytes.ingressDefault },
+  syslog: { ...collectorDefaults, tlsPort: withDefaults({ name, host, transport: 'tls' }).port },
 }
 
 export function defaultFacts(): string[] {
   return Object.entries(defaults).flatMap(([area, values]) => [
     `${area}:object`,
-    ...Object.entries(values).map(([name, value]) => defaultFact(`${area}.${name}`, value)),
+    ...Object.entries(values).map(([key, value]) => defaultFact(`${area}.${key}`, value)),
   ])
 }

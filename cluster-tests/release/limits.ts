@@ -40,6 +40,14 @@ import { watchLimits } from '../../node/state/watches.ts'
 import { referenceLimits } from '../../node/features/kubernetes/service/watches/referenced.ts'
 import { mapLimits } from '../../node/features/maps/schema.ts'
 import { scriptLimits } from '../../node/features/scripts/limits.ts'
+import { maxFiles as maxNginxFiles } from '../../node/changes/import/nginx/includes.ts'
+import { selectionLimits } from '../../node/config/change/objects.ts'
+import { bufferBytes } from '../../node/config/values/request-buffering.ts'
+import { maxFiles as maxBufferFiles } from '../../node/features/buffering/filter/channel.ts'
+import { queueBytes } from '../../node/features/syslog/values.ts'
+import { maxOutcomeBytes } from '../../node/operations/system/task.ts'
+import { grantLimits } from '../../node/state/grants.ts'
+import { maxChain } from '../../node/traffic/certificates/parts.ts'
 import { limitFact } from './facts.ts'
 
 const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -83,6 +91,13 @@ const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   watches: { open: watchLimits.open, kept: watchLimits.kept, durationMs: watchLimits.maxMs },
   liveRequests: { viewers: maxViewers },
   proxyProtocol: { headerBytes: maxProxyHeaderBytes },
+  certificates: { chain: maxChain },
+  grants: grantLimits,
+  import: { nginxFiles: maxNginxFiles },
+  requestBuffers: { memoryBytesPerBody: bufferBytes.memoryMax, files: maxBufferFiles },
+  selections: selectionLimits,
+  syslogQueueBytes: queueBytes,
+  system: { resultBytes: maxOutcomeBytes },
 }
 
 export function limitFacts(): string[] {

@@ -37,11 +37,11 @@ test('a configuration field that the last release lacks has the current command 
   )
 })
 
-const level6 = readRecord('db377591')
+const newest = readRecord(releases.at(-1)!)
 
 /** What the guard reports of these subjects. */
-function changesSinceLevel6(entries: readonly Entry[]): string[] {
-  const released = entries.filter(([subject]) => subject in level6).map(([subject]) => [subject, level6[subject]])
+function changesSinceRelease(entries: readonly Entry[]): string[] {
+  const released = entries.filter(([subject]) => subject in newest).map(([subject]) => [subject, newest[subject]])
   return breakingChanges(Object.fromEntries(released), Object.fromEntries(entries))
 }
 
@@ -51,15 +51,19 @@ for (const [subject, path] of [
   ['terraform haechi_pool', 'source_addresses'],
   ['terraform provider', 'retry_seconds'],
   ['names', 'haechi_monitor_up'],
+  ['configuration', 'outboundProxy'],
+  ['appliance settings', 'network.allowedSources'],
+  ['limits', 'grants.grants'],
+  ['defaults', 'syslog.tlsPort'],
 ] as const) {
-  test(`removing ${path} of level 6 from the subject "${subject}" is reported`, (t) => {
+  test(`removing ${path} from the subject "${subject}" is reported`, (t) => {
     const facts = current[subject]!.filter((fact) => !fact.startsWith(path))
-    t.deepEqual(changesSinceLevel6([[subject, facts]]), [`${subject}: ${path} was removed`])
+    t.deepEqual(changesSinceRelease([[subject, facts]]), [`${subject}: ${path} was removed`])
   })
 }
 
 test('a MIB enumeration may grow at its end, but no label or object may get another number', (t) => {
-  const changes = (from: string, to: string): string[] => changesSinceLevel6(mibEntries(mibText().replace(from, to)))
+  const changes = (from: string, to: string): string[] => changesSinceRelease(mibEntries(mibText().replace(from, to)))
   t.deepEqual(changes('witness(2)', 'witness(2), other(3)'), [])
   t.deepEqual(changes('witness(2)', 'other(2), witness(3)'), ['MIB haechiNodeRole: syntax lost the value "witness(2)"'])
   t.deepEqual(changes('{ haechiCluster 1 }', '{ haechiCluster 99 }'), [
@@ -69,7 +73,7 @@ test('a MIB enumeration may grow at its end, but no label or object may get anot
 
 test('the script API may gain optional arguments, but may not lose a member or require more', (t) => {
   const changes = (from: string, to: string): string[] =>
-    changesSinceLevel6(scriptApiEntries(scriptDeclarations.replace(from, to)))
+    changesSinceRelease(scriptApiEntries(scriptDeclarations.replace(from, to)))
   t.deepEqual(changes('amount?: number', 'amount?: number | bigint, labels?: Record<string, string>'), [])
   t.deepEqual(changes('amount?:', 'amount:'), ['script Haechi: count.argument(2) is now required'])
   t.deepEqual(changes('usePool(', 'selectPool('), ['script ProxyRequest: usePool was removed'])

@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Argument, Command, Option } from 'commander'
+import { SettingsSchema } from '../../appliance-image/settings/schema.ts'
 import { problemCodes } from '../../node/api/contract/problems.ts'
 import { EventData, LiveMessage, LiveNotice, LogBatch } from '../../node/api/contract/schemas/streams.ts'
 import { listRoutes, openApiDocument, TestNode } from '../../node/api/testing/node.ts'
@@ -54,6 +55,7 @@ export async function collectSurface(): Promise<Surface> {
     ...scriptApiEntries(scriptDeclarations),
     ['names', nameFacts()],
     ['configuration', [...schemaFacts(ConfigurationDocument as unknown as Schema, 'input'), ...impliedFacts()]],
+    ['appliance settings', applianceFacts()],
     ['defaults', defaultFacts()],
     ['limits', limitFacts()],
     ['client exports', ['client.ts', 'schema.ts'].flatMap((file) => exportFacts(`node/api/client/${file}`))],
@@ -94,6 +96,13 @@ function impliedFacts(): string[] {
       ? []
       : [defaultFact(path.slice(1).replaceAll('/[]', '[]').replaceAll('/', '.'), implied)]
   })
+}
+
+/** The settings of a seed and of `settings.json`. The fields of a seed's document are in the subject `configuration`. */
+function applianceFacts(): string[] {
+  return schemaFacts(SettingsSchema as unknown as Schema, 'input').filter(
+    (fact) => !fact.startsWith('cluster.create.configuration.'),
+  )
 }
 
 /** The messages of the event streams and of the WebSocket. */

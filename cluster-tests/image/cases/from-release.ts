@@ -45,8 +45,11 @@ const served = (): Promise<true> =>
     { timeoutMs: 900_000, everyMs: 3000 },
   )
 
-/** The releases number cards in PCI order. The firmware's indexes give the opposite order, which must not apply. */
-const hardware = { diskGiB: 8, moreCards: [1], vmxnet3: [2, 1] }
+/**
+ * The firmware's indexes of the cards, in PCI order. Releases before 0.4.0 number cards in PCI order, so they get the
+ * opposite indexes, which must not apply after the update.
+ */
+const firmwareIndexes = { released: [1, 2], bookworm: [2, 1] } as const
 const network = {
   cards: [
     { card: 1, addresses: [`${addressOf('node1')}/24`] },
@@ -62,7 +65,8 @@ async function updateFrom(
 ): Promise<{ readonly cluster: ImageCluster; readonly result: string }> {
   await startBackend()
   const cluster = new ImageCluster(lab, { network }, releasedDocument)
-  await cluster.start(['node1'], { ...hardware, image: bundles[release]! })
+  const vmxnet3 = firmwareIndexes[release]
+  await cluster.start(['node1'], { diskGiB: 8, moreCards: [1], vmxnet3, image: bundles[release]! })
   const { serial } = cluster.machine('node1')
   const updates = new Updates(cluster)
   const { revision } = await cluster.overview('node1')
@@ -70,7 +74,7 @@ async function updateFrom(
   let shell = await Shell.open(serial)
   const oldKernel = (await shell.run('uname -r')).trim()
   match(oldKernel, kernel)
-  strictEqual((await shell.run('cat /sys/class/net/card1/device/acpi_index')).trim(), '2')
+  strictEqual((await shell.run('cat /sys/class/net/card1/device/acpi_index')).trim(), String(vmxnet3[0]))
   const before = await inspect(shell)
   await shell.close()
   log(`the release serves on Linux ${oldKernel}`)
