@@ -6,6 +6,7 @@ test('cache: each route has its own key and freshness, and SIGUSR2 empties the c
   const { request, pid, log } = await startExample(t, 'cache', {
     answer({ target }, response) {
       if (target === '/' || target === '/cart') response.setHeader('Cache-Control', 'max-age=600')
+      response.setHeader('Last-Modified', 'Sun, 06 Nov 1994 08:49:37 GMT')
       return false
     },
   })
@@ -14,6 +15,7 @@ test('cache: each route has its own key and freshness, and SIGUSR2 empties the c
   for (const path of ['/', '/plain', '/cart', '/images/a?width=1', '/catalog?page=1']) t.false(await hits(path), path)
   for (const path of ['/', '/images/a?width=1&v=2', '/catalog?utm_source=mail&page=1']) t.true(await hits(path), path)
   for (const path of ['/plain', '/cart', '/images/a?width=2', '/catalog?page=2']) t.false(await hits(path), path)
+  t.deepEqual([await hits('/manuals/a'), await hits('/manuals/a')], [false, true])
   t.false(await hits('/catalog?page=1', { cookie: 'currency=KRW' }))
   t.false(await hits('/catalog?page=1', { 'x-store': 'busan' }))
   t.true(await hits('/catalog?page=1', { cookie: 'visitor=1' }))

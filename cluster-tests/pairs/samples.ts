@@ -50,6 +50,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   cache: { fields: { cache: {} }, filters: ['cacheWarming'] },
   cacheQuery: { fields: { cache: { key: { query: ['page'] } } } },
   cacheIgnoreQuery: { fields: { cache: { key: { ignoreQuery: ['script', 'last', 'rewrite'] } } } },
+  cacheHeuristic: { fields: { cache: { heuristicFreshness: true } } },
   cacheAuthenticated: { fields: { cache: { allowAuthenticated: true, ttl: [{ freshFor: '1h', override: true }] } } },
 
   ban: { fields: { ban: once }, refuses: { status: 403, attempts: 3 } },

@@ -44,6 +44,11 @@ listeners:
           staleWhileRevalidate: 30s
           staleIfError: 1h
           lockTimeout: 2s
+      - name: manuals
+        paths: [/manuals]
+        pool: shop
+        # These files have Last-Modified but no Cache-Control, and are the same for everybody.
+        cache: { heuristicFreshness: true }
       - name: cart
         paths: [/cart]
         pool: shop

@@ -90,7 +90,7 @@ export const importsMessages = defineMessages('imports', {
   banned: 'a client above the rate is banned from the whole listener for `ban.banTime`',
   notCached: 'this cannot be translated, so the responses that it applies to are not cached',
   cacheFollowsMembers:
-    'the headers of members decide how long a response is fresh, with no upper limit; see `cache.ttl`',
+    'the headers of members decide how long a response is fresh, with no upper limit; for responses that state no lifetime, set `cache.ttl`',
   cacheOnDisk:
     'all zones share one disk cache in its default directory, with 10 GiB for a zone without `max_size`; see `cacheStore.disk`',
   cacheRules:

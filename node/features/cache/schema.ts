@@ -60,6 +60,13 @@ const cache = FilterField(
         description: 'Freshness by status, for responses that state none. The first matching rule applies.',
       }),
     ),
+    heuristicFreshness: OptionalField(
+      Type.Boolean({
+        description:
+          'true: a response without a lifetime is stored even if it is not `public`, and is fresh for a tenth of the time since its `Last-Modified`, at most 24 hours. All clients share it, so do not use this behind a login by cookie or signed URL. Left out: false.',
+      }),
+      { implied: false, level: 8 },
+    ),
     staleWhileRevalidate: Duration(
       '0s',
       'How long an expired response is served while it is refreshed in the background, unless the response has that directive.',

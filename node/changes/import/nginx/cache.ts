@@ -90,7 +90,7 @@ export function cacheOf(scope: Scope, { draft }: Context): Part | undefined {
     scope.value('proxy_cache_lock') === 'on' ? (scope.time('proxy_cache_lock_timeout', 60_000, 0) ?? 5000) : 0
   return given({
     key: Object.keys(key).length === 0 ? undefined : key,
-    // The last rule turns off freshness by Last-Modified, which nginx does not have.
+    // The last rule turns off freshness by Last-Modified for `public` responses, which nginx does not have.
     ttl: [...valid.map(ttlOf), { statuses: '200-599', freshFor: '0s' }],
     staleIfError: staleOn.some((cause) => /^(error|timeout|http_5)/.test(cause)) ? stale : '0s',
     staleWhileRevalidate: staleOn.includes('updating') ? stale : '0s',

@@ -48,6 +48,10 @@ export const en = {
       ],
       staleWhileRevalidate: ['Stale while revalidate', 'Serve expired responses during a refresh.'],
       staleIfError: ['Stale if error', 'Serve expired responses if members fail.'],
+      heuristicFreshness: [
+        'Heuristic freshness',
+        'Guesses a missing lifetime from Last-Modified. All clients share these responses, so leave it off for sites with a login.',
+      ],
       lockTimeout: ['Lock timeout', 'Concurrent misses wait for the first one.'],
       allowAuthenticated: ['Cache authenticated requests', 'Responses marked as shareable are served to all users.'],
     },

@@ -56,6 +56,10 @@ export const ko: typeof en = {
       ],
       staleWhileRevalidate: ['갱신 중 만료 응답 사용', '갱신하는 동안 만료된 응답을 제공합니다.'],
       staleIfError: ['오류 시 만료 응답 사용', '멤버 오류 시 만료된 응답을 제공합니다.'],
+      heuristicFreshness: [
+        '유효 기간 추정',
+        '유효 기간이 없으면 Last-Modified로 추정합니다. 이 응답은 모든 클라이언트가 공유하므로 로그인이 있는 사이트에서는 켜지 마십시오.',
+      ],
       lockTimeout: ['잠금 타임아웃', '동시 캐시 미스는 첫 요청을 기다립니다.'],
       allowAuthenticated: ['인증된 요청도 캐시', '공유 가능으로 표시된 응답을 모든 사용자에게 제공합니다.'],
     },

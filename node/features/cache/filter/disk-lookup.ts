@@ -5,6 +5,7 @@ import { Head, Method } from '../../../traffic/proxy/http/message/head.ts'
 import { servedStatus } from './cache-status.ts'
 import { DiskResponse, unpackIndexed } from './disk-response.ts'
 import { chunkBytes } from './disk/chunks.ts'
+import { unlessGuessed } from './disk/guessed-entries.ts'
 import { promote } from './disk/promotion.ts'
 import { locationOf, type Location } from './disk/protocol.ts'
 import type { WorkerDisk } from './disk/worker-disk.ts'
@@ -60,7 +61,8 @@ export function lookUpOnDisk(
   }
   const nowMs = index.nowMs()
   const isFresh = index.lookup(cache.key, nowMs, false)
-  const { stored, pending } = index
+  const { pending } = index
+  const stored = unlessGuessed(index, index.stored, rules)
 
   // The memory's claim ends with the head of a large response, so the index collapses the requests for it.
   const isArriving = pending !== 0 && disk.acceptsWrites

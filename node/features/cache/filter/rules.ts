@@ -72,6 +72,7 @@ export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): 
       ms: durationMs(freshFor),
       override,
     })),
+    heuristicFreshness: settings.heuristicFreshness === true,
     staleWhileRevalidateMs: durationMs(settings.staleWhileRevalidate),
     staleIfErrorMs: durationMs(settings.staleIfError),
     // A filter that pauses for `clientIdleTimeout` fails the request.

@@ -161,7 +161,7 @@ test('a waiter gets only its own variant, and the waiters for another one share 
 test('a response that is stale on arrival is not shared', async (t) => {
   const site = new Site({ cache: { lockTimeout: '1m' } })
   const [, waiter] = [site.send('/a'), site.send('/a')]
-  site.member().receives(headOf(['Cache-Control: no-cache', 'ETag: "1"', chunked]) + chunk('own'))
+  site.member().receives(headOf(['Cache-Control: public, no-cache', 'ETag: "1"', chunked]) + chunk('own'))
   await until('the waiter is forwarded', () => site.forwarded === 2)
   t.is(waiter.sent, '')
 })

@@ -30,6 +30,7 @@ export class DiskSite {
   log = ''
   configurationName = 'haechi.json'
   /** Of the next start. */
+  main = join(import.meta.dirname, '../../../cli/main.ts')
   descriptorLimit: number | undefined
   readonly #member = createServer((incoming, response) => this.#respond(incoming, response)).listen(0, '127.0.0.1')
   #child: ChildProcess | undefined
@@ -78,10 +79,16 @@ export class DiskSite {
   }
 
   async start(state = 'ready'): Promise<void> {
-    const main = join(import.meta.dirname, '../../../cli/main.ts')
     const options = ['--workers', '2', '--metrics', `${address}:${metricsPort}`]
     const from = this.log.length
-    const command = [process.execPath, main, 'run', '--config', join(this.folder, this.configurationName), ...options]
+    const command = [
+      process.execPath,
+      this.main,
+      'run',
+      '--config',
+      join(this.folder, this.configurationName),
+      ...options,
+    ]
     if (this.descriptorLimit !== undefined) command.unshift('prlimit', `--nofile=${this.descriptorLimit}`)
     this.#child = spawn(command[0]!, command.slice(1))
     for (const stream of [this.#child.stdout!, this.#child.stderr!]) stream.on('data', (data) => (this.log += data))

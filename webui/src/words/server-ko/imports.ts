@@ -88,7 +88,8 @@ export const imports: Translation<typeof importsMessages> = {
   geoResponds403: '거부된 국가는 403을 받습니다',
   banned: '한도를 넘은 클라이언트는 `ban.banTime` 동안 리스너 전체에서 차단됩니다',
   notCached: '변환할 수 없으므로 해당 응답은 캐시하지 않습니다',
-  cacheFollowsMembers: '응답의 유효 기간은 상한 없이 멤버의 헤더가 결정합니다. `cache.ttl`을 참고하십시오',
+  cacheFollowsMembers:
+    '응답의 유효 기간은 상한 없이 멤버의 헤더가 결정합니다. 유효 기간이 없는 응답에는 `cache.ttl`을 설정하십시오',
   cacheOnDisk:
     '모든 영역이 기본 디렉터리의 디스크 캐시 하나를 함께 사용하며, `max_size`가 없는 영역은 10 GiB로 계산합니다. `cacheStore.disk`를 참고하십시오',
   cacheRules:

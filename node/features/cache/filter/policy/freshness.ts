@@ -13,6 +13,8 @@ export interface TtlRule {
 
 export interface FreshnessRules {
   readonly ttl: readonly TtlRule[]
+  /** A response that is not `public` may get its lifetime from Last-Modified too. */
+  readonly heuristicFreshness: boolean
   readonly staleWhileRevalidateMs: number
   readonly staleIfErrorMs: number
 }
@@ -43,19 +45,10 @@ export function isServerFailure(status: number): boolean {
 /** @returns undefined: the response is not stored */
 export function lifetimeOf(response: Received, rules: FreshnessRules): Lifetime | undefined {
   const { status, fields, responseMs } = response
-  const targeted = parseTargeted(valueOf(fields, 'cdn-cache-control') ?? '')
-  const directives = targeted ?? parseCacheControl(valueOf(fields, 'cache-control') ?? '')
-  if (!mayStore(response, directives)) return undefined
+  const basis = basisOf(status, fields, rules, response.wallMs)
+  if (basis === undefined || !mayStore(response, basis.directives)) return undefined
 
-  const dateMs = dateOf(fields, 'date') || response.wallMs
-  const expires = targeted === undefined && valueOf(fields, 'expires') !== undefined
-  const explicitMs =
-    deltaMs(directives.get('s-maxage') ?? directives.get('max-age')) ??
-    (expires ? Math.max(0, dateOf(fields, 'expires') - dateMs || 0) : undefined)
-  const rule = rules.ttl.find(({ statuses }) => statuses.some(([from, to]) => status >= from && status <= to))
-  const ruleMs = explicitMs === undefined || rule?.override === true ? rule?.ms : undefined
-  const isImplied = ruleMs === undefined && explicitMs === undefined
-  if (ruleMs === 0 || (isImplied && !heuristicStatuses.has(status) && !directives.has('public'))) return undefined
+  const { directives, dateMs, explicitMs, ruleMs } = basis
   const heuristicMs = Math.min(maxHeuristicMs, Math.max(0, dateMs - dateOf(fields, 'last-modified') || 0) / 10)
   const freshMs = directives.has('no-cache') ? 0 : (ruleMs ?? explicitMs ?? heuristicMs)
 
@@ -72,6 +65,46 @@ export function lifetimeOf(response: Received, rules: FreshnessRules): Lifetime 
   const hasValidator = fields.some(({ name }) => name === 'etag' || name === 'last-modified')
   if (!hasValidator && Math.max(revalidateUntil, errorUntil) <= responseMs) return undefined
   return { born, freshUntil, revalidateUntil, errorUntil }
+}
+
+/** What the lifetime of a response follows from. With neither `explicitMs` nor `ruleMs`, it is heuristic. */
+interface Basis {
+  readonly directives: Directives
+  readonly dateMs: number
+  /** From the member. */
+  readonly explicitMs: number | undefined
+  /** From the `ttl` rule that applies. */
+  readonly ruleMs: number | undefined
+}
+
+/**
+ * A response without a lifetime may be one user's: the cache cannot see a login by cookie or by signed URL. It is not
+ * even stored for revalidation, because another user's request can get a 304 for its date.
+ * @returns undefined: neither the member nor the operator allows the response to be shared
+ */
+function basisOf(
+  status: number,
+  fields: readonly FieldLine[],
+  rules: FreshnessRules,
+  wallMs: number,
+): Basis | undefined {
+  const targeted = parseTargeted(valueOf(fields, 'cdn-cache-control') ?? '')
+  const directives = targeted ?? parseCacheControl(valueOf(fields, 'cache-control') ?? '')
+  const dateMs = dateOf(fields, 'date') || wallMs
+  const expires = targeted === undefined && valueOf(fields, 'expires') !== undefined
+  const explicitMs =
+    deltaMs(directives.get('s-maxage') ?? directives.get('max-age')) ??
+    (expires ? Math.max(0, dateOf(fields, 'expires') - dateMs || 0) : undefined)
+  const rule = rules.ttl.find(({ statuses }) => statuses.some(([from, to]) => status >= from && status <= to))
+  const ruleMs = explicitMs === undefined || rule?.override === true ? rule?.ms : undefined
+  const mayGuess = directives.has('public') || (rules.heuristicFreshness && heuristicStatuses.has(status))
+  if (ruleMs === 0 || ((ruleMs ?? explicitMs) === undefined && !mayGuess)) return undefined
+  return { directives, dateMs, explicitMs, ruleMs }
+}
+
+/** Whether the member or the operator gives a response a lifetime, or allows a heuristic one. */
+export function hasLifetime(status: number, fields: readonly FieldLine[], rules: FreshnessRules): boolean {
+  return basisOf(status, fields, rules, 0) !== undefined
 }
 
 function mayStore({ status, fields, authenticated }: Received, directives: Directives): boolean {

@@ -54,8 +54,10 @@ export const Field = {
   arrivals: 28,
   /** `Control.invalidations` when the entry was last known to be current. */
   invalidations: 29,
+  /** In the disk's index. 1: the entry is known to have a lifetime under the current rules. */
+  hasLifetime: 30,
 } as const
-const sharesAt = 30
+const sharesAt = 31
 
 export class Entries {
   readonly blocks: Blocks
