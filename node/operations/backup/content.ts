@@ -100,7 +100,7 @@ export async function contentOf(
     users: state.users,
     grants: state.grants,
     secondFactors,
-    provider: providerOf(state, sealer),
+    provider: providerOf(state, sealer, unreadable),
     cookieSecrets,
     managers: Array.from(state.managers, ([path, manager]) => ({ path, manager })),
   }
@@ -112,9 +112,11 @@ export async function contentOf(
   return { bytes: await promisify(gzip)(plain), unreadable }
 }
 
-function providerOf({ provider }: ClusterState, sealer: Sealer): object | null {
+function providerOf({ provider }: ClusterState, sealer: Sealer, unreadable: string[]): object | null {
   if (provider === undefined) return null
-  const secret = provider.sealedSecret.length === 0 ? undefined : sealer.open('provider-secret', provider.sealedSecret)
+  const { sealedSecret } = provider
+  const secret = sealedSecret.length === 0 ? sealedSecret : sealer.open('provider-secret', sealedSecret)
+  if (secret === undefined) unreadable.push('the client secret of the identity provider')
   return { settings: provider.settings, secret: Buffer.from(secret ?? []).toString('base64') }
 }
 

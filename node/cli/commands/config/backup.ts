@@ -1,8 +1,9 @@
 /** `haechi backup` and `haechi restore`: the whole cluster as one encrypted file, and back. */
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
-import { basename, dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import type { Command } from 'commander'
 import type { Change, RestoreView } from '../../../api/contract/types.ts'
+import { expiredFiles, incompleteNameOf } from '../../../operations/backup/retention.ts'
 import { changeLines } from './config.ts'
 import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { bytes, confirmationRequired, exit, Failure, localTime, printable, type Terminal } from '../../core/terminal.ts'
@@ -58,10 +59,11 @@ export function addBackupCommands(program: Command, context: CommandContext): vo
       const data = Buffer.concat(pieces)
       const given = /filename="([\w.-]+)"/.exec(headers['content-disposition'] ?? '')?.[1]
       if (given === undefined) throw new Failure('the node did not return a backup')
-      const file = isDirectory ? join(target, given) : target
-      store(file, data)
-      const removed = options.keep === undefined ? [] : removeOldest(target, given, options.keep)
       const leftOut = String(headers['x-haechi-left-out'] ?? '')
+      const file = isDirectory ? join(target, leftOut === '' ? given : incompleteNameOf(given)) : target
+      store(file, data)
+      // An incomplete backup must not displace complete ones.
+      const removed = options.keep === undefined || leftOut !== '' ? [] : removeOldest(target, given, options.keep)
       context.print(
         command,
         { file, bytes: data.length, removed, leftOut },
@@ -195,12 +197,9 @@ function store(file: string, data: Buffer): void {
 /** Names begin with the cluster and sort by time. */
 function removeOldest(directory: string, newest: string, keep: number): string[] {
   const cluster = newest.split('-').slice(0, 2).join('-')
-  const all = readdirSync(directory)
-    .filter((name) => name.startsWith(`${cluster}-`) && /^haechi-[\da-f]+-[\dT-]+Z\.backup$/.test(name))
-    .toSorted()
-  const old = all.slice(0, Math.max(0, all.length - keep))
+  const old = expiredFiles(readdirSync(directory).toSorted(), `${cluster}-`, newest, keep)
   for (const name of old) rmSync(join(directory, name), { force: true })
-  return old.map((name) => basename(name))
+  return old
 }
 
 async function newPassphrase(options: PassphraseOptions, terminal: Terminal): Promise<string> {

@@ -1,7 +1,8 @@
 /** When backups run, and which files retention deletes. */
 import test from 'ava'
+import { expiredFiles } from '../../../operations/backup/retention.ts'
 import { nextAttempt, noRun, type Run, timeAfter } from './runs.ts'
-import { expiredFiles, prefixOf } from './store.ts'
+import { prefixOf } from './store.ts'
 
 const at = (dayAndTime: string): number => Date.parse(`2026-11-${dayAndTime}Z`)
 const done: Run = {

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { causeOf, coded, MessageError } from '../../../../messages/message.ts'
 import type { Reason } from '../../../../messages/reason.ts'
 import { fileSuffix, makeBackup } from '../../../operations/backup/make.ts'
+import { expiredFiles, incompleteNameOf } from '../../../operations/backup/retention.ts'
 import { version } from '../../../operations/support/version.ts'
 import type { ClusterServiceContext } from '../../../services/context.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
@@ -11,7 +12,7 @@ import type { Schedule } from '../schema.ts'
 import type { Run } from './runs.ts'
 import { s3Store } from './s3.ts'
 import { sftpStore } from './sftp.ts'
-import { expiredFiles, prefixOf, type Store } from './store.ts'
+import { prefixOf, type Store } from './store.ts'
 
 const limitMinutes: number = 15
 
@@ -28,12 +29,13 @@ export async function transfer(
   const { cluster, sealer, nodeId: node } = context
   const expired = AbortSignal.timeout(limitMinutes * 60_000)
   const prefix = prefixOf(cluster.state().clusterId, schedule.name)
-  const file = prefix + fileSuffix(run.startEpochMs)
   let stored: Run['last'] = null
   try {
     const store = storeOf(context, schedule, AbortSignal.any([cancelled, expired]))
     const source = { state: cluster.state(), sealer, directory: cluster.directory, version }
     const made = await makeBackup(source, openSecret(context, schedule.passphrase, 'backup-passphrase'))
+    const name = prefix + fileSuffix(run.startEpochMs)
+    const file = made.unreadable.length === 0 ? name : incompleteNameOf(name)
     // An earlier attempt may have stored the file. An account that may not list uploads it again.
     const exists = run.attempts > 1 && (await store.list(prefix).catch((): string[] => [])).includes(file)
     if (!exists) {
