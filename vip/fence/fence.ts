@@ -83,6 +83,8 @@ interface Prepared {
   readonly timeouts: readonly number[]
 }
 
+type Socket = Pick<Netlink, 'send' | 'receive' | 'receiveUntil' | 'close'>
+
 export interface FenceOptions {
   readonly table?: string
   /** Returns the current time in milliseconds, on the clock that lease deadlines refer to. */
@@ -95,10 +97,12 @@ export interface FenceOptions {
   readonly asWithoutOwners?: boolean
   /** For tests: addresses a nonexistent subsystem, so that the kernel responds as if it had no nftables. */
   readonly asWithoutNftables?: boolean
+  /** For tests: takes the place of the kernel. The tables are then not monitored. */
+  readonly socket?: Socket
 }
 
 export class Fence {
-  readonly #netlink = new Netlink(NETLINK_NETFILTER)
+  readonly #netlink: Socket
   readonly #table: string
   readonly #clock: () => number
   readonly #leaseMap: LeaseMap | undefined
@@ -134,6 +138,7 @@ export class Fence {
 
   /** @throws SyscallError if the netfilter socket cannot be opened */
   constructor(options: FenceOptions) {
+    this.#netlink = options.socket ?? new Netlink(NETLINK_NETFILTER)
     this.#table = options.table ?? defaultTable
     this.#clock = options.clock
     this.#leaseMap = options.leaseMap
@@ -409,7 +414,7 @@ export class Fence {
   #startMonitor(): string {
     this.#stopMonitor()
     try {
-      this.#monitor = new TableMonitor(this.#table, this.#netlink)
+      if (this.#netlink instanceof Netlink) this.#monitor = new TableMonitor(this.#table, this.#netlink)
       return ''
     } catch (error) {
       if (!(error instanceof SyscallError)) throw error
