@@ -27,7 +27,7 @@ interface Share {
   readonly untilMs: number
 }
 
-const usage = `usage: npm run sim -- --seeds A..B | --seed N [--trace] | --minutes M | --mutants [NAME]   [--jobs N] [--json]`
+const usage = `usage: npm run sim -- --seeds A..B | --seed N [--trace] | --minutes M | --mutants [NAME|PATH]   [--jobs N] [--json]`
 
 function empty(): Totals {
   return {
@@ -174,19 +174,18 @@ async function main(): Promise<number> {
 }
 
 async function mutants(pattern: string, jobs: number): Promise<number> {
-  const { faultsIn, readMutants, seedLimit, tryMutants } = await import('./mutants.ts')
+  const { faultsIn, readMutants, tryMutants } = await import('./mutants.ts')
   const faults = faultsIn(readMutants())
   if (faults.length > 0) {
     console.error(faults.join('\n'))
     return 2
   }
-  const results = await tryMutants(pattern, jobs, ({ name, seeds, how }) => {
-    console.log(
-      `${seeds === undefined ? 'NOT CAUGHT' : `caught in ${String(seeds).padStart(4)} seeds`}  ${name}${how === '' ? '' : `: ${how.slice(0, 160)}`}`,
-    )
+  const chosen = readMutants().filter(({ name, file }) => name.includes(pattern) || file.startsWith(pattern))
+  const verdicts = await tryMutants(chosen, jobs, ({ name, isCaught, how }) => {
+    console.log(`${isCaught ? 'caught    ' : 'NOT CAUGHT'}  ${name}${how === '' ? '' : `: ${how.slice(0, 200)}`}`)
   })
-  const missed = results.filter(({ seeds }) => seeds === undefined).length
-  console.log(`${results.length - missed} of ${results.length} mutants caught within ${seedLimit} seeds each`)
+  const missed = verdicts.filter(({ isCaught }) => !isCaught).length
+  console.log(`${verdicts.length - missed} of ${verdicts.length} mutants caught`)
   return missed === 0 ? 0 : 1
 }
 

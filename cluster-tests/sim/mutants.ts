@@ -1,29 +1,33 @@
 /**
- * `npm run sim -- --mutants`: breaks the code on purpose, in one way at a time (`mutants.yaml`), and sees to it that
- * the simulator notices, within `seedLimit` seeds. Works on copies; the tree is not touched.
+ * `npm run sim -- --mutants`: breaks the code on purpose, in one way at a time (`mutants.yaml`), and checks that the
+ * mutant's tests fail, or else the simulator within `seedLimit` seeds. Files are changed only as they are loaded.
  */
 import { spawn } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parse } from 'yaml'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-/** Every mutant must be caught within this many seeds. */
-export const seedLimit = 2000
+/** A mutant without tests must be caught within this many seeds. */
+const seedLimit = 2000
 /** Seconds of processor time; 2,000 seeds take 15 to 40. */
 const cpuLimitS = 300
 
-export interface Mutant {
-  /** What is broken. */
-  readonly name: string
+export interface Edit {
   readonly file: string
   /** Occurs once in the file. */
   readonly find: string
   readonly replace: string
+}
+
+export interface Mutant extends Edit {
+  /** What is broken. */
+  readonly name: string
+  /** The test files that catch it. Absent: the simulator does. */
+  readonly tests?: readonly string[]
   /** More places, where one is not enough. */
-  readonly also?: readonly { readonly file: string; readonly find: string; readonly replace: string }[]
+  readonly also?: readonly Edit[]
 }
 
 export function readMutants(): Mutant[] {
@@ -41,78 +45,71 @@ export function faultsIn(mutants: readonly Mutant[]): string[] {
   )
 }
 
-export interface Caught {
+export interface Verdict {
   readonly name: string
-  /** How many seeds it took to catch the mutant; undefined if it survived. */
-  readonly seeds: number | undefined
-  /** The first line of the failure. */
+  readonly isCaught: boolean
+  /** The failure, or why the run gave no result. */
   readonly how: string
 }
 
-async function tryMutant({ name, also = [], ...first }: Mutant): Promise<Caught> {
-  const copy = mkdtempSync(join(tmpdir(), 'haechi-mutant-'))
-  try {
-    for (const part of [
-      'messages',
-      'consensus',
-      'cluster-tests/sim',
-      'cluster-tests/history',
-      'vip/machine.ts',
-      'package.json',
-    ])
-      cpSync(join(root, part), join(copy, part), { recursive: true })
-    symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
-    for (const { file, find, replace } of [first, ...also]) {
-      const path = join(copy, file)
-      writeFileSync(
-        path,
-        readFileSync(path, 'utf8').replace(find, () => replace),
-      )
-    }
-    const output = await new Promise<string>((resolve) => {
-      // An endless loop also counts as caught. Limit CPU time rather than wall time, because the machine may be busy.
-      const child = spawn(
-        'prlimit',
-        [
-          `--cpu=${cpuLimitS}`,
-          process.execPath,
-          join(copy, 'cluster-tests/sim/main.ts'),
-          '--seeds',
-          `1..${seedLimit}`,
-          '--jobs',
-          '1',
-          '--json',
-        ],
-        { stdio: ['ignore', 'pipe', 'pipe'] },
-      )
-      let text = ''
-      child.stdout.on('data', (data: Buffer) => (text += data.toString()))
-      child.stderr.on('data', (data: Buffer) => (text += data.toString()))
-      child.on('error', (error) => resolve(error.message))
-      child.on('close', () => resolve(text))
-    })
-    const line = output.split('\n').findLast((text) => text.startsWith('{'))
-    const { failed, error } = (line === undefined ? {} : JSON.parse(line)) as { failed?: number; error?: string }
-    if (failed !== undefined) return { name, seeds: failed, how: error ?? '' }
-    return line === undefined
-      ? { name, seeds: undefined, how: output.slice(0, 300) }
-      : { name, seeds: undefined, how: '' }
-  } finally {
-    rmSync(copy, { recursive: true, force: true })
+/** The output of a script whose modules have the mutant's edits. */
+function outputWith(
+  { file, find, replace, also = [] }: Mutant,
+  script: string,
+  args: readonly string[],
+): Promise<string> {
+  const env = {
+    ...process.env,
+    HAECHI_MUTANT: JSON.stringify([{ file, find, replace }, ...also]),
+    NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${new URL('mutate.ts', import.meta.url).href}`,
   }
+  return new Promise((resolve) => {
+    // A mutant may loop forever. Limit CPU time rather than wall time, because the machine may be busy.
+    const child = spawn('prlimit', [`--cpu=${cpuLimitS}`, process.execPath, script, ...args], {
+      cwd: root,
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
+    let text = ''
+    child.stdout.on('data', (data: Buffer) => (text += data.toString()))
+    child.stderr.on('data', (data: Buffer) => (text += data.toString()))
+    child.on('error', (error) => resolve(error.message))
+    child.on('close', () => resolve(text))
+  })
 }
 
-/** Tries those whose name contains `pattern`, `jobs` at a time; reports each. */
-export async function tryMutants(pattern: string, jobs: number, report: (caught: Caught) => void): Promise<Caught[]> {
-  const queue = readMutants().filter(({ name }) => name.includes(pattern))
-  const results: Caught[] = []
-  const worker = async () => {
+/** Only a failed test counts. A file that does not load says nothing about its tests. */
+async function tryTests(mutant: Mutant, tests: readonly string[]): Promise<Verdict> {
+  const output = await outputWith(mutant, 'cluster-tests/run-tests.ts', tests)
+  const failure = /^not ok +(\S+ › .*)/m.exec(output)?.[1]
+  return { name: mutant.name, isCaught: failure !== undefined, how: failure ?? /^not ok.*/ms.exec(output)?.[0] ?? '' }
+}
+
+async function trySimulator(mutant: Mutant): Promise<Verdict> {
+  const { name } = mutant
+  const args = ['--seeds', `1..${seedLimit}`, '--jobs', '1', '--json']
+  const output = await outputWith(mutant, 'cluster-tests/sim/main.ts', args)
+  const line = output.split('\n').findLast((text) => text.startsWith('{'))
+  if (line === undefined) return { name, isCaught: false, how: output }
+  const { failed, error = '' } = JSON.parse(line) as { failed?: number; error?: string }
+  return { name, isCaught: failed !== undefined, how: failed === undefined ? '' : `seed ${failed}: ${error}` }
+}
+
+/** Tries the mutants, `jobs` at a time, and reports each. */
+export async function tryMutants(
+  mutants: readonly Mutant[],
+  jobs: number,
+  report: (verdict: Verdict) => void,
+): Promise<Verdict[]> {
+  const queue = [...mutants]
+  const verdicts: Verdict[] = []
+  const worker = async (): Promise<void> => {
     for (let mutant = queue.shift(); mutant !== undefined; mutant = queue.shift()) {
-      const caught = await tryMutant(mutant)
-      results.push(caught)
-      report(caught)
+      const verdict = await (mutant.tests === undefined ? trySimulator(mutant) : tryTests(mutant, mutant.tests))
+      verdicts.push(verdict)
+      report(verdict)
     }
   }
   await Promise.all(Array.from({ length: jobs }, worker))
-  return results
+  return verdicts
 }

@@ -1,4 +1,6 @@
-# Deliberate breakages, each of which the simulator must notice. `find` occurs once in `file`; `also` has further places.
+# Deliberate bugs (docs/testing.md). `find` occurs once in `file`; `also` has further places.
+
+# Consensus and the lease. The simulator catches these.
 - name: a voter votes twice in a term
   file: consensus/core/raft.ts
   find: "      (this.#isLogRestored &&\n        this.#vote === '' &&\n        this.#leader === '' &&\n"
@@ -279,3 +281,198 @@
   file: consensus/driver/dynamic-quorum.ts
   find: "    if (raft.membership.voters.length === 2 && (await this.#anchorPeer())) return\n"
   replace: ""
+
+# The fence
+- name: the fence's margin is added instead of subtracted
+  file: vip/fence/fence.ts
+  find: "Math.floor(untilMs - before) - marginMs"
+  replace: "Math.floor(untilMs - before) + marginMs"
+  tests: [vip/fence/fence.test.ts]
+- name: a late commit of the lease counts
+  file: vip/fence/fence.ts
+  find: "      if (this.#clock() - before > marginMs) continue\n"
+  replace: ""
+  tests: [vip/fence/fence.test.ts]
+- name: a rebuild of the fence has no margin
+  file: vip/fence/fence.ts
+  find: "beforeMs) - rebuildMarginMs"
+  replace: "beforeMs)"
+  tests: [vip/fence/fence.test.ts]
+
+# Authorization
+- name: any right grants every right
+  file: node/changes/authorization/grant-scope.ts
+  find: "rights.includes(right))\n  const sites"
+  replace: "rights.length > 0)\n  const sites"
+  tests: [node/changes/authorization/grants.test.ts]
+- name: a refused change is remembered as allowed
+  file: node/changes/authorization/authorize.ts
+  find: "if (denial === undefined) allowedAfter.set"
+  replace: "allowedAfter.set"
+  tests: [node/changes/authorization/authorize.test.ts]
+- name: a grant covers a pool that another site uses too
+  file: node/changes/authorization/grant-scope.ts
+  find: ".isSubsetOf(sites)"
+  replace: ".size > 0"
+  tests: [node/changes/authorization/grants.test.ts]
+- name: disabling an object is not checked like removing it
+  file: node/changes/authorization/authorize.ts
+  find: "(was === before && now === after ? undefined : protectedChange(was, now))"
+  replace: "undefined"
+  tests: [node/changes/authorization/authorize.test.ts]
+- name: any right admits to a route that names another
+  file: node/api/auth/guard.ts
+  find: "rights.includes(right)"
+  replace: "rights.length > 0"
+  tests: [node/api/auth/guard.test.ts]
+- name: a token has its owner's role
+  file: node/api/auth/guard.ts
+  find: "role: known.token.role"
+  replace: "role: known.owner.role"
+  tests: [node/api/auth/guard.test.ts]
+
+# Sessions and tokens
+- name: a session outlives a change of password
+  file: node/api/auth/signed-session.ts
+  find: " || user.generation !== session.generation"
+  replace: ""
+  tests: [node/api/auth/signed-session.test.ts]
+- name: a CSRF token fits every session
+  file: node/api/auth/signed-session.ts
+  find: "`csrf ${session.id}`"
+  replace: "'csrf'"
+  tests: [node/api/auth/signed-session.test.ts]
+- name: a pass works from any address
+  file: node/api/auth/signed-session.ts
+  find: "payload?.['address'] !== address"
+  replace: "payload === undefined"
+  tests: [node/api/auth/signed-session.test.ts]
+- name: a second-factor code works twice without a quorum
+  file: node/api/auth/second-factors.ts
+  find: "if (step <= Math.max("
+  replace: "if (step < Math.max("
+  tests: [node/api/auth/second-factors.test.ts]
+- name: only the start of a persistence cookie is compared
+  file: node/traffic/proxy/pool/persistence.ts
+  find: "at < cookieValueLength; at++"
+  replace: "at < cookieValueLength - 1; at++"
+  tests: [node/traffic/proxy/pool/inserted-cookie.test.ts]
+
+# HTTP framing
+- name: any byte is accepted after a chunk's CR
+  file: node/traffic/proxy/http1/chunked.ts
+  find: "        case State.dataLf:\n          if (byte !== LF) return -1\n"
+  replace: "        case State.dataLf:\n"
+  tests: [node/traffic/proxy/http1/chunked.test.ts]
+- name: any byte is accepted after the CR of a chunk's size
+  file: node/traffic/proxy/http1/chunked.ts
+  find: "        case State.sizeLf:\n          if (byte !== LF) return -1\n"
+  replace: "        case State.sizeLf:\n"
+  tests: [node/traffic/proxy/http1/chunked.test.ts]
+- name: a second Content-Length is accepted after a length of 0
+  file: node/traffic/proxy/http/message/head.ts
+  find: "if (this.contentLength >= 0) return Fault.badContentLength"
+  replace: "if (this.contentLength > 0) return Fault.badContentLength"
+  tests: [node/traffic/proxy/http/message/framing.test.ts]
+- name: a member connection is reused after surplus bytes
+  file: node/traffic/proxy/http1/member-stream.ts
+  find: "    if (end > to) this.#keeps = false\n"
+  replace: ""
+  tests: [node/traffic/proxy/http1/reuse-rules.test.ts]
+- name: HTTP/2 trailers may cut a body short
+  file: node/traffic/proxy/http2/stream.ts
+  find: " || !last || this.#remaining > 0)"
+  replace: " || !last)"
+  tests: [node/traffic/proxy/http2/frame-rules.test.ts]
+
+# The cache
+- name: the cache key lacks the scheme
+  file: node/features/cache/filter/policy/key.ts
+  find: "client.secure ? 1 : 0"
+  replace: "0"
+  tests: [node/features/cache/filter/policy/key.test.ts]
+- name: the cache key lacks the port's high byte
+  file: node/features/cache/filter/policy/key.ts
+  find: "    key[at++] = client.port >> 8\n"
+  replace: ""
+  tests: [node/features/cache/filter/policy/key.test.ts]
+- name: a truncated cache key is used
+  file: node/features/cache/filter/policy/key.ts
+  find: "    return at <= limit\n"
+  replace: "    return true\n"
+  tests: [node/features/cache/filter/policy/key.test.ts]
+- name: a response with Set-Cookie is stored
+  file: node/features/cache/filter/policy/freshness.ts
+  find: "name === 'set-cookie'"
+  replace: "name === 'set-cookie2'"
+  tests: [node/features/cache/filter/policy/storing.test.ts]
+- name: a response that varies by everything is stored
+  file: node/features/cache/filter/fill.ts
+  find: "varied.has('*') || "
+  replace: ""
+  tests: [node/features/cache/service/sharing.test.ts]
+
+# The WAF's screen
+- name: the screen passes a multipart body
+  file: node/features/waf/service/screen/request.ts
+  find: "    if (type.startsWith('multipart/')) giveUp()\n"
+  replace: ""
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen takes a pattern's limit for a miss
+  file: node/features/waf/service/screen/operators.ts
+  find: "if (groups === undefined) return undefined"
+  replace: "if (groups === undefined) return false"
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen keeps the variables of phase 1
+  file: node/features/waf/service/screen/screen.ts
+  find: "      state.reads = []\n"
+  replace: ""
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen requires the bytes of an optional part
+  file: node/features/waf/service/screen/required-bytes.ts
+  find: "pattern.min === 0 ? [] : setsOf(pattern.part)"
+  replace: "setsOf(pattern.part)"
+  tests: [node/features/waf/service/screen/transformations.test.ts]
+
+# Placement
+- name: a group moves before the advantage has lasted
+  file: node/cluster/failover/damping.ts
+  find: "Math.max(holdMs[fault.kind], mayFollow ? skewMs : 0)"
+  replace: "holdMs[fault.kind]"
+  tests: [node/cluster/failover/move-rules.test.ts]
+- name: a preferred node takes over although it is worse
+  file: node/cluster/failover/hand-over-policy.ts
+  find: "if (!this.#eligible().includes(to))"
+  replace: "if (to === '')"
+  tests: [node/cluster/failover/hand-over-policy.test.ts]
+- name: a placement from an earlier term is followed
+  file: node/cluster/failover/groups.ts
+  find: " || term < this.#term || "
+  replace: " || "
+  tests: [node/cluster/failover/group-claims.test.ts]
+
+# Backups
+- name: an incomplete backup deletes complete ones
+  file: node/features/backups/service/transfer.ts
+  find: "if (made.unreadable.length > 0)\n"
+  replace: "if (made.unreadable.length > 1)\n"
+  tests: [node/features/backups/service/transfer.test.ts]
+- name: an incomplete backup counts as one of those to keep
+  file: node/operations/backup/retention.ts
+  find: "name.endsWith('Z.backup')"
+  replace: "name.endsWith('.backup')"
+  tests: [node/features/backups/service/transfer.test.ts]
+- name: an incomplete backup by the command line deletes complete ones
+  file: node/cli/commands/config/backup.ts
+  find: " || leftOut !== '' ? []"
+  replace: " ? []"
+  tests: [node/cli/commands/config/backup.test.ts]
+- name: a backup's header is not authenticated
+  file: node/operations/backup/envelope.ts
+  find: "  cipher.setAAD(line)\n"
+  replace: ""
+  also:
+    - file: node/operations/backup/envelope.ts
+      find: "  decipher.setAAD(bytes.subarray(0, end))\n"
+      replace: ""
+  tests: [node/operations/backup/integrity.test.ts]
