@@ -1,5 +1,5 @@
 /** Parses JSON bodies. `JSON.parse` cannot be interrupted, so large bodies need care. */
-import type { FastifyInstance } from 'fastify'
+import type { FastifyBodyParser, FastifyInstance } from 'fastify'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { messageAt, MessageError, type Message } from '../../../messages/message.ts'
 import { parseSharing } from '../../config/parts.ts'
@@ -7,6 +7,8 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { decodeText } from '../../config/values/text.ts'
 import { findExcess } from '../../config/yaml/yaml-limits.ts'
 import { inSlices } from '../../base/slices/slices.ts'
+
+type Parser = Exclude<FastifyBodyParser<string>, (...args: never[]) => Promise<unknown>>
 
 const maxInlineBytes = 256 * 1024
 /** A body with more new text must be within the limits of YAML input. */
@@ -19,7 +21,8 @@ const malformed = (message: Message): Error => Object.assign(new MessageError(me
 /** @param active the active document; a body that repeats its parts shares them */
 export function addJsonParser(app: FastifyInstance, active: () => ConfigurationDocument): void {
   app.removeContentTypeParser(['text/plain', 'application/json'])
-  const parseJson = app.getDefaultJsonParser('error', 'error')
+  // Its type also allows a parser that returns a promise, but this one only calls `done`.
+  const parseJson = app.getDefaultJsonParser('error', 'error') as (...args: Parameters<Parser>) => void
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, bytes: Buffer, done) => {
     const body = decodeText(bytes)
     if (!body.ok)
@@ -39,6 +42,6 @@ export function addJsonParser(app: FastifyInstance, active: () => ConfigurationD
     // Clients name a content type for a DELETE too; an empty body is no body.
     if (text === '') done(null, undefined)
     else if (bytes.length <= maxInlineBytes) parseJson(request, text, done)
-    else void parseLarge()
+    else parseLarge().catch(done)
   })
 }
