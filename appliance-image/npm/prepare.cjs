@@ -13,11 +13,14 @@ function isThisClone(directory) {
 
 function build(args) {
   require('./manifest.cjs').restore()
-  bootstrap.install().then(function () {
-    bootstrap.buildConsole()
-    bootstrap.buildClient()
-    bootstrap.run('appliance-image/npm/build.ts', args)
-  })
+  bootstrap
+    .install()
+    .then(function () {
+      bootstrap.buildConsole()
+      bootstrap.buildClient()
+      bootstrap.run('appliance-image/npm/build.ts', args)
+    })
+    .catch(bootstrap.fail)
 }
 
 var globalInstallation = path.join(env.npm_config_global_prefix || '', 'lib', 'node_modules', 'haechi')

@@ -417,7 +417,9 @@ async function main(): Promise<number> {
       return log('interrupted: ending after this drill')
     }
     log('interrupted: mending')
-    mend().finally(() => process.exit(130))
+    mend()
+      .catch((error: Error) => log(`the lab could not be repaired: ${error.message}`))
+      .finally(() => process.exit(130))
   }
   process.on('SIGINT', interrupted)
   process.on('SIGTERM', interrupted)

@@ -1,7 +1,7 @@
 /** Runs HAProxy and the import of the same file side by side, with the same members. */
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { createServer, request, type OutgoingHttpHeaders } from 'node:http'
+import { createServer, request, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http'
 import type { AddressInfo, ListenOptions } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -37,33 +37,24 @@ async function startMember(
   return (server.address() as AddressInfo).port
 }
 
-function ask(port: number, probe: Probe): Promise<object> {
-  return new Promise((resolve) => {
-    request({ host: '127.0.0.1', port, agent: false, ...probe }, async (response) => {
-      const body = await text(response)
-      const {
-        statusCode: status,
-        headers: { location },
-      } = response
-      if (!body.startsWith('{'))
-        resolve({
-          status,
-          location,
-          served: response.headers['x-served'],
-          cookies: location && response.headers['set-cookie']?.filter((one) => one.includes('path=')),
-          body: status === 200 ? body : '',
-        })
-      else
-        resolve({
-          status,
-          served: response.headers['x-served'],
-          cookies: response.headers['set-cookie'],
-          ...JSON.parse(body),
-        })
-    })
-      .on('error', () => resolve({ status: 'closed' }))
+async function ask(port: number, probe: Probe): Promise<object> {
+  const response = await new Promise<IncomingMessage | undefined>((resolve) => {
+    request({ host: '127.0.0.1', port, agent: false, ...probe }, resolve)
+      .on('error', () => resolve(undefined))
       .end()
   })
+  if (response === undefined) return { status: 'closed' }
+  const body = await text(response)
+  const { statusCode: status, headers } = response
+  const { location, 'x-served': served, 'set-cookie': cookies } = headers
+  if (body.startsWith('{')) return { status, served, cookies, ...JSON.parse(body) }
+  return {
+    status,
+    location,
+    served,
+    cookies: location && cookies?.filter((one) => one.includes('path=')),
+    body: status === 200 ? body : '',
+  }
 }
 
 interface Compared {

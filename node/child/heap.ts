@@ -31,5 +31,5 @@ function trimAfterGrowth(): void {
     lowestBytes = process.memoryUsage.rss()
   }
   // It fails without glibc, and while no file descriptor is free.
-  setInterval(() => check().catch(() => undefined), trimEveryMs).unref()
+  setInterval(() => void check().catch(() => undefined), trimEveryMs).unref()
 }

@@ -284,6 +284,7 @@ async function prepare(script) {
 }
 
 exports.root = root
+exports.fail = fail
 exports.install = install
 exports.buildConsole = buildConsole
 exports.buildClient = buildClient
@@ -298,7 +299,9 @@ exports.run = run
 if (require.main === module) {
   var target = process.argv[2]
   if (!target) fail('usage: node node/cli/bootstrap.cjs SCRIPT [ARGUMENT …]')
-  prepare(target).then(function () {
-    run(target, process.argv.slice(3))
-  })
+  prepare(target)
+    .then(function () {
+      run(target, process.argv.slice(3))
+    })
+    .catch(fail)
 }

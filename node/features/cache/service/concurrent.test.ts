@@ -230,7 +230,7 @@ test('a slow follower gets a body that outgrows the limit whole, at its own spee
 
 test('a collapsed request is sent again when the cache memory is replaced', async (t) => {
   const { site, follower } = await begin()
-  site.service.stop()
+  await site.service.stop()
   await until('the follower asks again', () => site.forwarded === 2)
   site.respond([fresh], 'one,two')
   t.is(textOf(follower), 'one,two')
