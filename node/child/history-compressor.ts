@@ -1,28 +1,40 @@
-/** Compresses the long texts of the revision history on the thread pool, one at a time. */
+/** Compresses the long texts of old revisions and audit entries on the thread pool, one at a time. */
 import { promisify } from 'node:util'
 import { constants, deflateRaw } from 'node:zlib'
-import type { StoredText } from '../state/stored-text.ts'
+import type { StoredText } from '../state/codec/stored-text.ts'
 
 const deflate = promisify(deflateRaw)
+/** Finding the texts takes a pass over the history, so a burst of changes shares one. */
+const delayMs = 200
 
 export class HistoryCompressor {
-  readonly #next: () => StoredText | undefined
-  #isRunning = false
+  readonly #find: () => readonly StoredText[]
+  #lastRun: Promise<void> = Promise.resolve()
+  #isScheduled = false
 
-  /** @param next returns each uncompressed text once */
-  constructor(next: () => StoredText | undefined) {
-    this.#next = next
+  /** @param find returns the texts that are not compressed yet */
+  constructor(find: () => readonly StoredText[]) {
+    this.#find = find
   }
 
-  /** Call it after the history has changed. Never rejects: if memory is short, a text stays as it is. */
-  async run(): Promise<void> {
-    if (this.#isRunning) return
-    this.#isRunning = true
-    for (let stored = this.#next(); stored !== undefined; stored = this.#next()) {
-      const deflated = await deflate(stored.read(), { level: constants.Z_BEST_SPEED }).catch(() => undefined)
+  /** Call it after the history has changed. */
+  runSoon(): void {
+    if (this.#isScheduled) return
+    this.#isScheduled = true
+    setTimeout(() => void this.run(), delayMs).unref()
+  }
+
+  /** Resolves when the present texts are compressed. Never rejects: if memory is short, a text stays as it is. */
+  run(): Promise<void> {
+    return (this.#lastRun = this.#lastRun.then(() => this.#compress()))
+  }
+
+  async #compress(): Promise<void> {
+    this.#isScheduled = false
+    for (const text of this.#find()) {
+      const deflated = await deflate(text.read(), { level: constants.Z_BEST_SPEED }).catch(() => undefined)
       // The copy frees the rest of zlib's output buffer.
-      if (deflated !== undefined) stored.useCompressed(new Uint8Array(deflated))
+      if (deflated !== undefined) text.useCompressed(new Uint8Array(deflated))
     }
-    this.#isRunning = false
   }
 }

@@ -18,7 +18,7 @@ const entryOf = (index, body) => ({
   }),
 })
 
-test('a long replay lets the event loop turn, keeps the message order, and leads to a snapshot after a pause', async (t) => {
+test('a long replay lets the event loop turn, keeps the message order, and asks for a snapshot once it has caught up', async (t) => {
   const entries = [
     entryOf(1, { kind: 'config-apply', document: { pools } }),
     entryOf(2, { kind: 'config-apply', document: { pools: pools.slice(1) } }),
@@ -36,11 +36,10 @@ test('a long replay lets the event loop turn, keeps the message order, and leads
   replica.receive({ type: 'caught-up', index: 21 })
   replica.receive({ type: 'entries', entries: entries.slice(-1) })
   t.false(replica.caughtUp)
-  await until(() => sent.length === 3)
+  await until(() => sent.length === 2)
   t.deepEqual(revisions, [21, 22])
   t.deepEqual(sent, [
     { type: 'applied', index: 21 },
-    { type: 'applied', index: 22 },
     { type: 'applied', index: 22, wantsSnapshot: true },
   ])
 })

@@ -3,7 +3,6 @@ import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { Entry } from '../../consensus/core/types.ts'
-import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { ToChild, ToHeart } from '../base/ipc/link.ts'
 import { SnapshotFeed } from '../base/ipc/snapshot-transfer.ts'
 import type { Log } from '../observe/log.ts'
@@ -14,6 +13,7 @@ import { ClusterState } from '../state/machine/state.ts'
 import type { Outcome } from '../state/types.ts'
 import { version } from '../operations/support/version.ts'
 import { HistoryCompressor } from './history-compressor.ts'
+import { SnapshotSchedule } from './snapshot-schedule.ts'
 
 type ReplicaMessage = Extract<
   ToChild,
@@ -38,19 +38,6 @@ interface Options {
   onOutdated(): void
 }
 
-/**
- * An edit takes a few bytes of the log, but replaying it takes time for every part of the document. Beyond this many
- * parts, which is 4 revisions of the large site, the replica asks for a snapshot, so that the next start is quick.
- * A long history makes snapshots large, so they are then taken less often.
- */
-const maxReplayParts = ({ historyBytes }: ClusterState): number => Math.max(30_000, historyBytes / 256)
-/** A snapshot would delay changes, so it waits for this pause between revisions, or for this multiple of the parts. */
-const quietMs = 2000
-const maxDeferral = 8
-
-const partCount = ({ pools, listeners }: ConfigurationDocument): number =>
-  listeners.reduce((sum, { routes }) => sum + 1 + routes.length, pools.length)
-
 export class Replica {
   /** Only this class writes its public fields. */
   state = ClusterState.empty()
@@ -62,13 +49,10 @@ export class Replica {
   caughtUp = false
   readonly #options: Options
   readonly #snapshots = new SnapshotFeed()
-  readonly #compressor = new HistoryCompressor(() => this.state.takeUncompressedText())
+  readonly #compressor = new HistoryCompressor(() => this.state.uncompressedTexts)
   readonly #waitingReads = new Set<{ readonly index: number; readonly resolve: (applied: boolean) => void }>()
   readonly #pending: ReplicaMessage[] = []
-  /** The parts of all revisions since the last snapshot. */
-  #replayParts = 0
-  /** Set for `quietMs` after each new revision. */
-  #quietTimer: NodeJS.Timeout | undefined
+  readonly #schedule = new SnapshotSchedule(() => void this.#onQuiet())
   #restoring: ReturnType<typeof ClusterState.restoration> | undefined
 
   constructor(options: Options) {
@@ -97,6 +81,7 @@ export class Replica {
     switch (message.type) {
       case 'restore-begin':
         this.#restoring = ClusterState.restoration()
+        this.#schedule.begin()
         return
       case 'restore-chunk':
         return yield* this.#unlessOutdated(this.#restore(message.data))
@@ -120,25 +105,15 @@ export class Replica {
     }
   }
 
-  get #wantsSnapshot(): boolean {
-    const factor = this.#quietTimer === undefined ? 1 : maxDeferral
-    return this.caughtUp && this.#replayParts > factor * maxReplayParts(this.state)
-  }
-
   #reportApplied(): void {
-    const snapshot = this.#wantsSnapshot ? { wantsSnapshot: true } : {}
+    const snapshot = this.caughtUp && this.#schedule.isDue ? { wantsSnapshot: true } : {}
     this.#options.send({ type: 'applied', index: this.state.appliedIndex, ...snapshot })
   }
 
-  #countRevision(): void {
-    void this.#compressor.run()
-    this.#replayParts += partCount(this.state.document)
-    clearTimeout(this.#quietTimer)
-    this.#quietTimer = setTimeout(() => {
-      this.#quietTimer = undefined
-      // Otherwise the pending entries report it.
-      if (this.#wantsSnapshot && this.#pending.length === 0) this.#reportApplied()
-    }, quietMs).unref()
+  async #onQuiet(): Promise<void> {
+    await this.#compressor.run()
+    // Otherwise the pending entries report it.
+    if (this.#schedule.isDue && this.#pending.length === 0) this.#reportApplied()
   }
 
   /** Resolves with true once `index` is applied, with false after `timeoutMs`. */
@@ -181,12 +156,12 @@ export class Replica {
   *#restore(chunk: Uint8Array): Steps {
     yield
     this.#restoring?.add(chunk)
+    this.#schedule.countChunk(chunk)
   }
 
   #install(state: ClusterState): void {
-    this.#replayParts = 0
     this.state = state
-    void this.#compressor.run()
+    this.#compressor.runSoon()
     this.#options.onRestored()
     this.#options.send({ type: 'applied', index: state.appliedIndex })
     this.#options.onOutcomesLost(nodeMessages.snapshotInstalled())
@@ -197,9 +172,11 @@ export class Replica {
 
   *#apply(entry: Entry): Steps {
     yield
-    const { revision, discovery, level } = this.state
+    const { revision, discovery, level, auditTotal } = this.state
     const outcome = yield* this.state.applySteps(entry)
-    if (this.state.revision !== revision) this.#countRevision()
+    if (this.state.auditTotal !== auditTotal) this.#compressor.runSoon()
+    if (this.state.revision !== revision) this.#schedule.countRevision(this.state.documentLength)
+    if (this.state.level !== level && revision > 1) this.#schedule.countFormatChange()
     if (this.state.level !== level && this.caughtUp) this.#options.onLevel()
     if (outcome !== undefined) this.#options.onOutcome(outcome)
     if (entry.type === 'membership') this.#options.onMembership()
@@ -209,10 +186,12 @@ export class Replica {
 
   /** The content is fixed now and encoded in chunks, while further entries are applied. */
   #takeSnapshot(id: number): void {
-    this.#replayParts = 0
+    this.#schedule.begin()
     this.#options.send({ type: 'snapshot-begin', id, index: this.state.appliedIndex })
-    this.#snapshots.start(id, this.state.snapshot(), (data) =>
-      this.#options.send(data === undefined ? { type: 'snapshot-end', id } : { type: 'snapshot-chunk', id, data }),
-    )
+    this.#snapshots.start(id, this.state.snapshot(), (data) => {
+      if (data === undefined) return this.#options.send({ type: 'snapshot-end', id })
+      this.#schedule.countChunk(data)
+      this.#options.send({ type: 'snapshot-chunk', id, data })
+    })
   }
 }

@@ -4,30 +4,24 @@ import type { AuditEntry } from './types.ts'
 /** The part of the replicated state that gives access to the audit log. */
 export interface AuditReader {
   readonly auditTotal: number
-  /** Returns at most `limit` audit entries whose log index is below `before`, newest first. */
-  audit(before: number | undefined, limit: number): readonly AuditEntry[]
-}
-
-const pageSize = 1000
-
-/** The kept entries whose log index is above `after`, oldest first. */
-export function auditAfter(state: AuditReader, after: number): AuditEntry[] {
-  const fresh: AuditEntry[] = []
-  for (let page: readonly AuditEntry[] | undefined; page === undefined || page.length === pageSize;) {
-    page = state.audit(fresh.at(-1)?.index, pageSize).filter(({ index }) => index > after)
-    fresh.push(...page)
-  }
-  return fresh.toReversed()
+  /** At most `limit` entries with an index above `after`, oldest first; only those whose action matches, if given. */
+  auditSince(after: number, limit: number, actions?: RegExp): readonly AuditEntry[]
 }
 
 export class AuditFollower {
+  readonly #actions: RegExp
   #total = 0
   #newest = -1
 
+  /** @param actions those to follow. The old entries of other actions stay compressed. */
+  constructor(actions: RegExp) {
+    this.#actions = actions
+  }
+
   /** Returns the entries added since the last call, oldest first. The first call returns all that are kept. */
-  take(state: AuditReader): AuditEntry[] {
+  take(state: AuditReader): readonly AuditEntry[] {
     if (state.auditTotal === this.#total) return []
-    const fresh = auditAfter(state, this.#newest)
+    const fresh = state.auditSince(this.#newest, Infinity, this.#actions)
     this.#total = state.auditTotal
     this.#newest = fresh.at(-1)?.index ?? this.#newest
     return fresh

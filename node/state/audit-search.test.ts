@@ -1,6 +1,6 @@
 import test from 'ava'
 import fc from 'fast-check'
-import { AuditLog } from './bounded.ts'
+import { AuditLog } from './audit-log.ts'
 import { csvLine, searchAudit, type AuditFilter } from './audit-search.ts'
 import type { AuditEntry } from './types.ts'
 

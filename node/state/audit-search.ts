@@ -1,6 +1,5 @@
 /** Searches the audit log and exports it as CSV. */
 import { withoutJson } from './audit-content.ts'
-import type { AuditReader } from './audit-follower.ts'
 import type { AuditEntry } from './types.ts'
 
 /** Search criteria for the audit log. An absent field matches every entry. */
@@ -46,7 +45,7 @@ const pageSize = 1000
  * @param before only entries with a smaller index
  */
 export function* searchAudit(
-  state: AuditReader,
+  state: { audit(before: number | undefined, limit: number): readonly AuditEntry[] },
   filter: AuditFilter,
   before?: number,
 ): Generator<readonly AuditEntry[]> {

@@ -1,6 +1,7 @@
 /** A controller's revisions and audit entries do not displace those of users. */
 import test from 'ava'
-import { AuditLog, stateLimits } from './bounded.ts'
+import { AuditLog } from './audit-log.ts'
+import { stateLimits } from './bounded.ts'
 import { controllerActorName } from './controller-changes.ts'
 import { DocumentHistory } from './history.ts'
 
@@ -10,7 +11,7 @@ const controller = { ...user, name: controllerActorName }
 test('a controller’s revisions do not count against the limits for users', (t) => {
   const history = new DocumentHistory({ revisions: 3, bytes: 100, groupSize: 2 })
   history.add('by a user')
-  for (let at = 0; at < 3000; at++) history.add(`by the controller ${at}`, true)
+  for (let at = 0; at < 3000; at++) history.add(`by the controller ${at}`, 'controller')
   t.deepEqual(
     [history.text(1), history.text(2), history.text(3000)],
     ['by a user', undefined, 'by the controller 2998'],
@@ -26,11 +27,11 @@ test('a controller’s audit entries displace a user’s only while the limits a
     detail: '',
     revision: null,
   })
-  const oldest = [false, true].map((hasSeparateLimits) => {
+  const oldest = [5, 6].map((level) => {
     const log = new AuditLog()
     for (let at = 1; at <= stateLimits.auditEntries; at++) log.restore(entry(at, at === 1 ? user : controller))
-    log.add(entry(50_001, controller), hasSeparateLimits)
-    return [log.entries()[0]!.index, ...log.page(40_003, 2).map(({ index }) => index)]
+    log.add(entry(50_001, controller), level)
+    return [log.since(-1, 1)[0]!.index, ...log.page(40_003, 2).map(({ index }) => index)]
   })
   t.deepEqual(oldest, [
     [2, 40_002, 40_001],

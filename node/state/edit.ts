@@ -8,7 +8,7 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { parseSharing } from '../config/parts.ts'
 import type { Steps } from '../base/slices/steps.ts'
 import { checkSteps, type CheckResult } from '../config/validate.ts'
-import { spliceBetween } from './history.ts'
+import { spliceBetween } from './codec/splice.ts'
 import type { Command } from './types.ts'
 
 /** The cluster command level (replication format version) that introduced the `config-edit` command. */

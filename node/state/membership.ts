@@ -65,20 +65,11 @@ export function membershipChange(
 
 /** Whether the learner `id` was ever a voter. Also true if the audit log no longer reaches back to its addition. */
 export function hasVoted(id: string, log: AuditReader): boolean {
-  const pageSize = 1000
-  for (
-    let before: number | undefined, page = log.audit(before, pageSize);
-    page.length > 0;
-    page = log.audit(before, pageSize)
-  ) {
-    for (const { action, detail } of page) {
-      // The newest line about this node decides: unless it added the node as a learner, the node has been a voter.
-      const line = /^node\.(?:add|promote|remove|change)$/.test(action)
-        ? detail.split('\n').find((text) => text.startsWith(`${id} (`))
-        : undefined
-      if (line !== undefined) return !line.endsWith(asLearner)
-    }
-    before = page.at(-1)!.index
+  const entries = log.auditSince(-1, Infinity, /^node\.(?:add|promote|remove|change)$/)
+  // The newest line about this node decides: unless it added the node as a learner, the node has been a voter.
+  for (const { detail } of entries.toReversed()) {
+    const line = detail.split('\n').find((text) => text.startsWith(`${id} (`))
+    if (line !== undefined) return !line.endsWith(asLearner)
   }
   return true
 }

@@ -1,6 +1,6 @@
 /** A read-only revision, whose document is loaded on demand. */
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import type { RevisionMeta } from './snapshot.ts'
+import type { RevisionMeta } from './history-records.ts'
 import type { Revision } from './types.ts'
 
 export class StoredRevision implements Revision {

@@ -1,19 +1,20 @@
 /**
  * Writes and reads snapshots. A snapshot is a stream of records (u32 big-endian length, MessagePack `[tag, …]`), split
  * into chunks at arbitrary points. The last record counts the others, to detect truncation. Equal states give equal
- * bytes.
+ * bytes, except that one node may have compressed a text which another has not yet (`codec/stored-text.ts`).
  */
 import { clusterMessages } from '../../messages/en/cluster.ts'
 import type { Membership } from '../../consensus/core/types.ts'
 import { ApiTokenStore, readStoredApiToken } from './api-tokens.ts'
-import { AuditLog, AuditMessages, CommandIds, stateLimits, type CommandResult } from './bounded.ts'
+import { AuditLog, AuditMessages } from './audit-log.ts'
+import { CommandIds, stateLimits, type CommandResult } from './bounded.ts'
 import { CertificateStore, readStoredCertificate, readStoredTicketKeys } from './certificates.ts'
 import { encode, readActor, readPeer, readProvider, readSecrets, readUser, sessionLimits } from './command.ts'
 import { readDiscoveryUpdate, type DiscoveryResult, type DiscoveryResults } from './discovery.ts'
 import { Fields, withPackedMessages } from './codec/fields.ts'
 import { FileStore } from './files.ts'
-import { separateLimitsLevel } from './controller-changes.ts'
-import { DocumentHistory, historyLimits, type RevisionGroup, type Splice } from './history.ts'
+import { DocumentHistory } from './history.ts'
+import { HistoryReader, historyRecords, type RevisionMeta } from './history-records.ts'
 import { commandLevel, LevelError } from './level.ts'
 import { decodeMsgpack, FormatError } from './codec/msgpack.ts'
 import { emptyRecords, readRecordWrite, recordTables, type RecordStore, type RecordTable } from './records.ts'
@@ -28,7 +29,6 @@ import type {
   ClusterSecrets,
   Grant,
   OutcomeCode,
-  Revision,
   StoredProvider,
   StoredSecondFactor,
   StoredTicketKeys,
@@ -42,9 +42,6 @@ export const maxChunkBytes = 256 * 1024
 const formatVersion = 1
 const maxRecordBytes = 16 * 1024 * 1024
 const batchSize = 1000
-
-/** A revision without its document. */
-export type RevisionMeta = Omit<Revision, 'document'>
 
 export interface StoredToken {
   readonly tokenId: string
@@ -148,8 +145,8 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
   const tokens = [...parts.tokens.values()]
   const groups = parts.history.groups()
   const revisions = [...parts.revisions]
-  const entries = audit.entries()
-  const messages = parts.auditMessages.stored()
+  const entries = audit.records(level)
+  const messages = parts.auditMessages.records(level)
   const ids = parts.commandIds.entries()
   const sessionIds = parts.sessionCommandIds.entries()
   const sessions = parts.sessions.freeze()
@@ -167,12 +164,8 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
     yield ['meta', meta]
     for (const user of users) yield ['user', user]
     for (const token of tokens) yield ['token', token]
-    for (const { first, base, splices, byController } of groups) {
-      yield byController === true ? ['group', first, base, true] : ['group', first, base]
-      for (const { keepStart, keepEnd, insert } of splices) yield ['splice', keepStart, keepEnd, insert]
-    }
-    for (const revision of revisions) yield ['revision', revision]
-    for (const entry of entries) yield ['audit', entry]
+    yield* historyRecords(groups, revisions, level)
+    yield* entries
     for (const batch of batches(ids)) yield ['ids', batch.map(([id, { index, code }]) => [id, index, code])]
     for (const batch of batches(sessionIds))
       yield ['session-ids', batch.map(([id, { index, code }]) => [id, index, code])]
@@ -192,7 +185,7 @@ export function writeSnapshot(parts: Parts): Iterable<Uint8Array> {
     for (const batch of batches(managers)) yield ['managers', batch]
     for (const grant of grants) yield ['grant', grant]
     yield* files
-    for (const [index, json] of messages) yield ['audit-message', index, json]
+    yield* messages
   }
   return { [Symbol.iterator]: () => chunks(records()) }
 }
@@ -303,7 +296,7 @@ class Restorer {
   readonly #supportedLevel: number
   readonly #discovery = new Map<string, DiscoveryResult>()
   readonly #parts: Parts = { ...emptyParts(), discovery: this.#discovery }
-  readonly #groups: { first: number; base: string; splices: Splice[]; byController: boolean }[] = []
+  readonly #history = new HistoryReader()
   #records = 0
   #ended = false
 
@@ -331,27 +324,17 @@ class Restorer {
         parts.tokens.set(token.secretHash, token)
         break
       }
-      case 'group':
-        this.#groups.push({
-          first: record[1] as number,
-          base: record[2] as string,
-          splices: [],
-          byController: record[3] === true,
-        })
-        break
-      case 'splice':
-        this.#groups
-          .at(-1)!
-          .splices.push({ keepStart: record[1] as number, keepEnd: record[2] as number, insert: record[3] as string })
-        break
-      case 'revision':
-        parts.revisions.push(record[1] as RevisionMeta)
-        break
       case 'audit':
         parts.audit.restore(record[1] as AuditEntry)
         break
       case 'audit-message':
-        parts.auditMessages.add(record[1] as number, record[2] as string, true)
+        parts.auditMessages.restore(record[1] as number, record[2] as string)
+        break
+      case 'audit-list':
+        parts.audit.restoreList(record.slice(1))
+        break
+      case 'message-list':
+        parts.auditMessages.restoreList(record.slice(1))
         break
       case 'ids':
         for (const [id, index, code] of record[1] as [string, number, OutcomeCode][])
@@ -421,6 +404,7 @@ class Restorer {
         this.#ended = true
         break
       default:
+        if (this.#history.add(record)) break
         throw new FormatError(`the snapshot record ${String(tag)} is not known: it was written by a newer version`)
     }
     this.#records++
@@ -450,17 +434,7 @@ class Restorer {
 
   finish(): Parts {
     if (!this.#ended) throw new FormatError('the snapshot ends too early')
-    this.#parts.history = DocumentHistory.from(
-      this.#groups satisfies RevisionGroup[],
-      historyLimits,
-      this.#parts.level >= separateLimitsLevel,
-    )
-    const { revisions } = this.#parts
-    const stored = this.#groups.flatMap(({ first, splices }) => [first, ...splices.map((_, at) => first + at + 1)])
-    if (revisions.length !== stored.length || revisions.some(({ revision }, at) => revision !== stored[at])) {
-      throw new FormatError('the revisions of the snapshot do not match its documents')
-    }
-    return this.#parts
+    return { ...this.#parts, ...this.#history.finish(this.#parts.level) }
   }
 }
 

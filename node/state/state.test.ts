@@ -2,7 +2,8 @@
 import test from 'ava'
 import { createHash } from 'node:crypto'
 import type { Entry, Membership, Peer } from '../../consensus/core/types.ts'
-import { AuditLog, stateLimits } from './bounded.ts'
+import { AuditLog } from './audit-log.ts'
+import { stateLimits } from './bounded.ts'
 import { commandLimits, encode, encodeCommand } from './command.ts'
 import { hasVoted } from './membership.ts'
 import { ClusterState } from './machine/state.ts'
@@ -429,14 +430,14 @@ test('the audit log is bounded, and its digest covers what was dropped', (t) => 
     return log
   }
   const [one, two] = [build('x'), build('y')]
-  t.is(one.entries().length, stateLimits.auditEntries)
-  t.is(one.entries()[0]!.index, 5001)
+  t.is(one.since(-1, Infinity).length, stateLimits.auditEntries)
+  t.is(one.since(-1, Infinity)[0]!.index, 5001)
   t.deepEqual(
     one.page(5003, 10).map((entry) => entry.index),
     [5002, 5001],
   )
   t.is(one.total, stateLimits.auditEntries + 5000)
-  t.deepEqual(one.entries(), two.entries())
+  t.deepEqual(one.since(-1, Infinity), two.since(-1, Infinity))
   t.not(one.digest, two.digest)
   const long = new AuditLog()
   for (let index = 1; index <= 9; index++)
@@ -449,7 +450,7 @@ test('the audit log is bounded, and its digest covers what was dropped', (t) => 
       revision: null,
     })
   t.deepEqual(
-    long.entries().map((entry) => entry.index),
+    long.since(-1, Infinity).map((entry) => entry.index),
     [7, 8, 9],
   )
 })

@@ -18,12 +18,9 @@ test('sign-ins and sign-outs are found in a long audit log and in later entries'
   }
   const record = new SessionRecord(() => ({
     auditTotal: entries.length,
-    audit: (before, limit) => {
+    auditSince: (after, limit, actions) => {
       pages++
-      return entries
-        .filter(({ index }) => before === undefined || index < before)
-        .toReversed()
-        .slice(0, limit)
+      return entries.filter(({ index, action }) => index > after && actions.test(action)).slice(0, limit)
     },
   }))
   t.false(record.hasEnded('one'))

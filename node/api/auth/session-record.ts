@@ -41,7 +41,7 @@ export class SessionRecord {
   readonly #signIns = new Map<string, SignIn>()
   /** Earlier sign-ins, as `ADDRESS USER`. */
   readonly #places = new Set<string>()
-  readonly #log = new AuditFollower()
+  readonly #log = new AuditFollower(/^session\.sign-(?:in|out)$/)
 
   /** `state` is read at each use. */
   constructor(state: () => AuditReader) {
@@ -81,7 +81,6 @@ export class SessionRecord {
   #follow(): void {
     for (const entry of this.#log.take(this.#state())) {
       const { action, actor, atEpochMs } = entry
-      if (action !== signedIn && action !== signedOut) continue
       const { session, generation, expiresEpochMs, client } = contentOf(entry) ?? {}
       if (action === signedOut) {
         if (typeof session === 'string') this.end(session)

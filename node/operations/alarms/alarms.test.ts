@@ -61,11 +61,8 @@ class Cluster {
         membership: this.#membership,
         clusterId: 'c',
         auditTotal: this.audit.length,
-        audit: (before, limit) =>
-          this.audit
-            .filter(({ index }) => before === undefined || index < before)
-            .toReversed()
-            .slice(0, limit),
+        auditSince: (after, limit, actions) =>
+          this.audit.filter(({ index, action }) => index > after && actions.test(action)).slice(0, limit),
       }),
     })
   }

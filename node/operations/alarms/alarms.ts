@@ -33,7 +33,7 @@ export interface AlarmsOptions {
   readonly sealer: Sealer | undefined
   readonly state: () => Pick<
     ClusterState,
-    'document' | 'certificates' | 'membership' | 'clusterId' | 'auditTotal' | 'audit'
+    'document' | 'certificates' | 'membership' | 'clusterId' | 'auditTotal' | 'auditSince'
   >
   readonly overview: () => ClusterOverview
   /** By how many milliseconds the wall clock of each other node is ahead. */

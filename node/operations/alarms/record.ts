@@ -24,14 +24,13 @@ const maxAcknowledgements = 1000
 const toleranceMs = 5000
 
 export class AlarmRecord {
-  readonly #log = new AuditFollower()
+  readonly #log = new AuditFollower(/^alarm\./)
   readonly #acknowledgements = new Map<string, Acknowledgement>()
   readonly #silences = new Map<string, Silence>()
 
   /** Applies the audit entries that are new since the last call. */
   follow(state: AuditReader): void {
     for (const entry of this.#log.take(state)) {
-      if (!entry.action.startsWith('alarm.')) continue
       const content = contentOf(entry)
       if (content !== undefined) this.#take(entry, content)
     }

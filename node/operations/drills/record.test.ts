@@ -10,11 +10,8 @@ class Log {
   get auditTotal(): number {
     return this.entries.length
   }
-  audit(before: number | undefined, limit: number): AuditEntry[] {
-    return this.entries
-      .filter(({ index }) => before === undefined || index < before)
-      .toReversed()
-      .slice(0, limit)
+  auditSince(after: number, limit: number, actions: RegExp): AuditEntry[] {
+    return this.entries.filter(({ index, action }) => index > after && actions.test(action)).slice(0, limit)
   }
   add(action: string, content: object, atEpochMs = 0): void {
     this.entries.push({

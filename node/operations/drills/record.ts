@@ -39,14 +39,13 @@ export type DrillNews =
   | { readonly type: 'ended'; readonly id: string }
 
 export class DrillRecord {
-  readonly #log = new AuditFollower()
+  readonly #log = new AuditFollower(/^drill\./)
   #running: RunningDrill | undefined
   #reports: readonly StoredReport[] = []
 
   /** Reads the new audit entries, and returns their drill events in order. */
   follow(state: AuditReader): DrillNews[] {
     return this.#log.take(state).flatMap((entry) => {
-      if (!entry.action.startsWith('drill.')) return []
       const content = contentOf(entry)
       return content === undefined ? [] : this.#take(entry, content)
     })

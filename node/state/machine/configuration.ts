@@ -25,12 +25,13 @@ import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import { sha256Hex, sha256Steps } from '../../config/values/sha256.ts'
 import { done, quotedComment, verdict } from '../audit-content.ts'
 import type { CommandOf, ReadCommand } from '../command.ts'
-import { isController, separateLimitsLevel } from '../controller-changes.ts'
+import { writerOf } from '../retention.ts'
 import { withUpdates } from '../discovery.ts'
 import { checkText, editLevel, editOf } from '../edit.ts'
-import { applySplice, type Splice } from '../history.ts'
+import { applySplice, type Splice } from '../codec/splice.ts'
 import { StoredRevision } from '../revision.ts'
-import type { Parts, RevisionMeta } from '../snapshot.ts'
+import type { RevisionMeta } from '../history-records.ts'
+import type { Parts } from '../snapshot.ts'
 import type { Actor, Applied, Revision, Verdict } from '../types.ts'
 import { recordChange } from '../managers.ts'
 import { dropRemovedPools } from '../grants.ts'
@@ -175,6 +176,9 @@ export class Configuration {
     yield
     this.#prepared = { command, result, hash: result.ok ? yield* sha256Steps(result.text) : '' }
     yield
+    const { history, level } = this.#parts
+    if (result.ok) yield* history.prepare(result.text, writerOf(command.actor, level), level)
+    yield
   }
 
   *#check(command: DocumentCommand): Steps<CheckResult> {
@@ -255,7 +259,7 @@ export class Configuration {
 
   /** Keeps the active revision as long as a user's, because a scheduled change is based on it. */
   keepActive(): void {
-    this.#parts.history.keepNewest()
+    this.#parts.history.keepNewest(this.#parts.level)
   }
 
   /** Stores a validated document as the next revision and activates it. The caller returns the audit entry. */
@@ -266,7 +270,7 @@ export class Configuration {
     const isPrepared = result?.ok === true && result.document === document
     const text = isPrepared ? result.text : canonicalText(document)
     const hash = isPrepared ? preparedHash! : sha256Hex(text)
-    const dropped = parts.history.add(text, parts.level >= separateLimitsLevel && isController(origin.actor))
+    const dropped = new Set(parts.history.add(text, writerOf(origin.actor, parts.level), parts.level))
     parts.revisions.push({
       revision: parts.history.newest,
       author: origin.actor.name,
@@ -278,10 +282,7 @@ export class Configuration {
       ...(origin.manager !== undefined && { manager: origin.manager }),
     })
     if (origin.manager !== undefined) recordChange(parts.managers, origin.manager, this.#document, document)
-    for (const { first, splices } of dropped) {
-      const at = parts.revisions.findIndex(({ revision }) => revision === first)
-      parts.revisions.splice(at, splices.length + 1)
-    }
+    if (dropped.size > 0) parts.revisions = parts.revisions.filter(({ revision }) => !dropped.has(revision))
     this.#document = frozen(document)
     dropRemovedPools(parts, document)
     if (parts.discovery.size > 0) parts.discovery = withUpdates(parts.discovery, [], discoveryKeysOf(document))

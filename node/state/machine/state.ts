@@ -2,7 +2,7 @@
  * The replicated state machine: takes log entries in order, passes each command to its handler, and writes the audit
  * log. It is deterministic: any sequence of entries gives the same state on every node, byte for byte.
  */
-import type { StoredText } from '../stored-text.ts'
+import type { StoredText } from '../codec/stored-text.ts'
 import { auditMessages } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { textOf, type Message } from '../../../messages/message.ts'
@@ -13,7 +13,6 @@ import { sha256Hex } from '../../config/values/sha256.ts'
 import { validateDocument } from '../../config/validate.ts'
 import type { Entry, Membership } from '../../../consensus/core/types.ts'
 import { applyApiTokenCommand } from '../api-tokens.ts'
-import { isController, separateLimitsLevel } from '../controller-changes.ts'
 import { done, storedAt, verdict } from '../audit-content.ts'
 import type { CommandResult } from '../bounded.ts'
 import { applyCertificateCommand } from '../certificates.ts'
@@ -25,7 +24,7 @@ import type { Watch } from '../watches.ts'
 import { applyChange, applyWatchCommand } from './watched-changes.ts'
 import type { FileStore } from '../files.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
-import { commandLevel, LevelError, messageLevel } from '../level.ts'
+import { commandLevel, LevelError } from '../level.ts'
 import { membershipChange, readMembership } from '../membership.ts'
 import { putProvider } from '../provider.ts'
 import { applySecondFactorCommand } from '../second-factors.ts'
@@ -182,14 +181,15 @@ export class ClusterState {
     return this.#configuration.revision
   }
 
-  /** The approximate size of all stored revisions. */
-  get historyBytes(): number {
-    return this.#parts.history.bytes
+  /** The length of the active document's canonical text. */
+  get documentLength(): number {
+    return this.#parts.history.newestText.length
   }
 
-  /** See `DocumentHistory.takeUncompressed`. */
-  takeUncompressedText(): StoredText | undefined {
-    return this.#parts.history.takeUncompressed()
+  /** The long texts of old revisions and audit entries that are not compressed yet. */
+  get uncompressedTexts(): StoredText[] {
+    const { history, audit, auditMessages: messages } = this.#parts
+    return [...history.uncompressedTexts, ...audit.texts, ...messages.texts].filter((text) => text.needsCompression)
   }
 
   /** The active document. Frozen. */
@@ -215,6 +215,16 @@ export class ClusterState {
   /** At most `limit` audit entries, newest first; only those with an index below `before` when it is given. */
   audit(before: number | undefined, limit: number): AuditEntry[] {
     return this.#parts.audit.page(before, Math.min(limit, maxPage))
+  }
+
+  /** At most `limit` audit entries with an index above `after`, oldest first; only matching actions, if given. */
+  auditSince(after: number, limit: number, actions?: RegExp): AuditEntry[] {
+    return this.#parts.audit.since(after, limit, actions)
+  }
+
+  /** The number of kept audit entries with an index above `after`. */
+  auditCountSince(after: number): number {
+    return this.#parts.audit.countSince(after)
   }
 
   /** The translatable version of the detail of the audit entry at `index`, if one is kept. */
@@ -435,7 +445,8 @@ export class ClusterState {
         return raiseLevel(parts, command)
       case 'audit':
         // Store the translatable message as it is: unlike the plain detail, it has no JSON line (see `entryDetail`).
-        if (command.detailCoded !== undefined) this.#keepMessage(index, command.detailCoded)
+        if (command.detailCoded !== undefined)
+          parts.auditMessages.add({ ...command, index }, command.detailCoded, parts.level)
         return done(command.action, command.detail)
       case 'sessions':
         for (const update of command.entries) {
@@ -527,17 +538,9 @@ export class ClusterState {
     detail: Message | string,
     revision: number | null,
   ): void {
-    const hasSeparateLimits = this.level >= separateLimitsLevel
-    this.#parts.audit.add({ index, atEpochMs, actor, action, detail: textOf(detail), revision }, hasSeparateLimits)
-    if (typeof detail !== 'string') {
-      if (hasSeparateLimits && isController(actor))
-        this.#parts.auditMessages.addOfController(index, JSON.stringify(detail))
-      else this.#keepMessage(index, detail)
-    }
+    const entry = { index, atEpochMs, actor, action, detail: textOf(detail), revision }
+    this.#parts.audit.add(entry, this.level)
+    if (typeof detail !== 'string') this.#parts.auditMessages.add(entry, detail, this.level)
     this.#hash = undefined
-  }
-
-  #keepMessage(index: number, message: Message): void {
-    this.#parts.auditMessages.add(index, JSON.stringify(message), this.level >= messageLevel)
   }
 }

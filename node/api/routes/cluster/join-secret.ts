@@ -50,7 +50,7 @@ const tokenMs = 15 * 60_000
 
 /** Until when machines may join by a secret, as the audit log has it. Epoch milliseconds. */
 class SecretRecord {
-  readonly #log = new AuditFollower()
+  readonly #log = new AuditFollower(/^join-secret\./)
   /** For the seed's secret. 0: revoked; undefined: none is known (a node that has just started may learn it later). */
   seedEpochMs: number | undefined
   /** The latest expiry of the secrets that administrators have created on any node. */

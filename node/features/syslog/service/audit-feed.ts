@@ -4,7 +4,6 @@
  */
 import type { Reason } from '../../../../messages/reason.ts'
 import type { ServiceCluster } from '../../../services/context.ts'
-import { auditAfter } from '../../../state/audit-follower.ts'
 import { syslogRecordsLevel } from '../../../state/records.ts'
 import type { AuditEntry } from '../../../state/types.ts'
 import type { Counts } from '../api-schemas.ts'
@@ -95,11 +94,10 @@ export class AuditFeed {
 
   async #send(feed: Feed, nowMs: number): Promise<void> {
     const state = this.#cluster.state()
-    const kept = auditAfter(state, feed.index)
-    const before = state.auditTotal - kept.length
+    const before = state.auditTotal - state.auditCountSince(feed.index)
     if (feed.index > 0) feed.dropped += before - feed.count
     feed.count = before
-    const entries = firstBatch(kept)
+    const entries = firstBatch(state.auditSince(feed.index, batchLimits.entries))
     if (entries.length === 0) return
     feed.dueMs = Infinity
     feed.error = await this.#outlet.deliver(feed.name, entries)
@@ -132,7 +130,6 @@ export class AuditFeed {
 
 function firstBatch(entries: readonly AuditEntry[]): readonly AuditEntry[] {
   let end = 0
-  for (let size = 0; end < Math.min(entries.length, batchLimits.entries) && size < batchLimits.characters; end++)
-    size += entries[end]!.detail.length
+  for (let size = 0; end < entries.length && size < batchLimits.characters; end++) size += entries[end]!.detail.length
   return entries.slice(0, end)
 }

@@ -51,11 +51,12 @@ test('a full access queue drops and counts lines, and leaves room for the system
 
 test('the next leader continues after the last confirmed entry, and counts entries that have expired', async (t) => {
   const records = new RecordStore()
-  let kept = [6, 5]
+  let kept = [5, 6]
   const state = {
     document: { syslog: { collectors: [collector] } },
     auditTotal: 6,
-    audit: () => kept.map((index) => entry(index)),
+    auditSince: (after) => kept.filter((index) => index > after).map((index) => entry(index)),
+    auditCountSince: (after) => state.auditSince(after).length,
     records: () => records,
   }
   const cluster = { state: () => state, isLeader: () => true, submit: async ({ writes }) => records.write(writes, 1) }
