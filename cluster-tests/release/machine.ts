@@ -67,6 +67,16 @@ export class Machine {
     this.#process = new NodeProcess(this.directory, (text) => (this.log = (this.log + text).slice(-4000)), options)
   }
 
+  /** The process id of the control process. */
+  get pid(): number {
+    return this.#process!.pid
+  }
+
+  /** Like a power failure. */
+  async kill(): Promise<void> {
+    await this.#process?.kill()
+  }
+
   async stop(): Promise<void> {
     await this.#process?.stop()
   }
