@@ -20,6 +20,7 @@ names.push(
   'probes',
   'reaction',
   'resets',
+  'restart',
   'traffic',
   'vips',
   ...filterNames,
