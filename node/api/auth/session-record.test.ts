@@ -42,3 +42,12 @@ test('sign-ins and sign-outs are found in a long audit log and in later entries'
   t.true(record.hasSignedIn('2001:db8::2', 'kim'), 'an IPv6 network is one place')
   t.is(pages, 1)
 })
+
+test('bug: a session stays ended after 10,000 later sign-outs, and newer sessions stay valid', (t) => {
+  const record = new SessionRecord(() => ({ auditTotal: 0 }))
+  record.end('stolen', 2000)
+  for (let at = 1; at < 10_000; at++) record.end(`later ${at}`, 3000)
+  t.false(record.hasEnded('other', 1000))
+  record.end('one more', 3000)
+  t.deepEqual([record.hasEnded('stolen', 1000), record.hasEnded('newer', 2001)], [true, false])
+})

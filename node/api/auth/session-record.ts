@@ -37,7 +37,10 @@ export function signOutDetail({ id, user }: Pick<Session, 'id' | 'user'>, from: 
 
 export class SessionRecord {
   readonly #state: () => AuditReader
-  readonly #ended = new Set<string>()
+  /** When each session was ended. */
+  readonly #ended = new Map<string, number>()
+  /** The newest sign-out that has been dropped. Any session that began before it may be that one. */
+  #droppedEpochMs = -Infinity
   readonly #signIns = new Map<string, SignIn>()
   /** Earlier sign-ins, as `ADDRESS USER`. */
   readonly #places = new Set<string>()
@@ -60,16 +63,20 @@ export class SessionRecord {
     if (this.#signIns.size > maxEntries) this.#signIns.delete(this.#signIns.keys().next().value!)
   }
 
-  /** Whether the session was ended, on any node. */
-  hasEnded(session: string): boolean {
+  /** Whether the session was ended, on any node. Also true if that can no longer be known. */
+  hasEnded(session: string, beganEpochMs = Infinity): boolean {
     this.#follow()
-    return this.#ended.has(session)
+    return this.#ended.has(session) || beganEpochMs <= this.#droppedEpochMs
   }
 
   /** Ends the session on this node, even if its audit entry is never committed. */
-  end(session: string): void {
-    remember(this.#ended, session)
+  end(session: string, atEpochMs = Date.now()): void {
+    this.#ended.set(session, atEpochMs)
     this.#signIns.delete(session)
+    if (this.#ended.size <= maxEntries) return
+    const [oldest, endedEpochMs] = this.#ended.entries().next().value!
+    this.#ended.delete(oldest)
+    this.#droppedEpochMs = Math.max(this.#droppedEpochMs, endedEpochMs)
   }
 
   /** Whether the user has signed in from this address, on any node. */
@@ -83,7 +90,7 @@ export class SessionRecord {
       const { action, actor, atEpochMs } = entry
       const { session, generation, expiresEpochMs, client } = contentOf(entry) ?? {}
       if (action === signedOut) {
-        if (typeof session === 'string') this.end(session)
+        if (typeof session === 'string') this.end(session, atEpochMs)
         continue
       }
       remember(this.#places, `${placeOf(actor.from)} ${actor.name}`)

@@ -135,7 +135,8 @@ export class SignedSessions {
 
   /** The user of a session that was verified before, if it is still valid now. */
   current(session: Session): StoredUser | undefined {
-    if (session.expiresEpochMs <= this.#now() || this.#record.hasEnded(session.id)) return undefined
+    if (session.expiresEpochMs <= this.#now() || this.#record.hasEnded(session.id, session.expiresEpochMs - sessionMs))
+      return undefined
     const state = this.#state()
     const user = state.user(session.user)
     if (user === undefined || user.generation !== session.generation) return undefined
