@@ -19,6 +19,13 @@ wafTest('waf: attacks are blocked, except where an exclusion or a route says oth
     [`/static?q=${script}`]: 200,
   }
   for (const [path, status] of Object.entries(expected)) t.is((await example.request({ path })).status, status, path)
+  for (const [host, path, status] of [
+    ['wiki.example.com', '/edit', 200],
+    ['cms.example.com', '/edit', 403],
+    ['cms.example.com', '/preview', 200],
+    ['www.example.com', '/preview', 403],
+  ] as const)
+    t.is((await example.request({ path: `${path}?text=${script}`, headers: { host } })).status, status, host + path)
   const body = `--b\r\nContent-Disposition: form-data; name="f"; filename="a.png"\r\n\r\n${'x'.repeat(200_000)}\r\n--b--\r\n`
   const upload = { method: 'POST', headers: { 'content-type': 'multipart/form-data; boundary=b' }, body }
   t.is((await example.request({ ...upload, path: '/uploads' })).seen?.body, body)

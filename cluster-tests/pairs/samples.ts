@@ -67,6 +67,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     fields: { waf: { mode: 'block', ruleSet: 'rules', inspectionTimeout: '30s' } },
     refuses: { status: 403, headers: { 'x-debug': 'on' } },
   },
+  wafExclusions: { fields: { wafExclusions: [{ rule: 942_100 }] } },
   deny: { fields: { respond: { status: 403 } }, responds: 403 },
 
   certificate: {

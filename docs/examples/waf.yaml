@@ -30,7 +30,16 @@ listeners:
         - { tag: attack-xss, path: /admin/pages, target: 'arg:html' }
         # Clients may use an IP address as the host.
         - { rule: 920350 }
+    # Only for requests that match no route.
+    defaultPoolWafExclusions:
+      - { tag: attack-xss, path: /preview, host: cms.example.com }
     routes:
+      # This route follows the listener's settings, and adds an exclusion that no other site gets.
+      - name: wiki
+        hosts: [wiki.example.com]
+        pool: shop
+        wafExclusions:
+          - { tag: attack-xss, path: /edit, target: 'arg:text' }
       # A route's settings replace the listener's.
       - name: uploads
         paths: [/uploads]

@@ -5,3 +5,4 @@
 export { abusePlanOf as abuse } from './abuse/plan.ts'
 export { authPlanOf as auth } from './auth/plan.ts'
 export { spiffeHeadersOf as spiffeHeaders } from './spiffe/plan.ts'
+export { defaultPoolExclusionsOf as defaultPoolWafExclusions } from './waf/plan.ts'

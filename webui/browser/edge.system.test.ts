@@ -56,10 +56,16 @@ withBrowser('one click applies an exclusion, and an open draft neither goes with
     }
     const applied = () => {
       const [web, intranet] = fixture.current.document.listeners
-      return { listener: web!.waf?.exclusions, route: web!.routes[0]!.waf?.exclusions, port: intranet!.port }
+      return {
+        listener: web!.waf?.exclusions,
+        defaultPool: web!.defaultPoolWafExclusions,
+        route: web!.routes[0]!.waf?.exclusions,
+        port: intranet!.port,
+      }
     }
     const exclusions = {
-      listener: [{ rule: 941_100, path: '/admin/pages', target: 'arg:html' }],
+      listener: [],
+      defaultPool: [{ rule: 941_100, path: '/admin/pages', target: 'arg:html', host: 'shop.example.com' }],
       route: [{ rule: 942_100, path: '/v1/search', target: 'arg:json.query' }],
     }
     t.deepEqual(applied(), { ...exclusions, port: 8080 })

@@ -208,6 +208,26 @@ withBrowser('filters are set on a listener, and a route inherits, replaces or tu
   })
 })
 
+withBrowser('a route and the default pool get WAF exclusions, and keep the settings of the listener', async (t) => {
+  await opened({ scene: 'edge' }, async ({ page, errors }) => {
+    await page.goto('/listeners/web')
+    const defaultPool = await expand(page.getByTestId('listener-waf-exclusions'))
+    await field(defaultPool, 'Add to Default pool exclusions').click()
+    await field(defaultPool, 'Default pool exclusions 1: Tag').fill('attack-xss')
+    await field(defaultPool, 'Default pool exclusions 1: Host').fill('cms.example.com')
+    await page.getByTestId('route-open').nth(1).click()
+    const route = await expand(page.getByTestId('route-waf-exclusions'))
+    await field(route, 'Add to Route exclusions').click()
+    await field(route, 'Route exclusions 1: Rule ID').fill('942100')
+    await pictures(page, 'waf-exclusions')
+    const { document } = await apply(page)
+    const web = document.listeners.find(({ name }) => name === 'web')!
+    t.deepEqual(web.defaultPoolWafExclusions, [{ tag: 'attack-xss', host: 'cms.example.com' }])
+    t.deepEqual([web.routes[1]!.wafExclusions, web.routes[1]!.waf], [[{ rule: 942100 }], undefined])
+    t.deepEqual(errors, [])
+  })
+})
+
 withBrowser('a route serves a directory and replaces text', async (t) => {
   await opened({}, async ({ page, errors }) => {
     await page.goto('/listeners/web')

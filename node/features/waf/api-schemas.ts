@@ -14,7 +14,13 @@ export type WafEventsView = Shape<typeof WafEventsView>
 
 export const WafExclusionRequest = ClosedObject({
   listener: Type.String({ minLength: 1, maxLength: 63 }),
-  route: Type.Optional(Type.String({ maxLength: 63, description: 'Empty or left out: no route.' })),
+  route: Type.Optional(
+    Type.String({
+      maxLength: 63,
+      description:
+        'Only for this route. Empty, as in an event: only for requests that match no route. Left out: for the whole listener, or for the `host` of the exclusion.',
+    }),
+  ),
   exclusion: WafExclusion,
 })
 export type WafExclusionRequest = Shape<typeof WafExclusionRequest>

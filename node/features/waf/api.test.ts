@@ -1,8 +1,9 @@
 /** Adding WAF exclusions through the API. Events of a real cluster are in `cluster-tests/e2e/waf.long.test.ts`. */
 import { commandLevel } from '../../state/level.ts'
+import { WafService } from './service/service.ts'
 import { call, document, listener, problemOf, putConfig, test } from '../../api/testing/api.ts'
 
-test('an exclusion goes to the route that has WAF settings, else to the listener, as a revision', async (t) => {
+test('an exclusion goes to its route, to the default pool or to the listener, as a revision', async (t) => {
   const { api, node } = t.context
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
   await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
@@ -22,9 +23,13 @@ test('an exclusion goes to the route that has WAF settings, else to the listener
   const exclusion = { rule: 942_100, path: '/own', target: 'arg:q' }
   t.like((await add({ route: 'own', exclusion })).body, { changed: true, revision: 3 })
   t.like((await add({ route: 'inherits' })).body, { changed: true, revision: 4 })
-  t.like((await add({ route: '' })).body, { changed: false, revision: 4 })
+  t.like((await add({ route: 'inherits' })).body, { changed: false, revision: 4 })
+  t.like((await add({ route: '', exclusion: { rule: 2 } })).body, { changed: true, revision: 5 })
+  t.like((await add({ exclusion: { rule: 3 } })).body, { changed: true, revision: 6 })
   const stored = node.state().document.listeners[0]!
-  t.deepEqual([stored.waf?.exclusions, stored.routes[0]!.waf?.exclusions], [[{ rule: 1 }], [exclusion]])
+  t.deepEqual([stored.waf?.exclusions, stored.routes[0]!.waf?.exclusions], [[{ rule: 3 }], [exclusion]])
+  t.deepEqual([stored.routes[1]!.wafExclusions, stored.routes[1]!.waf], [[{ rule: 1 }], undefined])
+  t.deepEqual(stored.defaultPoolWafExclusions, [{ rule: 2 }])
 
   problemOf(t, await add({}, viewer), 403, 'forbidden')
   for (const body of [{ route: 'off' }, { route: 'none' }, { listener: 'none' }, { exclusion: { tag: 'a"b' } }])
@@ -33,4 +38,43 @@ test('an exclusion goes to the route that has WAF settings, else to the listener
   t.deepEqual((await call(api, 'GET', '/waf/events?rule=1', { token: viewer })).body, { events: [], missing: [] })
   problemOf(t, await call(api, 'GET', '/waf/events?client=192.0.2.1', { token: viewer }), 403, 'forbidden')
   t.is((await call(api, 'GET', '/waf', { token: viewer })).status, 200)
+})
+
+test('at level 7, an exclusion that cannot be limited to its site is refused, and not added for all', async (t) => {
+  const { api, node } = t.context
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel: 7, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 7, support })
+  const routes = [
+    { name: 'own', hosts: ['own.test'], pool: 'web', waf: {} },
+    { name: 'inherits', hosts: ['db.test'], pool: 'web' },
+  ]
+  t.is((await putConfig(t.context, { ...document, listeners: [{ ...listener, routes, waf: {} }] }, '"1"')).status, 200)
+  const token = await t.context.token('operator')
+  const add = (route: string | undefined, host?: string) =>
+    call(api, 'POST', '/waf/exclusions', {
+      token,
+      body: { listener: listener.name, route, exclusion: { rule: 1, host } },
+      headers: { 'if-match': '"2"' },
+    })
+  for (const refused of [await add('inherits'), await add(''), await add(undefined, 'db.test')]) {
+    t.is(refused.status, 422)
+    t.regex(refused.text, /upgrade/)
+  }
+  t.like((await add('own', 'own.test')).body, { changed: true, revision: 3 })
+  t.deepEqual(node.state().document.listeners[0]!.waf?.exclusions, [])
+})
+
+test('an event offers its exclusion for its host only, and none if the host is unusable', async (t) => {
+  const { api, node } = t.context
+  const exclusion = { rule: 1, path: '/a' }
+  const request = { node: 'n1', time: 1, client: '', listener: 'web', route: '', method: 'GET', path: '/a', score: 5 }
+  const rules = [{ id: 1, message: '', target: '', exclusion }]
+  const hosts = ['DB.test.:8080', '[2001:db8::1]:80', '', '*.test']
+  const items = hosts.map((host) => ({ ...request, host, action: 'blocked', reason: 'rules', rules }))
+  node.services.get(WafService).events = async () => ({ items, missing: [] })
+  const { body } = await call(api, 'GET', '/waf/events', { token: await t.context.token('operator') })
+  t.deepEqual(
+    body.events.map((event) => event.rules[0].exclusion),
+    [{ ...exclusion, host: 'db.test' }, { ...exclusion, host: '[2001:db8::1]' }, null, null],
+  )
 })

@@ -1,11 +1,10 @@
 /** The web application firewall: the state of its engines, its events, and adding an exclusion. */
-import { isDeepStrictEqual } from 'node:util'
 import type { FastifyInstance } from 'fastify'
 import { wafMessages } from './messages/en.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
-import { WafEventFilter } from './service/views.ts'
+import { withExclusion } from './add-exclusion.ts'
+import { limitedToHost } from './exclusion-host.ts'
+import { WafEventFilter, type WafEvent } from './service/views.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
-import { fieldProblem } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { WafEventsView, WafExclusionRequest, WafStatusView } from './api-schemas.ts'
 import { checkSteps } from '../../config/validate.ts'
@@ -39,7 +38,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       access: 'viewer',
       summary: 'Requests that the WAF blocked or detected on all nodes, newest first',
       description:
-        'Each node keeps 2,000 events of the cluster in memory. Each matched rule has the exclusion that would allow it.',
+        'Each node keeps 2,000 events of the cluster in memory. Each matched rule has the exclusion that would allow it, for the host and path of the request.',
       querystring: WafEventFilter,
       response: { 200: WafEventsView },
     },
@@ -49,7 +48,8 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (isViewer && request.query.client !== undefined)
         return problem(reply, 'forbidden', wafMessages.clientFilterForbidden())
       const { items, missing } = await context.services.get(WafService).events({ ...request.query })
-      return { events: isViewer ? items.map((event) => ({ ...event, client: '***' })) : items, missing }
+      const events = items.map(withHosts)
+      return { events: isViewer ? events.map((event) => ({ ...event, client: '***' })) : events, missing }
     },
   )
 
@@ -59,7 +59,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       topic: 'waf',
       summary: 'Add a WAF exclusion, as a new revision',
       description:
-        'It goes to the route if that has its own `waf`, else to the listener. An exclusion that exists changes nothing.',
+        'With `route`, it holds only for that route, even if the WAF is set on the listener. An exclusion that exists changes nothing.',
       body: WafExclusionRequest,
     },
     async (request, reply, expected) => {
@@ -73,21 +73,8 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
   )
 }
 
-function withExclusion(original: ConfigurationDocument, wanted: WafExclusionRequest): ConfigurationDocument | Problem {
-  const listener = original.listeners.find(({ name }) => name === wanted.listener)
-  if (listener === undefined) return fieldProblem('/listener', wafMessages.noListener({ name: wanted.listener }))
-  const route = listener.routes.find(({ name }) => name === wanted.route)
-  if (route === undefined && (wanted.route ?? '') !== '')
-    return fieldProblem('/route', wafMessages.noRoute({ name: wanted.route! }))
-  const owner = route?.waf === undefined ? listener : route
-  if (owner.waf === undefined || owner.waf.enabled === false)
-    return fieldProblem(owner === route ? '/route' : '/listener', wafMessages.notEnabled({ name: owner.name }))
-  const exclusion = { ...wanted.exclusion }
-  if (owner.waf.exclusions.some((one) => isDeepStrictEqual({ ...one }, exclusion))) return original
-  const waf = { ...owner.waf, exclusions: [...owner.waf.exclusions, exclusion] }
-  const changed =
-    owner === listener
-      ? { ...listener, waf }
-      : { ...listener, routes: listener.routes.map((one) => (one === route ? { ...one, waf } : one)) }
-  return { ...original, listeners: original.listeners.map((one) => (one === listener ? changed : one)) }
+/** The host is added only here, because older nodes discard the copy of an event whose exclusion has one. */
+function withHosts(event: WafEvent): WafEvent {
+  const rules = event.rules.map((rule) => ({ ...rule, exclusion: limitedToHost(rule.exclusion, event.host) }))
+  return { ...event, rules }
 }

@@ -10,6 +10,7 @@ type RuleSet = WafStatusView['ruleSets'][number]
 
 interface ExcludeOptions {
   readonly route?: string
+  readonly host?: string
   readonly rule?: number
   readonly tag?: string
   readonly path?: string
@@ -67,18 +68,19 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     .command('exclude')
     .description('add an exclusion for a false positive')
     .argument('<listener>', 'name of the listener')
-    .option('--route <name>', 'the route, if it has its own WAF settings')
+    .option('--route <name>', 'only for this route; "" for requests that match no route')
+    .option('--host <host>', 'only for requests to this host')
     .option('--rule <id>', 'the rule to exclude', parseNumber)
     .option('--tag <tag>', 'exclude all rules with this tag')
     .option('--path <path>', 'only for this path and the paths below it')
     .option('--target <target>', 'only for arg:NAME, header:NAME or cookie:NAME')
-    .action(async (listener: string, { route, rule, tag, path, target }: ExcludeOptions, command: Command) => {
+    .action(async (listener: string, { route, host, rule, tag, path, target }: ExcludeOptions, command: Command) => {
       if ((rule === undefined) === (tag === undefined)) throw new Failure('give either --rule or --tag', exit.usage)
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
-      const comment = encodeURIComponent(`add a WAF exclusion to ${listener}`)
+      const comment = encodeURIComponent(`add a WAF exclusion to ${listener}${route ? `/${route}` : ''}`)
       const result = await api.change<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
-        body: { listener, route, exclusion: { rule, tag, path, target } },
+        body: { listener, route, exclusion: { rule, tag, path, target, host } },
         headers: basedOn(revision),
       })
       context.print(command, result, () =>

@@ -6,12 +6,13 @@ import {
   annotated,
   closed,
   Duration,
+  httpProtocols,
   namePattern,
   OneOf,
   OptionalField,
   pathPattern,
 } from '../../config/schema/base/parts.ts'
-import { wafEngineDefaults, wafTagPattern, wafTargetPattern } from './values.ts'
+import { wafEngineDefaults, wafHostPattern, wafTagPattern, wafTargetPattern } from './values.ts'
 
 export const WafExclusion = Type.Object(
   {
@@ -39,10 +40,20 @@ export const WafExclusion = Type.Object(
           'The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off.',
       }),
     ),
+    host: OptionalField(
+      Type.String({
+        pattern: wafHostPattern,
+        maxLength: 253,
+        description: 'Only for requests to this host, in any letter case and with any port. Left out: every host.',
+      }),
+      { level: 8 },
+    ),
   },
   { ...closed, description: 'Turns a rule off, or keeps it from inspecting one part of a request.' },
 )
 export type WafExclusion = Static<typeof WafExclusion>
+
+const Exclusions = (description: string) => Type.Array(WafExclusion, { maxItems: 256, description })
 
 export const Waf = FilterField(
   {
@@ -73,7 +84,7 @@ export const Waf = FilterField(
     exclusions: Type.Array(WafExclusion, {
       maxItems: 256,
       default: [],
-      description: 'Exceptions for false positives.',
+      description: 'Exceptions for false positives. Those of a listener hold for all routes without their own `waf`.',
     }),
     maxInspectedBytes: annotated(
       Type.Integer({
@@ -144,7 +155,23 @@ const WafEngine = Type.Object(
 
 export const wafSchema = {
   filters: { waf: Waf },
+  listener: {
+    defaultPoolWafExclusions: OptionalField(
+      Exclusions('WAF exclusions only for requests that match no route, in addition to `waf.exclusions`.'),
+      { level: 8, appliesTo: httpProtocols },
+    ),
+  },
+  route: {
+    wafExclusions: OptionalField(
+      Exclusions("WAF exclusions only for this route, in addition to those of its own or the listener's `waf`."),
+      { level: 8 },
+    ),
+  },
   document: { wafEngine: OptionalField(WafEngine, { level: 5 }) },
-  patternText: { [wafTagPattern]: wafMessages.tagPattern(), [wafTargetPattern]: wafMessages.targetPattern() },
+  patternText: {
+    [wafHostPattern]: wafMessages.hostPattern(),
+    [wafTagPattern]: wafMessages.tagPattern(),
+    [wafTargetPattern]: wafMessages.targetPattern(),
+  },
   durationLimits: { inspectionTimeout: { minimumMs: 10, maximumMs: 60_000 } },
 } satisfies FeatureSchema

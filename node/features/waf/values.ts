@@ -4,5 +4,8 @@
 export const wafTagPattern = '^[A-Za-z0-9_./-]+$'
 export const wafTargetPattern = '^(arg|header|cookie)(:[A-Za-z0-9_.:$\\[\\]-]{1,128})?$'
 
+/** As the `hosts` of a route, without wildcards. */
+export const wafHostPattern = '^([A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
+
 /** Of `wafEngine`, also for a document without it. */
 export const wafEngineDefaults = { processes: 2, maxQueuedRequests: 1024, maxQueuedBytes: 32 * 1024 * 1024 } as const

@@ -169,6 +169,8 @@ export interface FilterForms {
   readonly shared?: readonly string[]
   /** Its actions of a route, by field name. */
   readonly actions?: readonly string[]
+  /** Its other fields of a listener or route, which it shows in the slot `afterFilters`. */
+  readonly fields?: readonly string[]
   /** Its conditions in the `match` of a route. */
   readonly match?: readonly string[]
   /** Replaces the control that the metadata implies, by the name of the field. */

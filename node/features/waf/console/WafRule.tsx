@@ -9,10 +9,16 @@ import { useFailureText } from '../../../../webui/src/display/Panel.tsx'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { useAction } from '../../../../webui/src/display/use-action.ts'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
-import { sameValue } from '../../../../webui/src/draft/model/difference.ts'
 import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
+import { placeOf } from '../../../../webui/src/pages/edge/parts.tsx'
 
 type WafEvent = WafEventsView['events'][number]
+type Exclusion = NonNullable<WafEvent['rules'][number]['exclusion']>
+
+/** Whether `stored` is the offered exclusion, or is the same for every host. */
+const covers = (stored: Exclusion, offered: Exclusion): boolean =>
+  (['rule', 'tag', 'path', 'target'] as const).every((field) => stored[field] === offered[field]) &&
+  (stored.host === undefined || stored.host.toLowerCase() === offered.host)
 
 export function WafRule({ event, rule }: { readonly event: WafEvent; readonly rule: WafEvent['rules'][number] }) {
   const { t } = useTranslation(['console', 'waf'])
@@ -21,10 +27,14 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   const failureText = useFailureText()
   const { id, exclusion } = rule
   const listener = current?.document.listeners.find(({ name }) => name === event.listener)
-  const waf = listener?.routes.find(({ name }) => name === event.route)?.waf ?? listener?.waf
-  const isExcluded = waf?.exclusions?.some((one) => sameValue(one, exclusion)) === true
+  const route = listener?.routes.find(({ name }) => name === event.route)
+  // The route may have been renamed or removed since the event.
+  const waf = route === undefined && event.route !== '' ? undefined : (route?.waf ?? listener?.waf)
+  const own = event.route === '' ? listener?.defaultPoolWafExclusions : route?.wafExclusions
+  const isExcluded =
+    exclusion !== null && [...(waf?.exclusions ?? []), ...(own ?? [])].some((one) => covers(one, exclusion))
   const isOffered = mayEdit && exclusion !== null && waf !== undefined && waf.enabled !== false && !isExcluded
-  const path = exclusion?.path ?? '/'
+  const path = `${exclusion?.host ?? ''}${exclusion?.path ?? '/'}`
   const scope =
     exclusion?.target === undefined
       ? t('waf:scopeRule', { path })
@@ -32,7 +42,7 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
 
   const exclude = async (): Promise<void> => {
     if (current === undefined) return
-    const comment = encodeURIComponent(t('waf:comment', { rule: id, listener: event.listener }))
+    const comment = encodeURIComponent(t('waf:comment', { rule: id, listener: placeOf(event) }))
     const { revision } = await call<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
       body: { listener: event.listener, route: event.route, exclusion },
       baseRevision: current.revision,

@@ -1,4 +1,7 @@
 /** English texts of the WAF. */
+
+const exclusionFields = { rule: ['Rule ID'], tag: ['Tag'], path: ['Path'], target: ['Target'], host: ['Host'] }
+
 export const en = {
   file: {
     title: 'WAF rule sets',
@@ -38,11 +41,17 @@ export const en = {
   exclude: 'Add exclusion',
   excludeOf: 'Add exclusion for rule {{rule}}. {{scope}}',
   excluded: 'Excluded',
-  excludeHint: 'An exclusion is applied at once, as its own revision. Add one only for a false positive.',
+  excludeHint:
+    'An exclusion is applied at once, as its own revision, for the route and host of the event. Add one only for a false positive.',
   scopeTarget: 'Exclusion: {{target}} under {{path}}',
   scopeRule: 'Exclusion: the whole request under {{path}}',
   comment: 'Exclude WAF rule {{rule}} on {{listener}}',
   done: 'Rule {{rule}} excluded in revision {{revision}}.',
+  wafExclusions: { title: 'WAF exclusions', note: 'Only for this route.' },
+  defaultPoolWafExclusions: {
+    title: 'WAF exclusions of the default pool',
+    note: 'Only for requests that match no route.',
+  },
   noRuleSet: 'Installed rule set',
   choices: {
     detect: 'Detect only',
@@ -62,7 +71,7 @@ export const en = {
       anomalyThreshold: ['Anomaly threshold', 'A critical rule adds 5 to the score.'],
       exclusions: [
         'Exclusions',
-        'For false positives. Enter a rule ID or a tag. A path or a target (arg:NAME, header:NAME, cookie:NAME) narrows the exclusion.',
+        'For false positives. Enter a rule ID or a tag. A path, a target (arg:NAME, header:NAME, cookie:NAME) or a host narrows the exclusion. Without a host, those of a listener hold for all its sites.',
       ],
       maxInspectedBytes: ['Body inspection limit', 'Buffered for each request.'],
       oversizedBody: ['Larger bodies', 'For a body above the inspection limit.'],
@@ -70,7 +79,21 @@ export const en = {
       inspectionTimeout: ['Inspection timeout', 'Includes the time in the queue.'],
       failurePolicy: ['If inspection fails', 'Applies in block mode.'],
     },
-    exclusions: { rule: ['Rule ID'], tag: ['Tag'], path: ['Path'], target: ['Target'] },
+    routes: {
+      wafExclusions: [
+        'Route exclusions',
+        'They add to the WAF settings that apply to the route. Enter a rule ID or a tag.',
+      ],
+    },
+    listeners: {
+      defaultPoolWafExclusions: [
+        'Default pool exclusions',
+        'They add to the WAF settings of the listener. Enter a rule ID or a tag.',
+      ],
+    },
+    exclusions: exclusionFields,
+    wafExclusions: exclusionFields,
+    defaultPoolWafExclusions: exclusionFields,
     wafEngine: {
       processes: ['WAF processes', 'Per node and rule set. Half of them run only under load.'],
       screen: ['WAF screen', 'Requests that no rule can match skip the full inspection.'],

@@ -11,6 +11,7 @@ function RuleSetField(props: ControlProps) {
 export const forms: FilterForms = {
   filters: { waf: { order: 60, main: ['mode', 'paranoiaLevel', 'exclusions'] } },
   initial: { waf: { mode: 'detect' } },
+  fields: ['wafExclusions', 'defaultPoolWafExclusions'],
   shared: ['wafEngine'],
   controls: { ruleSet: RuleSetField },
 }

@@ -1,6 +1,8 @@
 /** Korean texts of the WAF. */
 import type { en } from './en.ts'
 
+const exclusionFields = { rule: ['규칙 ID'], tag: ['태그'], path: ['경로'], target: ['대상'], host: ['호스트'] }
+
 export const ko: typeof en = {
   file: {
     title: 'WAF 규칙 세트',
@@ -39,11 +41,13 @@ export const ko: typeof en = {
   exclude: '예외 추가',
   excludeOf: '규칙 {{rule}} 예외 추가. {{scope}}',
   excluded: '예외 적용됨',
-  excludeHint: '예외는 별도 리비전으로 즉시 적용됩니다. 오탐일 때만 추가하세요.',
+  excludeHint: '예외는 이벤트의 라우트와 호스트에만, 별도 리비전으로 즉시 적용됩니다. 오탐일 때만 추가하세요.',
   scopeTarget: '예외 범위: {{path}} 아래의 {{target}}',
   scopeRule: '예외 범위: {{path}} 아래의 요청 전체',
   comment: '{{listener}}의 WAF 규칙 {{rule}} 예외 추가',
   done: '규칙 {{rule}}의 예외를 리비전 {{revision}}(으)로 적용했습니다.',
+  wafExclusions: { title: 'WAF 예외', note: '이 라우트에만 적용됩니다.' },
+  defaultPoolWafExclusions: { title: '기본 풀의 WAF 예외', note: '어떤 라우트에도 일치하지 않는 요청에만 적용됩니다.' },
   noRuleSet: '설치된 규칙 세트',
   choices: {
     detect: '탐지만',
@@ -63,7 +67,7 @@ export const ko: typeof en = {
       anomalyThreshold: ['이상 점수 임계값', '심각 등급 규칙은 5점을 더합니다.'],
       exclusions: [
         '예외',
-        '오탐을 제외합니다. 규칙 ID나 태그를 입력하십시오. 경로나 대상(arg:NAME, header:NAME, cookie:NAME)으로 범위를 좁힐 수 있습니다.',
+        '오탐을 제외합니다. 규칙 ID나 태그를 입력하십시오. 경로, 대상(arg:NAME, header:NAME, cookie:NAME), 호스트로 범위를 좁힐 수 있습니다. 호스트가 없는 리스너의 예외는 모든 사이트에 적용됩니다.',
       ],
       maxInspectedBytes: ['본문 검사 한도', '요청마다 버퍼링하는 크기입니다.'],
       oversizedBody: ['한도 초과 본문', '검사 한도를 넘는 본문의 처리 방법입니다.'],
@@ -71,7 +75,15 @@ export const ko: typeof en = {
       inspectionTimeout: ['검사 타임아웃', '대기 시간을 포함합니다.'],
       failurePolicy: ['검사 실패 시', '차단 모드에 적용됩니다.'],
     },
-    exclusions: { rule: ['규칙 ID'], tag: ['태그'], path: ['경로'], target: ['대상'] },
+    routes: {
+      wafExclusions: ['라우트 예외', '라우트에 적용되는 WAF 설정에 추가됩니다. 규칙 ID나 태그를 입력하십시오.'],
+    },
+    listeners: {
+      defaultPoolWafExclusions: ['기본 풀 예외', '리스너의 WAF 설정에 추가됩니다. 규칙 ID나 태그를 입력하십시오.'],
+    },
+    exclusions: exclusionFields,
+    wafExclusions: exclusionFields,
+    defaultPoolWafExclusions: exclusionFields,
     wafEngine: {
       processes: ['WAF 프로세스', '노드 및 규칙 세트당 개수입니다. 절반은 부하가 높을 때만 실행됩니다.'],
       screen: ['WAF 사전 검사', '어떤 규칙에도 일치할 수 없는 요청은 전체 검사를 건너뜁니다.'],

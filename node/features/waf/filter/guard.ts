@@ -40,10 +40,10 @@ export class Guard {
 
   constructor(context: FilterContext, settings: Settings) {
     const { runtime, listener, route, pools } = context
-    const { paranoiaLevel, anomalyThreshold, maxArguments, exclusions } = settings
-    const timeoutMs = (this.timeoutMs = durationMs(settings.inspectionTimeout))
-    const policy: Policy = { paranoiaLevel, anomalyThreshold, maxArguments, timeoutMs, exclusions }
-    policies.set(settings, (this.policy = policies.get(settings) ?? JSON.stringify(policy)))
+    this.timeoutMs = durationMs(settings.inspectionTimeout)
+    const own = route === undefined ? listener.plan.defaultPoolWafExclusions : route.wafExclusions
+    if (own !== undefined) this.policy = policyOf(settings, own)
+    else policies.set(settings, (this.policy = policies.get(settings) ?? policyOf(settings, [])))
     this.settings = settings
     this.rule = ruleOf(context, 'waf', ['mode', 'ruleSet', 'paranoiaLevel', 'anomalyThreshold'])
     this.#listener = listener.plan.name
@@ -114,6 +114,13 @@ export class Guard {
       ...finding,
     })
   }
+}
+
+/** @param own the exclusions of the route, beside those of the settings */
+function policyOf(settings: Settings, own: Policy['exclusions']): string {
+  const { paranoiaLevel, anomalyThreshold, maxArguments } = settings
+  const [timeoutMs, exclusions] = [durationMs(settings.inspectionTimeout), [...settings.exclusions, ...own]]
+  return JSON.stringify({ paranoiaLevel, anomalyThreshold, maxArguments, timeoutMs, exclusions } satisfies Policy)
 }
 
 function detailOf(outcome: NonNullable<Outcome>, { maxInspectedBytes }: Settings): Message {

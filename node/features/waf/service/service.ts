@@ -3,6 +3,7 @@ import type { TSchema } from 'typebox'
 import { about } from '../../../../messages/en/common.ts'
 import { wafMessages } from '../messages/en.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
+import { exclusionLists } from '../exclusion-lists.ts'
 import { wildcardExclusions } from '../rules.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
@@ -73,12 +74,14 @@ export class WafService implements Service {
     this.#listeners = new Map()
     for (const { settings, listener } of uses) {
       const name = settings.ruleSet ?? ''
-      const exclusions = this.#used.get(name) ?? new Set()
-      for (const exclusion of settings.exclusions) exclusions.add(exclusionActions(exclusion))
-      this.#used.set(name, exclusions)
+      if (!this.#used.has(name)) this.#used.set(name, new Set())
       // `detect` neither delays nor refuses requests.
       if (settings.mode !== 'detect')
         this.#listeners.set(name, (this.#listeners.get(name) ?? new Set()).add(listener.name))
+    }
+    for (const { exclusions, settings } of exclusionLists(document)) {
+      const used = settings && this.#used.get(settings.ruleSet ?? '')
+      for (const exclusion of exclusions) used?.add(exclusionActions(exclusion))
     }
     this.#activity.useListeners(uses.map(({ listener }) => listener.name))
     this.#warnOfWildcards(document)

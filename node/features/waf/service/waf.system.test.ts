@@ -464,3 +464,50 @@ wafTest('with the engine saturated or killed, a route without the WAF fails no r
     /result="queue-full"\} 3\n.*result="timeout"\} 1\n/s.test(proxy.services.metrics().text()),
   )
 })
+
+for (const screen of [true, false]) {
+  wafTest(`an exclusion holds only for its route, default pool or host (screen: ${screen})`, async (t) => {
+    const xss = (path: string, host?: string) => [{ tag: 'attack-xss', path, host }]
+    const apply = async (waf: object): Promise<void> => {
+      const listener = {
+        waf: { inspectionTimeout: '60s', exclusions: xss('/site', 'DB.test'), ...waf },
+        defaultPoolWafExclusions: [...xss('/rest'), ...xss('/one', 'one.test')],
+        routes: [
+          { name: 'db-api', hosts: ['db.test'], paths: ['/site/api', '/db/api'], pool: 'web' },
+          // No other list has this target, so the engine must have got it from the route.
+          { name: 'db', hosts: ['db.test'], pool: 'web', wafExclusions: [{ ...xss('/db')[0], target: 'arg:q' }] },
+          { name: 'shop', hosts: ['shop.test'], pool: 'web' },
+          { name: 'many', hosts: ['*.many.test'], pool: 'web', wafExclusions: xss('/db', 'a.many.test') },
+        ],
+      }
+      const document = proxy.test.document([(member.address() as AddressInfo).port], { listener }) as object
+      applied = await proxy.test.apply(JSON.parse(JSON.stringify({ ...document, wafEngine: { processes: 1, screen } })))
+      await ready()
+    }
+    const get = (host: string, target: string, more = ''): Promise<number> =>
+      statusOf(
+        proxy.test.once(`GET ${target}?q=${attack} HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n${more}\r\n`),
+      )
+    await apply({})
+    await until('the exclusion is active', async () => (await get('db.test', '/db')) === 200)
+    const allowed = ['db.test/db', 'Db.Test.:80/db', 'db.test/site', 'DB.test.:80/site/api', 'a.many.test/db']
+    const blocked = ['shop.test/db', 'other.test/db', 'db.test/db/api', 'shop.test/site', 'b.many.test/db']
+    allowed.push('other.test/rest', 'one.test/one')
+    blocked.push('shop.test/rest', 'db.test/rest', 'other.test/one', 'db.test.other.test/site')
+    for (const url of [...allowed, ...blocked]) {
+      const slash = url.indexOf('/')
+      t.is(await get(url.slice(0, slash), url.slice(slash)), allowed.includes(url) ? 200 : 403, url)
+    }
+    for (const path of ['/db', '/site']) {
+      const forged = 'X-Forwarded-Host: db.test\r\nForwarded: host=db.test\r\nX-Host: db.test\r\n'
+      t.is(await get('shop.test', path, forged), 403)
+      t.not(await get('db.test', `http://shop.test${path}`), 200)
+      t.is(await get('shop.test', path, 'Host: db.test\r\n'), 400)
+    }
+    t.like((await ruleSet()).screen, { state: screen ? 'on' : 'off', problem: '' })
+
+    t.is(await get('db.test', '/other'), 403)
+    await apply({ mode: 'detect' })
+    t.is(await get('db.test', '/other'), 200, 'the route follows the listener')
+  })
+}

@@ -6,7 +6,7 @@ import { maxTargetBytes, Method, type Head } from '../http/message/head.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { ListenerDefaults, RoutePlan, ValueRulePlan } from './plan.ts'
-import { restrictsClients, sharesBackend, skipsGuard, skipsLimit } from './route-guards.ts'
+import { gainsExclusions, restrictsClients, sharesBackend, skipsGuard, skipsLimit } from './route-guards.ts'
 import { same, ValueRules, type ValueMatcher } from './rules.ts'
 import type { ListenerPlan } from './table.ts'
 import { RequestScope, type ClientLocator, type ScopeClient } from './request-scope.ts'
@@ -305,6 +305,7 @@ export class Matcher {
       const route = other === noRoute ? undefined : routes[other]
       if (
         skipsGuard(routes[chosen], route, settings) ||
+        gainsExclusions(routes[chosen]!, route, this.#listener) ||
         skipsLimit(routes[chosen]!, route, this.#listener, maxBodyBytesOf(head))
       )
         return isDenyRoute(route) ? other : refusedPath

@@ -54,6 +54,7 @@ export interface RoutePlan {
   readonly passthrough?: true
   readonly redirect: RedirectPlan | undefined
   readonly static: Route['static']
+  readonly wafExclusions?: NonNullable<Route['wafExclusions']>
   readonly respond: RespondPlan | undefined
   readonly rewrite: RewritePlan | undefined
   readonly headerEdits: HeaderEditsPlan | undefined
@@ -186,6 +187,7 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     respond: route.respond,
     ...(route.passthrough === true && { passthrough: true, respond: misdirected }),
     static: route.static,
+    ...(route.wafExclusions?.length ? { wafExclusions: route.wafExclusions } : {}),
     rewrite:
       rewrite === undefined
         ? undefined

@@ -43,6 +43,23 @@ test('no spelling of a path evades a rate limit, even through a route with an eq
   }
 })
 
+test('an ambiguous path does not get the WAF exclusions of another route to the same pool', (t) => {
+  const wafExclusions = [{ rule: 942_100 }]
+  const isRefused = (first: object, second: object): boolean => {
+    const routes = [
+      { ...items, ...first },
+      { paths: ['/api/a'], pool: 'web', ...second },
+    ]
+    const client = proxyWith(routes, { waf: { mode: 'detect' } }).client()
+    client.receives('GET /api/a%2Fb HTTP/1.1\r\nHost: a\r\n\r\n')
+    return client.sent.startsWith('HTTP/1.1 400')
+  }
+  t.true(isRefused({ wafExclusions }, {}))
+  for (const second of [{ wafExclusions }, { pool: 'other' }, { waf: { enabled: false } }])
+    t.false(isRefused({ wafExclusions }, second))
+  t.false(isRefused({}, { wafExclusions }))
+})
+
 test('routes of one limit group count an ambiguous path instead of refusing it', (t) => {
   const shared = { pool: 'web', rateLimit, access: { limitGroup: 'api' } }
   const proxy = proxyWith([

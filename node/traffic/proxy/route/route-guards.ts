@@ -59,6 +59,13 @@ export function skipsLimit(
   return !same(bucketsOf(chosen), bucketsOf(other))
 }
 
+/** Whether a client that spells a path of `other` so that it takes `chosen` gets WAF exclusions that `other` lacks. */
+export function gainsExclusions(chosen: RoutePlan, other: RoutePlan | undefined, listener: ListenerDefaults): boolean {
+  const { wafExclusions } = chosen
+  if (wafExclusions === undefined || !isEnabled(other?.settings.waf ?? listener.settings?.waf)) return false
+  return !same(wafExclusions, other?.wafExclusions) && sharesBackend(chosen, other, listener)
+}
+
 /** Whether a route itself admits only some clients, or none. */
 export function restrictsClients({ respond, settings: { auth, access, spiffe } }: RoutePlan): boolean {
   if (respond !== undefined) return respond.status >= 400 && respond.status < 500

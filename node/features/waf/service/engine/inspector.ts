@@ -4,6 +4,7 @@ import { closeSync } from 'node:fs'
 import { wafMessages } from '../../messages/en.ts'
 import { MessageError, type Message } from '../../../../../messages/message.ts'
 import { lockTouchedCodeSync } from '../../../../state/disk-stalls/locked-code.ts'
+import { isForHost } from '../../exclusion-host.ts'
 import type { EngineRequest, Finding, MatchedRule, Policy } from '../../filter/protocol.ts'
 import { compileRules, type CompiledRules } from '../rules/compile.ts'
 import { appliesTo, exclusionActions, exclusionFor, exclusionKey, targetOf } from '../rules/exclusions.ts'
@@ -33,11 +34,19 @@ const warmUp: Transaction = {
 }
 
 export interface PreparedPolicy extends Policy {
-  readonly keys: readonly { readonly key: string; readonly path: string | undefined }[]
+  readonly keys: readonly {
+    readonly key: string
+    readonly path: string | undefined
+    readonly host: string | undefined
+  }[]
 }
 
 export function preparePolicy(policy: Policy): PreparedPolicy {
-  const keys = policy.exclusions.map((one) => ({ key: exclusionKey(exclusionActions(one)), path: one.path }))
+  const keys = policy.exclusions.map((one) => ({
+    key: exclusionKey(exclusionActions(one)),
+    path: one.path,
+    host: one.host?.toLowerCase(),
+  }))
   return { ...policy, keys }
 }
 
@@ -147,7 +156,9 @@ function transactionOf(request: EngineRequest, policy: PreparedPolicy, path: str
   if (request.body.length > 0) flags.push('body')
   if (request.isPartial) flags.push('partial')
   if (request.isGrpc) flags.push('grpc')
-  const keys = policy.keys.filter((one) => appliesTo(one.path, path)).map((one) => one.key)
+  const keys = policy.keys
+    .filter((one) => isForHost(one.host, request.host) && appliesTo(one.path, path))
+    .map((one) => one.key)
   const headers = withPlainBoundary(request.headers)
   const body = withBlankFiles(headers, request.isPartial ? closedBody(headers, request.body) : request.body)
   return { id: transactionId(policy, [...flags, ...keys]), client, method, target, version, headers, body }

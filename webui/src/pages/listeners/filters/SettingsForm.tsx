@@ -133,7 +133,8 @@ export function Problem({ pointer, prefix }: { readonly pointer: string; readonl
   )
 }
 
-function Rows({ pointer, value, onChange }: Edited<readonly Settings[] | undefined>) {
+/** A list of objects, as a table. */
+export function Rows({ pointer, value, onChange }: Edited<readonly Settings[] | undefined>) {
   const { t } = useTranslation('filterForms')
   const { mayEdit } = useEditing()
   const textsOf = useFieldTexts()

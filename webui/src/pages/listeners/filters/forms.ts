@@ -30,7 +30,7 @@ export function ownerOf(field: string) {
       return content.shared?.includes(first) || feature.places?.[first] !== undefined
     return first === 'match'
       ? content.match?.includes(second)
-      : first in content.filters || content.actions?.includes(first)
+      : first in content.filters || content.actions?.includes(first) || content.fields?.includes(first)
   })
 }
 

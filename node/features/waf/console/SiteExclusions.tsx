@@ -1,0 +1,30 @@
+/** The exclusions that a route, or a listener's default pool, adds to the WAF settings that apply to it. */
+import { useTranslation } from 'react-i18next'
+import { useEditing } from '../../../../webui/src/draft/document.tsx'
+import { FoldingPanel, FoldingPart } from '../../../../webui/src/draft/Fold.tsx'
+import type { FilterOwner } from '../../../../webui/src/features/feature.ts'
+import { Rows } from '../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
+
+export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
+  const { t } = useTranslation('waf')
+  const listener = useEditing().document?.listeners[Number(pointer.split('/')[2])]
+  const isListener = 'protocol' in owner
+  const field = isListener ? 'defaultPoolWafExclusions' : 'wafExclusions'
+  const exclusions = isListener ? owner.defaultPoolWafExclusions : owner.wafExclusions
+  // A route with its own settings has a list there.
+  const inherits = isListener ? owner.pool !== undefined : owner.waf === undefined
+  const isUseful = inherits && listener?.waf !== undefined && listener.waf.enabled !== false
+  if (exclusions === undefined && !isUseful) return null
+  const Section = isListener ? FoldingPanel : FoldingPart
+  return (
+    <Section
+      title={t(`${field}.title`)}
+      note={t(`${field}.note`)}
+      testId={isListener ? 'listener-waf-exclusions' : 'route-waf-exclusions'}
+      pointers={[`${pointer}/${field}`]}
+      holds={[...new Set(exclusions?.map(({ rule, tag }) => String(rule ?? tag ?? '')))]}
+    >
+      <Rows pointer={`${pointer}/${field}`} value={exclusions} onChange={(_key, next) => onChange(field, next)} />
+    </Section>
+  )
+}
