@@ -54,7 +54,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const credentials = new CredentialExchange(node, channel, new CredentialStore(options.directory))
 
   const peers = new Peers(node)
-  const own = new LocalReadiness(node, peers)
+  const own: LocalReadiness = new LocalReadiness(node, peers, () => status.queue())
   const policy = new HandOverPolicy(node, peers, own)
   const comparer = new Comparer(node, peers, own)
   const compareNodes = (): void => {
@@ -67,6 +67,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     gateways: comparer.gateways?.measurements(),
     cutOff: peers.cutOff,
     restartedForWorker: child.restartedForWorker,
+    behindIndex: own.catchUp.behindIndex,
   })
   const snapshots = new Snapshots(node)
   const control: VipControl = new VipControl({ node, peers, own, comparer, channel, pairChanged: () => status.queue() })
@@ -119,7 +120,10 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       if (why === 'asked') return policy.byOperator(to, group)
       return why === 'storage' ? policy.fromBadDisk() : policy.toPreferred(to)
     },
-    changed: ({ role, term, leader }) => {
+    changed: (consensus) => {
+      const { role, term, leader } = consensus
+      // Not deferred: a node that is behind must stop being ready before it gets a lease.
+      if (!witness && node.consensus !== undefined) own.catchUp.update(consensus)
       node.groups?.follow(leader, term)
       if (role === 'leader' && term > own.standbyTerm) own.standbyTerm = -1
       // Deferred, because consensus must not be re-entered from its own hook.
@@ -140,6 +144,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     ...(witness ? {} : { join: channel.join.bind(channel) }),
   }
   const tick = (): void => {
+    if (!witness) own.catchUp.update()
     storage.tick()
     credentials.tick()
     peers.updateTiming()

@@ -17,6 +17,7 @@ import { loadMailer } from './operations/alarms/mail.ts'
 import { Scheduler } from './api/routes/config/scheduler.ts'
 import { WatchRunner } from './api/routes/config/watch-runner.ts'
 import { AuthorityService } from './cluster/certificate-authority/service.ts'
+import { Access } from './child/access.ts'
 import { createContext } from './child/api-context.ts'
 import { ApiListener } from './child/api-listener.ts'
 import { createClusterPlane, type ClusterPlane } from './child/cluster-plane.ts'
@@ -92,12 +93,14 @@ const replica: Replica = new Replica({
     plane.useRestoredSecrets()
     if (live) void plane.certificates.feed(replica.state)
     if (live) plane.services.call('stateChanged')
+    if (live) reconciler.reportServed()
     drills.applied(live)
   },
   onOutdated: () => reports.publishChange(),
 })
 const proposals = new Proposals(nodeId, heart, replica)
-const cluster = { heart, replica, proposals }
+const access = new Access(heart, replica)
+const cluster = { heart, replica, proposals, access }
 const history = new History({ directory: join(directory, 'history'), log })
 const plane: ClusterPlane = createClusterPlane({
   ...node,
@@ -117,7 +120,8 @@ const plane: ClusterPlane = createClusterPlane({
   isStopping,
 })
 recentLog.watch((line) => plane.services.call('useLogLine', line))
-const readiness = new Readiness({ identity, log, heart, replica, proposals, reports, plane, appliedRevision })
+const hasFailedToApply = (): boolean => reconciler.failure !== ''
+const readiness = new Readiness({ ...node, ...cluster, reports, plane, appliedRevision, hasFailedToApply })
 const onSettled = (): void => reports.publishChangeSoon()
 const reconciler = new Reconciler({ log, heart, replica, plane, settings, readiness, isStopping, onSettled })
 const monitoring = new Monitoring({ ...node, heart, replica, reports, reconciler, plane, history })
@@ -217,6 +221,7 @@ async function everySecond(): Promise<void> {
   settings.retryInterfaces(replica.state.document)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())
+  access.tick()
   plane.sessions.everySecond()
   plane.services.call('everySecond')
   if (replica.isCurrent) plane.certificates.tick(replica.state, heart.isLeader)

@@ -75,7 +75,7 @@ export const shards: readonly Shard[] = [
       '{consensus,vip,node/cluster/control-process,cluster-tests/{drills,lab}}/**',
       'node/node.test.ts',
       ...named(
-        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption,single-writer',
+        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption,returning-node,single-writer',
       ),
     ],
   },

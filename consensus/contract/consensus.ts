@@ -142,6 +142,16 @@ export type ReadIndexResult =
   | { readonly ok: true; readonly index: number; readonly mayBeStale?: boolean }
   | ({ readonly ok: false; readonly code: 'no-leader' | 'timeout' | 'overloaded' | 'stopped' } & Coded<'detail'>)
 
+/** Entries of the local log. `termBefore`: the term of the entry that precedes them, if the log has it. */
+export type LogPage =
+  | {
+      readonly ok: true
+      readonly entries: readonly Entry[]
+      readonly termBefore: number | undefined
+      readonly lastIndex: number
+    }
+  | { readonly ok: false }
+
 export interface ConsensusHooks {
   /**
    * Delivers committed entries in index order, including no-op and membership entries, also during the replay after a
@@ -249,6 +259,8 @@ export interface Consensus {
    * that was committed before this call. Asks the leader, and gives up after a few seconds.
    */
   readIndex(): Promise<ReadIndexResult>
+  /** About 1 MiB of the entries after index `after`, including those that are not committed or not yet durable. */
+  readLog(after: number): Promise<LogPage>
   /**
    * Feeds a new state machine after the child process has restarted: calls `restore` with the stored snapshot, if any,
    * and then `committed` with every later entry.

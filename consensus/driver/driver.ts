@@ -14,6 +14,7 @@ import type {
   ConsensusOptions,
   ConsensusStatus,
   Lease,
+  LogPage,
   Outcome,
   PeerStatus,
   ProposeResult,
@@ -560,6 +561,16 @@ export class Driver implements AbortableConsensus {
     const delivered = Math.min(this.#feed.delivered, this.#raft.commitIndex)
     if (index > delivered) throw new Error(`a snapshot at ${index}, but only ${delivered} entries were handed on`)
     await this.#snapshots.store(index, chunks)
+  }
+
+  async readLog(after: number): Promise<LogPage> {
+    const raft = this.#raft
+    const { lastIndex } = raft
+    const cached = this.#cache.range(after + 1, lastIndex, maxMessageBytes)
+    const entries = cached ?? (await this.#readForSending(after + 1, Math.min(lastIndex, raft.stableIndex)))
+    // A new leader may have replaced the entries during the read.
+    const isIntact = entries.every(({ index, term }) => raft.termAt(index) === term)
+    return isIntact ? { ok: true, entries, termBefore: raft.termAt(after), lastIndex: raft.lastIndex } : { ok: false }
   }
 
   applied(index: number): void {

@@ -78,6 +78,7 @@ export const usersMessages = defineMessages('users', {
   setupExpired: 'The second-factor setup has expired or belongs to another user. Start again.',
   fieldExpired: 'is no longer valid',
   wrongSetupCode: 'The code does not match the secret. Check the clock of the device that shows it.',
+  cannotAuthorize: 'This node cannot check credentials yet: {{cause}}. Try again in a moment.',
   notCaughtUp: 'This node has not caught up with the cluster yet.',
   signInBlocked: 'Too many failed sign-ins from this address or for this user.',
   codeRequired: 'Send the code of your authenticator app as well, or a recovery code.',

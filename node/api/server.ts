@@ -74,7 +74,7 @@ import { watchRoutes } from './routes/config/watches.ts'
 import { scheduleRoutes } from './routes/config/schedules.ts'
 import { sessionTableRoutes } from './routes/cluster/session-table.ts'
 import { tryRoutes } from './routes/config/try.ts'
-import { SessionRecord } from './auth/session-record.ts'
+import { endsSession, SessionRecord } from './auth/session-record.ts'
 import { signInRoutes } from './routes/users/sign-ins.ts'
 import { SignedSessions } from './auth/signed-session.ts'
 import { SignInAudit } from './auth/sign-in-audit.ts'
@@ -531,11 +531,12 @@ function addRequestLog(app: FastifyInstance, log: Log): void {
 }
 
 function sessionState(context: NodeContext): ReturnType<ConstructorParameters<typeof SignedSessions>[0]> {
-  const state = context.state()
+  const state = context.accessState()
   return {
     secrets: state.secrets,
     clusterId: state.clusterId,
     user: (name) => state.user(name),
+    hasEnded: (session) => state !== context.state() && endsSession(state, context.state().appliedIndex, session),
     isSuspended: (user, signedInEpochMs) => externalRefusal(context, user, signedInEpochMs) !== undefined,
   }
 }

@@ -5,6 +5,7 @@ import { atLevel, encodeCommand } from '../state/command.ts'
 import { coded, messageAt } from '../../messages/message.ts'
 import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import { caFingerprint } from '../../consensus/identity/identity.ts'
+import { provisionalRefusal } from '../api/auth/provisional.ts'
 import type { NodeContext } from '../api/core/context.ts'
 import { People } from '../api/core/presence.ts'
 import { expiries } from '../traffic/certificates/describe.ts'
@@ -29,7 +30,10 @@ import { poolsInMaintenance } from '../observe/maintenance.ts'
 /** How much of the access log a new viewer gets. */
 const accessTailBytes = 256 * 1024
 
-interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'reports'> {
+interface Options extends Pick<
+  Parts,
+  'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'access' | 'reports'
+> {
   readonly plane: Pick<
     ClusterPlane,
     | 'proxy'
@@ -51,7 +55,7 @@ interface Options extends Pick<Parts, 'identity' | 'directory' | 'heart' | 'repl
 }
 
 export function createContext(options: Options): NodeContext {
-  const { directory, heart, replica, proposals, plane, monitoring, reports, recentLog, ownSummary } = options
+  const { directory, heart, replica, proposals, access, plane, monitoring, reports, recentLog, ownSummary } = options
   const { proxy, health, dns } = plane
   const accessLogPath = join(directory, 'access.log')
   const loopDelayMs = watchLoopDelay()
@@ -59,12 +63,17 @@ export function createContext(options: Options): NodeContext {
     const result = await heart.request(make)
     return result.ok ? { ok: true } : { ok: false, ...coded('detail', messageAt(result, 'detail')) }
   }
+  const confirmAccess: NodeContext['confirmAccess'] = () => access.confirm()
   return {
     selfId: options.identity.id,
     directory,
     version,
     state: () => replica.state,
-    submit: (submission, id) => proposals.submit(submission, id),
+    accessState: () => access.state,
+    confirmAccess,
+    awaitReplay: () => access.awaitReplay(),
+    submit: async (submission, id) =>
+      (await provisionalRefusal({ confirmAccess }, submission.actor)) ?? proposals.submit(submission, id),
     readBarrier: () => proposals.readBarrier(),
     heart: () => heart.status,
     overview: (history) => monitoring.overview(history),

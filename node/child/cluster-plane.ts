@@ -31,7 +31,7 @@ import { VipPlacement } from '../changes/effects/vip-placement.ts'
 
 interface Options extends Pick<
   Parts,
-  'directory' | 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'
+  'directory' | 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'access' | 'reports'
 > {
   readonly history: ServiceCluster['history']
   readonly workers: number
@@ -88,6 +88,7 @@ export function createClusterPlane(options: Options) {
       isLeader: () => heart.isLeader && replica.isCurrent,
       isStopping: options.isStopping,
       readBarrier: (orAlone) => proposals.readBarrier(orAlone),
+      accessState: async () => ((await options.access.confirm()).ok ? options.access.state : undefined),
       directory,
       systemActor: actor,
       submit,

@@ -1,11 +1,12 @@
 /** The child's side of the link to the heart: messages, requests with replies, and the heart's latest status. */
+import type { LogPage } from '../../consensus/contract/consensus.ts'
 import type { HeartStatus, LinkResult, ToChild, ToHeart } from '../base/ipc/link.ts'
 
 export class HeartClient {
   readonly send: (message: ToHeart) => void
   /** Undefined until the first status arrives. */
   status: HeartStatus | undefined
-  readonly #replies = new Map<number, (result: LinkResult) => void>()
+  readonly #replies = new Map<number, (result: never) => void>()
   #nextId = 1
 
   constructor(send: (message: ToHeart) => void) {
@@ -17,7 +18,7 @@ export class HeartClient {
   }
 
   /** Sends the message that `make` builds for a new request id, and resolves with the reply. */
-  request(make: (id: number) => ToHeart): Promise<LinkResult> {
+  request<Result = LinkResult>(make: (id: number) => ToHeart): Promise<Result> {
     const id = this.#nextId++
     return new Promise((resolve) => {
       this.#replies.set(id, resolve)
@@ -25,8 +26,8 @@ export class HeartClient {
     })
   }
 
-  receiveReply(id: number, result: LinkResult): void {
-    this.#replies.get(id)?.(result)
+  receiveReply(id: number, result: LinkResult | LogPage): void {
+    this.#replies.get(id)?.(result as never)
     this.#replies.delete(id)
   }
 
@@ -39,6 +40,7 @@ export class HeartClient {
   }
 }
 
-function summaryOf({ consensus: { leader, role, quorum }, serveAlone, vips }: HeartStatus): string {
-  return [leader, role, quorum?.state, serveAlone?.state, ...vips.map((vip) => `${vip.name}=${vip.state}`)].join()
+function summaryOf({ consensus: { leader, role, quorum }, serveAlone, behindIndex, vips }: HeartStatus): string {
+  const states = vips.map((vip) => `${vip.name}=${vip.state}`)
+  return [leader, role, quorum?.state, serveAlone?.state, behindIndex, ...states].join()
 }

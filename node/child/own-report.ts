@@ -93,7 +93,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
   const activeActive = plane.activeActive.report()
   const vips = heart?.vips ?? []
   const workers = proxy.absence() ?? ''
-  const catchingUp = replica.caughtUp ? '' : nodeMessages.catchingUp()
+  const catchingUp = replica.caughtUp && heart?.behindIndex === undefined ? '' : nodeMessages.catchingUp()
   const consensus = { storageError: '', identityError: '', ...heart?.consensus }
   const storageError = messageAt(consensus, 'storageError')
   const vipProblems = vips

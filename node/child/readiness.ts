@@ -25,6 +25,7 @@ const isPortTaken = (error: Parameter): boolean =>
 interface Options extends Pick<Parts, 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'> {
   readonly plane: Pick<ClusterPlane, 'proxy' | 'direct' | 'activeActive' | 'listeners' | 'services'>
   appliedRevision(): number
+  hasFailedToApply(): boolean
 }
 
 export class Readiness {
@@ -37,6 +38,8 @@ export class Readiness {
   /** A majority has confirmed since the start that this node's state is recent. Until then it announces no routes. */
   #confirmed = false
   #confirming = false
+  /** What the cluster had committed when this node returned. It announces no routes with an older revision. */
+  #neededRevision = 0
   /** The faults that were last sent to the heart, serialized. */
   #faults = '[]'
   /** By listener. */
@@ -94,7 +97,9 @@ export class Readiness {
     this.#confirming = true
     const { ok } = await this.#options.proposals.readBarrier()
     this.#confirming = false
-    this.#confirmed ||= ok
+    if (!ok || this.#confirmed) return
+    this.#confirmed = true
+    this.#neededRevision = this.#options.replica.state.revision
   }
 
   /** Whether an operator has told this node to serve its last configuration without a quorum. */
@@ -104,11 +109,14 @@ export class Readiness {
 
   fitness(): Fitness {
     const { identity, replica, reports, plane, appliedRevision } = this.#options
+    if (this.#options.heart.status?.behindIndex !== undefined) this.#neededRevision = replica.state.revision
+    const isStale = appliedRevision() < this.#neededRevision && !this.#options.hasFailedToApply()
     const unfit =
       replica.outdatedReason ||
       this.proxyFailure ||
       (appliedRevision() === 0 ? nodeMessages.noConfiguration() : '') ||
-      (this.#confirmed || this.#isOverridden() ? '' : nodeMessages.noQuorumSinceStart())
+      (this.#confirmed || this.#isOverridden() ? '' : nodeMessages.noQuorumSinceStart()) ||
+      (isStale ? nodeMessages.catchingUp() : '')
     const others = reports.others()
     // Routers move other nodes' connections here at once, and their packets must be forwarded back from the start.
     const { voters, learners } = replica.state.membership

@@ -1,4 +1,6 @@
+import { setImmediate as turn } from 'node:timers/promises'
 import test from 'ava'
+import { until } from '../../testing/until.ts'
 import { validateDocument } from '../config/validate.ts'
 import { Reconciler } from './reconciler.ts'
 
@@ -22,7 +24,7 @@ test('a node that starts never listens on a bind-mode VIP that it does not hold'
     new Reconciler({
       plane,
       replica,
-      heart: {},
+      heart: anything,
       settings: anything,
       readiness: anything,
       log: (_, text) => t.fail(text),
@@ -30,4 +32,31 @@ test('a node that starts never listens on a bind-mode VIP that it does not hold'
     }).reconcile()
   })
   t.deepEqual(heldAtApply, [[]])
+})
+
+test('an index is reported as served only after the proxy has its revision', async (t) => {
+  const { document } = validateDocument({})
+  const applying = Promise.withResolvers()
+  const parts = { members: { update: () => document }, proxy: { apply: () => applying.promise } }
+  const replica = { state: { revision: 5, appliedIndex: 10, document } }
+  const served = []
+  const reconciler = new Reconciler({
+    plane: new Proxy(parts, { get: (_, name) => parts[name] ?? anything }),
+    replica,
+    heart: { send: ({ index }) => served.push(index) },
+    settings: anything,
+    readiness: anything,
+    log: (_, text) => t.fail(text),
+    onSettled() {},
+  })
+  reconciler.reconcile()
+  replica.state = { revision: 34, appliedIndex: 40, document }
+  reconciler.reconcile()
+  replica.state.appliedIndex = 41
+  reconciler.reportServed()
+  for (let n = 0; n < 10; n++) await turn()
+  t.deepEqual(served, [])
+  applying.resolve({ revision: 34, failures: [] })
+  await until(() => served.length === 3)
+  t.is(served.at(-1), 41)
 })

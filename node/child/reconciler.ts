@@ -34,6 +34,8 @@ export class Reconciler {
   readonly #options: Options
   #queue: Promise<void> = Promise.resolve()
   #isMemberRefreshQueued = false
+  /** The last revision whose application has ended, successfully or not. */
+  #settledRevision = -1
   #served: ConfigurationDocument | undefined
   #loggedFailures = new Set<string>()
   /** VIP addresses that the heart holds in bind mode. */
@@ -61,7 +63,17 @@ export class Reconciler {
         // A committed revision stays committed: the previous one keeps serving, and the node reports the failure.
         this.failure = nodeMessages.revisionNotApplied({ revision, reason: causeOf(error) })
         log('error', this.failure.text, { stack: error.stack })
+        this.#settledRevision = revision
       },
+    )
+    this.reportServed()
+  }
+
+  /** Tells the heart when the data plane serves the state as it is now. */
+  reportServed(): void {
+    const { revision, appliedIndex: index } = this.#options.replica.state
+    void this.#queue.then(
+      () => this.#settledRevision >= revision && this.#options.heart.send({ type: 'served', index }),
     )
   }
 
@@ -110,9 +122,9 @@ export class Reconciler {
   }
 
   async #apply(revision: number, document: ConfigurationDocument): Promise<void> {
-    const { replica, plane, settings, readiness } = this.#options
+    const { heart, replica, plane, settings, readiness } = this.#options
     if (revision !== replica.state.revision) return // A newer one is queued behind.
-    const { discovery } = replica.state
+    const { discovery, appliedIndex } = replica.state
     await plane.activeActive.release(document)
     settings.send(document)
     // Certificates first, so that no listener starts without those that it names.
@@ -130,6 +142,8 @@ export class Reconciler {
     this.appliedRevision = report.revision
     this.#logFailures(report.failures, revision)
     this.failure = ''
+    this.#settledRevision = revision
+    heart.send({ type: 'served', index: appliedIndex })
     readiness.announce()
     // The heart replies after it has processed the VIPs above, so it has released those that are now active-active.
     if (document.vips.some(({ mode }) => mode === 'active-active')) await readiness.confirm()

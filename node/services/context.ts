@@ -38,6 +38,8 @@ export interface ServiceCluster {
   readBarrier(
     orAlone?: boolean,
   ): Promise<{ readonly ok: boolean; readonly code?: string; readonly mayBeStale?: boolean }>
+  /** The state to check credentials against, with every revocation that this node can know; undefined if it is behind. */
+  accessState(): Promise<ClusterState | undefined>
   /** This node's data directory. */
   readonly directory: string
   readonly systemActor: Actor

@@ -40,7 +40,7 @@ export class ApiTokens {
   /** Returns the token and its owner, and records the use. Undefined if the token is not valid. */
   verify(text: string): { readonly token: StoredApiToken; readonly owner: StoredUser } | undefined {
     const id = pattern.exec(text)?.[1]
-    const token = id === undefined ? undefined : this.#context.state().apiToken(id)
+    const token = id === undefined ? undefined : this.#context.accessState().apiToken(id)
     if (token === undefined || !timingSafeEqual(hashOf(text), Buffer.from(token.secretHash, 'hex'))) return undefined
     const owner = this.owner(token)
     if (owner === undefined) return undefined
@@ -50,7 +50,7 @@ export class ApiTokens {
 
   /** The owner of a token that was verified earlier, if the token is still valid. */
   owner({ id, secretHash, role }: StoredApiToken): StoredUser | undefined {
-    const state = this.#context.state()
+    const state = this.#context.accessState()
     const token = state.apiToken(id)
     if (
       token === undefined ||

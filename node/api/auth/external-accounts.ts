@@ -15,14 +15,14 @@ export interface PasswordCheck {
 
 /** Selects who checks the password for a typed name. A local user's password never leaves the node. */
 export function passwordCheckOf(context: AuthContext, typed: string): PasswordCheck {
-  const similar = context.state().user(typed.toLowerCase())
+  const similar = context.accessState().user(typed.toLowerCase())
   const isLocal = similar !== undefined && similar.external === undefined
   for (const accounts of isLocal ? [] : context.services.call('accounts')) {
     const name = accounts.nameOf(typed)
     if (name !== undefined)
       return { name, isExternal: true, verify: (password, from) => accounts.signIn(name, password, from) }
   }
-  const user = context.state().user(typed)
+  const user = context.accessState().user(typed)
   const verify = async (password: string): Promise<SignInResult> =>
     (await verifyPassword(password, user?.passwordHash)) && user !== undefined
       ? { result: 'accepted', user }

@@ -226,7 +226,7 @@ test('the token of an external user works only while the directory vouches for t
   const state = { apiToken: () => node.state().apiToken(id), user: () => ({ ...user('anna'), external: 'x' }) }
   const verify = (refusal) =>
     new ApiTokens(
-      { state: () => state, services: { call: () => [{ refusal: () => refusal }] }, submit: async () => ({}) },
+      { accessState: () => state, services: { call: () => [{ refusal: () => refusal }] }, submit: async () => ({}) },
       () => undefined,
     ).verify(token)
   t.truthy(verify(undefined))

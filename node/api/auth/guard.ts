@@ -6,6 +6,8 @@ import { auditMessages } from '../../../messages/en/audit.ts'
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import '@fastify/cookie'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { apiMessages } from '../../../messages/en/api.ts'
+import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { discoveryMessages } from '../../../messages/en/discovery.ts'
 import { usersMessages } from '../../../messages/en/users.ts'
 import type { Message } from '../../../messages/message.ts'
@@ -16,6 +18,7 @@ import type { Actor, Right, StoredApiToken, StoredUser, UserRole } from '../../s
 import { type ApiTokens, isApiToken } from './api-token.ts'
 import type { AuthContext } from './context.ts'
 import { PasswordsBusy, verifyPassword } from './password.ts'
+import { provisionalActors } from './provisional.ts'
 import { paceForOneself } from './rate-limit.ts'
 import { problem } from '../contract/problems.ts'
 import type { SignInAudit } from './sign-in-audit.ts'
@@ -54,6 +57,10 @@ declare module 'fastify' {
     takesLong?: true
     /** Clients poll this route, so a response with status 200 is logged at level debug. */
     routine?: true
+    /** The route uses no credentials and no replicated state, so it responds while the node reads its log. */
+    stateless?: true
+    /** The route writes in the system's name, so it is refused unless a leader has confirmed the credentials. */
+    needsLeader?: true
   }
   interface FastifyInstance {
     /** The API token topics of all guarded routes. */
@@ -65,6 +72,10 @@ declare module 'fastify' {
     member: Peer | null
     /** Rate limit on changing one's own access. Returns 0, or the milliseconds to wait. Null: no limit applies. */
     takeTurn: (() => number) | null
+    /** No leader has confirmed the state against which the request was authorized (`provisional.ts`). */
+    isProvisional: boolean
+    /** Whether the caller's credentials are still valid. Null unless the request is provisional. */
+    isStillValid: (() => boolean) | null
   }
 }
 
@@ -100,6 +111,8 @@ export function addGuard(app: FastifyInstance, options: GuardOptions): void {
   app.decorateRequest('identity', null)
   app.decorateRequest('member', null)
   app.decorateRequest('takeTurn', null)
+  app.decorateRequest('isProvisional', false)
+  app.decorateRequest('isStillValid', null)
   app.decorate('topics', new Set<string>())
   app.addHook('onRoute', (route) => {
     if (route.config?.access === undefined)
@@ -117,12 +130,14 @@ export function addGuard(app: FastifyInstance, options: GuardOptions): void {
       const refused = crossSite(request, reply)
       if (refused !== undefined) return refused
     }
+    if (!(await hasCurrentState(request, reply, options))) return reply
     if (access === 'member') {
       request.member = askingMember(request, options) ?? null
       return request.member === null ? problem(reply, 'not-a-member', usersMessages.nodesOnly()) : undefined
     }
     const identity = options.local ? local : withGrants(await identify(request, options), options)
     request.identity = identity
+    if (request.isProvisional && identity !== null) request.isStillValid = () => isStillValid(identity, options)
     if (access === 'public') return undefined
     if (access === 'metrics' && identity === null && request.headers.authorization?.startsWith('Basic ')) {
       return await basic.check(request, reply)
@@ -140,6 +155,32 @@ export function addGuard(app: FastifyInstance, options: GuardOptions): void {
       request.takeTurn = () => pace.take(`${identity.name} ${topicOf(request)}`, options.now())
     return mayUse(identity, access, request, reply, options.sessions)
   })
+}
+
+/** Topics that the unix socket serves at any time: the node's status and logs, and the emergency commands. */
+const emergencyTopics: ReadonlySet<string> = new Set(['cluster', 'logs', 'metrics', 'network', 'system', 'session'])
+
+/** Waits until the node's state may be used for this request. False if an error response was sent. */
+async function hasCurrentState(request: FastifyRequest, reply: FastifyReply, options: GuardOptions): Promise<boolean> {
+  const { access, stateless, needsLeader } = request.routeOptions.config
+  const retry = { retryAfterMs: 1000 }
+  if (stateless === true) return true
+  if (options.local) {
+    if (emergencyTopics.has(topicOf(request)) || (await options.context.awaitReplay())) return true
+    problem(reply, 'not-ready', apiMessages.notCaughtUp(), retry)
+    return false
+  }
+  const isAnonymous = request.headers.authorization === undefined && request.cookies[sessionCookie] === undefined
+  if (isAnonymous && access !== 'public') return true
+  const check = await options.context.confirmAccess()
+  if (!check.ok) problem(reply, 'not-ready', usersMessages.cannotAuthorize({ cause: check.reason }), retry)
+  else if (!check.isConfirmed && needsLeader === true)
+    problem(reply, 'no-quorum', apiMessages.noQuorum({ cause: clusterMessages.noLeader() }), retry)
+  else {
+    request.isProvisional = !check.isConfirmed
+    return true
+  }
+  return false
 }
 
 /** A self-service change. Ending a token or session is never rate-limited: creating it was, and it ends only once. */
@@ -201,7 +242,7 @@ function hasGrantFor({ grants }: Identity, { routeOptions }: FastifyRequest): bo
 function withGrants(identity: Identity | null, options: GuardOptions): Identity | null {
   if (identity === null) return null
   const grants: Identity['grants'] = () => {
-    const state = options.context.state()
+    const state = options.context.accessState()
     const user = isStillAuthenticated(identity, options) ? state.user(identity.name) : undefined
     return user === undefined ? [] : grantsOf(state.grants, user, identity.token)
   }
@@ -340,9 +381,19 @@ export function isStillAuthenticated(
   return session === undefined || sessions.current(session)?.mustChangePassword === false
 }
 
+/** Like `isStillAuthenticated`, but a user who has yet to change the password may do so. */
+function isStillValid(identity: Identity, options: GuardOptions): boolean {
+  const { session } = identity
+  return session === undefined
+    ? isStillAuthenticated(identity, options)
+    : options.sessions.current(session) !== undefined
+}
+
 /** The caller, as the audit log records it. */
 export function actorOf(request: FastifyRequest, context: AuthContext): Actor {
-  return { name: actorName(identityOfRequest(request)), from: clientAddress(request), node: context.selfId }
+  const actor = { name: actorName(identityOfRequest(request)), from: clientAddress(request), node: context.selfId }
+  if (request.isStillValid !== null) provisionalActors.set(actor, request.isStillValid)
+  return actor
 }
 
 const basicCacheMs = 5 * 60_000
@@ -376,7 +427,7 @@ class BasicCredentials {
     const name = bytes.toString('utf8', 0, colon < 0 ? bytes.length : colon)
     const password = colon < 0 ? '' : bytes.toString('utf8', colon + 1)
     if (name.length > maxNameLength) return wrongCredentials(reply)
-    const user = context.state().user(name)
+    const user = context.accessState().user(name)
     const hash = createHmac('sha256', this.#key).update(bytes).digest()
     const cached = this.#cache.get(name)
     let right =
@@ -414,7 +465,7 @@ class BasicCredentials {
       )
       return wrongCredentials(reply)
     }
-    if (context.state().secondFactor(name) !== undefined)
+    if (context.accessState().secondFactor(name) !== undefined)
       return problem(reply, 'second-factor-required', usersMessages.basicNotAllowed())
     const identity = identityOf(user, 'basic', undefined)
     request.identity = identity

@@ -35,6 +35,11 @@ export function signOutDetail({ id, user }: Pick<Session, 'id' | 'user'>, from: 
   return codedEntry(words, { session: id })
 }
 
+/** Whether an audit entry after log index `after` ends the session. */
+export function endsSession(state: AuditReader, after: number, session: string): boolean {
+  return state.auditSince(after, Infinity, /^session\.sign-out$/).some((entry) => contentOf(entry)?.session === session)
+}
+
 export class SessionRecord {
   readonly #state: () => AuditReader
   /** When each session was ended. */

@@ -29,6 +29,8 @@ export interface SessionState {
   readonly secrets: ClusterSecrets | undefined
   readonly clusterId: string
   user(name: string): StoredUser | undefined
+  /** Whether a sign-out that is not applied yet ends this session. */
+  hasEnded?(session: string): boolean
   /** Whether the system that manages this user no longer vouches for a sign-in at that time. */
   isSuspended?(user: StoredUser, signedInEpochMs: number): boolean
 }
@@ -139,7 +141,8 @@ export class SignedSessions {
       return undefined
     const state = this.#state()
     const user = state.user(session.user)
-    if (user === undefined || user.generation !== session.generation) return undefined
+    if (user === undefined || user.generation !== session.generation || state.hasEnded?.(session.id) === true)
+      return undefined
     return state.isSuspended?.(user, session.expiresEpochMs - sessionMs) === true ? undefined : user
   }
 

@@ -14,6 +14,7 @@ import type { SessionKeeper } from '../../state/sessions/keeper.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Actor, Submission, SubmitResult } from '../../state/types.ts'
 import type { Witnesses } from '../../operations/updates/witnesses.ts'
+import type { AuthContext } from '../auth/context.ts'
 import type { People } from './presence.ts'
 import type { AlarmHistoryItem, AlarmsView, ClusterOverview } from '../contract/types.ts'
 
@@ -28,7 +29,7 @@ export type ReadBarrier =
       readonly detail: string
     }
 
-export interface NodeContext {
+export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmAccess' | 'awaitReplay'> {
   readonly selfId: NodeId
   readonly version: string
   readonly directory: string

@@ -33,7 +33,10 @@ export const apiPrefix = '/api/v1'
 /** A route's access rules (`../auth/guard.ts`), schemas and OpenAPI texts. */
 interface Route<Params, Query, Body>
   extends
-    Pick<FastifyContextConfig, 'access' | 'grant' | 'byToken' | 'changes' | 'takesLong' | 'routine' | 'answerAgain'>,
+    Pick<
+      FastifyContextConfig,
+      'access' | 'grant' | 'byToken' | 'changes' | 'takesLong' | 'routine' | 'answerAgain' | 'stateless' | 'needsLeader'
+    >,
     FastifySchema {
   /** Overrides the topic of `routesOf`. */
   readonly topic?: string
@@ -75,8 +78,19 @@ export function byMethod<Extra extends unknown[]>(
 /** The routes of one topic, which is their OpenAPI tag and the scope that an API token needs. */
 export function routesOf(app: FastifyInstance, defaultTopic: string): Routes {
   return byMethod<[]>((method, path, { topic = defaultTopic, bodyLimit, ...route }, handler) => {
-    const { access, grant, byToken, changes, takesLong, routine, answerAgain, ...schema } = route
-    const config = { access, grant, byToken, changes, takesLong, routine, answerAgain } as FastifyContextConfig
+    const { access, grant, byToken, changes, takesLong, routine, answerAgain, stateless, needsLeader, ...schema } =
+      route
+    const config = {
+      access,
+      grant,
+      byToken,
+      changes,
+      takesLong,
+      routine,
+      answerAgain,
+      stateless,
+      needsLeader,
+    } as FastifyContextConfig
     const limit = bodyLimit === undefined ? {} : { bodyLimit }
     app[method](path, { config, schema: { tags: [topic], ...schema }, ...limit }, handler)
   })

@@ -171,6 +171,13 @@ export class TestNode implements NodeContext {
     return outcome
   }
 
+  accessState(): ClusterState {
+    return this.state()
+  }
+
+  confirmAccess: NodeContext['confirmAccess'] = async () => ({ ok: true, isConfirmed: true })
+  awaitReplay: NodeContext['awaitReplay'] = async () => true
+
   async readBarrier(): Promise<ReadBarrier> {
     return this.barrier()
   }
@@ -415,6 +422,7 @@ export class TestNode implements NodeContext {
       isLeader: () => true,
       isStopping: () => false,
       readBarrier: () => this.readBarrier(),
+      accessState: async () => this.state(),
       directory: this.directory,
       systemActor: { name: 'system', from: this.selfId, node: this.selfId },
       submit: (submission: Submission) => this.submit(submission),

@@ -10,6 +10,7 @@ import type {
   ConsensusStatus,
   JoinRequest,
   JoinResult,
+  LogPage,
   Outcome,
   ProposeResult,
   ReadIndexResult,
@@ -72,6 +73,8 @@ export interface HeartStatus {
   readonly loopGapMaxMs: number
   readonly residentBytes: number
   readonly heartPid: number
+  /** Set while a returning node does not serve: the index that it must reach, `Infinity` until the leader tells it. */
+  readonly behindIndex?: number | undefined
   /** Present once `failover.pair` has been configured. */
   readonly pair?: PairStatus
   /** Present once the serve-alone override has been used. */
@@ -105,7 +108,7 @@ export type ToChild =
   | { readonly type: 'caught-up'; readonly index: number }
   /** With `sameVips`, `status.vips` is empty: the previous list still applies, with this much lease left. */
   | { readonly type: 'status'; readonly status: HeartStatus; readonly sameVips?: Pick<VipStatus, 'fenceRemainingMs'> }
-  | { readonly type: 'reply'; readonly id: number; readonly result: LinkResult }
+  | { readonly type: 'reply'; readonly id: number; readonly result: LinkResult | LogPage }
   | { readonly type: 'take-snapshot'; readonly id: number }
   /** Another snapshot chunk was stored (`ok`), or the snapshot was abandoned. */
   | { readonly type: 'snapshot-credit'; readonly id: number; readonly ok: boolean }
@@ -140,6 +143,12 @@ export type ToHeart =
   /** Asks which index must be applied before a linearizable read. The reply is a `ReadIndexResult`. */
   /** `orAlone`: a node that holds its lease without a majority replies with its own commit index. */
   | { readonly type: 'read-index'; readonly id: number; readonly orAlone?: boolean }
+  /** Asks which index a state must include to authorize a request. The reply is a `ReadIndexResult`. */
+  | { readonly type: 'access-index'; readonly id: number }
+  /** The reply is a `LogPage`. */
+  | { readonly type: 'read-log'; readonly id: number; readonly after: number }
+  /** The data plane serves the state at this index. */
+  | { readonly type: 'served'; readonly index: number }
   | { readonly type: 'fit'; readonly fit: boolean; readonly reason: string }
   /** What the data plane lacks. Sent when it changes. */
   | { readonly type: 'faults'; readonly faults: readonly Fault[] }
@@ -225,6 +234,9 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   propose: ({ id, data, priority }) => isCount(id) && isBytes(data) && (priority === 'normal' || priority === 'bulk'),
   applied: ({ index }) => isCount(index),
   'read-index': ({ id }) => isCount(id),
+  'access-index': ({ id }) => isCount(id),
+  'read-log': ({ id, after }) => isCount(id) && isCount(after),
+  served: ({ index }) => isCount(index),
   fit: ({ fit, reason }) => typeof fit === 'boolean' && isText(reason),
   faults: ({ faults }) => Array.isArray(faults) && faults.every(isFault),
   track: ({ addresses }) => Array.isArray(addresses) && addresses.every((one) => isText(one) && isIP(one) !== 0),

@@ -1,4 +1,5 @@
 /** Routes each validated message from the child to the part of the heart that handles it. */
+import type { LogPage } from '../../../consensus/contract/consensus.ts'
 import type { Comparer } from '../failover/comparer.ts'
 import { gossipTag, tagged } from '../failover/gossip.ts'
 import type { HandOverPolicy } from '../failover/hand-over-policy.ts'
@@ -14,7 +15,7 @@ import type { VipControl } from './vip-control.ts'
 interface Recipients {
   readonly node: LocalNode<'consensus'>
   readonly channel: Pick<ChildChannel, 'resolve'>
-  readonly own: Pick<LocalReadiness, 'liveness' | 'measurement'>
+  readonly own: Pick<LocalReadiness, 'liveness' | 'measurement' | 'catchUp'>
   readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
   readonly comparer: Pick<Comparer, 'tracked' | 'preemptDelayMs'>
   readonly compareNodes: () => void
@@ -47,6 +48,12 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return to.snapshots.requestIfDue(link, message.wantsSnapshot === true)
     case 'read-index':
       return reply(link, message.id, message.orAlone === true ? readIndexOrAlone(consensus) : consensus.readIndex())
+    case 'access-index':
+      return reply(link, message.id, to.own.catchUp.accessIndex())
+    case 'read-log':
+      return reply(link, message.id, consensus.readLog(message.after))
+    case 'served':
+      return to.own.catchUp.served(message.index)
     case 'fit':
       return to.setReady(message.fit, message.reason)
     case 'faults':
@@ -110,7 +117,7 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
   }
 }
 
-function reply(link: ChildLink, id: number, outcome: Promise<LinkResult>): void {
+function reply(link: ChildLink, id: number, outcome: Promise<LinkResult | LogPage>): void {
   void outcome
     .catch((error: Error): LinkResult => ({ ok: false, code: 'lost', retrySafe: false, detail: error.message }))
     .then((result) => link.send({ type: 'reply', id, result }))

@@ -12,7 +12,10 @@ const sampleEveryMs = 20
 interface Dependencies {
   readonly node: LocalNode<'id' | 'storage' | 'consensus' | 'vips'>
   readonly channel: Pick<ChildChannel, 'link'>
-  readonly measured: () => Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff' | 'restartedForWorker'>
+  readonly measured: () => Pick<
+    HeartStatus,
+    'comparison' | 'gateways' | 'cutOff' | 'restartedForWorker' | 'behindIndex'
+  >
   readonly pair: () => PairStatus | undefined
   readonly serveAlone: () => ServeAloneStatus | undefined
 }

@@ -20,7 +20,7 @@ export interface AdmissionOptions {
   readonly incompleteJoins: IncompleteJoins
   readonly replica: { readonly state: ClusterState }
   readonly proposals: {
-    readBarrier(): Promise<unknown>
+    readBarrier(): Promise<{ readonly ok: true } | { readonly ok: false; readonly detail: string }>
     submit(
       command: Omit<Extract<Command, { kind: 'token-consume' }>, 'id' | 'atEpochMs'>,
     ): Promise<{ ok: true; outcome: Outcome } | { ok: false; refusal: { detail: string } }>
@@ -39,6 +39,9 @@ export function admit(request: JoinRequest, options: AdmissionOptions): Promise<
 async function tryToAdmit(request: JoinRequest, options: AdmissionOptions): Promise<Admission> {
   const { directory, identity, log, incompleteJoins, replica, proposals } = options
   const { peer } = request
+  // A stale state could miss a new token, or let a spent one remove its namesake below.
+  const barrier = await proposals.readBarrier()
+  if (!barrier.ok) return { ok: false, error: barrier.detail }
   const { voters, learners } = replica.state.membership
   const members = [...voters, ...learners]
   const namesake = members.find((known) => known.id === peer.id)
@@ -56,12 +59,9 @@ async function tryToAdmit(request: JoinRequest, options: AdmissionOptions): Prom
     nowEpochMs: Date.now(),
     commandLevel: request.commandLevel ?? 1,
   }
-  // A guessed token must cost neither a signature nor a log entry. A new token may not be applied here yet.
-  if (replica.state.joinProblem(claim) !== undefined) {
-    await proposals.readBarrier()
-    const problem = replica.state.joinProblem(claim)
-    if (problem !== undefined) return { ok: false, error: problem.detail }
-  }
+  // A guessed token must cost neither a signature nor a log entry.
+  const problem = replica.state.joinProblem(claim)
+  if (problem !== undefined) return { ok: false, error: problem.detail }
   // The certificate is made before the token is spent, so that a faulty request leaves the token usable.
   const { certificate, peer: member } = await signCsr(directory, request.csr, peer)
   if (namesake !== undefined) {

@@ -143,6 +143,20 @@ export async function call<T>(
   return (text === '' ? undefined : JSON.parse(text)) as T
 }
 
+const maxReadyAttempts = 30
+
+/** Repeats a request while the node is catching up with the cluster and cannot check credentials. Throws ApiFailure. */
+export async function whenReady<T>(request: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await request()
+    } catch (error) {
+      if (!(error instanceof ApiFailure) || error.code !== 'not-ready' || attempt === maxReadyAttempts) throw error
+      await new Promise((resolve) => setTimeout(resolve, error.retryAfterSeconds * 1000))
+    }
+  }
+}
+
 /** The configuration document as YAML, as the node writes it. Throws ApiFailure. */
 export async function configurationAsYaml(signal?: AbortSignal): Promise<string> {
   const response = await send('GET', '/config', 'application/yaml', signal === undefined ? {} : { signal })

@@ -8,7 +8,7 @@ import type {
   ConfigurationDocument,
   SessionInfo,
 } from '../../../node/api/contract/types.ts'
-import { call } from './client.ts'
+import { call, whenReady } from './client.ts'
 import { isOverdue } from './live.ts'
 
 /** Grace period before a closed connection counts as a failed node. */
@@ -135,9 +135,9 @@ export async function arrive(): Promise<SessionInfo | undefined> {
     const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0))
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('deflate-raw'))
     const luggage = (await new Response(stream).json()) as Luggage
-    const session = await call<SessionInfo>('POST', '/session/continue', {
-      body: { pass: luggage.pass, from: document.referrer },
-    })
+    const session = await whenReady(() =>
+      call<SessionInfo>('POST', '/session/continue', { body: { pass: luggage.pass, from: document.referrer } }),
+    )
     // Accept the draft only after the pass is verified: anyone can craft such a link, and it replaces the local draft.
     arrived = luggage
     return session

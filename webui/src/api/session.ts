@@ -1,7 +1,7 @@
 /** The signed-in user, as reported by the node. The session itself is a cookie that scripts cannot read. */
 import { useSyncExternalStore } from 'react'
 import type { SessionInfo, UserRole } from '../../../node/api/contract/types.ts'
-import { ApiFailure, call, onSignedOut, setCsrfToken, signInTimeoutMs } from './client.ts'
+import { ApiFailure, call, onSignedOut, setCsrfToken, signInTimeoutMs, whenReady } from './client.ts'
 import { arrive } from './move.ts'
 import { Subscribers } from './subscribers.ts'
 
@@ -75,7 +75,7 @@ export async function openSession(): Promise<void> {
   if (carried !== undefined) return become({ phase: 'signed-in', info: carried })
   if (!mayHaveSession()) return become({ phase: 'signed-out', ended: false })
   try {
-    become({ phase: 'signed-in', info: await call<SessionInfo>('GET', '/session') })
+    become({ phase: 'signed-in', info: await whenReady(() => call<SessionInfo>('GET', '/session')) })
   } catch (error) {
     if (error instanceof ApiFailure && (error.status === 401 || error.status === 403)) {
       become({ phase: 'signed-out', ended: false })

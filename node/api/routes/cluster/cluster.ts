@@ -28,7 +28,7 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
 
   routes.get(
     '/health',
-    { access: 'public', summary: 'Whether this node responds', response: { 200: Health } },
+    { access: 'public', stateless: true, summary: 'Whether this node responds', response: { 200: Health } },
     // Another node's console may check whether this node is reachable.
     (_request, reply) => reply.header('cross-origin-resource-policy', 'cross-origin').send({ ok: true }),
   )

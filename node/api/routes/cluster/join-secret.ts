@@ -154,6 +154,7 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
     '/nodes/secret/join',
     {
       access: 'public',
+      needsLeader: true,
       summary: 'A token for a machine that has the secret',
       description:
         'The response can only be read with the secret. For `haechi.yaml` of the appliance; people use POST /nodes/tokens.',

@@ -220,6 +220,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
     '/updates/challenge',
     {
       access: 'public',
+      stateless: true,
       summary: 'For cluster nodes: the challenge to sign for authentication',
       response: { 200: Type.Object({ challenge: Type.String() }) },
     },

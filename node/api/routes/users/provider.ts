@@ -5,6 +5,7 @@
  */
 import { auditMessages, lines } from '../../../../messages/en/audit.ts'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
 import { coded, MessageError, withoutRuntimeAdvice, type Message } from '../../../../messages/message.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
@@ -56,7 +57,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
   let conversations = 0
 
   /** Undefined if no provider is configured. */
-  const settings = (): ProviderSettings | undefined => settingsOf(context.state().provider)
+  const settings = (): ProviderSettings | undefined => settingsOf(context.accessState().provider)
   const version = (): string => providerVersion(context.state().provider)
   const sendView = (reply: FastifyReply): FastifyReply => {
     const view: ProviderViewType = {
@@ -186,7 +187,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
         options.signInAudit.failed('unknown', address, auditMessages.noRole({ name }))
         return refuse(reply, 'role', name)
       }
-      const user = context.state().user(name)
+      const user = context.accessState().user(name)
       // The provider has given this name to another person, who must not inherit the account.
       if (user !== undefined && user.external !== external)
         return refuse(reply, 'name', `${name} is another person of the identity provider`)
@@ -195,6 +196,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
       if (user?.role !== role || !same(user.groups, groups)) {
         const level = groups === undefined ? levelOfName(name) : grantsLevel
         if (context.state().level < level) return refuse(reply, 'upgrade', `${name} needs haechi upgrade finish first`)
+        if (request.isProvisional) return refuse(reply, 'quorum', clusterMessages.noLeader().text)
         const changed: StoredUser = {
           name,
           role,
@@ -213,7 +215,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
         if (!result.ok) return refuse(reply, 'quorum', result.refusal.detail)
         if (result.outcome.code !== 'ok') return refuse(reply, 'failed', result.outcome.detail)
       }
-      const session = await start.begin(context.state().user(name)!, request, reply)
+      const session = await start.begin(context.accessState().user(name)!, request, reply)
       return session === undefined
         ? refuse(reply, 'failed', 'this node has not caught up with the cluster yet')
         : reply.redirect(journey.to)

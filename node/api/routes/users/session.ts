@@ -98,11 +98,11 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       const verdict = await verified(options, check, password, address, reply)
       if (verdict === undefined) return reply
       if (verdict.result === 'rejected') {
-        signInAudit.failed(context.state().user(name)?.name, address, verdict.cause)
+        signInAudit.failed(context.accessState().user(name)?.name, address, verdict.cause)
         return problem(reply, 'wrong-credentials', usersMessages.wrongCredentials())
       }
       const { user } = verdict
-      const factor = context.state().secondFactor(user.name)
+      const factor = context.accessState().secondFactor(user.name)
       if (factor !== undefined) {
         // Count it neither as a failure nor as a success, which would reset the limit.
         signInLimit.withdrawn(address, name)
@@ -158,6 +158,8 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       const { session } = identityOfRequest(request)
       if (session !== undefined) {
         record.end(session.id)
+        // Ending one's own session needs no second authorization, which it would now fail.
+        request.isStillValid = null
         const result = await endSession(context, request, session, clientAddress(request))
         if (!result.ok)
           log('warn', 'a session was ended on this node only; elsewhere it ends by itself', {
@@ -184,7 +186,7 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
     async (request, reply) => {
       const { current, next } = request.body
       const { name } = identityOfRequest(request)
-      if (context.state().user(name)?.external !== undefined)
+      if (context.accessState().user(name)?.external !== undefined)
         return problem(reply, 'not-found', usersMessages.userWithoutPassword({ name }))
       const user = await confirmedUser(options, request, reply, current, '/current')
       if (user === undefined) return reply
@@ -201,7 +203,7 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
         user: changed,
       })
       if (outcome === undefined) return reply
-      return begin(context.state().user(user.name) ?? changed, request, reply)
+      return begin(context.accessState().user(user.name) ?? changed, request, reply)
     },
   )
 }
@@ -220,7 +222,7 @@ export async function confirmedUser(
   const { context, signInAudit, signInLimit, now } = options
   const { name } = identityOfRequest(request)
   const address = clientAddress(request)
-  const user = context.state().user(name)
+  const user = context.accessState().user(name)
   const check = passwordCheckOf(context, name)
   if (user === undefined || (user.external !== undefined && !(check.isExternal && check.name === name))) {
     problem(reply, 'not-found', usersMessages.userWithoutPassword({ name }))

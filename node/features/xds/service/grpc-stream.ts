@@ -8,6 +8,7 @@ const statusOf = {
   unauthenticated: 'unauthenticated',
   limit: 'resource-exhausted',
   slow: 'resource-exhausted',
+  unavailable: 'unavailable',
   unsupported: 'unimplemented',
   malformed: 'invalid-argument',
 } as const

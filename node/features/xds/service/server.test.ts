@@ -3,6 +3,7 @@ import { hash } from 'node:crypto'
 import { once } from 'node:events'
 import { connect as connectHttp2 } from 'node:http2'
 import { connect } from 'node:net'
+import { setImmediate as turn } from 'node:timers/promises'
 import { status } from '@grpc/grpc-js'
 import ava, { type ExecutionContext } from 'ava'
 import { freePort } from '../../../../testing/ports.ts'
@@ -27,8 +28,8 @@ const endpointsOf = ({ resources }) =>
     ),
   )
 
-async function start(t: ExecutionContext, health: Record<string, string> = {}) {
-  const [server, port] = [new AdsServer(), await freePort()]
+async function start(t: ExecutionContext, health: Record<string, string> = {}, check = async () => true) {
+  const [server, port] = [new AdsServer(check), await freePort()]
   const feed = new Feed((message) => server.handle(message))
   const configure = (more = {}) =>
     server.handle({
@@ -277,4 +278,16 @@ test('a client that does not read holds one response, and is closed like an idle
   server.tick(performance.now() + limits.transferMs + 1)
   await once(idle, 'close')
   t.like(server.status(), { responses: 1, clientCount: 0, connections: 0, ended: { slow: 1 } })
+})
+
+test('a stream gets nothing until the node has confirmed its credentials, and ends if it cannot', async (t) => {
+  const checks = []
+  const { open, server } = await start(t, {}, () => new Promise((resolve) => checks.push(resolve)))
+  const stream = open()
+  stream.request('cluster', ['a'])
+  await until(() => checks.length === 1)
+  await turn()
+  t.is(server.status().responses, 0)
+  checks[0](false)
+  t.is((await stream.ended).code, status.UNAVAILABLE)
 })

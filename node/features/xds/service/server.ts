@@ -29,6 +29,8 @@ interface Client {
   readonly usage: Usage
   readonly sinceEpochMs: number
   tokenHash: string
+  /** Nothing is sent until the node has confirmed that it has missed no withdrawal of the token. */
+  isConfirmed: boolean
   id: string
   userAgent: string
 }
@@ -43,10 +45,16 @@ export class AdsServer {
   /** Those that may be owed a response. */
   readonly #due = new Set<Client>()
   readonly #usage: Usage = { names: 0, requestBytes: 0, responseBytes: 0 }
-  readonly #ended = { unauthenticated: 0, limit: 0, unsupported: 0, malformed: 0, slow: 0 }
+  readonly #ended = { unauthenticated: 0, limit: 0, unsupported: 0, malformed: 0, slow: 0, unavailable: 0 }
   #settings: ServerSettings = { ports: [], credentials: {}, maxClients: 0 }
   #responses = 0
   #nacks = 0
+  readonly #checkCredentials: () => Promise<boolean>
+
+  /** @param checkCredentials resolves with true once the settings have the cluster's current credentials */
+  constructor(checkCredentials: () => Promise<boolean>) {
+    this.#checkCredentials = checkCredentials
+  }
 
   handle(message: ToThread): void {
     if (message.kind === 'pool') this.#staged.set(message.name, message.pool)
@@ -88,6 +96,7 @@ export class AdsServer {
       usage: { names: 0, requestBytes: 0, responseBytes: 0 },
       sinceEpochMs: Date.now(),
       tokenHash: '',
+      isConfirmed: false,
       id: '',
       userAgent: '',
     }
@@ -107,6 +116,13 @@ export class AdsServer {
     this.#anonymous.delete(client)
     this.#clients.add(client)
     client.connection.addClients(1)
+    void this.#confirm(client)
+  }
+
+  async #confirm(client: Client): Promise<void> {
+    client.isConfirmed = await this.#checkCredentials()
+    if (!client.isConfirmed) client.stream.end('unavailable', 'this node has not caught up with the cluster yet')
+    else if (this.#clients.has(client)) this.#schedule(client)
   }
 
   #receive(client: Client, message: Buffer): void {
@@ -151,7 +167,7 @@ export class AdsServer {
   /** One response at a time: a slow reader skips versions instead of queueing them. */
   #push(client: Client): void {
     this.#due.delete(client)
-    if (client.usage.responseBytes > 0) return
+    if (client.usage.responseBytes > 0 || !client.isConfirmed) return
     const frame = client.subscriptions.next(
       Math.max(limits.smallResponseBytes, limits.totalBufferBytes - this.#usage.responseBytes),
     )

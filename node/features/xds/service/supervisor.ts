@@ -11,7 +11,7 @@ import { xdsMessages } from '../messages/en.ts'
 import { defaultMaxClients, type Xds } from '../schema.ts'
 import { addressesOf, tokenOf } from './access.ts'
 import { Feed } from './feed.ts'
-import type { PortPlan, ServerSettings, ServerStatus, ToThread } from './thread-messages.ts'
+import type { CredentialCheck, PortPlan, ServerSettings, ServerStatus, ToThread } from './thread-messages.ts'
 
 /** A node without a leader misses drains and withdrawn credentials, so its clients must move to another. */
 const leaderlessMs = 10_000
@@ -33,12 +33,16 @@ export class Supervisor {
   readonly #context: ClusterServiceContext
   readonly #inputs: Readonly<Inputs>
   readonly #onFailure: (error: Error) => void
-  readonly #thread = new Thread<ToThread, ServerStatus>(new URL('./server-thread.ts', import.meta.url), {
-    name: 'xds',
-    resourceLimits: { maxOldGenerationSizeMb: 512 },
-    onMessage: (status) => this.#useStatus(status),
-    onError: (error) => this.#onFailure(error),
-  })
+  readonly #thread = new Thread<ToThread | CredentialCheck, ServerStatus | CredentialCheck>(
+    new URL('./server-thread.ts', import.meta.url),
+    {
+      name: 'xds',
+      resourceLimits: { maxOldGenerationSizeMb: 512 },
+      onMessage: (message) =>
+        'kind' in message ? void this.#check(message).catch(this.#onFailure) : this.#useStatus(message),
+      onError: (error) => this.#onFailure(error),
+    },
+  )
   readonly #feed = new Feed((message) => this.#thread.post(message))
   readonly #tokens = new WeakMap<object, string | undefined>()
   #sentSettings: ServerSettings | undefined
@@ -65,6 +69,17 @@ export class Supervisor {
       log('warn', 'an xDS client rejected an update', { client: first.address, reason: first.reason })
     proxy.reserveDescriptors(status.connections - (this.status?.connections ?? 0))
     this.status = status
+  }
+
+  /** Confirms a new stream only if the thread has no credential that the cluster has withdrawn. */
+  async #check({ id }: CredentialCheck): Promise<void> {
+    const state = await this.#context.cluster.accessState()
+    if (this.#isStopped) return
+    const current = state?.document.xds?.credentials ?? []
+    const isKept = (known: Xds['credentials'][number]): boolean => current.some((one) => same(one, known))
+    // While a withdrawal is being applied, the client retries.
+    const ok = state !== undefined && this.#inputs.settings?.credentials.every(isKept) === true
+    this.#thread.post({ kind: 'check', id, ok })
   }
 
   everySecond(): void {

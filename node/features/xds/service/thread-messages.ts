@@ -39,7 +39,14 @@ export type ToThread =
   | { readonly kind: 'pool'; readonly name: string; readonly pool: ServedPool | undefined }
   | { readonly kind: 'commit' }
 
-export type EndReason = 'unauthenticated' | 'limit' | 'unsupported' | 'malformed' | 'slow'
+/** The thread asks whether its credentials are current, and gets the same `id` back after any new settings. */
+export interface CredentialCheck {
+  readonly kind: 'check'
+  readonly id: number
+  readonly ok?: boolean
+}
+
+export type EndReason = 'unauthenticated' | 'limit' | 'unsupported' | 'malformed' | 'slow' | 'unavailable'
 
 export interface ServerStatus {
   readonly isListening: boolean

@@ -76,6 +76,7 @@ export const users: Translation<typeof usersMessages> = {
   setupExpired: '설정 시간이 지났습니다. 처음부터 다시 하십시오.',
   fieldExpired: '더 이상 유효하지 않습니다.',
   wrongSetupCode: '코드가 올바르지 않습니다. 코드를 표시하는 기기의 시각을 확인하십시오.',
+  cannotAuthorize: '이 노드는 아직 자격 증명을 확인할 수 없습니다. 잠시 후 다시 시도하십시오. 원인: {{cause}}',
   notCaughtUp: '이 노드가 아직 클러스터와 동기화되지 않았습니다.',
   signInBlocked: '이 주소 또는 이 사용자의 로그인 실패가 너무 많습니다.',
   codeRequired: '인증 앱의 코드나 복구 코드도 입력하십시오.',
