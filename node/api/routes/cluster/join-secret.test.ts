@@ -83,9 +83,9 @@ test('the join secret expires after a day', async (t) => {
   await withSecret(t.context)
   // The same log, read a day later.
   const reader = t.context.node.state()
-  const audit = reader.audit.bind(reader)
-  reader.audit = (before, limit) =>
-    audit(before, limit).map((entry) => ({ ...entry, atEpochMs: entry.atEpochMs - 24 * 3600_000 - 1 }))
+  const auditSince = reader.auditSince.bind(reader)
+  reader.auditSince = (...query) =>
+    auditSince(...query).map((entry) => ({ ...entry, atEpochMs: entry.atEpochMs - 24 * 3600_000 - 1 }))
   problemOf(t, await ask(t.context, makeSecretRequest(key, 'node2', 'node')), 409, 'joining-closed')
 })
 
