@@ -28,6 +28,7 @@ function start({ ready = ['b', 'c', 'witness', 'learner'], role = 'leader', grou
   const compared = { name: 'default', holder: 'a', target: 'a', reason: '', eligible: ['a', 'b', 'c'], standbys: [] }
   peers.comparison = { groups: [{ ...compared, ...group }] }
   const own = new LocalReadiness(node, peers)
+  Object.assign(own.catchUp, { behindIndex: undefined, isUnconfirmed: false })
   own.ready = true
   return { node, peers, own, transfers, policy: new HandOverPolicy(node, peers, own) }
 }
