@@ -34,7 +34,7 @@ export const gate: readonly Shard[] = [
   {
     name: 'gate-failover',
     files: [
-      'cluster-tests/e2e/{drain,grey-failures,networks,pair,persistence,stalled-storage}.test.ts',
+      'cluster-tests/e2e/{drain,grey-failures,networks,pair,persistence,returning-node,stalled-storage}.test.ts',
       'cluster-tests/examples/{active-active,dynamic-quorum}.test.ts',
       'cluster-tests/lab/lab.test.ts',
       'vip/{kernel,fence/*.system}.test.ts',
@@ -75,7 +75,7 @@ export const shards: readonly Shard[] = [
       '{consensus,vip,node/cluster/control-process,cluster-tests/{drills,lab}}/**',
       'node/node.test.ts',
       ...named(
-        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption,returning-node,single-writer',
+        'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption,single-writer',
       ),
     ],
   },
