@@ -300,6 +300,36 @@
   tests: [vip/fence/fence.test.ts]
 
 # Authorization
+- name: a grant on one site covers a pool that other sites share
+  file: node/changes/authorization/grant-scope.ts
+  find: "usage.pools.get(pool)!.isSubsetOf(sites)"
+  replace: "!usage.pools.get(pool)!.isDisjointFrom(sites)"
+  tests: [node/changes/authorization/grants.test.ts]
+- name: the canary right may replace a route's pools
+  file: node/changes/authorization/granted-changes.ts
+  find: "field === 'pools' && same(from, to) ?"
+  replace: "field === 'pools' && from?.length === to?.length ?"
+  tests: [node/changes/authorization/grants.test.ts]
+- name: a purge is checked for its first host only
+  file: node/changes/authorization/authorize.ts
+  find: "hosts.map((host) => siteOfHost(host, document))"
+  replace: "hosts.slice(0, 1).map((host) => siteOfHost(host, document))"
+  tests: [node/changes/authorization/grants.test.ts]
+- name: a deleted user's pending change runs as an operator
+  file: node/changes/authorization/principal.ts
+  find: "?.role ?? 'viewer')"
+  replace: "?.role ?? 'operator')"
+  tests: [node/changes/authorization/authorize.test.ts]
+- name: a token for one pool registers members in every pool
+  file: node/api/auth/guard.ts
+  find: "(topic !== registrationTopic || (request.params as { pool?: string }).pool !== pool)"
+  replace: "topic !== registrationTopic"
+  tests: [node/api/auth/guard.test.ts]
+- name: every token inherits its owner's grants
+  file: node/state/grants.ts
+  find: "token.inheritsGrants === true && isUsers(grant)"
+  replace: "isUsers(grant)"
+  tests: [node/api/auth/guard.test.ts]
 - name: any right grants every right
   file: node/changes/authorization/grant-scope.ts
   find: "rights.includes(right))\n  const sites"
@@ -310,11 +340,6 @@
   find: "if (denial === undefined) allowedAfter.set"
   replace: "allowedAfter.set"
   tests: [node/changes/authorization/authorize.test.ts]
-- name: a grant covers a pool that another site uses too
-  file: node/changes/authorization/grant-scope.ts
-  find: ".isSubsetOf(sites)"
-  replace: ".size > 0"
-  tests: [node/changes/authorization/grants.test.ts]
 - name: disabling an object is not checked like removing it
   file: node/changes/authorization/authorize.ts
   find: "(was === before && now === after ? undefined : protectedChange(was, now))"
@@ -332,6 +357,36 @@
   tests: [node/api/auth/guard.test.ts]
 
 # Sessions and tokens
+- name: a pass is accepted from any address
+  file: node/api/auth/signed-session.ts
+  find: "payload?.['address'] !== address ||"
+  replace: "payload?.['address'] === undefined ||"
+  tests: [node/api/auth/signed-session.test.ts]
+- name: the CSRF token is the same for all sessions of a user
+  file: node/api/auth/signed-session.ts
+  find: ".update(`csrf ${session.id}`)"
+  replace: ".update(`csrf ${session.user}`)"
+  tests: [node/api/auth/signed-session.test.ts]
+- name: an open connection outlives its API token
+  file: node/api/auth/guard.ts
+  find: "if (token !== undefined) return apiTokens.owner(token) !== undefined"
+  replace: "if (token !== undefined) return true"
+  tests: [node/api/auth/guard.test.ts]
+- name: cached Basic credentials survive a password change
+  file: node/api/auth/guard.ts
+  find: "cached.generation === user.generation &&"
+  replace: "cached.generation <= user.generation &&"
+  tests: [node/api/auth/guard.test.ts]
+- name: a token works although the provider no longer vouches for its owner
+  file: node/api/auth/api-token.ts
+  find: "return owner !== undefined && externalRefusal(this.#context, owner) === undefined ? owner : undefined"
+  replace: "return owner"
+  tests: [node/api/auth/guard.test.ts]
+- name: a recovery code is accepted although the cluster reports it as used
+  file: node/api/auth/second-factors.ts
+  find: "return result.outcome.code === 'ok' ? 'right' : 'used'"
+  replace: "return 'right'"
+  tests: [node/api/auth/second-factors.test.ts]
 - name: a session outlives a change of password
   file: node/api/auth/signed-session.ts
   find: " || user.generation !== session.generation"
@@ -341,11 +396,6 @@
   file: node/api/auth/signed-session.ts
   find: "`csrf ${session.id}`"
   replace: "'csrf'"
-  tests: [node/api/auth/signed-session.test.ts]
-- name: a pass works from any address
-  file: node/api/auth/signed-session.ts
-  find: "payload?.['address'] !== address"
-  replace: "payload === undefined"
   tests: [node/api/auth/signed-session.test.ts]
 - name: a second-factor code works twice without a quorum
   file: node/api/auth/second-factors.ts
@@ -359,6 +409,36 @@
   tests: [node/traffic/proxy/pool/inserted-cookie.test.ts]
 
 # HTTP framing
+- name: a second Content-Length replaces a first one of zero
+  file: node/traffic/proxy/http/message/head.ts
+  find: "if (this.contentLength >= 0) return Fault.badContentLength"
+  replace: "if (this.contentLength > 0) return Fault.badContentLength"
+  tests: [node/traffic/proxy/http/message/framing.test.ts]
+- name: an HTTP/1.0 request may be chunked
+  file: node/traffic/proxy/http/message/head.ts
+  find: "      if (this.minor === 0) return Fault.badTransferEncoding\n    }\n    if (this.hostField < 0"
+  replace: "    }\n    if (this.hostField < 0"
+  tests: [node/traffic/proxy/http/message/framing.test.ts]
+- name: a chunk extension may contain control bytes
+  file: node/traffic/proxy/http1/chunked.ts
+  find: "            isFieldValue[byte] === 0 ||\n"
+  replace: ""
+  tests: [node/traffic/proxy/http1/chunked.test.ts]
+- name: an empty chunk size counts as the last chunk
+  file: node/traffic/proxy/http1/chunked.ts
+  find: "} else if (this.#state === State.sizeStart) return -1\n          else if (byte === CR)"
+  replace: "} else if (byte === CR)"
+  tests: [node/traffic/proxy/http1/chunked.test.ts]
+- name: a 304 response has the body that its Content-Length announces
+  file: node/traffic/proxy/http1/body.ts
+  find: "head.status === 204 || head.status === 304) return Framing.none"
+  replace: "head.status === 204) return Framing.none"
+  tests: [node/traffic/proxy/http1/chunked.test.ts]
+- name: a connection is reused after a 204 that announces chunks
+  file: node/traffic/proxy/http1/body.ts
+  find: "(head.chunked || head.contentLength > 0)"
+  replace: "head.contentLength > 0"
+  tests: [node/traffic/proxy/http1/chunked.test.ts]
 - name: any byte is accepted after a chunk's CR
   file: node/traffic/proxy/http1/chunked.ts
   find: "        case State.dataLf:\n          if (byte !== LF) return -1\n"
@@ -369,11 +449,6 @@
   find: "        case State.sizeLf:\n          if (byte !== LF) return -1\n"
   replace: "        case State.sizeLf:\n"
   tests: [node/traffic/proxy/http1/chunked.test.ts]
-- name: a second Content-Length is accepted after a length of 0
-  file: node/traffic/proxy/http/message/head.ts
-  find: "if (this.contentLength >= 0) return Fault.badContentLength"
-  replace: "if (this.contentLength > 0) return Fault.badContentLength"
-  tests: [node/traffic/proxy/http/message/framing.test.ts]
 - name: a member connection is reused after surplus bytes
   file: node/traffic/proxy/http1/member-stream.ts
   find: "    if (end > to) this.#keeps = false\n"
@@ -386,6 +461,36 @@
   tests: [node/traffic/proxy/http2/frame-rules.test.ts]
 
 # The cache
+- name: the key has only the first Cookie field
+  file: node/features/cache/filter/policy/key.ts
+  find: "field >= 0; field = head.find(cookieName, field + 1)) {"
+  replace: "field >= 0; field = -1) {"
+  tests: [node/features/cache/filter/policy/key.test.ts]
+- name: the key ignores the pool that a map or script chose
+  file: node/features/cache/filter/cache.ts
+  find: "rules, exchange.chosenPool?.plan.name, additionsOf"
+  replace: "rules, '', additionsOf"
+  tests: [node/features/cache/service/sharing.test.ts]
+- name: the key ignores a trusted proxy's X-Forwarded-Host
+  file: node/features/cache/filter/policy/key.ts
+  find: "['x-forwarded-proto', 'x-forwarded-host', 'x-forwarded-port']"
+  replace: "['x-forwarded-proto', 'x-forwarded-port']"
+  tests: [node/features/cache/filter/policy/key.test.ts]
+- name: must-revalidate makes an authenticated response shareable
+  file: node/features/cache/filter/policy/freshness.ts
+  find: "return !authenticated || directives.has('public') ||"
+  replace: "return !authenticated || directives.has('must-revalidate') || directives.has('public') ||"
+  tests: [node/features/cache/filter/policy/storing.test.ts]
+- name: a response to an unsatisfiable range is stored
+  file: node/features/cache/filter/policy/freshness.ts
+  find: "407, 412, 416, 417"
+  replace: "407, 412, 417"
+  tests: [node/features/cache/filter/policy/storing.test.ts]
+- name: authentication on an earlier route does not count
+  file: node/features/cache/filter/cache.ts
+  find: "if (identifiesClients({ ...rules.context, route })) return true"
+  replace: "if (identifiesClients(rules.context)) return true"
+  tests: [node/features/cache/service/sharing.test.ts]
 - name: the cache key lacks the scheme
   file: node/features/cache/filter/policy/key.ts
   find: "client.secure ? 1 : 0"
@@ -413,6 +518,31 @@
   tests: [node/features/cache/service/sharing.test.ts]
 
 # The WAF's screen
+- name: the screen reads only the first 64 KiB of a body
+  file: node/features/waf/service/screen/request.ts
+  find: "this.source.body.toString('latin1')"
+  replace: "this.source.body.toString('latin1', 0, 64 * 1024)"
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen drops an argument without an equals sign
+  file: node/features/waf/service/screen/arguments.ts
+  find: "if (equals < 0) add(pair, '')"
+  replace: "if (equals < 0) continue"
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen does not decode escapes in JSON strings
+  file: node/features/waf/service/screen/arguments.ts
+  find: "if (!token.includes('\\\\')) return token.slice(1, -1)"
+  replace: "if (!token.includes('\\\\\"')) return token.slice(1, -1)"
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen compares phrases with case
+  file: node/features/waf/service/screen/operators.ts
+  find: "phrases.occurIn(transform(value, lowerCase)!.text)"
+  replace: "phrases.occurIn(value.text)"
+  tests: [node/features/waf/service/screen/screen.test.ts]
+- name: the screen takes a multipart body for an opaque one
+  file: node/features/waf/service/screen/request.ts
+  find: "type.startsWith('multipart/')"
+  replace: "type === 'multipart/form-data'"
+  tests: [node/features/waf/service/screen/screen.test.ts]
 - name: the screen passes a multipart body
   file: node/features/waf/service/screen/request.ts
   find: "    if (type.startsWith('multipart/')) giveUp()\n"
@@ -435,6 +565,36 @@
   tests: [node/features/waf/service/screen/transformations.test.ts]
 
 # Placement
+- name: a group is preempted without the delay
+  file: node/cluster/failover/placement.ts
+  find: "preferred.healthyMs >= group.preemptDelayMs"
+  replace: "preferred.healthyMs >= 0"
+  tests: [node/cluster/failover/placement.test.ts]
+- name: a preference overrides an operator's placement
+  file: node/cluster/failover/placement.ts
+  find: "pinned ?? (moves ? preferred : undefined) ?? leader"
+  replace: "(moves ? preferred : undefined) ?? pinned ?? leader"
+  tests: [node/cluster/failover/placement.test.ts]
+- name: a node whose measurements are stale can take the VIPs
+  file: node/cluster/failover/compare.ts
+  find: "if (advantage === undefined || other.stale) return false"
+  replace: "if (advantage === undefined) return false"
+  tests: [node/cluster/failover/move-rules.test.ts]
+- name: a network fault causes no hold-down without a preemption delay
+  file: node/cluster/failover/damping.ts
+  find: "Math.min(Math.max(holdDownFactor * preemptDelayMs, minHoldDownMs), maxHoldDownMs)"
+  replace: "Math.min(holdDownFactor * preemptDelayMs, maxHoldDownMs)"
+  tests: [node/cluster/failover/move-rules.test.ts]
+- name: a bad disk hands over to a node that serves worse
+  file: node/cluster/failover/hand-over-policy.ts
+  find: "cutOff === '' && this.#eligible().includes(id))"
+  replace: "cutOff === '')"
+  tests: [node/cluster/failover/hand-over-policy.test.ts]
+- name: a peer's status report never expires
+  file: node/cluster/failover/readiness.ts
+  find: "last === undefined || nowMs - last.atMs > this.#validMs ?"
+  replace: "last === undefined || last.atMs - nowMs > this.#validMs ?"
+  tests: [node/cluster/failover/readiness.test.ts]
 - name: a group moves before the advantage has lasted
   file: node/cluster/failover/damping.ts
   find: "Math.max(holdMs[fault.kind], mayFollow ? skewMs : 0)"
@@ -452,6 +612,31 @@
   tests: [node/cluster/failover/group-claims.test.ts]
 
 # Backups
+- name: partial uploads count as kept backups
+  file: node/operations/backup/retention.ts
+  find: "own.filter((name) => name.endsWith('Z.backup')).toSorted()"
+  replace: "own.toSorted()"
+  tests: [node/features/backups/service/runs.test.ts]
+- name: a backup's name does not identify its cluster
+  file: node/features/backups/service/store.ts
+  find: "`haechi-${clusterId.slice(0, 8)}_${schedule}_`"
+  replace: "`haechi-_${schedule}_`"
+  tests: [node/features/backups/service/runs.test.ts]
+- name: a restored grant keeps users whose name belongs to somebody else
+  file: node/operations/backup/plan.ts
+  find: "plan.users.filter(({ action }) => action !== 'kept').map("
+  replace: "plan.users.map("
+  tests: [node/operations/backup/integrity.test.ts]
+- name: a key that cannot be opened is left out silently
+  file: node/operations/backup/content.ts
+  find: "    unreadable.push(`certificate ${certificate.name}`)\n"
+  replace: ""
+  tests: [node/operations/backup/integrity.test.ts]
+- name: a failed backup is not retried before the next scheduled time
+  file: node/features/backups/service/runs.ts
+  find: "if (run.state === 'succeeded') return scheduled"
+  replace: "if (run.state !== 'running') return scheduled"
+  tests: [node/features/backups/service/runs.test.ts]
 - name: an incomplete backup deletes complete ones
   file: node/features/backups/service/transfer.ts
   find: "if (made.unreadable.length > 0)\n"

@@ -53,3 +53,7 @@ test('retention deletes only old files of this cluster and schedule, and never t
   t.deepEqual(expiredFiles(names, prefix, file(3), 2), [file(1), partial])
   t.deepEqual(expiredFiles(names, prefix, file(1), 1), [file(3), file(2), partial])
 })
+
+test("a schedule's files are named after its cluster, so clusters can share a destination", (t) => {
+  t.is(prefixOf('6f2c1b34-5a0e', 'daily'), 'haechi-6f2c1b34_daily_')
+})

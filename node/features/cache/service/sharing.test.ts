@@ -61,6 +61,36 @@ test('a client that has authenticated its connection gets no stored response aft
   t.regex(site.proxy.last.sent, /GET \/login .*GET \/a /s)
 })
 
+test('clients for which a map chooses different pools share no response', (t) => {
+  const names = ['a', 'b']
+  const pools = ['web', ...names].map((name) => ({
+    name,
+    healthCheck: { type: 'none' },
+    members: [{ name, address: '192.0.2.10', port: 80 }],
+  }))
+  const maps = [
+    { name: 'tenants', key: '${cookie.tenant}', entries: names.map((name) => ({ exact: name, value: name })) },
+  ]
+  const site = new Site({ routes: [{ name: 'r', paths: ['/a'], poolMap: 'tenants' }] }, undefined, { pools, maps })
+  site.fill('/a', [fresh], 'body', 'Cookie: tenant=a')
+  t.deepEqual(
+    names.map((name) => site.hits('/a', `Cookie: tenant=${name}`)),
+    [true, false],
+  )
+})
+
+test('a request that an earlier route has authenticated stores nothing on the route that serves it', (t) => {
+  const site = new Site({
+    routes: [{ name: 'own', paths: ['/own'], pool: 'web', rewrite: { prefix: '/list', last: true } }],
+  })
+  site.fill('/own/public')
+  t.true(site.hits('/list/public'))
+  // The filters are built already, so requests pass as if their credentials were valid.
+  Object.assign(site.proxy.listener.plan.routes[0].settings, { auth: {} })
+  site.fill('/own/personal')
+  t.false(site.hits('/list/personal'))
+})
+
 test('every name of Vary counts, in any case and line, and * is never stored', (t) => {
   const site = new Site()
   site.fill('/a', [fresh, 'Vary: X-One,x-two', 'Vary: X-THREE'])

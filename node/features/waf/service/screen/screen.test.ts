@@ -61,11 +61,29 @@ expectVerdicts(
     ...['*', '/a b', '/a#b', '/%', '/%4g', '/a%3Fb'].map((target) => ({ target })),
     form('a'.repeat(128 * 1024 + 1)),
     'a&'.repeat(10_000),
-    { headers: { 'content-type': 'Multipart/form-data' } },
+    ...['Multipart/form-data', 'multipart/form-data; boundary=a', 'multipart/related'].map((type) => ({
+      headers: { 'content-type': type },
+    })),
     ...['a=b ', 'a=b\t;'].map(cookie),
     ...['', '{"a":1', '{"a":1}x', '"\xff"', '"\\u0000"', '"\\ud800"', '{"":1}', `{"${'a'.repeat(508)}":1}`].map(json),
     json(`${'{"a":'.repeat(65)}1${'}'.repeat(65)}`),
   ],
+)
+
+/** Texts of the largest body that is screened, which end in this value. */
+const padded = (before, after) => before + 'x'.repeat(128 * 1024 - before.length - after.length) + after
+const largest = (value) => [
+  form(padded('a=', `&b=${value}`)),
+  form(padded('a=', value)),
+  json(padded('["', `","${value}"]`)),
+  `${'a&'.repeat(9998)}b=${value}`,
+  cookie(`${'a=1;'.repeat(2000)}b=${value}`),
+]
+expectVerdicts(
+  'the largest request is read to its end',
+  [readsJson, deny('ARGS|REQUEST_COOKIES "@endsWith bad"')],
+  largest('good'),
+  largest('bad'),
 )
 
 for (const [variables, clean, referred] of [
