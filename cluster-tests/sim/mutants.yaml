@@ -317,8 +317,8 @@
   tests: [node/changes/authorization/grants.test.ts]
 - name: a deleted user's pending change runs as an operator
   file: node/changes/authorization/principal.ts
-  find: "?.role ?? 'viewer')"
-  replace: "?.role ?? 'operator')"
+  find: "?.role ?? 'viewer' }"
+  replace: "?.role ?? 'operator' }"
   tests: [node/changes/authorization/authorize.test.ts]
 - name: a token for one pool registers members in every pool
   file: node/api/auth/guard.ts

@@ -55,7 +55,12 @@ test('a role includes exactly the lower ones', (t) => {
 })
 
 test('the author of an earlier command has the role of today, and a deleted one that of a viewer', (t) => {
-  const state = { user: (name) => (name === 'olga' ? operator : undefined) }
+  const apiTokens = ['olga', 'gone'].map((owner) => ({
+    owner,
+    name: owner === 'olga' ? 'token' : 'olga',
+    role: 'administrator',
+  }))
+  const state = { user: (name) => (name === 'olga' ? operator : undefined), apiTokens }
   t.deepEqual(
     ['local', 'olga', 'olga/token', 'gone', 'gone/olga', 'local/token', 'system'].map(
       (name) => principalOfAuthor({ name }, state).role,
@@ -218,4 +223,10 @@ test('a map counts as read if a variable, the key of a read map or one of its va
   ]
   t.deepEqual(mapsReadBy('${map.first}', { maps }), maps.slice(0, 3))
   t.deepEqual(mapsReadBy('', { maps }, ['other']), maps.slice(3))
+})
+
+test('bug: the earlier command of a token has no more rights than the token, and none once it is revoked', (t) => {
+  const state = { user: () => ({ role: 'administrator' }), apiTokens: [{ owner: 'kim', name: 'ci', role: 'operator' }] }
+  const roles = ['kim/ci', 'kim/revoked'].map((name) => principalOfAuthor({ name }, state).role)
+  t.deepEqual(roles, ['operator', 'viewer'])
 })

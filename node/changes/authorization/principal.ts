@@ -18,8 +18,12 @@ export type Principal = UserPrincipal | { readonly controller: string }
 /** Whether the user has this role or a higher one. */
 export const hasRole = ({ role }: UserPrincipal, least: UserRole): boolean => roleRanks[role] >= roleRanks[least]
 
-/** The current rights of an earlier command's author. A deleted user can change nothing, like a viewer. */
-export function principalOfAuthor({ name }: Actor, state: Pick<ClusterState, 'user'>): UserPrincipal {
+/** The current rights of an earlier command's author. A deleted user or revoked token can change nothing, like a viewer. */
+export function principalOfAuthor({ name }: Actor, state: Pick<ClusterState, 'user' | 'apiTokens'>): UserPrincipal {
   // `local` is the Unix socket's administrator, not a stored user. An API token's name is `owner/token`.
-  return { role: name === 'local' ? 'administrator' : (state.user(name.split('/', 1)[0]!)?.role ?? 'viewer') }
+  if (name === 'local') return { role: 'administrator' }
+  const owner: UserPrincipal = { role: state.user(name.split('/', 1)[0]!)?.role ?? 'viewer' }
+  if (!name.includes('/')) return owner
+  const { role = 'viewer' } = state.apiTokens.find((token) => `${token.owner}/${token.name}` === name) ?? {}
+  return hasRole(owner, role) ? { role } : owner
 }
