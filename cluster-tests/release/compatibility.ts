@@ -11,6 +11,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { isDeepStrictEqual } from 'node:util'
 import test, { type ExecutionContext } from 'ava'
 import type {
   ClusterOverview,
@@ -22,11 +23,14 @@ import type {
 } from '../../node/api/contract/types.ts'
 import { request } from '../../node/cli/core/client.ts'
 import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
+import { isController } from '../../node/state/controller-changes.ts'
+import type { Actor } from '../../node/state/types.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
-import { checkOut, currentCheckout, unavailableReason, type Checkout } from './checkout.ts'
+import { checkOut, currentCheckout, releases, unavailableReason, type Checkout } from './checkout.ts'
 import type { Owner } from '../interop/programs.ts'
 import { loopbackAddress, Machine, until } from './machine.ts'
+import { takeSnapshots } from './snapshots.ts'
 import { freePort } from '../../testing/ports.ts'
 
 const password = 'correct horse battery staple'
@@ -43,6 +47,8 @@ interface Stored {
   readonly sessions: readonly unknown[]
 }
 
+export type Machines = readonly [first: Machine, second: Machine, witness: Machine]
+
 /** Data that only later releases can write. */
 export interface FeatureData {
   /** Starts the servers that the data refers to. */
@@ -50,7 +56,7 @@ export interface FeatureData {
   /** Stores the objects of the last of `batches`, and returns the document with the settings of all of them. */
   write(node: Machine, release: Checkout, batches: readonly string[], document: Document): Promise<Document>
   /** Writes more than 8 MiB to the log, if access lists cannot. */
-  fillLog?(node: Machine): Promise<void>
+  fillLog?(machines: Machines, release: Checkout): Promise<void>
   /** Stores what depends on the last document, and waits until the cluster has finished the work that it caused. */
   settle(node: Machine): Promise<void>
   /** Forgets the changes of earlier tests: each test starts from the written data. */
@@ -71,7 +77,8 @@ export interface Document {
 let features: FeatureData | undefined
 let scratch: string
 let release: Checkout
-let machines: readonly [Machine, Machine, Machine]
+let isNewestRelease: boolean
+let machines: Machines
 let authority: TestAuthority
 let vip: { readonly host: string; readonly port: number }
 let written: { stored: Stored; config: ConfigView; level: number; historyPath: string; history: Map<string, number> }
@@ -96,10 +103,12 @@ function proxied(servername: string, session: string): Promise<string> {
 }
 
 async function startBackend(name: string): Promise<object> {
-  const server = createServer((_request, response) => response.end(name)).listen(0, '127.0.0.1')
+  // A persistence group tells servers apart by their addresses.
+  const address = loopbackAddress()
+  const server = createServer((_request, response) => response.end(name)).listen(0, address)
   backends.push(server)
   await once(server, 'listening')
-  return { name, address: '127.0.0.1', port: (server.address() as AddressInfo).port }
+  return { name, address, port: (server.address() as AddressInfo).port }
 }
 
 /** Waits until `node` sees `count` reachable voters and has applied everything that is committed. */
@@ -122,7 +131,7 @@ async function readStored(node: Machine): Promise<Stored> {
   const { entries } = await node.call<SessionEntriesView>('GET', '/sessions')
   return {
     revisions: await readRevisions(node),
-    audit: storedPartOf(await node.call<AuditEntry[]>('GET', '/audit?limit=200')),
+    audit: storedPartOf(await readPages<AuditEntry>(node, '/audit', 'index')),
     users: await list('/users'),
     tokens: tokens.map((token) => ({ ...token, lastUsedEpochMs: null })),
     certificates: await list('/certificates'),
@@ -130,10 +139,21 @@ async function readStored(node: Machine): Promise<Stored> {
   }
 }
 
+/** All pages of a list, newest first. */
+async function readPages<Item>(node: Machine, path: string, key: keyof Item): Promise<Item[]> {
+  const limit = 200
+  const items: Item[] = []
+  for (let before = ''; ; before = `&before=${String(items.at(-1)![key])}`) {
+    const page = await node.call<Item[]>('GET', `${path}?limit=${limit}${before}`)
+    items.push(...page)
+    if (page.length < limit) return items
+  }
+}
+
 /** Oldest first, each with its document. Summaries are not stored: each version words them from the documents. */
 async function readRevisions(node: Machine): Promise<object[]> {
   const revisions: object[] = []
-  for (const listed of await node.call<RevisionSummary[]>('GET', '/config/revisions?limit=100')) {
+  for (const listed of await readPages<RevisionSummary>(node, '/config/revisions', 'revision')) {
     const whole = await node.call<ConfigView>('GET', `/config/revisions/${listed.revision}`)
     // One text compares much faster than thousands.
     const accessLists = whole.document.accessLists?.map((list) => ({ ...list, prefixes: list.prefixes.join() }))
@@ -153,11 +173,14 @@ type AuditEntry = Readonly<Record<string, unknown>>
 
 /**
  * Oldest first. A new cluster starts at level 1, whose snapshots hold the English text of an entry but no message code.
+ * No snapshot holds the codes of a controller's entries.
  */
 function storedPartOf(newestFirst: readonly AuditEntry[]): AuditEntry[] {
   const entries = newestFirst.toReversed()
   const raised = entries.findIndex(({ action }) => action === 'cluster.raise-level')
-  return entries.map((entry, index) => (index < raised ? { ...entry, detailCoded: null } : entry))
+  return entries.map((entry, index) =>
+    index < raised || isController(entry['actor'] as Actor) ? { ...entry, detailCoded: null } : entry,
+  )
 }
 
 /** The recorded points of a history series, by quantity and time. */
@@ -181,7 +204,10 @@ function withoutAdditions(actual: unknown, expected: unknown): unknown {
 }
 
 function assertKept(t: ExecutionContext, actual: unknown, expected: unknown, message: string): void {
-  t.deepEqual(withoutAdditions(actual, expected), expected, message)
+  const kept = withoutAdditions(actual, expected)
+  // ava needs seconds to compare a long history, so it only reports the difference.
+  if (isDeepStrictEqual(kept, expected)) t.pass()
+  else t.deepEqual(kept, expected, message)
 }
 
 async function assertStored(t: ExecutionContext, node: Machine, stored: Stored = written.stored): Promise<void> {
@@ -271,9 +297,9 @@ async function fillLog(node: Machine): Promise<void> {
 }
 
 /** A node takes a snapshot after 8 MiB of log. */
-async function provokeSnapshot(nodes: readonly [Machine, Machine]): Promise<void> {
-  await (features?.fillLog?.(nodes[0]) ?? fillLog(nodes[0]))
-  for (const node of nodes) {
+async function provokeSnapshot(): Promise<void> {
+  await (features?.fillLog?.(machines, release) ?? fillLog(machines[0]))
+  for (const node of machines.slice(0, 2)) {
     await until(`a snapshot on ${node.id}`, async () =>
       /^haechi_consensus_snapshot_index [1-9]/m.test(await node.call('GET', '/metrics')),
     )
@@ -295,7 +321,7 @@ async function writeWithRelease(commit: string): Promise<void> {
   await ready(first, 2)
   await witness.create(release, first)
   await ready(first, 3)
-  await provokeSnapshot([first, second])
+  await provokeSnapshot()
   await writeBatch(first, members, 2)
 
   writeFileSync(join(scratch, 'passphrase'), password)
@@ -349,9 +375,10 @@ function opensDirectories(t: ExecutionContext): Promise<void> {
     // An empty list would make its comparison pass trivially.
     for (const [name, list] of Object.entries(written.stored))
       if (Array.isArray(list)) t.true(list.length >= batches.length, name)
+    t.is(written.stored.revisions.length, written.config.revision, 'the number of revisions')
     await startCluster(currentCheckout)
+    await Promise.all([first, second].map((node) => assertStored(t, node)))
     for (const node of [first, second]) {
-      await assertStored(t, node)
       assertKept(t, await readConfig(node), written.config, `the configuration on ${node.id}`)
       t.is((await node.call<UpgradeView>('GET', '/upgrade')).level, written.level, 'the level does not rise by itself')
     }
@@ -369,7 +396,33 @@ function opensDirectories(t: ExecutionContext): Promise<void> {
     for (const node of [first, second]) await features?.assertUsable(t, node)
     await assertReplicates(t, 'after-opening', second, [first])
     await features?.assertContinues(t, second)
+    await assertConverted(t)
   })
+}
+
+/** The written state with the certificates that `node` has now, which the test may have renewed. */
+async function withRenewals(node: Machine): Promise<Stored> {
+  await readConfig(node)
+  return { ...written.stored, certificates: await node.call('GET', '/certificates') }
+}
+
+/** After `upgrade finish`, nodes write snapshots in the current format. A start from them must find the same state. */
+async function assertConverted(t: ExecutionContext): Promise<void> {
+  const [first, second] = machines
+  const nodes = [first, second]
+  const stored = await withRenewals(first)
+  await until('the upgrade to be finished', () => first.call('POST', '/upgrade/finish', {}))
+  await takeSnapshots(nodes)
+  await Promise.all(nodes.map((node) => node.stop()))
+  for (const node of nodes) node.start(currentCheckout)
+  for (const node of nodes) {
+    await ready(node, 3)
+    t.like(await node.call('GET', '/upgrade'), { state: 'current', level: commandLevel })
+  }
+  await Promise.all(nodes.map((node) => assertStored(t, node, stored)))
+  await assertSessions(t)
+  await features?.assertUsable(t, first)
+  await features?.assertContinues(t, first)
 }
 
 /** A new cluster seals the secrets with its own key. `assertUsable` checks their values. */
@@ -413,14 +466,16 @@ async function assertMixedCluster(t: ExecutionContext): Promise<Stored> {
   await features?.assertReplicates(t, second, first)
   await features?.assertContinues(t, first)
 
-  // Until the upgrade is finished, a node can return to the release.
+  // Until the upgrade is finished, a node can return to the release, also with a snapshot by the current code.
+  if (isNewestRelease) await takeSnapshots([first])
   for (const [name, checkout] of Object.entries({ downgraded: release, 'upgraded-again': currentCheckout })) {
     await first.stop()
     first.start(checkout)
     await ready(first, 3)
     await assertReplicates(t, name, first, [first, second])
+    if (isNewestRelease && checkout === release) await assertStored(t, first)
   }
-  return { ...written.stored, certificates: (await readStored(second)).certificates }
+  return withRenewals(second)
 }
 
 function upgradesNodeByNode(t: ExecutionContext): Promise<void> {
@@ -454,10 +509,8 @@ function upgradesNodeByNode(t: ExecutionContext): Promise<void> {
     // The command of the release also shows that its client works with the current API.
     await until('the upgrade to be finished', () => first.cli(release, 'upgrade', 'finish', '--yes'))
     await assertReplicates(t, 'finished', first, nodes)
-    for (const node of nodes) {
-      t.like(await node.call('GET', '/upgrade'), { state: 'current', level: commandLevel })
-      await assertStored(t, node, stored)
-    }
+    for (const node of nodes) t.like(await node.call('GET', '/upgrade'), { state: 'current', level: commandLevel })
+    await Promise.all(nodes.map((node) => assertStored(t, node, stored)))
     await assertSessions(t)
     await features?.assertUsable(t, first)
     await features?.assertContinues(t, first)
@@ -467,6 +520,7 @@ function upgradesNodeByNode(t: ExecutionContext): Promise<void> {
 /** Declares the tests of one release. `missing`: why they cannot run on this machine, or empty. */
 export function testRelease(commit: string, featureData?: FeatureData, missing: string = ''): void {
   features = featureData
+  isNewestRelease = commit === releases.at(-1)
   const skipReason = unavailableReason(commit) ?? missing
   const releaseTest = skipIf(test.serial, skipReason)
   releaseTest(`data directories of ${commit} open without loss`, opensDirectories)

@@ -15,7 +15,7 @@ import type { MonitorResult } from '../../node/features/monitors/api-schemas.ts'
 import { freePort } from '../../testing/ports.ts'
 import { scratchDirectory, type Owner } from '../interop/programs.ts'
 import type { Checkout } from './checkout.ts'
-import type { Document, FeatureData } from './compatibility.ts'
+import type { Document, FeatureData, Machines } from './compatibility.ts'
 import { loopbackAddress, until, type Machine } from './machine.ts'
 
 const accessAccept: number = 2
@@ -120,7 +120,7 @@ export class Level6Data implements FeatureData {
   }
 
   /** Large commands are compressed from this level on, so only random text fills the log. */
-  async fillLog(node: Machine): Promise<void> {
+  async fillLog([node]: Machines): Promise<void> {
     for (let round = 0; round < 6; round++) await node.call('PUT', '/maps/filler', randomMap(1900), true)
   }
 

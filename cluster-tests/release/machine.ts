@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { dirname, join } from 'node:path'
+import { Readable } from 'node:stream'
 import { promisify } from 'node:util'
 import { untilWith } from '../../testing/until.ts'
 import { request, type ApiRequest } from '../../node/cli/core/client.ts'
@@ -83,16 +84,25 @@ export class Machine {
 
   /**
    * Calls the API as the local administrator. Retries while the node is starting, has no quorum or is busy, and
-   * rejects on any other error. With `isConditional`, sends the current configuration revision as If-Match.
+   * rejects on any other error. With `isConditional`, sends the current configuration revision as If-Match. A Buffer is
+   * sent as a file.
    */
-  async call<T>(method: string, path: string, body?: unknown, isConditional: boolean = false): Promise<T> {
+  async call<T>(
+    method: string,
+    path: string,
+    body?: unknown,
+    isConditional: boolean = false,
+    headers: Readonly<Record<string, string>> = {},
+  ): Promise<T> {
     const target = { socketPath: join(this.directory, 'api.sock') }
     const what = `${method} ${path} on ${this.id}`
     const response = await until(what, async () => {
-      let outgoing: ApiRequest = { method, path: `/api/v1${path}`, body }
+      let outgoing: ApiRequest = { method, path: `/api/v1${path}`, body, headers }
+      if (Buffer.isBuffer(body))
+        outgoing = { ...outgoing, body: undefined, stream: { from: Readable.from(body), bytes: body.length } }
       if (isConditional) {
         const { revision } = await this.call<{ revision: number }>('GET', '/config')
-        outgoing = { ...outgoing, headers: { 'if-match': `"${revision}"` } }
+        outgoing = { ...outgoing, headers: { ...headers, 'if-match': `"${revision}"` } }
       }
       const incoming = await request(target, outgoing)
       if ([412, 429, 503, 504].includes(incoming.status)) throw new Error(JSON.stringify(incoming.body))
