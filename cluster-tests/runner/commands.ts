@@ -13,11 +13,15 @@ export const fastChecks: readonly CommandStep[] = [
 ]
 /**
  * The checks that do not fit into the fast tier's five minutes. The gate runs them. With several threads, the type
- * checker would evaluate the schemas' types once in each.
+ * checker and the type-aware linter would evaluate the schemas' types once in each.
  */
 export const slowChecks: readonly CommandStep[] = [
   { name: 'types: node', argv: [bin('tsc'), '--noEmit', '--singleThreaded'] },
   { name: 'types: console', argv: [bin('tsc'), '--noEmit', '--singleThreaded', '-p', 'webui'] },
+  {
+    name: 'unhandled promises',
+    argv: ['env', 'GOMAXPROCS=1', bin('oxlint'), '--type-aware', '--config', '.oxlintrc.promises.json'],
+  },
   { name: 'dead code', argv: [bin('knip'), '--no-progress'] },
 ]
 export const checks: Group = { name: 'checks', steps: [...slowChecks, ...fastChecks], concurrency: 2 }
