@@ -235,7 +235,7 @@ async function everySecond(): Promise<void> {
     void serveAlone.tick()
     void watches.tick()
   }
-  await monitoring.record(own)
+  await monitoring.record(own, (overview) => readiness.reportUse(overview))
 }
 
 /** Without the heart, nothing renews this node's lease. */

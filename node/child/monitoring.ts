@@ -143,11 +143,12 @@ export class Monitoring {
   }
 
   /** Adds to the history and evaluates alarms. Call every second. Never rejects, so that clients are still served. */
-  async record(own: NodeReport): Promise<void> {
+  async record(own: NodeReport, useOverview: (overview: ClusterOverview) => void): Promise<void> {
     try {
       if (!this.#options.replica.caughtUp) return
       const overview = await this.overviewInSlices(false)
       this.#sample(own, overview)
+      useOverview(overview)
       await nextTurn()
       this.#recorded = overview
       this.alarms.tick()

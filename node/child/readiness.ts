@@ -3,14 +3,18 @@ import { allOf } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { messageAt, textOf, type Parameter } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
-import type { NodeReport } from '../api/contract/types.ts'
+import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Fitness } from '../cluster/failover/active-active.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
+import { same } from '../config/values/same.ts'
 import { Reach } from '../traffic/health/reach.ts'
+import { UnsteadyPools } from '../traffic/health/unsteady.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
-import { listenerFaults, poolFaults } from './faults.ts'
 import type { Parts } from './parts.ts'
+import { listenerFaults, poolFaults } from './placement/faults.ts'
+import { servicesOf, type Services } from './placement/services.ts'
+import { ServiceUse } from './placement/use.ts'
 import { startupGraceMs } from './reports.ts'
 
 /** When another program has had a listener's port for this long, another node should serve. */
@@ -35,6 +39,7 @@ export class Readiness {
   unreachable: ReadonlyMap<string, Reason> = new Map()
   readonly #options: Options
   readonly #reach = new Reach()
+  readonly #unsteady = new UnsteadyPools()
   /** A majority has confirmed since the start that this node's state is recent. Until then it announces no routes. */
   #confirmed = false
   #confirming = false
@@ -42,6 +47,11 @@ export class Readiness {
   #neededRevision = 0
   /** The faults that were last sent to the heart, serialized. */
   #faults = '[]'
+  /** The services that those faults are numbered by, and the document that they come from. */
+  #services: (Services & { readonly document: ConfigurationDocument }) | undefined
+  readonly #use = new ServiceUse()
+  /** The weights that were last sent to the heart. */
+  #weights: readonly number[] = []
   /** By listener. */
   #portTakenSinceMs: ReadonlyMap<string, number> = new Map()
 
@@ -69,20 +79,40 @@ export class Readiness {
   /** Compares this node's health checks with those of the other nodes. */
   checkReach(document: ConfigurationDocument, own: NodeReport, others: readonly NodeReport[]): void {
     const elsewhere = others.map((report) => report.members)
-    this.unreachable = this.#reach.look(document, own.members, elsewhere, performance.now())
+    this.#unsteady.update([own, ...others], performance.now())
+    this.unreachable = this.#reach.look(document, own.members, elsewhere, performance.now(), this.#unsteady)
   }
 
   /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
   reportFaults(): void {
     const { heart, replica, plane } = this.#options
     const document = effectiveDocument(replica.state.document)
-    const faults = [...listenerFaults(document, this.#failedListeners()), ...poolFaults(document, this.#reach.lost)]
+    const before = this.#services
+    const services = (this.#services = before?.document === document ? before : { ...servicesOf(document), document })
+    const isNewList = services !== before && !same(services.list, before?.list)
+    const faults = [
+      ...listenerFaults(document, services, this.#failedListeners()),
+      ...poolFaults(document, services, this.#reach.lost),
+    ]
     const absence = plane.proxy.absence()
     if (absence !== undefined) faults.push({ kind: 'workers', reason: absence })
     const serialized = JSON.stringify(faults)
-    if (serialized === this.#faults) return
+    if (serialized === this.#faults && !isNewList) return
     this.#faults = serialized
-    heart.send({ type: 'faults', faults })
+    heart.send({ type: 'faults', faults, ...(isNewList && { services: services.list }) })
+    if (isNewList) this.#sendWeights(this.#use.weightsOf(services))
+  }
+
+  /** Tells the heart which services are in use. Call it once a second. */
+  reportUse(overview: ClusterOverview): void {
+    if (this.#services === undefined) return
+    const weights = this.#use.update(this.#services, overview, this.#options.heart.status?.comparison)
+    if (!same(weights, this.#weights)) this.#sendWeights(weights)
+  }
+
+  #sendWeights(weights: readonly number[]): void {
+    this.#weights = weights
+    this.#options.heart.send({ type: 'service-weights', digest: this.#services!.list.digest, weights })
   }
 
   /** Announces or withdraws the active-active VIPs. */

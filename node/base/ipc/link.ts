@@ -18,6 +18,7 @@ import type {
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import { isFault, type Comparison, type Fault } from './measurements.ts'
+import type { ServiceList } from './services.ts'
 
 export type PairState =
   /** The peer is reachable, or `failover.pair` does not apply. */
@@ -150,8 +151,10 @@ export type ToHeart =
   /** The data plane serves the state at this index. */
   | { readonly type: 'served'; readonly index: number }
   | { readonly type: 'fit'; readonly fit: boolean; readonly reason: string }
-  /** What the data plane lacks. Sent when it changes. */
-  | { readonly type: 'faults'; readonly faults: readonly Fault[] }
+  /** What the data plane lacks. Sent when it changes, with the list of services if that has changed. */
+  | { readonly type: 'faults'; readonly faults: readonly Fault[]; readonly services?: ServiceList }
+  /** The recent clients of each service of the list with this digest. Sent when they change. */
+  | { readonly type: 'service-weights'; readonly digest: string; readonly weights: readonly number[] }
   /** `failover.track`. Sent before the VIPs. */
   | { readonly type: 'track'; readonly addresses: readonly string[] }
   /** The machine is about to restart: it serves until then, but hands over what it can and takes nothing back. */

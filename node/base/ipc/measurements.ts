@@ -1,6 +1,7 @@
 /** What nodes measure about their ability to serve, and the result of comparing them (`../../cluster/failover/compare.ts`). */
 import type { NodeId } from '../../../consensus/core/types.ts'
 import { isMessage, type Reason } from '../../../messages/reason.ts'
+import type { ServiceSet } from './services.ts'
 
 export const faultKinds = [
   'leaving', // The machine is about to restart.
@@ -12,6 +13,7 @@ export const faultKinds = [
   'loss',
   'listener',
   'pool', // All members are down here, and some are up on another node.
+  'move', // After the last move of the VIPs to this node, services that had clients got none or failed.
   'unspecified', // A node of an older release reports only that it is degraded.
 ] as const
 export type FaultKind = (typeof faultKinds)[number]
@@ -29,6 +31,8 @@ export interface Fault {
   readonly reason: Reason
   /** The number of affected VIPs, pools or listeners by scope. Absent: the fault affects every scope. */
   readonly scopes?: Readonly<Record<string, number>>
+  /** The affected services, numbered as by `Measurement.digest`. Absent: all services of its scopes. */
+  readonly services?: ServiceSet
   /** The entry of `Measurement.probes` that the fault comes from. */
   readonly probe?: string
   /** The fault is reported but moves nothing (`membersOutOfReach: stay`). */
@@ -51,6 +55,8 @@ export interface Measurement {
   readonly probes: Readonly<Record<string, ProbeState>>
   /** The number of configured VIPs. It differs between nodes while they apply a change. */
   readonly vips: number
+  /** That of the node's `ServiceList`. Absent from older releases. */
+  readonly digest?: string
 }
 
 export interface ComparedFault extends Fault {
@@ -101,21 +107,24 @@ const isRecordOf = (value: unknown, isValid: (entry: unknown) => boolean): boole
   typeof value === 'object' && value !== null && Object.values(value).every(isValid)
 
 export function isFault(value: unknown): value is Fault {
-  const { kind, reason, scopes = {}, probe = '' } = (value ?? {}) as Partial<Fault>
+  const { kind, reason, scopes = {}, probe = '', services = '' } = (value ?? {}) as Partial<Fault>
   return (
     faultKinds.includes(kind!) &&
     (typeof reason === 'string' || isMessage(reason)) &&
     isRecordOf(scopes, Number.isSafeInteger) &&
-    typeof probe === 'string'
+    typeof probe === 'string' &&
+    typeof services === 'string'
   )
 }
 
 /** Parses a gossiped measurement; undefined if it is malformed. Faults that only a later release knows are dropped. */
 export function parseMeasurement(text: string): Measurement | undefined {
   try {
-    const { faults, probes, vips } = JSON.parse(text) as Measurement
+    const { faults, probes, vips, digest } = JSON.parse(text) as Measurement
     const isValid = isRecordOf(probes, (state) => typeof state === 'string') && Number.isSafeInteger(vips)
-    return isValid ? { faults: faults.filter(isFault), probes, vips } : undefined
+    return isValid
+      ? { faults: faults.filter(isFault), probes, vips, ...(typeof digest === 'string' && { digest }) }
+      : undefined
   } catch {
     return undefined
   }

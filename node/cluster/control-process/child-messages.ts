@@ -57,8 +57,11 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'fit':
       return to.setReady(message.fit, message.reason)
     case 'faults':
+      if (message.services !== undefined) to.comparer.useServices(message.services)
       to.own.measurement.dataPlane = message.faults
       return to.compareNodes()
+    case 'service-weights':
+      return to.comparer.useWeights(message.digest, message.weights)
     case 'leaving':
       to.own.measurement.leaving = message.leaving
       return to.compareNodes()

@@ -1,31 +1,78 @@
-/** Ranks two nodes by their faults at one instant. `compare.ts` adds time. Pure. */
+/** Whether clients would gain if a VIP group moved between two nodes now. `damping.ts` adds time. Pure. */
 import { textOf } from '../../../messages/message.ts'
 import { weightOf, type Fault, type FaultKind } from '../../base/ipc/measurements.ts'
+import { hasService } from '../../base/ipc/services.ts'
 
-/** The first tier in which two nodes differ decides. Reaching clients comes before serving them. */
-const tiers: readonly (readonly FaultKind[])[] = [
-  ['leaving'],
-  ['vip', 'gateway'],
-  // Of two nodes that miss equally many VIPs, the one that only lacks a gateway still serves its own network.
-  ['vip'],
-  ['unspecified'],
-  ['network'],
-  ['tracked'],
-  ['workers'],
-  ['loss'],
-  ['listener'],
-  ['pool'],
-]
-
-/** Lower is more severe. */
-export const tierOf = (kind: FaultKind): number => tiers.findIndex((kinds) => kinds.includes(kind))
-
-/** The number of affected objects in each tier. */
-export function costsOf(faults: readonly Fault[], scope: string): number[] {
-  return tiers.map((kinds) =>
-    faults.reduce((sum, fault) => sum + (kinds.includes(fault.kind) ? weightOf(fault, scope) : 0), 0),
-  )
+/** The share of a service's clients that a fault fails. Those on the VIP's own network need no gateway. */
+export const failedShare: Readonly<Record<FaultKind, number>> = {
+  leaving: 1,
+  vip: 1,
+  gateway: 0.95,
+  network: 0.95,
+  tracked: 0.9,
+  workers: 0.5,
+  loss: 0,
+  listener: 1,
+  pool: 1,
+  move: 1,
+  unspecified: 0.5,
 }
+/** If each node lacks something, a move must gain this many times the clients that it loses. */
+const largeGain = 2
+
+/** The services of one scope. Undefined for two nodes that do not number them alike. */
+export interface ScopeServices {
+  readonly numbers: readonly number[]
+  /** The recent clients of each of `numbers`. While none has any, all count alike. */
+  readonly weights: readonly number[]
+}
+
+export interface Weighing {
+  /** The fault because of which clients would gain from a move; undefined if they would not. */
+  readonly cause: Fault | undefined
+  /** The other node would serve some service better, even if no client uses it. */
+  readonly lacksAny: boolean
+}
+
+/** Weighs a move from a node with the faults `own` to one with the faults `other`. */
+export function weigh(own: readonly Fault[], other: readonly Fault[], scope: string, known?: ScopeServices): Weighing {
+  const [here, there] = [own, other].map((faults) => faults.filter((fault) => weightOf(fault, scope) > 0))
+  const find = (faults: readonly Fault[], kind: FaultKind): Fault | undefined => faults.find((one) => one.kind === kind)
+  if (here!.length === 0 || find(there!, 'leaving')) return { cause: undefined, lacksAny: false }
+  if (find(here!, 'leaving')) return { cause: find(here!, 'leaving'), lacksAny: true }
+  const { numbers, weights } = known ?? guessedServices([...here!, ...there!], scope)
+  const affects = (fault: Fault, number: number): boolean =>
+    known && fault.services !== undefined
+      ? hasService(fault.services, number)
+      : known !== undefined || guess(fault, scope, number)
+  const served = (faults: readonly Fault[], number: number): number =>
+    faults.reduce((share, fault) => (affects(fault, number) ? share * (1 - failedShare[fault.kind]) : share), 1)
+  const gains = numbers.map((number) => served(there!, number) - served(here!, number))
+  const total = (sign: number, of: (number: number) => boolean = () => true): number =>
+    gains.reduce(
+      (sum, gain, at) => (sign * gain > 1e-9 && of(numbers[at]!) ? sum + sign * gain * weights[at]! : sum),
+      0,
+    )
+  const [gain, loss] = [total(1), total(-1)]
+  // Packet loss only breaks ties, because TCP survives it.
+  const lossy = find(there!, 'loss') ? undefined : find(here!, 'loss')
+  const lacksAny = lossy !== undefined || gains.some((one) => one > 1e-9)
+  if (gain <= largeGain * loss) return { cause: gain + loss === 0 ? lossy : undefined, lacksAny }
+  const blame = (fault: Fault): number =>
+    Number(!covers(there!, fault)) + (failedShare[fault.kind] * total(1, (number) => affects(fault, number))) / gain
+  return { cause: here!.reduce((a, b) => (blame(b) > blame(a) ? b : a)), lacksAny }
+}
+
+/** An older release, or another revision, gives only counts. They become one service for each VIP, and one for pools. */
+function guessedServices(faults: readonly Fault[], scope: string): ScopeServices {
+  const vips = Math.max(1, ...faults.filter((fault) => !isPartial(fault)).map((fault) => weightOf(fault, scope)))
+  const numbers = Array.from({ length: vips + 1 }, (_, at) => at)
+  return { numbers, weights: numbers.map(() => 1) }
+}
+
+const isPartial = ({ kind }: Fault): boolean => ['listener', 'pool', 'move', 'unspecified'].includes(kind)
+const guess = (fault: Fault, scope: string, number: number): boolean =>
+  isPartial(fault) ? number === 0 : fault.scopes === undefined || number <= weightOf(fault, scope)
 
 /** The probed address, or the first VIP, pool or listener that a fault names. */
 const subjectOf = ({ probe, reason }: Fault): string =>
@@ -38,20 +85,4 @@ export function covers(faults: readonly Fault[], fault: Fault): boolean {
   return faults.some(
     (other) => isSame(other) && scopes.every((scope) => weightOf(other, scope) >= weightOf(fault, scope)),
   )
-}
-
-export interface Deficit {
-  readonly tier: number
-  /** The fault that makes the difference. */
-  readonly fault: Fault
-}
-
-/** Why a node with the faults `own` serves a scope worse than one with `other`; undefined if it does not. */
-export function deficitOf(own: readonly Fault[], other: readonly Fault[], scope: string): Deficit | undefined {
-  if (own.length === 0) return undefined
-  const [ownCosts, otherCosts] = [costsOf(own, scope), costsOf(other, scope)]
-  const tier = ownCosts.findIndex((cost, at) => cost !== otherCosts[at])
-  if (tier < 0 || ownCosts[tier]! < otherCosts[tier]!) return undefined
-  const causes = own.filter((fault) => tiers[tier]!.includes(fault.kind) && weightOf(fault, scope) > 0)
-  return { tier, fault: causes.find((fault) => !covers(other, fault)) ?? causes[0]! }
 }

@@ -1,6 +1,7 @@
 import test from 'ava'
 import { parseMeasurement, type Comparison, type Fault, type FaultKind } from '../../base/ipc/measurements.ts'
-import { compare } from './compare.ts'
+import { noServices, serviceSetOf } from '../../base/ipc/services.ts'
+import { compare, weighServices } from './compare.ts'
 import type { MeasuredNode } from './evidence.ts'
 
 type Fields = Partial<MeasuredNode>
@@ -19,11 +20,17 @@ const healthy = {
   vips: 1,
 } as const
 
+/** Without numbered services, as beside an older release, the comparison has only the faults' counts. */
+const services = weighServices(noServices, [])
+
 /** The nodes `a`, `b`, … after a minute in which `a` has held the groups `x` and `y`. */
 function settled(...fields: Fields[]): Comparison {
   const nodes = fields.map((one, at) => ({ id: 'abc'[at]!, ...healthy, ...one }))
   const groups = ['x', 'y'].map((name) => ({ name, holder: 'a', preemptDelayMs: 0 }))
-  return compare({ nodes, groups, nowMs: 60_000 }, compare({ nodes, groups, nowMs: 0 }, undefined).memory).comparison
+  return compare(
+    { nodes, groups, services, nowMs: 60_000 },
+    compare({ nodes, groups, services, nowMs: 0 }, undefined).memory,
+  ).comparison
 }
 
 const older: Fields = { measured: false, probes: {} }
@@ -77,7 +84,8 @@ test('an active-active VIP is withdrawn by the worse node, and never by both', (
   const pool = lacking('pool', { '@v': 1 })
   t.deepEqual(settled(pool, {}).withdrawals, { '@': [], '@v': [{ id: 'a', better: ['b'], reason: 'pool' }] })
   t.deepEqual(settled(pool, pool).withdrawals, { '@': [], '@v': [] })
-  t.like(settled(pool, { faults: [fault('workers')] }).withdrawals, { '@': [{ id: 'b' }], '@v': [{ id: 'b' }] })
+  t.like(settled(pool, { faults: [fault('workers')] }).withdrawals, { '@': [{ id: 'b' }] })
+  t.deepEqual(settled(pool, { faults: [fault('workers')] }).withdrawals['@v'], [], 'neither gain is known to be large')
 })
 
 test('a preferred standby is eligible once it has been as good as the holder for the preemption delay', (t) => {
@@ -86,9 +94,9 @@ test('a preferred standby is eligible once it has been as good as the holder for
     { id: 'a', ...healthy },
     { id: 'b', ...healthy, ...b },
   ]
-  const { memory } = compare({ nodes: nodes(lacking('vip')), groups, nowMs: 0 }, undefined)
+  const { memory } = compare({ nodes: nodes(lacking('vip')), groups, services, nowMs: 0 }, undefined)
   const eligibleAt = (nowMs: number) =>
-    compare({ nodes: nodes({}), groups, nowMs }, memory).comparison.groups[0]!.eligible
+    compare({ nodes: nodes({}), groups, services, nowMs }, memory).comparison.groups[0]!.eligible
   t.deepEqual([eligibleAt(4999), eligibleAt(5000)], [['a'], ['a', 'b']])
 })
 
@@ -96,4 +104,64 @@ test('malformed measurements are ignored, and so are unknown faults', (t) => {
   for (const text of ['', 'null', '{}', '{"faults":7,"probes":{},"vips":0}']) t.is(parseMeasurement(text), undefined)
   const faults = [null, { kind: 'later', reason: '' }, { ...fault('vip'), scopes: null }, fault('pool')]
   t.deepEqual(parseMeasurement(JSON.stringify({ faults, probes: {}, vips: 0 }))?.faults, [fault('pool')])
+})
+
+/** The services 0 to 3 are in group `x`, with these clients. Gives its comparison after a minute on `a`. */
+function weighed(weights: number[], ...faults: Fault[][]) {
+  const list = { digest: 'd', count: 4, listeners: [{ name: 'l', vip: 'v', scope: 'x', first: 0, count: 4 }] }
+  const nodes = faults.map((own, at) => ({ id: 'abc'[at]!, ...healthy, digest: 'd', faults: own }))
+  const input = {
+    nodes,
+    groups: [{ name: 'x', holder: 'a', preemptDelayMs: 0 }],
+    services: weighServices(list, weights),
+  }
+  return compare({ ...input, nowMs: 60_000 }, compare({ ...input, nowMs: 0 }, undefined).memory).comparison.groups[0]!
+}
+const lacks = (kind: FaultKind, ...numbers: number[]): Fault =>
+  fault(kind, { scopes: { x: 1 }, services: serviceSetOf(numbers) })
+const [noServers, loss, workers] = [lacks('pool', 0, 1, 2, 3), fault('loss'), fault('workers')]
+
+for (const [title, weights, a, b, target] of [
+  ['a gain in use without a loss moves', [100, 1, 0, 0], [lacks('pool', 1)], [], 'b'],
+  ['bug: an unused pool moves nothing', [100, 0, 0, 0], [lacks('pool', 1)], [], 'a'],
+  ['bug: the used pool outweighs unused ones', [100, 0, 0, 0], [lacks('pool', 0)], [lacks('pool', 1, 2, 3)], 'b'],
+  ['while nothing is in use, all services count', [0, 0, 0, 0], [lacks('pool', 1)], [], 'b'],
+  ['a small gain does not justify a loss', [20, 10, 0, 0], [lacks('pool', 0)], [lacks('listener', 1)], 'a'],
+  ['a large gain justifies a loss', [21, 10, 0, 0], [lacks('pool', 0)], [lacks('listener', 1)], 'b'],
+  ['bug: packet loss moves nothing to a node without servers', [1, 1, 1, 1], [loss], [noServers], 'a'],
+  ['bug: nor does the gateway of one address family', [1, 1, 1, 1], [lacks('gateway', 2, 3)], [noServers], 'a'],
+  ['bug: nor do a stuck worker and a tracked address', [1, 1, 1, 1], [workers, fault('tracked')], [noServers], 'a'],
+  ['a node without servers gives way to one with a stuck worker', [1, 1, 1, 1], [noServers], [workers], 'b'],
+  ['packet loss breaks a tie', [1, 1, 1, 0], [loss, lacks('pool', 1)], [lacks('pool', 1, 3)], 'b'],
+  ['packet loss on both nodes moves nothing', [1, 1, 1, 1], [loss], [loss], 'a'],
+  ['a shared fault hides no other', [1, 1, 1, 1], [lacks('vip', 0, 1), lacks('pool', 2)], [lacks('vip', 0, 1)], 'b'],
+  [
+    'a pool behind a shared fault moves nothing',
+    [1, 1, 1, 1],
+    [lacks('vip', 0), lacks('pool', 0)],
+    [lacks('vip', 0)],
+    'a',
+  ],
+  [
+    'a pool that may move nothing still counts against a target',
+    [9, 1, 0, 0],
+    [lacks('listener', 1)],
+    [{ ...lacks('pool', 0), advisory: true }],
+    'a',
+  ],
+  ['a node that is about to restart takes nothing', [1, 1, 1, 1], [noServers], [fault('leaving')], 'a'],
+] as const)
+  test(title, (t) => void t.is(weighed([...weights], [...a], [...b]).target, target))
+
+test('a preference returns nothing to a node that lacks an unused service', (t) => {
+  t.deepEqual(weighed([1, 0, 0, 0], [], [lacks('pool', 1)]).eligible, ['a'])
+  t.deepEqual(weighed([1, 0, 0, 0], [lacks('pool', 1)], []).eligible, ['b', 'a'])
+})
+
+test('the reason for a move is the fault that the target lacks', (t) => {
+  t.is(weighed([1, 1, 1, 1], [workers, lacks('pool', 2)], [workers]).reason, 'pool')
+})
+
+test('bug: a lost pool moves nothing to a node whose gateway is silent, while the holder has some loss', (t) => {
+  t.is(settled({ ...lacking('pool'), probes: { g: 'lossy' } }, noGateway).groups[0]!.target, 'a')
 })

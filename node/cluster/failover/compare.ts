@@ -10,9 +10,11 @@ import {
   type Comparison,
   type Fault,
   type Withdrawal,
+  faultKinds,
   weightOf,
 } from '../../base/ipc/measurements.ts'
-import { costsOf, covers, deficitOf, tierOf } from './advantage.ts'
+import { numbersOf, type ServiceList } from '../../base/ipc/services.ts'
+import { covers, weigh, type ScopeServices } from './advantage.ts'
 import { isHeldDown, isLasting, nextHistory, type Advantage, type History } from './damping.ts'
 import { faultsAgainst, isConfirmed, nextDoubts, type Doubts, type MeasuredNode } from './evidence.ts'
 
@@ -23,10 +25,26 @@ export interface HeldGroup {
   readonly preemptDelayMs: number
 }
 
+export interface WeighedServices {
+  readonly digest: string
+  readonly scopes: ReadonlyMap<string, ScopeServices>
+}
+
+/** @param weights the recent clients of each service */
+export function weighServices({ digest, listeners }: ServiceList, weights: readonly number[]): WeighedServices {
+  const scopes = [...Map.groupBy(listeners, ({ scope }) => scope)].map(([scope, list]): [string, ScopeServices] => {
+    const numbers = numbersOf(list)
+    const isUsed = numbers.some((number) => weights[number]! > 0)
+    return [scope, { numbers, weights: numbers.map((number) => (isUsed ? weights[number]! : 1)) }]
+  })
+  return { digest, scopes: new Map(scopes) }
+}
+
 interface Input {
   /** Of equal nodes, the first is chosen. */
   readonly nodes: readonly MeasuredNode[]
   readonly groups: readonly HeldGroup[]
+  readonly services: WeighedServices
   readonly nowMs: number
 }
 
@@ -36,6 +54,8 @@ interface ScopeMemory {
   readonly histories: ReadonlyMap<NodeId, History>
   /** By the worse node, then by the better one. */
   readonly advantages: ReadonlyMap<NodeId, ReadonlyMap<NodeId, Advantage>>
+  /** By node: the others that would serve some service better, used or not. */
+  readonly lacking: ReadonlyMap<NodeId, ReadonlySet<NodeId>>
 }
 
 export interface Memory {
@@ -53,14 +73,15 @@ interface Result {
 
 interface Context {
   readonly ready: readonly MeasuredNode[]
+  readonly services: WeighedServices
   readonly doubts: Doubts
   readonly nowMs: number
 }
 
-export function compare({ nodes, groups, nowMs }: Input, before: Memory | undefined): Result {
+export function compare({ nodes, groups, services, nowMs }: Input, before: Memory | undefined): Result {
   const ready = nodes.filter((node) => node.ready)
   const doubts = nextDoubts(before?.doubts ?? new Map(), ready, nowMs)
-  const context: Context = { ready, doubts, nowMs }
+  const context: Context = { ready, services, doubts, nowMs }
   const scopes = new Map<string, ScopeMemory>()
   const advance = (scope: string, holder: NodeId): ScopeMemory => {
     scopes.set(scope, nextScope(context, scope, holder, before?.scopes.get(scope)))
@@ -81,33 +102,42 @@ export function compare({ nodes, groups, nowMs }: Input, before: Memory | undefi
 }
 
 function nextScope(context: Context, scope: string, holder: NodeId, before: ScopeMemory | undefined): ScopeMemory {
-  const { ready, doubts, nowMs } = context
+  const { ready, services, doubts, nowMs } = context
   const hasMoved = holder !== '' && holder !== before?.holder
   const histories = new Map(before?.histories)
   const advantages = new Map<NodeId, Map<NodeId, Advantage>>()
+  const lacking = new Map(ready.map(({ id }) => [id, new Set<NodeId>()]))
   for (const node of ready) {
     const known = before?.advantages.get(node.id)
     const better = new Map<NodeId, Advantage>()
     for (const other of ready) {
       if (other === node) continue
-      const own = faultsAgainst(node, other, doubts, nowMs)
-      const deficit = deficitOf(own, faultsAgainst(other, node, doubts, nowMs), scope)
-      if (deficit === undefined) continue
+      const own = faultsAgainst([node, other], doubts, nowMs, false)
+      const isNumbered = node.digest === services.digest && other.digest === services.digest
+      const numbered = isNumbered ? services.scopes.get(scope) : undefined
+      const { cause: fault, lacksAny } = weigh(own, faultsAgainst([other, node], doubts, nowMs, true), scope, numbered)
+      if (lacksAny) lacking.get(node.id)!.add(other.id)
+      if (fault === undefined) continue
       const old = known?.get(other.id)
-      const sinceMs = !hasMoved && old?.tier === deficit.tier ? old.sinceMs : nowMs
-      better.set(other.id, { ...deficit, sinceMs, isChanging: other.measured && other.vips !== node.vips })
+      const sinceMs = !hasMoved && old?.fault.kind === fault.kind ? old.sinceMs : nowMs
+      const isChanging =
+        node.digest === undefined || other.digest === undefined
+          ? other.measured && other.vips !== node.vips
+          : !isNumbered
+      better.set(other.id, { fault, sinceMs, isChanging })
     }
     if (better.size > 0) advantages.set(node.id, better)
     const cause = hasMoved && before?.holder === node.id ? (better.get(holder) ?? known?.get(holder)) : undefined
-    const now = { costs: costsOf(node.faults, scope), isBehind: better.size > 0, displacedBy: cause?.fault.kind }
+    const now = { faults: node.faults, scope, isBehind: better.size > 0, displacedBy: cause?.fault.kind }
     histories.set(node.id, nextHistory(histories.get(node.id), now, nowMs))
   }
-  return { holder: holder || (before?.holder ?? ''), histories, advantages }
+  return { holder: holder || (before?.holder ?? ''), histories, advantages, lacking }
 }
 
 /** The ready nodes, the best first. */
-function ranked({ ready }: Context, { advantages }: ScopeMemory): MeasuredNode[] {
-  const rank = ({ id, cutOff }: MeasuredNode): number => 2 * (advantages.get(id)?.size ?? 0) + Number(cutOff)
+function ranked({ ready }: Context, { advantages, lacking }: ScopeMemory): MeasuredNode[] {
+  const rank = ({ id, cutOff }: MeasuredNode): number =>
+    2 * (advantages.get(id)?.size ?? 0) + Number(cutOff) + lacking.get(id)!.size / ready.length
   return ready.toSorted((a, b) => rank(a) - rank(b))
 }
 
@@ -120,7 +150,8 @@ function outranking(context: Context, memory: ScopeMemory, id: NodeId): Withdraw
     const advantage = own.get(other.id)
     if (advantage === undefined || other.stale) return false
     const mayBeUnreachable = other.cutOff && !Object.values(other.probes).includes('up')
-    if (mayBeUnreachable && advantage.tier > tierOf('unspecified')) return false
+    if (mayBeUnreachable && !['leaving', 'vip', 'gateway', 'move', 'unspecified'].includes(advantage.fault.kind))
+      return false
     return isLasting(advantage, histories.get(id)!, histories.get(other.id)!, context.nowMs)
   })
   if (better.length === 0) return undefined
@@ -138,7 +169,9 @@ function placeGroup(context: Context, { name, holder, preemptDelayMs }: HeldGrou
   const target = move?.better[0] ?? (current ?? nodes[0])?.id ?? holder
   const isEligible = (id: NodeId): boolean =>
     id === target ||
-    (!memory.advantages.has(id) && !isHeldDown(memory.histories.get(id)!, preemptDelayMs, context.nowMs))
+    (!memory.advantages.has(id) &&
+      !memory.lacking.get(id)!.has(target) &&
+      !isHeldDown(memory.histories.get(id)!, preemptDelayMs, context.nowMs))
   const wouldBreak = (node: MeasuredNode): Fault[] =>
     visibleFaults(context, node).filter(
       (fault) => weightOf(fault, name) > 0 && (current === undefined || isFreeOf(context, fault, node, current)),
@@ -162,7 +195,7 @@ function isFreeOf({ doubts, nowMs }: Context, fault: Fault, node: MeasuredNode, 
 function visibleFaults({ ready }: Context, node: MeasuredNode): Fault[] {
   return node.faults
     .filter(({ probe }) => probe === undefined || [node, ...ready].some(({ probes }) => probe in probes))
-    .toSorted((a, b) => tierOf(a.kind) - tierOf(b.kind))
+    .toSorted((a, b) => faultKinds.indexOf(a.kind) - faultKinds.indexOf(b.kind))
 }
 
 function describeNode(context: Context, node: MeasuredNode): ComparedNode {

@@ -5,7 +5,8 @@ import type { GatewayMonitor } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec } from '../../../vip/kernel/types.ts'
 import type { GroupsMessage } from '../../base/ipc/link.ts'
 import { parseMeasurement, type Fault, type Measurement } from '../../base/ipc/measurements.ts'
-import { compare, type HeldGroup, type Memory } from './compare.ts'
+import { noServices, type ServiceList } from '../../base/ipc/services.ts'
+import { compare, weighServices, type HeldGroup, type Memory, type WeighedServices } from './compare.ts'
 import type { MeasuredNode } from './evidence.ts'
 import { gossipTag, tagged, tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
@@ -35,6 +36,8 @@ export class Comparer {
   readonly #own: LocalReadiness
   readonly #reports = new Map<NodeId, Report>()
   #memory: Memory | undefined
+  #list: ServiceList = noServices
+  #services: WeighedServices = weighServices(noServices, [])
   /** The input of the last comparison if that has settled; undefined while time or a new measurement can change it. */
   #settledInput: string | undefined
   /** Absent on a witness. */
@@ -55,6 +58,18 @@ export class Comparer {
     this.#own.measurement.configure(vips, groupOf)
     const onNetwork = vips.filter((vip) => vip.announcer === 'kernel' && vip.interface !== '')
     this.gateways?.configure(onNetwork, this.tracked)
+  }
+
+  /** Until its weights arrive, the nodes are compared as while they apply a change. */
+  useServices(list: ServiceList): void {
+    this.#list = list
+    this.#own.measurement.useServices(list)
+  }
+
+  useWeights(digest: string, weights: readonly number[]): void {
+    if (digest !== this.#list.digest) return
+    this.#services = weighServices(this.#list, weights)
+    this.#settledInput = undefined
   }
 
   /** Records a gossiped measurement, and returns whether it has changed. */
@@ -88,7 +103,7 @@ export class Comparer {
     const states = nodes.map((node) => [node.id, node.ready, node.measured, node.cutOff, node.faults.length])
     const input = JSON.stringify([states, groups])
     if (input === this.#settledInput) return false
-    const { comparison, memory, isSettled } = compare({ nodes, groups, nowMs }, this.#memory)
+    const { comparison, memory, isSettled } = compare({ nodes, groups, services: this.#services, nowMs }, this.#memory)
     this.#peers.comparison = comparison
     this.#memory = memory
     this.#settledInput = isSettled ? input : undefined

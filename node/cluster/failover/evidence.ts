@@ -59,10 +59,17 @@ export function isConfirmed(
 /** The faults for which an older release reports itself degraded. */
 const degradingKinds: ReadonlySet<FaultKind> = new Set(['vip', 'workers', 'listener', 'pool'])
 
-export function faultsAgainst(node: MeasuredNode, other: MeasuredNode, doubts: Doubts, nowMs: number): Fault[] {
-  const faults = node.faults.filter(
-    (fault) => !fault.advisory && (fault.probe === undefined || isConfirmed(fault, [node, other], doubts, nowMs)),
-  )
+/** @param isTarget the VIPs would move to `node`, so its faults count even if they are in doubt */
+export function faultsAgainst(
+  [node, other]: readonly [MeasuredNode, MeasuredNode],
+  doubts: Doubts,
+  nowMs: number,
+  isTarget: boolean,
+): Fault[] {
+  const counts = (fault: Fault): boolean =>
+    fault.probe === undefined ||
+    (isTarget ? (other.probes[fault.probe] ?? 'down') !== 'down' : isConfirmed(fault, [node, other], doubts, nowMs))
+  const faults = node.faults.filter((fault) => (isTarget || !fault.advisory) && counts(fault))
   // An older node does not say what it lacks, so it is never known to be better than one that is degraded too.
   const isOpaque = other.faults.some(({ kind }) => kind === 'unspecified')
   const degrading = isOpaque ? faults.find(({ kind }) => degradingKinds.has(kind)) : undefined

@@ -117,3 +117,19 @@ test('loss that follows the VIPs moves them ever more rarely', (t) => {
   while (pair.nowMs < 900_000) pulse(pair, pair.holder, 'loss', 1000, 0)
   t.true(pair.moves.filter(({ atMs }) => atMs > 600_000).length <= 2, JSON.stringify(pair.moves))
 })
+
+test('bug: a member that fails half its checks moves nothing in five minutes', (t) => {
+  for (const [pair, seed] of pairs(10)) {
+    pair.set('b', 'unsteady member', true)
+    pulse(pair, 'a', 'unsteady member', 300_000, 0)
+    t.deepEqual(pair.moves, [], seed)
+  }
+})
+
+test('bug: packet loss on the holder moves nothing to a standby that lacks a pool', (t) => {
+  const pair = new SimulatedPair(1)
+  pair.set('b', 'server LAN', true)
+  pair.run(20_000)
+  pulse(pair, 'a', 'loss', 60_000, 0)
+  t.deepEqual(pair.moves, [])
+})

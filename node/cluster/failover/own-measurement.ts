@@ -7,6 +7,7 @@ import { messageAt } from '../../../messages/message.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import { activeActiveScope, type Fault, type Measurement, type ProbeState } from '../../base/ipc/measurements.ts'
+import { noServices, servicesWhere, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
 import { defaultGroup } from './placement.ts'
 
 /** A failed attempt to hold a VIP counts for this long, or until the VIP configuration changes. */
@@ -14,12 +15,17 @@ const vipsFailMs = 300_000
 /** Lost probes from which a node is no proof of a healthy gateway, and from which its loss is a fault. */
 const lostProbes = { lossy: 2, fault: 6 }
 
+interface Affected {
+  readonly scopes: Record<string, number>
+  readonly services: ServiceSet
+}
+
 /** The VIPs of one interface and address family. */
 interface Network {
   readonly device: string
   readonly vips: readonly string[]
-  /** Its placeable VIPs by group; undefined if it has none. */
-  scopes?: Record<string, number> | undefined
+  /** Its placeable VIPs by group, and their services; undefined if it has none. */
+  affected?: Affected | undefined
   /** The gateway that was last found, to notice when its route goes. */
   gateway: string | undefined
 }
@@ -35,6 +41,7 @@ export class OwnMeasurement {
   /** Whether this node's machine is about to restart. */
   leaving = false
   dataPlane: readonly Fault[] = []
+  #services: ServiceList = noServices
   #configured = ''
   #vipCount = 0
   #groupOf: ReadonlyMap<string, string> = new Map()
@@ -60,6 +67,11 @@ export class OwnMeasurement {
       { device: list[0]!.interface, vips: list.map(({ name }) => name), gateway: this.#networks.get(key)?.gateway },
     ])
     this.#networks = new Map(networks)
+    this.#countVips()
+  }
+
+  useServices(list: ServiceList): void {
+    this.#services = list
     this.#countVips()
   }
 
@@ -104,10 +116,10 @@ export class OwnMeasurement {
     }
     for (const [key, network] of this.#networks) {
       const found = this.#gatewayFaults(network, byNetwork.get(key) ?? [], probes)
-      const { scopes } = network
-      if (scopes !== undefined) faults.push(...found.map((fault) => ({ ...fault, scopes })))
+      const { affected } = network
+      if (affected !== undefined) faults.push(...found.map((fault) => ({ ...fault, ...affected })))
     }
-    return { faults, probes, vips: this.#vipCount }
+    return { faults, probes, vips: this.#vipCount, digest: this.#services.digest }
   }
 
   #gatewayFaults(network: Network, gateways: GatewayMeasurement[], probes: Record<string, ProbeState>): Fault[] {
@@ -148,17 +160,21 @@ export class OwnMeasurement {
       const first = { name: list[0]!.name, reason: messageAt(list[0]!, 'error') }
       const reason =
         list.length === 1 ? faultsMessages.vip(first) : faultsMessages.vips({ ...first, more: list.length - 1 })
-      return { kind: 'vip', reason, scopes: this.#byGroup(list.map(({ name }) => name)) }
+      return { kind: 'vip', reason, ...this.#affected(list.map(({ name }) => name)) }
     })
     const names = new Set(unplaceable.map(({ name }) => name))
     for (const network of this.#networks.values()) {
       const placeable = network.vips.filter((name) => !names.has(name))
-      network.scopes = placeable.length === 0 ? undefined : this.#byGroup(placeable)
+      network.affected = placeable.length === 0 ? undefined : this.#affected(placeable)
     }
   }
 
-  #byGroup(vips: readonly string[]): Record<string, number> {
+  #affected(vips: readonly string[]): Affected {
+    const names = new Set(vips)
     const groups = Map.groupBy(vips, (name) => this.#groupOf.get(name) ?? defaultGroup)
-    return Object.fromEntries([...groups].map(([group, list]) => [group, list.length]))
+    return {
+      scopes: Object.fromEntries([...groups].map(([group, list]) => [group, list.length])),
+      services: servicesWhere(this.#services, ({ vip }) => names.has(vip)),
+    }
   }
 }

@@ -20,6 +20,8 @@ export interface Verdict {
 
 /** How long other nodes need to learn of a health change. Nodes exchange reports once a second. */
 const tellingMs = 1500
+/** A pool whose checks fail now and then must stay down for this much longer, which chance does not explain. */
+const unsteadyWaitMs = 90_000
 
 export class Reach {
   /** By VIP: its pools whose members are all down here, while another node has kept reaching some. */
@@ -39,17 +41,20 @@ export class Reach {
     own: readonly Verdict[],
     others: readonly (readonly Verdict[])[],
     nowMs: number,
+    unsteady: { has(pool: string): boolean } = new Set(),
   ): ReadonlyMap<string, Message> {
     this.#countDown(own)
     this.#dueMs = this.#down === 0 ? new Map() : this.#nextDueMs(document, own, others, nowMs)
     const lost = new Map<string, string[]>()
     const reasons = new Map<string, Message>()
     this.lost = lost
-    if (![...this.#dueMs.values()].some((dueMs) => dueMs <= nowMs)) return reasons
+    const isLost = (pool: string): boolean =>
+      (this.#dueMs.get(pool) ?? Infinity) + (unsteady.has(pool) ? unsteadyWaitMs : 0) <= nowMs
+    if (![...this.#dueMs.keys()].some(isLost)) return reasons
     const used = new Set(document.pools.filter((pool) => enabled(pool).length > 0).map(({ name }) => name))
     for (const [vip, listeners] of Map.groupBy(document.listeners, (listener) => listener.vip)) {
       const pools = [...new Set(listeners.flatMap((listener) => allPoolsOfListener(listener, document.maps)))]
-      const names = pools.filter((pool) => (this.#dueMs.get(pool) ?? Infinity) <= nowMs)
+      const names = pools.filter(isLost)
       if (vip === undefined || names.length === 0) continue
       lost.set(vip, names)
       if (pools.every((pool) => this.#dueMs.has(pool) || !used.has(pool)))

@@ -3,12 +3,14 @@ import { nodeMessages } from '../../../../messages/en/node.ts'
 import { coded, textOf } from '../../../../messages/message.ts'
 import { Reachability } from '../../../../vip/gateways/reachability.ts'
 import type { VipSpec, VipStatus } from '../../../../vip/kernel/types.ts'
-import { poolFaults } from '../../../child/faults.ts'
+import { poolFaults } from '../../../child/placement/faults.ts'
+import { servicesOf } from '../../../child/placement/services.ts'
 import { validateDocument } from '../../../config/validate.ts'
 import { Reach, type Verdict } from '../../../traffic/health/reach.ts'
 import { afterProbe, unchecked } from '../../../traffic/health/transitions.ts'
+import { UnsteadyPools } from '../../../traffic/health/unsteady.ts'
 import type { Comparison, Measurement } from '../../../base/ipc/measurements.ts'
-import { compare, type Memory } from '../compare.ts'
+import { compare, weighServices, type Memory } from '../compare.ts'
 import { compareEveryMs } from '../comparer.ts'
 import { OwnMeasurement } from '../own-measurement.ts'
 
@@ -21,6 +23,8 @@ const validated = validateDocument({
 })
 if (!validated.ok) throw new Error(JSON.stringify(validated.problems))
 const { document } = validated
+const services = servicesOf(document)
+const weighed = weighServices(services.list, [])
 const linkDown = {
   name: vip.name,
   state: 'failed',
@@ -28,7 +32,7 @@ const linkDown = {
   ...coded('error', nodeMessages.interfaceDown({ device: 'eth0' })),
 } as VipStatus
 
-export type Injected = 'gateway' | 'cable' | 'loss' | 'server LAN' | 'worker'
+export type Injected = 'gateway' | 'cable' | 'loss' | 'server LAN' | 'unsteady member' | 'worker'
 
 class SimulatedNode {
   readonly faults = new Set<Injected>()
@@ -36,6 +40,7 @@ class SimulatedNode {
   readonly gateway = new Reachability()
   measurement: Measurement = { faults: [], probes: {}, vips: 1 }
   verdicts: readonly Verdict[] = []
+  failingPools: readonly string[] = []
 }
 
 export class SimulatedPair {
@@ -58,6 +63,7 @@ export class SimulatedPair {
   constructor(seed: number) {
     this.#seed = Math.imul(seed, 0x9e3779b1) | 1
     for (const node of Object.values(this.nodes)) {
+      node.own.useServices(services.list)
       node.own.configure([vip], new Map())
       this.#probeGateway(node)
       this.#runDataPlane(node)
@@ -122,6 +128,7 @@ export class SimulatedPair {
   #runDataPlane(node: SimulatedNode): void {
     const check = document.pools[1]!.healthCheck
     let health = unchecked
+    let isFailing = false
     let restMs: number | undefined
     this.#repeat(() => {
       const intervalMs = 1800 + 400 * this.#random()
@@ -129,17 +136,23 @@ export class SimulatedPair {
         restMs = Math.max(0, intervalMs - 2000)
         return 2000
       }
-      health = afterProbe(health, restMs === undefined, check)
+      const isFailed = restMs !== undefined || (node.faults.has('unsteady member') && this.#random() < 0.5)
+      health = afterProbe(health, !isFailed, check)
+      isFailing = isFailed && health.verdict === 'up'
       const waitMs = restMs ?? intervalMs
       restMs = undefined
       return waitMs
     })
     const reach = new Reach()
+    const unsteady = new UnsteadyPools()
     const other = node === this.nodes.a ? this.nodes.b : this.nodes.a
     this.#repeat(() => {
       node.verdicts = pools.map((pool) => ({ pool, member: 'm', health: pool === 'far' ? health.verdict : 'up' }))
-      reach.look(document, node.verdicts, [other.verdicts], this.nowMs)
-      const faults = poolFaults(document, reach.lost)
+      node.failingPools = isFailing ? ['far'] : []
+      const checks = Object.entries(this.nodes).map(([id, one]) => ({ id, members: one.verdicts, earlySigns: one }))
+      unsteady.update(checks, this.nowMs)
+      reach.look(document, node.verdicts, [other.verdicts], this.nowMs, unsteady)
+      const faults = poolFaults(document, services, reach.lost)
       if (node.faults.has('worker')) faults.push({ kind: 'workers', reason: 'a worker is stuck' })
       node.own.dataPlane = faults
       this.#measure(node)
@@ -154,7 +167,10 @@ export class SimulatedPair {
     if (node !== this.nodes[holder]) return
     const state = { ready: true, measured: true, stale: false, cutOff: false }
     const nodes = Object.entries(this.nodes).map(([id, { measurement }]) => ({ id, ...state, ...measurement }))
-    const result = compare({ nodes, groups: [{ name: 'default', holder, preemptDelayMs }], nowMs }, this.#memory)
+    const result = compare(
+      { nodes, groups: [{ name: 'default', holder, preemptDelayMs }], services: weighed, nowMs },
+      this.#memory,
+    )
     this.#memory = result.memory
     this.comparison = result.comparison
     const { target, eligible, reason } = result.comparison.groups[0]!

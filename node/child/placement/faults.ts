@@ -1,9 +1,11 @@
 /** Turns the data plane's problems into faults for the comparison of the nodes. Pure. */
-import { faultsMessages } from '../../messages/en/faults.ts'
-import { nodeMessages } from '../../messages/en/node.ts'
-import type { Reason } from '../../messages/reason.ts'
-import type { ConfigurationDocument, Vip } from '../config/schema/document.ts'
-import { scopeOf, type Fault } from '../base/ipc/measurements.ts'
+import { faultsMessages } from '../../../messages/en/faults.ts'
+import { nodeMessages } from '../../../messages/en/node.ts'
+import type { Reason } from '../../../messages/reason.ts'
+import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
+import { scopeOf, type Fault } from '../../base/ipc/measurements.ts'
+import { serviceSetOf, servicesWhere } from '../../base/ipc/services.ts'
+import type { Services } from './services.ts'
 
 /** Counts the distinct names of each scope. */
 function countByScope(vips: readonly Vip[], namesOf: (vip: string) => readonly string[]): Record<string, number> {
@@ -13,22 +15,33 @@ function countByScope(vips: readonly Vip[], namesOf: (vip: string) => readonly s
 }
 
 /** `lost`: by VIP, the pools that only other nodes reach. */
-export function poolFaults(document: ConfigurationDocument, lost: ReadonlyMap<string, readonly string[]>): Fault[] {
-  const [name, ...others] = new Set([...lost.values()].flat())
+export function poolFaults(
+  document: ConfigurationDocument,
+  { all }: Services,
+  lost: ReadonlyMap<string, readonly string[]>,
+): Fault[] {
+  const pools = new Set([...lost.values()].flat())
+  const [name, ...others] = pools
   if (name === undefined) return []
   const more = others.length
   const reason = more === 0 ? faultsMessages.pool({ name }) : faultsMessages.pools({ name, more })
   const scopes = countByScope(document.vips, (vip) => lost.get(vip) ?? [])
-  return [{ kind: 'pool', reason, scopes, advisory: document.failover?.membersOutOfReach === 'stay' }]
+  const services = serviceSetOf(all.flatMap(({ pool }, number) => (pools.has(pool) ? number : [])))
+  return [{ kind: 'pool', reason, scopes, services, advisory: document.failover?.membersOutOfReach === 'stay' }]
 }
 
 /** `errors`: by name, the listeners that do not work on this node. */
-export function listenerFaults(document: ConfigurationDocument, errors: ReadonlyMap<string, Reason>): Fault[] {
+export function listenerFaults(
+  document: ConfigurationDocument,
+  { list }: Services,
+  errors: ReadonlyMap<string, Reason>,
+): Fault[] {
   if (errors.size === 0) return []
   const failed = document.listeners.filter(({ name, vip }) => errors.has(name) && vip !== undefined)
   const byVip = Map.groupBy(failed, ({ vip }) => vip)
   const scopes = countByScope(document.vips, (vip) => byVip.get(vip)?.map(({ name }) => name) ?? [])
   if (Object.keys(scopes).length === 0) return []
   const { name } = failed[0]!
-  return [{ kind: 'listener', reason: nodeMessages.listenerProblem({ name, reason: errors.get(name)! }), scopes }]
+  const reason = nodeMessages.listenerProblem({ name, reason: errors.get(name)! })
+  return [{ kind: 'listener', reason, scopes, services: servicesWhere(list, (listener) => errors.has(listener.name)) }]
 }

@@ -1,0 +1,46 @@
+/**
+ * The services that nodes are compared on. A service is a listener on a VIP with one of its pools. All nodes number
+ * them alike for one configuration, so a set of services is gossiped as a bitmap. Pure.
+ */
+
+/** The services of one listener: first its own responses, then its pools. A VIP without listeners has one, unnamed. */
+export interface ListenerServices {
+  readonly name: string
+  readonly vip: string
+  /** See `scopeOf`. */
+  readonly scope: string
+  /** The number of its first service. */
+  readonly first: number
+  readonly count: number
+}
+
+export interface ServiceList {
+  /** Equal on the nodes that number the services alike. */
+  readonly digest: string
+  readonly count: number
+  readonly listeners: readonly ListenerServices[]
+}
+
+export const noServices: ServiceList = { digest: '', count: 0, listeners: [] }
+
+/** Hexadecimal digits. The lowest bit of the first one stands for service 0. */
+export type ServiceSet = string
+
+export function serviceSetOf(numbers: Iterable<number>): ServiceSet {
+  const digits: number[] = []
+  for (const number of numbers) digits[number >> 2] = (digits[number >> 2] ?? 0) | (1 << (number & 3))
+  return Array.from(digits, (digit = 0) => digit.toString(16)).join('')
+}
+
+export function hasService(set: ServiceSet, number: number): boolean {
+  return ((Number.parseInt(set[number >> 2] ?? '0', 16) >> (number & 3)) & 1) === 1
+}
+
+export function numbersOf(listeners: readonly ListenerServices[]): number[] {
+  return listeners.flatMap(({ first, count }) => Array.from({ length: count }, (_, at) => first + at))
+}
+
+/** All services of the listeners that `isAffected` selects. */
+export function servicesWhere(list: ServiceList, isAffected: (listener: ListenerServices) => boolean): ServiceSet {
+  return serviceSetOf(numbersOf(list.listeners.filter(isAffected)))
+}

@@ -1,0 +1,92 @@
+/** Remembers how many clients each service has had lately, on any node. Pure: the caller updates it once a second. */
+import { weightOf, type Comparison } from '../../base/ipc/measurements.ts'
+import { hasService } from '../../base/ipc/services.ts'
+import type { ClusterOverview, ServiceView } from '../../observe/schemas.ts'
+import { keyOf, type Services } from './services.ts'
+
+/** Requests per second are averaged over about this time. */
+const averageSeconds = 60
+/** A service is in use until this long after its last client. */
+const latelySeconds = 3600
+/**
+ * A holder that clients cannot reach sees none. Such a service counts as unused only if it was watched without clients
+ * for `min` seconds more than it has been unreachable. At most `max` seconds are remembered.
+ */
+const watchedSeconds = { min: 15, max: 300 }
+/** The weight of a service with a rare or an idle client, and of one whose clients cannot be seen. */
+const weights = { rare: 1e-3, unknown: 1e-9 }
+
+interface Use {
+  average: number
+  /** Seconds until it is no longer in use. */
+  remaining: number
+  watched: number
+  weight: number
+}
+
+const rateOf = (view: { requestsPerSecond: number; service?: ServiceView } | undefined): number =>
+  Math.max(view?.requestsPerSecond ?? 0, view?.service?.requestsPerSecond ?? 0)
+
+export class ServiceUse {
+  #services: Services | undefined
+  #uses: readonly Use[] = []
+
+  /** @returns the weight of each service; 0 if it is not in use */
+  update(
+    services: Services,
+    overview: Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'>,
+    comparison: Comparison | undefined,
+  ): number[] {
+    this.#follow(services)
+    const listeners = new Map(overview.listeners.map((view) => [view.name, view]))
+    const pools = new Map(overview.pools.filter((view) => view.active + rateOf(view) > 0).map((one) => [one.name, one]))
+    const holders = new Map(overview.vips.map(({ name, holder }) => [name, holder]))
+    for (const { name, vip, scope, first, count } of services.list.listeners) {
+      const view = listeners.get(name)
+      const isOpen = (view?.connections ?? 0) > 0
+      // A pool's counters do not tell its listeners apart, so each of them is assumed to send what it could.
+      const rates = services.all.slice(first + 1, first + count).map(({ pool }) => {
+        const ofPool = pools.get(pool)
+        return Math.min(rateOf(view), rateOf(ofPool)) + (isOpen && ofPool !== undefined ? weights.rare : 0)
+      })
+      const own = Math.max(0, rateOf(view) - rates.reduce((sum, rate) => sum + rate, 0))
+      const holder = comparison?.nodes.find(({ id }) => id === holders.get(vip))
+      const isHidden =
+        holder === undefined ||
+        holder.faults.some(
+          (fault) =>
+            !['pool', 'loss', 'workers', 'leaving'].includes(fault.kind) &&
+            (fault.services === undefined ? weightOf(fault, scope) > 0 : hasService(fault.services, first)),
+        )
+      for (const [at, rate] of [own + (isOpen ? weights.rare : 0), ...rates].entries())
+        advance(this.#uses[first + at]!, rate, isHidden)
+    }
+    return this.weightsOf(services)
+  }
+
+  /** The weights of the last update, for services that may have changed since. */
+  weightsOf(services: Services): number[] {
+    this.#follow(services)
+    return this.#uses.map(({ weight }) => weight)
+  }
+
+  #follow(services: Services): void {
+    if (services.list.digest === this.#services?.list.digest) return
+    const known = new Map(this.#services?.all.map((service, at) => [keyOf(service), this.#uses[at]!]))
+    this.#uses = services.all.map(
+      (service) => known.get(keyOf(service)) ?? { average: 0, remaining: 0, watched: 0, weight: 0 },
+    )
+    this.#services = services
+  }
+}
+
+function advance(use: Use, rate: number, isHidden: boolean): void {
+  use.watched = Math.max(0, Math.min(watchedSeconds.max, use.watched + (isHidden ? -1 : 1)))
+  if (!isHidden || rate > use.average) {
+    use.average += (rate - use.average) / averageSeconds
+    use.remaining = rate > 0 ? latelySeconds : use.remaining - 1
+  }
+  // Rounded, so that the control process is told only of real changes.
+  if (use.remaining > 0) use.weight = 1.25 ** Math.round(Math.log(Math.max(use.average, weights.rare)) / Math.log(1.25))
+  else use.weight = isHidden && use.watched < watchedSeconds.min ? weights.unknown : 0
+}
