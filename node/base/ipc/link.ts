@@ -242,6 +242,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   served: ({ index }) => isCount(index),
   fit: ({ fit, reason }) => typeof fit === 'boolean' && isText(reason),
   faults: ({ faults }) => Array.isArray(faults) && faults.every(isFault),
+  'service-weights': ({ digest, weights }) =>
+    isText(digest) && Array.isArray(weights) && weights.every(Number.isFinite),
   track: ({ addresses }) => Array.isArray(addresses) && addresses.every((one) => isText(one) && isIP(one) !== 0),
   leaving: ({ leaving }) => typeof leaving === 'boolean',
   alive: () => true,
