@@ -45,6 +45,7 @@ import { clusterInWords, repair, runDrill } from './run.ts'
 import { scenarioDrill } from './scenario-drill.ts'
 import { judgeScenario, readScenario, verdictsInWords, type Scenario } from './scenario.ts'
 import { pairDrill } from './pair.ts'
+import { placementCommand } from './placement/command.ts'
 import { vipGroups } from './vip-groups.ts'
 import { waitingDocument } from './waiting.ts'
 
@@ -65,6 +66,7 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   compare           the same faults against keepalived and the cluster, in turn on the same hosts
   apply-under-kill  the holder is killed while changes are applied through both nodes and 200 clients poll
   grey              half-working nodes in the reference datacenter: recovery time, moves, alarms and redundancy
+  placement         drawn layouts and faults: do VIPs move when clients gain, and is the status true? (placement --help)
   vip-groups        two groups of VIPs, one on each node: a node loses power, a group is handed over
   keep-clients      100,000 sessions and TLS clients over a killed holder: who stays on his member, who resumes
   pair              two nodes without a witness, availability-first: one dies, the links between them are cut, all its links are
@@ -475,7 +477,7 @@ async function main(): Promise<number> {
 }
 
 try {
-  process.exitCode = await main()
+  process.exitCode = await (process.argv[2] === 'placement' ? placementCommand(process.argv.slice(3)) : main())
 } catch (error) {
   log(error instanceof Error ? error.message : String(error))
   process.exitCode = 1

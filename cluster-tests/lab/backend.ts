@@ -7,6 +7,7 @@
  *   GET /health      200 `ok`, or 503 from POST /down until POST /up, which fails health checks
  *   GET /drip?id=X   one `.` every 50 ms until POST /release?id=X, then `done` — a request that stays in flight
  *   GET /drips       ids of those requests, one a line
+ *   GET /bytes?count=N  N bytes (at most a million)
  *   GET /slow?ms=N   responds after N milliseconds (at most 60 s)
  *   GET /wait?ms=N   the head of an event stream and one event, then nothing for N milliseconds (default: 10 minutes)
  *   POST, PUT        the body's length and NAME
@@ -63,6 +64,8 @@ const server = createServer((request, response) => {
     return
   }
   if (url.pathname === '/health') return text(response, healthy ? 200 : 503, healthy ? 'ok\n' : 'down\n')
+  if (url.pathname === '/bytes')
+    return text(response, 200, ''.padEnd(Math.min(1e6, Number(url.searchParams.get('count'))), 'x'))
   if (url.pathname === '/drips') return text(response, 200, [...drips.keys()].map((id) => `${id}\n`).join(''))
   if (url.pathname === '/drip') return drip(url.searchParams.get('id') ?? '', response)
   if (url.pathname === '/wait') {

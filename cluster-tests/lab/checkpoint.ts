@@ -5,12 +5,13 @@ import type { Lab } from './lab.ts'
 import { isAlive, recordTree } from './processes.ts'
 import { waitFor } from './wait.ts'
 
-function copy(from: string, to: string): void {
+/** Replaces a directory with a copy of another, without its sockets. */
+export function copyData(from: string, to: string): void {
   rmSync(to, { recursive: true, force: true })
   cpSync(from, to, { recursive: true, filter: (path) => !lstatSync(path).isSocket() })
 }
 
-async function killCluster(lab: Lab): Promise<void> {
+export async function killCluster(lab: Lab): Promise<void> {
   const running = lab.nodes().filter((node) => node.heartPid() !== undefined)
   const processes = running.flatMap((node) => recordTree(node.heartPid()!))
   for (const node of running) node.kill9Tree()
@@ -21,10 +22,10 @@ async function killCluster(lab: Lab): Promise<void> {
 export async function checkpoint(lab: Lab): Promise<() => Promise<void>> {
   const [data, saved] = [join(lab.directory, 'data'), join(lab.directory, 'checkpoint')]
   await killCluster(lab)
-  copy(data, saved)
+  copyData(data, saved)
   return async () => {
     await killCluster(lab)
-    copy(saved, data)
+    copyData(saved, data)
     await Promise.all(lab.nodes().map(({ host }) => host.reset()))
     for (const node of lab.nodes()) node.start()
   }

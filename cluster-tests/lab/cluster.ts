@@ -242,19 +242,24 @@ export class Cluster {
   }
 
   async start(options: ClusterOptions): Promise<void> {
+    await this.form()
+    await this.#seed(options)
+    await this.waitHealthy(30_000)
+  }
+
+  /** Starts all nodes and joins those that are not members yet. Applies no configuration. */
+  async form(timeoutMs = 30_000): Promise<void> {
     const first = this.node('node1')
     if (!existsSync(join(first.directory, 'identity.json'))) await this.#init(first)
     first.start()
     for (const node of this.nodes()) {
       if (node === first || existsSync(join(node.directory, 'identity.json'))) node.start()
     }
-    await this.#answering(first)
+    await this.#answering(first, timeoutMs)
     for (const node of this.nodes()) {
-      if (!existsSync(join(node.directory, 'identity.json'))) await this.join(first, node)
+      if (!existsSync(join(node.directory, 'identity.json'))) await this.join(first, node, timeoutMs)
     }
-    for (const node of this.serving()) await this.#answering(node)
-    await this.#seed(options)
-    await this.waitHealthy(30_000)
+    for (const node of this.serving()) await this.#answering(node, timeoutMs)
   }
 
   async #init(node: LabNode): Promise<void> {
@@ -327,14 +332,14 @@ export class Cluster {
       throw new Error(`${node.name}: haechi ${args[0]}: ${(result.stderr || result.stdout).trim()}`)
   }
 
-  async #answering(node: LabNode): Promise<void> {
+  async #answering(node: LabNode, timeoutMs: number): Promise<void> {
     await waitFor(
       `${node.name} answering on its API`,
       async () => {
         if (node.heartPid() === undefined) return `it ended: ${node.logTail(3)}`
         return (await node.get<ClusterOverview>('/status')).quorum ? true : 'no leader'
       },
-      { timeoutMs: 30_000, everyMs: 100 },
+      { timeoutMs, everyMs: 100 },
     )
   }
 

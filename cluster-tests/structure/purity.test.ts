@@ -48,6 +48,7 @@ const pure = [
   'appliance-image/settings/{interfaces,link-rules,links,access,access-rules,nftables,routing,rollback-network}.ts',
   'appliance-image/menu/{addressing,links}.ts',
   'appliance-image/menu/words/*.ts',
+  'cluster-tests/drills/placement/{document,draw,verdict}.ts',
   'appliance-image/deb/contents.ts',
   'appliance-image/first-boot/{seed,cloud-*}.ts',
 ]

@@ -1,0 +1,222 @@
+/**
+ * Plays a draw against the product's decision code in simulated time. `model.ts` stands in for the network and the
+ * clients. Probes and health checks are given their results at once, and the check after a move is not simulated.
+ */
+import { nodeMessages } from '../../../messages/en/node.ts'
+import { coded } from '../../../messages/message.ts'
+import { activeActiveScope, type Comparison, type Measurement } from '../../../node/base/ipc/measurements.ts'
+import { listenerFaults, poolFaults } from '../../../node/child/placement/faults.ts'
+import { servicesOf, type Services } from '../../../node/child/placement/services.ts'
+import { ServiceUse } from '../../../node/child/placement/use.ts'
+import { compare, weighServices, type Memory } from '../../../node/cluster/failover/compare.ts'
+import { OwnMeasurement } from '../../../node/cluster/failover/own-measurement.ts'
+import type { ConfigurationDocument } from '../../../node/config/schema/document.ts'
+import { validateDocument } from '../../../node/config/validate.ts'
+import type { ClusterOverview } from '../../../node/observe/schemas.ts'
+import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
+import type { VipStatus } from '../../../vip/kernel/types.ts'
+import { documentOf, gatewayAddresses } from './document.ts'
+import {
+  laterFaults,
+  nodeNames,
+  otherNode,
+  poolsFor,
+  preferredNodes,
+  scopesOf,
+  usedServices,
+  type Draw,
+  type DrawnFault,
+  type DrawnService,
+  type FaultKind,
+  type Layout,
+  type NodeName,
+} from './draw.ts'
+import { acceptsClients, canAnnounce, reachesMember, servedBy } from './model.ts'
+import type { Move, Observation, ScopeObservation } from './verdict.ts'
+
+/** The times after each step at which the nodes are compared. */
+const ticksMs = [0, 1000, 5000, 6000, 21_000, 27_000]
+
+/** By mode and VIPs: the document with every possible listener. Validation costs as much as the rest of a draw. */
+const fullDocuments = new Map<string, ConfigurationDocument>()
+
+function validDocument(layout: Layout): ConfigurationDocument {
+  const key = [layout.mode, ...layout.vips.map(({ name }) => name)].join()
+  if (!fullDocuments.has(key)) {
+    const services = layout.vips.flatMap((vip) =>
+      poolsFor(layout.mode, vip).map((pool) => ({ name: `${vip.name}-${pool}`, vip, pool, isUsed: true })),
+    )
+    const validated = validateDocument(documentOf({ ...layout, services }))
+    if (!validated.ok) throw new Error(JSON.stringify(validated.problems))
+    fullDocuments.set(key, validated.document)
+  }
+  const full = fullDocuments.get(key)!
+  return { ...full, listeners: full.listeners.filter(({ name }) => layout.services.some((one) => one.name === name)) }
+}
+
+export class Simulation {
+  readonly #draw: Draw
+  readonly #document: ConfigurationDocument
+  readonly #services: Services
+  readonly #own = { node1: new OwnMeasurement(), node2: new OwnMeasurement() }
+  readonly #use = new ServiceUse()
+  readonly #faults: DrawnFault[] = []
+  /** By scope. */
+  readonly #holders = new Map<string, readonly NodeName[]>()
+  readonly #moves: Move[] = []
+  readonly #reached = new Set<string>()
+  #comparison: Comparison | undefined
+  #memory: Memory | undefined
+  #nowMs = 0
+
+  constructor(draw: Draw) {
+    const { vips, mode } = draw.layout
+    this.#draw = draw
+    this.#document = validDocument(draw.layout)
+    this.#services = servicesOf(this.#document)
+    const held = mode === 'active-active' ? [] : vips
+    for (const own of Object.values(this.#own)) {
+      own.useServices(this.#services.list)
+      own.configure(
+        held.map(({ name, address }) => ({ name, address, prefixLength: 16, interface: 'eth0', announcer: 'kernel' })),
+        new Map(held.map(({ name, scope }) => [name, scope])),
+      )
+    }
+    for (const scope of scopesOf(draw.layout))
+      this.#holders.set(scope, mode === 'active-active' ? nodeNames : [preferredNodes[scope] ?? 'node1'])
+  }
+
+  run(): Observation {
+    const { faults, layout } = this.#draw
+    let earlierMoves = 0
+    for (const step of [faults.filter(({ isSinceBoot }) => isSinceBoot), ...laterFaults(this.#draw)]) {
+      earlierMoves = this.#moves.length
+      this.#faults.push(...step)
+      const measurements = nodeNames.map((node) => this.#measure(node))
+      const startMs = this.#nowMs
+      for (const afterMs of ticksMs) this.#tick(measurements, startMs + afterMs)
+    }
+    const moved = this.#moves.slice(earlierMoves).map(({ scope }) => scope)
+    return {
+      scopes: scopesOf(layout).map((scope) => this.#observe(scope, moved.includes(scope))),
+      // Of the status, only what would break comes from the comparison.
+      isCalledServed: faults.length === 0,
+      isCalledRedundant: faults.length === 0,
+      alarms: this.#comparison!.nodes.flatMap(({ id, faults: found }) =>
+        found.map(({ kind }) => ({ condition: 'node-fault', object: id, title: `${id}: ${kind}` })),
+      ),
+      moves: this.#moves,
+      reached: [...this.#reached],
+      dualHolderMs: 0,
+    }
+  }
+
+  #has(node: NodeName, ...kinds: readonly FaultKind[]): boolean {
+    return this.#faults.some((fault) => fault.node === node && kinds.includes(fault.kind))
+  }
+
+  #gateways(node: NodeName): GatewayMeasurement[] {
+    const { vips, tracksGateway, mode } = this.#draw.layout
+    return [...new Set(vips.map(({ family }) => family))].flatMap((family) => {
+      const isDown = this.#has(node, 'cable', `gateway${family}`)
+      const reach = { state: isDown ? 'down' : 'up', sent: 70, lost: this.#has(node, 'loss') ? 20 : 0 } as const
+      const probed = { ...reach, interface: 'eth0', address: gatewayAddresses[family] }
+      const isRouted = mode !== 'active-active' && !this.#has(node, 'no-default-route')
+      return [...(isRouted ? [false] : []), ...(tracksGateway ? [true] : [])].map((isTracked) => ({
+        ...probed,
+        isTracked,
+      }))
+    })
+  }
+
+  #measure(node: NodeName): Measurement {
+    const { vips, services, mode } = this.#draw.layout
+    const own = this.#own[node]
+    const linkDown = coded('error', nodeMessages.interfaceDown({ device: 'eth0' }))
+    const obstructed = mode !== 'active-active' && this.#has(node, 'cable') ? vips : []
+    own.vips(
+      obstructed.map(({ name }) => ({ name, state: 'failed', obstructed: true, ...linkDown }) as VipStatus),
+      this.#nowMs,
+    )
+    const lost = services.filter(
+      ({ pool }) => !reachesMember(this.#faults, node, pool) && reachesMember(this.#faults, otherNode(node), pool),
+    )
+    const lostByVip = [...Map.groupBy(lost, ({ vip }) => vip.name)].map(
+      ([vip, list]) => [vip, list.map(({ pool }) => pool)] as const,
+    )
+    const filters = this.#faults.filter(({ kind }) =>
+      ['firewall', 'forward-drop', 'gateway-drops', 'gateway-filter', 'no-default-route'].includes(kind),
+    )
+    const closed = services.filter((one) => !acceptsClients(filters, node, one) || this.#has(node, 'mtu'))
+    own.dataPlane = [
+      ...listenerFaults(this.#document, this.#services, new Map(closed.map(({ name }) => [name, 'unreachable']))),
+      ...poolFaults(this.#document, this.#services, new Map(lostByVip)),
+    ]
+    return own.measure(this.#gateways(node), this.#nowMs)
+  }
+
+  /** What the nodes count of the clients. */
+  #overview(): Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'> {
+    const { layout } = this.#draw
+    const isReached = (service: DrawnService): boolean =>
+      this.#holders.get(service.vip.scope)!.some((node) => acceptsClients(this.#faults, node, service))
+    const reached = usedServices(layout).filter(isReached)
+    for (const { name } of reached) this.#reached.add(name)
+    const pools = [...Map.groupBy(reached, ({ pool }) => pool)]
+    return {
+      listeners: reached.map(({ name }) => ({ name, connections: 0, requestsPerSecond: 5 })),
+      pools: pools.map(([name, list]) => ({ name, active: 0, requestsPerSecond: 5 * list.length })),
+      vips: layout.vips.map(({ name, scope }) => ({ name, holder: this.#holders.get(scope)![0] ?? '' })),
+    } as unknown as ClusterOverview
+  }
+
+  #tick(measurements: readonly Measurement[], nowMs: number): void {
+    const { mode, vips } = this.#draw.layout
+    const overview = this.#overview()
+    for (; this.#nowMs < nowMs; this.#nowMs += 1000) this.#use.update(this.#services, overview, this.#comparison)
+    const state = { ready: true, measured: true, stale: false, cutOff: false }
+    const nodes = nodeNames.map((id, at) => ({ id, ...state, ...measurements[at]! }))
+    const groups = (mode === 'active-active' ? [] : [...this.#holders]).map(([name, [holder]]) => ({
+      name,
+      holder: holder!,
+      preemptDelayMs: mode === 'groups' ? 1000 : 0,
+    }))
+    const weights = this.#use.weightsOf(this.#services)
+    const services = weighServices(this.#services.list, weights)
+    const { comparison, memory } = compare({ nodes, groups, services, nowMs }, this.#memory)
+    this.#comparison = comparison
+    this.#memory = memory
+    for (const { name, holder, target, eligible } of comparison.groups) {
+      const to =
+        nodeNames.find((node) => node === preferredNodes[name] && eligible.includes(node)) ?? (target as NodeName)
+      if (to !== holder) this.#moves.push({ scope: name, from: otherNode(to), to })
+      this.#holders.set(name, [to])
+    }
+    for (const vip of mode === 'active-active' ? vips : []) {
+      const able = nodeNames.filter((node) => canAnnounce(this.#faults, node, vip))
+      const { withdrawals } = comparison
+      const worse = withdrawals[activeActiveScope + vip.name] ?? withdrawals[activeActiveScope] ?? []
+      const givesWay = (node: NodeName): boolean => able.length > 1 && worse.some(({ id }) => id === node)
+      this.#holders.set(
+        vip.scope,
+        able.filter((node) => !givesWay(node)),
+      )
+    }
+  }
+
+  #observe(name: string, hasMoved: boolean): ScopeObservation {
+    const { layout } = this.#draw
+    const isRouted = layout.mode === 'active-active'
+    const holders = this.#holders.get(name)!
+    const vip = layout.vips.find(({ scope }) => scope === name)!
+    const standbys = this.#comparison!.groups.find((group) => group.name === name)?.standbys ?? []
+    const alternatives = (isRouted ? nodeNames : [otherNode(holders[0]!)]).map((node) => ({
+      node,
+      served: servedBy(layout, this.#faults, name, isRouted && !canAnnounce(this.#faults, node, vip) ? [] : [node]),
+      isCalledSafe: standbys.some(({ id, wouldBreak }) => id === node && wouldBreak.length === 0),
+      notChecked: [],
+    }))
+    const served = servedBy(layout, this.#faults, name, holders)
+    return { name, holders, hasMoved: isRouted ? holders.length === 1 : hasMoved, served, alternatives }
+  }
+}
