@@ -135,7 +135,8 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       if (tag === gossipTag.readiness) peers.heard(from, data)
       else if (tag === gossipTag.measurement) {
         if (comparer.heard(from, data)) compareNodes()
-      } else if (tag === gossipTag.groups) node.groups?.heard(data)
+      } else if (tag === gossipTag.portProbes) comparer.prober?.heard(Buffer.from(data).toString())
+      else if (tag === gossipTag.groups) node.groups?.heard(data)
       else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
       else if (tag === gossipTag.storage) storage.heard(from, data)
       else if (tag === gossipTag.certificates) credentials.heard(from, data)
@@ -177,6 +178,11 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       setImmediate(compareNodes)
     })
     comparer.gateways = new (await import('../vip/gateways/monitor.ts')).GatewayMonitor(log)
+    comparer.prober = new (await import('../vip/probes/prober.ts')).PathProber({
+      gateways: comparer.gateways,
+      hasPeers: () => peers.otherNodes().length > 0,
+      gossip: (text) => node.consensus.gossip(tagged(gossipTag.portProbes, Buffer.from(text))),
+    })
     kernel.prepareKernel()
     await control.load()
   }

@@ -218,6 +218,7 @@ async function everySecond(): Promise<void> {
   const others = reports.others()
   readiness.checkReach(reconciler.expansion.document, own, others)
   readiness.reportFaults()
+  readiness.reportAccepted(own)
   settings.retryInterfaces(replica.state.document)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())

@@ -8,6 +8,14 @@ export const faultsMessages = defineMessages('faults', {
   gatewayDown: 'gateway {{address}} does not respond on {{device}}',
   routeGone: 'the route through gateway {{address}} on {{device}} is gone',
   trackedDown: 'tracked address {{address}} does not respond',
+  noDefaultRoute: 'no default route on {{device}}, the interface of VIP {{name}}, although another node has one',
+  gatewayDrops: 'gateway {{name}} on {{device}} drops the packets of this node, but not those of another node',
+  largePackets: 'full-size packets are lost between this node and gateway {{name}}: check the MTU along {{device}}',
+  trackedDrops: 'tracked address {{name}} replies to the echo requests of another node, but not to those of this node',
+  portBlocked: 'the firewall of this node blocks port {{port}} of listener {{name}}',
+  forwardingBlocked:
+    'this node does not forward port {{port}} of listener {{name}}: check the forward chain of its firewall',
+  moreListeners: '{{reason}} ({{name}} and {{more}} more listeners are affected)',
   loss: 'packet loss of about {{percent}} % to {{address}}',
   cutOff: 'cut off from the other nodes on a network of the VIPs',
   pool: 'pool {{name}} is unreachable from this node, but reachable from another',
@@ -16,6 +24,12 @@ export const faultsMessages = defineMessages('faults', {
   noHeartbeats: 'no heartbeats from {{names}} on {{device}}',
   noConnection: 'no connection to {{names}} on any network',
   restarted: 'the data plane was restarted because a worker had stopped',
+
+  // What the probes could not verify.
+  forwardingUnchecked: 'not checked: whether gateway {{address}} forwards the packets of this node',
+  mtuUnchecked: 'not checked: whether full-size packets pass between this node and gateway {{address}}',
+  portsUnchecked: 'not checked: whether the firewall of this node lets clients reach {{ports}}',
+  releaseUnchecked: 'not checked: its release does not probe its routes, firewall and MTU',
 
   // Early signs of an outage.
   silentWorkers: 'a proxy worker is not responding',

@@ -12,6 +12,7 @@ import { Reach } from '../traffic/health/reach.ts'
 import { UnsteadyPools } from '../traffic/health/unsteady.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
+import { AcceptingListeners } from './placement/accepting.ts'
 import { listenerFaults, poolFaults } from './placement/faults.ts'
 import { servicesOf, type Services } from './placement/services.ts'
 import { ServiceUse } from './placement/use.ts'
@@ -49,6 +50,7 @@ export class Readiness {
   #faults = '[]'
   /** The services that those faults are numbered by, and the document that they come from. */
   #services: (Services & { readonly document: ConfigurationDocument }) | undefined
+  readonly #accepting = new AcceptingListeners()
   readonly #use = new ServiceUse()
   /** The weights that were last sent to the heart. */
   #weights: readonly number[] = []
@@ -101,6 +103,14 @@ export class Readiness {
     this.#faults = serialized
     heart.send({ type: 'faults', faults, ...(isNewList && { services: services.list }) })
     if (isNewList) this.#sendWeights(this.#use.weightsOf(services))
+  }
+
+  /** Tells the heart which listeners have accepted clients here. Call it once a second. */
+  reportAccepted(own: NodeReport): void {
+    const list = this.#services?.list
+    if (list === undefined) return
+    const listeners = this.#accepting.update(list, own)
+    if (listeners.length > 0) this.#options.heart.send({ type: 'accepted', digest: list.digest, listeners })
   }
 
   /** Tells the heart which services are in use. Call it once a second. */

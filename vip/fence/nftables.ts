@@ -50,6 +50,7 @@ const NFT_TABLE_F_OWNER = 2
 const NFT_TABLE_F_PERSIST = 4
 const NFT_SET_MAP = 0x8
 const NFT_SET_TIMEOUT = 0x10
+const NFT_SET_EVAL = 0x20
 /** nft's numbers for the key types, so that `nft list` shows addresses. */
 const keyTypes = { 4: 7, 6: 9, 16: 8 } as const
 
@@ -219,14 +220,14 @@ export function rawField(header: keyof typeof headers, offset: number, bytes: nu
 
 /**
  * A set that nft lists with `typeof`; with `value`, a map. `nft -f` rejects a rule that looks up a raw field in a set
- * of addresses, so such rules need these sets for a saved ruleset to load.
+ * of addresses, so such rules need these sets for a saved ruleset to load. Rules can add expiring elements to a dynamic set.
  */
 export function newFieldSet(
   in_: Family,
   table: string,
   set: string,
   id: number,
-  { key, value }: { readonly key: Field; readonly value?: Field },
+  { key, value, isDynamic }: { readonly key: Field; readonly value?: Field; readonly isDynamic?: boolean },
 ): NftMessage {
   const bigEndian = 2
   const described = [userData(0, bigEndian), userData(3, key.description)]
@@ -237,7 +238,10 @@ export function newFieldSet(
     in_,
     attribute(1, text(table)),
     attribute(2, text(set)),
-    attribute(3, u32(value === undefined ? 0 : NFT_SET_MAP)),
+    attribute(
+      3,
+      u32((value === undefined ? 0 : NFT_SET_MAP) | (isDynamic === true ? NFT_SET_TIMEOUT | NFT_SET_EVAL : 0)),
+    ),
     attribute(4, u32(key.dataType)),
     attribute(5, u32(key.bytes)),
     ...(value === undefined ? [] : [attribute(6, u32(value.dataType)), attribute(7, u32(value.bytes))]),
@@ -256,8 +260,10 @@ export interface Hook {
   readonly priority: number
   /** For the netdev family: the network device to which the chain is attached. */
   readonly device?: string
+  /** Left out: filter. */
+  readonly type?: 'nat'
 }
-/** A base chain of type filter, with policy accept. */
+/** A base chain with policy accept. */
 export function newChain(in_: Family, table: string, chain: string, hook: Hook): NftMessage {
   return make(
     'newChain',
@@ -272,7 +278,7 @@ export function newChain(in_: Family, table: string, chain: string, hook: Hook):
       ...(hook.device === undefined ? [] : [attribute(3, text(hook.device))]),
     ),
     attribute(5, u32(1)),
-    attribute(7, text('filter')),
+    attribute(7, text(hook.type ?? 'filter')),
   )
 }
 export function newRule(in_: Family, table: string, chain: string, expressions: readonly Buffer[]): NftMessage {

@@ -77,6 +77,8 @@ export const defaultTable = 'haechi'
 
 /** The packet mark of forwarded responses whose source is to be checked against the lease. */
 export const forwardedMark = 0x6800_0001
+/** The connection mark of `forward: nat`, which a host's firewall must accept: "haec". */
+export const connectionMark = 0x68616563
 
 /** The hook priority of the fence's chains: they run before connection tracking and ordinary firewall rules. */
 const priority = -500

@@ -33,6 +33,8 @@ function interfaceName(index: number): string {
 }
 
 export class GatewayMonitor {
+  /** The routes as they were last read; undefined before that. */
+  routes: readonly Route[] | undefined
   readonly #log: (level: 'warn', text: string) => void
   readonly #watched = new Map<string, Watched>()
   #networks: readonly { readonly name: string; readonly isV6: boolean }[] = []
@@ -82,6 +84,7 @@ export class GatewayMonitor {
       const routes = (this.#dump ??= new RouteDump()).step()
       if (routes !== undefined) {
         this.#endDump()
+        this.routes = routes
         this.#follow(routes)
       }
     } catch (error) {

@@ -11,6 +11,7 @@ const nextHopHeaderBytes = 8
 export interface Route {
   /** The index of the outgoing interface. */
   readonly index: number
+  readonly isV6: boolean
   /** Empty for a directly connected network. */
   readonly gateway: string
   /** Empty for a default route. */
@@ -24,7 +25,7 @@ const textOf = (bytes: Buffer | undefined): string =>
 /** One route for each next hop. */
 function parseRoute(body: Buffer): Route[] {
   const fields = new Map(attributesOf(body, routeHeaderBytes))
-  const destination = { network: textOf(fields.get(RTA.DST)), prefixLength: body[1]! }
+  const destination = { network: textOf(fields.get(RTA.DST)), prefixLength: body[1]!, isV6: body[0] === AF.INET6 }
   const hops = fields.get(RTA.MULTIPATH)
   if (hops === undefined)
     return [
@@ -58,7 +59,7 @@ export class RouteDump {
     for (const { type, body } of messages) {
       if (type !== RTM.NEWROUTE || body[7] !== RTN_UNICAST || (body[0] !== AF.INET && body[0] !== AF.INET6)) continue
       for (const route of parseRoute(body)) {
-        const key = `${route.index} ${route.gateway || `${route.network}/${route.prefixLength}`}`
+        const key = `${route.index} ${route.isV6} ${route.gateway || `${route.network}/${route.prefixLength}`}`
         if (route.prefixLength < (this.#routes.get(key)?.prefixLength ?? Infinity)) this.#routes.set(key, route)
       }
     }

@@ -155,6 +155,8 @@ export type ToHeart =
   | { readonly type: 'faults'; readonly faults: readonly Fault[]; readonly services?: ServiceList }
   /** The recent clients of each service of the list with this digest. Sent when they change. */
   | { readonly type: 'service-weights'; readonly digest: string; readonly weights: readonly number[] }
+  /** The positions in that list of the listeners that have accepted clients here in the last second. */
+  | { readonly type: 'accepted'; readonly digest: string; readonly listeners: readonly number[] }
   /** `failover.track`. Sent before the VIPs. */
   | { readonly type: 'track'; readonly addresses: readonly string[] }
   /** The machine is about to restart: it serves until then, but hands over what it can and takes nothing back. */
@@ -244,6 +246,7 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   faults: ({ faults }) => Array.isArray(faults) && faults.every(isFault),
   'service-weights': ({ digest, weights }) =>
     isText(digest) && Array.isArray(weights) && weights.every(Number.isFinite),
+  accepted: ({ digest, listeners }) => isText(digest) && Array.isArray(listeners) && listeners.every(isCount),
   track: ({ addresses }) => Array.isArray(addresses) && addresses.every((one) => isText(one) && isIP(one) !== 0),
   leaving: ({ leaving }) => typeof leaving === 'boolean',
   alive: () => true,

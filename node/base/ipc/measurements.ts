@@ -57,6 +57,12 @@ export interface Measurement {
   readonly vips: number
   /** That of the node's `ServiceList`. Absent from older releases. */
   readonly digest?: string
+  /** The states of the checks of routes and gateways (`CheckState`), by name. Absent from older releases, as are the next two. */
+  readonly checks?: Readonly<Record<string, string>>
+  /** The first service of each listener whose port the node's firewall lets pass. */
+  readonly openPorts?: ServiceSet
+  /** What the node's probes could not verify. */
+  readonly unchecked?: readonly Reason[]
 }
 
 export interface ComparedFault extends Fault {
@@ -72,6 +78,8 @@ export interface ComparedNode {
   readonly measured: boolean
   /** The most severe first. */
   readonly faults: readonly ComparedFault[]
+  /** What no probe could verify on this node. It is no fault, and moves nothing. */
+  readonly unchecked: readonly Reason[]
 }
 
 export interface ComparedGroup {
@@ -106,11 +114,14 @@ export interface Withdrawal {
 const isRecordOf = (value: unknown, isValid: (entry: unknown) => boolean): boolean =>
   typeof value === 'object' && value !== null && Object.values(value).every(isValid)
 
+const isText = (value: unknown): boolean => typeof value === 'string'
+const isReason = (value: unknown): boolean => isText(value) || isMessage(value)
+
 export function isFault(value: unknown): value is Fault {
   const { kind, reason, scopes = {}, probe = '', services = '' } = (value ?? {}) as Partial<Fault>
   return (
     faultKinds.includes(kind!) &&
-    (typeof reason === 'string' || isMessage(reason)) &&
+    isReason(reason) &&
     isRecordOf(scopes, Number.isSafeInteger) &&
     typeof probe === 'string' &&
     typeof services === 'string'
@@ -120,11 +131,17 @@ export function isFault(value: unknown): value is Fault {
 /** Parses a gossiped measurement; undefined if it is malformed. Faults that only a later release knows are dropped. */
 export function parseMeasurement(text: string): Measurement | undefined {
   try {
-    const { faults, probes, vips, digest } = JSON.parse(text) as Measurement
-    const isValid = isRecordOf(probes, (state) => typeof state === 'string') && Number.isSafeInteger(vips)
-    return isValid
-      ? { faults: faults.filter(isFault), probes, vips, ...(typeof digest === 'string' && { digest }) }
-      : undefined
+    const { faults, probes, vips, digest, checks, openPorts, unchecked } = JSON.parse(text) as Measurement
+    if (!isRecordOf(probes, isText) || !Number.isSafeInteger(vips)) return undefined
+    return {
+      faults: faults.filter(isFault),
+      probes,
+      vips,
+      ...(typeof digest === 'string' && { digest }),
+      ...(checks !== undefined && isRecordOf(checks, isText) && { checks }),
+      ...(typeof openPorts === 'string' && { openPorts }),
+      ...(unchecked !== undefined && { unchecked: unchecked.filter(isReason) }),
+    }
   } catch {
     return undefined
   }

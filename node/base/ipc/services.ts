@@ -2,6 +2,7 @@
  * The services that nodes are compared on. A service is a listener on a VIP with one of its pools. All nodes number
  * them alike for one configuration, so a set of services is gossiped as a bitmap. Pure.
  */
+import type { Port } from '../../../vip/probes/results.ts'
 
 /** The services of one listener: first its own responses, then its pools. A VIP without listeners has one, unnamed. */
 export interface ListenerServices {
@@ -12,6 +13,8 @@ export interface ListenerServices {
   /** The number of its first service. */
   readonly first: number
   readonly count: number
+  /** The port that the host's firewall must let pass. Absent if the listener's packets never reach the firewall. */
+  readonly port?: Port
 }
 
 export interface ServiceList {

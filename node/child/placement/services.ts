@@ -1,7 +1,7 @@
 /** Numbers the services of a configuration (`../../base/ipc/services.ts`). Pure. */
 import { scopeOf } from '../../base/ipc/measurements.ts'
 import type { ListenerServices, ServiceList } from '../../base/ipc/services.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
 import { allPoolsOfListener } from '../../observe/status/serving-pools.ts'
 
@@ -28,12 +28,26 @@ export function servicesOf({ vips, listeners, maps }: ConfigurationDocument): Se
     for (const listener of byVip.get(vip.name) ?? [undefined]) {
       const name = listener?.name ?? ''
       const pools = ['', ...(listener === undefined ? [] : allPoolsOfListener(listener, maps))]
-      numbered.push({ name, vip: vip.name, scope: scopeOf(vip), first: all.length, count: pools.length })
+      numbered.push({
+        name,
+        vip: vip.name,
+        scope: scopeOf(vip),
+        first: all.length,
+        count: pools.length,
+        ...portOf(listener),
+      })
       for (const pool of pools) all.push({ vip: vip.name, listener: name, pool })
     }
   }
   const digest = sha256Hex(all.map(keyOf).join()).slice(0, 16)
   return { all, list: { digest, count: all.length, listeners: numbered } }
+}
+
+/** Of a range, the first port. */
+function portOf(listener: Listener | undefined): Pick<ListenerServices, 'port'> {
+  if (listener === undefined || listener.forward === 'direct') return {}
+  const protocol = listener.protocol === 'udp' || listener.protocol === 'dns' ? 'udp' : 'tcp'
+  return { port: { protocol, number: listener.port, isForwarded: listener.forward === 'nat' } }
 }
 
 /** Identifies a service across revisions. */

@@ -17,7 +17,7 @@ interface Recipients {
   readonly channel: Pick<ChildChannel, 'resolve'>
   readonly own: Pick<LocalReadiness, 'liveness' | 'measurement' | 'catchUp'>
   readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
-  readonly comparer: Pick<Comparer, 'tracked' | 'preemptDelayMs'>
+  readonly comparer: Pick<Comparer, 'tracked' | 'preemptDelayMs' | 'useServices' | 'useWeights'>
   readonly compareNodes: () => void
   readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
   readonly credentials: Pick<CredentialExchange, 'deliver'>
@@ -62,6 +62,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return to.compareNodes()
     case 'service-weights':
       return to.comparer.useWeights(message.digest, message.weights)
+    case 'accepted':
+      return to.own.measurement.accepted(message.digest, message.listeners)
     case 'leaving':
       to.own.measurement.leaving = message.leaving
       return to.compareNodes()

@@ -3,6 +3,7 @@
  * holder failed. Pure. Every node runs it, so a new leader has the same history as the old one.
  */
 import type { NodeId } from '../../../consensus/core/types.ts'
+import { faultsMessages } from '../../../messages/en/faults.ts'
 import {
   activeActiveScope,
   type ComparedGroup,
@@ -203,5 +204,6 @@ function describeNode(context: Context, node: MeasuredNode): ComparedNode {
     ...fault,
     shared: !context.ready.some((other) => other !== node && isFreeOf(context, fault, node, other)),
   }))
-  return { id: node.id, ready: node.ready, measured: node.measured, faults }
+  const unchecked = node.unchecked ?? (node.measured ? [faultsMessages.releaseUnchecked()] : [])
+  return { id: node.id, ready: node.ready, measured: node.measured, faults, unchecked }
 }

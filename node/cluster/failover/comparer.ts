@@ -3,6 +3,7 @@ import type { NodeId } from '../../../consensus/core/types.ts'
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { GatewayMonitor } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec } from '../../../vip/kernel/types.ts'
+import type { PathProber } from '../../../vip/probes/prober.ts'
 import type { GroupsMessage } from '../../base/ipc/link.ts'
 import { parseMeasurement, type Fault, type Measurement } from '../../base/ipc/measurements.ts'
 import { noServices, type ServiceList } from '../../base/ipc/services.ts'
@@ -11,6 +12,8 @@ import type { MeasuredNode } from './evidence.ts'
 import { gossipTag, tagged, tickMs } from './gossip.ts'
 import type { LocalNode } from './local-node.ts'
 import type { LocalReadiness } from './local-readiness.ts'
+import { isOnNetwork } from './own-measurement.ts'
+import type { Probed } from './path-faults.ts'
 import type { Peers } from './peers.ts'
 import { defaultGroup } from './placement.ts'
 import { readiness } from './readiness.ts'
@@ -42,6 +45,9 @@ export class Comparer {
   #settledInput: string | undefined
   /** Absent on a witness. */
   gateways: GatewayMonitor | undefined
+  prober: PathProber | undefined
+  /** The VIPs on a real network. */
+  #onNetwork: readonly VipSpec[] = []
   /** `failover.track`. Takes effect with the next `configure`. */
   tracked: readonly string[] = []
   /** Of the preferred leader; 0 if there is none. */
@@ -56,14 +62,16 @@ export class Comparer {
   configure(vips: readonly VipSpec[], groups: GroupsMessage['groups']): void {
     const groupOf = new Map(groups.flatMap(({ name, vips: names }) => names.map((vip) => [vip, name] as const)))
     this.#own.measurement.configure(vips, groupOf)
-    const onNetwork = vips.filter((vip) => vip.announcer === 'kernel' && vip.interface !== '')
-    this.gateways?.configure(onNetwork, this.tracked)
+    this.#onNetwork = vips.filter(isOnNetwork)
+    this.gateways?.configure(this.#onNetwork, this.tracked)
+    this.prober?.configure(this.#onNetwork, this.#own.measurement.networkPorts)
   }
 
   /** Until its weights arrive, the nodes are compared as while they apply a change. */
   useServices(list: ServiceList): void {
     this.#list = list
     this.#own.measurement.useServices(list)
+    this.prober?.configure(this.#onNetwork, this.#own.measurement.networkPorts)
   }
 
   useWeights(digest: string, weights: readonly number[]): void {
@@ -91,7 +99,7 @@ export class Comparer {
     const { id, consensus, vips } = this.#node
     if (vips === undefined || consensus === undefined) return false
     const nowMs = performance.now()
-    const measurement = this.#own.measurement.measure(this.gateways?.measurements() ?? [], nowMs)
+    const measurement = this.#own.measurement.measure(this.gateways?.measurements() ?? [], nowMs, this.#probed(nowMs))
     if (this.#record(id, JSON.stringify(measurement), measurement)) {
       this.announce()
       this.#own.announce()
@@ -108,6 +116,14 @@ export class Comparer {
     this.#memory = memory
     this.#settledInput = isSettled ? input : undefined
     return true
+  }
+
+  /** Undefined without another node, since nothing is probed then. */
+  #probed(nowMs: number): Probed | undefined {
+    const others = this.#peers.otherNodes()
+    if (this.prober === undefined || others.length === 0) return undefined
+    const reports = others.flatMap((id) => this.#reports.get(id) ?? []).filter(({ atMs }) => nowMs - atMs <= validMs)
+    return { results: this.prober.results, peers: reports.map(({ measurement }) => measurement) }
   }
 
   #record(id: NodeId, text: string, measurement: Measurement): boolean {

@@ -12,6 +12,7 @@ export const gossipTag = {
   storage: 8,
   measurement: 12,
   certificates: 17,
+  portProbes: 21,
 } as const
 
 export function tagged(tag: number, data: Uint8Array): Uint8Array {

@@ -6,14 +6,19 @@ import { faultsMessages } from '../../../messages/en/faults.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
+import type { NetworkPorts } from '../../../vip/probes/results.ts'
 import { activeActiveScope, type Fault, type Measurement, type ProbeState } from '../../base/ipc/measurements.ts'
 import { noServices, servicesWhere, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
+import { PathFindings, type Probed } from './path-faults.ts'
 import { defaultGroup } from './placement.ts'
+import { PortFaults } from './port-faults.ts'
 
 /** A failed attempt to hold a VIP counts for this long, or until the VIP configuration changes. */
 const vipsFailMs = 300_000
 /** Lost probes from which a node is no proof of a healthy gateway, and from which its loss is a fault. */
 const lostProbes = { lossy: 2, fault: 6 }
+/** Bounds the gossip of a node with many networks. */
+const maxUnchecked = 16
 
 interface Affected {
   readonly scopes: Record<string, number>
@@ -23,12 +28,15 @@ interface Affected {
 /** The VIPs of one interface and address family. */
 interface Network {
   readonly device: string
+  readonly isV6: boolean
   readonly vips: readonly string[]
   /** Its placeable VIPs by group, and their services; undefined if it has none. */
   affected?: Affected | undefined
   /** The gateway that was last found, to notice when its route goes. */
   gateway: string | undefined
 }
+
+export const isOnNetwork = (vip: VipSpec): boolean => vip.announcer === 'kernel' && vip.interface !== ''
 
 const networkOf = (one: Pick<VipSpec, 'interface' | 'address'>): string =>
   `${one.interface} ${one.address.includes(':')}`
@@ -53,6 +61,14 @@ export class OwnMeasurement {
   #vipFaults: readonly Fault[] = []
   /** The probes whose loss is a fault. It lasts until the loss has ended, so that it does not flap. */
   readonly #losing = new Set<string>()
+  #onNetwork: readonly VipSpec[] = []
+  readonly #ports = new PortFaults()
+  #paths: PathFindings | undefined
+
+  /** The ports that the other nodes should probe. */
+  get networkPorts(): readonly NetworkPorts[] {
+    return this.#ports.networks
+  }
 
   configure(vips: readonly VipSpec[], groupOf: ReadonlyMap<string, string>): void {
     const configured = JSON.stringify(vips)
@@ -64,15 +80,28 @@ export class OwnMeasurement {
     this.#obstructed = this.#obstructed.filter(({ name }) => names.has(name))
     const networks = [...Map.groupBy(vips, networkOf)].map(([key, list]): [string, Network] => [
       key,
-      { device: list[0]!.interface, vips: list.map(({ name }) => name), gateway: this.#networks.get(key)?.gateway },
+      {
+        device: list[0]!.interface,
+        isV6: list[0]!.address.includes(':'),
+        vips: list.map(({ name }) => name),
+        gateway: this.#networks.get(key)?.gateway,
+      },
     ])
     this.#networks = new Map(networks)
+    this.#onNetwork = vips.filter(isOnNetwork)
+    this.#ports.configure(this.#onNetwork, this.#services)
     this.#countVips()
   }
 
   useServices(list: ServiceList): void {
     this.#services = list
+    this.#ports.configure(this.#onNetwork, list)
     this.#countVips()
+  }
+
+  /** Records that the listeners at these positions of the list with this digest have accepted clients. */
+  accepted(digest: string, listeners: readonly number[]): void {
+    if (digest === this.#services.digest) this.#ports.accepted(listeners)
   }
 
   /** Records the current state of the VIPs. */
@@ -99,7 +128,8 @@ export class OwnMeasurement {
     )
   }
 
-  measure(gateways: readonly GatewayMeasurement[], nowMs: number): Measurement {
+  /** `probed`: the results of the path probes; undefined if none run. */
+  measure(gateways: readonly GatewayMeasurement[], nowMs: number, probed?: Probed): Measurement {
     if (this.#failed.size > 0 && nowMs - this.#failedMs >= vipsFailMs) {
       this.#failed.clear()
       this.#countVips()
@@ -107,19 +137,56 @@ export class OwnMeasurement {
     const faults = [...this.#vipFaults, ...this.dataPlane]
     if (this.leaving) faults.push({ kind: 'leaving', reason: faultsMessages.leaving() })
     const probes: Record<string, ProbeState> = {}
+    const paths = (this.#paths = probed && new PathFindings(probed, this.#paths))
     const byNetwork = Map.groupBy(gateways, (one) => (one.isTracked ? 'tracked' : networkOf(one)))
     for (const one of byNetwork.get('tracked') ?? []) {
       const { address, state } = one
       faults.push(...this.#lossOf(one, address, probes))
       if (state === 'down')
         faults.push({ kind: 'tracked', probe: address, reason: faultsMessages.trackedDown({ address }) })
+      // As the gateway of all VIPs, it gets its fault below.
+      const isGateway = this.#networks.size === 1 && gateways.some((it) => !it.isTracked && it.address === address)
+      const dropping = state === 'up' && !isGateway ? paths?.tracked(one, probes[address] === 'up') : undefined
+      if (dropping !== undefined) faults.push(dropping)
     }
     for (const [key, network] of this.#networks) {
       const found = this.#gatewayFaults(network, byNetwork.get(key) ?? [], probes)
+      found.push(...this.#pathFaults(network, byNetwork.get(key) ?? [], probes, found))
       const { affected } = network
       if (affected !== undefined) faults.push(...found.map((fault) => ({ ...fault, ...affected })))
     }
-    return { faults, probes, vips: this.#vipCount, digest: this.#services.digest }
+    const ports = probed && this.#ports.find(probed)
+    return {
+      faults: [...faults, ...(ports?.faults ?? [])],
+      probes,
+      vips: this.#vipCount,
+      digest: this.#services.digest,
+      checks: paths?.checks ?? {},
+      openPorts: ports?.open ?? '',
+      unchecked: [...(ports?.unchecked ?? []), ...(paths?.unchecked ?? [])].slice(0, maxUnchecked),
+    }
+  }
+
+  /** The faults of a network's route and of its gateways that reply. `known`: its other faults, which explain them. */
+  #pathFaults(
+    network: Network,
+    gateways: GatewayMeasurement[],
+    probes: Measurement['probes'],
+    known: Fault[],
+  ): Fault[] {
+    const paths = this.#paths
+    if (paths === undefined) return []
+    const route = paths.route({ interface: network.device, isV6: network.isV6 }, network.vips[0]!)
+    const replying = gateways.filter(({ state }) => state === 'up')
+    const faults = replying.flatMap((one) => {
+      const probe = probeOf(one.address, network)
+      return paths.gateway(one, probe, probes[probe] === 'up') ?? []
+    })
+    if (known.some(({ kind }) => kind === 'gateway')) return []
+    if (route !== undefined) return [route]
+    // While another gateway of the network forwards, some clients are still served.
+    const isPartial = faults.filter(({ kind }) => kind === 'gateway').length < replying.length
+    return isPartial ? faults.map((fault): Fault => ({ ...fault, kind: 'tracked' })) : faults
   }
 
   #gatewayFaults(network: Network, gateways: GatewayMeasurement[], probes: Record<string, ProbeState>): Fault[] {

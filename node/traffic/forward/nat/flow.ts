@@ -9,7 +9,7 @@
  * Both are strings of one byte a character: as keys of a map they take a third of what buffers would.
  */
 import { attribute, attributesOf } from '../../../../vip/kernel/syscalls.ts'
-import { connectionMark } from './ruleset.ts'
+import { connectionMark } from '../../../../vip/fence/ruleset.ts'
 
 export interface Flow {
   readonly key: string

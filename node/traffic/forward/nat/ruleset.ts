@@ -9,14 +9,12 @@
  *   leave     counts response traffic
  *   input     keeps untranslated packets from the node's TCP stack, whose reset would end the connection
  */
-import { forwardedMark } from '../../../../vip/fence/ruleset.ts'
+import { connectionMark, forwardedMark } from '../../../../vip/fence/ruleset.ts'
 import type { Helper, Service } from './plan.ts'
 import { isWatched, watchCounters, watchRules } from './return-path.ts'
 
 /** The nftables table. */
 export const natTable = 'haechi-nat'
-/** Mark of forwarded connections in the kernel's table: "haec". */
-export const connectionMark = 0x68616563
 /** The same on every node, so that all of them choose the same member for a client. */
 const hashSeed = 0x68616563
 

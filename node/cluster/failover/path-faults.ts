@@ -1,0 +1,105 @@
+/**
+ * Turns the checks of routes and gateways (`vip/probes`) into faults. A check that fails here is a fault only while it
+ * works on another node. Otherwise the network may forbid the probe, and the result is "not checked". Pure.
+ */
+import { faultsMessages } from '../../../messages/en/faults.ts'
+import type { Reason } from '../../../messages/reason.ts'
+import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
+import {
+  isDown,
+  pathKey,
+  routeKey,
+  type CheckResults,
+  type CheckState,
+  type PathCheck,
+} from '../../../vip/probes/results.ts'
+import type { Fault, Measurement } from '../../base/ipc/measurements.ts'
+
+export interface Probed {
+  readonly results: CheckResults
+  /** The current measurements of the other nodes. */
+  readonly peers: readonly Measurement[]
+}
+
+const isPassing = (state: string | undefined): boolean => state === 'up' || state === 'lossy' || state === 'poor'
+/** Whether a check has worked lately, so that its subject counts as checked. */
+export const hasWorked = (state: CheckState | undefined): boolean => state !== undefined && !isDown(state)
+
+/** The findings of one measurement. */
+export class PathFindings {
+  /** The states to gossip, under names that are alike on all nodes. */
+  readonly checks: Record<string, CheckState> = {}
+  readonly unchecked: Reason[] = []
+  /** The checks that fail through a fault of this node. */
+  readonly confirmed = new Set<string>()
+  readonly #probed: Probed
+  readonly #confirmedBefore: ReadonlySet<string>
+
+  constructor(probed: Probed, before: PathFindings | undefined) {
+    this.#probed = probed
+    this.#confirmedBefore = before?.confirmed ?? new Set()
+  }
+
+  /** `name`: the network's first VIP. A network on which no node has a default route needs none. */
+  route(network: { readonly interface: string; readonly isV6: boolean }, name: string): Fault | undefined {
+    const check = `${name} route`
+    this.#enter(check, routeKey(network))
+    if (!this.#isConfirmed(check, '', true)) return undefined
+    return { kind: 'gateway', reason: faultsMessages.noDefaultRoute({ name, device: network.interface }) }
+  }
+
+  /**
+   * The fault of a gateway that replies to ARP or neighbour discovery: `gateway` if it drops this node's packets, and
+   * `tracked` if it drops the large ones, since some clients are then still served.
+   * @param probe its entry in `Measurement.probes`
+   * @param isLossless whether those replies are complete
+   */
+  gateway(target: GatewayMeasurement, probe: string, isLossless: boolean): Fault | undefined {
+    const { address: name, interface: device } = target
+    const state = (check: PathCheck): CheckState | undefined => this.#enter(`${probe} ${check}`, pathKey(target, check))
+    const fails = (check: PathCheck): boolean => this.#isConfirmed(`${probe} ${check}`, probe, isLossless)
+    const [echo, transit] = [state('echo'), state('transit')]
+    const large = [state('large-echo'), state('large-transit')]
+    // A gateway that forwards this node's packets need not reply to its echo requests.
+    if (fails('transit') || (!hasWorked(transit) && fails('echo')))
+      return { kind: 'gateway', reason: faultsMessages.gatewayDrops({ name, device }) }
+    const isTooLarge =
+      (hasWorked(transit) && fails('large-transit')) || (hasWorked(echo) && !hasWorked(large[1]) && fails('large-echo'))
+    if (!hasWorked(transit)) this.unchecked.push(faultsMessages.forwardingUnchecked({ address: name }))
+    if (isTooLarge) return { kind: 'tracked', reason: faultsMessages.largePackets({ name, device }) }
+    if (!large.some(hasWorked)) this.unchecked.push(faultsMessages.mtuUnchecked({ address: name }))
+    return undefined
+  }
+
+  /** The fault of a tracked address that replies to ARP or neighbour discovery. */
+  tracked(target: GatewayMeasurement, isLossless: boolean): Fault | undefined {
+    const { address: name } = target
+    this.#enter(`${name} echo`, pathKey(target, 'echo'))
+    if (!this.#isConfirmed(`${name} echo`, name, isLossless)) return undefined
+    return { kind: 'tracked', reason: faultsMessages.trackedDrops({ name }) }
+  }
+
+  #enter(check: string, key: string): CheckState | undefined {
+    const state = this.#probed.results.get(key)
+    if (state !== undefined) this.checks[check] = state
+    return state
+  }
+
+  #isConfirmed(check: string, probe: string, isLossless: boolean): boolean {
+    const own = this.checks[check]
+    if (!isDown(own)) return false
+    const { peers } = this.#probed
+    const others = peers.flatMap(({ checks }) => checks?.[check] ?? [])
+    const isWitness = ({ checks, probes }: Measurement): boolean => {
+      const state = checks?.[check]
+      // A node whose link is lossy is a witness too. Other loss may be a rate limit, which needs longer evidence.
+      const isExplained = isPassing(state) && (probes[probe] ?? 'up') !== 'up'
+      if (own === 'dead') return state === 'up' || state === 'lossy' || isExplained
+      return isLossless && (state === 'up' || isExplained)
+    }
+    // A known fault stays while the witness loses a probe or restarts, but not once the check fails everywhere.
+    const isKnown = this.#confirmedBefore.has(check) && (others.length === 0 || !others.every(isDown))
+    if (isKnown || peers.some(isWitness)) this.confirmed.add(check)
+    return this.confirmed.has(check)
+  }
+}

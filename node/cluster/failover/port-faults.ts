@@ -1,0 +1,122 @@
+/**
+ * Turns the probes of this node's ports (`vip/probes`) into faults. A port that its firewall blocks is a fault only
+ * while another node's lets the same probe pass, because a firewall may admit the VIP alone. Pure.
+ */
+import { faultsMessages } from '../../../messages/en/faults.ts'
+import type { Reason } from '../../../messages/reason.ts'
+import type { VipSpec } from '../../../vip/kernel/types.ts'
+import { isDown, portKey, type CheckResults, type NetworkPorts, type Port } from '../../../vip/probes/results.ts'
+import type { Fault } from '../../base/ipc/measurements.ts'
+import {
+  hasService,
+  numbersOf,
+  serviceSetOf,
+  type ListenerServices,
+  type ServiceList,
+  type ServiceSet,
+} from '../../base/ipc/services.ts'
+import { hasWorked, type Probed } from './path-faults.ts'
+
+interface ProbedListener extends ListenerServices {
+  readonly port: Port
+  /** Of its port in the results. */
+  readonly key: string
+}
+
+export interface PortFindings {
+  readonly faults: readonly Fault[]
+  readonly unchecked: readonly Reason[]
+  /** See `Measurement.openPorts`. */
+  readonly open: ServiceSet
+}
+
+export class PortFaults {
+  /** The networks of the VIPs, each with its distinct ports. */
+  networks: readonly NetworkPorts[] = []
+  #digest = ''
+  /** By position in the list of services. */
+  #listeners: readonly (ProbedListener | undefined)[] = []
+  /** The ports that clients reach although their probes fail. */
+  readonly #reached = new Set<string>()
+  #last: { readonly results: CheckResults; readonly peers: string; readonly findings: PortFindings } | undefined
+
+  /** `vips`: those on a real network. */
+  configure(vips: readonly VipSpec[], list: ServiceList): void {
+    const networks = new Map<string, { interface: string; isV6: boolean; ports: Map<string, Port> }>()
+    const networkOf = new Map(
+      vips.map(({ name, address, interface: device }) => {
+        const isV6 = address.includes(':')
+        const key = `${device} ${isV6}`
+        if (!networks.has(key)) networks.set(key, { interface: device, isV6, ports: new Map() })
+        return [name, networks.get(key)!] as const
+      }),
+    )
+    this.#listeners = list.listeners.map((listener) => {
+      const [{ port }, network] = [listener, networkOf.get(listener.vip)]
+      if (port === undefined || network === undefined) return undefined
+      const key = portKey(network, port)
+      network.ports.set(key, port)
+      return { ...listener, port, key }
+    })
+    this.networks = [...networks.values()].map((network) => ({ ...network, ports: [...network.ports.values()] }))
+    const keys = new Set(this.#listeners.map((one) => one?.key))
+    for (const key of this.#reached) if (!keys.has(key)) this.#reached.delete(key)
+    this.#digest = list.digest
+    this.#last = undefined
+  }
+
+  /** Records new clients of the listeners at these positions. Those of the first failed probe may be older than it. */
+  accepted(positions: readonly number[]): void {
+    const results = this.#last?.results
+    for (const at of positions) {
+      const key = this.#listeners[at]?.key ?? ''
+      const state = results?.get(key)
+      if (this.#reached.has(key) || (state !== 'failing' && !isDown(state))) continue
+      this.#reached.add(key)
+      this.#last = undefined
+    }
+  }
+
+  /** Does work for each listener only if something has changed. */
+  find({ results, peers }: Probed): PortFindings {
+    const elsewhere = peers.flatMap(({ digest, openPorts }) => (digest === this.#digest ? (openPorts ?? []) : []))
+    if (this.#last?.results !== results || this.#last.peers !== elsewhere.join())
+      this.#last = { results, peers: elsewhere.join(), findings: this.#evaluate(results, elsewhere) }
+    return this.#last.findings
+  }
+
+  #evaluate(results: CheckResults, elsewhere: readonly ServiceSet[]): PortFindings {
+    for (const key of this.#reached) if (results.get(key) === 'up') this.#reached.delete(key)
+    const listeners = this.#listeners.flatMap((one) => (one === undefined || this.#reached.has(one.key) ? [] : one))
+    const open = listeners.filter(({ key }) => results.get(key) === 'up')
+    const doubtful = listeners.filter(({ key }) => !hasWorked(results.get(key)))
+    const isBlocked = ({ key, first }: ProbedListener): boolean =>
+      isDown(results.get(key)) && elsewhere.some((set) => hasService(set, first))
+    const blocked = Map.groupBy(doubtful.filter(isBlocked), ({ port }) => port.isForwarded)
+    const unknown = doubtful.filter((listener) => !isBlocked(listener))
+    const ports = [...new Set(unknown.map(({ port }) => textOfPort(port)))]
+    const listed = ports.length > maxListedPorts ? [...ports.slice(0, maxListedPorts), '…'] : ports
+    return {
+      faults: [...blocked.values()].map(faultOf),
+      unchecked: ports.length === 0 ? [] : [faultsMessages.portsUnchecked({ ports: listed.join(', ') })],
+      open: serviceSetOf(open.map(({ first }) => first)),
+    }
+  }
+}
+
+const maxListedPorts = 8
+const textOfPort = ({ number, protocol }: Port): string => `${number}/${protocol}`
+
+function faultOf(listeners: readonly ProbedListener[]): Fault {
+  const { name, port } = listeners[0]!
+  const message = port.isForwarded ? faultsMessages.forwardingBlocked : faultsMessages.portBlocked
+  const first = message({ name, port: textOfPort(port) })
+  const more = listeners.length - 1
+  const scopes = [...Map.groupBy(listeners, ({ scope }) => scope)].map(([scope, list]) => [scope, list.length] as const)
+  return {
+    kind: 'listener',
+    reason: more === 0 ? first : faultsMessages.moreListeners({ name, reason: first, more }),
+    scopes: Object.fromEntries(scopes),
+    services: serviceSetOf(numbersOf(listeners)),
+  }
+}
