@@ -78,6 +78,8 @@ export const auditMessages = defineMessages('audit', {
   bestNode: 'the best other node',
   handOverTo: 'to {{to}}',
   handOverFromTo: 'from {{from}} to {{to}}',
+  /** Marks a hand-over with `ifSafe`, which is undone if clients suffer. */
+  handOverIfSafe: '{{what}}',
   handOverDone: 'done',
   ofGroup: 'group {{group}} {{what}}',
   joinSecretMade: 'machines with this secret may join for {{minutes}} min',

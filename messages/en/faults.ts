@@ -31,6 +31,16 @@ export const faultsMessages = defineMessages('faults', {
   portsUnchecked: 'not checked: whether the firewall of this node lets clients reach {{ports}}',
   releaseUnchecked: 'not checked: its release does not probe its routes, firewall and MTU',
 
+  // What went wrong after a move.
+  movedListeners: { one: 'listener {{name}}', other: 'listeners {{name}}' },
+  movedPools: { one: 'pool {{name}}', other: 'pools {{name}}' },
+  moveSilent:
+    "clients stopped reaching {{name}} when the VIPs moved here from {{from}}; check this node's routes and firewall",
+  moveFailing:
+    "requests to {{name}} failed when the VIPs moved here from {{from}}; check this node's access to the members",
+  moveStalled:
+    "responses of {{name}} stalled when the VIPs moved here from {{from}}; check the MTU of this node's path to the clients",
+
   // Early signs of an outage.
   silentWorkers: 'a proxy worker is not responding',
   failingPool: 'all members of pool {{name}} failed their latest health check',

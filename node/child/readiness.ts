@@ -14,9 +14,12 @@ import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
 import { AcceptingListeners } from './placement/accepting.ts'
 import { listenerFaults, poolFaults } from './placement/faults.ts'
+import { HandOvers } from './placement/hand-overs.ts'
+import { MoveCheck } from './placement/moves.ts'
 import { servicesOf, type Services } from './placement/services.ts'
 import { ServiceUse } from './placement/use.ts'
 import { startupGraceMs } from './reports.ts'
+import { retransmitsTotal } from './retransmits.ts'
 
 /** When another program has had a listener's port for this long, another node should serve. */
 const portTakenMs = 3000
@@ -54,11 +57,14 @@ export class Readiness {
   readonly #use = new ServiceUse()
   /** The weights that were last sent to the heart. */
   #weights: readonly number[] = []
+  readonly #moves: MoveCheck
+  readonly #handOvers = new HandOvers()
   /** By listener. */
   #portTakenSinceMs: ReadonlyMap<string, number> = new Map()
 
   constructor(options: Options) {
     this.#options = options
+    this.#moves = new MoveCheck(options.identity.id)
   }
 
   /** Tells the heart that this node is ready, unless it has failed for good. */
@@ -95,6 +101,7 @@ export class Readiness {
     const faults = [
       ...listenerFaults(document, services, this.#failedListeners()),
       ...poolFaults(document, services, this.#reach.lost),
+      ...this.#moves.faults(services),
     ]
     const absence = plane.proxy.absence()
     if (absence !== undefined) faults.push({ kind: 'workers', reason: absence })
@@ -113,11 +120,27 @@ export class Readiness {
     if (listeners.length > 0) this.#options.heart.send({ type: 'accepted', digest: list.digest, listeners })
   }
 
-  /** Tells the heart which services are in use. Call it once a second. */
+  /** Tells the heart which services are in use, and checks recent moves. Call it once a second. */
   reportUse(overview: ClusterOverview): void {
     if (this.#services === undefined) return
     const weights = this.#use.update(this.#services, overview, this.#options.heart.status?.comparison)
     if (!same(weights, this.#weights)) this.#sendWeights(weights)
+    this.#checkMoves(this.#services, overview)
+  }
+
+  #checkMoves(services: Services, { nodes }: ClusterOverview): void {
+    const { heart, replica } = this.#options
+    const nowMs = performance.now()
+    this.#handOvers.update(replica.state, nowMs)
+    const hasChanged = this.#moves.update({
+      nowMs,
+      services,
+      reports: nodes.flatMap(({ report }) => report ?? []),
+      comparison: heart.status?.comparison,
+      isForced: (scope, atMs) => this.#handOvers.isForced(scope, atMs),
+      retransmitsTotal: retransmitsTotal(),
+    })
+    if (hasChanged) this.reportFaults()
   }
 
   #sendWeights(weights: readonly number[]): void {

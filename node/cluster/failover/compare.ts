@@ -50,8 +50,9 @@ interface Input {
 }
 
 interface ScopeMemory {
-  /** The last known holder. */
+  /** The last known holder, and the one before it. */
   readonly holder: NodeId
+  readonly previous: NodeId
   readonly histories: ReadonlyMap<NodeId, History>
   /** By the worse node, then by the better one. */
   readonly advantages: ReadonlyMap<NodeId, ReadonlyMap<NodeId, Advantage>>
@@ -132,7 +133,8 @@ function nextScope(context: Context, scope: string, holder: NodeId, before: Scop
     const now = { faults: node.faults, scope, isBehind: better.size > 0, displacedBy: cause?.fault.kind }
     histories.set(node.id, nextHistory(histories.get(node.id), now, nowMs))
   }
-  return { holder: holder || (before?.holder ?? ''), histories, advantages, lacking }
+  const previous = (hasMoved ? before?.holder : before?.previous) ?? ''
+  return { holder: holder || (before?.holder ?? ''), previous, histories, advantages, lacking }
 }
 
 /** The ready nodes, the best first. */
@@ -167,10 +169,15 @@ function placeGroup(context: Context, { name, holder, preemptDelayMs }: HeldGrou
   const nodes = ranked(context, memory)
   const current = nodes.find(({ id }) => id === holder)
   const move = outranking(context, memory, holder)
-  const target = move?.better[0] ?? (current ?? nodes[0])?.id ?? holder
+  // A bad move is undone to the node that is known to have served the clients.
+  const { previous } = memory
+  const isUndo =
+    move?.better.includes(previous) === true && memory.advantages.get(holder)!.get(previous)!.fault.kind === 'move'
+  const target = isUndo ? previous : (move?.better[0] ?? (current ?? nodes[0])?.id ?? holder)
   const isEligible = (id: NodeId): boolean =>
     id === target ||
-    (!memory.advantages.has(id) &&
+    (!isUndo &&
+      !memory.advantages.has(id) &&
       !memory.lacking.get(id)!.has(target) &&
       !isHeldDown(memory.histories.get(id)!, preemptDelayMs, context.nowMs))
   const wouldBreak = (node: MeasuredNode): Fault[] =>

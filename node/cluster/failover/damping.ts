@@ -82,7 +82,9 @@ export function isLasting(advantage: Advantage, worse: History, better: History,
   const { kind } = advantage.fault
   if (kind === 'leaving') return true
   const faultMs = worse.kinds.get(kind)!.roseMs
-  const mayFollow = advantage.isChanging || better.kinds.get(kind)!.fellMs > faultMs
+  // A node that gets VIPs in spite of an earlier bad move needs time to learn whether an operator has forced them on it.
+  const isStale = kind === 'move' && faultMs < advantage.sinceMs
+  const mayFollow = isStale || advantage.isChanging || better.kinds.get(kind)!.fellMs > faultMs
   if (nowMs - advantage.sinceMs < Math.max(holdMs[kind] ?? 0, mayFollow ? skewMs : 0)) return false
   const { displaced, behindMs } = better
   if (displaced === undefined) return true

@@ -10,6 +10,8 @@ function conditionOf({ kind, shared }: NonNullable<NodeView['faults']>[number]):
   if (kind === 'gateway' || kind === 'tracked') return 'gateway-down'
   if (kind === 'loss') return 'packet-loss'
   if (kind === 'workers') return 'workers-missing'
+  // Also when the previous holder has stopped.
+  if (kind === 'move') return 'node-fault'
   // What all nodes lack has other alarms. Here it would hide a later fault of one node.
   return shared || kind === 'leaving' ? undefined : 'node-fault'
 }

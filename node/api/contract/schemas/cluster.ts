@@ -57,7 +57,10 @@ export const HandOverBody = Type.Union([
       Type.String({ maxLength: 63, description: 'Only the VIPs of this group. Left out: everything.' }),
     ),
     ifSafe: Type.Optional(
-      Type.Boolean({ description: 'Refuse with 409 if the target may serve worse than the holder.' }),
+      Type.Boolean({
+        description:
+          'Refuse with 409 if the target may serve worse than the holder, and undo the move if clients then fail.',
+      }),
     ),
   }),
   Type.Null(),

@@ -1,5 +1,7 @@
 import { call, problemOf, test, type World } from '../../testing/api.ts'
 import type { AuditView } from '../../contract/types.ts'
+import { HandOvers } from '../../../child/placement/hand-overs.ts'
+import { commandLevel } from '../../../state/level.ts'
 
 const send = async (world: World, body?: object, key?: string) =>
   call(world.api, 'POST', '/hand-over', {
@@ -113,4 +115,22 @@ test('Idempotency-Key: concurrent requests cause one hand-over, and a refusal do
   t.deepEqual([node.handOvers, node.leader], [['', '', ''], 'n1'])
   t.is((await send(t.context, {}, 'b')).headers.get('idempotency-replayed'), 'true')
   t.is(node.handOvers.length, 3)
+})
+
+test('the audit log tells every node which hand-overs were forced, in unchanged words', async (t) => {
+  const { node } = t.context
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'anna', from: '', node: 'n1' }, to: commandLevel, support })
+  const handOvers = new HandOvers()
+  handOvers.update(node.state(), 0)
+  const isForcedAfter = async (body: object, nowMs: number, key?: string) => {
+    t.is((await send(t.context, body, key)).status, 200)
+    await recorded(t.context)
+    handOvers.update(node.state(), nowMs)
+    return handOvers.isForced('default', nowMs)
+  }
+  t.true(await isForcedAfter({ to: 'n2' }, 1000))
+  t.false(handOvers.isForced('default', 12_000), 'a later move is not attributed to it')
+  t.false(await isForcedAfter({ to: 'n1', ifSafe: true }, 2000, 'key'))
+  t.deepEqual(await recorded(t.context), ['from n1 to n2', 'from n2 to n1', 'done'])
 })

@@ -23,12 +23,15 @@ import { HandOverBody } from '../../contract/schemas/cluster.ts'
 /** How long to wait for a hand-over that another node is performing. */
 const underWayMs = 3000
 const pollMs = 50
+/** A pause before a hand-over with `ifSafe`, so that a client that has just finished is not taken for one that it cut off. */
+const settleMs = 2000
 
 interface Move {
   /** Empty: the best other node. */
   readonly to: string
   /** The VIP group to move; undefined: all VIPs. */
   readonly group: string | undefined
+  readonly ifSafe: boolean
   readonly actor: Actor
 }
 type Result =
@@ -45,13 +48,12 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       : (context.overview(false).vips.find((vip) => vip.group === group)?.holder ?? '')
 
   /** Audit the hand-over first, because afterwards there may be no leader to commit the entry. */
-  function begin({ to, group, actor }: Move, id?: string): Promise<SubmitResult> {
+  function begin({ to, group, ifSafe, actor }: Move, id?: string): Promise<SubmitResult> {
     const from = holderOf(group)
     const target = to === '' ? auditMessages.bestNode() : to
-    const detail = ofGroup(
-      group,
-      from === '' ? auditMessages.handOverTo({ to: target }) : auditMessages.handOverFromTo({ from, to: target }),
-    )
+    const what =
+      from === '' ? auditMessages.handOverTo({ to: target }) : auditMessages.handOverFromTo({ from, to: target })
+    const detail = ofGroup(group, ifSafe ? auditMessages.handOverIfSafe({ what }) : what)
     log('info', 'cluster.hand-over', { user: actor.name, from: actor.from, detail: detail.text })
     return context.submit({ kind: 'audit', actor, action: 'cluster.hand-over', ...coded('detail', detail) }, id)
   }
@@ -125,6 +127,8 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
     },
     async (request, reply) => {
       const { to = '', group, ifSafe = false } = request.body ?? {}
+      if (ifSafe && context.overview(false).traffic.some(({ requestsPerSecond }) => requestsPerSecond > 0))
+        await new Promise((resolve) => setTimeout(resolve, settleMs))
       const { nodes, takeovers } = context.overview(false)
       const target = nodes.find((node) => node.id === to)
       if (to !== '' && target === undefined) {
@@ -142,7 +146,7 @@ export function handOverRoutes(app: FastifyInstance, { context, log }: RouteOpti
       const isBegun = commandId !== null && context.state().commandResults(`begun.${commandId}`).length > 0
       if (ifSafe && !isBegun && warnings.length > 0)
         return problem(reply, 'hand-over-refused', apiMessages.handOverRefused({ cause: clauses(warnings) }))
-      const what = { to, group, actor: actorOf(request, context) }
+      const what = { to, group, ifSafe, actor: actorOf(request, context) }
       const result = await (commandId === null
         ? move(what, null)
         : once(context, commandId, () => move(what, commandId)))

@@ -78,6 +78,7 @@ export const audit: Translation<typeof auditMessages> = {
   bestNode: '가장 적합한 다른 노드',
   handOverTo: '{{to}}(으)로',
   handOverFromTo: '{{from}}에서 {{to}}(으)로',
+  handOverIfSafe: '{{what}}',
   handOverDone: '완료',
   ofGroup: '그룹 {{group}}: {{what}}',
   joinSecretMade: '이 비밀 값을 가진 장비는 {{minutes}}분 동안 가입할 수 있음',

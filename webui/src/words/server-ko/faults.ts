@@ -29,6 +29,14 @@ export const faults: Translation<typeof faultsMessages> = {
   noHeartbeats: '{{device}}에서 {{names}}의 하트비트가 수신되지 않습니다',
   noConnection: '어느 네트워크에서도 {{names}}에 연결되지 않습니다',
   restarted: '워커가 멈춰 데이터 플레인을 다시 시작했습니다',
+  movedListeners: '리스너 {{name}}',
+  movedPools: '풀 {{name}}',
+  moveSilent:
+    'VIP가 {{from}}에서 이 노드로 이동한 뒤 {{name}}에 클라이언트가 접속하지 못했습니다. 이 노드의 경로와 방화벽을 확인하세요',
+  moveFailing:
+    'VIP가 {{from}}에서 이 노드로 이동한 뒤 {{name}}의 요청이 실패했습니다. 이 노드에서 멤버에 접근할 수 있는지 확인하세요',
+  moveStalled:
+    'VIP가 {{from}}에서 이 노드로 이동한 뒤 {{name}}의 응답이 전달되지 않았습니다. 이 노드와 클라이언트 사이 경로의 MTU를 확인하세요',
   silentWorkers: '프록시 워커가 응답하지 않습니다',
   failingPool: '풀 {{name}}의 모든 멤버가 최근 헬스 체크에 실패했습니다',
   unmeasured: '확인되지 않음: 측정값을 보고하지 않습니다',
