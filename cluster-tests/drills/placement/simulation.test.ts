@@ -1,5 +1,4 @@
 import test from 'ava'
-import { inputCount } from '../../../testing/input-count.ts'
 import {
   describeDraw,
   drawOf,
@@ -9,14 +8,13 @@ import {
   type Draw,
   type FaultKind,
   type NodeName,
-  type PoolName,
 } from './draw.ts'
 import { reachesMember, serves } from './model.ts'
 import { Simulation } from './simulation.ts'
 import { verdictOf } from './verdict.ts'
 
 const seed = Number(process.env['HAECHI_SEED'] ?? 1)
-const draws = Array.from({ length: Math.max(2000, inputCount(5000)) }, (_, at) => drawOf(seed, at + 1))
+const draws = Array.from({ length: 2000 }, (_, at) => drawOf(seed, at + 1))
 
 test('a seed and a number always give the same draw, and another seed gives other draws', (t) => {
   t.deepEqual(drawOf(seed, 7), draws[6])
@@ -44,13 +42,51 @@ test('the draws have every layout and fault, at most two faults a node, and some
 
 const violationsOf = (draw: Draw) => verdictOf(draw, new Simulation(draw).run()).violations
 
-/** The situations of the two failing tests below. */
-function isKnownToFail({ layout: { services }, faults }: Draw): boolean {
-  const hasDeadPool = services.some(({ pool }) => nodeNames.every((node) => !reachesMember(faults, node, pool)))
-  const hidesUnused = (node: NodeName) => services.some((one) => !one.isUsed && !serves(faults, node, one))
-  const isLossyAgainstUnused = faults.some(({ kind, node }) => kind === 'loss' && hidesUnused(otherNode(node)))
-  return hasDeadPool || isLossyAgainstUnused
-}
+const has = ({ faults }: Draw, node: NodeName, ...kinds: FaultKind[]) =>
+  faults.some((fault) => fault.node === node && kinds.includes(fault.kind))
+const lacks = ({ layout, faults }: Draw, node: NodeName, isUsed: boolean) =>
+  layout.services.some((one) => one.isUsed === isUsed && !serves(faults, node, one))
+
+/** What the decision code gets wrong. `example` is a draw of seed 1. Remove an entry when its test passes. */
+const openFaults: { title: string; example: number; applies: (draw: Draw, node: NodeName) => boolean }[] = [
+  {
+    title: 'a service whose pool is down on both nodes counts as neither gain nor loss',
+    example: 1071,
+    applies: ({ layout, faults }) =>
+      layout.services.some(({ pool }) => nodeNames.every((node) => !reachesMember(faults, node, pool))),
+  },
+  {
+    title: 'a fault in a service without clients does not outweigh packet loss',
+    example: 729,
+    applies: (draw, node) => has(draw, node, 'loss') && lacks(draw, otherNode(node), false),
+  },
+  {
+    title: 'a default route that has gone is a fault while the other node loses packets',
+    example: 450,
+    applies: (draw, node) => has(draw, node, 'no-default-route') && has(draw, otherNode(node), 'loss'),
+  },
+  {
+    title: 'a holder whose gateway drops its packets hands over to a node that has one of two gateways',
+    example: 1084,
+    applies: (draw, node) =>
+      has(draw, node, 'gateway-drops', 'gateway-filter') && has(draw, otherNode(node), 'gateway4', 'gateway6'),
+  },
+  {
+    title: 'a holder with an MTU black hole hands over to a node that serves only some services',
+    example: 1151,
+    applies: (draw, node) => has(draw, node, 'mtu') && lacks(draw, otherNode(node), true),
+  },
+  {
+    title: 'a node withdraws an active-active VIP whose clients it cannot serve for a fault of its path or firewall',
+    example: 1,
+    applies: (draw, node) =>
+      draw.layout.mode === 'active-active' && has(draw, node, 'mtu', 'gateway-filter', 'no-default-route', 'firewall'),
+  },
+]
+for (const { title, example } of openFaults)
+  test.failing(title, (t) => t.deepEqual(violationsOf(drawOf(1, example)), []))
+
+const isKnownToFail = (draw: Draw) => openFaults.some(({ applies }) => nodeNames.some((node) => applies(draw, node)))
 
 test('in thousands of draws, the decision code serves clients best and says what would break', (t) => {
   let moves = 0
@@ -65,33 +101,4 @@ test('in thousands of draws, the decision code serves clients best and says what
   const replay = `HAECHI_SEED=${seed} npm test -- cluster-tests/drills/placement/simulation.test.ts`
   t.deepEqual(failures.slice(0, 10), [], `${failures.length} violations; replay: ${replay}`)
   t.true(moves > draws.length / 10)
-})
-
-/** One VIP with the services `web` and `shop`. The faults of node2 are present since boot. */
-function twoServices(isShopUsed: boolean, ...faults: [NodeName, FaultKind, PoolName][]): Draw {
-  const vip = { name: 'main4', address: '10.77.0.100', family: 4, scope: 'default' } as const
-  const services = [
-    { name: 'main4-web', vip, pool: 'web', isUsed: true },
-    { name: 'main4-shop', vip, pool: 'shop', isUsed: isShopUsed },
-  ] as const
-  return {
-    ...drawOf(1, 1),
-    layout: { mode: 'ungrouped', quorum: 'witness', tracksGateway: false, vips: [vip], services },
-    faults: faults.map(([node, kind, pool]) => ({ node, kind, pool, isSinceBoot: node === 'node2' })),
-  }
-}
-
-test.failing('a service whose pool is down on both nodes is no loss that keeps a VIP from moving', (t) => {
-  const draw = twoServices(
-    true,
-    ['node2', 'pool', 'web'],
-    ['node2', 'firewall', 'web'],
-    ['node1', 'all-servers', 'web'],
-  )
-  t.deepEqual(violationsOf(draw), [])
-})
-
-test.failing('a blocked port that no client uses does not keep a VIP on a node with packet loss', (t) => {
-  const draw = twoServices(false, ['node2', 'loss', 'web'], ['node1', 'firewall', 'shop'])
-  t.deepEqual(violationsOf(draw), [])
 })

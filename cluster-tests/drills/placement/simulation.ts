@@ -3,9 +3,9 @@
  * clients. Probes and health checks are given their results at once, and the check after a move is not simulated.
  */
 import { nodeMessages } from '../../../messages/en/node.ts'
-import { coded } from '../../../messages/message.ts'
+import { coded, textOf } from '../../../messages/message.ts'
 import { activeActiveScope, type Comparison, type Measurement } from '../../../node/base/ipc/measurements.ts'
-import { listenerFaults, poolFaults } from '../../../node/child/placement/faults.ts'
+import { poolFaults } from '../../../node/child/placement/faults.ts'
 import { servicesOf, type Services } from '../../../node/child/placement/services.ts'
 import { ServiceUse } from '../../../node/child/placement/use.ts'
 import { compare, weighServices, type Memory } from '../../../node/cluster/failover/compare.ts'
@@ -15,11 +15,13 @@ import { validateDocument } from '../../../node/config/validate.ts'
 import type { ClusterOverview } from '../../../node/observe/schemas.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
+import { pathKey, portKey, routeKey, type CheckResults, type CheckState } from '../../../vip/probes/results.ts'
 import { documentOf, gatewayAddresses } from './document.ts'
 import {
   laterFaults,
   nodeNames,
   otherNode,
+  pools,
   poolsFor,
   preferredNodes,
   scopesOf,
@@ -92,7 +94,9 @@ export class Simulation {
     for (const step of [faults.filter(({ isSinceBoot }) => isSinceBoot), ...laterFaults(this.#draw)]) {
       earlierMoves = this.#moves.length
       this.#faults.push(...step)
-      const measurements = nodeNames.map((node) => this.#measure(node))
+      // A node's findings depend on what the other one has reported.
+      const reported = nodeNames.map((node) => this.#measure(node, []))
+      const measurements = nodeNames.map((node, at) => this.#measure(node, [reported[1 - at]!]))
       const startMs = this.#nowMs
       for (const afterMs of ticksMs) this.#tick(measurements, startMs + afterMs)
     }
@@ -129,7 +133,7 @@ export class Simulation {
     })
   }
 
-  #measure(node: NodeName): Measurement {
+  #measure(node: NodeName, peers: readonly Measurement[]): Measurement {
     const { vips, services, mode } = this.#draw.layout
     const own = this.#own[node]
     const linkDown = coded('error', nodeMessages.interfaceDown({ device: 'eth0' }))
@@ -144,15 +148,30 @@ export class Simulation {
     const lostByVip = [...Map.groupBy(lost, ({ vip }) => vip.name)].map(
       ([vip, list]) => [vip, list.map(({ pool }) => pool)] as const,
     )
-    const filters = this.#faults.filter(({ kind }) =>
-      ['firewall', 'forward-drop', 'gateway-drops', 'gateway-filter', 'no-default-route'].includes(kind),
-    )
-    const closed = services.filter((one) => !acceptsClients(filters, node, one) || this.#has(node, 'mtu'))
-    own.dataPlane = [
-      ...listenerFaults(this.#document, this.#services, new Map(closed.map(({ name }) => [name, 'unreachable']))),
-      ...poolFaults(this.#document, this.#services, new Map(lostByVip)),
-    ]
-    return own.measure(this.#gateways(node), this.#nowMs)
+    own.dataPlane = poolFaults(this.#document, this.#services, new Map(lostByVip))
+    return own.measure(this.#gateways(node), this.#nowMs, { results: this.#probe(node), peers })
+  }
+
+  /** The results of a node's probes of its route, its gateway and its ports. */
+  #probe(node: NodeName): CheckResults {
+    const results = new Map<string, CheckState>()
+    const enter = (key: string, fails: boolean): void => void results.set(key, fails ? 'dead' : 'up')
+    const filtered = this.#faults.filter(({ kind }) => kind === 'firewall' || kind === 'forward-drop')
+    const { services, mode } = this.#draw.layout
+    for (const service of mode === 'active-active' ? [] : services) {
+      const { vip, pool } = service
+      const network = { interface: 'eth0', isV6: vip.family === 6, address: gatewayAddresses[vip.family] }
+      const isDropped = this.#has(node, 'cable', `gateway${vip.family}`, 'gateway-drops')
+      const isFiltered = isDropped || this.#has(node, 'gateway-filter')
+      enter(routeKey(network), this.#has(node, 'no-default-route'))
+      enter(pathKey(network, 'echo'), isDropped)
+      enter(pathKey(network, 'large-echo'), isDropped || this.#has(node, 'mtu'))
+      enter(pathKey(network, 'transit'), isFiltered)
+      enter(pathKey(network, 'large-transit'), isFiltered || this.#has(node, 'mtu'))
+      const port = { protocol: 'tcp', number: pools[pool].port, isForwarded: pool === 'nat' } as const
+      enter(portKey(network, port), !acceptsClients(filtered, node, service))
+    }
+    return results
   }
 
   /** What the nodes count of the clients. */
@@ -162,10 +181,10 @@ export class Simulation {
       this.#holders.get(service.vip.scope)!.some((node) => acceptsClients(this.#faults, node, service))
     const reached = usedServices(layout).filter(isReached)
     for (const { name } of reached) this.#reached.add(name)
-    const pools = [...Map.groupBy(reached, ({ pool }) => pool)]
+    const byPool = [...Map.groupBy(reached, ({ pool }) => pool)]
     return {
       listeners: reached.map(({ name }) => ({ name, connections: 0, requestsPerSecond: 5 })),
-      pools: pools.map(([name, list]) => ({ name, active: 0, requestsPerSecond: 5 * list.length })),
+      pools: byPool.map(([name, list]) => ({ name, active: 0, requestsPerSecond: 5 * list.length })),
       vips: layout.vips.map(({ name, scope }) => ({ name, holder: this.#holders.get(scope)![0] ?? '' })),
     } as unknown as ClusterOverview
   }
@@ -214,7 +233,7 @@ export class Simulation {
       node,
       served: servedBy(layout, this.#faults, name, isRouted && !canAnnounce(this.#faults, node, vip) ? [] : [node]),
       isCalledSafe: standbys.some(({ id, wouldBreak }) => id === node && wouldBreak.length === 0),
-      notChecked: [],
+      notChecked: this.#comparison!.nodes.find(({ id }) => id === node)!.unchecked.map(textOf),
     }))
     const served = servedBy(layout, this.#faults, name, holders)
     return { name, holders, hasMoved: isRouted ? holders.length === 1 : hasMoved, served, alternatives }
