@@ -15,7 +15,7 @@ export const faultsMessages = defineMessages('faults', {
   portBlocked: 'the firewall of this node blocks port {{port}} of listener {{name}}',
   forwardingBlocked:
     'this node does not forward port {{port}} of listener {{name}}: check the forward chain of its firewall',
-  moreListeners: '{{reason}} ({{name}} and {{more}} more listeners are affected)',
+  moreListeners: '{{reason}} (listener {{name}} and {{more}} more are affected)',
   loss: 'packet loss of about {{percent}} % to {{address}}',
   cutOff: 'cut off from the other nodes on a network of the VIPs',
   pool: 'pool {{name}} is unreachable from this node, but reachable from another',
