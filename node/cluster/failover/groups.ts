@@ -15,7 +15,7 @@ import type { GroupsMessage } from '../../base/ipc/link.ts'
 import type { ComparedGroup } from '../../base/ipc/measurements.ts'
 import type { HeldGroup } from './compare.ts'
 import { gossipTag, tagged } from './gossip.ts'
-import { defaultGroup, place, type Candidate } from './placement.ts'
+import { defaultGroup, nextDisplaced, place, type Candidate } from './placement.ts'
 
 export interface GroupsOptions {
   readonly self: NodeId
@@ -47,6 +47,8 @@ interface Assignment {
   readonly number: number
   readonly placed: Readonly<Record<string, NodeId>>
   readonly pinned: Readonly<Record<string, NodeId>>
+  /** Absent from older releases. */
+  readonly displaced?: Readonly<Record<string, NodeId>>
 }
 
 type Result = { readonly ok: true; readonly to: NodeId } | { readonly ok: false; readonly detail: string }
@@ -64,6 +66,7 @@ export class Groups {
   #placed = new Map<string, NodeId>()
   #placedMs = new Map<string, number>()
   #pinned = new Map<string, NodeId>()
+  #displaced: ReadonlyMap<string, NodeId> = new Map()
   /** New groups, which stay with the previous holder of their VIPs until `settleMs` has passed. */
   #fresh = new Set<string>()
   #settledMs = -Infinity
@@ -163,13 +166,14 @@ export class Groups {
   heard(data: Uint8Array): void {
     const received = parseJson(Buffer.from(data).toString()) as Partial<Assignment> | null | undefined
     if (received === undefined) return
-    const { term = -1, number = -1, placed = null, pinned = null } = received ?? {}
+    const { term = -1, number = -1, placed = null, pinned = null, displaced } = received ?? {}
     if (!Number.isSafeInteger(term) || term < this.#term || (term === this.#term && number <= this.#number)) return
     if (typeof placed !== 'object' || typeof pinned !== 'object' || placed === null || pinned === null) return
     this.#term = term
     this.#number = number
     this.#placed = new Map(Object.entries(placed))
     this.#pinned = new Map(Object.entries(pinned))
+    this.#displaced = new Map(Object.entries(displaced ?? {}))
     this.#claim()
   }
 
@@ -310,7 +314,9 @@ export class Groups {
       if (reasonToLeave(name, id) !== '' || !candidates.some((candidate) => candidate.id === id))
         this.#pinned.delete(name)
     const placed = new Map([...this.#placed].filter(([name]) => !isSettled || !this.#fresh.has(name)))
-    const next = place({ groups, spread, leader: self, candidates, compared, placed, pinned: this.#pinned })
+    const [pinned, displaced] = [this.#pinned, this.#displaced]
+    const situation = { groups, spread, leader: self, candidates, compared, placed, pinned, displaced }
+    const next = place(situation)
     if (isSettled) this.#fresh.clear()
     else
       for (const name of this.#fresh)
@@ -324,6 +330,7 @@ export class Groups {
       log('info', `group ${name} goes from ${from} to ${id}${reason && `: ${reason}`}`)
       this.#placedMs.set(name, now)
     }
+    this.#displaced = nextDisplaced(situation, next)
     this.#placed = next
     if (moved.length > 0) this.#gossip()
   }
@@ -335,6 +342,7 @@ export class Groups {
       number: this.#number,
       placed: Object.fromEntries(this.#placed),
       pinned: Object.fromEntries(this.#pinned),
+      displaced: Object.fromEntries(this.#displaced),
     }
     this.#options.consensus.gossip(tagged(gossipTag.groups, Buffer.from(JSON.stringify(assignment))))
   }

@@ -271,6 +271,7 @@ for (const [title, expected, { placed = { x: 'a' }, compared = {}, pinned = {}, 
     }))
     const maps = Object.entries({ placed, compared, pinned }).map(([name, one]) => [name, new Map(Object.entries(one))])
     const result = place({
+      displaced: new Map(),
       groups,
       spread: false,
       leader: 'a',

@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { DesiredPlacement } from '../../base/ipc/link.ts'
-import { balanceDelayMs, defaultGroup, place, type Candidate, type Situation } from './placement.ts'
+import { balanceDelayMs, defaultGroup, nextDisplaced, place, type Candidate, type Situation } from './placement.ts'
 
 const group = (name: string, preferred = '', fields: Partial<DesiredPlacement> = {}): DesiredPlacement => ({
   name,
@@ -19,6 +19,7 @@ const situation = (fields: Partial<Situation>): Situation => ({
   placed: new Map(),
   pinned: new Map(),
   compared: new Map(),
+  displaced: new Map(),
   ...fields,
 })
 const result = (fields: Partial<Situation>) => Object.fromEntries(place(situation(fields)))
@@ -100,6 +101,52 @@ test('spread balances groups without a preference, also around those that have o
   t.is(back['p'], 'a')
 })
 
+/** Applies one situation after the other, as the leader does, and returns each placement. */
+function placements(start: Partial<Situation>, ...steps: Partial<Situation>[]): Record<string, string>[] {
+  let memory = { placed: start.placed, displaced: new Map() }
+  return steps.map((step) => {
+    const now = situation({ ...start, ...memory, ...step })
+    const next = place(now)
+    memory = { placed: next, displaced: nextDisplaced(now, next) }
+    return Object.fromEntries(next)
+  })
+}
+const spreadPair = { spread: true, groups: [group('x'), group('y')], placed: placed({ x: 'a', y: 'b' }) }
+
+test('bug: with spread, the group that came from a recovered node returns, and the other one stays', (t) => {
+  for (const survivor of ['a', 'b'])
+    t.deepEqual(placements(spreadPair, { candidates: [well(survivor)], leader: survivor }, {}), [
+      { x: survivor, y: survivor },
+      { x: 'a', y: 'b' },
+    ])
+})
+
+test('bug: with spread, no other group takes the place of one that is still held down', (t) => {
+  const heldDown = (holder: string) => ({ compared: new Map([['y', only(holder, 'a')]]) })
+  t.deepEqual(placements(spreadPair, heldDown('b'), heldDown('a'), {}), [
+    { x: 'a', y: 'a' },
+    { x: 'a', y: 'a' },
+    { x: 'a', y: 'b' },
+  ])
+})
+
+test('with spread, no other group takes the place of one that waits for its preferred node', (t) => {
+  const start = { ...spreadPair, groups: [group('x'), group('y', 'b', { preemptDelayMs: 120_000 })] }
+  const steps = [[well('a')], [well('a'), well('b', balanceDelayMs)], [well('a'), well('b')]]
+  t.deepEqual(placements(start, ...steps.map((candidates) => ({ candidates }))).slice(1), [
+    { x: 'a', y: 'a' },
+    { x: 'a', y: 'b' },
+  ])
+})
+
+test('a group that balancing or an operator has moved is not displaced', (t) => {
+  for (const pinned of [new Map(), placed({ x: 'b' })]) {
+    const now = situation({ ...spreadPair, placed: placed({ x: 'a', y: 'a' }), pinned })
+    t.is(place(now).get('x'), 'b')
+    t.is(nextDisplaced(now, place(now)).size, 0)
+  }
+})
+
 test('a group that no node can hold keeps its placement', (t) => {
   t.deepEqual(result({ groups: [group('x', 'b'), group('y')], candidates: [], placed: placed({ x: 'b' }) }), { x: 'b' })
 })
@@ -126,6 +173,7 @@ test('in random situations, only candidates get groups and the placement is stab
       candidates,
       placed: where(),
       pinned: where(),
+      displaced: round % 2 === 0 ? new Map() : where(),
     })
     const eligible = nodes.filter(() => random(5) > 0)
     const comparedAt = (holders: ReadonlyMap<string, string>) =>
@@ -138,7 +186,8 @@ test('in random situations, only candidates get groups and the placement is stab
       for (const [name, id] of next)
         if (!allowed(name).some((candidate) => candidate.id === id)) t.fail(`round ${round}: ${id} cannot hold`)
     }
-    const again = place({ ...one, placed: next, compared: comparedAt(next) })
+    const displaced = nextDisplaced({ ...one, compared: comparedAt(one.placed) }, next)
+    const again = place({ ...one, placed: next, displaced, compared: comparedAt(next) })
     if (![...next].every(([name, id]) => again.get(name) === id))
       t.fail(`round ${round}: ${JSON.stringify([...next])}, then ${JSON.stringify([...again])}`)
   }
@@ -155,6 +204,7 @@ test('bug: preferences are ignored while it is unknown which node clients can re
       placed: new Map([['one', 'a']]),
       compared: new Map(),
       pinned: new Map(),
+      displaced: new Map(),
     }).get('one')
   t.is(at(0), 'b')
   t.is(at(-1), 'a')

@@ -28,6 +28,8 @@ export interface Situation {
   readonly placed: ReadonlyMap<string, NodeId>
   /** An operator's manual placements, which override preferences and balancing. */
   readonly pinned: ReadonlyMap<string, NodeId>
+  /** The groups that had to leave a node and have not returned, each with that node (`nextDisplaced`). */
+  readonly displaced: ReadonlyMap<string, NodeId>
 }
 
 /** Balancing moves groups only to a node that has been healthy for this long. */
@@ -80,13 +82,54 @@ export function place(situation: Situation): Map<string, NodeId> {
     if (next !== undefined) result.set(name, next)
   }
 
-  // Move groups from busier nodes to the node with the fewest, unless that node has only just recovered.
-  for (const { name } of balanced) {
-    const from = result.get(name)
-    const to = candidatesFor(situation, name)
-      .filter(({ healthyMs }) => healthyMs >= balanceDelayMs)
-      .toSorted((a, b) => load(a.id) - load(b.id))[0]
-    if (from !== undefined && to !== undefined && load(from) >= load(to.id) + 2) result.set(name, to.id)
-  }
+  // Each move makes the load more even, so this ends.
+  for (let hasMoved = balanced.length > 0; hasMoved;) hasMoved = balance(situation, balanced, result)
   return result
+}
+
+/** Moves groups from busier nodes to the node with the fewest, unless that has only just recovered. True if any moved. */
+function balance(situation: Situation, balanced: readonly DesiredPlacement[], result: Map<string, NodeId>): boolean {
+  const { groups, candidates } = situation
+  const before = new Map(result)
+  const displaced = nextDisplaced(situation, result)
+  const load = (id: NodeId): number => [...result.values()].filter((node) => node === id).length
+  const targetsOf = (name: string): NodeId[] =>
+    candidatesFor(situation, name)
+      .filter(({ id, healthyMs }) => healthyMs >= balanceDelayMs && load(result.get(name) ?? '') >= load(id) + 2)
+      .map(({ id }) => id)
+  for (const { name } of balanced) {
+    const origin = displaced.get(name)
+    if (origin !== undefined && targetsOf(name).includes(origin)) result.set(name, origin)
+  }
+
+  // A displaced group may still be held down. Its place stays free, so that no group that never failed moves instead.
+  const returning = new Map(
+    groups.flatMap((group): [string, NodeId][] => {
+      const origin = candidates.find(({ id }) => id === displaced.get(group.name))?.id
+      const returns = balanced.includes(group) || (group.preempt && group.preferred === origin)
+      return origin !== undefined && returns ? [[group.name, origin]] : []
+    }),
+  )
+  const futureLoad = (id: NodeId): number =>
+    [...result].filter(([name, node]) => (returning.get(name) ?? node) === id).length
+  // Groups whose node is still out go first: they have been moved before.
+  for (const { name } of balanced.toSorted((a, b) => Number(displaced.has(b.name)) - Number(displaced.has(a.name)))) {
+    const [to] = targetsOf(name)
+      .filter((id) => futureLoad(result.get(name)!) >= futureLoad(id) + 2)
+      .toSorted((a, b) => load(a) - load(b))
+    if (to !== undefined) result.set(name, to)
+  }
+  return balanced.some(({ name }) => result.get(name) !== before.get(name))
+}
+
+/** `Situation.displaced` after the groups have moved to `next`. */
+export function nextDisplaced(situation: Situation, next: ReadonlyMap<string, NodeId>): Map<string, NodeId> {
+  const displaced = new Map<string, NodeId>()
+  for (const [name, to] of next) {
+    const from = situation.placed.get(name) ?? to
+    const hadToLeave = from !== to && !candidatesFor(situation, name).some(({ id }) => id === from)
+    const origin = situation.displaced.get(name) ?? (hadToLeave ? from : to)
+    if (origin !== to && !situation.pinned.has(name)) displaced.set(name, origin)
+  }
+  return displaced
 }
