@@ -149,6 +149,7 @@ const gossipReceivers: Record<GossipType, { hear(from: string, data: Uint8Array)
   report: {
     hear: (from, data) => {
       const { alarms, alarmHistory } = reports.receive(from, data) ?? {}
+      settings.sendHolders(replica.state.document, reports.others())
       if (alarmHistory !== undefined) monitoring.alarms.heardHistory(alarmHistory)
       if (alarms !== undefined) monitoring.alarms.heard(from, alarms)
     },
@@ -220,6 +221,7 @@ async function everySecond(): Promise<void> {
   readiness.reportFaults()
   readiness.reportAccepted(own)
   settings.retryInterfaces(replica.state.document)
+  settings.sendHolders(replica.state.document, others)
   const heard = new Set([own, ...others].flatMap(({ heard = [] }) => heard.map((peer) => peer.id)))
   incompleteJoins.look(replica.state.membership.learners, heard, performance.now())
   access.tick()

@@ -139,6 +139,10 @@ class Manager implements VipManager {
     this.#macs.introduce(node, macs)
   }
 
+  setHeldElsewhere(addresses: readonly string[]): void {
+    this.#macs.heldElsewhere = addresses.map((address) => parsedAddress(address).canonical)
+  }
+
   status(): readonly VipStatus[] {
     const { fenceRemainingMs } = this.summary()
     const open = new Set(this.#desired.open)

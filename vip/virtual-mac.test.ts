@@ -1,9 +1,14 @@
 /**
  * VIPs with a virtual MAC address, on real hosts, seen by a client that learns nothing from announcements. Needs root.
  */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import anyTest, { type TestFn } from 'ava'
 import { Hosts, until, vip, whyNoHosts, type Holder } from './testing/hosts.ts'
-import { skipIf } from './testing/prerequisites.ts'
+import { skipIf, whyNoPrograms } from './testing/prerequisites.ts'
 import { demand } from '../testing/demands.ts'
 
 demand('real-timing')
@@ -11,6 +16,8 @@ demand('real-timing')
 const test = anyTest as TestFn<{ hosts: Hosts }>
 const impossible = await whyNoHosts('bridge', 'nft')
 const onHosts = skipIf(test.serial, impossible)
+
+const withKeepalived = skipIf(test.serial, impossible, whyNoPrograms('keepalived'))
 
 const v4 = '10.77.0.100'
 const v6 = 'fd77::100'
@@ -116,3 +123,53 @@ onHosts('a VIP gets a virtual MAC address, and loses it, while it is configured'
   t.is((await hosts.in('a', 'nft', 'list', 'tables')).output.trim(), '')
   t.notRegex((await hosts.in('a', 'bridge', 'fdb', 'show', 'dev', 'eth0')).output, /00:00:5e/)
 })
+
+onHosts("a node's claims from the virtual MAC address are no conflict once it is known to hold the VIP", async (t) => {
+  const { hosts } = t.context
+  const a = await hosts.holder('a', { vips })
+  await held(a, 1)
+  const b = await hosts.holder('b', { vips })
+  const errors = async () => (await b.report()).vips.filter(({ error }) => error !== '').length
+  await until('b takes a for a VRRP router', async () => (await errors()) === 2)
+  b.heldElsewhere([v4, v6])
+  await until('b knows better', async () => (await errors()) === 0)
+  t.false((await b.report()).vips.some(({ obstructed }) => obstructed))
+})
+
+withKeepalived(
+  'bug: a VIP that keepalived has with the same virtual MAC address is claimed only after it stops',
+  async (t) => {
+    const { hosts } = t.context
+    const folder = mkdtempSync(join(tmpdir(), 'haechi-vrrp-'))
+    t.teardown(() => rmSync(folder, { recursive: true }))
+    const [file, pid, vrrpPid] = ['keepalived.conf', 'main.pid', 'vrrp.pid'].map((name) => join(folder, name))
+    const settings = [
+      'interface eth0',
+      'virtual_router_id 77',
+      'priority 255',
+      'use_vmac',
+      'virtual_ipaddress {',
+      v4,
+      '}',
+    ]
+    writeFileSync(file, `vrrp_instance main {\n${settings.join('\n')}\n}\n`)
+    const argv = ['netns', 'exec', hosts.namespace('b'), 'keepalived', '-nPG', '-f', file, '-p', pid, '-r', vrrpPid]
+    const keepalived = spawn('ip', argv, { stdio: 'ignore' })
+    const ended = once(keepalived, 'exit')
+    t.teardown(() => keepalived.kill())
+    await until(
+      'keepalived serves',
+      async () => (await hosts.answers(v4, true)) && (await hosts.neighbour(v4)) === macs[v4],
+    )
+    const holder = await hosts.holder('a', { vips: [vips[0]], members: [await hosts.mac('a')] })
+    holder.renew(1)
+    const decided = await until('it has decided', async () =>
+      (await holder.report()).vips.find(({ state }) => state === 'held' || state === 'failed'),
+    )
+    t.regex(decided.error, new RegExp(`another machine, ${macs[v4]}, has this address`))
+    t.false(await hosts.has('a', v4))
+    keepalived.kill()
+    await ended
+    t.is((await holder.reaches('held')).vips[0].error, '')
+  },
+)

@@ -1,5 +1,6 @@
 /** Translates the configuration into the VIPs and failover settings that the heart works with. */
 import ipaddr from 'ipaddr.js'
+import { parsedAddress } from '../../vip/kernel/parsed-addresses.ts'
 import type { VipSpec } from '../../vip/kernel/types.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { durationMs } from '../config/values/duration.ts'
@@ -9,6 +10,7 @@ import { wantsDynamicQuorum } from '../cluster/failover/dynamic-quorum.ts'
 import { defaultGroup } from '../cluster/failover/placement.ts'
 import { VipHomes } from '../cluster/failover/vip-interfaces.ts'
 import type { ToHeart } from '../base/ipc/link.ts'
+import type { NodeReport } from '../observe/report.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import { isLoopback } from '../config/values/address.ts'
 
@@ -18,6 +20,8 @@ const defaultTiming = process.env.HAECHI_TEST_LONG_LEASE === '1' ? 'wan' : 'bala
 export class FailoverSettings {
   readonly #send: (message: ToHeart) => void
   readonly #homes = new VipHomes()
+  /** The addresses that `sendHolders` sent last. */
+  #heldElsewhere: string | undefined
 
   constructor(send: (message: ToHeart) => void) {
     this.#send = send
@@ -41,6 +45,18 @@ export class FailoverSettings {
   sendDynamicQuorum({ document, level }: ClusterState): void {
     const wanted = wantsDynamicQuorum(document, level)
     if (wanted !== undefined) this.#send({ type: 'dynamic-quorum', wanted })
+  }
+
+  /** Tells the heart which claims from a virtual MAC address are the cluster's. `others`: the other nodes' reports. */
+  sendHolders({ vips }: ConfigurationDocument, others: readonly Pick<NodeReport, 'vips'>[]): void {
+    const virtual = new Set(vips.flatMap(({ address, virtualMac }) => (virtualMac === undefined ? [] : address)))
+    const reported = virtual.size === 0 ? [] : others.flatMap((report) => report.vips)
+    const held = new Set(reported.flatMap(({ state, address }) => (state === 'held' ? address : [])))
+    // Reports have the canonical form.
+    const addresses = [...virtual].filter((address) => held.has(parsedAddress(address).canonical))
+    if (addresses.join() === this.#heldElsewhere) return
+    this.#heldElsewhere = addresses.join()
+    this.#send({ type: 'held-elsewhere', addresses })
   }
 
   /** Sends the VIPs again when an interface has appeared or a subnet has moved to another one. */

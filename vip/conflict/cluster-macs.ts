@@ -11,12 +11,18 @@ export class ClusterMacs {
   own: Buffer = Buffer.alloc(0)
   /** All known addresses as text, virtual ones included. Each change replaces the set. */
   all: ReadonlySet<string> = new Set()
+  /** The virtual ones. A VRRP router with the same number has them too, so they do not identify a node. */
+  virtual: ReadonlySet<string> = new Set()
+
+  /** The VIP addresses for which other nodes use a virtual MAC address now. Each change replaces the list. */
+  heldElsewhere: readonly string[] = []
 
   /** @param host the addresses of this node's interfaces, the most important first */
   setOwn(host: readonly Buffer[], virtual: readonly Buffer[]): void {
     const distinct = [...new Map(host.map((mac) => [macText(mac), mac])).values()]
     this.own = Buffer.concat(distinct.slice(0, maxMacs))
     this.#local = [...distinct, ...virtual]
+    this.virtual = new Set(virtual.map(macText))
     this.#update()
   }
 

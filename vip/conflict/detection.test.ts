@@ -5,6 +5,7 @@ import { ConflictDetector } from './detection.ts'
 const address = '10.77.0.100'
 const member = '02:00:00:77:00:12'
 const stranger = '02:00:00:77:00:31'
+const virtual = '00:00:5e:00:01:4d'
 const none: ReadonlySet<string> = new Set()
 const held: ReadonlySet<string> = new Set([address])
 
@@ -18,7 +19,7 @@ class Wire {
 
   constructor(members: readonly string[] = [member]) {
     this.detector.configure([address], this.nowMs)
-    this.detector.members(new Set(members))
+    this.detector.members(new Set([...members, virtual]), new Set([virtual]))
   }
 
   /** Advances the time in steps of 100 ms, the manager's polling interval. */
@@ -118,4 +119,35 @@ test('the number of recorded conflicting hosts is limited', (t) => {
   for (let i = 0; i < 100_000; i++) wire.detector.heard({ address, mac: `02:00:00:00:00:${i}` }, wire.nowMs)
   wire.pass(1300)
   t.regex(wire.error, /02:00:00:00:00:0,/)
+})
+
+test('bug: an address that a VRRP router has with the same virtual MAC address is not claimed', (t) => {
+  const wire = new Wire()
+  wire.answers = [virtual]
+  for (let passed = 0; passed < 300_000; passed += 100) if (wire.pass(100).may) t.fail(`after ${passed} ms`)
+  t.regex(wire.error, new RegExp(`another machine, ${virtual}`))
+  wire.answers = []
+  t.true(wire.pass(6000).may)
+})
+
+test('a takeover from a node that used the virtual MAC address waits for no probe', (t) => {
+  for (const reportAfterMs of [0, 2000]) {
+    const wire = new Wire()
+    wire.answers = [virtual]
+    wire.pass(reportAfterMs).detector.heldInCluster([address], wire.nowMs)
+    t.true(wire.may)
+    t.true(wire.pass(600_000).may)
+    wire.detector.heldInCluster([], wire.nowMs)
+    t.true(wire.pass(100).may)
+    t.is(wire.error, '')
+    t.false(wire.pass(220_000).may, "a VRRP router's claims do not keep the address the cluster's")
+  }
+})
+
+test('a node that failed before it reported its virtual MAC address delays the takeover by two probe rounds at most', (t) => {
+  const wire = new Wire()
+  wire.answers = [virtual]
+  t.false(wire.pass(800).may)
+  wire.answers = []
+  t.true(wire.pass(1400).may)
 })

@@ -2,7 +2,8 @@
  * Address conflict detection. Before the cluster claims a VIP that none of its nodes has held recently, it probes for
  * the address (RFC 5227 §2.1, RFC 4862 §5.4), and does not claim it if another machine replies. Once the cluster has
  * the address, a move between nodes waits for no probe. A conflicting claim is then reported, and answered with a new
- * announcement (RFC 5227 §2.4). The caller passes in the current time, in milliseconds.
+ * announcement (RFC 5227 §2.4). A virtual MAC address may be a VRRP router's, so a claim from it is the cluster's only
+ * if a node is known to hold the address. The caller passes in the current time, in milliseconds.
  */
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Reason } from '../../messages/reason.ts'
@@ -55,6 +56,9 @@ export interface Verdict {
 export class ConflictDetector {
   readonly #watched = new Map<string, Watched>()
   #members: ReadonlySet<string> = new Set()
+  #virtual: ReadonlySet<string> = new Set()
+  /** The addresses with a virtual MAC address that this or another node holds. */
+  #heldInCluster: readonly string[] = []
   /** When `step` must next be called if there is no other input. */
   dueMs = -Infinity
 
@@ -75,25 +79,42 @@ export class ConflictDetector {
     }
   }
 
-  /** Sets the known MAC addresses of the cluster's nodes. */
-  members(macs: ReadonlySet<string>): void {
+  /** Sets the known MAC addresses of the cluster's nodes, and which of them are virtual. */
+  members(macs: ReadonlySet<string>, virtual: ReadonlySet<string> = new Set()): void {
     this.#members = macs
+    this.#virtual = virtual
     for (const one of this.#watched.values()) {
       for (const [mac, { lastMs }] of one.claimants) {
-        if (!macs.has(mac)) continue
+        if (!macs.has(mac) || virtual.has(mac)) continue
         one.oursMs = Math.max(one.oursMs, lastMs)
         one.claimants.delete(mac)
       }
     }
   }
 
-  heard({ address, mac }: Claim, nowMs: number): void {
+  /** Sets the addresses with a virtual MAC address that a node of the cluster holds. */
+  heldInCluster(addresses: readonly string[], nowMs: number): void {
+    this.#heldInCluster = addresses
+    for (const address of addresses) {
+      const one = this.#watched.get(address)
+      if (one === undefined) continue
+      one.oursMs = nowMs
+      for (const mac of one.claimants.keys()) if (this.#virtual.has(mac)) one.claimants.delete(mac)
+    }
+  }
+
+  /** Returns whether the claim may be that of a machine outside the cluster. */
+  heard({ address, mac }: Claim, nowMs: number): boolean {
     const one = this.#watched.get(address)
-    if (one === undefined) return
+    if (one === undefined) return false
+    const isVirtual = this.#virtual.has(mac)
+    if (isVirtual && this.#isOurs(one, nowMs)) return false
+    const isMember = !isVirtual && this.#members.has(mac)
     const known = one.claimants.get(mac)
-    if (this.#members.has(mac)) one.oursMs = nowMs
+    if (isMember) one.oursMs = nowMs
     else if (known !== undefined) known.lastMs = nowMs
     else if (one.claimants.size < maxClaimants) one.claimants.set(mac, { firstMs: nowMs, lastMs: nowMs })
+    return !isMember
   }
 
   /** Returns the addresses to probe now, and those of `held` (this node's VIPs) to announce again. */
@@ -104,6 +125,7 @@ export class ConflictDetector {
     const probe: string[] = []
     const defend: string[] = []
     this.dueMs = nowMs + idleStepMs
+    this.heldInCluster(this.#heldInCluster, nowMs)
     for (const [address, one] of this.#watched) {
       if (held.has(address)) {
         one.oursMs = nowMs
@@ -153,6 +175,10 @@ export class ConflictDetector {
 
   #roundEveryMs(one: Watched, nowMs: number): number {
     if (one.claimants.size === 0) return Math.max(probeEveryMs, probeMsPerAddress * this.#watched.size)
+    // It may have been a node that failed before its report arrived. The takeover then waits only for the next round.
+    const isUnexplained = ([mac, { firstMs }]: [string, Claimant]): boolean =>
+      this.#virtual.has(mac) && nowMs - firstMs < probeAgainMs
+    if ([...one.claimants].some(isUnexplained)) return roundMs
     return this.#isTaken(one, nowMs) ? probeAgainMs : probeEveryMs
   }
 

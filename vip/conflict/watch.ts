@@ -32,6 +32,7 @@ export class ConflictWatch {
   readonly #reading = new Slices(() => this.#readSome())
   #specs: ReadonlyMap<string, VipSpec> = new Map()
   #held: ReadonlyMap<string, VipSpec> = new Map()
+  #heldElsewhere: readonly string[] = []
   #members: ReadonlySet<string> | undefined
   /** The last reported verdicts, by address. */
   readonly #verdicts = new Map<string, Verdict>()
@@ -66,6 +67,13 @@ export class ConflictWatch {
 
   setHeld(specs: readonly VipSpec[]): void {
     this.#held = new Map(specs.map((spec) => [spec.address, spec]))
+    this.#updateHolders()
+  }
+
+  #updateHolders(): void {
+    const addresses = (this.#heldElsewhere = this.#options.macs.heldElsewhere)
+    const own = [...this.#held.values()].filter(({ virtualMac }) => virtualMac !== undefined)
+    this.#detector.heldInCluster([...addresses, ...own.map(({ address }) => address)], performance.now())
     this.#hasInput = true
   }
 
@@ -87,11 +95,12 @@ export class ConflictWatch {
 
   /** Reads the claims that have arrived. */
   receive(): void {
-    const { all } = this.#options.macs
+    const { all, virtual, heldElsewhere } = this.#options.macs
     if (all !== this.#members) {
-      this.#detector.members((this.#members = all))
+      this.#detector.members((this.#members = all), virtual)
       this.#hasInput = true
     }
+    if (heldElsewhere !== this.#heldElsewhere) this.#updateHolders()
     this.#claimsLeft = Math.max(minClaims, claimsPerVip * this.#specs.size)
     this.#reading.run()
   }
@@ -107,9 +116,9 @@ export class ConflictWatch {
     this.#claimsLeft -= claims.length
     for (const claim of claims) {
       if (!this.#specs.has(claim.address)) continue
-      this.#detector.heard(claim, performance.now())
+      const isForeign = this.#detector.heard(claim, performance.now())
       this.#options.claimed(claim)
-      const isRoutine = this.#members?.has(claim.mac) === true && this.#verdicts.get(claim.address)?.mayClaim === true
+      const isRoutine = !isForeign && this.#verdicts.get(claim.address)?.mayClaim === true
       this.#hasInput ||= !isRoutine
     }
     return claims.length > 0

@@ -117,6 +117,8 @@ export interface VipManager {
   macs(): Uint8Array
   /** Records another node's MAC addresses, so that its claims do not count as address conflicts. */
   introduce(node: string, macs: Uint8Array): void
+  /** Sets the VIP addresses with a virtual MAC address that other nodes hold. Their claims are no address conflicts. */
+  setHeldElsewhere(addresses: readonly string[]): void
   status(): readonly VipStatus[]
   /** Takes constant time, unlike `status`. */
   summary(): VipSummary

@@ -41,6 +41,8 @@ async function obey(command: string, argument: string): Promise<unknown> {
       const [from, data] = argument.split(' ')
       return manager.drainMessage(from!, Buffer.from(data!, 'hex'))
     }
+    case 'held-elsewhere':
+      return manager.setHeldElsewhere(argument.split(' ').filter((address) => address !== ''))
     case 'drain':
       manager.blockNewConnections(400)
       return (await manager.prepareDrain(JSON.parse(argument) as DrainPlan)) ?? {}

@@ -296,6 +296,9 @@ export class Holder {
   async configure(vips: readonly VipSpec[]): Promise<void> {
     await this.#ask(`configure ${JSON.stringify(vips)}`)
   }
+  heldElsewhere(addresses: readonly string[]): void {
+    this.#child.stdin.write(`held-elsewhere ${addresses.join(' ')}\n`)
+  }
   gossip(from: string, data: string): void {
     this.#child.stdin.write(`gossip ${from} ${data}\n`)
   }

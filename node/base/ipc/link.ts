@@ -5,6 +5,7 @@
 import { isIP, type Socket } from 'node:net'
 import { Packr } from 'msgpackr'
 import type { Message } from '../../../messages/message.ts'
+import type { Reason } from '../../../messages/reason.ts'
 import type { Entry, Peer, SnapshotMeta, TimingProfile, NodeId } from '../../../consensus/core/types.ts'
 import type {
   ConsensusStatus,
@@ -78,6 +79,8 @@ export interface HeartStatus {
   readonly behindIndex?: number | undefined
   /** Present once `failover.pair` has been configured. */
   readonly pair?: PairStatus
+  /** With `failover.pair`: why this node would not serve alone if its peer failed now, or empty. */
+  readonly pairForecast?: Reason | undefined
   /** Present once the serve-alone override has been used. */
   readonly serveAlone?: ServeAloneStatus
   /** The members whose storage is stalled or failing, this one included. */
@@ -159,6 +162,8 @@ export type ToHeart =
   | { readonly type: 'accepted'; readonly digest: string; readonly listeners: readonly number[] }
   /** `failover.track`. Sent before the VIPs. */
   | { readonly type: 'track'; readonly addresses: readonly string[] }
+  /** The VIPs with a virtual MAC address that other nodes report as held. Sent when they change. */
+  | { readonly type: 'held-elsewhere'; readonly addresses: readonly string[] }
   /** The machine is about to restart: it serves until then, but hands over what it can and takes nothing back. */
   | { readonly type: 'leaving'; readonly leaving: boolean }
   /** Sent every `aliveEveryMs` to show that the child's event loop is running. */
@@ -223,6 +228,9 @@ const isVip = (value: unknown): boolean =>
   (value.detectDuplicates === undefined || typeof value.detectDuplicates === 'boolean') &&
   (value.virtualMac === undefined || isCount(value.virtualMac))
 
+const hasAddresses = ({ addresses }: Fields): boolean =>
+  Array.isArray(addresses) && addresses.every((one) => isText(one) && isIP(one) !== 0)
+
 const isQuicPort = (value: unknown): boolean => isObject(value) && isText(value.address) && isCount(value.port)
 
 const isGroup = (value: unknown): boolean =>
@@ -247,7 +255,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
   'service-weights': ({ digest, weights }) =>
     isText(digest) && Array.isArray(weights) && weights.every(Number.isFinite),
   accepted: ({ digest, listeners }) => isText(digest) && Array.isArray(listeners) && listeners.every(isCount),
-  track: ({ addresses }) => Array.isArray(addresses) && addresses.every((one) => isText(one) && isIP(one) !== 0),
+  track: hasAddresses,
+  'held-elsewhere': hasAddresses,
   leaving: ({ leaving }) => typeof leaving === 'boolean',
   alive: () => true,
   up: () => true,

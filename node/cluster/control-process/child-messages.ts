@@ -13,7 +13,7 @@ import type { Snapshots } from './snapshots.ts'
 import type { VipControl } from './vip-control.ts'
 
 interface Recipients {
-  readonly node: LocalNode<'consensus'>
+  readonly node: LocalNode<'consensus' | 'vips'>
   readonly channel: Pick<ChildChannel, 'resolve'>
   readonly own: Pick<LocalReadiness, 'liveness' | 'measurement' | 'catchUp'>
   readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
@@ -70,6 +70,8 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'track':
       to.comparer.tracked = message.addresses
       return
+    case 'held-elsewhere':
+      return to.node.vips?.setHeldElsewhere(message.addresses)
     case 'groups':
       return to.control.setGroups(message)
     case 'vips':
