@@ -66,6 +66,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
     comparison: peers.comparison,
     gateways: comparer.gateways?.measurements(),
     cutOff: peers.cutOff,
+    pairForecast: control.survivor?.forecast,
     restartedForWorker: child.restartedForWorker,
     behindIndex: own.catchUp.behindIndex,
   })

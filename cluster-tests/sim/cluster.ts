@@ -5,6 +5,7 @@
  */
 import { encodeMembership, find } from '../../consensus/core/membership.ts'
 import type { Raft } from '../../consensus/core/raft.ts'
+import { atLeastBalanced } from '../../consensus/core/timing.ts'
 import type {
   Entry,
   Membership,
@@ -492,7 +493,7 @@ export class SimulatedCluster {
       !isLed &&
       (silentMs >= pairSilenceMs || (host.standsAlone && host.metMs !== undefined && now - host.metMs < pairReunionMs))
     const before = host.standsAlone
-    host.standsAlone = may && driver.standAlone(host.life!.now() + pairStepMs * 4)
+    host.standsAlone = may && driver.standAlone(host.life!.now() + atLeastBalanced(driver.core.timing).leaseMs)
     if (host.standsAlone && !before) this.note(host.id, 'goes on alone')
     if (before && !host.standsAlone) driver?.letGo()
   }

@@ -26,10 +26,10 @@ export const faultsMessages = defineMessages('faults', {
   restarted: 'the data plane was restarted because a worker had stopped',
 
   // What the probes could not verify.
-  forwardingUnchecked: 'not checked: whether gateway {{address}} forwards the packets of this node',
-  mtuUnchecked: 'not checked: whether full-size packets pass between this node and gateway {{address}}',
-  portsUnchecked: 'not checked: whether the firewall of this node lets clients reach {{ports}}',
-  releaseUnchecked: 'not checked: its release does not probe its routes, firewall and MTU',
+  forwardingUnchecked: 'whether gateway {{address}} forwards the packets of this node',
+  mtuUnchecked: 'whether full-size packets pass between this node and gateway {{address}}',
+  portsUnchecked: 'whether the firewall of this node lets clients reach {{ports}}',
+  releaseUnchecked: 'its routes, firewall and MTU, which its release does not probe',
 
   // What went wrong after a move.
   movedListeners: { one: 'listener {{name}}', other: 'listeners {{name}}' },
@@ -52,4 +52,20 @@ export const faultsMessages = defineMessages('faults', {
   needsAnchor: 'it cannot be elected without the anchor node {{holder}}',
   noStorage: 'it cannot be elected while its storage does not work',
   servesWorse: '{{name}} may serve worse than {{holder}}: {{reason}}',
+  noSuccessor: 'no other node is ready to take the VIPs of {{holder}}',
+
+  // Active-active VIPs.
+  noReturnRoute: 'it has no default route for IPv{{version}}, but another node has one',
+  drained: 'it is drained',
+  noSession: 'no router gets its IPv{{version}} routes; check its BGP sessions',
+  notApplied: 'it has not applied the configuration of the VIP',
+  notAnnounced: 'VIP {{name}} is not announced: {{reason}}',
+  notAnnouncedMore: 'VIP {{name}} and {{more}} more are not announced: {{reason}}',
+  lastAnnouncer: '{{holder}} is the last node that announces VIP {{name}}',
+
+  // Why the survivor of a pair would not serve alone.
+  pairOneNetwork:
+    'the nodes exchange heartbeats on fewer than two networks; connect them by a second network, or add a witness',
+  pairSilentGateway: 'its gateway does not respond; repair it, or set failover.gateway to an address that responds',
+  pairUnchecked: 'whether it would serve alone, which its release does not report',
 })

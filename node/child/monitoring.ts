@@ -5,6 +5,7 @@ import { Alarms } from '../operations/alarms/alarms.ts'
 import { DiskWatch } from '../operations/alarms/disk.ts'
 import type { ClusterOverview, NodeReport } from '../api/contract/types.ts'
 import { AuthorityService } from '../cluster/certificate-authority/service.ts'
+import { failedShare } from '../cluster/failover/advantage.ts'
 import { sealerOf } from '../traffic/certificates/seal.ts'
 import type { History, HistoryRange } from '../observe/history/history.ts'
 import { samplesOf } from '../observe/history/series.ts'
@@ -12,11 +13,13 @@ import { buildOverview, type OverviewInput, Rates, updateViews } from '../observ
 import { ServiceReporter } from '../observe/services.ts'
 import { PoolViews } from '../observe/pool-views.ts'
 import { inSlices } from '../base/slices/slices.ts'
+import type { ServiceList } from '../base/ipc/services.ts'
 import { EventFile } from '../observe/status/event-file.ts'
 import { ChartEvents } from '../observe/status/events.ts'
 import { withState } from '../observe/status/state.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
+import { servicesOf } from './placement/services.ts'
 import { ProbeResults } from './probe-results.ts'
 import type { Reconciler } from './reconciler.ts'
 import { reportValidMs, startupGraceMs } from './reports.ts'
@@ -40,6 +43,8 @@ export class Monitoring {
   readonly #eventFile: EventFile
   readonly #rates = new Rates()
   readonly #views = new PoolViews(this.#rates)
+  /** The services of a document, numbered when the status first needs them. */
+  #services: { readonly document: OverviewInput['document']; readonly list: ServiceList } | undefined
   /** CPU time of the process at the last sample. */
   #cpu = { microseconds: 0, atMs: 0 }
   /** When this node last knew a leader, or was deliberately alone; monotonic. */
@@ -111,9 +116,15 @@ export class Monitoring {
   }
 
   #build(input: OverviewInput, ranked?: readonly NodeReport[]): ClusterOverview {
-    const overview = withState(buildOverview(input, this.#views, ranked), input.document, input.heart)
+    const services = { list: () => this.#servicesOf(input.document), failedShare }
+    const overview = withState(buildOverview(input, this.#views, ranked), input.document, input.heart, services)
     this.state = overview.state
     return { ...overview, events: this.#events.live(overview.atEpochMs) }
+  }
+
+  #servicesOf(document: OverviewInput['document']): ServiceList {
+    if (this.#services?.document !== document) this.#services = { document, list: servicesOf(document).list }
+    return this.#services.list
   }
 
   #overviewInput(history: boolean): OverviewInput {

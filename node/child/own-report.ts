@@ -155,6 +155,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
       }))
       .concat(activeActive.vips),
     ...(activeActive.bgp === undefined ? {} : { bgp: activeActive.bgp }),
+    ...(heart?.pairForecast === undefined ? {} : { asSurvivor: coded('obstacle', heart.pairForecast) }),
     listeners,
     circuits: proxy.circuits(),
     concurrencyLimits: proxy.concurrencyLimits(),

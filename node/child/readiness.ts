@@ -13,7 +13,7 @@ import { UnsteadyPools } from '../traffic/health/unsteady.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
 import { AcceptingListeners } from './placement/accepting.ts'
-import { listenerFaults, poolFaults } from './placement/faults.ts'
+import { defaultRouteFaults, listenerFaults, poolFaults } from './placement/faults.ts'
 import { HandOvers } from './placement/hand-overs.ts'
 import { MoveCheck } from './placement/moves.ts'
 import { servicesOf, type Services } from './placement/services.ts'
@@ -93,15 +93,17 @@ export class Readiness {
 
   /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
   reportFaults(): void {
-    const { heart, replica, plane } = this.#options
+    const { heart, replica, plane, reports } = this.#options
     const document = effectiveDocument(replica.state.document)
     const before = this.#services
     const services = (this.#services = before?.document === document ? before : { ...servicesOf(document), document })
     const isNewList = services !== before && !same(services.list, before?.list)
+    const routedElsewhere = reports.others().map(({ bgp }) => bgp?.defaultRoutes)
     const faults = [
       ...listenerFaults(document, services, this.#failedListeners()),
       ...poolFaults(document, services, this.#reach.lost),
       ...this.#moves.faults(services),
+      ...defaultRouteFaults(document, services, plane.activeActive.defaultRoutes, routedElsewhere),
     ]
     const absence = plane.proxy.absence()
     if (absence !== undefined) faults.push({ kind: 'workers', reason: absence })

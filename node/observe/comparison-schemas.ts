@@ -22,10 +22,24 @@ const Breakage = Type.Object({
 })
 export type Breakage = Shape<typeof Breakage>
 
+const Standby = Type.Object({
+  id: Type.String(),
+  wouldBreak: List(Breakage),
+  notChecked: Type.Optional(
+    Type.Array(Type.Object(text), {
+      description: 'What could not be tested on this node. It is no fault, and causes no warning. Absent: nothing.',
+    }),
+  ),
+})
+
+/** Why a node is no full announcer of an active-active VIP. */
+export const AnnouncerProblem = Type.Object({ node: Type.String(), ...text })
+export type AnnouncerProblem = Shape<typeof AnnouncerProblem>
+
 export const Takeover = Type.Object({
   group: Type.String({ description: '`default` for the VIPs without a group.' }),
   holder: Type.String({ description: 'Empty if there is none.' }),
-  standbys: Type.Array(Type.Object({ id: Type.String(), wouldBreak: List(Breakage) }), {
+  standbys: Type.Array(Standby, {
     description: 'The other ready nodes, the best first. Empty: the VIPs would not be served.',
   }),
 })

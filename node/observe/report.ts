@@ -53,6 +53,11 @@ export const BgpReport = Type.Object({
   takesStrayAt: List(Type.String()),
   /** Names of the announced VIPs. */
   announced: List(Type.String()),
+  defaultRoutes: Type.Optional(
+    Type.Array(Type.Integer(), {
+      description: 'The IP versions, 4 and 6, for which the node has a default route. Absent: not known.',
+    }),
+  ),
   routers: List(
     Type.Object({
       name: Type.String(),
@@ -151,6 +156,15 @@ export const NodeReport = Type.Object({
   ),
   /** Absent without `bgp` in the configuration, and from older versions. */
   bgp: Type.Optional(BgpReport),
+  asSurvivor: Type.Optional(
+    Type.Object(
+      { obstacle: Type.String(), obstacleCoded: CodedMessage },
+      {
+        description:
+          'With `failover.pair`: why this node would not serve alone if its peer failed now, or empty. Absent: not checked.',
+      },
+    ),
+  ),
   /** Time since each peer was last heard. Followers rarely hear each other or the witness. */
   heard: Type.Optional(List(Type.Object({ id: Type.String(), agoMs: Type.Number() }))),
   /** The heartbeat paths of each interface on which a peer has been silent for some seconds. */

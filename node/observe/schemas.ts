@@ -1,6 +1,6 @@
 /** Schemas of the cluster overview, the history and log lines. */
 import { Type } from 'typebox'
-import { FaultView, Takeover } from './comparison-schemas.ts'
+import { AnnouncerProblem, FaultView, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 
 import { latencyFields, NodeReport } from './report.ts'
@@ -67,6 +67,12 @@ export const VipView = Type.Object({
   holder: Type.String(),
   /** active-active: all nodes to which the routers have a route. */
   holders: Type.Optional(List(Type.String())),
+  announcerProblems: Type.Optional(
+    Type.Array(AnnouncerProblem, {
+      description:
+        'active-active: the running nodes that do not announce the VIP, or lack something that another node has. Absent: none.',
+    }),
+  ),
   draining: Type.Optional(
     List(
       Type.Object({
@@ -317,6 +323,8 @@ export const OverviewState = Type.Object(
         'no-witness',
         'node-fault',
         'network-down',
+        'not-announcing',
+        'pair-blocked',
       ]),
     }),
   },

@@ -121,11 +121,12 @@ function peer(neighbor: BirdNeighbor, index: number): string {
   return `neighbor ${address(neighbor.address)}${linkLocal(neighbor) ? `%'${device(neighbor.interface)}'` : ''} as ${as};`
 }
 
-function linkLocal(neighbor: BirdNeighbor): boolean {
+function linkLocal(neighbor: { readonly address?: string | undefined }): boolean {
   return neighbor.address === undefined || ipaddr.parse(neighbor.address).range() === 'linkLocal'
 }
 
-function channels(neighbor: BirdNeighbor): readonly (4 | 6)[] {
+/** The address families whose routes a router gets. */
+export function channels(neighbor: { readonly address?: string | undefined }): readonly (4 | 6)[] {
   if (linkLocal(neighbor)) return [4, 6]
   return neighbor.address!.includes(':') ? [6] : [4]
 }

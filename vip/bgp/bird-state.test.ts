@@ -57,13 +57,14 @@ test('numbered and unnumbered sessions are parsed with their routes, BFD state a
       bfd,
     ),
     [
-      { name: 'tor1', address: '10.0.0.254', state: 'established', bfd: 'up', routes: 1, error: '' },
+      { name: 'tor1', address: '10.0.0.254', state: 'established', bfd: 'up', routes: 1, families: [4], error: '' },
       {
         name: 'leaf',
         address: 'fe80::c44b:8ff:fe62:a5be%eth0',
         state: 'established',
         bfd: 'down',
         routes: 3,
+        families: [4, 6],
         error: '',
       },
       {
@@ -72,10 +73,16 @@ test('numbered and unnumbered sessions are parsed with their routes, BFD state a
         state: 'connect',
         bfd: 'none',
         routes: 0,
+        families: [],
         error: 'Socket: Connection refused',
       },
-      { name: 'new', address: '10.0.0.9', state: 'down', bfd: 'none', routes: 0, error: '' },
+      { name: 'new', address: '10.0.0.9', state: 'down', bfd: 'none', routes: 0, families: [], error: '' },
     ],
   )
   t.is(routerStates([neighbor('a', '10.0.0.1')], '', '')[0]?.state, 'down')
+})
+
+test('a session that exports only IPv4 routes does not count for IPv6', (t) => {
+  const neighbors = [neighbor('tor1', '10.0.0.254'), neighbor('leaf')]
+  t.deepEqual(routerStates(neighbors, shown.replace('2 exported', '0 exported'), '')[1].families, [4])
 })

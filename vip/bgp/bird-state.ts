@@ -11,6 +11,8 @@ export interface RouterState {
   readonly bfd: 'up' | 'down' | 'none'
   /** The number of VIP routes exported to this router. */
   readonly routes: number
+  /** The address families of those routes. */
+  readonly families: readonly (4 | 6)[]
   /** Why the session is not up, or empty. */
   readonly error: string
 }
@@ -25,21 +27,25 @@ interface Protocol {
   readonly state: string
   readonly fields: ReadonlyMap<string, string>
   readonly routes: number
+  readonly families: readonly (4 | 6)[]
 }
 
 /** Parses `show protocols all`. */
 function protocols(text: string): Protocol[] {
-  const found: { name: string; state: string; fields: Map<string, string>; routes: number }[] = []
+  const found: { name: string; state: string; fields: Map<string, string>; routes: number; families: (4 | 6)[] }[] = []
+  let channel: 4 | 6 = 4
   for (const line of replyLines(text)) {
     const head = /^(router_\d+(?:_\d+)?)\s+BGP\s+\S+\s+\S+/.exec(line)
     const current = found.at(-1)
-    if (head !== null) found.push({ name: head[1]!, state: '', fields: new Map(), routes: 0 })
+    if (head !== null) found.push({ name: head[1]!, state: '', fields: new Map(), routes: 0, families: [] })
     else if (/^\S+\s+[A-Z]\S*\s+\S+\s+(up|down|start|stop|flush)\s/.test(line))
-      found.push({ name: '', state: '', fields: new Map(), routes: 0 })
+      found.push({ name: '', state: '', fields: new Map(), routes: 0, families: [] })
+    else if (/^\s*Channel ipv[46]/.test(line)) channel = line.includes('ipv6') ? 6 : 4
     else if (current !== undefined) {
       const field = /^\s*([A-Z][A-Za-z ]*?):\s+(.*?)\s*$/.exec(line)
       if (field === null) continue
       const exported = field[1] === 'Routes' ? /(\d+) exported/.exec(field[2]!) : null
+      if (Number(exported?.[1]) > 0) current.families.push(channel)
       if (exported !== null) current.routes += Number(exported[1])
       else if (field[1] === 'BGP state') current.state = field[2]!.toLowerCase()
       else if (!current.fields.has(field[1]!)) current.fields.set(field[1]!, field[2]!)
@@ -79,6 +85,7 @@ export function routerStates(neighbors: readonly BirdNeighbor[], shown: string, 
       state: state === '' ? 'down' : state,
       bfd: up === undefined ? 'none' : up ? 'up' : 'down',
       routes: state === 'established' ? protocol!.routes : 0,
+      families: state === 'established' ? protocol!.families : [],
       error: state === 'established' ? '' : (protocol?.fields.get('Last error') ?? ''),
     }
   })

@@ -96,6 +96,13 @@ function hostMacs(): Buffer[] {
   return links.filter(({ announces }) => announces).map(({ mac }) => mac)
 }
 
+/** The addresses of which one must respond: `gateway` on each VIP interface, or else their default gateways. */
+export function pairGateways(vips: readonly VipSpec[], gateway: string): ReturnType<typeof defaultGateways> {
+  const devices = [...new Set(vips.map((vip) => vip.interface))]
+  if (gateway !== '' || devices.length === 0) return devices.map((device) => ({ interface: device, address: gateway }))
+  return defaultGateways(readFileSync('/proc/net/route', 'utf8')).filter((route) => devices.includes(route.interface))
+}
+
 export class PairProbes {
   readonly #sender = new PacketSocket()
   readonly #listeners: readonly FilteredSocket[]
@@ -117,18 +124,17 @@ export class PairProbes {
       index: interfaceIndex(name),
       mac: Buffer.from(readFileSync(`/sys/class/net/${name}/address`, 'utf8').trim().replaceAll(':', ''), 'hex'),
     }))
-    const routes = gateway === '' ? defaultGateways(readFileSync('/proc/net/route', 'utf8')) : []
     const probeFor = (address: string, { index, mac }: (typeof interfaces)[number]): Probe => ({
       index,
       frame: isV6(address) ? neighbourProbe(address, mac) : Buffer.concat([arpProbe(address, mac), mark]),
     })
-    const gateways = interfaces.flatMap((one) => {
-      const own =
-        gateway === ''
-          ? routes.filter((route) => route.interface === one.name).map(({ address }) => address)
-          : [gateway]
-      return own.map((address) => ({ address, probe: probeFor(address, one) }))
-    })
+    const gateways = pairGateways(vips, gateway).map(({ address, interface: device }) => ({
+      address,
+      probe: probeFor(
+        address,
+        interfaces.find(({ name }) => name === device)!,
+      ),
+    }))
     const addresses = vips.map(({ address }) => address)
     // A single VIP breaks the tie. With VIPs on several networks, each node could otherwise yield to the other.
     const first = addresses.find((address) => !isV6(address)) ?? addresses[0]!

@@ -42,6 +42,8 @@ function parseRoute(body: Buffer): Route[] {
 export class RouteDump {
   readonly #netlink: Netlink = new Netlink(NETLINK_ROUTE)
   readonly #routes = new Map<string, Route>()
+  /** The address families of the default routes that have been read. */
+  readonly defaultFamilies = new Set<4 | 6>()
 
   /** @throws SyscallError */
   constructor() {
@@ -58,6 +60,7 @@ export class RouteDump {
     if (messages === undefined) return [...this.#routes.values()]
     for (const { type, body } of messages) {
       if (type !== RTM.NEWROUTE || body[7] !== RTN_UNICAST || (body[0] !== AF.INET && body[0] !== AF.INET6)) continue
+      if (body[1] === 0) this.defaultFamilies.add(body[0] === AF.INET ? 4 : 6)
       for (const route of parseRoute(body)) {
         const key = `${route.index} ${route.isV6} ${route.gateway || `${route.network}/${route.prefixLength}`}`
         if (route.prefixLength < (this.#routes.get(key)?.prefixLength ?? Infinity)) this.#routes.set(key, route)

@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { openUrl } from '../../node/traffic/certificates/passwords.ts'
 import { sealerOf } from '../../node/traffic/certificates/seal.ts'
+import { faultsMessages } from '../../messages/en/faults.ts'
 import { comparisonOf, lostGateway } from '../../node/observe/status/testing/comparison.ts'
 import { opened, openOverview, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { useShopCertificate } from '../fixture/certificates.ts'
@@ -460,14 +461,17 @@ withBrowser('a drain is shown beside the holder until it ends', async (t) => {
   })
 })
 
-for (const [language, cause] of [
-  ['en', /gateway 192.0.2.1/],
-  ['ko', /게이트웨이 192.0.2.1/],
+for (const [language, cause, notChecked] of [
+  ['en', /gateway 192.0.2.1/, /^Not checked: whether/],
+  ['ko', /게이트웨이 192.0.2.1/, /^확인되지 않음: 단독/],
 ] as const) {
   withBrowser(`a standby's fault is shown on the Nodes page and before a hand-over (${language})`, async (t) => {
     await opened({ language }, async ({ page, fixture, errors }) => {
-      fixture.comparison = comparisonOf('haechi-1', { 'haechi-1': [], 'haechi-2': [lostGateway] })
+      const comparison = comparisonOf('haechi-1', { 'haechi-1': [], 'haechi-2': [lostGateway] })
+      const unchecked = [faultsMessages.pairUnchecked()]
+      fixture.comparison = { ...comparison, nodes: comparison.nodes.map((node) => ({ ...node, unchecked })) }
       await page.goto('/nodes')
+      await page.getByTestId('takeovers').getByText(notChecked).waitFor()
       await page.getByTestId('takeovers').getByText(cause).waitFor()
       await screenshot(page, `takeovers-${language}`)
       await page.goto('/')

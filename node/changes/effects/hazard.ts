@@ -8,6 +8,7 @@ export interface Hazard {
     | 'host-without-certificate'
     | 'pool-down'
     | 'vip-without-interface'
+    | 'vip-withdrawn'
   readonly object: string
   /** A JSON pointer into the draft. */
   readonly field: string

@@ -45,3 +45,23 @@ export function listenerFaults(
   const reason = nodeMessages.listenerProblem({ name, reason: errors.get(name)! })
   return [{ kind: 'listener', reason, scopes, services: servicesWhere(list, (listener) => errors.has(listener.name)) }]
 }
+
+/**
+ * A node without a default route still announces its active-active VIPs, but cannot respond to remote clients. If no
+ * node has one, the site does not need one. `own`, `others`: the IP versions of each node's default routes, if known.
+ */
+export function defaultRouteFaults(
+  { vips }: ConfigurationDocument,
+  { list }: Services,
+  own: readonly number[] | undefined,
+  others: readonly (readonly number[] | undefined)[],
+): Fault[] {
+  return [4, 6].flatMap((version): Fault[] => {
+    if (own?.includes(version) !== false || !others.some((other) => other?.includes(version))) return []
+    const affected = vips.filter((vip) => vip.mode === 'active-active' && vip.address.includes(':') === (version === 6))
+    if (affected.length === 0) return []
+    const scopes = Object.fromEntries(affected.map((vip) => [scopeOf(vip), 1]))
+    const services = servicesWhere(list, ({ scope }) => Object.hasOwn(scopes, scope))
+    return [{ kind: 'gateway', reason: faultsMessages.noReturnRoute({ version }), scopes, services }]
+  })
+}

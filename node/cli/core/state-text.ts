@@ -26,6 +26,8 @@ const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'holder-fault': 'holder %',
   'node-fault': '%',
   'network-down': '%',
+  'not-announcing': '%',
+  'pair-blocked': '% would not serve alone',
   'single-node': 'the cluster has only one node',
   'no-witness': 'two nodes need a witness to fail over',
   'no-quorum': 'no quorum',

@@ -3,7 +3,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import test from 'ava'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { textOf } from '../../../messages/message.ts'
-import { birdPlan, closedHere, outrankedHere, strangersIn } from './active-active.ts'
+import { announcedState, birdPlan, closedHere, noWorse, outrankedHere, strangersIn } from './active-active.ts'
 import type { NodeReport } from '../../api/contract/types.ts'
 import { Sealer } from '../../traffic/certificates/seal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
@@ -154,4 +154,27 @@ test('bug: an unknown node name in `bgp` is reported', (t) => {
   t.deepEqual(strangersIn(document, members), ['noed1', 'w', 'nod2'])
   const { bgp: _, ...without } = document
   t.deepEqual(strangersIn(without, members), [])
+})
+
+test('bug: an IPv6 VIP is not held while only IPv4 sessions are up', (t) => {
+  const statesWith = (...families) => {
+    const status = { state: 'running', error: '', routers: families.map((list) => ({ families: list })) }
+    return ['192.0.2.10', '2001:db8::10'].map((address) => announcedState(address, status))
+  }
+  t.deepEqual(statesWith([4], []), ['held', 'acquiring'])
+  t.deepEqual(statesWith([], [6]), ['acquiring', 'held'])
+  t.deepEqual(statesWith([4, 6]), ['held', 'held'])
+})
+
+test('bug: a closed port does not leave a VIP to a node that the comparison finds worse', (t) => {
+  const document = { listeners: [{ name: 'test', vip: 'a' }] }
+  const others = [{ id: 'node2', vips: [{ name: 'a', state: 'held' }], listeners: [] }]
+  const reasonWith = (withdrawals) =>
+    closedHere(
+      document,
+      'a',
+      noWorse('node1', 'a', { listeners: [{ name: 'test', error: 'in use' }], others, withdrawals }),
+    )
+  t.not(reasonWith({}), '')
+  t.is(reasonWith({ '@a': [{ id: 'node2', better: ['node1'], reason: 'no pool' }] }), '')
 })

@@ -13,7 +13,8 @@ import type { Reason } from '../../../messages/reason.ts'
 import { interfaceFor } from '../../../vip/kernel/addresses.ts'
 import { AnycastAddresses } from '../../../vip/bgp/anycast.ts'
 import type { BirdPlan } from '../../../vip/bgp/bird-config.ts'
-import { Bird } from '../../../vip/bgp/bird.ts'
+import { Bird, type BirdStatus } from '../../../vip/bgp/bird.ts'
+import { DefaultRoutes } from '../../../vip/bgp/default-routes.ts'
 import { StrayPackets } from '../../../vip/bgp/stray.ts'
 import { nextInRing, type NextNode } from '../../../vip/bgp/stray-packets.ts'
 import type { LeaseMap } from '../../../vip/fence/lease-map.ts'
@@ -24,7 +25,7 @@ import { openPassword } from '../../traffic/certificates/passwords.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
-import { activeActiveScope, type Comparison } from '../../base/ipc/measurements.ts'
+import { activeActiveScope, type Comparison, type Withdrawal } from '../../base/ipc/measurements.ts'
 import type { ListenerCounters } from '../../observe/counters.ts'
 import type { Log } from '../../observe/log.ts'
 
@@ -60,6 +61,7 @@ export class ActiveActive {
   readonly #options: ActiveActiveOptions
   readonly #addresses: AnycastAddresses
   readonly #bird: Bird
+  readonly #defaultRoutes = new DefaultRoutes()
   #document: ConfigurationDocument | undefined
   /** Names of the VIPs that are advertised to the routers. */
   #announced: readonly string[] = []
@@ -101,6 +103,11 @@ export class ActiveActive {
     return vipsOf(this.#document).length > 0
   }
 
+  /** The address families in which this node has a default route; undefined if that is not known. */
+  get defaultRoutes(): readonly (4 | 6)[] | undefined {
+    return this.wanted ? this.#defaultRoutes.families : undefined
+  }
+
   /** Withdraws the VIPs that `next` no longer has as active-active, before the control process reuses the addresses. */
   async release(next: ConfigurationDocument): Promise<void> {
     if (this.#document === undefined) return
@@ -127,6 +134,7 @@ export class ActiveActive {
   async judge(fitness: Fitness, always = false): Promise<void> {
     if (this.#document === undefined || this.#stopping) return
     this.#keepAddresses()
+    if (this.wanted) this.#defaultRoutes.update()
     const peersBefore = JSON.stringify(this.#peers)
     this.#peers = peersOf(fitness.others)
     await this.#updateStrayRing()
@@ -141,7 +149,7 @@ export class ActiveActive {
           ? 'drained'
           : fitness.unfit ||
             this.#addressErrors.get(vip.address) ||
-            closedHere(this.#document!, vip.name, failing) ||
+            closedHere(this.#document!, vip.name, noWorse(this.#options.nodeId, vip.name, failing)) ||
             outrankedHere(this.#options.nodeId, vip.name, fitness)
         return why === '' ? [] : [[vip.name, why]]
       }),
@@ -195,20 +203,10 @@ export class ActiveActive {
     const status = this.#bird.status()
     const { state, routers } = status
     const error = messageAt(status, 'error')
-    const established = routers.some((router) => router.state === 'established' && router.routes > 0)
     const announced = new Set(this.#announced)
     const vips = vipsOf(this.#document).map((vip): VipReport => {
       const wrong = this.#addressErrors.get(vip.address) ?? ''
-      const now =
-        wrong !== ''
-          ? 'failed'
-          : !announced.has(vip.name)
-            ? 'released'
-            : established
-              ? 'held'
-              : error !== '' || state === 'off'
-                ? 'failed'
-                : 'acquiring'
+      const now = wrong !== '' ? 'failed' : announced.has(vip.name) ? announcedState(vip.address, status) : 'released'
       const known = this.#states.get(vip.name)
       const since = known?.state === now ? known : { state: now, sinceEpochMs: Date.now() }
       this.#states.set(vip.name, since)
@@ -229,6 +227,7 @@ export class ActiveActive {
       ...this.#problems,
       ...down.map((router) => nodeMessages.bgpSessionDown({ name: router.name, reason: router.error || router.state })),
     ]
+    const { defaultRoutes } = this
     const bgp =
       this.#document?.bgp === undefined
         ? undefined
@@ -241,7 +240,8 @@ export class ActiveActive {
                 ? ownAddresses(this.#options.address, this.#document)
                 : [],
             announced: this.#announced,
-            routers,
+            ...(defaultRoutes && { defaultRoutes }),
+            routers: routers.map(({ families: _families, ...router }) => router),
           }
     return { vips, bgp, problems: problems.filter((text) => text !== '') }
   }
@@ -284,6 +284,12 @@ export class ActiveActive {
 
 function vipsOf(document: ConfigurationDocument | undefined): readonly Vip[] {
   return document?.vips.filter(({ mode }) => mode === 'active-active') ?? []
+}
+
+/** The state of a VIP that BIRD is told to announce. It is held only while a router gets routes of its address family. */
+export function announcedState(address: string, { state, error, routers }: BirdStatus): VipState {
+  if (routers.some(({ families }) => families.includes(address.includes(':') ? 6 : 4))) return 'held'
+  return error !== '' || state === 'off' ? 'failed' : 'acquiring'
 }
 
 interface Peer extends NextNode {
@@ -332,13 +338,23 @@ export function closedHere(
   return better === undefined ? '' : nodeMessages.listenerClosedHere({ name: own.name, node: better.id })
 }
 
+function withdrawalsOf(vip: string, withdrawals: Fitness['withdrawals']): readonly Withdrawal[] {
+  return withdrawals[activeActiveScope + vip] ?? withdrawals[activeActiveScope] ?? []
+}
+
+/** Leaves out the nodes that serve the VIP worse than this one, so that a closed port sends no clients to them. */
+export function noWorse(self: string, vip: string, fitness: Fitness): Fitness {
+  const worse = withdrawalsOf(vip, fitness.withdrawals).filter(({ better }) => better.includes(self))
+  return { ...fitness, others: fitness.others.filter((report) => !worse.some(({ id }) => id === report.id)) }
+}
+
 /** A reason to withdraw the VIP if a node that announces it serves it better. */
 export function outrankedHere(
   self: string,
   vip: string,
   { withdrawals, others }: Pick<Fitness, 'withdrawals' | 'others'>,
 ): Reason {
-  const own = (withdrawals[activeActiveScope + vip] ?? withdrawals[activeActiveScope])?.find(({ id }) => id === self)
+  const own = withdrawalsOf(vip, withdrawals).find(({ id }) => id === self)
   if (own === undefined) return ''
   const announces = ({ vips }: NodeReport): boolean => vips.some(({ name, state }) => name === vip && state === 'held')
   return others.some((report) => own.better.includes(report.id) && announces(report)) ? own.reason : ''

@@ -1,13 +1,17 @@
 /** When the surviving node of a pair serves alone, and when it releases the VIPs. */
 import test from 'ava'
 import type { ConsensusStatus } from '../../../consensus/contract/consensus.ts'
+import { longestPromiseMs, timings } from '../../../consensus/core/timing.ts'
+import { textOf } from '../../../messages/message.ts'
 import type { PairState } from '../../base/ipc/link.ts'
 import { Pair, seen, type PairView } from './pair.ts'
+import { forecastOf } from './survivor.ts'
 
 const well: PairView = {
   wanted: true,
   led: true,
   answering: ['eth0', 'eth1'],
+  leaseMs: 200,
   gatewayMs: -Infinity,
   claimedMs: -Infinity,
   contestedMs: -Infinity,
@@ -157,11 +161,12 @@ test('the pair, its leader and its networks are derived from the consensus statu
       id: 'a',
       leader: 'a',
       leaseRemainingMs: 100,
+      timing: timings.balanced,
       membership: { voters: [a, b], learners: [] },
       peers: [{ peer: b, voter: true, paths: [path('eth0'), path('eth0.20'), path('eth1', false)] }],
       ...change,
     } as unknown as ConsensusStatus)
-  t.deepEqual(status({}), { wanted: true, led: true, answering: ['eth0'] })
+  t.deepEqual(status({}), { wanted: true, led: true, answering: ['eth0'], leaseMs: 200 })
   t.false(status({ membership: { voters: [a, b], learners: [peer('w', 'witness')] } }).wanted)
   t.false(status({ membership: { voters: [a, b, peer('w', 'witness')], learners: [] } }).wanted)
   t.false(status({ membership: { voters: [a, peer('w', 'witness')], learners: [] } }).wanted)
@@ -169,4 +174,43 @@ test('the pair, its leader and its networks are derived from the consensus statu
   t.false(status({ leaseRemainingMs: 0 }).led)
   t.true(status({ leader: 'b', leaseRemainingMs: 0 }).led)
   t.false(status({ leader: '' }).led)
+})
+
+const leaseOf = (timing) => seen({ leader: '', membership: { voters: [], learners: [] }, peers: [], timing }).leaseMs
+
+test("bug: the survivor's lease is that of the timing profile, and ends before a restarted node may vote", (t) => {
+  t.deepEqual([timings.fast, timings.balanced, timings.wan].map(leaseOf), [200, 200, 500])
+  for (const timing of Object.values(timings)) t.true(leaseOf(timing) < longestPromiseMs)
+})
+
+test('the survivor keeps serving after a pause within its lease, and probes again after a longer one', (t) => {
+  const afterPause = (ms: number, leaseMs: number): PairState => {
+    const one = alone()
+    one.pass(50, { leaseMs: 500 })
+    one.now += ms - 50
+    return one.pass(50, { leaseMs })
+  }
+  t.is(afterPause(450, 500), 'alone')
+  t.is(afterPause(500, 500), 'asking')
+  t.is(afterPause(500, 5000), 'asking', 'the lease that it had counts')
+})
+
+test('bug: the forecast names an obstacle exactly if the node then refuses to serve alone', (t) => {
+  for (const [networks, lostForMs, gateway, expected] of [
+    [['eth0', 'eth1'], 0, 'responds', /^$/],
+    [['eth0', 'eth1'], 50_000, 'responds', /^$/],
+    [['eth0', 'eth1'], 70_000, 'responds', /second network/],
+    [['eth0'], 0, 'responds', /second network/],
+    [['eth0'], 0, 'none', /second network/],
+    [['eth0', 'eth1'], 0, 'silent', /gateway does not respond; repair it/],
+    [['eth0', 'eth1'], 0, 'none', /no default gateway: set failover.gateway/],
+  ] as const) {
+    const one = new Survivor()
+    one.gateway = gateway === 'responds'
+    one.pass(1000, { answering: networks })
+    one.pass(lostForMs, { answering: ['eth0'] })
+    const forecast = textOf(forecastOf(one.pair, { hasGateway: gateway !== 'none', responds: one.gateway }, one.now))
+    t.regex(forecast, expected)
+    t.is(one.pass(2000, dead) === 'alone', forecast === '')
+  }
 })

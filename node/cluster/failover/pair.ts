@@ -4,10 +4,11 @@
  * responds, and that no other machine claims the VIPs. Times are milliseconds on one monotonic clock.
  */
 import { nodeMessages } from '../../../messages/en/node.ts'
-import { coded } from '../../../messages/message.ts'
+import { coded, messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { ConsensusStatus } from '../../../consensus/contract/consensus.ts'
 import { isPair } from '../../../consensus/core/membership.ts'
+import { atLeastBalanced } from '../../../consensus/core/timing.ts'
 import type { PairState, PairStatus } from '../../base/ipc/link.ts'
 
 /** The peer counts as dead only if this many networks fall silent within `togetherMs`. Older faults prove nothing. */
@@ -21,8 +22,6 @@ const gatewayMs = 1000
 const rejoinMs = 1500
 /** The interval between calls of `Pair.step`. */
 export const stepMs = 50
-/** The length of the VIP lease for serving without a majority. It spans several renewals (`stepMs`). */
-export const aloneForMs = 200
 
 export interface PairView {
   /** Whether `failover.pair` allows serving alone, and the cluster has exactly two voters and no witness. */
@@ -31,6 +30,8 @@ export interface PairView {
   readonly led: boolean
   /** The networks over which the peer currently responds. */
   readonly answering: readonly string[]
+  /** The length of the lease that this step requests if it decides to serve alone. */
+  readonly leaseMs: number
   /** When the gateway last replied, another host claimed a VIP, and the peer probed with priority. -Infinity: never. */
   readonly gatewayMs: number
   readonly claimedMs: number
@@ -40,7 +41,8 @@ export interface PairView {
 export class Pair {
   #state: PairState = 'together'
   #probingSinceMs = 0
-  #steppedMs = -Infinity
+  /** When the lease of the last step ends. */
+  #leaseEndMs = -Infinity
   /** When the peer last responded on each network. Kept here, because a path disappears when its link goes down. */
   readonly #answeredMs = new Map<string, number>()
   /** When the peer returned while this node was serving alone; undefined if it has not. */
@@ -49,11 +51,22 @@ export class Pair {
   /** Decides whether this node probes, serves alone, or works with its peer. Call it every `stepMs`. */
   step(view: PairView, nowMs: number): PairStatus {
     // This process was paused for longer than its lease, so the peer may have taken over. Probe again.
-    if (this.#state === 'alone' && nowMs - this.#steppedMs >= aloneForMs) this.#enter('asking', nowMs)
-    this.#steppedMs = nowMs
+    if (this.#state === 'alone' && nowMs >= this.#leaseEndMs) this.#enter('asking', nowMs)
+    this.#leaseEndMs = nowMs + view.leaseMs
     for (const name of view.answering) this.#answeredMs.set(name, nowMs)
     const obstacle = this.#advance(view, nowMs)
     return { state: this.#state, ...coded('obstacle', obstacle) }
+  }
+
+  /** Why this node would not serve alone if its peer failed now, or empty. It runs `step` on a copy to find out. */
+  obstacleIfPeerFailed(gatewayResponds: boolean, nowMs: number): Reason {
+    const copy = new Pair()
+    for (const [name, atMs] of this.#answeredMs) copy.#answeredMs.set(name, atMs)
+    const gatewayMs = gatewayResponds ? nowMs : -Infinity
+    const unclaimed = { claimedMs: -Infinity, contestedMs: -Infinity }
+    const view = { wanted: true, led: false, answering: [], leaseMs: Infinity, gatewayMs, ...unclaimed }
+    copy.step(view, nowMs)
+    return messageAt(copy.step(view, nowMs + probeMs + stepMs), 'obstacle')
   }
 
   /** Returns to probing after consensus has refused a lease for serving alone. The peer may then still take over. */
@@ -103,14 +116,16 @@ export class Pair {
   }
 }
 
-type Seen = Pick<PairView, 'wanted' | 'led' | 'answering'>
+type Seen = Pick<PairView, 'wanted' | 'led' | 'answering' | 'leaseMs'>
 
 /** Extracts the inputs of `Pair.step` from the consensus status. VLANs share a cable, so they count as one network. */
-export function seen({ id, leader, alone, leaseRemainingMs, membership, peers }: ConsensusStatus): Seen {
+export function seen({ id, leader, alone, leaseRemainingMs, membership, peers, timing }: ConsensusStatus): Seen {
   const paths = peers.find(({ voter }) => voter)?.paths ?? []
   return {
     wanted: isPair(membership),
     led: leader !== '' && (leader !== id || (alone !== true && leaseRemainingMs > 0)),
     answering: [...new Set(paths.filter(({ up }) => up).map(({ name }) => name.split('.')[0]!))],
+    // It must span several steps, which that of `fast` does not. No profile's lease outlasts the wait of a restarted node.
+    leaseMs: atLeastBalanced(timing).leaseMs,
   }
 }

@@ -2,17 +2,20 @@
  * Lets one node of a two-node cluster serve without its peer, when `pair.ts` so decides. The control process loads it
  * only for `failover.pair`. Consensus grants the lease, and supports no other node's lease while it lasts.
  */
+import { faultsMessages } from '../../../messages/en/faults.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { causeOf, coded, messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { Consensus } from '../../../consensus/contract/consensus.ts'
+import { PairGateways } from '../../../vip/conflict/pair-gateways.ts'
 import { PairProbes } from '../../../vip/conflict/probes.ts'
 import type { VipSpec } from '../../../vip/kernel/types.ts'
 import type { PairStatus } from '../../base/ipc/link.ts'
-import { aloneForMs, Pair, seen, stepMs } from './pair.ts'
+import { Pair, seen, stepMs } from './pair.ts'
 
-/** While the node serves alone, it probes the gateway and the VIPs once in this many `stepMs` intervals. */
-const probeEverySteps = 4
+/** While the node serves alone, it probes the gateway and the VIPs this often, even if load delays its steps. */
+const probeEveryMs = 175
+const forecastEveryMs = 1000
 
 export interface SurvivorOptions {
   readonly consensus: Pick<Consensus, 'status' | 'standAlone' | 'letGo'>
@@ -20,9 +23,17 @@ export interface SurvivorOptions {
   readonly changed: () => void
 }
 
+/** The obstacle that `pair` would meet if the peer failed now, with its remedy; or empty. */
+export function forecastOf(pair: Pair, gateways: Pick<PairGateways, 'hasGateway' | 'responds'>, nowMs: number): Reason {
+  if (pair.obstacleIfPeerFailed(gateways.responds, nowMs) === '') return ''
+  if (pair.obstacleIfPeerFailed(true, nowMs) !== '') return faultsMessages.pairOneNetwork()
+  return gateways.hasGateway ? faultsMessages.pairSilentGateway() : nodeMessages.noGateway()
+}
+
 export class Survivor {
   readonly #options: SurvivorOptions
   readonly #pair = new Pair()
+  readonly #gateways = new PairGateways()
   #wanted = false
   #gateway = ''
   #vips: readonly VipSpec[] = []
@@ -30,28 +41,47 @@ export class Survivor {
   /** Why this node cannot send its ARP or neighbour discovery probes, or empty. */
   #probeError: Reason = ''
   #steps = 0
+  #probedMs = -Infinity
   #heard = { gatewayMs: -Infinity, claimedMs: -Infinity, contestedMs: -Infinity }
   #status: PairStatus = { state: 'together', obstacle: '' }
+  /** Why this node would not serve alone if its peer failed now, or empty. Undefined without `failover.pair`. */
+  forecast: Reason | undefined
 
   constructor(options: SurvivorOptions) {
     this.#options = options
     setInterval(() => this.#step(), stepMs).unref()
+    setInterval(() => (this.forecast = this.#forecast()), forecastEveryMs).unref()
   }
 
   /** Sets whether this node may serve alone. `gateway` is the address to probe; empty means the default gateways. */
   configure(wanted: boolean, gateway: string): void {
     this.#wanted = wanted
     this.#gateway = gateway
-    this.#stopProbing()
+    this.#reconfigure()
+    this.forecast ??= this.#forecast()
   }
 
   carry(vips: readonly VipSpec[]): void {
     this.#vips = vips.filter(({ announcer, interface: name }) => announcer === 'kernel' && name !== '')
-    this.#stopProbing()
+    this.#reconfigure()
   }
 
   get status(): PairStatus {
     return this.#status
+  }
+
+  #reconfigure(): void {
+    this.#stopProbing()
+    this.#gateways.configure(this.#wanted ? this.#vips : [], this.#gateway)
+  }
+
+  #forecast(): Reason | undefined {
+    try {
+      this.#gateways.check()
+    } catch (error) {
+      return nodeMessages.probeFailed({ reason: causeOf(error) })
+    }
+    return this.#wanted ? forecastOf(this.#pair, this.#gateways, performance.now()) : undefined
   }
 
   #step(): void {
@@ -64,12 +94,12 @@ export class Survivor {
       { ...view, ...this.#heard, wanted: this.#wanted && view.wanted && this.#vips.length > 0 },
       now,
     )
-    const isAlone = decided.state === 'alone' && consensus.standAlone(now + aloneForMs)
+    const isAlone = decided.state === 'alone' && consensus.standAlone(now + view.leaseMs)
     if (before.state === 'alone' && !isAlone) consensus.letGo()
     // Consensus refuses to let this node serve alone while an earlier lease may still be valid. Keep probing then.
     const next: PairStatus = decided.state === 'alone' && !isAlone ? this.#pair.refused() : decided
     if (next.state === 'together') this.#stopProbing()
-    else this.#probe(next)
+    else this.#probe(next, now)
     // Keep the last reason for not taking over between two probe replies, so that the status does not flap.
     const isUnchanged = next.state === 'asking' && next.obstacle === '' && before.state === 'asking'
     const obstacle = messageAt(isUnchanged ? before : next, 'obstacle')
@@ -91,7 +121,7 @@ export class Survivor {
     }
   }
 
-  #probe({ state }: PairStatus): void {
+  #probe({ state }: PairStatus, now: number): void {
     this.#steps += 1
     if (this.#probes === undefined) {
       if (this.#probeError !== '' && this.#steps % 20 !== 0) return
@@ -103,7 +133,9 @@ export class Survivor {
         return
       }
     }
-    if (state === 'asking' || this.#steps % probeEverySteps === 0) this.#probes.send()
+    if (state === 'alone' && now - this.#probedMs < probeEveryMs) return
+    this.#probedMs = now
+    this.#probes.send()
   }
 
   #stopProbing(): void {

@@ -5,7 +5,7 @@ import type { ClusterOverview, OverviewState, VipView } from '../schemas.ts'
 
 interface HolderFaults {
   readonly reasons: OverviewState['traffic']['reasons']
-  /** The VIPs whose holder reaches no gateway. */
+  /** The VIPs none of whose holders reaches a gateway. */
   readonly cutOff: ReadonlySet<string>
 }
 
@@ -27,7 +27,7 @@ function affects(fault: Fault, holder: string, vip: VipView): boolean {
   return weightOf(fault, scopeOf(vip)) > 0 && (fault.kind !== 'vip' || vip.error.includes(`${holder}: `))
 }
 
-/** `used`: the names of the VIPs that have a listener. `closed`: the nodes whose closed listeners have a reason of their own. */
+/** `used`: the names of the VIPs that have a listener. `closed`: the nodes whose closed listeners clients notice, which is a reason of their own. */
 export function holderFaults(
   nodes: readonly ComparedNode[],
   overview: ClusterOverview,
@@ -35,7 +35,7 @@ export function holderFaults(
   closed: ReadonlySet<string>,
 ): HolderFaults {
   const reasons: HolderFaults['reasons'][number][] = []
-  const cutOff = new Set<string>()
+  const cutOffHolders = new Map<string, number>()
   for (const { id, faults } of nodes) {
     if (faults.length === 0) continue
     const served = vipsWithClientsOn(id, overview).filter(({ name }) => used.has(name))
@@ -47,8 +47,10 @@ export function holderFaults(
     const gateways = faults.filter(({ kind }) => kind === 'gateway')
     for (const [scope, list] of Map.groupBy(vipsHeldBy(id, overview.vips), scopeOf)) {
       const affected = gateways.reduce((sum, fault) => sum + weightOf(fault, scope), 0)
-      if (affected >= list.length) for (const { name } of list) cutOff.add(name)
+      if (affected >= list.length)
+        for (const { name } of list) cutOffHolders.set(name, (cutOffHolders.get(name) ?? 0) + 1)
     }
   }
-  return { reasons, cutOff }
+  const cutOff = overview.vips.filter(({ name, holders }) => cutOffHolders.get(name) === (holders?.length ?? 1))
+  return { reasons, cutOff: new Set(cutOff.map(({ name }) => name)) }
 }

@@ -1,9 +1,12 @@
 /** Whether the traffic would survive the failure of a node. Pure. */
+import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { type ComparedNode, scopeOf, weightOf } from '../../base/ipc/measurements.ts'
-import type { ClusterOverview, NodeView, OverviewState } from '../schemas.ts'
+import type { ComparedNode } from '../../base/ipc/measurements.ts'
+import type { ClusterOverview, NodeView, OverviewState, VipView } from '../schemas.ts'
+import { fullAnnouncers } from './announcers.ts'
 import { deadNetworks } from './networks.ts'
+import { isActivePair, survivorObstacle } from './pair.ts'
 
 type Redundancy = OverviewState['redundancy']
 
@@ -28,7 +31,7 @@ function isReady(
   )
 }
 
-/** `overview` must have its `takeovers` and the nodes' `faults`. */
+/** `overview` must have its `takeovers`, the nodes' `faults` and the VIPs' `announcerProblems`. */
 export function redundancyOf(
   overview: ClusterOverview,
   document: ConfigurationDocument,
@@ -51,37 +54,58 @@ export function redundancyOf(
     .map(({ id, reachable }) => ({ code: reachable ? 'node-not-ready' : 'node-unreachable', object: id }))
   if (!overview.quorum) return { state: 'lost', reasons: [...reasons, { code: 'no-quorum', object: '' }] }
   const voting = voters.filter(({ reachable, storage }) => reachable && storage === undefined).length
-  const isPair = document.failover?.pair !== undefined && voters.length === 2
+  const isPair = isActivePair(overview.nodes, document)
   const keepsQuorum = isPair || voting - 1 > voters.length / 2
-  const hasStandby = isCovered(
-    overview,
-    new Set(ready.filter(({ role }) => role === 'node').map(({ id }) => id)),
-    compared,
-  )
+  const hasStandby = isCovered(overview, new Set(ready.filter(({ role }) => role === 'node').map(({ id }) => id)))
   if (reasons.length === 0 && !keepsQuorum) return { state: 'none', reasons: [{ code: 'no-witness', object: '' }] }
   // No leader is elected without the anchor node, so its failure is not survived.
   const anchor = overview.dynamicQuorum?.anchor
-  reasons.push(...measuredReasons(overview, keepsQuorum && anchor === undefined))
+  const blocked = isPair && anchor === undefined ? blockedSurvivors(ready) : []
+  const measured = measuredReasons(overview, keepsQuorum && anchor === undefined && blocked.length === 0)
+  // A node that has withdrawn its routes because of a fault is listed once.
+  const faultless = ready.filter(
+    ({ id }) => !measured.some(({ code, object }) => code === 'node-fault' && object === id),
+  )
+  reasons.push(...blocked, ...measured, ...notAnnouncing(faultless, overview.vips))
   if (anchor !== undefined) return { state: 'lost', reasons: [...reasons, { code: 'anchor-node', object: anchor }] }
-  if (!keepsQuorum || !hasStandby) return { state: 'lost', reasons }
+  if (!keepsQuorum || !hasStandby || blocked.length > 0) return { state: 'lost', reasons }
   return { state: reasons.length === 0 ? 'redundant' : 'reduced', reasons }
 }
 
 /** Whether each VIP has a further node among `ready` that would serve it as well as it is served now. */
-function isCovered(
-  { takeovers = [], vips }: ClusterOverview,
-  ready: ReadonlySet<string>,
-  compared: readonly ComparedNode[],
-): boolean {
-  const lacks = (id: string, scope: string): boolean =>
-    compared.some((node) => node.id === id && node.faults.some((fault) => !fault.shared && weightOf(fault, scope) > 0))
+function isCovered({ takeovers = [], vips }: ClusterOverview, ready: ReadonlySet<string>): boolean {
   return (
     ready.size >= 2 &&
     takeovers.every(({ standbys }) =>
       standbys.some(({ id, wouldBreak }) => ready.has(id) && wouldBreak.length === 0),
     ) &&
-    vips.every((vip) => vip.holders === undefined || [...ready].filter((id) => !lacks(id, scopeOf(vip))).length >= 2)
+    vips.every((vip) => vip.holders === undefined || fullAnnouncers(vip).filter((id) => ready.has(id)).length >= 2)
   )
+}
+
+/** The nodes that do not announce all active-active VIPs, or are about to withdraw them. */
+function notAnnouncing(nodes: readonly NodeView[], vips: readonly VipView[]): Redundancy['reasons'] {
+  return nodes.flatMap(({ id, report }) => {
+    const [first, ...others] = vips.flatMap(({ name, holders = [], announcerProblems = [] }) => {
+      const problem = announcerProblems.find(({ node }) => node === id)
+      const isAnnounced = holders.includes(id) && report?.bgp?.draining !== true
+      return problem === undefined || isAnnounced ? [] : { name, reason: messageAt(problem, 'text') }
+    })
+    if (first === undefined) return []
+    const more = others.length
+    const detail = more === 0 ? faultsMessages.notAnnounced(first) : faultsMessages.notAnnouncedMore({ ...first, more })
+    return { code: 'not-announcing', object: id, ...coded('detail', detail) } as const
+  })
+}
+
+/** Either node of a pair can be the survivor: the holder, too, loses its majority when the standby fails. */
+function blockedSurvivors(nodes: readonly NodeView[]): Redundancy['reasons'] {
+  return nodes.flatMap((node) => {
+    const obstacle = survivorObstacle(node)
+    return obstacle === undefined
+      ? []
+      : ({ code: 'pair-blocked', object: node.id, ...coded('detail', obstacle) } as const)
+  })
 }
 
 /** What each node lacks that another has, then the dead networks. `withElections`: also why it could not be elected. */

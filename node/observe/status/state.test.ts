@@ -7,9 +7,15 @@ import type { ClusterOverview, MemberView, NodeView, ServiceView } from '../sche
 import { serviceView } from '../services.ts'
 import { findingsOf } from '../../operations/alarms/findings.ts'
 import type { Fault } from '../../base/ipc/measurements.ts'
+import { serviceSetOf } from '../../base/ipc/services.ts'
+import { servicesOf } from '../../child/placement/services.ts'
+import { takeoverLines } from '../../cli/commands/cluster/takeovers.ts'
+import { failedShare } from '../../cluster/failover/advantage.ts'
+import { obstacleTo } from '../../operations/updates/order.ts'
 import { handOverWarnings } from './hand-over-warnings.ts'
 import { silenceOf } from './networks.ts'
 import { withState } from './state.ts'
+import { stopWarnings } from './stop-warnings.ts'
 import type { Measured } from './takeovers.ts'
 import { comparisonOf, lostGateway } from './testing/comparison.ts'
 
@@ -75,7 +81,10 @@ function overviewOf(scene: Scene): ClusterOverview {
     ...scene.more,
   }
   const failover = { ...document.failover, pair: {} } as NonNullable<typeof document.failover>
-  return withState(overview, scene.isPair === true ? { ...document, failover } : document, scene.measured)
+  return withState(overview, scene.isPair === true ? { ...document, failover } : document, scene.measured, {
+    list: () => servicesOf(document).list,
+    failedShare,
+  })
 }
 
 /** For example `served; lost node-unreachable:n1`. */
@@ -306,4 +315,74 @@ test('stopped servers of a pool or site in maintenance neither impair traffic no
     findingsOf(planned, new Map()).filter(({ object }) => object.startsWith('web')),
     [],
   )
+})
+
+test('bug: a pair is redundant only if each node would serve alone', (t) => {
+  const pair = (...obstacles: (string | undefined)[]): Scene => {
+    const reportOf = (obstacle) => ({ ...report, ...(obstacle !== undefined && { asSurvivor: { obstacle } }) })
+    const nodes = obstacles.map((obstacle, at) => ({ ...nodeOf(`n${at + 1}`), report: reportOf(obstacle) }))
+    return { ...faulty([], []), isPair: true, more: { nodes } }
+  }
+  t.is(stateOf(pair('', '')), 'served; redundant')
+  t.is(stateOf(pair('no gateway', '')), 'served; lost pair-blocked:n1', 'the holder')
+  t.is(stateOf(pair('one network', 'one network')), 'served; lost pair-blocked:n1 pair-blocked:n2')
+  const { state, takeovers } = overviewOf(pair('', 'no gateway'))
+  t.deepEqual(state.redundancy.reasons, [{ code: 'pair-blocked', object: 'n2', detail: 'no gateway' }])
+  t.deepEqual(takeovers[0].standbys, [{ id: 'n2', wouldBreak: [{ kind: 'quorum', text: 'no gateway' }] }])
+  t.deepEqual(handOverWarnings(takeovers, '', ''), [])
+  t.regex(
+    overviewOf(pair('', undefined)).takeovers[0].standbys[0].notChecked[0].text,
+    /serve alone/,
+    'an older release',
+  )
+})
+
+test('a pair with a joining third member does not fail over', (t) => {
+  const nodes = [nodeOf('n1'), nodeOf('n2'), { ...nodeOf('w'), voter: false }]
+  t.is(stateOf({ isPair: true, more: { nodes } }), 'served; none no-witness:')
+})
+
+test('what was not checked is shown, but is no fault, alarm or warning', (t) => {
+  const comparison = comparisonOf('n1', { n1: [], n2: [] })
+  const nodes = comparison.nodes.map((node) => ({ ...node, unchecked: [`ports of ${node.id}`] }))
+  const scene = { measured: { comparison: { ...comparison, nodes } } }
+  const overview = overviewOf(scene)
+  t.deepEqual(overview.takeovers[0].standbys, [{ id: 'n2', wouldBreak: [], notChecked: [{ text: 'ports of n2' }] }])
+  t.deepEqual(takeoverLines({}, overview), [
+    'If n1 failed now: n2 would take over, and nothing would break; not checked: ports of n2',
+  ])
+  t.is(stateOf(scene), 'served; redundant')
+  t.deepEqual(
+    [alarmsOf(scene), handOverWarnings(overview.takeovers, '', ''), stopWarnings('n1', overview)],
+    [[], [], []],
+  )
+})
+
+test('bug: traffic is down if the holder can serve no service, and impaired while it can serve some', (t) => {
+  const stateWith = (kind, numbers, scene = {}) => {
+    const faults = [{ kind, reason: 'the cause', services: serviceSetOf(numbers) }]
+    const nodes = ['n1', 'n2'].map((id) => ({ ...nodeOf(id), report: { ...report, revisionInForce: 1 } }))
+    return overviewOf({ ...faulty(faults, []), more: { nodes }, ...scene }).state.traffic.state
+  }
+  t.is(stateWith('listener', [0, 1]), 'down')
+  t.is(stateWith('pool', [1]), 'down')
+  t.is(stateWith('pool', [1], { listener: serving(10, 10) }), 'down')
+  t.is(stateWith('pool', [1], { listener: serving(10, 0) }), 'impaired', 'requests still succeed')
+  t.is(stateWith('pool', [2]), 'impaired', 'another service')
+  t.is(stateWith('loss', [0, 1]), 'impaired')
+})
+
+test('bug: a rolling update does not take the holder out while its successor would break a service', (t) => {
+  const obstacle = (id, scene, allowInterruption = false) => {
+    const overview = overviewOf(scene)
+    const job = { allowInterruption, machines: [{ id, role: 'node', step: 'ready' }] }
+    return obstacleTo(id, job, { ...overview, revision: 0 })?.text
+  }
+  const worse = faulty([], [lostGateway])
+  t.is(obstacle('n1', faulty([], [])), undefined)
+  t.regex(obstacle('n1', worse), /^n2 may serve worse than n1: gateway/)
+  t.is(obstacle('n2', worse), undefined, 'the standby itself')
+  t.is(obstacle('n1', worse, true), undefined, 'the operator allows it')
+  t.is(obstacle('n1', faulty([], null)), undefined, 'an older release cannot be checked')
+  t.regex(obstacle('n1', { measured: { comparison: comparisonOf('n1', { n1: [] }) } }), /no other node is ready/)
 })

@@ -1,10 +1,12 @@
 /** The two states of a cluster: whether traffic is served, and whether it would survive the failure of a node. Pure. */
 import { coded } from '../../../messages/message.ts'
 import type { ComparedNode } from '../../base/ipc/measurements.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import type { ClusterOverview, OverviewState, NodeView, PoolView, ServiceView } from '../schemas.ts'
+import { withAnnouncerProblems } from './announcers.ts'
 import { earlySigns } from './early-signs.ts'
 import { holderFaults } from './holder-faults.ts'
+import { lostListeners, type ServiceModel } from './lost-listeners.ts'
 import { redundancyOf } from './redundancy.ts'
 import { viewsByListener } from './serving-pools.ts'
 import { type Measured, takeoversOf } from './takeovers.ts'
@@ -29,11 +31,15 @@ interface PoolSummary {
 /** Overviews between two reports share their list of pools. */
 const summaries = new WeakMap<readonly PoolView[], PoolSummary>()
 
-/** Adds `state` and `takeovers`, to each node its faults, and to each listener the members of its pools. */
+/**
+ * Adds `state` and `takeovers`, to each node its faults, to each active-active VIP its announcers' problems, and to
+ * each listener the members of its pools.
+ */
 export function withState(
   overview: ClusterOverview,
   document: ConfigurationDocument,
   measured: Measured = {},
+  services?: ServiceModel,
 ): ClusterOverview {
   let summary = summaries.get(overview.pools)
   if (summary?.listeners !== document.listeners || summary.maps !== document.maps)
@@ -45,8 +51,9 @@ export function withState(
   }))
   const compared = measured.comparison?.nodes ?? []
   const nodes = overview.nodes.map((node) => withFaults(node, compared))
-  const full = { ...overview, listeners, nodes, takeovers: takeoversOf(overview, document, measured) }
-  const traffic = trafficOf(overview, document, summary, compared)
+  const vips = withAnnouncerProblems(overview, compared)
+  const full = { ...overview, listeners, nodes, vips, takeovers: takeoversOf(overview, document, measured) }
+  const traffic = trafficOf(overview, document, summary, compared, services)
   return { ...full, state: { traffic, redundancy: redundancyOf(full, document, compared) } }
 }
 
@@ -81,6 +88,9 @@ function isFailing(service: ServiceView | undefined): boolean {
   )
 }
 
+const succeeds = (service: ServiceView | undefined): boolean =>
+  service !== undefined && service.requestsPerSecond > 0 && service.errorRatio < 1
+
 function isDown({ up, members, circuit, service }: PoolView): boolean {
   if (up > 0 && circuit !== 'open') return false
   // Real traffic outweighs the health checks: a pool may be configured to use members that fail them.
@@ -96,6 +106,7 @@ function trafficOf(
   document: ConfigurationDocument,
   { poolsByListener, down, failing }: PoolSummary,
   compared: readonly ComparedNode[],
+  services: ServiceModel | undefined,
 ): Traffic {
   if (document.listeners.length === 0) return { state: 'idle', reasons: [] }
   const dataNodes = overview.nodes.filter(({ role }) => role === 'node')
@@ -104,9 +115,15 @@ function trafficOf(
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
   const unheld = new Set<string>()
   const reasons: Traffic['reasons'][number][] = []
-  const withClosedPort = dataNodes
-    .map(({ id }) => id)
-    .filter((id) => overview.listeners.some(({ problems }) => hasProblemOn(id, problems)))
+  const servingNodes = (listener: Listener): readonly string[] => {
+    const vip = vips.get(listener.vip ?? '')
+    return vip === undefined ? reporting : (vip.holders ?? [vip.holder])
+  }
+  const withClosedPort = document.listeners.flatMap((listener) => {
+    const problems = views.get(listener.name)?.problems ?? []
+    return problems.length === 0 ? [] : servingNodes(listener).filter((id) => hasProblemOn(id, problems))
+  })
+  const lost = services && lostListeners(compared, overview, services)
   const used = new Set(document.listeners.map(({ vip }) => vip))
   const faults = holderFaults(compared, overview, used, new Set(withClosedPort))
   let unavailable = 0
@@ -116,7 +133,7 @@ function trafficOf(
     const vip = vips.get(listener.vip ?? '')
     const pools = poolsByListener.get(name)!
     // A standby that cannot listen costs redundancy, not traffic.
-    const serving = vip === undefined ? reporting : (vip.holders ?? [vip.holder])
+    const serving = servingNodes(listener)
     const closed = serving.filter((id) => hasProblemOn(id, problems)).length
     if (vip?.holder === '') unheld.add(vip.name)
     if (closed > 0) reasons.push({ code: 'listener-down', object: name })
@@ -129,7 +146,14 @@ function trafficOf(
     const hasNoPool = pools.length > 0 && pools.every((pool) => down.has(pool)) && !hasLocalRoute()
     // Clients on the VIP's own network need no gateway.
     const isCutOff = faults.cutOff.has(listener.vip ?? '') && (service?.requestsPerSecond ?? 0) === 0
-    if (vip?.holder === '' || isCutOff || (closed > 0 && closed === serving.length) || hasNoPool) unavailable++
+    const cannotServe = (id: string): boolean => {
+      const loss = lost?.get(id)?.get(name)
+      return (
+        hasProblemOn(id, problems) ||
+        (!succeeds(service) && (loss === 'listener' || (loss === 'pools' && !hasLocalRoute())))
+      )
+    }
+    if (vip?.holder === '' || isCutOff || (serving.length > 0 && serving.every(cannotServe)) || hasNoPool) unavailable++
   }
   // A node that is cut off cannot know whether the others hold the VIPs.
   if (unheld.size > 0 && overview.leader === '' && reporting.length < dataNodes.length)

@@ -8,6 +8,7 @@ import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { Breakage, Takeover } from '../comparison-schemas.ts'
 import type { ClusterOverview, ListenerView, NodeView } from '../schemas.ts'
 import { scopeOf } from '../../base/ipc/measurements.ts'
+import { isActivePair, survivorObstacle } from './pair.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
 export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff'>
@@ -23,6 +24,7 @@ export function takeoversOf(
   const { groups = [], nodes = [] } = measured.comparison ?? {}
   const scopes = new Set(document.vips.map(scopeOf))
   const undecided = undecidedNetwork(measured)
+  const isPair = isActivePair(overview.nodes, document)
   const unchecked = (id: string): Message | undefined =>
     nodes.some((node) => node.id === id && node.measured) ? undecided : faultsMessages.unmeasured()
   const failing = overview.listeners.filter(({ problems }) => problems.length > 0)
@@ -45,9 +47,13 @@ export function takeoversOf(
             ? []
             : breakage('listener', listenerProblem(failingIn(name), id, holder))),
           ...breakage('unchecked', unchecked(id)),
-          ...breakage('quorum', electionObstacle(node, holder, overview, document)),
+          ...breakage('quorum', electionObstacle(node, holder, overview, isPair)),
         ]
-        return [{ id, wouldBreak }]
+        const notChecked = [
+          ...(nodes.find((one) => one.id === id)?.unchecked ?? []),
+          ...(isPair && node.report?.asSurvivor === undefined ? [faultsMessages.pairUnchecked()] : []),
+        ].map((reason) => coded('text', reason))
+        return [{ id, wouldBreak, ...(notChecked.length > 0 && { notChecked }) }]
       }),
     }))
 }
@@ -74,13 +80,14 @@ function electionObstacle(
   standby: NodeView,
   holder: string,
   { nodes, dynamicQuorum }: ClusterOverview,
-  { failover }: ConfigurationDocument,
-): Message | undefined {
+  isPair: boolean,
+): Reason | undefined {
   if (standby.storage !== undefined) return faultsMessages.noStorage()
   if (dynamicQuorum !== undefined)
     return dynamicQuorum.anchor === holder ? faultsMessages.needsAnchor({ holder }) : undefined
+  if (holder === '') return undefined
+  if (isPair) return survivorObstacle(standby)
   const voters = nodes.filter(({ voter }) => voter)
-  if (holder === '' || (failover?.pair !== undefined && voters.length === 2)) return undefined
   const missing = [holder, ...(standby.report?.silentPeers ?? [])]
   const votes = voters.filter(
     ({ id, reachable, storage }) => reachable && storage === undefined && !missing.includes(id),

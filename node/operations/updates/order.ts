@@ -6,6 +6,7 @@ import { commonMessages } from '../../../messages/en/common.ts'
 import { updatesMessages } from '../../../messages/en/updates.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
+import { stopWarnings } from '../../observe/status/stop-warnings.ts'
 import { hasTurn, isAtEnd, type UpdateJob, type UpdateMachine } from '../../state/update-job.ts'
 
 /** What keeps `id` from beginning its turn, or while it has that, from restarting; undefined: nothing does. */
@@ -36,7 +37,22 @@ function dangerOf(id: string, job: UpdateJob, overview: ClusterOverview): Messag
     const away = overview.nodes.find((node) => node.id !== id && !node.reachable)
     return away === undefined ? undefined : updatesMessages.unreachable({ name: away.id })
   }
-  return troubles(overview, id)[0] ?? interruptionBy(id, overview)
+  return troubles(overview, id)[0] ?? restartRisk(id, overview)
+}
+
+/** Why clients would lose a service while `id` restarts; undefined: they would not. */
+export function restartRisk(id: string, overview: ClusterOverview): Message | undefined {
+  // A node that a downgrade has taken to a release without measurements must not block the rest for good.
+  const isMeasured = (node: string): boolean =>
+    overview.nodes.some((one) => one.id === node && one.faults !== undefined)
+  const takeovers = (overview.takeovers ?? []).map((takeover) => ({
+    ...takeover,
+    standbys: takeover.standbys.map((standby) => ({
+      ...standby,
+      wouldBreak: standby.wouldBreak.filter(({ kind }) => kind !== 'unchecked' || isMeasured(standby.id)),
+    })),
+  }))
+  return interruptionBy(id, overview) ?? stopWarnings(id, { ...overview, takeovers })[0]
 }
 
 /** Witnesses first, then standbys. The leader comes last, so that the VIPs are handed over only once. */

@@ -6,6 +6,8 @@ import { membersToDrain } from '../members/failing.ts'
 export type AttentionCode =
   | 'standsAlone'
   | 'pairObstacle'
+  | 'pairBlocked'
+  | 'notAnnouncing'
   | 'noQuorum'
   | 'vipUnheld'
   | 'vipError'
@@ -95,6 +97,11 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
         `/vips/${vip.name}`,
       )
     else if (vip.holder === '') add('bad', 'vipUnheld', { name: vip.name, address: vip.address }, '/nodes')
+  }
+  for (const { code, object: name, detail = '', detailCoded } of overview.state?.redundancy.reasons ?? []) {
+    if (code === 'pair-blocked') add('warn', 'pairBlocked', { name, detail: localize(detail, detailCoded) }, '/nodes')
+    if (code === 'not-announcing')
+      add('warn', 'notAnnouncing', { name, detail: localize(detail, detailCoded) }, '/vips')
   }
   const pools = overview.pools.filter(({ maintenance }) => maintenance === undefined)
   for (const pool of pools) {

@@ -188,6 +188,7 @@ export const Effect = Type.Object({
     'guard-disabled',
     'host-without-certificate',
     'vip-without-interface',
+    'vip-withdrawn',
     'managed-removed',
     'managed-changed',
     'requests-refused',

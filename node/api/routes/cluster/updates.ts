@@ -14,7 +14,7 @@ import { fieldProblem } from '../../contract/coded.ts'
 import { updateLevel } from '../../../state/update-job.ts'
 import { AgentRefusal, type AgentStatus, askAgent, askForStream, NoAgent } from '../../../operations/updates/agent.ts'
 import { newChallenge } from '../../../operations/updates/member.ts'
-import { interruptionBy, obstacleTo, troubles } from '../../../operations/updates/order.ts'
+import { obstacleTo, restartRisk, troubles } from '../../../operations/updates/order.ts'
 import type { Instructions, WitnessWord } from '../../../operations/updates/witness.ts'
 import { refused } from '../../contract/refusal.ts'
 import type { NodeContext, Submission } from '../../core/context.ts'
@@ -166,7 +166,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
             ...troubles(overview),
             ...appliances
               .filter(({ version }) => version !== bundle.version)
-              .flatMap(({ id }) => interruptionBy(id, overview) ?? []),
+              .flatMap(({ id }) => restartRisk(id, overview) ?? []),
           ]
       if (against.length > 0)
         return problem(reply, 'update-refused', apiMessages.updateWouldInterrupt({ cause: clauses(against) }))

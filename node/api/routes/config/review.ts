@@ -16,6 +16,7 @@ import { inSlices } from '../../../base/slices/slices.ts'
 import { hazardsOf } from '../../../changes/effects/hazards.ts'
 import { validNamesIn } from '../../../changes/effects/uncovered-hosts.ts'
 import { VipPlacement } from '../../../changes/effects/vip-placement.ts'
+import { withdrawnVips } from '../../../changes/effects/withdrawn-vips.ts'
 import { managerEffects } from './manager-effects.ts'
 
 interface Caller {
@@ -80,6 +81,7 @@ async function allEffects(
   }
   const hazards = [
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
+    ...withdrawnVips(active, effectiveDocument(after), overview),
     ...(await inSlices(hazardsOf(before, after, facts))),
   ].map(({ message, ...hazard }): Effect => ({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }))
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))

@@ -8,12 +8,15 @@ export function takeoverLines(terminal: Terminal, { takeovers = [] }: ClusterOve
   const outcomes = Map.groupBy(held, ({ holder, standbys: [best] }) => {
     const start = `If ${printable(holder)} failed now:`
     if (best === undefined) return `${start} ${paint(terminal, 'yellow', 'no node would take over')}`
-    if (best.wouldBreak.length === 0) return `${start} ${printable(best.id)} would take over, and nothing would break`
+    const gaps = best.notChecked?.map(({ text }) => text) ?? []
+    const end = gaps.length === 0 ? '' : `; not checked: ${printable(gaps.join('; '))}`
+    if (best.wouldBreak.length === 0)
+      return `${start} ${printable(best.id)} would take over, and nothing would break${end}`
     const verb = best.wouldBreak.some(({ kind }) => kind === 'quorum')
       ? 'could not take over'
       : 'would take over with problems'
     const causes = best.wouldBreak.map(({ text }) => text).join('; ')
-    return `${start} ${paint(terminal, 'yellow', printable(`${best.id} ${verb} (${causes})`))}`
+    return `${start} ${paint(terminal, 'yellow', printable(`${best.id} ${verb} (${causes})`))}${end}`
   })
   return [...outcomes].map(([line, groups]) =>
     outcomes.size === 1 ? line : `${line} [${printable(groups.map(({ group }) => group).join(', '))}]`,

@@ -1,9 +1,10 @@
 /** `haechi node drain` and `return`: removes a node from the paths to active-active VIPs, and adds it back. */
 import type { Command } from 'commander'
-import type { ApplyResult, ConfigView } from '../../../api/contract/types.ts'
+import type { ConfigView } from '../../../api/contract/types.ts'
 import type { BgpNode } from '../../../config/schema/bgp.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure } from '../../core/terminal.ts'
+import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
 import { basedOn } from '../../core/base-revision.ts'
 
 const commands = [
@@ -24,7 +25,7 @@ const commands = [
 /** Adds them to `haechi node`. */
 export function addDrainCommands(node: Command, context: CommandContext): void {
   for (const { name: command, drain, description, done } of commands) {
-    node
+    const added = node
       .command(command)
       .description(description)
       .argument('<name>')
@@ -45,16 +46,19 @@ export function addDrainCommands(node: Command, context: CommandContext): void {
           throw new Failure(`there is no node ${name}`, exit.error, 'See haechi node list.')
         const comment = encodeURIComponent(options.comment ?? `${command} ${name}`)
         const body = { ...document, bgp: { ...bgp, nodes: changed(bgp.nodes ?? [], name, drain) } }
-        const result = await api.change<ApplyResult>('PUT', `/config?comment=${comment}`, {
-          body,
-          headers: basedOn(revision),
-        })
+        const result = await checkedChange(
+          { api, command: self, terminal: context.terminal },
+          'PUT',
+          `/config?comment=${comment}`,
+          { body, headers: basedOn(revision) },
+        )
         context.print(self, result, () =>
           result.changed
             ? `${name} ${done} (revision ${result.revision}).\n`
             : `Nothing to change: ${name} ${done} already.\n`,
         )
       })
+    if (drain) withEffectOptions(added)
   }
 }
 

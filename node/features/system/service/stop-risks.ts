@@ -2,7 +2,7 @@
 import { systemMessages } from '../../../../messages/en/system.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { ClusterOverview } from '../../../observe/schemas.ts'
-import { handOverWarnings } from '../../../observe/status/hand-over-warnings.ts'
+import { stopWarnings } from '../../../observe/status/stop-warnings.ts'
 import { interruptionBy } from '../../../operations/updates/order.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 
@@ -19,10 +19,9 @@ export function stopRisks(id: string, overview: ClusterOverview, state: ClusterS
     .filter(({ atEpochMs }) => Date.now() - atEpochMs < stoppingMs)
     .map(({ detail }) => detail.split(':')[0]!)
     .find((name) => name !== id)
-  const held = overview.takeovers?.filter(({ holder }) => holder === id)
   return [
     hasOther ? (interruptionBy(id, overview) ?? []) : systemMessages.noOtherNode(),
-    handOverWarnings(held, '', ''),
+    hasOther ? stopWarnings(id, overview) : [],
     state.update?.state === 'running' ? systemMessages.updateRunning() : [],
     stopping === undefined ? [] : systemMessages.otherStopping({ name: stopping }),
   ].flat()

@@ -1,6 +1,7 @@
 /** Runs the real comparison over invented faults. */
 import { faultsMessages } from '../../../../messages/en/faults.ts'
-import { compare } from '../../../cluster/failover/compare.ts'
+import { compare, weighServices } from '../../../cluster/failover/compare.ts'
+import { noServices } from '../../../base/ipc/services.ts'
 import type { Comparison, Fault } from '../../../base/ipc/measurements.ts'
 
 const address: string = '192.0.2.1'
@@ -22,11 +23,14 @@ export function comparisonOf(holder: string, faults: Readonly<Record<string, rea
       faults: list ?? [],
       probes,
       vips: 1,
+      unchecked: [],
+      checks: {},
       ready: true,
       measured: list !== null,
       stale: false,
       cutOff: false,
     }
   })
-  return compare({ nodes, groups: [{ name: 'default', holder, preemptDelayMs: 0 }], nowMs: 0 }, undefined).comparison
+  const groups = [{ name: 'default', holder, preemptDelayMs: 0 }]
+  return compare({ nodes, groups, services: weighServices(noServices, []), nowMs: 0 }, undefined).comparison
 }

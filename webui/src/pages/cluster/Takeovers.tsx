@@ -40,10 +40,19 @@ export function Takeovers({ overview: { takeovers = [] } }: { readonly overview:
 function Outcome({ standby }: { readonly standby: Row['standby'] }) {
   const { t } = useTranslation('nodes')
   if (standby === undefined) return <Status kind="warn">{t('takeover.noStandby')}</Status>
-  if (standby.wouldBreak.length === 0) return <Status kind="ok">{t('takeover.nothing')}</Status>
-  return standby.wouldBreak.map(({ text, textCoded }) => (
-    <div key={text}>
-      <Status kind="warn">{localize(text, textCoded)}</Status>
-    </div>
-  ))
+  return (
+    <>
+      {standby.wouldBreak.length === 0 && <Status kind="ok">{t('takeover.nothing')}</Status>}
+      {standby.wouldBreak.map(({ text, textCoded }) => (
+        <div key={text}>
+          <Status kind="warn">{localize(text, textCoded)}</Status>
+        </div>
+      ))}
+      {standby.notChecked?.map(({ text, textCoded }) => (
+        <div key={text}>
+          <Status kind="off">{t('takeover.notChecked', { what: localize(text, textCoded) })}</Status>
+        </div>
+      ))}
+    </>
+  )
 }

@@ -248,6 +248,10 @@ export const en = {
       'If the other node is still running, both may hold them (split brain). The configuration is frozen. Reconnect the other node or power it off; remove it if it is permanently lost.',
     pairObstacle: 'The other node is unreachable, and {{name}} does not take over the VIPs: {{detail}}.',
     pairObstacleNext: 'Restore the other node or the network between them.',
+    pairBlocked: '{{name}} would not serve alone: {{detail}}.',
+    pairBlockedNext: 'Until this is fixed, a failure of the other node stops all traffic.',
+    notAnnouncing: 'Node {{name}}: {{detail}}.',
+    notAnnouncingNext: 'The routers send it no clients of that VIP. See its BGP sessions on the VIPs page.',
     noQuorum: 'No quorum: this node sees no leader.',
     noQuorumNext:
       'Changes are rejected and statistics may be stale. Restore a majority of the nodes, or check the network between them.',

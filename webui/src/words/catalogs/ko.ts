@@ -244,6 +244,11 @@ export const ko: Translation = {
       '상대 노드가 격리된 채 살아 있으면 두 노드가 동시에 응답할 수 있습니다. 구성은 동결되었습니다. 상대 노드를 복구하거나 전원이 꺼졌는지 확인하십시오. 완전히 잃은 노드라면 삭제하십시오.',
     pairObstacle: '상대 노드의 응답이 없지만 {{name}}이(가) VIP를 넘겨받지 않습니다: {{detail}}',
     pairObstacleNext: '상대 노드나 노드 간 네트워크를 복구하십시오.',
+    pairBlocked: '{{name}}은(는) 단독으로 서비스할 수 없습니다: {{detail}}',
+    pairBlockedNext: '해결하기 전에는 상대 노드에 장애가 발생하면 모든 트래픽이 중단됩니다.',
+    notAnnouncing: '노드 {{name}}: {{detail}}',
+    notAnnouncingNext:
+      '라우터가 해당 VIP의 클라이언트를 이 노드로 보내지 않습니다. VIP 페이지에서 BGP 세션을 확인하십시오.',
     noQuorum: '쿼럼이 없어 이 노드가 리더를 알지 못합니다.',
     noQuorumNext:
       '변경이 거부되며 표시된 값이 오래되었을 수 있습니다. 과반의 노드를 복구하거나 노드 간 네트워크를 확인하십시오.',

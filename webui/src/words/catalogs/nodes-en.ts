@@ -9,6 +9,7 @@ export const nodesEn = {
     standby: 'Standby',
     outcome: 'Problems after a failover',
     nothing: 'None',
+    notChecked: 'Not checked: {{what}}',
     noStandby: 'No node would take over',
   },
   title: 'Consensus',

@@ -11,6 +11,7 @@ export const nodesKo: typeof nodesEn = {
     standby: '대기 노드',
     outcome: '페일오버 후 문제',
     nothing: '없음',
+    notChecked: '확인되지 않음: {{what}}',
     noStandby: '인계받을 노드가 없습니다',
   },
   title: '합의',
