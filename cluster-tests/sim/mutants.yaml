@@ -580,6 +580,16 @@
   find: "if (advantage === undefined || other.stale) return false"
   replace: "if (advantage === undefined) return false"
   tests: [node/cluster/failover/move-rules.test.ts]
+- name: any gain moves a group, whatever is lost
+  file: node/cluster/failover/advantage.ts
+  find: "gain <= largeGain * loss"
+  replace: "gain <= 0"
+  tests: [node/cluster/failover/compare.test.ts]
+- name: unused services count like those in use
+  file: node/cluster/failover/compare.ts
+  find: "(isUsed ? weights[number]! : 1)"
+  replace: "1"
+  tests: [node/cluster/failover/compare.test.ts]
 - name: a network fault causes no hold-down without a preemption delay
   file: node/cluster/failover/damping.ts
   find: "Math.min(Math.max(holdDownFactor * preemptDelayMs, minHoldDownMs), maxHoldDownMs)"
@@ -597,8 +607,8 @@
   tests: [node/cluster/failover/readiness.test.ts]
 - name: a group moves before the advantage has lasted
   file: node/cluster/failover/damping.ts
-  find: "Math.max(holdMs[fault.kind], mayFollow ? skewMs : 0)"
-  replace: "holdMs[fault.kind]"
+  find: "Math.max(holdMs[kind] ?? 0, mayFollow ? skewMs : 0)"
+  replace: "(holdMs[kind] ?? 0)"
   tests: [node/cluster/failover/move-rules.test.ts]
 - name: a preferred node takes over although it is worse
   file: node/cluster/failover/hand-over-policy.ts

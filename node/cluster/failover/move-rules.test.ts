@@ -1,7 +1,8 @@
 /** Which node is better, how long an advantage must last, and how long a displaced node waits, to the millisecond. */
 import test from 'ava'
-import { costsOf, covers, deficitOf, tierOf } from './advantage.ts'
-import { compare } from './compare.ts'
+import { noServices } from '../../base/ipc/services.ts'
+import { covers, weigh } from './advantage.ts'
+import { compare, weighServices } from './compare.ts'
 import { isHeldDown, isLasting, nextHistory } from './damping.ts'
 import { isConfirmed, nextDoubts } from './evidence.ts'
 import { cutOff, IsolationTracker } from './networks.ts'
@@ -20,24 +21,13 @@ function firstMs(holds): number {
   return holds(low) ? low : Infinity
 }
 
-test('each kind of fault outweighs the later ones', (t) => {
-  const order = [
-    'leaving',
-    'vip',
-    'gateway',
-    'unspecified',
-    'network',
-    'tracked',
-    'workers',
-    'loss',
-    'listener',
-    'pool',
-  ]
-  for (const [at, kind] of order.entries())
-    for (const later of order.slice(at + 1)) {
-      const [worse, better] = [[fault(kind)], [fault(later, { scopes: { x: later === 'gateway' ? 1 : 100 } })]]
-      t.is(deficitOf(worse, better, 'x')?.fault.kind, kind, `${kind} and ${later}`)
-      t.is(deficitOf(better, worse, 'x'), undefined)
+test('of two faults on the same service, the one that fails more clients moves it', (t) => {
+  const order = [['vip', 'listener', 'pool', 'move'], ['gateway', 'network'], ['tracked'], ['workers'], ['loss']]
+  const ranked = order.flatMap((kinds, rank) => kinds.map((kind) => ({ kind, rank })))
+  for (const own of ranked)
+    for (const other of ranked) {
+      const { cause } = weigh([fault(own.kind)], [fault(other.kind)], 'x', { numbers: [0], weights: [1] })
+      t.is(cause?.kind, own.rank < other.rank ? own.kind : undefined, `${own.kind} and ${other.kind}`)
     }
 })
 
@@ -51,6 +41,7 @@ test('a fault is shared only if the other node has it for the same subject and a
   )
 })
 
+const services = weighServices(noServices, [])
 /** The group `x` after steps of `[nowMs, fields of a, fields of b, holder]`. */
 function groupAfter(...steps) {
   let result
@@ -59,7 +50,7 @@ function groupAfter(...steps) {
       { id: 'a', ...healthy, ...a },
       { id: 'b', ...healthy, ...b },
     ]
-    result = compare({ nodes, groups: [{ name: 'x', holder, preemptDelayMs: 0 }], nowMs }, result?.memory)
+    result = compare({ nodes, groups: [{ name: 'x', holder, preemptDelayMs: 0 }], services, nowMs }, result?.memory)
   }
   return { ...result.comparison.groups[0], isSettled: result.isSettled }
 }
@@ -79,6 +70,7 @@ test('each kind of fault moves a group after its own time', (t) => {
     loss: 4000,
     listener: 1500,
     pool: 0,
+    move: 0,
     unspecified: 500,
   }
   t.deepEqual(Object.fromEntries(Object.keys(expected).map((kind) => [kind, moveMs([0, lacking(kind)])])), expected)
@@ -119,7 +111,7 @@ test('a node that lost its group to a network fault is eligible again after 30 s
 const historyOf = (...steps) =>
   steps.reduce(
     (before, [nowMs, isBehind, displacedBy]) =>
-      nextHistory(before, { costs: costsOf([], 'x'), isBehind, displacedBy }, nowMs),
+      nextHistory(before, { faults: [], scope: 'x', isBehind, displacedBy }, nowMs),
     undefined,
   )
 
@@ -145,8 +137,8 @@ for (const [title, preemptDelayMs, expected, ...steps] of [
 test('moves back to a node back off if the same fault follows the VIPs, unless no client reaches the holder', (t) => {
   const waitMs = (kind, count, { displacedBy = kind, faultMs = 1 } = {}) => {
     const better = historyOf(...Array.from({ length: count }, () => [0, true, displacedBy]))
-    const advantage = { tier: tierOf(kind), fault: fault(kind), sinceMs: -10_000, isChanging: false }
-    return firstMs((nowMs) => isLasting(advantage, { roseMs: Array(10).fill(faultMs) }, better, nowMs))
+    const advantage = { fault: fault(kind), sinceMs: -10_000, isChanging: false }
+    return firstMs((nowMs) => isLasting(advantage, { kinds: new Map([[kind, { roseMs: faultMs }]]) }, better, nowMs))
   }
   t.deepEqual(
     [1, 2, 3, 4, 5, 9].map((count) => waitMs('loss', count)),
