@@ -214,3 +214,18 @@ test('bug: the forecast names an obstacle exactly if the node then refuses to se
     t.is(one.pass(2000, dead) === 'alone', forecast === '')
   }
 })
+
+test('bug: a node that was cut off probes for the whole time after its gateway is back', (t) => {
+  const reconnected = (): Survivor => {
+    const one = new Survivor()
+    one.pass(1000)
+    one.gateway = false
+    one.pass(5000, dead)
+    one.gateway = true
+    t.is(one.pass(150, { gatewayMs: one.now + 50 }), 'asking')
+    return one
+  }
+  t.is(reconnected().pass(100), 'alone')
+  const late = reconnected()
+  t.is(late.pass(150, { claimedMs: late.now + 20 }), 'asking', 'the peer has taken over meanwhile')
+})

@@ -41,6 +41,8 @@ export interface PairView {
 export class Pair {
   #state: PairState = 'together'
   #probingSinceMs = 0
+  /** The gateway has been silent for a whole probing time, and has not responded since. */
+  #wasCutOff = false
   /** When the lease of the last step ends. */
   #leaseEndMs = -Infinity
   /** When the peer last responded on each network. Kept here, because a path disappears when its link goes down. */
@@ -101,8 +103,14 @@ export class Pair {
       this.#probingSinceMs = nowMs
       return isClaimed ? nodeMessages.vipClaimed() : nodeMessages.vipContested()
     }
-    if (view.gatewayMs < this.#probingSinceMs)
-      return nowMs - this.#probingSinceMs < probeMs ? '' : nodeMessages.gatewayUnreachable()
+    if (view.gatewayMs < this.#probingSinceMs) {
+      if (nowMs - this.#probingSinceMs < probeMs) return ''
+      this.#wasCutOff = true
+      return nodeMessages.gatewayUnreachable()
+    }
+    // The probes that were sent while this node was cut off reached nobody, so the probing time starts again.
+    if (this.#wasCutOff) this.#probingSinceMs = view.gatewayMs
+    this.#wasCutOff = false
     if (nowMs - this.#probingSinceMs >= probeMs) this.#enter('alone', nowMs)
     return ''
   }
@@ -111,6 +119,7 @@ export class Pair {
     if (state === this.#state) return ''
     this.#state = state
     this.#peerBackMs = undefined
+    this.#wasCutOff = false
     if (state === 'asking') this.#probingSinceMs = nowMs
     return ''
   }
