@@ -125,7 +125,12 @@ export class Readiness {
   /** Tells the heart which services are in use, and checks recent moves. Call it once a second. */
   reportUse(overview: ClusterOverview): void {
     if (this.#services === undefined) return
-    const weights = this.#use.update(this.#services, overview, this.#options.heart.status?.comparison)
+    const weights = this.#use.update(
+      this.#services,
+      overview,
+      this.#options.heart.status?.comparison,
+      this.#reach.deadEverywhere,
+    )
     if (!same(weights, this.#weights)) this.#sendWeights(weights)
     this.#checkMoves(this.#services, overview)
   }

@@ -1,15 +1,5 @@
 import test from 'ava'
-import {
-  describeDraw,
-  drawOf,
-  faultKinds,
-  nodeNames,
-  otherNode,
-  type Draw,
-  type FaultKind,
-  type NodeName,
-} from './draw.ts'
-import { reachesMember, serves } from './model.ts'
+import { describeDraw, drawOf, faultKinds, nodeNames, type Draw, type FaultKind, type NodeName } from './draw.ts'
 import { Simulation } from './simulation.ts'
 import { verdictOf } from './verdict.ts'
 
@@ -44,37 +34,14 @@ const violationsOf = (draw: Draw) => verdictOf(draw, new Simulation(draw).run())
 
 const has = ({ faults }: Draw, node: NodeName, ...kinds: FaultKind[]) =>
   faults.some((fault) => fault.node === node && kinds.includes(fault.kind))
-const lacks = ({ layout, faults }: Draw, node: NodeName, isUsed: boolean) =>
-  layout.services.some((one) => one.isUsed === isUsed && !serves(faults, node, one))
 
 /** What the decision code gets wrong. `example` is a draw of seed 1. Remove an entry when its test passes. */
 const openFaults: { title: string; example: number; applies: (draw: Draw, node: NodeName) => boolean }[] = [
   {
-    title: 'a service whose pool is down on both nodes counts as neither gain nor loss',
-    example: 1071,
-    applies: ({ layout, faults }) =>
-      layout.services.some(({ pool }) => nodeNames.every((node) => !reachesMember(faults, node, pool))),
-  },
-  {
-    title: 'a fault in a service without clients does not outweigh packet loss',
-    example: 729,
-    applies: (draw, node) => has(draw, node, 'loss') && lacks(draw, otherNode(node), false),
-  },
-  {
-    title: 'a default route that has gone is a fault while the other node loses packets',
-    example: 450,
-    applies: (draw, node) => has(draw, node, 'no-default-route') && has(draw, otherNode(node), 'loss'),
-  },
-  {
-    title: 'a holder whose gateway drops its packets hands over to a node that has one of two gateways',
-    example: 1084,
-    applies: (draw, node) =>
-      has(draw, node, 'gateway-drops', 'gateway-filter') && has(draw, otherNode(node), 'gateway4', 'gateway6'),
-  },
-  {
-    title: 'a holder with an MTU black hole hands over to a node that serves only some services',
+    title: 'a holder with an MTU black hole hands over for a service that no client has reached yet',
     example: 1151,
-    applies: (draw, node) => has(draw, node, 'mtu') && lacks(draw, otherNode(node), true),
+    applies: (draw, node) =>
+      has(draw, node, 'mtu') && has(draw, node, 'forward-drop', 'firewall', 'gateway4', 'gateway6'),
   },
   {
     title: 'a node withdraws an active-active VIP whose clients it cannot serve for a fault of its path or firewall',

@@ -95,8 +95,9 @@ export class Simulation {
       earlierMoves = this.#moves.length
       this.#faults.push(...step)
       // A node's findings depend on what the other one has reported.
-      const reported = nodeNames.map((node) => this.#measure(node, []))
-      const measurements = nodeNames.map((node, at) => this.#measure(node, [reported[1 - at]!]))
+      const round = (reported: readonly Measurement[]): Measurement[] =>
+        nodeNames.map((node, at) => this.#measure(node, [reported[1 - at]!]))
+      const measurements = round(round(nodeNames.map((node) => this.#measure(node, []))))
       const startMs = this.#nowMs
       for (const afterMs of ticksMs) this.#tick(measurements, startMs + afterMs)
     }
@@ -192,7 +193,9 @@ export class Simulation {
   #tick(measurements: readonly Measurement[], nowMs: number): void {
     const { mode, vips } = this.#draw.layout
     const overview = this.#overview()
-    for (; this.#nowMs < nowMs; this.#nowMs += 1000) this.#use.update(this.#services, overview, this.#comparison)
+    const isDead = ({ pool }: DrawnService): boolean => nodeNames.every((id) => !reachesMember(this.#faults, id, pool))
+    const dead = new Set(this.#draw.layout.services.filter(isDead).map(({ pool }) => pool))
+    for (; this.#nowMs < nowMs; this.#nowMs += 1000) this.#use.update(this.#services, overview, this.#comparison, dead)
     const state = { ready: true, measured: true, stale: false, cutOff: false }
     const nodes = nodeNames.map((id, at) => ({ id, ...state, ...measurements[at]! }))
     const groups = (mode === 'active-active' ? [] : [...this.#holders]).map(([name, [holder]]) => ({

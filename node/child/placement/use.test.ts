@@ -57,7 +57,14 @@ test('a service whose clients could never be seen counts as in use, below any th
   const sinceBoot = run(new ServiceUse(), 20, 1, closed)
   t.true(sinceBoot['main test test'] > 0 && sinceBoot['main test test'] < sinceBoot['main web web'] / 1e5)
   const watched = new ServiceUse()
-  run(watched, 600, 1)
-  t.deepEqual(Object.keys(run(watched, 280, 1, closed)), ['main web web'])
-  t.is(Object.keys(run(watched, 10, 1, closed)).length, 3)
+  run(watched, 15, 1)
+  t.deepEqual(Object.keys(run(watched, 600, 1, closed)), ['main web web'])
+})
+
+test('a pool that is down on every node has no weight until it returns', (t) => {
+  const use = new ServiceUse()
+  run(use, 20, 5)
+  const overview = { listeners: [], pools: [], vips: [] }
+  t.is(use.update(services, overview, undefined, new Set(['web']))[1], 0)
+  t.true(use.update(services, overview, undefined)[1] > 0)
 })

@@ -8,11 +8,8 @@ import { keyOf, type Services } from './services.ts'
 const averageSeconds = 60
 /** A service is in use until this long after its last client. */
 const latelySeconds = 3600
-/**
- * A holder that clients cannot reach sees none. Such a service counts as unused only if it was watched without clients
- * for `min` seconds more than it has been unreachable. At most `max` seconds are remembered.
- */
-const watchedSeconds = { min: 15, max: 300 }
+/** A holder that clients cannot reach sees none. A service counts as unused only after it was reachable for this long. */
+const watchedSeconds = 15
 /** The weight of a service with a rare or an idle client, and of one whose clients cannot be seen. */
 const weights = { rare: 1e-3, unknown: 1e-9 }
 
@@ -31,11 +28,15 @@ export class ServiceUse {
   #services: Services | undefined
   #uses: readonly Use[] = []
 
-  /** @returns the weight of each service; 0 if it is not in use */
+  /**
+   * @param deadPools those that no node reaches. Their clients gain nothing from a move, and lose nothing.
+   * @returns the weight of each service; 0 if it is not in use
+   */
   update(
     services: Services,
     overview: Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'>,
     comparison: Comparison | undefined,
+    deadPools: ReadonlySet<string> = new Set(),
   ): number[] {
     this.#follow(services)
     const listeners = new Map(overview.listeners.map((view) => [view.name, view]))
@@ -61,6 +62,10 @@ export class ServiceUse {
       for (const [at, rate] of [own + (isOpen ? weights.rare : 0), ...rates].entries())
         advance(this.#uses[first + at]!, rate, isHidden)
     }
+    for (const [number, { pool }] of deadPools.size === 0 ? [] : services.all.entries()) {
+      // A pool may be configured to use members that fail their checks.
+      if (deadPools.has(pool) && pools.get(pool)?.service?.errorRatio !== 0) this.#uses[number]!.weight = 0
+    }
     return this.weightsOf(services)
   }
 
@@ -81,12 +86,12 @@ export class ServiceUse {
 }
 
 function advance(use: Use, rate: number, isHidden: boolean): void {
-  use.watched = Math.max(0, Math.min(watchedSeconds.max, use.watched + (isHidden ? -1 : 1)))
+  if (!isHidden) use.watched++
   if (!isHidden || rate > use.average) {
     use.average += (rate - use.average) / averageSeconds
     use.remaining = rate > 0 ? latelySeconds : use.remaining - 1
   }
   // Rounded, so that the control process is told only of real changes.
   if (use.remaining > 0) use.weight = 1.25 ** Math.round(Math.log(Math.max(use.average, weights.rare)) / Math.log(1.25))
-  else use.weight = isHidden && use.watched < watchedSeconds.min ? weights.unknown : 0
+  else use.weight = isHidden && use.watched < watchedSeconds ? weights.unknown : 0
 }

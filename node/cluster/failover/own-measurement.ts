@@ -150,8 +150,8 @@ export class OwnMeasurement {
       if (dropping !== undefined) faults.push(dropping)
     }
     for (const [key, network] of this.#networks) {
-      const found = this.#gatewayFaults(network, byNetwork.get(key) ?? [], probes)
-      found.push(...this.#pathFaults(network, byNetwork.get(key) ?? [], probes, found))
+      const own = byNetwork.get(key) ?? []
+      const found = this.#withPathFaults(network, own, probes, this.#gatewayFaults(network, own, probes))
       const { affected } = network
       if (affected !== undefined) faults.push(...found.map((fault) => ({ ...fault, ...affected })))
     }
@@ -167,26 +167,28 @@ export class OwnMeasurement {
     }
   }
 
-  /** The faults of a network's route and of its gateways that reply. `known`: its other faults, which explain them. */
-  #pathFaults(
+  /** Adds the faults of a network's route and of its gateways that reply, unless its `known` faults explain them. */
+  #withPathFaults(
     network: Network,
     gateways: GatewayMeasurement[],
     probes: Measurement['probes'],
     known: Fault[],
   ): Fault[] {
     const paths = this.#paths
-    if (paths === undefined) return []
+    if (paths === undefined) return known
     const route = paths.route({ interface: network.device, isV6: network.isV6 }, network.vips[0]!)
     const replying = gateways.filter(({ state }) => state === 'up')
     const faults = replying.flatMap((one) => {
       const probe = probeOf(one.address, network)
       return paths.gateway(one, probe, probes[probe] === 'up') ?? []
     })
-    if (known.some(({ kind }) => kind === 'gateway')) return []
-    if (route !== undefined) return [route]
+    // Another node has a default route, so one that has gone here needs no confirmation by the gateway's probes.
+    if (route !== undefined && gateways.length === 0) return [{ ...route, reason: (known[0] ?? route).reason }]
+    if (known.some(({ kind }) => kind === 'gateway')) return known
+    if (route !== undefined) return [...known, route]
     // While another gateway of the network forwards, some clients are still served.
     const isPartial = faults.filter(({ kind }) => kind === 'gateway').length < replying.length
-    return isPartial ? faults.map((fault): Fault => ({ ...fault, kind: 'tracked' })) : faults
+    return [...known, ...(isPartial ? faults.map((fault): Fault => ({ ...fault, kind: 'tracked' })) : faults)]
   }
 
   #gatewayFaults(network: Network, gateways: GatewayMeasurement[], probes: Record<string, ProbeState>): Fault[] {

@@ -99,7 +99,13 @@ export class PathFindings {
     }
     // A known fault stays while the witness loses a probe or restarts, but not once the check fails everywhere.
     const isKnown = this.#confirmedBefore.has(check) && (others.length === 0 || !others.every(isDown))
-    if (isKnown || peers.some(isWitness)) this.confirmed.add(check)
+    // No node without this gateway can be a witness. The same failure at another gateway is evidence instead.
+    const isAlike = (other: string): boolean => other !== check && other.endsWith(check.slice(probe.length))
+    const isImplied =
+      peers.length > 0 &&
+      peers.every(({ probes }) => probes[probe] === 'down') &&
+      [...this.#confirmedBefore].some(isAlike)
+    if (isKnown || isImplied || peers.some(isWitness)) this.confirmed.add(check)
     return this.confirmed.has(check)
   }
 }

@@ -32,6 +32,11 @@ export class Reach {
   /** How many of `#own` are down. */
   #down = 0
 
+  /** The pools whose members are all down on every node. */
+  get deadEverywhere(): ReadonlySet<string> {
+    return new Set([...this.#dueMs].flatMap(([pool, dueMs]) => (dueMs === Infinity ? pool : [])))
+  }
+
   /**
    * Updates `lost`, and returns the VIPs that have lost their last working pool, by name, with the reason. Waits until
    * the other nodes have also had time to mark a dead member down.
