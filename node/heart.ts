@@ -179,7 +179,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       setImmediate(compareNodes)
     })
     comparer.gateways = new (await import('../vip/gateways/monitor.ts')).GatewayMonitor(log)
-    comparer.prober = new (await import('../vip/probes/prober.ts')).PathProber({
+    comparer.prober = new (await import('./cluster/probes/prober.ts')).PathProber({
       gateways: comparer.gateways,
       hasPeers: () => peers.otherNodes().length > 0,
       gossip: (text) => node.consensus.gossip(tagged(gossipTag.portProbes, Buffer.from(text))),

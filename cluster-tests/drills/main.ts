@@ -45,7 +45,6 @@ import { clusterInWords, repair, runDrill } from './run.ts'
 import { scenarioDrill } from './scenario-drill.ts'
 import { judgeScenario, readScenario, verdictsInWords, type Scenario } from './scenario.ts'
 import { pairDrill } from './pair.ts'
-import { placementCommand } from './placement/command.ts'
 import { vipGroups } from './vip-groups.ts'
 import { waitingDocument } from './waiting.ts'
 
@@ -476,8 +475,18 @@ async function main(): Promise<number> {
   }
 }
 
+/** That drill checks out releases, whose tests use this folder, so it is a program of its own. */
+function startPlacement(): never {
+  const program = fileURLToPath(new URL('../placement/main.ts', import.meta.url))
+  return process.execve!(
+    process.execPath,
+    [process.execPath, ...process.execArgv, program, ...process.argv.slice(3)],
+    process.env,
+  )
+}
+
 try {
-  process.exitCode = await (process.argv[2] === 'placement' ? placementCommand(process.argv.slice(3)) : main())
+  process.exitCode = await (process.argv[2] === 'placement' ? startPlacement() : main())
 } catch (error) {
   log(error instanceof Error ? error.message : String(error))
   process.exitCode = 1

@@ -72,7 +72,7 @@ export const shards: readonly Shard[] = [
   {
     name: 'failover',
     files: [
-      '{consensus,vip,node/cluster/control-process,cluster-tests/{drills,lab}}/**',
+      '{consensus,vip,node/cluster/{control-process,probes},cluster-tests/{drills,lab,placement}}/**',
       'node/node.test.ts',
       ...named(
         'client-resets,designs,drills,dynamic-quorum,giving-up,grey-failures,live-drill,pair,preferred,resumption,single-writer',

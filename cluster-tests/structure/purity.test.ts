@@ -14,7 +14,8 @@ const pure = [
   'node/features/*/{schema*,nginx,rules,rules/*,values,messages/*}.ts',
   'consensus/core/*.ts',
   'consensus/scenarios/harness*.ts',
-  'vip/{machine,probes/results}.ts',
+  'vip/machine.ts',
+  'node/cluster/probes/results.ts',
   'node/base/{dns/message,ipc/services}.ts',
   'node/child/placement/*.ts',
   'node/cluster/failover/{advantage,compare,damping,evidence,networks,own-measurement,pair,*-faults}.ts',
@@ -49,7 +50,7 @@ const pure = [
   'appliance-image/settings/{interfaces,link-rules,links,access,access-rules,nftables,routing,rollback-network}.ts',
   'appliance-image/menu/{addressing,links}.ts',
   'appliance-image/menu/words/*.ts',
-  'cluster-tests/drills/placement/{document,draw,verdict}.ts',
+  'cluster-tests/placement/{document,draw,verdict}.ts',
   'appliance-image/deb/contents.ts',
   'appliance-image/first-boot/{seed,cloud-*}.ts',
 ]

@@ -6,6 +6,7 @@ test('a returning node announces no active-active VIP until its proxy has the re
   const heart = { status: {} }
   const state = { revision: 34, membership: { voters: [], learners: [] } }
   const readiness = new Readiness({
+    identity: { id: 'n1' },
     heart,
     replica: { state, outdatedReason: '' },
     proposals: { readBarrier: async () => ({ ok: true }) },

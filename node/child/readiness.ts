@@ -84,11 +84,13 @@ export class Readiness {
     this.#options.log('error', `the proxy failed: ${reason}`)
   }
 
-  /** Compares this node's health checks with those of the other nodes. */
-  checkReach(document: ConfigurationDocument, own: NodeReport, others: readonly NodeReport[]): void {
+  /** Compares this node's health checks with those of the other nodes, and tells the heart. Call it once a second. */
+  checkReports(document: ConfigurationDocument, own: NodeReport, others: readonly NodeReport[]): void {
     const elsewhere = others.map((report) => report.members)
     this.#unsteady.update([own, ...others], performance.now())
     this.unreachable = this.#reach.look(document, own.members, elsewhere, performance.now(), this.#unsteady)
+    this.reportFaults()
+    this.#reportAccepted(own)
   }
 
   /** Tells the heart what the data plane lacks, for the comparison with the other nodes. */
@@ -114,8 +116,8 @@ export class Readiness {
     if (isNewList) this.#sendWeights(this.#use.weightsOf(services))
   }
 
-  /** Tells the heart which listeners have accepted clients here. Call it once a second. */
-  reportAccepted(own: NodeReport): void {
+  /** Tells the heart which listeners have accepted clients here. */
+  #reportAccepted(own: NodeReport): void {
     const list = this.#services?.list
     if (list === undefined) return
     const listeners = this.#accepting.update(list, own)

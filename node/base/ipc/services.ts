@@ -2,7 +2,13 @@
  * The services that nodes are compared on. A service is a listener on a VIP with one of its pools. All nodes number
  * them alike for one configuration, so a set of services is gossiped as a bitmap. Pure.
  */
-import type { Port } from '../../../vip/probes/results.ts'
+
+/** A port that clients use. `isForwarded`: `forward: nat`, whose packets pass the forward hook instead of input. */
+export interface Port {
+  readonly protocol: 'tcp' | 'udp'
+  readonly number: number
+  readonly isForwarded: boolean
+}
 
 /** The services of one listener: first its own responses, then its pools. A VIP without listeners has one, unnamed. */
 export interface ListenerServices {

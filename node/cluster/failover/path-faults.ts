@@ -1,18 +1,11 @@
 /**
- * Turns the checks of routes and gateways (`vip/probes`) into faults. A check that fails here is a fault only while it
+ * Turns the checks of routes and gateways (`node/cluster/probes`) into faults. A check that fails here is a fault only while it
  * works on another node. Otherwise the network may forbid the probe, and the result is "not checked". Pure.
  */
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
-import {
-  isDown,
-  pathKey,
-  routeKey,
-  type CheckResults,
-  type CheckState,
-  type PathCheck,
-} from '../../../vip/probes/results.ts'
+import { isDown, pathKey, routeKey, type CheckResults, type CheckState, type PathCheck } from '../probes/results.ts'
 import type { Fault, Measurement } from '../../base/ipc/measurements.ts'
 
 export interface Probed {

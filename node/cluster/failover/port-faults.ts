@@ -1,17 +1,18 @@
 /**
- * Turns the probes of this node's ports (`vip/probes`) into faults. A port that its firewall blocks is a fault only
+ * Turns the probes of this node's ports (`node/cluster/probes`) into faults. A port that its firewall blocks is a fault only
  * while another node's lets the same probe pass, because a firewall may admit the VIP alone. Pure.
  */
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { VipSpec } from '../../../vip/kernel/types.ts'
-import { isDown, portKey, type CheckResults, type NetworkPorts, type Port } from '../../../vip/probes/results.ts'
+import { isDown, portKey, type CheckResults, type NetworkPorts } from '../probes/results.ts'
 import type { Fault } from '../../base/ipc/measurements.ts'
 import {
   hasService,
   numbersOf,
   serviceSetOf,
   type ListenerServices,
+  type Port,
   type ServiceList,
   type ServiceSet,
 } from '../../base/ipc/services.ts'

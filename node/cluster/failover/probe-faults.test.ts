@@ -1,7 +1,7 @@
 /** Which failed probes are faults: `path-faults.ts` and `port-faults.ts`, through the measurements of two nodes. */
 import test from 'ava'
 import { textOf } from '../../../messages/message.ts'
-import { pathKey, portKey, routeKey } from '../../../vip/probes/results.ts'
+import { pathKey, portKey, routeKey } from '../probes/results.ts'
 import { parseMeasurement } from '../../base/ipc/measurements.ts'
 import { serviceSetOf } from '../../base/ipc/services.ts'
 import { OwnMeasurement } from './own-measurement.ts'

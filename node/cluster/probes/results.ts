@@ -1,14 +1,8 @@
 /** What the path probes check, and how the results of one check become its state. Pure. */
+import type { Port } from '../../base/ipc/services.ts'
 
 /** By size and destination: an ICMP echo to the gateway, or a packet to this host that the gateway must route back. */
 export type PathCheck = 'echo' | 'large-echo' | 'transit' | 'large-transit'
-
-/** A port that clients use. `isForwarded`: `forward: nat`, whose packets pass the forward hook instead of input. */
-export interface Port {
-  readonly protocol: 'tcp' | 'udp'
-  readonly number: number
-  readonly isForwarded: boolean
-}
 
 /** The ports of the VIPs of one interface and address family. */
 export interface NetworkPorts {

@@ -5,13 +5,13 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { ClusterOverview } from '../../../node/api/contract/types.ts'
-import { copyData, killCluster } from '../../lab/checkpoint.ts'
-import { servicePrefixLength } from '../../lab/datacenter-hosts.ts'
-import type { Lab } from '../../lab/lab.ts'
-import { networks } from '../../lab/links.ts'
-import { ports } from '../../lab/plan.ts'
-import { waitFor } from '../../lab/wait.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
+import { copyData, killCluster } from '../lab/checkpoint.ts'
+import { servicePrefixLength } from '../lab/datacenter-hosts.ts'
+import type { Lab } from '../lab/lab.ts'
+import { networks } from '../lab/links.ts'
+import { ports } from '../lab/plan.ts'
+import { waitFor } from '../lab/wait.ts'
 import { Clients } from './clients.ts'
 import { emptyDocument } from './document.ts'
 import { nodeNames, pools, type Draw, type Layout } from './draw.ts'
@@ -43,7 +43,7 @@ export class Site {
       ip -n ${lab.plan.bridge} link set nat-member master ${networks.service.bridge} up
       ip address add ${pools.nat.address}/${servicePrefixLength} dev eth1`,
     )
-    const program = fileURLToPath(new URL('../../lab/backend.ts', import.meta.url))
+    const program = fileURLToPath(new URL('../lab/backend.ts', import.meta.url))
     for (const host of lab.hosts().filter(({ plan }) => plan.kind === 'backend'))
       host.spawn([process.execPath, program, '--name', host.name, '--listen', `0.0.0.0:${ports.backend}`], {
         daemon: host.name,

@@ -1,7 +1,7 @@
 /** Injects the faults of a draw into a lab. They last until `clearFaults`. */
-import type { Lab } from '../../lab/lab.ts'
-import { portOf, tap, type Network } from '../../lab/links.ts'
-import { filterFrames } from '../../lab/network.ts'
+import type { Lab } from '../lab/lab.ts'
+import { portOf, tap, type Network } from '../lab/links.ts'
+import { filterFrames } from '../lab/network.ts'
 import { nodeNames, otherNode, pools, type DrawnFault } from './draw.ts'
 import { disableSessions } from './router.ts'
 import { runScript } from './script.ts'

@@ -1,6 +1,6 @@
 /** Runs shell commands on a host of a lab. */
-import { serviceEnvironment } from '../../lab/cluster.ts'
-import type { LabHost } from '../../lab/lab.ts'
+import { serviceEnvironment } from '../lab/cluster.ts'
+import type { LabHost } from '../lab/lab.ts'
 
 /** Returns the standard output. @throws Error if a command fails */
 export async function runScript(host: LabHost, script: string): Promise<string> {

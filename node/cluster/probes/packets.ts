@@ -1,5 +1,5 @@
 /** Builds the IP packets of the path probes. Each carries a label, by which `./table.ts` recognizes it. No I/O. */
-import { checksum } from '../kernel/frames.ts'
+import { checksum } from '../../../vip/kernel/frames.ts'
 
 /** The netfilter hook that a probe must pass. One that has returned from a gateway only needs to arrive. */
 export const probeHooks = { none: 0, input: 1, forward: 2 } as const

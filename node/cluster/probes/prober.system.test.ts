@@ -1,13 +1,13 @@
 /** The path probes of host `a`, with `b` as its peer and `client` as their gateway. */
 import test from 'ava'
-import { Hosts, whyNoHosts } from '../testing/hosts.ts'
-import { skipIf } from '../testing/prerequisites.ts'
+import { Hosts, whyNoHosts } from '../../../vip/testing/hosts.ts'
+import { skipIf } from '../../../vip/testing/prerequisites.ts'
 
 const onHosts = skipIf(test.serial, await whyNoHosts('nft'))
 const url = (path) => JSON.stringify(new URL(path, import.meta.url).href)
 
 const prober = (gossip) => `
-  import { GatewayMonitor } from ${url('../gateways/monitor.ts')}
+  import { GatewayMonitor } from ${url('../../../vip/gateways/monitor.ts')}
   import { PathProber } from ${url('./prober.ts')}
   const vips = ['10.77.0.100', 'fd77::100'].map((address) => ({ address, interface: 'eth0' }))
   const port = (protocol, number, isForwarded = false) => ({ protocol, number, isForwarded })

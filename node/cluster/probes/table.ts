@@ -11,7 +11,7 @@
  * The table belongs to its netlink socket (Linux ≥ 5.12), so `nft flush ruleset` skips it and it ends with the process.
  */
 import { randomBytes } from 'node:crypto'
-import { AF } from '../../libc/sockets.ts'
+import { AF } from '../../../libc/sockets.ts'
 import {
   batch,
   deleteTable,
@@ -36,8 +36,8 @@ import {
   typeOf,
   u32,
   type NftMessage,
-} from '../fence/nftables.ts'
-import { connectionMark } from '../fence/ruleset.ts'
+} from '../../../vip/fence/nftables.ts'
+import { connectionMark } from '../../../vip/fence/ruleset.ts'
 import {
   acknowledged,
   attribute,
@@ -48,7 +48,7 @@ import {
   NLM_F_REQUEST,
   NLMSG_DONE,
   refusalIn,
-} from '../kernel/syscalls.ts'
+} from '../../../vip/kernel/syscalls.ts'
 import { labelFields, probeHooks } from './packets.ts'
 
 const table = 'haechi-probes'

@@ -1,9 +1,9 @@
 /** Sends probes out of one interface, from the host's own address on it. */
-import { libc } from '../../libc/libc.ts'
-import { addressFamily, IPPROTO, SO, SOCK, socketAddress, SOL } from '../../libc/sockets.ts'
-import { addressOf } from '../fence/ruleset.ts'
-import { bytesOf, sharePrefix } from '../kernel/parsed-addresses.ts'
-import type { Route } from '../gateways/routes.ts'
+import { libc } from '../../../libc/libc.ts'
+import { addressFamily, IPPROTO, SO, SOCK, socketAddress, SOL } from '../../../libc/sockets.ts'
+import { addressOf } from '../../../vip/fence/ruleset.ts'
+import { bytesOf, sharePrefix } from '../../../vip/kernel/parsed-addresses.ts'
+import type { Route } from '../../../vip/gateways/routes.ts'
 
 const SIOCGIFMTU = 0x8921
 

@@ -1,7 +1,7 @@
 /** One draw of the placement drill in a real lab. */
 import test from 'ava'
-import { demand } from '../../../testing/demands.ts'
-import { skipIf, whyNoPrograms, whyNoRoot } from '../../../vip/testing/prerequisites.ts'
+import { demand } from '../../testing/demands.ts'
+import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
 import type { Draw } from './draw.ts'
 import { placementDrill } from './drill.ts'
 

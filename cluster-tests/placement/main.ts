@@ -3,10 +3,10 @@ import { randomInt } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { unavailableReason } from '../../release/checkout.ts'
-import { bundlePrograms } from '../../runner/bundled-programs.ts'
-import { cacheFolder } from '../../runner/paths.ts'
-import { machine, versions } from '../report.ts'
+import { unavailableReason } from '../release/checkout.ts'
+import { bundlePrograms } from '../runner/bundled-programs.ts'
+import { cacheFolder } from '../runner/paths.ts'
+import { machine, versions } from '../drills/report.ts'
 import { describeDraw, drawOf } from './draw.ts'
 import { hasPassed, placementDrill, removeLabs, summaryOf, type PlacementOptions } from './drill.ts'
 
@@ -24,7 +24,7 @@ const usage = `Usage: npm run drill -- placement [options]
 const print = (line: string): void => void process.stdout.write(`${line}\n`)
 
 /** Returns the exit code: 0 if every draw passed, 1 if not, 2 for wrong usage. */
-export async function placementCommand(args: readonly string[]): Promise<number> {
+async function main(args: readonly string[]): Promise<number> {
   const { values } = parseArgs({
     args: [...args],
     options: {
@@ -69,3 +69,5 @@ export async function placementCommand(args: readonly string[]): Promise<number>
     writeFileSync(json, `${JSON.stringify({ ...report, machine: machine(), versions: versions() }, null, 2)}\n`)
   return pass ? 0 : 1
 }
+
+process.exitCode = await main(process.argv.slice(2))

@@ -7,11 +7,11 @@
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ClaimProbe } from '../../../node/operations/drills/claim-probe.ts'
-import { tap } from '../../lab/links.ts'
-import type { ClaimSample } from '../measure/analysis.ts'
-import { monotonicMs } from '../measure/clock.ts'
-import { readAnswer } from '../measure/response.ts'
+import { ClaimProbe } from '../../node/operations/drills/claim-probe.ts'
+import { tap } from '../lab/links.ts'
+import type { ClaimSample } from '../drills/measure/analysis.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
+import { readAnswer } from '../drills/measure/response.ts'
 import { vipAddresses } from './draw.ts'
 
 export interface Target {

@@ -1,8 +1,8 @@
 /** One draw in a lab: boots it, injects its faults, lets Haechi react, measures, forces a move and measures again. */
 import { setTimeout as delay } from 'node:timers/promises'
-import type { ClusterOverview } from '../../../node/api/contract/types.ts'
-import type { AlarmsView } from '../../../node/operations/alarms/schemas.ts'
-import { monotonicMs } from '../measure/clock.ts'
+import type { ClusterOverview } from '../../node/api/contract/types.ts'
+import type { AlarmsView } from '../../node/operations/alarms/schemas.ts'
+import { monotonicMs } from '../drills/measure/clock.ts'
 import type { Tenure, Window } from './clients.ts'
 import { documentOf } from './document.ts'
 import {

@@ -1,6 +1,6 @@
 /** The configuration document of a drawn layout. Pure. */
-import { servicePrefixLength } from '../../lab/datacenter-hosts.ts'
-import { ports } from '../../lab/plan.ts'
+import { servicePrefixLength } from '../lab/datacenter-hosts.ts'
+import { ports } from '../lab/plan.ts'
 import { pools, preferredNodes, type DrawnVip, type Layout, type NodeName } from './draw.ts'
 
 export const gatewayAddresses = { 4: '10.77.0.1', 6: 'fd77::1' } as const

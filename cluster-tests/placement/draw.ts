@@ -1,5 +1,5 @@
 /** Draws a layout of the reference datacenter and up to two faults for each node, from a seed. Pure. */
-import { seededRandom } from '../measure/random.ts'
+import { seededRandom } from '../drills/measure/random.ts'
 
 export const nodeNames = ['node1', 'node2'] as const
 export type NodeName = (typeof nodeNames)[number]

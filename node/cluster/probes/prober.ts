@@ -2,11 +2,12 @@
  * Runs the path probes in rounds: through and to the gateways, and from the other nodes to this host's ports. Results
  * wait in the kernel (`./table.ts`) until the next round, so a busy process loses none.
  */
-import { addressOf } from '../fence/ruleset.ts'
-import type { GatewayMeasurement, GatewayMonitor } from '../gateways/monitor.ts'
-import type { Route } from '../gateways/routes.ts'
-import { bytesOf, parsedAddress, sharePrefix } from '../kernel/parsed-addresses.ts'
-import { interfaceIndex, SyscallError } from '../kernel/syscalls.ts'
+import { addressOf } from '../../../vip/fence/ruleset.ts'
+import type { GatewayMeasurement, GatewayMonitor } from '../../../vip/gateways/monitor.ts'
+import type { Route } from '../../../vip/gateways/routes.ts'
+import { bytesOf, parsedAddress, sharePrefix } from '../../../vip/kernel/parsed-addresses.ts'
+import { interfaceIndex, SyscallError } from '../../../vip/kernel/syscalls.ts'
+import type { Port } from '../../base/ipc/services.ts'
 import { probeHooks, probePacket, type ProbePacket } from './packets.ts'
 import { maxPortsPerRound, parseRequest, type PortProbe, type ProbeRequest } from './requests.ts'
 import {
@@ -19,7 +20,6 @@ import {
   type CheckState,
   type NetworkPorts,
   type PathCheck,
-  type Port,
 } from './results.ts'
 import { Sender } from './sender.ts'
 import { ProbeTable, recordMs } from './table.ts'

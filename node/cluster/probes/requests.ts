@@ -1,6 +1,6 @@
 /** The gossip message with which a node asks the others to probe its ports. */
 import { isIP } from 'node:net'
-import type { Port } from './results.ts'
+import type { Port } from '../../base/ipc/services.ts'
 
 /** The ports that one node has probed in a round. */
 export const maxPortsPerRound: number = 32
