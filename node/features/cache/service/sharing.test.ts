@@ -86,7 +86,7 @@ test('a request that an earlier route has authenticated stores nothing on the ro
   site.fill('/own/public')
   t.true(site.hits('/list/public'))
   // The filters are built already, so requests pass as if their credentials were valid.
-  Object.assign(site.proxy.listener.plan.routes[0].settings, { auth: {} })
+  site.proxy.listener.plan.routes[0].settings = { auth: {} }
   site.fill('/own/personal')
   t.false(site.hits('/list/personal'))
 })
