@@ -8,6 +8,7 @@ import { commandLevel } from '../../node/state/level.ts'
 import { seededRandom } from '../drills/measure/random.ts'
 import { checkOut, currentCheckout, unavailableReason } from './checkout.ts'
 import { Machine } from './machine.ts'
+import { takeSnapshots } from './snapshots.ts'
 
 const unavailable = unavailableReason('b4c5c4df')
 const releaseTest = unavailable === undefined ? test : test.skip
@@ -25,7 +26,7 @@ function documentOf(number) {
 
 async function historyOf(node) {
   const history = []
-  for (const { revision, hash, author } of await node.call('GET', '/config/revisions?limit=1000')) {
+  for (const { revision, hash, author } of await node.call('GET', '/config/revisions?limit=200')) {
     const { document } = await node.call('GET', `/config/revisions/${revision}`)
     history[revision] = JSON.stringify([hash, author, document])
   }
@@ -42,10 +43,11 @@ releaseTest(`kills during the migration from b4c5c4df lose no revision ${unavail
   const change = async (number) => (await node.call('PUT', '/config', documentOf(number), true)).revision
 
   await node.create(checkOut('b4c5c4df', join(scratch, 'release')))
-  // With this list, the log grows enough for the release to write a snapshot.
-  for (let number = 1; number <= 150; number++) await change(number)
+  for (let number = 1; number <= 80; number++) await change(number)
+  await takeSnapshots([node])
+  for (let number = 81; number <= 100; number++) await change(number)
   const released = await historyOf(node)
-  const audit = await node.call('GET', '/audit?limit=1000')
+  const audit = await node.call('GET', '/audit?limit=200')
   await node.stop()
   const original = join(scratch, 'original')
   cpSync(node.directory, original, { recursive: true, filter: (path) => !path.endsWith('.sock') })
@@ -74,7 +76,7 @@ releaseTest(`kills during the migration from b4c5c4df lose no revision ${unavail
     t.is(history.length, released.length + confirmed.size)
     t.true(released.every((text, revision) => history[revision] === text))
     for (const [revision, number] of confirmed) t.is(JSON.parse(history[revision])[2].pools[0].members[0].port, number)
-    const entries = (await node.call('GET', '/audit?limit=1000')).filter(({ index }) => index <= audit[0].index)
+    const entries = (await node.call('GET', '/audit?limit=200')).filter(({ index }) => index <= audit[0].index)
     const recorded = (list) => list.map(({ index, action, detail }) => [index, action, detail])
     t.deepEqual(recorded(entries), recorded(audit))
     await node.kill()
