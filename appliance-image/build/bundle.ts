@@ -25,6 +25,7 @@ export const nodePrograms: readonly string[] = [
   'node/traffic/certificates/import-worker.ts',
   'node/operations/drills/claims.ts',
   'node/traffic/health/thread/main.ts',
+  'node/traffic/health/script/launcher.ts',
   'node/features/terraform/cli/main.ts',
   ...globSync('node/features/*/service/{*-thread,*/main}.ts', { cwd: repository }).sort(),
 ]

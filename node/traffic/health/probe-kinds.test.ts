@@ -1,5 +1,7 @@
 /** TLS, UDP, script and body checks against real servers on loopback; the readers on bytes. */
 import test, { type ExecutionContext } from 'ava'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { createSocket } from 'node:dgram'
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
@@ -9,6 +11,7 @@ import { createServer as createTlsServer, type TlsOptions } from 'node:tls'
 import * as fc from 'fast-check'
 import forge from 'node-forge'
 import { healthMessages } from '../../../messages/en/health.ts'
+import { skipIf, whyNoPrograms } from '../../../vip/testing/prerequisites.ts'
 import { regexOf } from '../../config/values/regex.ts'
 import { AnswerReader } from './answer.ts'
 import { maxBodyBytes } from './probe/expectation.ts'
@@ -385,6 +388,21 @@ test('bug: processes that a script leaves running are killed', async (t) => {
   const directory = checks(t, { leaves: 'sleep 600 & echo $! > "$PWD/left"; exit 0' })
   t.like(await run({ type: 'script', script: 'leaves' }, { checks: directory }), { success: true })
   t.true(await ends(Number(readFileSync(join(directory, 'left'), 'utf8'))))
+})
+
+const withPerl = skipIf(test, whyNoPrograms('perl'))
+
+withPerl('script: a program whose start hangs, as on a stalled disk, does not block other checks', async (t) => {
+  const directory = checks(t, { interpreter: 'exit 0', hangs: '' })
+  writeFileSync(join(directory, 'hangs'), `#!${directory}/interpreter\n`)
+  // While another process has a write lease (F_SETLEASE) on the interpreter, execve(2) waits.
+  const lease = '$SIG{IO} = "IGNORE"; $| = 1; open F, "interpreter"; print fcntl(F, 1024, 1) ? "leased" : $!; sleep 30'
+  const holder = spawn('perl', ['-e', lease], { cwd: directory })
+  t.teardown(() => void holder.kill())
+  t.is(String(await once(holder.stdout, 'data')), 'leased')
+  const result = await run({ type: 'script', script: 'hangs', timeoutMs: 300 }, { checks: directory })
+  t.like(result, { success: false, detail: 'the program did not exit within 300 ms' })
+  t.is(holder.exitCode, null)
 })
 
 test('script: a program must be in the checks directory and writable only by its owner', async (t) => {

@@ -1,6 +1,6 @@
 /**
  * One probe of one member. HTTP, TCP and TLS checks are here, each on its own socket; datagrams are in `udp-probe.ts`,
- * programs in `script-probe.ts`, multi-message exchanges in `protocols/`, HTTP/2 in `http2/`.
+ * programs in `script/`, multi-message exchanges in `protocols/`, HTTP/2 in `http2/`.
  */
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
@@ -13,7 +13,7 @@ import { beginsWith } from './probe/payload.ts'
 import { probeProtocol } from './protocols/probe.ts'
 import { isShortage, shortageText } from './probe/shortage.ts'
 import type { Attempt, ProbeResult, ProbeTarget } from './probe/target.ts'
-import { ScriptProbes } from './script-probe.ts'
+import { ScriptProbes } from './script/probe.ts'
 import { errorText, openPlain, openTls, printable, tlsFailure, usesTls } from './probe/sockets.ts'
 import { probeUdp } from './udp-probe.ts'
 import { probeAgent } from './agent.ts'

@@ -260,7 +260,7 @@ export class ProbeScheduler implements Scheduler {
   }
 }
 
-/** Scripts have their own limit (`script-probe.ts`), and must not hold a slot while they wait for it. */
+/** Scripts have their own limit (`script/probe.ts`), and must not hold a slot while they wait for it. */
 function needsSlot({ order }: Job): boolean {
   return order.plan.target.type !== 'script'
 }
