@@ -5,7 +5,9 @@ import test from 'ava'
 import { WebSocket } from 'ws'
 import { joinCluster } from '../../consensus/identity/identity.ts'
 import { decodeJoinToken, encodeJoinToken } from '../../consensus/identity/token.ts'
+import { Code } from '../../node/base/radius/packet.ts'
 import { absenceMs } from '../../node/cluster/failover/catch-up.ts'
+import * as radius from '../../node/features/directory/testing/radius-server.ts'
 import { openStream } from '../../node/features/xds/testing/stream.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { untilWith } from '../../testing/until.ts'
@@ -18,6 +20,8 @@ const password = 'a long phrase for this test'
 const cluster = new LoopbackCluster(host, undefined, { workers: 1 })
 const node2 = cluster.apiAddress('node2')
 let round = 0
+let radiusServer
+let stopRadius
 
 const remote = (method, path, authorization, body) =>
   fetch(`http://${node2}/api/v1${path}`, {
@@ -35,9 +39,13 @@ const change = (method, path, body) =>
     return response.body || true
   })
 
-const configure = (secret) =>
+const configure = (secret, group = 'staff') =>
   change('PUT', '/config', {
     haechi: 1,
+    directory: {
+      radius: { servers: [radiusServer], secret: radius.secret, groupAttribute: 'Class' },
+      roles: { administrator: [group] },
+    },
     xds: {
       plaintextPort: 18_179,
       listen: [{ node: 'node2', address: xdsHost }],
@@ -91,6 +99,7 @@ async function issue() {
     WebSocket: webSocket(ofRemoved),
     'old password': http('POST', '/session', '', { name: changed, password }),
     'old password for metrics': http('GET', '/metrics', `Basic ${btoa(`${changed}:${password}`)}`),
+    'RADIUS group': http('POST', '/session', '', { name: `remote${round}`, password }),
     'lowered role': http('GET', '/users', `Bearer ${ofLowered.token}`),
     'ended session': http('GET', '/status', ended),
     grant: async () => {
@@ -113,6 +122,7 @@ async function issue() {
     await change('DELETE', '/grants/team')
     await change('DELETE', `/sign-ins/${sessionId}`)
     await change('DELETE', `/tokens/${revoked.id}`)
+    await configure(`after-${round}`, 'others')
   }
   return { attempts, revoke, valid: http('GET', '/status', ofTeam) }
 }
@@ -130,8 +140,13 @@ async function accepted(attempts) {
 
 test.before(async (t) => {
   t.timeout(240_000)
+  const { host: address, port } = await radius.startServer({ teardown: (stop) => (stopRadius = stop) }, (request) => [
+    radius.respond(request, Code.accept, [radius.group('staff')]),
+  ])
+  radiusServer = { host: address, port }
   await cluster.create()
 })
+test.after.always(() => stopRadius())
 test.after.always(() => cluster.destroy())
 
 test.serial('a node that was down during the revocations accepts no credential while it starts', async (t) => {
@@ -187,7 +202,7 @@ test.serial('after a power cut, a node without a quorum accepts valid credential
   t.timeout(240_000)
   const { attempts, revoke, valid } = await issue()
   await revoke()
-  await until('node2 has the log', async () => (await attempts.token()) === 'refused')
+  await until('node2 has the log', async () => (await attempts['RADIUS group']()) === 'refused')
   // The commit index of the last entry is stored only a second later.
   await Promise.all(['node2', 'node1', 'witness'].map((id) => cluster.kill(id)))
   cluster.start('node2')

@@ -38,8 +38,10 @@ export interface ServiceCluster {
   readBarrier(
     orAlone?: boolean,
   ): Promise<{ readonly ok: boolean; readonly code?: string; readonly mayBeStale?: boolean }>
-  /** The state to check credentials against, with every revocation that this node can know; undefined if it is behind. */
-  accessState(): Promise<ClusterState | undefined>
+  /** The state to check credentials against, with every revocation that this node knew at `confirmAccess`. */
+  accessState(): ClusterState
+  /** Brings `accessState()` up to date, as the API does for each request. False: the node must authorize nobody. */
+  confirmAccess(): Promise<boolean>
   /** This node's data directory. */
   readonly directory: string
   readonly systemActor: Actor

@@ -71,12 +71,12 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
 
   const authoritiesOf = ({ authority }: ProviderSettings): string | undefined => {
     if (authority === '') return undefined
-    const stored = context.state().certificate(authority)
+    const stored = context.accessState().certificate(authority)
     if (stored?.kind !== 'authority') throw new MessageError(usersMessages.unknownAuthority({ name: authority }))
     return stored.certificates
   }
   const accessOf = (of: ProviderSettings): Access => {
-    const sealed = context.state().provider?.sealedSecret ?? new Uint8Array()
+    const sealed = context.accessState().provider?.sealedSecret ?? new Uint8Array()
     const secret = sealed.length === 0 ? new Uint8Array() : sealerOf(context.directory)?.open('provider-secret', sealed)
     if (secret === undefined) throw new MessageError(usersMessages.clientSecretUnreadable())
     return { settings: of, secret: Buffer.from(secret).toString(), authorities: authoritiesOf(of) }
@@ -192,7 +192,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
       if (user !== undefined && user.external !== external)
         return refuse(reply, 'name', `${name} is another person of the identity provider`)
       const claimed = valuesOf(claims, known.roleClaim)
-      const { groups } = grantedGroups(context.state().grants, role, (group) => claimed.includes(group))
+      const { groups } = grantedGroups(context.accessState().grants, role, (group) => claimed.includes(group))
       if (user?.role !== role || !same(user.groups, groups)) {
         const level = groups === undefined ? levelOfName(name) : grantsLevel
         if (context.state().level < level) return refuse(reply, 'upgrade', `${name} needs haechi upgrade finish first`)

@@ -35,10 +35,13 @@ async function radiusNode(t: ExecutionContext, newUsers = ['*'], level = 7) {
     users.push(user)
     return Promise.resolve({ ok: true, outcome: { code: 'ok' } })
   }
-  const context = { ...testContext(), cluster: { state: () => state, submit } }
+  /** What the node has stored but cannot apply without a quorum. */
+  const unconfirmed = {}
+  const cluster = { state: () => state, accessState: () => ({ ...state, ...unconfirmed }), submit }
+  const context = { ...testContext(), cluster }
   const service = new DirectoryService(context as unknown as ClusterServiceContext)
   const signIn = async (typed: string) => (await service.signIn(service.nameOf(typed)!, 'password', host)).result
-  return { service, users, factors, signIn }
+  return { service, users, factors, signIn, directory, unconfirmed }
 }
 
 test('adding or omitting a RADIUS realm does not avoid the second factor', async (t) => {
@@ -72,4 +75,14 @@ test('a RADIUS user has no API tokens, and a session ends after maxUnverifiedTim
   t.regex(service.refusal(users[0]!, undefined)!.text, /cannot own API tokens/)
   t.is(service.refusal(users[0]!, Date.now() - 50 * 60_000), undefined)
   t.regex(service.refusal(users[0]!, Date.now() - 61 * 60_000)!.text, /not confirmed/)
+})
+
+test('a stored but unconfirmed removal of a group mapping, or of the directory, counts', async (t) => {
+  const { service, users, signIn, directory, unconfirmed } = await radiusNode(t)
+  t.is(await signIn('kim'), 'accepted')
+  unconfirmed.document = { directory: { ...directory, roles: { ...directory.roles, administrator: ['others'] } } }
+  t.is(await signIn('kim'), 'rejected')
+  unconfirmed.document = {}
+  t.is(service.nameOf('kim'), undefined)
+  t.regex(service.refusal(users[0]!, Date.now())!.text, /not confirmed/)
 })

@@ -107,7 +107,7 @@ export class DirectoryService implements Service, ExternalAccounts {
     page.gauge(
       'haechi_directory_suspended_users',
       'Users whom the directory no longer confirms.',
-      this.#context.cluster.state().users.filter(({ suspended }) => suspended).length,
+      this.#context.cluster.accessState().users.filter(({ suspended }) => suspended).length,
     )
     page.gauge(
       'haechi_directory_unverified_seconds',
@@ -128,12 +128,12 @@ export class DirectoryService implements Service, ExternalAccounts {
     }
     if (grant === undefined)
       return { result: 'rejected', cause: directoryMessages.refused({ step: steps.at(-1)!.step }) }
-    const known = cluster.state().user(grant.name)
-    const cause = identityConflict(cluster.state(), source, grant)
+    const known = cluster.accessState().user(grant.name)
+    const cause = identityConflict(cluster.accessState(), source, grant)
     if (cause !== undefined) return { result: 'rejected', cause }
     const failure = await storeUser(cluster, { name: grant.name, from, node: nodeId }, known, grant)
     // A concurrent sign-in may have stored the same.
-    const user = cluster.state().user(grant.name)
+    const user = cluster.accessState().user(grant.name)
     if (user === undefined || !matches(user, grant))
       return { result: 'unavailable', cause: directoryMessages.notStored({ cause: failure ?? '' }), wasTried: true }
     this.#outdated.delete(user.name)
@@ -143,7 +143,7 @@ export class DirectoryService implements Service, ExternalAccounts {
 
   async #recheck(source: Source): Promise<void> {
     const { cluster } = this.#context
-    const users = cluster.state().users.filter((user) => source.manages(user))
+    const users = cluster.accessState().users.filter((user) => source.manages(user))
     const steps: Step[] = []
     const grants = await source.lookUp(users, steps)
     if (source !== this.#currentSource()) return
@@ -161,7 +161,7 @@ export class DirectoryService implements Service, ExternalAccounts {
     const changes = [...grants].filter(([user, grant]) => !matches(user, grant))
     for (const [{ name, generation }] of changes) this.#outdated.set(name, generation)
     for (const [user, grant] of changes) {
-      if (!cluster.isCurrent() || cluster.state().user(user.name)?.generation !== user.generation) continue
+      if (!cluster.isCurrent() || cluster.accessState().user(user.name)?.generation !== user.generation) continue
       // The next check tries again.
       if ((await storeUser(cluster, cluster.systemActor, user, grant)) !== undefined) return
     }
@@ -169,11 +169,11 @@ export class DirectoryService implements Service, ExternalAccounts {
 
   /** New settings are followed by a check of all users. */
   #currentSource(): Source | undefined {
-    const settings = this.#context.cluster.state().document.directory
+    const settings = this.#context.cluster.accessState().document.directory
     const ca = settings && this.#caOf(settings)
     if (ca !== this.#source?.ca || !isDeepStrictEqual(settings, this.#source?.settings)) {
       this.#source =
-        settings && new Source(settings, ca, this.#context.sealer, () => this.#context.cluster.state().grants)
+        settings && new Source(settings, ca, this.#context.sealer, () => this.#context.cluster.accessState().grants)
       this.#recheckedMs = -Infinity
       this.#failure = undefined
     }
@@ -181,7 +181,7 @@ export class DirectoryService implements Service, ExternalAccounts {
   }
 
   #caOf({ ldap }: Directory): string | undefined {
-    const stored = this.#context.cluster.state().certificate(ldap?.authority ?? '')
+    const stored = this.#context.cluster.accessState().certificate(ldap?.authority ?? '')
     return stored?.kind === 'authority' ? stored.certificates : undefined
   }
 }

@@ -73,7 +73,8 @@ export class Supervisor {
 
   /** Confirms a new stream only if the thread has no credential that the cluster has withdrawn. */
   async #check({ id }: CredentialCheck): Promise<void> {
-    const state = await this.#context.cluster.accessState()
+    const { cluster } = this.#context
+    const state = (await cluster.confirmAccess()) ? cluster.accessState() : undefined
     if (this.#isStopped) return
     const current = state?.document.xds?.credentials ?? []
     const isKept = (known: Xds['credentials'][number]): boolean => current.some((one) => same(one, known))
