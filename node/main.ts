@@ -77,7 +77,7 @@ const ownReport = (): ReturnType<typeof buildReport> => buildReport(reportSource
 const ownSummary = (): ReturnType<typeof buildSummary> => buildSummary(reportSources())
 
 const heart = new HeartClient(send)
-const settings = new FailoverSettings(send)
+const settings = new FailoverSettings(send, nodeId)
 const reports = new Reports({ nodeId, ownReport, broadcast: (data) => send({ type: 'gossip', data }) })
 const replica: Replica = new Replica({
   log,

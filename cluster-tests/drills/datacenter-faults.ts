@@ -1,10 +1,13 @@
 /** The faults that need the reference datacenter: a node is left half working, or something beside the nodes fails. */
 import { readdirSync, readFileSync } from 'node:fs'
+import { cpus } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import type { LabNode } from '../lab/cluster.ts'
+import { datacenterDocument } from '../lab/datacenter.ts'
 import type { Lab } from '../lab/lab.ts'
-import { filterFrames } from '../lab/network.ts'
+import { filterFrames, runCommand } from '../lab/network.ts'
+import { ports } from '../lab/plan.ts'
 import { processStat, signal } from '../lab/processes.ts'
 import { waitFor } from '../lab/wait.ts'
 import type { Fault, FaultContext } from './faults.ts'
@@ -105,6 +108,46 @@ const memberDeath: LastingFault = {
   heeds: ['path'],
 }
 
+/** A listener that the observer of the `grey` drill leaves alone. */
+const quietUrl = `http://${datacenterDocument(3).vips[2]!.address}:${ports.listener}/`
+
+/** The node shares one core with a busy loop, and gets as many requests as it can take. */
+const fullCpu: LastingFault = {
+  async begin(node, { lab }) {
+    await pinTo(node, '0')
+    node.host.spawn(['taskset', '-c', '0', 'sh', '-c', 'while :; do :; done'], { daemon: `busy-${node.name}` })
+    lab.host('client').spawn(['wrk', '-t1', '-c200', '-d600s', quietUrl], { daemon: `load-${node.name}` })
+  },
+  async end(node, { lab }) {
+    for (const name of ['busy', 'load']) await killDaemon(lab, `${name}-${node.name}`)
+    await pinTo(node, `0-${cpus().length - 1}`)
+  },
+}
+
+async function pinTo(node: LabNode, cores: string): Promise<void> {
+  for (const pid of [node.heartPid(), node.childPid()]) await runCommand(['taskset', '-apc', cores, String(pid)])
+}
+
+/** Steady traffic for 15 s, then none for 15 s, twenty times. */
+const endingTraffic: LastingFault = {
+  async begin(_node, { lab }) {
+    const script = `for n in $(seq 20); do curl -s --rate 20/s '${quietUrl}?[1-300]' > /dev/null; sleep 15; done`
+    lab.host('client').spawn(['sh', '-c', script], { daemon: 'bursts' })
+  },
+  end: (_node, { lab }) => killDaemon(lab, 'bursts'),
+}
+
+async function setShopHealth(lab: Lab, path: string): Promise<void> {
+  const member = lab.host('backend3')
+  await member.exec(['curl', '-sX', 'POST', `http://${member.address}:${ports.backend}${path}`])
+}
+
+/** The only member on server LAN B fails half of its health checks, at random. */
+const unsteadyMember: LastingFault = {
+  begin: (_node, { lab }) => setShopHealth(lab, '/unsteady'),
+  end: (_node, { lab }) => setShopHealth(lab, '/up'),
+}
+
 const retiredVip = { name: 'retired', address: '10.7.0.100', prefixLength: 24 }
 
 async function setRetiredVip(lab: Lab, node: LabNode, isWanted: boolean): Promise<void> {
@@ -125,6 +168,8 @@ export const siteFaults = {
   'arp-limit': arpLimit(false),
   'arp-limit-no-ping': arpLimit(true),
   'member-death': memberDeath,
+  'unsteady-member': unsteadyMember,
+  'ending-traffic': endingTraffic,
   'unplaceable-vip': unplaceableVip,
 } as const
 
@@ -136,6 +181,7 @@ export const datacenterFaults = {
   'pulled-cable': pulledCable,
   'flapping-port': flappingPort,
   'stuck-worker': stuckWorker,
+  'full-cpu': fullCpu,
   ...siteFaults,
 } as const
 export type DatacenterFaultKind = keyof typeof datacenterFaults

@@ -2,7 +2,7 @@
 import type { LabPath } from '../lab/links.ts'
 import type { DatacenterFaultKind } from './datacenter-faults.ts'
 
-export const sets = ['holder', 'standby', 'both', 'site', 'flapping'] as const
+export const sets = ['holder', 'standby', 'both', 'site', 'flapping', 'steady'] as const
 
 export interface GreyCase {
   /** `SET/FAULT`. */
@@ -67,6 +67,9 @@ export const greyCases: readonly GreyCase[] = [
   named('site', 'arp-limit-no-ping', { kind: 'arp-limit-no-ping', lengthMs: 2 * lengthMs }),
   named('flapping', 'plain', flapping),
   named('flapping', 'preferred', { ...flapping, isPreferred: true }),
+  ...(['full-cpu', 'unsteady-member', 'ending-traffic'] as const).map((kind) =>
+    named('steady', kind, { kind, lengthMs: 300_000 }),
+  ),
 ]
 
 /** The cases with this name, set or fault. */

@@ -45,7 +45,7 @@ export async function greyDrill(options: GreyDrillOptions): Promise<Outcome> {
   const restart = await checkpoint(lab)
   const runs: Run[] = []
   for (const wanted of only.length === 0 ? greyCases : new Set(only.flatMap(casesNamed))) {
-    for (let run = 1; run <= (wanted.set === 'flapping' ? 1 : options.runs); run++) {
+    for (let run = 1; run <= (wanted.set === 'flapping' || wanted.set === 'steady' ? 1 : options.runs); run++) {
       await restart()
       const result = await runGreyCase(wanted, options).then(
         (found) => ({ ...found, problems: [...wrongBehaviour(wanted, found), ...missedBounds(wanted, found)] }),

@@ -14,9 +14,9 @@ export class DatacenterSite {
   #started: ReturnType<typeof checkpoint> | undefined
 
   /** Builds the site on the first call. Each call starts the cluster from its initial state. */
-  async restart(): Promise<void> {
+  async restart(env?: NodeJS.ProcessEnv): Promise<void> {
     const restart = await (this.#started ??= this.#build())
-    await restart()
+    await restart(env)
   }
 
   /** Runs a case of the `grey` drill on a restarted cluster. */

@@ -13,6 +13,7 @@ import { datacenterDocument } from '../lab/datacenter.ts'
 import { filterFrames } from '../lab/network.ts'
 import { ports } from '../lab/plan.ts'
 import { waitFor } from '../lab/wait.ts'
+import { runScript } from '../placement/script.ts'
 import { DatacenterSite } from './datacenter-site.ts'
 
 demand('real-timing')
@@ -76,5 +77,31 @@ rootTest('a bad hand-over with ifSafe is undone, and a forced one only raises th
   await delay(steadyMs)
   t.is(await holderAt(standby), standby.name, recentLogs(lab))
   await observer.update()
+  t.is(observer.dualHolderMs(), 0)
+})
+
+rootTest('with the port probe switched off, a move to a node whose firewall blocks the ports is undone', async (t) => {
+  t.timeout(300_000)
+  await site.restart({ HAECHI_TEST_DISABLED_PROBES: 'port' })
+  await lab.heal('clients')
+  const holder = lab.node((await lab.waitHealthy(60_000)).holder)
+  const standby = lab.cluster.serving().find((node) => node !== holder)!
+  const rule = `tcp dport { ${ports.listener}, ${ports.secondListener} } drop`
+  await runScript(
+    standby.host,
+    `nft 'table inet host { chain input { type filter hook input priority 0; ${rule}; }; }'`,
+  )
+  const observer = new Observer(lab, datacenterDocument())
+  t.teardown(() => observer.stop())
+  await observer.steady()
+  await delay(steadyMs)
+
+  t.is((await holder.api('POST', '/hand-over', { to: standby.name, ifSafe: true })).status, 200)
+  const movedMs = monotonicMs()
+  await waitFor('the move', async () => (await holderAt(standby)) === standby.name, patiently)
+  await waitFor('the undo', async () => (await holderAt(standby)) === holder.name, patiently)
+  t.log(`undone after ${Math.round(monotonicMs() - movedMs)} ms`)
+  await observer.steady()
+  t.deepEqual(await faultsOf(standby), ['move'])
   t.is(observer.dualHolderMs(), 0)
 })

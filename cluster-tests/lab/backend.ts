@@ -4,7 +4,8 @@
  *   node backend.ts --name NAME --listen ADDRESS:PORT
  *
  *   GET /            NAME and a line feed
- *   GET /health      200 `ok`, or 503 from POST /down until POST /up, which fails health checks
+ *   GET /health      200 `ok`, or 503 from POST /down until POST /up, which fails health checks;
+ *                    either, at random, after POST /unsteady
  *   GET /drip?id=X   one `.` every 50 ms until POST /release?id=X, then `done` — a request that stays in flight
  *   GET /drips       ids of those requests, one a line
  *   GET /bytes?count=N  N bytes (at most a million)
@@ -23,7 +24,8 @@ const colon = listen.lastIndexOf(':')
 /** More unfinished `/drip` responds at once are refused. */
 const maxDrips = 1000
 const drips = new Map<string, { readonly response: ServerResponse; readonly timer: NodeJS.Timeout }>()
-let healthy = true
+const healthyShares: Readonly<Record<string, number>> = { '/up': 1, '/unsteady': 0.5, '/down': 0 }
+let healthyShare = 1
 
 function text(response: ServerResponse, status: number, body: string): void {
   response.writeHead(status, {
@@ -52,7 +54,7 @@ const server = createServer((request, response) => {
     let length = 0
     request.on('data', (chunk: Buffer) => (length += chunk.length))
     request.on('end', () => {
-      if (url.pathname === '/down' || url.pathname === '/up') healthy = url.pathname === '/up'
+      healthyShare = healthyShares[url.pathname] ?? healthyShare
       if (url.pathname === '/release') {
         const waiting = drips.get(url.searchParams.get('id') ?? '')
         if (waiting === undefined) return text(response, 404, 'none\n')
@@ -63,7 +65,8 @@ const server = createServer((request, response) => {
     })
     return
   }
-  if (url.pathname === '/health') return text(response, healthy ? 200 : 503, healthy ? 'ok\n' : 'down\n')
+  if (url.pathname === '/health')
+    return Math.random() < healthyShare ? text(response, 200, 'ok\n') : text(response, 503, 'down\n')
   if (url.pathname === '/bytes')
     return text(response, 200, ''.padEnd(Math.min(1e6, Number(url.searchParams.get('count'))), 'x'))
   if (url.pathname === '/drips') return text(response, 200, [...drips.keys()].map((id) => `${id}\n`).join(''))

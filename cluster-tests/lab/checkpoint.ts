@@ -19,14 +19,14 @@ export async function killCluster(lab: Lab): Promise<void> {
 }
 
 /** Ends the cluster and saves its data. The returned function boots all nodes from that data, without waiting. */
-export async function checkpoint(lab: Lab): Promise<() => Promise<void>> {
+export async function checkpoint(lab: Lab): Promise<(env?: NodeJS.ProcessEnv) => Promise<void>> {
   const [data, saved] = [join(lab.directory, 'data'), join(lab.directory, 'checkpoint')]
   await killCluster(lab)
   copyData(data, saved)
-  return async () => {
+  return async (env) => {
     await killCluster(lab)
     copyData(saved, data)
     await Promise.all(lab.nodes().map(({ host }) => host.reset()))
-    for (const node of lab.nodes()) node.start()
+    for (const node of lab.nodes()) node.start(env)
   }
 }

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { describeDraw, drawOf, faultKinds, nodeNames, type Draw, type FaultKind, type NodeName } from './draw.ts'
+import { describeDraw, drawOf, faultKinds, nodeNames, type Draw } from './draw.ts'
 import { Simulation } from './simulation.ts'
 import { verdictOf } from './verdict.ts'
 
@@ -32,39 +32,23 @@ test('the draws have every layout and fault, at most two faults a node, and some
 
 const violationsOf = (draw: Draw) => verdictOf(draw, new Simulation(draw).run()).violations
 
-const has = ({ faults }: Draw, node: NodeName, ...kinds: FaultKind[]) =>
-  faults.some((fault) => fault.node === node && kinds.includes(fault.kind))
-
-/** What the decision code gets wrong. `example` is a draw of seed 1. Remove an entry when its test passes. */
-const openFaults: { title: string; example: number; applies: (draw: Draw, node: NodeName) => boolean }[] = [
-  {
-    title: 'a holder with an MTU black hole hands over for a service that no client has reached yet',
-    example: 1151,
-    applies: (draw, node) =>
-      has(draw, node, 'mtu') && has(draw, node, 'forward-drop', 'firewall', 'gateway4', 'gateway6'),
-  },
-  {
-    title: 'a node withdraws an active-active VIP whose clients it cannot serve for a fault of its path or firewall',
-    example: 1,
-    applies: (draw, node) =>
-      draw.layout.mode === 'active-active' && has(draw, node, 'mtu', 'gateway-filter', 'no-default-route', 'firewall'),
-  },
-]
-for (const { title, example } of openFaults)
-  test.failing(title, (t) => t.deepEqual(violationsOf(drawOf(1, example)), []))
-
-const isKnownToFail = (draw: Draw) => openFaults.some(({ applies }) => nodeNames.some((node) => applies(draw, node)))
+for (const [title, drawSeed, number] of [
+  ['a holder with an MTU black hole hands over for a service that no client has reached yet', 2, 3890],
+  ['a holder without a gateway hands over for a service that no client has reached yet', 2, 3708],
+  ['a new fault on the holder ends the hold-down of the other node', 1, 1151],
+  ['VIPs return from a lossy node when the service that they moved for has no clients', 2, 2583],
+  ['a node withdraws an active-active VIP whose clients it cannot serve for a fault of its path or firewall', 1, 1],
+] as const)
+  test(title, (t) => void t.deepEqual(violationsOf(drawOf(drawSeed, number)), []))
 
 test('in thousands of draws, the decision code serves clients best and says what would break', (t) => {
   let moves = 0
-  const failures = draws
-    .filter((draw) => !isKnownToFail(draw))
-    .flatMap((draw) => {
-      const observation = new Simulation(draw).run()
-      moves += observation.moves.length
-      const { violations } = verdictOf(draw, observation)
-      return violations.map(({ rule, text }) => `draw ${draw.number} (${describeDraw(draw)}): ${rule}: ${text}`)
-    })
+  const failures = draws.flatMap((draw) => {
+    const observation = new Simulation(draw).run()
+    moves += observation.moves.length
+    const { violations } = verdictOf(draw, observation)
+    return violations.map(({ rule, text }) => `draw ${draw.number} (${describeDraw(draw)}): ${rule}: ${text}`)
+  })
   const replay = `HAECHI_SEED=${seed} npm test -- cluster-tests/placement/simulation.test.ts`
   t.deepEqual(failures.slice(0, 10), [], `${failures.length} violations; replay: ${replay}`)
   t.true(moves > draws.length / 10)

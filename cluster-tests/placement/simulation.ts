@@ -5,7 +5,7 @@
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, textOf } from '../../messages/message.ts'
 import { activeActiveScope, type Comparison, type Measurement } from '../../node/base/ipc/measurements.ts'
-import { poolFaults } from '../../node/child/placement/faults.ts'
+import { defaultRouteFaults, poolFaults } from '../../node/child/placement/faults.ts'
 import { servicesOf, type Services } from '../../node/child/placement/services.ts'
 import { ServiceUse } from '../../node/child/placement/use.ts'
 import { compare, weighServices, type Memory } from '../../node/cluster/failover/compare.ts'
@@ -82,6 +82,7 @@ export class Simulation {
       own.configure(
         held.map(({ name, address }) => ({ name, address, prefixLength: 16, interface: 'eth0', announcer: 'kernel' })),
         new Map(held.map(({ name, scope }) => [name, scope])),
+        mode === 'active-active' ? vips.map(({ name, address }) => ({ name, address, interface: 'eth0' })) : [],
       )
     }
     for (const scope of scopesOf(draw.layout))
@@ -98,8 +99,10 @@ export class Simulation {
       const round = (reported: readonly Measurement[]): Measurement[] =>
         nodeNames.map((node, at) => this.#measure(node, [reported[1 - at]!]))
       const measurements = round(round(nodeNames.map((node) => this.#measure(node, []))))
-      const startMs = this.#nowMs
-      for (const afterMs of ticksMs) this.#tick(measurements, startMs + afterMs)
+      const wait = (startMs: number): void => ticksMs.forEach((afterMs) => this.#tick(measurements, startMs + afterMs))
+      wait(this.#nowMs)
+      // A move at the very end has not settled.
+      if (this.#comparison!.groups.some(({ holder, target }) => holder !== target)) wait(this.#nowMs)
     }
     const moved = this.#moves.slice(earlierMoves).map(({ scope }) => scope)
     return {
@@ -121,12 +124,12 @@ export class Simulation {
   }
 
   #gateways(node: NodeName): GatewayMeasurement[] {
-    const { vips, tracksGateway, mode } = this.#draw.layout
+    const { vips, tracksGateway } = this.#draw.layout
     return [...new Set(vips.map(({ family }) => family))].flatMap((family) => {
       const isDown = this.#has(node, 'cable', `gateway${family}`)
       const reach = { state: isDown ? 'down' : 'up', sent: 70, lost: this.#has(node, 'loss') ? 20 : 0 } as const
       const probed = { ...reach, interface: 'eth0', address: gatewayAddresses[family] }
-      const isRouted = mode !== 'active-active' && !this.#has(node, 'no-default-route')
+      const isRouted = !this.#has(node, 'no-default-route')
       return [...(isRouted ? [false] : []), ...(tracksGateway ? [true] : [])].map((isTracked) => ({
         ...probed,
         isTracked,
@@ -149,7 +152,11 @@ export class Simulation {
     const lostByVip = [...Map.groupBy(lost, ({ vip }) => vip.name)].map(
       ([vip, list]) => [vip, list.map(({ pool }) => pool)] as const,
     )
-    own.dataPlane = poolFaults(this.#document, this.#services, new Map(lostByVip))
+    const routes = (one: NodeName): number[] => (this.#has(one, 'no-default-route') ? [] : [4, 6])
+    own.dataPlane = [
+      ...poolFaults(this.#document, this.#services, new Map(lostByVip)),
+      ...defaultRouteFaults(this.#document, this.#services, routes(node), [routes(otherNode(node))]),
+    ]
     return own.measure(this.#gateways(node), this.#nowMs, { results: this.#probe(node), peers })
   }
 
@@ -158,8 +165,7 @@ export class Simulation {
     const results = new Map<string, CheckState>()
     const enter = (key: string, fails: boolean): void => void results.set(key, fails ? 'dead' : 'up')
     const filtered = this.#faults.filter(({ kind }) => kind === 'firewall' || kind === 'forward-drop')
-    const { services, mode } = this.#draw.layout
-    for (const service of mode === 'active-active' ? [] : services) {
+    for (const service of this.#draw.layout.services) {
       const { vip, pool } = service
       const network = { interface: 'eth0', isV6: vip.family === 6, address: gatewayAddresses[vip.family] }
       const isDropped = this.#has(node, 'cable', `gateway${vip.family}`, 'gateway-drops')
@@ -186,7 +192,7 @@ export class Simulation {
     return {
       listeners: reached.map(({ name }) => ({ name, connections: 0, requestsPerSecond: 5 })),
       pools: byPool.map(([name, list]) => ({ name, active: 0, requestsPerSecond: 5 * list.length })),
-      vips: layout.vips.map(({ name, scope }) => ({ name, holder: this.#holders.get(scope)![0] ?? '' })),
+      vips: layout.vips.map(({ name, scope }) => ({ name, holders: this.#holders.get(scope) })),
     } as unknown as ClusterOverview
   }
 

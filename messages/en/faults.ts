@@ -10,6 +10,9 @@ export const faultsMessages = defineMessages('faults', {
   trackedDown: 'tracked address {{address}} does not respond',
   noDefaultRoute: 'no default route on {{device}}, the interface of VIP {{name}}, although another node has one',
   gatewayDrops: 'gateway {{name}} on {{device}} drops the packets of this node, but not those of another node',
+  forwardingStopped:
+    'gateway {{name}} on {{device}} no longer passes the probes of this node, and no client has connected since',
+  routeLost: 'the default route on {{device}} is gone, and no client has connected since',
   largePackets: 'full-size packets are lost between this node and gateway {{name}}: check the MTU along {{device}}',
   trackedDrops: 'tracked address {{name}} replies to the echo requests of another node, but not to those of this node',
   portBlocked: 'the firewall of this node blocks port {{port}} of listener {{name}}',

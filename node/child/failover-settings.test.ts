@@ -14,3 +14,15 @@ test('the control process learns which VIPs with a virtual MAC address other nod
   )
   t.true(sent.every(isToHeart))
 })
+
+test('active-active VIPs are probed on the interface of the routers, unless the node has several', (t) => {
+  const probed = (...neighbors) => {
+    const sent = []
+    const vips = [{ name: 'any', address: '192.0.2.1', mode: 'active-active' }]
+    new FailoverSettings((message) => sent.push(message), 'node1').send({ vips, listeners: [], bgp: { neighbors } })
+    return sent.find(({ type }) => type === 'routed-vips').vips.map((vip) => vip.interface)
+  }
+  const [first, second] = ['eth1', 'eth2'].map((name) => ({ address: 'fe80::1', interface: name }))
+  t.deepEqual(probed(first, { ...second, nodes: ['node2'] }), ['eth1'])
+  t.deepEqual(probed(first, second), [])
+})

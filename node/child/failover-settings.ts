@@ -10,6 +10,7 @@ import { wantsDynamicQuorum } from '../cluster/failover/dynamic-quorum.ts'
 import { defaultGroup } from '../cluster/failover/placement.ts'
 import { VipHomes } from '../cluster/failover/vip-interfaces.ts'
 import type { ToHeart } from '../base/ipc/link.ts'
+import type { ProbedVip } from '../base/ipc/measurements.ts'
 import type { NodeReport } from '../observe/report.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import { isLoopback } from '../config/values/address.ts'
@@ -19,11 +20,13 @@ const defaultTiming = process.env.HAECHI_TEST_LONG_LEASE === '1' ? 'wan' : 'bala
 
 export class FailoverSettings {
   readonly #send: (message: ToHeart) => void
+  readonly #nodeId: string
   readonly #homes = new VipHomes()
   /** The addresses that `sendHolders` sent last. */
   #heldElsewhere: string | undefined
 
-  constructor(send: (message: ToHeart) => void) {
+  constructor(send: (message: ToHeart) => void, nodeId: string) {
+    this.#nodeId = nodeId
     this.#send = send
   }
 
@@ -33,7 +36,7 @@ export class FailoverSettings {
     const { preferredNode = '', preempt = false, preemptDelay = '0ms' } = failover ?? {}
     this.#send(groupsOf(document))
     this.#send({ type: 'track', addresses: (failover?.track ?? []).map((one) => ipaddr.process(one).toString()) })
-    this.#homes.resolve(document.vips.filter(({ mode }) => mode !== 'active-active'))
+    this.#homes.resolve([...document.vips.filter(({ mode }) => mode !== 'active-active'), ...this.#routers(document)])
     this.#sendVips(document)
     this.#send({ type: 'prefer', preferred: preferredNode, preempt, preemptDelayMs: durationMs(preemptDelay) })
     this.#send({ type: 'timing', profile: failover?.timing ?? defaultTiming })
@@ -65,7 +68,22 @@ export class FailoverSettings {
   }
 
   #sendVips(document: ConfigurationDocument): void {
+    this.#send({ type: 'routed-vips', vips: this.#routedVips(document) })
     this.#send({ type: 'vips', vips: this.#vipSpecs(document) })
+  }
+
+  #routers({ bgp }: ConfigurationDocument): Omit<ProbedVip, 'name'>[] {
+    return (bgp?.neighbors ?? [])
+      .filter(({ nodes }) => nodes?.includes(this.#nodeId) ?? true)
+      .map(({ address, interface: device = '' }) => ({ address, interface: device }))
+  }
+
+  /** With routers on several interfaces, a fault of one is no reason to withdraw from all, so nothing is probed. */
+  #routedVips(document: ConfigurationDocument): ProbedVip[] {
+    const [device = '', ...others] = new Set(this.#routers(document).map((router) => this.#homes.of(router)))
+    if (device === '' || device === 'lo' || others.length > 0) return []
+    const routed = document.vips.filter(({ mode }) => mode === 'active-active')
+    return routed.map(({ name, address }) => ({ name, address, interface: device }))
   }
 
   #vipSpecs(document: ConfigurationDocument): VipSpec[] {

@@ -22,15 +22,13 @@ const Breakage = Type.Object({
 })
 export type Breakage = Shape<typeof Breakage>
 
-const Standby = Type.Object({
-  id: Type.String(),
-  wouldBreak: List(Breakage),
-  notChecked: Type.Optional(
-    Type.Array(Type.Object(text), {
-      description: 'What could not be tested on this node. It is no fault, and causes no warning. Absent: nothing.',
-    }),
-  ),
-})
+export const NotChecked = Type.Optional(
+  Type.Array(Type.Object(text), {
+    description: 'What no probe could test. It is no fault, and causes no warning. Absent: nothing.',
+  }),
+)
+
+const Standby = Type.Object({ id: Type.String(), wouldBreak: List(Breakage), notChecked: NotChecked })
 
 /** Why a node is no full announcer of an active-active VIP. */
 export const AnnouncerProblem = Type.Object({ node: Type.String(), ...text })

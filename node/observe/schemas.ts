@@ -1,6 +1,6 @@
 /** Schemas of the cluster overview, the history and log lines. */
 import { Type } from 'typebox'
-import { AnnouncerProblem, FaultView, Takeover } from './comparison-schemas.ts'
+import { AnnouncerProblem, FaultView, NotChecked, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
 
 import { latencyFields, NodeReport } from './report.ts'
@@ -308,6 +308,7 @@ export const OverviewState = Type.Object(
           'impaired: some traffic fails. down: no listener can serve. unknown: this node is cut off from the others. idle: there are no listeners.',
       }),
       reasons: reasons(['vip-unheld', 'pool-down', 'pool-errors', 'listener-down', 'listener-errors', 'holder-fault']),
+      notChecked: NotChecked,
     }),
     redundancy: Type.Object({
       state: OneOf(['redundant', 'reduced', 'lost', 'none'], {

@@ -18,7 +18,7 @@ import type {
 } from '../../../consensus/contract/consensus.ts'
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
-import { isFault, type Comparison, type Fault } from './measurements.ts'
+import { isFault, type Comparison, type Fault, type ProbedVip } from './measurements.ts'
 import type { ServiceList } from './services.ts'
 
 export type PairState =
@@ -162,6 +162,8 @@ export type ToHeart =
   | { readonly type: 'accepted'; readonly digest: string; readonly listeners: readonly number[] }
   /** `failover.track`. Sent before the VIPs. */
   | { readonly type: 'track'; readonly addresses: readonly string[] }
+  /** The active-active VIPs whose path can be probed. Sent before the VIPs. */
+  | { readonly type: 'routed-vips'; readonly vips: readonly ProbedVip[] }
   /** The VIPs with a virtual MAC address that other nodes report as held. Sent when they change. */
   | { readonly type: 'held-elsewhere'; readonly addresses: readonly string[] }
   /** The machine is about to restart: it serves until then, but hands over what it can and takes nothing back. */
@@ -256,6 +258,8 @@ const shapes: { readonly [Type in ToHeart['type']]: (message: Fields) => boolean
     isText(digest) && Array.isArray(weights) && weights.every(Number.isFinite),
   accepted: ({ digest, listeners }) => isText(digest) && Array.isArray(listeners) && listeners.every(isCount),
   track: hasAddresses,
+  'routed-vips': ({ vips }) =>
+    Array.isArray(vips) && vips.every((vip) => isObject(vip) && [vip.name, vip.address, vip.interface].every(isText)),
   'held-elsewhere': hasAddresses,
   leaving: ({ leaving }) => typeof leaving === 'boolean',
   alive: () => true,

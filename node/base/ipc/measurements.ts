@@ -25,6 +25,13 @@ export function scopeOf(vip: { readonly name: string; readonly mode: string; rea
   return vip.mode === 'active-active' ? activeActiveScope + vip.name : (vip.group ?? 'default')
 }
 
+/** A VIP and the interface on which its clients arrive. */
+export interface ProbedVip {
+  readonly name: string
+  readonly address: string
+  readonly interface: string
+}
+
 /** Something that a node lacks. One fault covers all objects with the same cause, so its size does not follow theirs. */
 export interface Fault {
   readonly kind: FaultKind
@@ -63,6 +70,8 @@ export interface Measurement {
   readonly openPorts?: ServiceSet
   /** What the node's probes could not verify. */
   readonly unchecked?: readonly Reason[]
+  /** Probes that have worked and now fail on every node, while no client arrives. They move nothing. */
+  readonly suspected?: readonly Fault[]
 }
 
 export interface ComparedFault extends Fault {
@@ -131,7 +140,7 @@ export function isFault(value: unknown): value is Fault {
 /** Parses a gossiped measurement; undefined if it is malformed. Faults that only a later release knows are dropped. */
 export function parseMeasurement(text: string): Measurement | undefined {
   try {
-    const { faults, probes, vips, digest, checks, openPorts, unchecked } = JSON.parse(text) as Measurement
+    const { faults, probes, vips, digest, checks, openPorts, unchecked, suspected } = JSON.parse(text) as Measurement
     if (!isRecordOf(probes, isText) || !Number.isSafeInteger(vips)) return undefined
     return {
       faults: faults.filter(isFault),
@@ -141,6 +150,7 @@ export function parseMeasurement(text: string): Measurement | undefined {
       ...(checks !== undefined && isRecordOf(checks, isText) && { checks }),
       ...(typeof openPorts === 'string' && { openPorts }),
       ...(unchecked !== undefined && { unchecked: unchecked.filter(isReason) }),
+      ...(suspected !== undefined && { suspected: suspected.filter(isFault) }),
     }
   } catch {
     return undefined

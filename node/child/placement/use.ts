@@ -41,7 +41,7 @@ export class ServiceUse {
     this.#follow(services)
     const listeners = new Map(overview.listeners.map((view) => [view.name, view]))
     const pools = new Map(overview.pools.filter((view) => view.active + rateOf(view) > 0).map((one) => [one.name, one]))
-    const holders = new Map(overview.vips.map(({ name, holder }) => [name, holder]))
+    const holders = new Map(overview.vips.map((vip) => [vip.name, vip.holders ?? [vip.holder]]))
     for (const { name, vip, scope, first, count } of services.list.listeners) {
       const view = listeners.get(name)
       const isOpen = (view?.connections ?? 0) > 0
@@ -51,14 +51,14 @@ export class ServiceUse {
         return Math.min(rateOf(view), rateOf(ofPool)) + (isOpen && ofPool !== undefined ? weights.rare : 0)
       })
       const own = Math.max(0, rateOf(view) - rates.reduce((sum, rate) => sum + rate, 0))
-      const holder = comparison?.nodes.find(({ id }) => id === holders.get(vip))
-      const isHidden =
-        holder === undefined ||
-        holder.faults.some(
+      const serving = comparison?.nodes.filter(({ id }) => holders.get(vip)?.includes(id)) ?? []
+      const isHidden = serving.every(({ faults }) =>
+        faults.some(
           (fault) =>
             !['pool', 'loss', 'workers', 'leaving'].includes(fault.kind) &&
             (fault.services === undefined ? weightOf(fault, scope) > 0 : hasService(fault.services, first)),
-        )
+        ),
+      )
       for (const [at, rate] of [own + (isOpen ? weights.rare : 0), ...rates].entries())
         advance(this.#uses[first + at]!, rate, isHidden)
     }

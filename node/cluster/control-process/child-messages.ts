@@ -17,7 +17,7 @@ interface Recipients {
   readonly channel: Pick<ChildChannel, 'resolve'>
   readonly own: Pick<LocalReadiness, 'liveness' | 'measurement' | 'catchUp'>
   readonly policy: Pick<HandOverPolicy, 'prefer' | 'byOperator'>
-  readonly comparer: Pick<Comparer, 'tracked' | 'preemptDelayMs' | 'useServices' | 'useWeights'>
+  readonly comparer: Pick<Comparer, 'tracked' | 'routed' | 'preemptDelayMs' | 'useServices' | 'useWeights'>
   readonly compareNodes: () => void
   readonly peers: Pick<Peers, 'updateTiming' | 'updateDynamicQuorum'>
   readonly credentials: Pick<CredentialExchange, 'deliver'>
@@ -69,6 +69,9 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
       return to.compareNodes()
     case 'track':
       to.comparer.tracked = message.addresses
+      return
+    case 'routed-vips':
+      to.comparer.routed = message.vips
       return
     case 'held-elsewhere':
       return to.node.vips?.setHeldElsewhere(message.addresses)

@@ -53,7 +53,12 @@ export function weigh(own: readonly Fault[], other: readonly Fault[], scope: str
       (sum, gain, at) => (sign * gain > 1e-9 && of(numbers[at]!) ? sum + sign * gain * weights[at]! : sum),
       0,
     )
-  const [gain, loss] = [total(1), total(-1)]
+  // The few clients that get through a broken path are no reason to keep a service closed that the other node serves.
+  const worth = (faults: readonly Fault[], sign: number): number => {
+    const keepsClosed = gains.some((one, at) => -sign * one > failedShare.tracked && weights[at]! > 0)
+    return total(sign, (number) => !keepsClosed || !faults.some((fault) => passesFew(fault) && affects(fault, number)))
+  }
+  const [gain, loss] = [worth(there!, 1), worth(here!, -1)]
   // Packet loss only breaks ties, because TCP survives it.
   const lossy = find(there!, 'loss') ? undefined : find(here!, 'loss')
   const lacksAny = lossy !== undefined || gains.some((one) => one > 1e-9)
@@ -70,6 +75,9 @@ function guessedServices(faults: readonly Fault[], scope: string): ScopeServices
   return { numbers, weights: numbers.map(() => 1) }
 }
 
+/** A lost gateway, or an MTU black hole. */
+const passesFew = ({ kind, reason }: Fault): boolean =>
+  kind === 'gateway' || (typeof reason !== 'string' && reason.code === 'faults.largePackets')
 const isPartial = ({ kind }: Fault): boolean => ['listener', 'pool', 'move', 'unspecified'].includes(kind)
 const guess = (fault: Fault, scope: string, number: number): boolean =>
   isPartial(fault) ? number === 0 : fault.scopes === undefined || number <= weightOf(fault, scope)

@@ -92,7 +92,7 @@ export function compare({ nodes, groups, services, nowMs }: Input, before: Memor
   const named = ready.flatMap(({ faults }) => faults.flatMap((fault) => Object.keys(fault.scopes ?? {})))
   const announced = new Set([activeActiveScope, ...named.filter((scope) => scope.startsWith(activeActiveScope))])
   const comparison: Comparison = {
-    nodes: nodes.map((node) => describeNode(context, node)),
+    nodes: nodes.map((node) => describeNode(context, node, groups)),
     groups: groups.map((group) => placeGroup(context, group, advance(group.name, group.holder))),
     withdrawals: Object.fromEntries([...announced].map((scope) => [scope, withdrawals(context, advance(scope, ''))])),
   }
@@ -206,11 +206,16 @@ function visibleFaults({ ready }: Context, node: MeasuredNode): Fault[] {
     .toSorted((a, b) => faultKinds.indexOf(a.kind) - faultKinds.indexOf(b.kind))
 }
 
-function describeNode(context: Context, node: MeasuredNode): ComparedNode {
+function describeNode(context: Context, node: MeasuredNode, groups: readonly HeldGroup[]): ComparedNode {
   const faults = visibleFaults(context, node).map((fault) => ({
     ...fault,
     shared: !context.ready.some((other) => other !== node && isFreeOf(context, fault, node, other)),
   }))
+  // Only a node that clients are sent to can tell that none arrive.
+  const serves = (scope: string): boolean =>
+    scope.startsWith(activeActiveScope) || groups.some(({ name, holder }) => name === scope && holder === node.id)
+  for (const fault of node.suspected ?? [])
+    if (Object.keys(fault.scopes ?? {}).some(serves)) faults.push({ ...fault, shared: true })
   const unchecked = node.unchecked ?? (node.measured ? [faultsMessages.releaseUnchecked()] : [])
   return { id: node.id, ready: node.ready, measured: node.measured, faults, unchecked }
 }

@@ -5,7 +5,7 @@ import type { GatewayMonitor } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec } from '../../../vip/kernel/types.ts'
 import type { PathProber } from '../probes/prober.ts'
 import type { GroupsMessage } from '../../base/ipc/link.ts'
-import { parseMeasurement, type Fault, type Measurement } from '../../base/ipc/measurements.ts'
+import { parseMeasurement, type Fault, type Measurement, type ProbedVip } from '../../base/ipc/measurements.ts'
 import { noServices, type ServiceList } from '../../base/ipc/services.ts'
 import { compare, weighServices, type HeldGroup, type Memory, type WeighedServices } from './compare.ts'
 import type { MeasuredNode } from './evidence.ts'
@@ -47,9 +47,11 @@ export class Comparer {
   gateways: GatewayMonitor | undefined
   prober: PathProber | undefined
   /** The VIPs on a real network. */
-  #onNetwork: readonly VipSpec[] = []
+  #onNetwork: readonly ProbedVip[] = []
   /** `failover.track`. Takes effect with the next `configure`. */
   tracked: readonly string[] = []
+  /** The active-active VIPs. Takes effect with the next `configure`. */
+  routed: readonly ProbedVip[] = []
   /** Of the preferred leader; 0 if there is none. */
   preemptDelayMs = 0
 
@@ -61,8 +63,8 @@ export class Comparer {
 
   configure(vips: readonly VipSpec[], groups: GroupsMessage['groups']): void {
     const groupOf = new Map(groups.flatMap(({ name, vips: names }) => names.map((vip) => [vip, name] as const)))
-    this.#own.measurement.configure(vips, groupOf)
-    this.#onNetwork = vips.filter(isOnNetwork)
+    this.#own.measurement.configure(vips, groupOf, this.routed)
+    this.#onNetwork = [...vips.filter(isOnNetwork), ...this.routed]
     this.gateways?.configure(this.#onNetwork, this.tracked)
     this.prober?.configure(this.#onNetwork, this.#own.measurement.networkPorts)
   }

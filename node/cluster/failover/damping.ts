@@ -29,6 +29,7 @@ export interface History {
   readonly kinds: ReadonlyMap<FaultKind, { readonly count: number; readonly roseMs: number; readonly fellMs: number }>
   /** When another node was last better. */
   readonly behindMs: number
+  readonly isBehind: boolean
   /** The fault to which it last lost its VIPs, how often in a row, and whether it has recovered and failed since. */
   readonly displaced:
     | { readonly kind: FaultKind; readonly atMs: number; readonly count: number; readonly relapsed: boolean }
@@ -52,12 +53,13 @@ export function nextHistory(
   const behindMs = before?.behindMs ?? -Infinity
   let displaced = nowMs - behindMs < maxHoldDownMs ? before?.displaced : undefined
   // One recovery clears several faults, and not at the same instant.
-  if (displaced && now.isBehind && nowMs - behindMs > skewMs) displaced = { ...displaced, relapsed: true }
+  if (displaced && now.isBehind && !before!.isBehind && nowMs - behindMs > skewMs)
+    displaced = { ...displaced, relapsed: true }
   if (now.displacedBy !== undefined && now.displacedBy !== 'leaving') {
     const count = displaced?.kind === now.displacedBy ? displaced.count + 1 : 1
     displaced = { kind: now.displacedBy, atMs: nowMs, count, relapsed: displaced !== undefined }
   }
-  return { kinds: new Map(kinds), behindMs: now.isBehind ? nowMs : behindMs, displaced }
+  return { kinds: new Map(kinds), behindMs: now.isBehind ? nowMs : behindMs, isBehind: now.isBehind, displaced }
 }
 
 /** Whether a node has recovered too recently to get VIPs that another node serves as well. */
@@ -88,8 +90,10 @@ export function isLasting(advantage: Advantage, worse: History, better: History,
   if (nowMs - advantage.sinceMs < Math.max(holdMs[kind] ?? 0, mayFollow ? skewMs : 0)) return false
   const { displaced, behindMs } = better
   if (displaced === undefined) return true
-  // The VIPs came here in spite of this fault, so the other node's recovery has to last.
-  if (faultMs < displaced.atMs && !outageKinds.includes(kind)) return !isHeldDown(better, 0, nowMs)
+  // The VIPs came here in spite of these faults, so the other node's recovery has to last.
+  const hasNewFault = [...worse.kinds.values()].some(({ roseMs }) => roseMs >= displaced.atMs)
+  const hasRecovered = better.kinds.get(displaced.kind)!.fellMs >= better.kinds.get(displaced.kind)!.roseMs
+  if (hasRecovered && !hasNewFault && !outageKinds.includes(kind)) return !isHeldDown(better, 0, nowMs)
   // A fault that follows the VIPs, such as loss from overload, backs off. A node that no client reaches never waits.
   const excess = displaced.kind === kind ? displaced.count - freeDisplacements : 0
   if (excess <= 0 || outageKinds.includes(kind)) return true

@@ -7,7 +7,13 @@ import { messageAt } from '../../../messages/message.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
 import type { NetworkPorts } from '../probes/results.ts'
-import { activeActiveScope, type Fault, type Measurement, type ProbeState } from '../../base/ipc/measurements.ts'
+import {
+  activeActiveScope,
+  type Fault,
+  type Measurement,
+  type ProbedVip,
+  type ProbeState,
+} from '../../base/ipc/measurements.ts'
 import { noServices, servicesWhere, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
 import { PathFindings, type Probed } from './path-faults.ts'
 import { defaultGroup } from './placement.ts'
@@ -30,6 +36,8 @@ interface Network {
   readonly device: string
   readonly isV6: boolean
   readonly vips: readonly string[]
+  /** All its VIPs are active-active. Their responses may take a default route on any interface. */
+  readonly isRouted: boolean
   /** Its placeable VIPs by group, and their services; undefined if it has none. */
   affected?: Affected | undefined
   /** The gateway that was last found, to notice when its route goes. */
@@ -61,7 +69,7 @@ export class OwnMeasurement {
   #vipFaults: readonly Fault[] = []
   /** The probes whose loss is a fault. It lasts until the loss has ended, so that it does not flap. */
   readonly #losing = new Set<string>()
-  #onNetwork: readonly VipSpec[] = []
+  #onNetwork: readonly ProbedVip[] = []
   readonly #ports = new PortFaults()
   #paths: PathFindings | undefined
 
@@ -70,25 +78,27 @@ export class OwnMeasurement {
     return this.#ports.networks
   }
 
-  configure(vips: readonly VipSpec[], groupOf: ReadonlyMap<string, string>): void {
+  /** `routed`: the active-active VIPs. */
+  configure(vips: readonly VipSpec[], groupOf: ReadonlyMap<string, string>, routed: readonly ProbedVip[] = []): void {
     const configured = JSON.stringify(vips)
     if (configured !== this.#configured) this.#failed.clear()
     this.#configured = configured
     this.#vipCount = vips.length
-    this.#groupOf = groupOf
+    this.#groupOf = new Map([...groupOf, ...routed.map(({ name }) => [name, activeActiveScope + name] as const)])
     const names = new Set(vips.map(({ name }) => name))
     this.#obstructed = this.#obstructed.filter(({ name }) => names.has(name))
-    const networks = [...Map.groupBy(vips, networkOf)].map(([key, list]): [string, Network] => [
+    const networks = [...Map.groupBy([...vips, ...routed], networkOf)].map(([key, list]): [string, Network] => [
       key,
       {
         device: list[0]!.interface,
         isV6: list[0]!.address.includes(':'),
         vips: list.map(({ name }) => name),
+        isRouted: !names.has(list[0]!.name),
         gateway: this.#networks.get(key)?.gateway,
       },
     ])
     this.#networks = new Map(networks)
-    this.#onNetwork = vips.filter(isOnNetwork)
+    this.#onNetwork = [...vips.filter(isOnNetwork), ...routed]
     this.#ports.configure(this.#onNetwork, this.#services)
     this.#countVips()
   }
@@ -101,7 +111,15 @@ export class OwnMeasurement {
 
   /** Records that the listeners at these positions of the list with this digest have accepted clients. */
   accepted(digest: string, listeners: readonly number[]): void {
-    if (digest === this.#services.digest) this.#ports.accepted(listeners)
+    if (digest !== this.#services.digest) return
+    this.#ports.accepted(listeners)
+    // Only a completed TCP handshake shows that the node's packets reach a client.
+    const accepting = listeners.flatMap((at) => this.#services.listeners[at] ?? [])
+    const vips = new Set(
+      accepting.flatMap(({ vip, port }) => (port?.protocol === 'tcp' && !port.isForwarded ? vip : [])),
+    )
+    for (const network of this.#networks.values())
+      if (network.vips.some((name) => vips.has(name))) this.#paths?.reached(network.vips[0]!)
   }
 
   /** Records the current state of the VIPs. */
@@ -149,11 +167,15 @@ export class OwnMeasurement {
       const dropping = state === 'up' && !isGateway ? paths?.tracked(one, probes[address] === 'up') : undefined
       if (dropping !== undefined) faults.push(dropping)
     }
+    const suspected: Fault[] = []
     for (const [key, network] of this.#networks) {
       const own = byNetwork.get(key) ?? []
       const found = this.#withPathFaults(network, own, probes, this.#gatewayFaults(network, own, probes))
       const { affected } = network
-      if (affected !== undefined) faults.push(...found.map((fault) => ({ ...fault, ...affected })))
+      if (affected === undefined) continue
+      faults.push(...found.map((fault) => ({ ...fault, ...affected })))
+      const suspicion = found.every(({ kind }) => kind === 'loss') ? paths?.suspected.get(network.vips[0]!) : undefined
+      if (suspicion !== undefined) suspected.push({ ...suspicion, ...affected })
     }
     const ports = probed && this.#ports.find(probed)
     return {
@@ -164,6 +186,7 @@ export class OwnMeasurement {
       checks: paths?.checks ?? {},
       openPorts: ports?.open ?? '',
       unchecked: [...(ports?.unchecked ?? []), ...(paths?.unchecked ?? [])].slice(0, maxUnchecked),
+      suspected: [...suspected, ...(ports?.suspected ?? [])],
     }
   }
 
@@ -176,11 +199,12 @@ export class OwnMeasurement {
   ): Fault[] {
     const paths = this.#paths
     if (paths === undefined) return known
-    const route = paths.route({ interface: network.device, isV6: network.isV6 }, network.vips[0]!)
+    const name = network.vips[0]!
+    const route = paths.route({ interface: network.device, isV6: network.isV6 }, name, !network.isRouted)
     const replying = gateways.filter(({ state }) => state === 'up')
     const faults = replying.flatMap((one) => {
       const probe = probeOf(one.address, network)
-      return paths.gateway(one, probe, probes[probe] === 'up') ?? []
+      return paths.gateway(one, probe, probes[probe] === 'up', name) ?? []
     })
     // Another node has a default route, so one that has gone here needs no confirmation by the gateway's probes.
     if (route !== undefined && gateways.length === 0) return [{ ...route, reason: (known[0] ?? route).reason }]
@@ -193,7 +217,7 @@ export class OwnMeasurement {
 
   #gatewayFaults(network: Network, gateways: GatewayMeasurement[], probes: Record<string, ProbeState>): Fault[] {
     const { device, gateway } = network
-    if (gateways.length === 0 && gateway !== undefined) {
+    if (gateways.length === 0 && gateway !== undefined && !network.isRouted) {
       const reason = faultsMessages.routeGone({ address: gateway, device })
       return [{ kind: 'gateway', probe: probeOf(gateway, network), reason }]
     }

@@ -1,6 +1,7 @@
 /**
  * Turns the checks of routes and gateways (`node/cluster/probes`) into faults. A check that fails here is a fault only while it
- * works on another node. Otherwise the network may forbid the probe, and the result is "not checked". Pure.
+ * works on another node. Otherwise the network may forbid the probe, and the result is "not checked". If it has worked
+ * before and no client has arrived since, an outage is suspected. Pure.
  */
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { Reason } from '../../../messages/reason.ts'
@@ -25,19 +26,37 @@ export class PathFindings {
   readonly unchecked: Reason[] = []
   /** The checks that fail through a fault of this node. */
   readonly confirmed = new Set<string>()
+  /** By the first VIP of a network. */
+  readonly suspected = new Map<string, Fault>()
+  /** The checks that have passed on any node, each with the first VIP of its network. */
+  readonly #passed: Map<string, string>
   readonly #probed: Probed
   readonly #confirmedBefore: ReadonlySet<string>
 
   constructor(probed: Probed, before: PathFindings | undefined) {
     this.#probed = probed
     this.#confirmedBefore = before?.confirmed ?? new Set()
+    this.#passed = before === undefined ? new Map() : before.#passed
+  }
+
+  /** Records a new client on the network of this VIP. The checks that fail nevertheless say nothing about clients. */
+  reached(vip: string): void {
+    for (const [check, network] of this.#passed)
+      if (network === vip && (this.checks[check] === 'failing' || isDown(this.checks[check])))
+        this.#passed.delete(check)
   }
 
   /** `name`: the network's first VIP. A network on which no node has a default route needs none. */
-  route(network: { readonly interface: string; readonly isV6: boolean }, name: string): Fault | undefined {
+  route(
+    network: { readonly interface: string; readonly isV6: boolean },
+    name: string,
+    isNeeded: boolean,
+  ): Fault | undefined {
     const check = `${name} route`
     this.#enter(check, routeKey(network))
-    if (!this.#isConfirmed(check, '', true)) return undefined
+    if (this.#hasStopped(check, name))
+      this.suspected.set(name, { kind: 'gateway', reason: faultsMessages.routeLost({ device: network.interface }) })
+    if (!isNeeded || !this.#isConfirmed(check, '', true)) return undefined
     return { kind: 'gateway', reason: faultsMessages.noDefaultRoute({ name, device: network.interface }) }
   }
 
@@ -46,13 +65,20 @@ export class PathFindings {
    * `tracked` if it drops the large ones, since some clients are then still served.
    * @param probe its entry in `Measurement.probes`
    * @param isLossless whether those replies are complete
+   * @param vip the first one of its network
    */
-  gateway(target: GatewayMeasurement, probe: string, isLossless: boolean): Fault | undefined {
+  gateway(target: GatewayMeasurement, probe: string, isLossless: boolean, vip: string): Fault | undefined {
     const { address: name, interface: device } = target
     const state = (check: PathCheck): CheckState | undefined => this.#enter(`${probe} ${check}`, pathKey(target, check))
     const fails = (check: PathCheck): boolean => this.#isConfirmed(`${probe} ${check}`, probe, isLossless)
     const [echo, transit] = [state('echo'), state('transit')]
     const large = [state('large-echo'), state('large-transit')]
+    const stopped = ['echo', 'transit'].filter((check) => this.#hasStopped(`${probe} ${check}`, vip))
+    if (stopped.length > 0 && !hasWorked(transit))
+      this.suspected.set(vip, { kind: 'gateway', reason: faultsMessages.forwardingStopped({ name, device }) })
+    // The small packets show that the network allows this probe.
+    else if (hasWorked(transit) && large.every(isDown) && (transit === 'up' || !isLossless))
+      this.suspected.set(vip, { kind: 'tracked', reason: faultsMessages.largePackets({ name, device }) })
     // A gateway that forwards this node's packets need not reply to its echo requests.
     if (fails('transit') || (!hasWorked(transit) && fails('echo')))
       return { kind: 'gateway', reason: faultsMessages.gatewayDrops({ name, device }) }
@@ -76,6 +102,12 @@ export class PathFindings {
     const state = this.#probed.results.get(key)
     if (state !== undefined) this.checks[check] = state
     return state
+  }
+
+  #hasStopped(check: string, vip: string): boolean {
+    const passesElsewhere = this.#confirmedBefore.has(check)
+    if (passesElsewhere || isPassing(this.checks[check])) this.#passed.set(check, vip)
+    return isDown(this.checks[check]) && this.#passed.has(check)
   }
 
   #isConfirmed(check: string, probe: string, isLossless: boolean): boolean {

@@ -4,9 +4,8 @@
  */
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import type { Reason } from '../../../messages/reason.ts'
-import type { VipSpec } from '../../../vip/kernel/types.ts'
 import { isDown, portKey, type CheckResults, type NetworkPorts } from '../probes/results.ts'
-import type { Fault } from '../../base/ipc/measurements.ts'
+import type { Fault, ProbedVip } from '../../base/ipc/measurements.ts'
 import {
   hasService,
   numbersOf,
@@ -26,6 +25,8 @@ interface ProbedListener extends ListenerServices {
 
 export interface PortFindings {
   readonly faults: readonly Fault[]
+  /** See `Measurement.suspected`. */
+  readonly suspected: readonly Fault[]
   readonly unchecked: readonly Reason[]
   /** See `Measurement.openPorts`. */
   readonly open: ServiceSet
@@ -39,10 +40,12 @@ export class PortFaults {
   #listeners: readonly (ProbedListener | undefined)[] = []
   /** The ports that clients reach although their probes fail. */
   readonly #reached = new Set<string>()
+  /** The ports whose probes have passed on any node. */
+  readonly #passed = new Set<string>()
   #last: { readonly results: CheckResults; readonly peers: string; readonly findings: PortFindings } | undefined
 
   /** `vips`: those on a real network. */
-  configure(vips: readonly VipSpec[], list: ServiceList): void {
+  configure(vips: readonly ProbedVip[], list: ServiceList): void {
     const networks = new Map<string, { interface: string; isV6: boolean; ports: Map<string, Port> }>()
     const networkOf = new Map(
       vips.map(({ name, address, interface: device }) => {
@@ -61,7 +64,7 @@ export class PortFaults {
     })
     this.networks = [...networks.values()].map((network) => ({ ...network, ports: [...network.ports.values()] }))
     const keys = new Set(this.#listeners.map((one) => one?.key))
-    for (const key of this.#reached) if (!keys.has(key)) this.#reached.delete(key)
+    for (const set of [this.#reached, this.#passed]) for (const key of set) if (!keys.has(key)) set.delete(key)
     this.#digest = list.digest
     this.#last = undefined
   }
@@ -93,12 +96,14 @@ export class PortFaults {
     const doubtful = listeners.filter(({ key }) => !hasWorked(results.get(key)))
     const isBlocked = ({ key, first }: ProbedListener): boolean =>
       isDown(results.get(key)) && elsewhere.some((set) => hasService(set, first))
-    const blocked = Map.groupBy(doubtful.filter(isBlocked), ({ port }) => port.isForwarded)
+    const blocked = doubtful.filter(isBlocked)
+    for (const { key } of [...open, ...blocked]) this.#passed.add(key)
     const unknown = doubtful.filter((listener) => !isBlocked(listener))
     const ports = [...new Set(unknown.map(({ port }) => textOfPort(port)))]
     const listed = ports.length > maxListedPorts ? [...ports.slice(0, maxListedPorts), '…'] : ports
     return {
-      faults: [...blocked.values()].map(faultOf),
+      faults: faultsOf(blocked),
+      suspected: faultsOf(unknown.filter(({ key }) => isDown(results.get(key)) && this.#passed.has(key))),
       unchecked: ports.length === 0 ? [] : [faultsMessages.portsUnchecked({ ports: listed.join(', ') })],
       open: serviceSetOf(open.map(({ first }) => first)),
     }
@@ -107,6 +112,9 @@ export class PortFaults {
 
 const maxListedPorts = 8
 const textOfPort = ({ number, protocol }: Port): string => `${number}/${protocol}`
+
+const faultsOf = (listeners: readonly ProbedListener[]): Fault[] =>
+  [...Map.groupBy(listeners, ({ port }) => port.isForwarded).values()].map(faultOf)
 
 function faultOf(listeners: readonly ProbedListener[]): Fault {
   const { name, port } = listeners[0]!

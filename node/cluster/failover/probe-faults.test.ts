@@ -141,3 +141,29 @@ test('1,000 VIPs with one port need one probe, and VIPs on loopback none', (t) =
   t.deepEqual(own.networkPorts, [])
   t.deepEqual(own.measure([], 0, { results: new Map(), peers: [] }).unchecked, [])
 })
+
+const suspicions = ({ suspected }) => codes(suspected.map(({ reason }) => reason))
+
+for (const [what, failed, code] of [
+  ['the gateway', all('down'), 'forwardingStopped'],
+  ['the default route', { route: 'dead' }, 'routeLost'],
+  ['a port', { web: 'down' }, 'portBlocked'],
+]) {
+  test(`if ${what} stops working on all nodes, an outage is suspected until a client connects`, (t) => {
+    const { own, measure } = node('eth0')
+    t.is(suspicions(measure(failed, peer(failed))), '', 'a probe that has never worked shows nothing')
+    measure({}, peer())
+    const measured = measure(failed, peer(failed))
+    t.deepEqual([measured.faults, suspicions(measured)], [[], code])
+    own.accepted('d', [2])
+    t.is(suspicions(measure(failed, peer(failed))), code, 'a forwarded SYN shows nothing')
+    own.accepted('d', [0])
+    t.is(suspicions(measure(failed, peer(failed))), '')
+  })
+}
+
+test('an MTU black hole on all nodes is suspected, but not a gateway that only ignores large echo requests', (t) => {
+  t.is(suspicions(node('eth0').measure(large, peer(large))), 'largePackets')
+  const noLargeEcho = { ...noTransit, 'large-echo': 'dead' }
+  t.is(suspicions(node('eth0').measure(noLargeEcho, peer(noLargeEcho))), '')
+})

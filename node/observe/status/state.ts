@@ -5,7 +5,7 @@ import type { ConfigurationDocument, Listener } from '../../config/schema/docume
 import type { ClusterOverview, OverviewState, NodeView, PoolView, ServiceView } from '../schemas.ts'
 import { withAnnouncerProblems } from './announcers.ts'
 import { earlySigns } from './early-signs.ts'
-import { holderFaults } from './holder-faults.ts'
+import { holderFaults, uncheckedOnHolders } from './holder-faults.ts'
 import { lostListeners, type ServiceModel } from './lost-listeners.ts'
 import { redundancyOf } from './redundancy.ts'
 import { viewsByListener } from './serving-pools.ts'
@@ -167,5 +167,6 @@ function trafficOf(
   ]
   if (all.length === 0) all.push(...earlySigns(overview, document, poolsByListener))
   const state = unavailable === document.listeners.length ? 'down' : all.length > 0 ? 'impaired' : 'served'
-  return { state, reasons: all.slice(0, maxReasons) }
+  const notChecked = uncheckedOnHolders(compared, overview).slice(0, maxReasons)
+  return { state, reasons: all.slice(0, maxReasons), ...(notChecked.length > 0 && { notChecked }) }
 }

@@ -5,6 +5,7 @@ import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { useFormat } from '../display/format.ts'
 import { Rate, Speed } from '../display/Values.tsx'
 import { PageLink } from '../display/Text.tsx'
+import { localize } from '../words/localize.ts'
 import { OverallState } from './health.tsx'
 import { ErrorRate } from './service-columns.tsx'
 
@@ -16,6 +17,7 @@ export function Summary({ overview }: { readonly overview: ClusterOverview }) {
   const applied = serving.filter((node) => (node.report?.revisionInForce ?? -1) >= revision).length
   const reachable = nodes.filter((node) => node.reachable).length
   const held = vips.filter((vip) => vip.holder !== '').length
+  const gaps = state?.traffic.notChecked?.map(({ text, textCoded }) => localize(text, textCoded)).join('\n')
   const last = overview.traffic.at(-1)
   let [requests, errors] = [0, 0]
   for (const { service, requestsPerSecond } of listeners) {
@@ -29,7 +31,15 @@ export function Summary({ overview }: { readonly overview: ClusterOverview }) {
       data-traffic={state?.traffic.state}
       data-redundancy={state?.redundancy.state}
     >
-      <Figure label={t('traffic.title')} note={t('overview.vipsHeld', { held, all: vips.length })}>
+      <Figure
+        label={t('traffic.title')}
+        note={
+          <>
+            {t('overview.vipsHeld', { held, all: vips.length })}
+            {gaps && <div title={gaps}>{t('overview.partlyChecked')}</div>}
+          </>
+        }
+      >
         <OverallState state={state?.traffic.state} />
       </Figure>
       <Figure label={t('overview.redundancy')} note={t('overview.reachable', { reachable, all: nodes.length })}>

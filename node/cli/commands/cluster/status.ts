@@ -267,8 +267,9 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
 /** The traffic and redundancy lines. Older nodes report neither. */
 function stateLines(terminal: Terminal, { state }: ClusterOverview): string[] {
   if (state === undefined) return []
+  const gaps = printable(state.traffic.notChecked?.map(({ text }) => text).join('; ') ?? '')
   return [
-    `${paint(terminal, 'bold', 'Traffic')} ${stateText(terminal, state.traffic)}`,
+    `${paint(terminal, 'bold', 'Traffic')} ${stateText(terminal, state.traffic)}${gaps && `; not checked: ${gaps}`}`,
     `${paint(terminal, 'bold', 'Redundancy')} ${stateText(terminal, state.redundancy)}`,
   ]
 }

@@ -210,6 +210,7 @@ export const en = {
     reachable: '{{reachable}} of {{all}} nodes reachable',
     revision: 'Revision',
     inForce: 'Applied on {{count}} of {{all}} nodes',
+    partlyChecked: 'Path not fully checked',
     vipsHeld: '{{held}} of {{all}} VIPs held',
     errors: '{{rate}} errors/s',
     throughput: 'Outbound traffic',

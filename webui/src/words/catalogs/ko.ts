@@ -208,6 +208,7 @@ export const ko: Translation = {
     reachable: '노드 {{all}}대 중 {{reachable}}대 연결됨',
     revision: '리비전',
     inForce: '노드 {{all}}대 중 {{count}}대 적용',
+    partlyChecked: '경로 일부 확인되지 않음',
     vipsHeld: 'VIP {{all}}개 중 {{held}}개 보유',
     errors: '오류 {{rate}} /s',
     throughput: '송신 처리량',

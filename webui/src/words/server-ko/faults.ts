@@ -10,6 +10,9 @@ export const faults: Translation<typeof faultsMessages> = {
   trackedDown: '추적 주소 {{address}}의 응답이 없습니다',
   noDefaultRoute: 'VIP {{name}}의 인터페이스 {{device}}에 기본 경로가 없습니다. 다른 노드에는 있습니다',
   gatewayDrops: '{{device}}의 게이트웨이 {{name}}이(가) 다른 노드의 패킷은 처리하지만 이 노드의 패킷은 폐기합니다',
+  forwardingStopped:
+    '{{device}}의 게이트웨이 {{name}}이(가) 이 노드의 프로브를 더 이상 전달하지 않으며, 그 뒤로 연결한 클라이언트가 없습니다',
+  routeLost: '{{device}}의 기본 경로가 사라졌으며, 그 뒤로 연결한 클라이언트가 없습니다',
   largePackets:
     '이 노드와 게이트웨이 {{name}} 사이에서 최대 크기 패킷이 손실됩니다. {{device}} 경로의 MTU를 확인하세요',
   trackedDrops: '추적 주소 {{name}}이(가) 다른 노드의 에코 요청에는 응답하지만 이 노드에는 응답하지 않습니다',
