@@ -75,7 +75,7 @@ export class FailoverSettings {
   #routers({ bgp }: ConfigurationDocument): Omit<ProbedVip, 'name'>[] {
     return (bgp?.neighbors ?? [])
       .filter(({ nodes }) => nodes?.includes(this.#nodeId) ?? true)
-      .map(({ address, interface: device = '' }) => ({ address, interface: device }))
+      .map(({ address = '', interface: device = '' }) => ({ address, interface: device }))
   }
 
   /** With routers on several interfaces, a fault of one is no reason to withdraw from all, so nothing is probed. */

@@ -18,6 +18,8 @@ interface Use {
   /** Seconds until it is no longer in use. */
   remaining: number
   watched: number
+  /** A fault has kept clients from it. A move for it must last until it has been watched, or it would be repeated. */
+  wasBlocked: boolean
   weight: number
 }
 
@@ -60,7 +62,7 @@ export class ServiceUse {
         ),
       )
       for (const [at, rate] of [own + (isOpen ? weights.rare : 0), ...rates].entries())
-        advance(this.#uses[first + at]!, rate, isHidden)
+        advance(this.#uses[first + at]!, rate, isHidden, serving.length > 0)
     }
     for (const [number, { pool }] of deadPools.size === 0 ? [] : services.all.entries()) {
       // A pool may be configured to use members that fail their checks.
@@ -79,13 +81,14 @@ export class ServiceUse {
     if (services.list.digest === this.#services?.list.digest) return
     const known = new Map(this.#services?.all.map((service, at) => [keyOf(service), this.#uses[at]!]))
     this.#uses = services.all.map(
-      (service) => known.get(keyOf(service)) ?? { average: 0, remaining: 0, watched: 0, weight: 0 },
+      (service) => known.get(keyOf(service)) ?? { average: 0, remaining: 0, watched: 0, wasBlocked: false, weight: 0 },
     )
     this.#services = services
   }
 }
 
-function advance(use: Use, rate: number, isHidden: boolean): void {
+function advance(use: Use, rate: number, isHidden: boolean, isHeld: boolean): void {
+  use.wasBlocked ||= isHidden && isHeld
   if (!isHidden) use.watched++
   if (!isHidden || rate > use.average) {
     use.average += (rate - use.average) / averageSeconds
@@ -93,5 +96,5 @@ function advance(use: Use, rate: number, isHidden: boolean): void {
   }
   // Rounded, so that the control process is told only of real changes.
   if (use.remaining > 0) use.weight = 1.25 ** Math.round(Math.log(Math.max(use.average, weights.rare)) / Math.log(1.25))
-  else use.weight = isHidden && use.watched < watchedSeconds ? weights.unknown : 0
+  else use.weight = (isHidden || use.wasBlocked) && use.watched < watchedSeconds ? weights.unknown : 0
 }
