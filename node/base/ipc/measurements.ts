@@ -72,6 +72,8 @@ export interface Measurement {
   readonly unchecked?: readonly Reason[]
   /** Probes that have worked and now fail on every node, while no client arrives. They move nothing. */
   readonly suspected?: readonly Fault[]
+  /** For some port or network, neither a probe nor a client shows that it is reachable. */
+  readonly lacksEvidence?: boolean
 }
 
 export interface ComparedFault extends Fault {
@@ -89,6 +91,8 @@ export interface ComparedNode {
   readonly faults: readonly ComparedFault[]
   /** What no probe could verify on this node. It is no fault, and moves nothing. */
   readonly unchecked: readonly Reason[]
+  /** See `Measurement.lacksEvidence`. */
+  readonly lacksEvidence?: boolean
 }
 
 export interface ComparedGroup {
@@ -140,7 +144,9 @@ export function isFault(value: unknown): value is Fault {
 /** Parses a gossiped measurement; undefined if it is malformed. Faults that only a later release knows are dropped. */
 export function parseMeasurement(text: string): Measurement | undefined {
   try {
-    const { faults, probes, vips, digest, checks, openPorts, unchecked, suspected } = JSON.parse(text) as Measurement
+    const { faults, probes, vips, digest, checks, openPorts, unchecked, suspected, lacksEvidence } = JSON.parse(
+      text,
+    ) as Measurement
     if (!isRecordOf(probes, isText) || !Number.isSafeInteger(vips)) return undefined
     return {
       faults: faults.filter(isFault),
@@ -151,6 +157,7 @@ export function parseMeasurement(text: string): Measurement | undefined {
       ...(typeof openPorts === 'string' && { openPorts }),
       ...(unchecked !== undefined && { unchecked: unchecked.filter(isReason) }),
       ...(suspected !== undefined && { suspected: suspected.filter(isFault) }),
+      ...(lacksEvidence === true && { lacksEvidence }),
     }
   } catch {
     return undefined

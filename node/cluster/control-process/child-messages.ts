@@ -63,7 +63,7 @@ export function routeMessage(to: Recipients, link: ChildLink, message: ToHeart):
     case 'service-weights':
       return to.comparer.useWeights(message.digest, message.weights)
     case 'accepted':
-      return to.own.measurement.accepted(message.digest, message.listeners)
+      return to.own.measurement.accepted(message.digest, message.listeners, performance.now())
     case 'leaving':
       to.own.measurement.leaving = message.leaving
       return to.compareNodes()

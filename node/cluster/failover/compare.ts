@@ -217,5 +217,6 @@ function describeNode(context: Context, node: MeasuredNode, groups: readonly Hel
   for (const fault of node.suspected ?? [])
     if (Object.keys(fault.scopes ?? {}).some(serves)) faults.push({ ...fault, shared: true })
   const unchecked = node.unchecked ?? (node.measured ? [faultsMessages.releaseUnchecked()] : [])
-  return { id: node.id, ready: node.ready, measured: node.measured, faults, unchecked }
+  const { id, ready, measured, lacksEvidence } = node
+  return { id, ready, measured, faults, unchecked, ...(lacksEvidence && { lacksEvidence }) }
 }

@@ -110,9 +110,9 @@ export class OwnMeasurement {
   }
 
   /** Records that the listeners at these positions of the list with this digest have accepted clients. */
-  accepted(digest: string, listeners: readonly number[]): void {
+  accepted(digest: string, listeners: readonly number[], nowMs: number): void {
     if (digest !== this.#services.digest) return
-    this.#ports.accepted(listeners)
+    this.#ports.accepted(listeners, nowMs)
     // Only a completed TCP handshake shows that the node's packets reach a client.
     const accepting = listeners.flatMap((at) => this.#services.listeners[at] ?? [])
     const vips = new Set(
@@ -178,6 +178,12 @@ export class OwnMeasurement {
       if (suspicion !== undefined) suspected.push({ ...suspicion, ...affected })
     }
     const ports = probed && this.#ports.find(probed)
+    const isUnverified = ({ device, vips }: Network): boolean =>
+      device !== 'lo' && paths?.verified.has(vips[0]!) === false
+    const lacksEvidence =
+      probed !== undefined &&
+      ([...this.#networks.values()].some((one) => one.affected && isUnverified(one)) ||
+        this.#ports.lacksEvidence(probed.results, nowMs))
     return {
       faults: [...faults, ...(ports?.faults ?? [])],
       probes,
@@ -187,6 +193,7 @@ export class OwnMeasurement {
       openPorts: ports?.open ?? '',
       unchecked: [...(ports?.unchecked ?? []), ...(paths?.unchecked ?? [])].slice(0, maxUnchecked),
       suspected: [...suspected, ...(ports?.suspected ?? [])],
+      ...(lacksEvidence && { lacksEvidence }),
     }
   }
 

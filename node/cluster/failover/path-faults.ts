@@ -30,6 +30,8 @@ export class PathFindings {
   readonly suspected = new Map<string, Fault>()
   /** The checks that have passed on any node, each with the first VIP of its network. */
   readonly #passed: Map<string, string>
+  /** The networks, by their first VIP, on which a gateway has forwarded a probe or a client has connected. */
+  readonly verified: Set<string>
   readonly #probed: Probed
   readonly #confirmedBefore: ReadonlySet<string>
 
@@ -37,10 +39,12 @@ export class PathFindings {
     this.#probed = probed
     this.#confirmedBefore = before?.confirmed ?? new Set()
     this.#passed = before === undefined ? new Map() : before.#passed
+    this.verified = before?.verified ?? new Set()
   }
 
   /** Records a new client on the network of this VIP. The checks that fail nevertheless say nothing about clients. */
   reached(vip: string): void {
+    this.verified.add(vip)
     for (const [check, network] of this.#passed)
       if (network === vip && (this.checks[check] === 'failing' || isDown(this.checks[check])))
         this.#passed.delete(check)
@@ -73,6 +77,7 @@ export class PathFindings {
     const fails = (check: PathCheck): boolean => this.#isConfirmed(`${probe} ${check}`, probe, isLossless)
     const [echo, transit] = [state('echo'), state('transit')]
     const large = [state('large-echo'), state('large-transit')]
+    if (isPassing(transit)) this.verified.add(vip)
     const stopped = ['echo', 'transit'].filter((check) => this.#hasStopped(`${probe} ${check}`, vip))
     if (stopped.length > 0 && !hasWorked(transit))
       this.suspected.set(vip, { kind: 'gateway', reason: faultsMessages.forwardingStopped({ name, device }) })

@@ -32,6 +32,9 @@ export interface PortFindings {
   readonly open: ServiceSet
 }
 
+/** Clients that came without a pause of `gapMs` for `steadyMs` are missed for `missedMs` after they stop. */
+const arrivals = { gapMs: 5000, steadyMs: 2500, missedMs: 300_000 } as const
+
 export class PortFaults {
   /** The networks of the VIPs, each with its distinct ports. */
   networks: readonly NetworkPorts[] = []
@@ -42,6 +45,9 @@ export class PortFaults {
   readonly #reached = new Set<string>()
   /** The ports whose probes have passed on any node. */
   readonly #passed = new Set<string>()
+  /** By port: the start and the end of its latest run of new clients. */
+  readonly #runs = new Map<string, { readonly fromMs: number; toMs: number }>()
+  #keys: readonly string[] = []
   #last: { readonly results: CheckResults; readonly peers: string; readonly findings: PortFindings } | undefined
 
   /** `vips`: those on a real network. */
@@ -63,22 +69,38 @@ export class PortFaults {
       return { ...listener, port, key }
     })
     this.networks = [...networks.values()].map((network) => ({ ...network, ports: [...network.ports.values()] }))
-    const keys = new Set(this.#listeners.map((one) => one?.key))
-    for (const set of [this.#reached, this.#passed]) for (const key of set) if (!keys.has(key)) set.delete(key)
+    const keys = new Set(this.#listeners.flatMap((one) => one?.key ?? []))
+    this.#keys = [...keys]
+    for (const set of [this.#reached, this.#passed, this.#runs])
+      for (const key of set.keys()) if (!keys.has(key)) set.delete(key)
     this.#digest = list.digest
     this.#last = undefined
   }
 
   /** Records new clients of the listeners at these positions. Those of the first failed probe may be older than it. */
-  accepted(positions: readonly number[]): void {
+  accepted(positions: readonly number[], nowMs: number): void {
     const results = this.#last?.results
     for (const at of positions) {
       const key = this.#listeners[at]?.key ?? ''
+      const run = this.#runs.get(key)
+      if (run !== undefined && nowMs - run.toMs < arrivals.gapMs) run.toMs = nowMs
+      else this.#runs.set(key, { fromMs: nowMs, toMs: nowMs })
       const state = results?.get(key)
       if (this.#reached.has(key) || (state !== 'failing' && !isDown(state))) continue
       this.#reached.add(key)
       this.#last = undefined
     }
+  }
+
+  /** Whether a port without a working probe has never been reached, or has lost its steady clients. */
+  lacksEvidence(results: CheckResults, nowMs: number): boolean {
+    return this.#keys.some((key) => {
+      if (hasWorked(results.get(key))) return false
+      const run = this.#runs.get(key)
+      if (run === undefined) return !this.#passed.has(key)
+      const silentMs = nowMs - run.toMs
+      return run.toMs - run.fromMs >= arrivals.steadyMs && silentMs >= arrivals.gapMs && silentMs < arrivals.missedMs
+    })
   }
 
   /** Does work for each listener only if something has changed. */

@@ -167,3 +167,13 @@ test('an MTU black hole on all nodes is suspected, but not a gateway that only i
   const noLargeEcho = { ...noTransit, 'large-echo': 'dead' }
   t.is(suspicions(node('eth0').measure(noLargeEcho, peer(noLargeEcho))), '')
 })
+
+test('a port without a probe lacks evidence before its first client, and after steady clients have stopped', (t) => {
+  const { own } = node('eth0')
+  const lacksEvidence = (nowMs) => own.measure([], nowMs, { results: new Map(), peers: [] }).lacksEvidence === true
+  t.true(lacksEvidence(0))
+  own.accepted('d', [0, 1, 2], 0)
+  t.false(lacksEvidence(60_000))
+  for (const nowMs of [61_000, 62_000, 63_000, 64_000]) own.accepted('d', [0], nowMs)
+  t.deepEqual([65_000, 70_000, 400_000].map(lacksEvidence), [false, true, false])
+})

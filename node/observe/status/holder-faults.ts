@@ -1,5 +1,4 @@
 /** The measured faults of the nodes that hold or drain VIPs, as far as clients notice them. Pure. */
-import { about } from '../../../messages/en/common.ts'
 import { coded } from '../../../messages/message.ts'
 import { type ComparedNode, type Fault, scopeOf, weightOf } from '../../base/ipc/measurements.ts'
 import type { ClusterOverview, OverviewState, VipView } from '../schemas.ts'
@@ -54,14 +53,4 @@ export function holderFaults(
   }
   const cutOff = overview.vips.filter(({ name, holders }) => cutOffHolders.get(name) === (holders?.length ?? 1))
   return { reasons, cutOff: new Set(cutOff.map(({ name }) => name)) }
-}
-
-/** What no probe could verify on the nodes that hold VIPs. */
-export function uncheckedOnHolders(
-  nodes: readonly ComparedNode[],
-  { vips }: ClusterOverview,
-): NonNullable<OverviewState['traffic']['notChecked']> {
-  return nodes
-    .filter(({ id, unchecked }) => unchecked.length > 0 && vipsHeldBy(id, vips).length > 0)
-    .flatMap(({ id, unchecked }) => unchecked.map((reason) => coded('text', about(id, reason))))
 }

@@ -5,11 +5,12 @@ import type { ConfigurationDocument, Listener } from '../../config/schema/docume
 import type { ClusterOverview, OverviewState, NodeView, PoolView, ServiceView } from '../schemas.ts'
 import { withAnnouncerProblems } from './announcers.ts'
 import { earlySigns } from './early-signs.ts'
-import { holderFaults, uncheckedOnHolders } from './holder-faults.ts'
+import { holderFaults } from './holder-faults.ts'
 import { lostListeners, type ServiceModel } from './lost-listeners.ts'
 import { redundancyOf } from './redundancy.ts'
 import { viewsByListener } from './serving-pools.ts'
 import { type Measured, takeoversOf } from './takeovers.ts'
+import { withUnchecked } from './unchecked.ts'
 
 type Traffic = OverviewState['traffic']
 
@@ -53,7 +54,7 @@ export function withState(
   const nodes = overview.nodes.map((node) => withFaults(node, compared))
   const vips = withAnnouncerProblems(overview, compared)
   const full = { ...overview, listeners, nodes, vips, takeovers: takeoversOf(overview, document, measured) }
-  const traffic = trafficOf(overview, document, summary, compared, services)
+  const traffic = withUnchecked(trafficOf(overview, document, summary, compared, services), overview, measured)
   return { ...full, state: { traffic, redundancy: redundancyOf(full, document, compared) } }
 }
 
@@ -167,6 +168,5 @@ function trafficOf(
   ]
   if (all.length === 0) all.push(...earlySigns(overview, document, poolsByListener))
   const state = unavailable === document.listeners.length ? 'down' : all.length > 0 ? 'impaired' : 'served'
-  const notChecked = uncheckedOnHolders(compared, overview).slice(0, maxReasons)
-  return { state, reasons: all.slice(0, maxReasons), ...(notChecked.length > 0 && { notChecked }) }
+  return { state, reasons: all.slice(0, maxReasons) }
 }
