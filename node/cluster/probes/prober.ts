@@ -28,6 +28,8 @@ import { ProbeTable, recordMs } from './table.ts'
 const jitter: number = 0.2
 /** A port's result is forgotten when this many of its probes in a row have not arrived. */
 const maxUnseen: number = 10
+/** After `unseen` direct probes that did not arrive, up to `probes` go through the gateway, while they do arrive. */
+const detour = { unseen: 2, probes: 60 } as const
 /** A table that the kernel has refused is tried again after this time. */
 const retryMs: number = 300_000
 /** For tests of what happens without them: route, forwarding (on which mtu depends), mtu, port, nat. */
@@ -54,6 +56,8 @@ interface PortCheck extends Check {
   /** The id of its last probe. Ids only grow, so the smallest has waited longest. */
   lastId: number
   unseen: number
+  /** How many more of its probes go through the gateway. */
+  detours: number
 }
 
 type Vip = { readonly address: string; readonly interface: string }
@@ -95,7 +99,10 @@ export class PathProber {
         .filter(({ isForwarded }) => !disabled.has(isForwarded ? 'nat' : 'port'))
         .map((port): [string, PortCheck] => {
           const key = portKey(network, port)
-          return [key, this.#ports.get(key) ?? { network, port, history: new CheckHistory(), lastId: 0, unseen: 0 }]
+          return [
+            key,
+            this.#ports.get(key) ?? { network, port, history: new CheckHistory(), lastId: 0, unseen: 0, detours: 0 },
+          ]
         }),
     )
     this.#ports = new Map(ports)
@@ -107,12 +114,17 @@ export class PathProber {
     const request = parseRequest(text)
     if (request === undefined) return
     const token = Buffer.from(request.token, 'hex')
-    const senders = [...this.#senders.values()]
-    for (const { address, id, protocol, number: port, isForwarded } of request.probes) {
-      const sender = senders.find((one) => one.isInSubnet(address))
+    const senders = [...this.#senders]
+    const gateways = this.#options.gateways.measurements().filter((one) => !one.isTracked && one.state === 'up')
+    for (const { address, id, protocol, number: port, isForwarded, viaGateway } of request.probes) {
+      const [link, sender] = senders.find(([, one]) => one.isInSubnet(address)) ?? []
+      const gateway = viaGateway === true ? gateways.find((one) => linkOf(one) === link) : undefined
       const destination = bytesOf(address)
       const label = { token, id, hook: isForwarded ? probeHooks.forward : probeHooks.input }
-      sender?.send(destination, probePacket({ source: sender.source, destination, protocol, port }, label))
+      sender?.send(
+        bytesOf(gateway?.address ?? address),
+        probePacket({ source: sender.source, destination, protocol, port }, label),
+      )
     }
   }
 
@@ -183,6 +195,8 @@ export class PathProber {
     for (const check of this.#ports.values()) {
       if (isValid && check.pending !== undefined) {
         check.unseen = arrived.has(check.pending) ? 0 : check.unseen + 1
+        if (check.detours > 0) check.detours = check.unseen === 0 ? check.detours - 1 : 0
+        else if (check.unseen >= detour.unseen) check.detours = detour.probes
         if (check.unseen === 0) check.history.record(passed.has(check.pending))
         else if (check.unseen === maxUnseen) check.history = new CheckHistory()
       }
@@ -285,7 +299,12 @@ export class PathProber {
     const chosen = [...new Set([...changing.slice(0, maxPortsPerRound / 2), ...waiting])].slice(0, maxPortsPerRound)
     const probes = chosen.map((check): PortProbe => {
       check.pending = check.lastId = this.#nextId()
-      return { ...check.port, address: addressOf(senderOf(check)!.source), id: check.lastId }
+      return {
+        ...check.port,
+        address: addressOf(senderOf(check)!.source),
+        id: check.lastId,
+        viaGateway: check.detours > 0,
+      }
     })
     const request: ProbeRequest = { token: this.#table!.token.toString('hex'), probes }
     if (probes.length > 0) this.#options.gossip(JSON.stringify(request))

@@ -9,6 +9,8 @@ export interface PortProbe extends Port {
   /** The requesting node's own address on the VIP's network. */
   readonly address: string
   readonly id: number
+  /** Direct probes do not arrive, as between isolated switch ports. */
+  readonly viaGateway?: boolean
 }
 
 export interface ProbeRequest {
