@@ -305,7 +305,7 @@ export const OverviewState = Type.Object(
     traffic: Type.Object({
       state: OneOf(['served', 'impaired', 'down', 'unknown', 'idle'], {
         description:
-          'impaired: some traffic fails. down: no listener can serve. unknown: this node is cut off from the others, or during a network fault nothing shows that clients reach a holder. idle: there are no listeners.',
+          'impaired: some traffic fails. down: no listener can serve. unknown: this node is cut off from the others, or neither probes nor clients show that a holder is reachable. idle: there are no listeners.',
       }),
       reasons: reasons(['vip-unheld', 'pool-down', 'pool-errors', 'listener-down', 'listener-errors', 'holder-fault']),
       notChecked: NotChecked,

@@ -74,6 +74,8 @@ export interface Measurement {
   readonly suspected?: readonly Fault[]
   /** For some port or network, neither a probe nor a client shows that it is reachable. */
   readonly lacksEvidence?: boolean
+  /** The probe of some port or network fails, and no client has ever connected there. */
+  readonly isUnreached?: boolean
 }
 
 export interface ComparedFault extends Fault {
@@ -81,7 +83,7 @@ export interface ComparedFault extends Fault {
   readonly shared: boolean
 }
 
-export interface ComparedNode {
+export interface ComparedNode extends Pick<Measurement, 'lacksEvidence' | 'isUnreached'> {
   readonly id: NodeId
   /** False: the node is silent, or cannot serve at all. */
   readonly ready: boolean
@@ -91,8 +93,6 @@ export interface ComparedNode {
   readonly faults: readonly ComparedFault[]
   /** What no probe could verify on this node. It is no fault, and moves nothing. */
   readonly unchecked: readonly Reason[]
-  /** See `Measurement.lacksEvidence`. */
-  readonly lacksEvidence?: boolean
 }
 
 export interface ComparedGroup {
@@ -144,9 +144,8 @@ export function isFault(value: unknown): value is Fault {
 /** Parses a gossiped measurement; undefined if it is malformed. Faults that only a later release knows are dropped. */
 export function parseMeasurement(text: string): Measurement | undefined {
   try {
-    const { faults, probes, vips, digest, checks, openPorts, unchecked, suspected, lacksEvidence } = JSON.parse(
-      text,
-    ) as Measurement
+    const { faults, probes, vips, digest, checks, openPorts, unchecked, suspected, lacksEvidence, isUnreached } =
+      JSON.parse(text) as Measurement
     if (!isRecordOf(probes, isText) || !Number.isSafeInteger(vips)) return undefined
     return {
       faults: faults.filter(isFault),
@@ -158,6 +157,7 @@ export function parseMeasurement(text: string): Measurement | undefined {
       ...(unchecked !== undefined && { unchecked: unchecked.filter(isReason) }),
       ...(suspected !== undefined && { suspected: suspected.filter(isFault) }),
       ...(lacksEvidence === true && { lacksEvidence }),
+      ...(isUnreached === true && { isUnreached }),
     }
   } catch {
     return undefined

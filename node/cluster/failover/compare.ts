@@ -217,6 +217,14 @@ function describeNode(context: Context, node: MeasuredNode, groups: readonly Hel
   for (const fault of node.suspected ?? [])
     if (Object.keys(fault.scopes ?? {}).some(serves)) faults.push({ ...fault, shared: true })
   const unchecked = node.unchecked ?? (node.measured ? [faultsMessages.releaseUnchecked()] : [])
-  const { id, ready, measured, lacksEvidence } = node
-  return { id, ready, measured, faults, unchecked, ...(lacksEvidence && { lacksEvidence }) }
+  const { id, ready, measured, lacksEvidence, isUnreached } = node
+  return {
+    id,
+    ready,
+    measured,
+    faults,
+    unchecked,
+    ...(lacksEvidence && { lacksEvidence }),
+    ...(isUnreached && { isUnreached }),
+  }
 }

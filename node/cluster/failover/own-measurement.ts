@@ -6,7 +6,7 @@ import { faultsMessages } from '../../../messages/en/faults.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { GatewayMeasurement } from '../../../vip/gateways/monitor.ts'
 import type { VipSpec, VipStatus } from '../../../vip/kernel/types.ts'
-import type { NetworkPorts } from '../probes/results.ts'
+import { isDown, pathKey, type CheckResults, type NetworkPorts } from '../probes/results.ts'
 import {
   activeActiveScope,
   type Fault,
@@ -14,7 +14,7 @@ import {
   type ProbedVip,
   type ProbeState,
 } from '../../base/ipc/measurements.ts'
-import { noServices, servicesWhere, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
+import { noServices, servicesWhere, type Port, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
 import { PathFindings, type Probed } from './path-faults.ts'
 import { defaultGroup } from './placement.ts'
 import { PortFaults } from './port-faults.ts'
@@ -45,6 +45,9 @@ interface Network {
 }
 
 export const isOnNetwork = (vip: VipSpec): boolean => vip.announcer === 'kernel' && vip.interface !== ''
+
+/** Only a completed TCP handshake shows that the node's packets reach a client. */
+const showsReplies = (port: Port | undefined): boolean => port?.protocol === 'tcp' && !port.isForwarded
 
 const networkOf = (one: Pick<VipSpec, 'interface' | 'address'>): string =>
   `${one.interface} ${one.address.includes(':')}`
@@ -113,11 +116,8 @@ export class OwnMeasurement {
   accepted(digest: string, listeners: readonly number[], nowMs: number): void {
     if (digest !== this.#services.digest) return
     this.#ports.accepted(listeners, nowMs)
-    // Only a completed TCP handshake shows that the node's packets reach a client.
     const accepting = listeners.flatMap((at) => this.#services.listeners[at] ?? [])
-    const vips = new Set(
-      accepting.flatMap(({ vip, port }) => (port?.protocol === 'tcp' && !port.isForwarded ? vip : [])),
-    )
+    const vips = new Set(accepting.flatMap(({ vip, port }) => (showsReplies(port) ? vip : [])))
     for (const network of this.#networks.values())
       if (network.vips.some((name) => vips.has(name))) this.#paths?.reached(network.vips[0]!)
   }
@@ -178,12 +178,6 @@ export class OwnMeasurement {
       if (suspicion !== undefined) suspected.push({ ...suspicion, ...affected })
     }
     const ports = probed && this.#ports.find(probed)
-    const isUnverified = ({ device, vips }: Network): boolean =>
-      device !== 'lo' && paths?.verified.has(vips[0]!) === false
-    const lacksEvidence =
-      probed !== undefined &&
-      ([...this.#networks.values()].some((one) => one.affected && isUnverified(one)) ||
-        this.#ports.lacksEvidence(probed.results, nowMs))
     return {
       faults: [...faults, ...(ports?.faults ?? [])],
       probes,
@@ -193,7 +187,20 @@ export class OwnMeasurement {
       openPorts: ports?.open ?? '',
       unchecked: [...(ports?.unchecked ?? []), ...(paths?.unchecked ?? [])].slice(0, maxUnchecked),
       suspected: [...suspected, ...(ports?.suspected ?? [])],
-      ...(lacksEvidence && { lacksEvidence }),
+      ...(probed && this.#evidence(probed.results, nowMs)),
+    }
+  }
+
+  #evidence(results: CheckResults, nowMs: number): Pick<Measurement, 'lacksEvidence' | 'isUnreached'> {
+    const unverified = this.#ports.networks
+      .filter(({ ports }) => ports.some(showsReplies))
+      .flatMap((network) => this.#networks.get(`${network.interface} ${network.isV6}`) ?? [])
+      .filter(({ vips, affected }) => affected !== undefined && !this.#paths!.verified.has(vips[0]!))
+    const isDropped = ({ device, gateway = '' }: Network): boolean =>
+      isDown(results.get(pathKey({ interface: device, address: gateway }, 'transit')))
+    return {
+      lacksEvidence: unverified.length > 0 || this.#ports.lacksEvidence(results, nowMs),
+      isUnreached: unverified.some(isDropped) || this.#ports.isUnreached(results),
     }
   }
 

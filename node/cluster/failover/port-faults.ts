@@ -103,6 +103,11 @@ export class PortFaults {
     })
   }
 
+  /** Whether a port fails its probe and has never had a client. */
+  isUnreached(results: CheckResults): boolean {
+    return this.#keys.some((key) => isDown(results.get(key)) && !this.#runs.has(key))
+  }
+
   /** Does work for each listener only if something has changed. */
   find({ results, peers }: Probed): PortFindings {
     const elsewhere = peers.flatMap(({ digest, openPorts }) => (digest === this.#digest ? (openPorts ?? []) : []))

@@ -177,3 +177,12 @@ test('a port without a probe lacks evidence before its first client, and after s
   for (const nowMs of [61_000, 62_000, 63_000, 64_000]) own.accepted('d', [0], nowMs)
   t.deepEqual([65_000, 70_000, 400_000].map(lacksEvidence), [false, true, false])
 })
+
+test('a port or gateway that has always failed its probe is unreached until the first client', (t) => {
+  for (const failed of [{ web: 'dead' }, noTransit]) {
+    const { own, measure } = node('eth0')
+    t.true(measure(failed, peer(failed)).isUnreached)
+    own.accepted('d', [0], 0)
+    t.falsy(measure(failed, peer(failed)).isUnreached)
+  }
+})

@@ -23,3 +23,7 @@ test('while the standby is off the network, traffic is served only if clients or
   t.deepEqual(trafficWith(unverified, unplugged), ['unknown', ['node1: its ports']])
   t.deepEqual(trafficWith({ unchecked: ['its ports'] }, unplugged), ['served', ['node1: its ports']])
 })
+
+test('traffic is unknown if a probe fails on all nodes and no client has connected', (t) => {
+  t.deepEqual(trafficWith({ ...unverified, isUnreached: true }, unverified), ['unknown', ['node1: its ports']])
+})

@@ -13,13 +13,14 @@ const isOffNetwork = ({ faults }: ComparedNode): boolean =>
   faults.some(({ kind, shared }) => kind === 'gateway' || kind === 'network' || (kind === 'vip' && !shared))
 
 /**
- * Adds `notChecked`. A probe that works on no healthy node is forbidden on that network, and the state stays. While the
- * network has a fault, nodes cannot check each other, and `served` needs the evidence of clients.
+ * Adds `notChecked`. `served` needs the evidence of clients where a probe fails, and while a network fault keeps the
+ * nodes from probing each other.
  */
 export function withUnchecked(traffic: Traffic, { vips }: ClusterOverview, measured: Measured): Traffic {
   const nodes = measured.comparison?.nodes ?? []
-  const needsClients = traffic.state === 'served' && (Boolean(measured.cutOff) || nodes.some(isOffNetwork))
-  const isUnknown = (node: ComparedNode): boolean => needsClients && node.lacksEvidence === true
+  const hasNetworkFault = Boolean(measured.cutOff) || nodes.some(isOffNetwork)
+  const isUnknown = ({ isUnreached = false, lacksEvidence = false }: ComparedNode): boolean =>
+    traffic.state === 'served' && (isUnreached || (hasNetworkFault && lacksEvidence))
   const holders = nodes.filter(
     (one) => (one.unchecked.length > 0 || isUnknown(one)) && vipsHeldBy(one.id, vips).length > 0,
   )
