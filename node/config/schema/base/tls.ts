@@ -100,13 +100,16 @@ export const ListenerTls = Type.Object(
         'Enables TLS session resumption with tickets. All nodes share the ticket keys, so a client can resume on any node.',
     }),
     clientAuth: ClientAuth,
-    handshakeTimeout: Duration('10s', 'Timeout for the TLS handshake.'),
+    handshakeTimeout: Duration(
+      '10s',
+      'Timeout for the TLS handshake, without the time that the client waits for its turn.',
+    ),
     maxHandshakes: Type.Integer({
       minimum: 1,
       maximum: 100_000,
       default: 1000,
       description:
-        'Maximum concurrent TLS handshakes per worker; a further connection replaces a handshake that has taken 1 s or longer, or is refused.',
+        'Maximum concurrent TLS handshakes per worker; further clients wait, and replace a handshake that has been idle for 3 s.',
     }),
   },
   { ...closed, description: 'https and tcp: TLS termination. Required for https, optional for tcp.' },

@@ -1,25 +1,27 @@
 /** An accepted connection until its TLS handshake is done: bounded in number and time, and counted when it fails. */
-import { noRoute } from '../route/matcher.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { clientRemedy } from '../../../config/values/tls-remedy.ts'
-import type { Connection, Handshake } from '../transport/transport.ts'
-import { ChallengeHandshake } from './challenge-handshake.ts'
+import type { HandshakeTicket, QueuedHandshake } from '../runtime/handshake-queue.ts'
+import type { Connection } from '../transport/transport.ts'
+import { HelloHandshake, type HelloOutcome } from './hello-handshake.ts'
 
-/** A handshake that is older than this may be evicted for a new one. */
-const evictableAfterMs = 1000
+/** How long a client may wait for its turn. That time is not its fault, and does not count towards its timeout. */
+const maxWaitMs = 60_000
 
-export class TlsHandshake implements Timed {
+export class TlsHandshake implements Timed, QueuedHandshake, HelloOutcome {
   #timed = noEntry
-  #listed = noEntry
   readonly #runtime: Runtime
-  readonly #beganMs: number
   readonly #listener: ListenerRuntime
-  readonly #deadlineMs: number
+  readonly #connection: Connection
   readonly #done: (connection: Connection, hello?: Buffer) => void
   readonly #failed: () => void
-  #cancel: () => void = () => undefined
+  /** These two are absent if the listener has no certificate. */
+  readonly #ticket: HandshakeTicket | undefined
+  readonly #hello: HelloHandshake | undefined
+  /** What was left of the handshake timeout when the current stage began. */
+  #remainingMs: number
   over = false
 
   /**
@@ -38,81 +40,73 @@ export class TlsHandshake implements Timed {
     this.#runtime = runtime
     this.#listener = listener
     this.#done = done
-    this.#beganMs = runtime.nowMs
     this.#failed = failed
-    const plan = listener.plan.tls
-    this.#deadlineMs = runtime.nowMs + (plan?.handshakeMs ?? 0)
-    if (listener.tls === undefined || plan === undefined || !this.#makeRoom(plan.maxHandshakes)) {
+    this.#connection = connection
+    this.#remainingMs = listener.plan.tls?.handshakeMs ?? 0
+    if (listener.tls === undefined) {
       connection.abort()
-      this.#fail(listener.tls === undefined ? 'tls-handshake-failed' : 'tls-handshake-limit')
+      this.#fail('tls-handshake-failed')
       return
     }
-    this.#listed = listener.handshakes.add(this)
+    this.#ticket = listener.handshakes!.enter(this, connection.remoteAddress)
     this.#timed = runtime.timed.add(this)
-    const handshake: Handshake = {
-      secured: (secured) => {
-        if (!this.#end()) return
-        this.#done(secured)
-      },
-      failed: (error, refusal) => {
-        const remedy = clientRemedy(error)
-        if (remedy !== undefined)
-          runtime.failures.add(`tls-handshake-failed on listener ${listener.plan.name}: ${error}; ${remedy.text}`)
-        this.#fail(refusal === '' ? 'tls-handshake-failed' : `tls-${refusal}-refused`)
-      },
-    }
-    const routesByName =
-      listener.plan.protocol === 'http' ? listener.serverNames !== undefined : listener.plan.routes.length > 0
-    if (
-      runtime.alpnChallenges === undefined &&
-      listener.tls.forHost === undefined &&
-      !listener.tls.needsName &&
-      !routesByName
-    ) {
-      this.#cancel = runtime.transport.secure(connection, listener.tls, first, handshake)
-      return
-    }
-    const challenge = new ChallengeHandshake(runtime, connection, listener.tls, {
-      ...handshake,
-      passesThrough: (serverName, hello) => {
-        if (listener.plan.routes[listener.serverNames?.find(serverName) ?? noRoute]?.passthrough !== true) return false
-        if (this.#end()) this.#done(connection, hello)
-        return true
-      },
-      responded: () => {
-        if (this.#end()) this.#failed()
-      },
-    })
-    this.#cancel = () => challenge.cancel()
-    if (first !== undefined) challenge.received(connection, first, 0, first.length)
+    this.#hello = new HelloHandshake(runtime, connection, listener.tls, this)
+    if (first !== undefined) this.#hello.received(connection, first, 0, first.length)
   }
 
-  /** Silent connections must not block others: at the limit the oldest is evicted, unless it has just begun. */
-  #makeRoom(most: number): boolean {
-    const { handshakes } = this.#listener
-    if (handshakes.size < most) return true
-    for (const oldest of handshakes) return oldest.giveWay(this.#runtime.nowMs)
-    return false
-  }
-
-  /** @returns whether it has ended */
-  giveWay(nowMs: number): boolean {
-    if (nowMs - this.#beganMs < evictableAfterMs) return false
-    this.#cancel()
-    this.#fail('tls-handshake-limit')
+  passesThrough(serverName: string, hello: Buffer): boolean {
+    const { plan, serverNames } = this.#listener
+    if (serverNames === undefined || plan.routes[serverNames.find(serverName)]?.passthrough !== true) return false
+    if (this.#end()) this.#done(this.#connection, hello)
     return true
   }
 
+  greeted(): void {
+    this.#remainingMs -= this.#runtime.nowMs - this.#ticket!.sinceMs
+    this.#listener.handshakes!.wait(this.#ticket!)
+  }
+
+  start(): void {
+    this.#hello!.secure()
+  }
+
+  secured(connection: Connection): void {
+    if (this.#end()) this.#done(connection)
+  }
+
+  failed(error: string, refusal: '' | 'name' | 'certificate'): void {
+    const remedy = clientRemedy(error)
+    const { name } = this.#listener.plan
+    if (remedy !== undefined)
+      this.#runtime.failures.add(`tls-handshake-failed on listener ${name}: ${error}; ${remedy.text}`)
+    this.#fail(refusal === '' ? 'tls-handshake-failed' : `tls-${refusal}-refused`)
+  }
+
+  responded(): void {
+    if (this.#end()) this.#failed()
+  }
+
+  evict(): void {
+    this.#cancel('tls-handshake-limit')
+  }
+
   sweep(nowMs: number): void {
-    if (nowMs < this.#deadlineMs) return
-    this.#cancel()
-    this.#fail('tls-handshake-timeout')
+    const { stage, sinceMs } = this.#ticket!
+    if (stage !== 'waiting') {
+      if (nowMs - sinceMs >= this.#remainingMs) this.#cancel('tls-handshake-timeout')
+    } else if (nowMs - sinceMs >= maxWaitMs) this.evict()
+    // A running handshake may have been idle for long enough to give way.
+    else this.#listener.handshakes!.wake()
   }
 
   /** Called when the listener's drain timeout has passed. */
   close(): void {
-    this.#cancel()
-    this.#fail('client-closed')
+    this.#cancel('client-closed')
+  }
+
+  #cancel(code: ErrorCode): void {
+    this.#hello!.cancel()
+    this.#fail(code)
   }
 
   #fail(code: ErrorCode): void {
@@ -124,7 +118,7 @@ export class TlsHandshake implements Timed {
   #end(): boolean {
     if (this.over) return false
     this.over = true
-    this.#listed.remove()
+    if (this.#ticket !== undefined) this.#listener.handshakes!.leave(this.#ticket)
     this.#timed.remove()
     return true
   }

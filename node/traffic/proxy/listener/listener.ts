@@ -212,7 +212,7 @@ export class Listening {
     const announced = plan.layer4.proxyProtocol && this.#isTrusted(connection.remoteAddress)
     const sourceSlot = announced ? uncounted : this.#enter(connection)
     if (sourceSlot === refused) return
-    if (!shared.openConnection(plan.slot, plan.maxConnections)) {
+    if (!this.#countConnection() && !(this.runtime.handshakes?.shed() === true && this.#countConnection())) {
       shared.sources.close(sourceSlot)
       this.#worker.error(this.runtime, 'connection-limit')
       connection.close()
@@ -223,6 +223,12 @@ export class Listening {
     const tracked = this.#worker.openConnections.add(connection, announced || plan.tls !== undefined)
     if (announced) this.#readHeader(port, connection, tracked)
     else this.#serve(port, connection, sourceSlot, undefined, tracked)
+  }
+
+  /** @returns false at `maxConnections` */
+  #countConnection(): boolean {
+    const { slot, maxConnections } = this.runtime.plan
+    return this.#worker.shared.openConnection(slot, maxConnections)
   }
 
   #isTrusted(address: string): boolean {

@@ -41,6 +41,13 @@ export class LinkedList<T extends object> {
     return this.#size
   }
 
+  get first(): T | undefined {
+    return this.#head.next.item
+  }
+  get last(): T | undefined {
+    return this.#head.previous.item
+  }
+
   /** Appends an item. Unlike in a Set, duplicates are allowed. */
   add(item: T): Entry {
     const link = new Link(this, item)

@@ -1,7 +1,9 @@
 /**
  * TLS termination on a real proxy: certificate selection, refusals, resumption, and changes that keep connections open.
  */
+import { once } from 'node:events'
 import { connect as connectPlain } from 'node:net'
+import { Duplex } from 'node:stream'
 import type { Worker } from 'node:worker_threads'
 import { connect, type ConnectionOptions } from 'node:tls'
 import ava from 'ava'
@@ -410,14 +412,11 @@ test('a plain listener that becomes https never serves plain HTTP again, even wi
   }
 })
 
-test('handshakes are bounded in time and number, and plain text is no handshake', async (t) => {
+test('handshakes are bounded in time, and plain text is no handshake', async (t) => {
   await running(
     async ({ proxy, client, errors }) => {
       const silent = [proxy.client(), proxy.client()]
       await until('both wait', () => proxy.proxy.listeners()[0]!.connections === 2)
-      const third = proxy.client()
-      await until('refused', () => third.error === 'ECONNRESET' || third.closed)
-      t.is(errors()['tls-handshake-limit'], 1)
       await until('both are given up', () => errors()['tls-handshake-timeout'] === 2)
       await until('nothing is held', () => proxy.proxy.listeners()[0]!.connections === 0)
       const plain = proxy.client()
@@ -426,9 +425,40 @@ test('handshakes are bounded in time and number, and plain text is no handshake'
       await until('counted', () => errors()['tls-handshake-failed'] === 1)
       t.regex(await (await client().ready()).get(), /200 OK/)
       t.is(proxy.failedReason, '')
-      for (const one of [...silent, third, plain]) one.close()
+      for (const one of [...silent, plain]) one.close()
     },
     { maxHandshakes: 2, handshakeTimeout: '1500ms' },
+  )
+})
+
+test('clients beyond maxHandshakes wait, and none is refused', async (t) => {
+  await running(
+    async ({ client, errors }) => {
+      const clients = Array.from({ length: 30 }, () => client())
+      for (const one of clients) t.regex(await (await one.ready()).get(), /200 OK/)
+      t.is(errors()['tls-handshake-limit'] ?? 0, 0)
+    },
+    { maxHandshakes: 2 },
+  )
+})
+
+test('a client that leaves while it waits gets no ServerHello, and the next one gets its slot', async (t) => {
+  const hello = await new Promise<Buffer>((resolve) => {
+    connect({ socket: new Duplex({ read: () => undefined, write: resolve }), servername: 'one.test' })
+  })
+  await running(
+    async ({ proxy, client }) => {
+      const idle = connectPlain(proxy.port, '127.0.0.1')
+      idle.write(hello)
+      await once(idle, 'data')
+      const gone = connectPlain(proxy.port, '127.0.0.1').end(hello).resume()
+      await once(gone, 'close')
+      t.is(gone.bytesRead, 0)
+      const next = client()
+      idle.destroy()
+      t.regex(await (await next.ready()).get(), /200 OK/)
+    },
+    { maxHandshakes: 1 },
   )
 })
 

@@ -195,7 +195,7 @@ export interface Transport {
   ): Connection
   /**
    * Starts TLS on an accepted connection. The handshake takes it over, and its owner gets no more events.
-   * @param first handshake bytes that were already received
+   * @param first handshake bytes that were already received. They are processed at once, or in the next tick
    * @returns a function that aborts an unfinished handshake by closing the connection
    */
   secure(connection: Connection, tls: ServerTls, first: Buffer | undefined, handshake: Handshake): () => void

@@ -1105,7 +1105,7 @@ export const pagesEn = {
     handshake: 'Handshake timeout',
     handshakeHint: 'Maximum time per handshake.',
     handshakes: 'Max handshakes',
-    handshakesHint: 'Concurrent, per worker; more are refused.',
+    handshakesHint: 'Concurrent, per worker; further clients wait.',
     toMembers: 'TLS to members',
     toMembersNote: 'backend encryption',
     on: 'Use TLS',

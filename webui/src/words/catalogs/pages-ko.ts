@@ -1099,7 +1099,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     handshake: '핸드셰이크 제한 시간',
     handshakeHint: '한 번에 걸리는 최대 시간.',
     handshakes: '동시 핸드셰이크',
-    handshakesHint: '워커마다. 넘으면 거부합니다.',
+    handshakesHint: '워커별 동시 처리 수입니다. 초과한 클라이언트는 대기합니다.',
     toMembers: '멤버로 가는 TLS',
     toMembersNote: '멤버로 보내는 내용을 암호화',
     on: 'TLS 사용',

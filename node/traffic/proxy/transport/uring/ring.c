@@ -413,7 +413,8 @@ static int take(struct ring *ring) {
 	count += room_turn(ring);
 	/* In their order, as many as there is room for. One that has to come again puts itself behind the others. */
 	int begun = 0, due = ring->early_count < MAX_EARLY ? ring->early_count : MAX_EARLY;
-	while (begun < due && ring->events <= MAX_EVENTS / 2) {
+	ring->handshakes_ns = 0;
+	while (begun < due && ring->events <= MAX_EVENTS / 2 && ring->handshakes_ns < MAX_HANDSHAKES_NS) {
 		int slot = ring->early[begun];
 		ring->early[begun++] = -1;
 		tls_early(ring, slot);
@@ -431,8 +432,8 @@ static int take(struct ring *ring) {
 				continue;
 			}
 			if (op == OP_CLOSE && !tls_closed(ring, slot, result)) continue;
+			if (op == OP_RECEIVE) tls_received(ring, slot, ring->receive + start, result);
 			if (op == OP_RECEIVE && result > 0) {
-				tls_received(ring, slot, ring->receive + start, result);
 				/* The read has ended, and has to be begun again: no bytes, and not the end either. */
 				if (!(flags & IORING_CQE_F_MORE)) ring_event(ring, op, slot, -ENOBUFS, 0, 0);
 				continue;
@@ -512,6 +513,7 @@ static void turn(struct ring *ring) {
 		uv_idle_start(&ring->resume, on_resume);
 		break;
 	}
+	if (ring->early_count > 0) uv_idle_start(&ring->resume, on_resume);
 	ring->inside = 0;
 }
 

@@ -20,8 +20,8 @@ enum {
 	COMMAND_WORDS = 4,
 	MAX_EVENTS = 512,
 	EVENT_WORDS = 5,
-	/* One completion can become so many events: secured, a session, data, the end, and that reading has to be begun again. */
-	EVENTS_OF_ONE = 8,
+	/* One completion can become so many events: secured, a session, data, the end, and that reading has to be begun again; also for input that waited. */
+	EVENTS_OF_ONE = 12,
 	MAX_SLOTS = 65536,
 	/* Threads of the kernel, for what cannot wait otherwise. */
 	MAX_WORKERS = 64,
@@ -56,8 +56,10 @@ enum {
 	MAX_ROOM = 64,
 	/* Batches handled before other handles of the event loop have their turn. */
 	MAX_ROUNDS = 8,
-	/* No further batch begins after this time. A batch of TLS handshakes can take a hundred milliseconds. */
+	/* No further batch begins after this time. */
 	MAX_TURN_NS = 2000000,
+	/* Once handshakes have taken this much of a batch, the others wait for the next one. */
+	MAX_HANDSHAKES_NS = 1000000,
 };
 
 /* What all connections receive into; then plaintext; then datagrams. */
@@ -115,8 +117,10 @@ struct ring {
 	struct sockaddr_storage *addresses;
 	/* Of each slot that goes on inside TLS. */
 	struct tls **tls;
-	/* Slots whose first bytes came before their handshake began. */
+	/* Slots whose handshake waits for its turn. */
 	int early[MAX_SLOTS + MAX_EARLY], early_count;
+	/* What handshakes have taken of this batch. */
+	uint64_t handshakes_ns;
 	/* Plaintext of this turn, behind `receive`. */
 	size_t plain_used;
 	int events;
@@ -192,6 +196,7 @@ void ring_send_failed(struct ring *ring, int target, int error);
 
 void tls_send(struct ring *ring, int slot, int first, int last_words);
 void tls_finish(struct ring *ring, int slot);
+/* `length`: the result of a read, which may also be its end or an error. */
 void tls_received(struct ring *ring, int slot, const char *data, int length);
 void tls_early(struct ring *ring, int slot);
 /* There is room for ciphertext that waits. */

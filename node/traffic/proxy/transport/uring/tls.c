@@ -35,7 +35,7 @@ struct tls {
 	/* What the kernel has given and OpenSSL has not read yet. */
 	const char *input;
 	int input_length;
-	/* Came before the handshake began. */
+	/* Input of a handshake that waits for its turn. */
 	struct bytes early;
 	/* Plaintext that waits for the end of a member's renegotiation. Its send completes only after that. */
 	struct bytes held;
@@ -51,6 +51,8 @@ struct tls {
 	int carried;
 	uint64_t written, sent, mark;
 	int secured, failed, ended, finishing, is_last, has_session;
+	/* The ClientHello was refused outside a batch, where JavaScript cannot be told. */
+	int is_refused;
 	/* When all key updates will be allowed again, milliseconds of uv_hrtime; and whether there were more. */
 	uint64_t updates_full_at;
 	int updates_too_often;
@@ -236,7 +238,10 @@ static void advance(struct tls *tls) {
 	if (tls->failed || !is_open(tls)) return;
 	clear_errors();
 	if (!tls->secured) {
+		if (tls->is_refused) return fail(tls);
+		uint64_t began = uv_hrtime();
 		int done = SSL_do_handshake(tls->ssl);
+		ring->handshakes_ns += uv_hrtime() - began;
 		if (done != 1) {
 			if (SSL_get_error(tls->ssl, done) != SSL_ERROR_WANT_READ) return fail(tls);
 			return push(tls);
@@ -279,17 +284,23 @@ static void advance(struct tls *tls) {
 	push(tls);
 }
 
-void tls_received(struct ring *ring, int slot, const char *data, int length) {
-	struct tls *tls = ring->tls[slot];
-	/* Behind what came before, which has not had its turn yet. */
-	if (tls->early.length > 0) {
-		append(&tls->early, data, (size_t)length);
-		return;
-	}
+static void consume(struct tls *tls, const char *data, int length) {
 	tls->input = data;
 	tls->input_length = length;
 	advance(tls);
 	tls->input_length = 0;
+}
+
+void tls_received(struct ring *ring, int slot, const char *data, int length) {
+	struct tls *tls = ring->tls[slot];
+	if (!tls->secured && length != -ENOBUFS) {
+		int waits = ring->early_count > 0 || ring->handshakes_ns >= MAX_HANDSHAKES_NS;
+		/* At most one record waits, so that its plaintext and that of a whole read fit into PLAIN_BYTES. */
+		if (waits && length > 0 && tls->early.length + (size_t)length <= RECORD_BYTES && append(&tls->early, data, (size_t)length)) return schedule(ring, slot);
+		/* Neither more input nor its end may overtake what waits. */
+		if (tls->early.length > 0 || tls->is_refused) tls_early(ring, slot);
+	}
+	if (length > 0) consume(tls, data, length);
 }
 
 void tls_early(struct ring *ring, int slot) {
@@ -300,7 +311,7 @@ void tls_early(struct ring *ring, int slot) {
 	/* As much at a time as a read of the kernel gives. */
 	for (size_t at = 0; at < early.length || at == 0; at += RECEIVE_BYTES) {
 		size_t rest = early.length - at;
-		tls_received(ring, slot, early.data + at, (int)(rest < RECEIVE_BYTES ? rest : RECEIVE_BYTES));
+		consume(tls, early.data + at, (int)(rest < RECEIVE_BYTES ? rest : RECEIVE_BYTES));
 		if (early.length == 0) break;
 	}
 	free(early.data);
@@ -538,6 +549,19 @@ static int accept_same_member(int ok, X509_STORE_CTX *store) {
 	return tls->member == NULL || X509_cmp(tls->member, X509_STORE_CTX_get0_cert(store)) == 0;
 }
 
+/* The costly step of a server's handshake, done at once so that the caller can pace it. It cannot complete the handshake. */
+static void respond_to_hello(struct tls *tls) {
+	tls->input = tls->early.data;
+	tls->input_length = (int)tls->early.length;
+	clear_errors();
+	tls->is_refused = SSL_get_error(tls->ssl, SSL_do_handshake(tls->ssl)) != SSL_ERROR_WANT_READ;
+	tls->input_length = 0;
+	drop(&tls->early);
+	if (!tls->is_refused) return push(tls);
+	name_fault(tls);
+	schedule(tls->ring, tls->slot);
+}
+
 /* secure(slot, fd, flags, context, alpn, early, name | choose, ocsp | session): begins a handshake. 0: it could not. */
 static napi_value js_secure(napi_env env, napi_callback_info info) {
 	napi_value arguments[8];
@@ -598,7 +622,8 @@ static napi_value js_secure(napi_env env, napi_callback_info info) {
 		SSL_set_accept_state(tls->ssl);
 	}
 	ring->tls[slot] = tls;
-	if (is_client || tls->early.length > 0) schedule(ring, slot);
+	if (is_client) schedule(ring, slot);
+	else if (tls->early.length > 0) respond_to_hello(tls);
 	return js_result(env, 1);
 }
 

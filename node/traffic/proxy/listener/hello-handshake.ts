@@ -1,8 +1,8 @@
 /**
- * The start of a TLS connection while a TLS-ALPN-01 challenge is pending (RFC 8737), or on a listener whose hosts have
- * client CAs of their own or are passed through, or that has TCP routes or strict SNI. The ClientHello is read first,
- * so that the context and ALPN are fixed before the handshake begins. Switching them in a callback would need code for
- * each transport, and Node loses ALPN there after a HelloRetryRequest.
+ * The start of a TLS connection. The ClientHello is read first, so that a waiting client needs no state of OpenSSL, and
+ * so that the context and ALPN are fixed before the handshake begins: for a TLS-ALPN-01 challenge (RFC 8737), a host's
+ * own client CA, or passthrough. Switching them in a callback would need code for each transport, and Node loses ALPN
+ * there after a HelloRetryRequest.
  */
 import type { Runtime } from '../runtime/runtime.ts'
 import { hostAuthorities } from '../tls/client-certificate.ts'
@@ -10,9 +10,13 @@ import { HelloReader, maxHelloBytes } from '../tls/client-hello.ts'
 import type { Connection, ConnectionOwner, Handshake, ServerTls } from '../transport/transport.ts'
 
 const nothing = Buffer.alloc(0)
+/** A ClientHello, and the early data that a client may send with the ticket of another server. */
+const maxWaitingBytes = 3 * maxHelloBytes
 
-export interface ChallengeOutcome extends Handshake {
-  /** The CA got the challenge certificate, and its connection is closed. Called instead of the other two. */
+export interface HelloOutcome extends Handshake {
+  /** The ClientHello has been read. The handshake continues with `secure`. */
+  greeted(): void
+  /** The CA got the challenge certificate, and its connection is closed. Called instead of `secured`. */
   responded(): void
   /** @returns whether the connection has a new owner that passes it through. No other call follows then. */
   passesThrough(serverName: string, hello: Buffer): boolean
@@ -24,35 +28,39 @@ function withNameChecked(tls: ServerTls, serverName: string): ServerTls {
   return Object.create(tls, { needsName: { value: false } }) as ServerTls
 }
 
-export class ChallengeHandshake implements ConnectionOwner {
+export class HelloHandshake implements ConnectionOwner {
   readonly #runtime: Runtime
   readonly #listenerTls: ServerTls
-  readonly #outcome: ChallengeOutcome
+  readonly #outcome: HelloOutcome
+  readonly #connection: Connection
   readonly #reader = new HelloReader()
   #hello: Buffer = nothing
   #length = 0
-  #cancel: () => void
+  #isChallenge = false
+  #cancel: (() => void) | undefined
   /** `reading`: the ClientHello. `handedOver`: to the transport. `closing`: after the CA's handshake. */
-  #phase: 'reading' | 'handedOver' | 'closing' | 'over' = 'reading'
+  #phase: 'reading' | 'waiting' | 'handedOver' | 'closing' | 'over' = 'reading'
 
   /** @param listenerTls for every client but the CA */
-  constructor(runtime: Runtime, connection: Connection, listenerTls: ServerTls, outcome: ChallengeOutcome) {
+  constructor(runtime: Runtime, connection: Connection, listenerTls: ServerTls, outcome: HelloOutcome) {
     this.#runtime = runtime
     this.#listenerTls = listenerTls
     this.#outcome = outcome
-    this.#cancel = () => connection.close()
+    this.#connection = connection
     connection.owner = this
   }
 
   /** Closes the connection. The outcome is not reported. */
   cancel(): void {
     this.#phase = 'over'
-    this.#cancel()
+    if (this.#cancel === undefined) this.#connection.close()
+    else this.#cancel()
   }
 
   received(connection: Connection, buffer: Buffer, start: number, end: number): void {
-    if (this.#phase !== 'reading') return
+    if (this.#phase !== 'reading' && this.#phase !== 'waiting') return
     const length = this.#length + end - start
+    if (this.#phase === 'waiting' && length > maxWaitingBytes) return this.ended(connection)
     if (this.#hello.length < length) {
       const grown = Buffer.allocUnsafe(Math.max(length, 2 * this.#length))
       this.#hello.copy(grown, 0, 0, this.#length)
@@ -60,16 +68,19 @@ export class ChallengeHandshake implements ConnectionOwner {
     }
     buffer.copy(this.#hello, this.#length, start, end)
     this.#length = length
+    if (this.#phase === 'waiting') return
     const reader = this.#reader
     const result = reader.read(this.#hello, 0, length)
     if (result === 'more' && length < maxHelloBytes) return
     if (result === 'done' && this.#outcome.passesThrough(reader.serverName, this.#hello.subarray(0, length))) return
-    // OpenSSL judges what this reader rejects, as it does when no challenge is pending.
-    const isChallenge = result === 'done' && reader.offersOnlyAcme
-    this.#secure(connection, isChallenge ? this.#runtime.alpnChallenges?.get(reader.serverName) : undefined)
+    // OpenSSL judges what this reader rejects.
+    this.#isChallenge = result === 'done' && reader.offersOnlyAcme
+    this.#phase = 'waiting'
+    this.#outcome.greeted()
   }
 
-  #secure(connection: Connection, challenge: ServerTls | undefined): void {
+  secure(): void {
+    const challenge = this.#isChallenge ? this.#runtime.alpnChallenges?.get(this.#reader.serverName) : undefined
     const hello = this.#hello.subarray(0, this.#length)
     this.#hello = nothing
     this.#phase = 'handedOver'
@@ -85,7 +96,7 @@ export class ChallengeHandshake implements ConnectionOwner {
       failed: (error, refusal) => this.#outcome.failed(error, refusal),
     }
     const cancel = this.#runtime.transport.secure(
-      connection,
+      this.#connection,
       challenge ?? withNameChecked(host?.tls ?? this.#listenerTls, this.#reader.serverName),
       hello,
       handshake,
@@ -111,7 +122,7 @@ export class ChallengeHandshake implements ConnectionOwner {
     const phase = this.#phase
     if (phase === 'handedOver') return
     this.#phase = 'over'
-    if (phase === 'reading') this.#outcome.failed('closed', '')
+    if (phase === 'reading' || phase === 'waiting') this.#outcome.failed('closed', '')
     else if (phase === 'closing') this.#outcome.responded()
   }
 
