@@ -11,6 +11,7 @@ const names = ['http', 'http3', 'proxy', 'consensus', 'snapshot', 'sessions', 'f
 const filterNames = readdirSync(`${folder}filters`).map((file) => file.replace(/\.ts$/, ''))
 names.push(
   'adaptive',
+  'capacity',
   'direct-packets',
   'dns',
   'forecast',

@@ -40,8 +40,12 @@ export function residentBytes(pid: number): number {
   return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))![1]) * 1024
 }
 
-/** Starts a program on one core. */
-export function onCore(core: number, argv: readonly string[], stdio: 'quiet' | 'read'): ChildProcess {
+/** Starts a program on one core, or on a list of cores. */
+export function onCore(
+  core: number | readonly number[],
+  argv: readonly string[],
+  stdio: 'quiet' | 'read',
+): ChildProcess {
   return spawn('taskset', ['-c', String(core), ...argv], {
     stdio: ['ignore', stdio === 'read' ? 'pipe' : 'ignore', 'inherit'],
     env: { ...process.env, HAECHI_LOG: 'error' },

@@ -16,7 +16,7 @@ export function killAll(): void {
   for (const child of started) child.kill('SIGKILL')
 }
 
-export function start(core: number, argv: readonly string[]): ChildProcess {
+export function start(core: number | readonly number[], argv: readonly string[]): ChildProcess {
   const child = onCore(core, argv, 'quiet')
   started.add(child)
   return child

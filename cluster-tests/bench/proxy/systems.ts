@@ -32,8 +32,8 @@ export interface System {
   readonly probe?: string
 }
 
-/** A self-signed P-256 certificate: `site.pem` (chain and key), `site.crt`, `site.key`. */
-export function makeCertificate(folder: string): void {
+/** A self-signed certificate, with a P-256 key by default: `site.pem` (chain and key), `site.crt`, `site.key`. */
+export function makeCertificate(folder: string, rsaBits?: number): void {
   mkdirSync(folder)
   const crt = join(folder, 'site.crt')
   const key = join(folder, 'site.key')
@@ -41,9 +41,7 @@ export function makeCertificate(folder: string): void {
     'req',
     '-x509',
     '-newkey',
-    'ec',
-    '-pkeyopt',
-    'ec_paramgen_curve:prime256v1',
+    ...(rsaBits === undefined ? ['ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'] : [`rsa:${rsaBits}`]),
     '-nodes',
     '-days',
     '30',

@@ -20,12 +20,13 @@ export interface Options {
   readonly json: string | undefined
 }
 
-function fail(message: string): never {
+export function fail(message: string): never {
   console.error(message)
   process.exit(2)
 }
 
-function productsOf(chosen: { baseline?: string; haproxy?: string[]; nginx?: string[] }): Product[] {
+/** This checkout and the named products. If none is named, the installed HAProxy and nginx are the peers. */
+export function productsOf(chosen: { baseline?: string; haproxy?: string[]; nginx?: string[] }): Product[] {
   const { baseline } = chosen
   const products: Product[] = [{ kind: 'haechi', name: 'haechi', path: currentCheckout.directory, hasHttp3: true }]
   if (baseline !== undefined) {

@@ -21,6 +21,10 @@ export interface Placement {
   readonly folder: string
   /** The directory of `makeCertificate`. */
   readonly certificates: string
+  /** Default: core 0. */
+  readonly cores?: readonly number[]
+  /** Default: 1. A peer takes the number from its configuration. */
+  readonly workers?: number
 }
 
 export interface Instance extends Placement {
@@ -39,19 +43,19 @@ export function peerOf(kind: 'haproxy' | 'nginx', path: string): Product | undef
   return { kind, name: `${kind} ${version}`, path, hasHttp3: /\+QUIC\s|http_v3_module/.test(build) }
 }
 
-/** Starts the product as one process on core 0. Its standard output, HAProxy's access log, goes to `access.log`. */
+/** Starts the product as one process. Its standard output, HAProxy's access log, goes to `access.log`. */
 export async function startProcess(product: Product, placement: Placement, configuration: string): Promise<Instance> {
   const { kind, name, path } = product
-  const { host, folder, certificates } = placement
+  const { host, folder, certificates, cores = 0, workers = 1 } = placement
   const file = join(folder, 'configuration')
   writeFileSync(file, configuration)
   const haechi = [process.execPath, '--disable-warning=ExperimentalWarning', join(path, 'node/cli/main.ts')]
   const argv = {
-    haechi: [...haechi, 'run', '--config', file, '--workers', '1', '--certificates', certificates],
+    haechi: [...haechi, 'run', '--config', file, '--workers', String(workers), '--certificates', certificates],
     haproxy: [path, '-db', '-f', file],
     nginx: [path, '-e', 'stderr', '-p', folder, '-c', file],
   }[kind]
-  const child = start(0, ['sh', '-c', 'exec "$@" >> "$0"', join(folder, 'access.log'), ...argv])
+  const child = start(cores, ['sh', '-c', 'exec "$@" >> "$0"', join(folder, 'access.log'), ...argv])
   await ready(host, ports.tls, name)
   return { ...placement, product, pids: [child.pid!], stop: () => stop(child) }
 }

@@ -5,6 +5,8 @@ import type { TrafficCase } from './cases.ts'
 import { cpuTimeUs } from './cpu-time.ts'
 import type { Instance } from './products.ts'
 
+export type Workload = Pick<TrafficCase, 'name' | 'load'>
+
 export interface Figure {
   /** CPU time per request. */
   readonly totalUs: number
@@ -12,7 +14,7 @@ export interface Figure {
 }
 
 /** Throws if a request fails, since an error response is cheaper than a proxied one. */
-export async function measure(what: TrafficCase, instance: Instance, seconds: number): Promise<Figure> {
+export async function measure(what: Workload, instance: Instance, seconds: number): Promise<Figure> {
   const [beforeUs, startMs] = [cpuTimeUs(instance.pids), performance.now()]
   const { done, failed } = await what.load(instance, seconds)
   if (failed > 0) throw new Error(`${what.name}: ${failed} of ${done} requests to ${instance.product.name} failed`)
@@ -33,7 +35,7 @@ async function awaitCompiler({ pids }: Instance): Promise<void> {
 }
 
 /** Sends load until Haechi has used `cpuSeconds`, so that its code is compiled however busy the machine is. */
-export async function warmUp(what: TrafficCase, instance: Instance, cpuSeconds: number): Promise<void> {
+export async function warmUp(what: Workload, instance: Instance, cpuSeconds: number): Promise<void> {
   const untilUs = cpuTimeUs(instance.pids) + cpuSeconds * 1e6
   await what.load(instance, 1)
   while (instance.product.kind === 'haechi' && cpuTimeUs(instance.pids) < untilUs) {
@@ -64,7 +66,7 @@ export function report<Key extends string, T extends Record<Key, number>>(
   const medians: Record<string, number> = {}
   for (const [name, list] of Object.entries(figures)) {
     let line = `  ${name.padEnd(15)} ${describe((field) => median(list.map((figure) => figure[field])))}`
-    if (name !== 'haechi') {
+    if (name !== 'haechi' && 'haechi' in figures) {
       const ratios = list.map((figure, round) => figures['haechi']![round]![key] / figure[key])
       const ratio = (medians[name] = median(ratios))
       line += `   Haechi ÷ this ${ratio.toFixed(3)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`
