@@ -15,7 +15,7 @@ const ringFiles = ['node/traffic/proxy/*.test.ts', 'node/traffic/proxy/{http,tcp
 const quicFiles = [
   'node/{services/quic-steering,traffic/proxy/transport/quic}/*.test.ts',
   'node/traffic/proxy/listener/http3*.test.ts',
-  'cluster-tests/interop/http3/{damaged-packets,endpoint,gtlsclient,steering,tls}.test.ts',
+  'cluster-tests/interop/http3/{damaged-packets,endpoint,gtlsclient,handshake-queue,steering,tls}.test.ts',
 ]
 const folder = mkdtempSync(join(tmpdir(), 'haechi-sanitized-'))
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }))

@@ -85,6 +85,7 @@ export class Request implements QuicStreamHandler {
 
 export class Server {
   readonly endpoint: ReturnType<typeof openEndpoint>
+  readonly settings: QuicSettings
   readonly connections: QuicConnection[] = []
   readonly requests: Request[] = []
   readonly closes: CloseReason[] = []
@@ -96,15 +97,16 @@ export class Server {
 
   constructor(host: string, pair: KeyPair, serve: (request: Request) => void, more: Partial<QuicSettings> = {}) {
     const context = createSecureContext(pair)
-    const settings: QuicSettings = {
+    this.settings = {
       maxStreams: 100,
       maxHeadBytes: 16_384,
+      maxHandshakes: 1000,
       handshakeMs: 60_000,
       idleMs: 60_000,
       tls: { default: { context, ocspResponse: undefined }, needsName: false, clientCertificate: 'none', alpn: ['h3'] },
       ...more,
     }
-    this.endpoint = openEndpoint(host, 0, settings, {
+    this.endpoint = openEndpoint(host, 0, this.settings, {
       admits: () => this.admits,
       onHandshakeFailed: (_address, _port, reason) => void this.failures.push(reason),
       onConnection: (connection) => {

@@ -226,6 +226,7 @@ test('with 128 handshakes pending, clients get a Retry and are served after it',
     await udp.send(beginningOfHandshake())
     if (sent % 20 === 0) await until('the packets have arrived', () => endpoint.counters().packetsReceived === sent)
   }
+  await until('the queue is empty', () => endpoint.counters().waitingHandshakes === 0)
   t.like(endpoint.counters(), { pendingHandshakes: 128, retries: 12 })
   const { responses, log } = await get(['/a'])
   t.is(responses[0]!.status, 200)
@@ -264,6 +265,7 @@ test('damaged packets leave nothing behind and get no longer reply', async (t) =
     await udp.send(packet)
     await until('it has arrived', () => packet.length === 0 || endpoint.counters().packetsReceived > packetsReceived)
   }
+  await until('the queue is empty', () => endpoint.counters().waitingHandshakes === 0)
   t.like(endpoint.counters(), { pendingHandshakes: 0, bufferedBytes: 0 })
   t.is((await get(['/a'])).responses[0]!.status, 200)
   t.true(udp.received.every(({ length }) => length <= 64))

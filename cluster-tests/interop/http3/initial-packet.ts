@@ -67,18 +67,19 @@ export function openInitial(datagram: Buffer, firstId?: Buffer): InitialPacket {
   return { destinationId, sourceId, token: packet.subarray(tokenAt, tokenAt + tokenLength), frames }
 }
 
-/** A client's packet number 0, padded to more than the 1200 bytes that a server requires. */
-export function sealInitial({ destinationId, sourceId, token, frames }: InitialPacket): Buffer {
+/** A client's packet, padded to more than the 1200 bytes that a server requires. @param number below 256 */
+export function sealInitial({ destinationId, sourceId, token, frames }: InitialPacket, number = 0): Buffer {
   const padded = Buffer.concat([frames], Math.max(frames.length, 1200))
   const length = 1 + padded.length + tagBytes
   const header = Buffer.concat([
     Buffer.of(0xc0, 0, 0, 0, 1),
     ...[destinationId, sourceId, token].flatMap((field) => [Buffer.of(field.length), field]),
-    Buffer.of(0x40 | (length >> 8), length & 0xff, 0),
+    Buffer.of(0x40 | (length >> 8), length & 0xff, number),
   ])
   const { key, iv, toggleHeader } = keysOf(destinationId, 'client')
+  iv[iv.length - 1]! ^= number
   const cipher = createCipheriv('aes-128-gcm', key, iv).setAAD(header)
   const packet = Buffer.concat([header, cipher.update(padded), cipher.final(), cipher.getAuthTag()])
-  packet[header.length - 1] = toggleHeader(packet, header.length - 1)[0]!
+  packet[header.length - 1]! ^= toggleHeader(packet, header.length - 1)[0]!
   return packet
 }

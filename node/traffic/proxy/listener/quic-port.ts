@@ -92,14 +92,13 @@ export class QuicPort implements QuicEndpointHandler, Timed {
   admits(address: Uint8Array): boolean {
     if (this.owner === undefined) return false
     const { shared } = this.#worker
-    const { slot, maxConnections, tls } = this.owner.runtime.plan
+    const { slot, maxConnections } = this.owner.runtime.plan
     // A connection takes no descriptor, but its requests need some for members.
     if (!this.#worker.mayAccept()) return this.#refuse(this.#worker.shortage)
     const place = this.owner.admit(addressText(address), false)
     if (place === refused) return false
     shared.sources.close(place)
-    if (shared.connections(slot) >= maxConnections) return this.#refuse('connection-limit')
-    return this.#endpoint.counters().pendingHandshakes < tls!.maxHandshakes || this.#refuse('tls-handshake-limit')
+    return shared.connections(slot) < maxConnections || this.#refuse('connection-limit')
   }
 
   #refuse(code: ErrorCode): false {
@@ -109,7 +108,7 @@ export class QuicPort implements QuicEndpointHandler, Timed {
 
   onHandshakeFailed(_address: Uint8Array, _port: number, reason: string): void {
     if (reason === 'name' || reason === 'certificate') this.#refuse(`tls-${reason}-refused`)
-    else this.#refuse(reason === 'timeout' ? 'tls-handshake-timeout' : 'tls-handshake-failed')
+    else this.#refuse(reason === 'timeout' || reason === 'limit' ? `tls-handshake-${reason}` : 'tls-handshake-failed')
   }
 
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined {

@@ -200,8 +200,7 @@ test('access lists and limits apply before the handshake, and again after it', (
     undefined,
   )
   endpoint.counted.pendingHandshakes = 5
-  t.is(endpoint.connects('192.0.2.2'), undefined)
-  endpoint.counted.pendingHandshakes = 0
+  t.is(endpoint.settings.maxHandshakes, 5, 'the addon queues clients at this limit, so admission ignores it')
   let last = endpoint.connects('192.0.2.2')!
   t.is(
     endpoint.connects('192.0.2.3', () => t.fail()),
@@ -214,12 +213,7 @@ test('access lists and limits apply before the handshake, and again after it', (
   )
   last.ends()
   t.truthy(endpoint.connects('192.0.2.3'), 'a refusal leaves nothing counted')
-  t.deepEqual(proxy.errors(), {
-    'address-denied': 1,
-    'source-connection-limit': 2,
-    'tls-handshake-limit': 1,
-    'connection-limit': 2,
-  })
+  t.deepEqual(proxy.errors(), { 'address-denied': 1, 'source-connection-limit': 2, 'connection-limit': 2 })
 })
 
 test('a client that moves to a denied, banned or full address is closed, and frees its old one', (t) => {
@@ -242,10 +236,11 @@ test('a client that moves to a denied, banned or full address is closed, and fre
 
 test('failed handshakes have the error codes of TCP', (t) => {
   const { endpoint, proxy } = new Site()
-  for (const reason of ['timeout', 'name', 'certificate', 'received TLS alert 42'])
+  for (const reason of ['timeout', 'limit', 'name', 'certificate', 'received TLS alert 42'])
     endpoint.handler.onHandshakeFailed(new Uint8Array(16), 1, reason)
   t.deepEqual(proxy.errors(), {
     'tls-handshake-timeout': 1,
+    'tls-handshake-limit': 1,
     'tls-name-refused': 1,
     'tls-certificate-refused': 1,
     'tls-handshake-failed': 1,

@@ -58,6 +58,7 @@ export class QuicPorts {
     const settings: QuicSettings = {
       maxStreams: plan.http2.maxStreams,
       maxHeadBytes: plan.maxHeadBytes,
+      maxHandshakes: plan.tls!.maxHandshakes,
       handshakeMs: plan.tls!.handshakeMs,
       // The codec applies the listener's own timeouts. This one only finds clients that have vanished.
       idleMs: Math.max(plan.keepAliveMs, plan.clientIdleMs, plan.requestHeadMs),

@@ -71,40 +71,78 @@ static int32_t source_bucket(const struct worker *worker, const struct sockaddr 
 	return (int32_t)(keyed_hash(worker, address, memcmp(address, mapped, sizeof mapped) == 0 ? 16 : 8) % SOURCE_BUCKETS);
 }
 
-void handshake_over(struct connection *connection) {
-	if (!connection->handshaking) return;
-	connection->handshaking = false;
-	connection->worker->handshakes--;
-	connection->endpoint->counters[PENDING_HANDSHAKES]--;
-	if (connection->source_bucket >= 0) connection->worker->source_handshakes[connection->source_bucket]--;
+/* Refuses the client if it returns false, unless JavaScript has closed the endpoint. */
+static bool admit(struct endpoint *endpoint, const ngtcp2_path *path, const ngtcp2_pkt_hd *initial) {
+	bool admitted = endpoint->accepting && endpoint->worker->connection_count < MAX_CONNECTIONS && ask_admission(endpoint, path->remote.addr);
+	if (endpoint->closed) return false;
+	if (!admitted) refuse(endpoint, path, initial, NGTCP2_CONNECTION_REFUSED, REFUSED);
+	return admitted;
 }
 
-static void accept_initial(struct endpoint *endpoint, const ngtcp2_path *path, const struct steer_packet *packet) {
-	struct worker *worker = endpoint->worker;
+/* Only a client with a proved address may wait for long, or cause an eviction. */
+static bool needs_retry(const struct endpoint *endpoint) {
+	const struct queue *queue = &endpoint->worker->queue;
+	return queue->total.pending + queue->total.waiting >= RETRY_ABOVE ||
+		endpoint->counters[PENDING_HANDSHAKES] + endpoint->counters[WAITING_HANDSHAKES] >= endpoint->settings.max_handshakes;
+}
+
+static void queue_initial(struct endpoint *endpoint, const ngtcp2_path *path, const struct steer_packet *packet) {
 	ngtcp2_pkt_hd initial;
 	ngtcp2_cid original_id;
 	if (ngtcp2_accept(&initial, packet->data, packet->length) != 0) return drop(endpoint);
-	enum retry_token token = crypto_check_retry_token(&original_id, &initial, packet->remote, steer_retry_secret(endpoint->steer), wall_clock_ms());
+	/* A further part of the ClientHello, or a retransmission, whose token may have expired meanwhile. */
+	struct waiter *waiter = waiter_find(endpoint, &initial.dcid);
+	if (waiter != NULL) return waiter_hold(waiter, packet);
+	uint64_t now_ms = wall_clock_ms();
+	enum retry_token token = crypto_check_retry_token(&original_id, &initial, packet->remote, steer_retry_secret(endpoint->steer), now_ms);
 	if (token == RETRY_TOKEN_INVALID) return refuse(endpoint, path, &initial, NGTCP2_INVALID_TOKEN, INVALID_TOKENS);
 	bool proved = token == RETRY_TOKEN_VALID;
 	if (!proved && initial.dcid.datalen < NGTCP2_MIN_INITIAL_DCIDLEN) return drop(endpoint);
-	if (!endpoint->accepting || worker->connection_count == MAX_CONNECTIONS) return refuse(endpoint, path, &initial, NGTCP2_CONNECTION_REFUSED, REFUSED);
-	if (!proved && worker->handshakes >= RETRY_ABOVE) return send_retry(endpoint, path, &initial);
-	/* Only proved addresses are counted, so nobody can use up another client's share. The client repeats a dropped packet. */
-	int32_t bucket = proved ? source_bucket(worker, packet->remote) : -1;
-	if (worker->handshakes >= MAX_HANDSHAKES || (proved && worker->source_handshakes[bucket] >= MAX_HANDSHAKES_PER_SOURCE)) return drop(endpoint);
-	bool admitted = ask_admission(endpoint, packet->remote);
-	if (endpoint->closed) return;
-	if (!admitted) return refuse(endpoint, path, &initial, NGTCP2_CONNECTION_REFUSED, REFUSED);
+	if (!proved && endpoint->accepting && needs_retry(endpoint)) return send_retry(endpoint, path, &initial);
+	if (!admit(endpoint, path, &initial)) return;
+	waiter = waiter_new(endpoint, &initial.dcid, proved ? source_bucket(endpoint->worker, packet->remote) : SOURCE_UNPROVED, now_ms);
+	if (waiter == NULL) return drop(endpoint);
+	waiter_hold(waiter, packet);
+}
 
+/* Any packet of a pending handshake may cause a key operation: it may complete the ClientHello, or a client certificate. */
+static void queue_continuation(struct endpoint *endpoint, const ngtcp2_version_cid *ids, const struct steer_packet *packet) {
+	ngtcp2_cid id;
+	ngtcp2_cid_init(&id, ids->dcid, ids->dcidlen);
+	struct waiter *waiter = waiter_find(endpoint, &id);
+	if (waiter == NULL && (waiter = waiter_new(endpoint, &id, SOURCE_BEGUN, 0)) == NULL) return drop(endpoint);
+	waiter_hold(waiter, packet);
+}
+
+/* Returns false if the waiter's other datagrams are of no use. After a damaged one, the next may still begin the handshake. */
+static bool begin_handshake(const struct waiter *waiter, const ngtcp2_path *path, const struct datagram *datagram) {
+	struct endpoint *endpoint = waiter->endpoint;
+	ngtcp2_pkt_hd initial;
+	ngtcp2_cid original_id;
+	if (ngtcp2_accept(&initial, datagram->data, datagram->length) != 0) return true;
+	enum retry_token token = crypto_check_retry_token(&original_id, &initial, path->remote.addr, steer_retry_secret(endpoint->steer), waiter->arrived_wall_clock_ms);
+	bool proved = token == RETRY_TOKEN_VALID;
+	if (!proved && waiter->source != SOURCE_UNPROVED) return true;
+	/* The listener may have filled up during the wait. */
+	if (!admit(endpoint, path, &initial)) return false;
 	struct connection *connection = connection_new(endpoint, path, &initial, proved ? &original_id : NULL);
-	if (connection == NULL) return drop(endpoint);
-	connection->handshaking = true;
-	connection->source_bucket = bucket;
-	worker->handshakes++;
-	endpoint->counters[PENDING_HANDSHAKES]++;
-	if (proved) worker->source_handshakes[bucket]++;
-	if (connection_read(connection, path, packet->data, packet->length)) send_retry(endpoint, path, &initial);
+	if (connection == NULL) return false;
+	handshake_begun(connection, waiter->source);
+	if (!connection_read(connection, path, datagram->data, datagram->length)) return true;
+	send_retry(endpoint, path, &initial);
+	return false;
+}
+
+void waiter_read(const struct waiter *waiter) {
+	bool is_new = waiter->source != SOURCE_BEGUN;
+	if (is_new && waiter->last != waiter->first && crypto_is_initial_close(waiter->last->data, waiter->last->length))
+		return event_handshake_failed(waiter->endpoint, &waiter->first->remote.sa, "closed while waiting");
+	for (const struct datagram *datagram = waiter->first; datagram != NULL; datagram = datagram->next) {
+		ngtcp2_path path = path_of(&datagram->local.sa, &datagram->remote.sa);
+		struct connection *connection = id_find(waiter->endpoint, waiter->id.data, waiter->id.datalen);
+		if (connection != NULL) connection_read(connection, &path, datagram->data, datagram->length);
+		else if (!is_new || !begin_handshake(waiter, &path, datagram)) return;
+	}
 }
 
 void packet_received(struct endpoint *endpoint, const struct steer_packet *packet) {
@@ -119,12 +157,13 @@ void packet_received(struct endpoint *endpoint, const struct steer_packet *packe
 		return ids.version == 0 || packet->length < MIN_INITIAL_BYTES ? drop(endpoint) : negotiate_version(endpoint, &path, &ids);
 	struct connection *connection = id_find(endpoint, ids.dcid, ids.dcidlen);
 	if (connection != NULL) {
-		connection_read(connection, &path, packet->data, packet->length);
+		if (connection->handshaking && !connection->failing) queue_continuation(endpoint, &ids, packet);
+		else connection_read(connection, &path, packet->data, packet->length);
 		return;
 	}
 	enum steer_verdict verdict = steer_route(endpoint->steer, packet);
 	if (verdict == STEER_TAKEN) return;
-	if (is_long) accept_initial(endpoint, &path, packet);
+	if (is_long) queue_initial(endpoint, &path, packet);
 	else if (verdict == STEER_RESET) send_reset(endpoint, &path, ids.dcid, packet->length);
 	else drop(endpoint);
 }

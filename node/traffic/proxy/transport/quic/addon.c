@@ -3,7 +3,7 @@
 #include <errno.h>
 #include "identity.h"
 
-enum { MAX_ARGUMENTS = 8, MAX_HEAD_BYTES = 64 * KIB };
+enum { MAX_ARGUMENTS = 9, MAX_HEAD_BYTES = 64 * KIB };
 
 struct call {
 	napi_env env;
@@ -51,23 +51,23 @@ static struct endpoint *endpoint_of(const struct call *call) {
 static struct connection *connection_of(const struct call *call) { return slot_object(&call->worker->connection_slots, integer(call, 0)); }
 static struct stream *stream_of(const struct call *call) { return slot_object(&call->worker->stream_slots, integer(call, 0)); }
 
-/* From the five arguments after the endpoint's id. */
+/* From the six arguments after the endpoint's id. */
 static bool read_settings(const struct call *call, struct settings *settings) {
-	int32_t streams = integer(call, 1), head_bytes = integer(call, 2), handshake_ms = integer(call, 3), idle_ms = integer(call, 4);
-	if (streams < 1 || head_bytes < 1 || handshake_ms < 1 || idle_ms < 1) return false;
-	*settings = (struct settings){ (uint32_t)streams, head_bytes < MAX_HEAD_BYTES ? (uint32_t)head_bytes : MAX_HEAD_BYTES, handshake_ms * NGTCP2_MILLISECONDS,
-		idle_ms * NGTCP2_MILLISECONDS, tls_settings_new(call->env, call->arguments[5]) };
+	int32_t streams = integer(call, 1), head_bytes = integer(call, 2), handshakes = integer(call, 3), handshake_ms = integer(call, 4), idle_ms = integer(call, 5);
+	if (streams < 1 || head_bytes < 1 || handshakes < 1 || handshake_ms < 1 || idle_ms < 1) return false;
+	*settings = (struct settings){ (uint32_t)streams, head_bytes < MAX_HEAD_BYTES ? (uint32_t)head_bytes : MAX_HEAD_BYTES, (uint32_t)handshakes,
+		handshake_ms * NGTCP2_MILLISECONDS, idle_ms * NGTCP2_MILLISECONDS, tls_settings_new(call->env, call->arguments[6]) };
 	return settings->tls != NULL;
 }
 
 static napi_value js_open(napi_env env, napi_callback_info info) {
 	struct call call;
-	begin(&call, env, info, 8);
+	begin(&call, env, info, 9);
 	char host[80];
 	struct settings settings;
 	struct endpoint *endpoint;
-	int32_t port = integer(&call, 7);
-	if (napi_get_value_string_latin1(env, call.arguments[6], host, sizeof host, NULL) != napi_ok || port < 0 || port > UINT16_MAX || !read_settings(&call, &settings))
+	int32_t port = integer(&call, 8);
+	if (napi_get_value_string_latin1(env, call.arguments[7], host, sizeof host, NULL) != napi_ok || port < 0 || port > UINT16_MAX || !read_settings(&call, &settings))
 		return number(env, -EINVAL);
 	int error = endpoint_open(call.worker, integer(&call, 0), host, port, &settings, &endpoint);
 	if (error == 0) return number(env, ntohs(endpoint->address.sa.sa_family == AF_INET ? endpoint->address.in.sin_port : endpoint->address.in6.sin6_port));
@@ -77,7 +77,7 @@ static napi_value js_open(napi_env env, napi_callback_info info) {
 
 static napi_value js_configure(napi_env env, napi_callback_info info) {
 	struct call call;
-	begin(&call, env, info, 6);
+	begin(&call, env, info, 7);
 	struct endpoint *endpoint = endpoint_of(&call);
 	struct settings settings;
 	if (endpoint == NULL) return number(env, 0);

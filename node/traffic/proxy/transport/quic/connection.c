@@ -168,17 +168,14 @@ static void end_silently(struct connection *connection, enum close_reason reason
 
 static void report_failed_handshake(struct connection *connection, const char *cause, const ngtcp2_ccerr *error) {
 	if (!connection->handshaking) return;
-	char bytes[ADDRESS_BYTES + 64], *text = bytes + ADDRESS_BYTES;
-	encode_address((uint8_t *)bytes, &connection->remote.sa);
+	char text[64];
 	enum tls_refusal refusal = tls_session_refusal(connection->tls);
 	if (refusal != TLS_NOT_REFUSED) snprintf(text, 64, "%s", refusal == TLS_REFUSED_NAME ? "name" : "certificate");
 	else if (error == NULL) snprintf(text, 64, "%s", cause);
 	else if (error->type == NGTCP2_CCERR_TYPE_TRANSPORT && (error->error_code & ~(uint64_t)0xff) == NGTCP2_CRYPTO_ERROR)
 		snprintf(text, 64, "%s TLS alert %d", cause, (int)(error->error_code & 0xff));
 	else snprintf(text, 64, "%s QUIC error 0x%" PRIx64, cause, error->error_code);
-	connection->endpoint->counters[HANDSHAKES_FAILED]++;
-	struct event_record *event = event_with_bytes(connection->worker, EVENT_FAILED, -1, bytes, ADDRESS_BYTES + strlen(text));
-	if (event != NULL) event->owner = connection->endpoint->id;
+	event_handshake_failed(connection->endpoint, &connection->remote.sa, text);
 }
 
 /* The closing or draining period (RFC 9000 §10.2): late packets find the ids, and so cause no stateless reset. */
@@ -375,11 +372,17 @@ void connection_expire(struct connection *connection) {
 void connection_destroy(struct connection *connection) {
 	if (connection->quic != NULL) {
 		connection_fail(connection, CLOSED_LOCAL, NGHTTP3_H3_NO_ERROR);
-		/* An unfinished handshake has not failed; the listener is going away. */
+		/* So that an unfinished handshake is not reported as failed. */
 		handshake_over(connection);
 		connection_write(connection);
 	}
 	connection_free(connection);
+}
+
+void connection_evict(struct connection *connection) {
+	if (!connection->failing) report_failed_handshake(connection, "limit", NULL);
+	connection_refuse(connection);
+	connection_destroy(connection);
 }
 
 static void set_parameters(ngtcp2_transport_params *parameters, const struct connection *connection, const ngtcp2_pkt_hd *initial, const ngtcp2_cid *original_id) {

@@ -7,6 +7,7 @@
 
 #include <ngtcp2/ngtcp2.h>
 #include <node_api.h>
+#include <stdbool.h>
 
 /* Call when the addon is loaded, on every thread. Returns 0 if OpenSSL lacks an algorithm. */
 int crypto_init(void);
@@ -70,5 +71,8 @@ enum retry_token crypto_check_retry_token(ngtcp2_cid *original_dcid, const ngtcp
 
 /* Writes an Initial packet with CONNECTION_CLOSE that refuses `initial` without a connection. Returns the length, or a negative number. */
 ngtcp2_ssize crypto_write_refusal(uint8_t *to, size_t room, const ngtcp2_pkt_hd *initial, uint64_t transport_error);
+
+/* Whether a datagram begins with a client's Initial packet whose first frame is CONNECTION_CLOSE. For clients without a connection. */
+bool crypto_is_initial_close(const uint8_t *datagram, size_t length);
 
 #endif

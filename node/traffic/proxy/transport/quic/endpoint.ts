@@ -198,8 +198,16 @@ let dispatcher: Dispatcher | undefined
 
 const maxTimeoutMs = 2 ** 31 - 1
 
-function nativeSettings({ maxStreams, maxHeadBytes, handshakeMs, idleMs, tls }: QuicSettings): NativeSettings {
-  return [maxStreams, maxHeadBytes, Math.min(handshakeMs, maxTimeoutMs), Math.min(idleMs, maxTimeoutMs), tls]
+function nativeSettings(settings: QuicSettings): NativeSettings {
+  const { maxStreams, maxHeadBytes, maxHandshakes, handshakeMs, idleMs, tls } = settings
+  return [
+    maxStreams,
+    maxHeadBytes,
+    maxHandshakes,
+    Math.min(handshakeMs, maxTimeoutMs),
+    Math.min(idleMs, maxTimeoutMs),
+    tls,
+  ]
 }
 
 /** Also throws as `loadQuicAddon` does. */
@@ -221,7 +229,13 @@ export const openEndpoint: OpenEndpoint = (host, port, settings, handler) => {
     setAccepting: (accepting) => native.setAccepting(id, accepting ? 1 : 0),
     counters: () => finalCounters ?? readCounters(),
     close() {
-      finalCounters ??= { ...readCounters(), connections: 0, pendingHandshakes: 0, bufferedBytes: 0 }
+      finalCounters ??= {
+        ...readCounters(),
+        connections: 0,
+        pendingHandshakes: 0,
+        waitingHandshakes: 0,
+        bufferedBytes: 0,
+      }
       endpoints.delete(id)
       native.closeEndpoint(id)
     },

@@ -114,6 +114,16 @@ bool event_request_end(struct worker *worker, int32_t slot) {
 	return event != NULL;
 }
 
+void event_handshake_failed(struct endpoint *endpoint, const struct sockaddr *client, const char *reason) {
+	uint8_t address[ADDRESS_BYTES];
+	encode_address(address, client);
+	endpoint->counters[HANDSHAKES_FAILED]++;
+	struct event_record *event = event_with_bytes(endpoint->worker, EVENT_FAILED, -1, address, sizeof address);
+	if (event == NULL) return;
+	event->owner = endpoint->id;
+	if (append_bytes(endpoint->worker, reason, strlen(reason))) event->end = endpoint->worker->byte_count;
+}
+
 bool events_are_many(const struct worker *worker) { return worker->event_count >= MANY_EVENTS || worker->byte_count >= MANY_BYTES; }
 
 /* Calls a function with two numbers. Returns whether it returned true. An exception is reported as uncaught. */

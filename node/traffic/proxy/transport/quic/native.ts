@@ -34,8 +34,8 @@ export const connectionIdBytes = 16
 /** The first receive window of a stream. */
 export const streamWindow = 64 * 1024
 
-/** `maxStreams`, `maxHeadBytes`, `handshakeMs`, `idleMs`, `tls` */
-export type NativeSettings = readonly [number, number, number, number, ServerTls]
+/** `maxStreams`, `maxHeadBytes`, `maxHandshakes`, `handshakeMs`, `idleMs`, `tls` */
+export type NativeSettings = readonly [number, number, number, number, number, ServerTls]
 
 /** One per thread. A call for an endpoint, connection or stream that has ended does nothing. */
 export interface Native {

@@ -178,6 +178,27 @@ int header_mask(uint8_t *to, const ngtcp2_crypto_cipher *cipher, const ngtcp2_cr
 	return 0;
 }
 
+bool crypto_is_initial_close(const uint8_t *datagram, size_t length) {
+	enum { MAX_BYTES = 1500, MAX_NUMBER_BYTES = 4, PADDING = 0, CONNECTION_CLOSE = 0x1c };
+	const ngtcp2_crypto_ctx *suite = initial_suite();
+	uint8_t packet[MAX_BYTES], secret[INITIAL_SECRET_BYTES], mask[NGTCP2_HP_MASKLEN] = { 0 };
+	ngtcp2_pkt_hd header;
+	struct packet_keys keys;
+	ngtcp2_ssize number_at = ngtcp2_pkt_decode_hd_long(&header, datagram, length);
+	if (number_at < 0 || length > sizeof packet || header.len > length - (size_t)number_at || header.len < MAX_NUMBER_BYTES + NGTCP2_HP_SAMPLELEN) return false;
+	if (!derive_initial_secret(secret, &header.dcid, 0) || !packet_keys_derive(&keys, suite, secret, sizeof secret, 0)) return false;
+	memcpy(packet, datagram, length);
+	bool ok = header_mask(mask, &suite->hp, &keys.header, packet + number_at + MAX_NUMBER_BYTES) == 0;
+	packet[0] ^= mask[0] & 0x0f;
+	size_t number_length = (packet[0] & 3) + 1, at = (size_t)number_at + number_length, end = (size_t)number_at + header.len;
+	/* Nothing has been acknowledged, so the packet number is not truncated. */
+	for (size_t i = 0; i < number_length; i++) keys.iv[IV_BYTES - number_length + i] ^= packet[number_at + i] ^= mask[1 + i];
+	ok = ok && aead_open(packet + at, &suite->aead, &keys.aead, packet + at, end - at, keys.iv, IV_BYTES, packet, at) == 0;
+	packet_keys_free(&keys);
+	while (at < end - TAG_BYTES && packet[at] == PADDING) at++;
+	return ok && at < end - TAG_BYTES && packet[at] == CONNECTION_CLOSE;
+}
+
 static int install_initial_keys(ngtcp2_conn *conn, const ngtcp2_cid *dcid, void *user) {
 	(void)user;
 	const ngtcp2_crypto_ctx *suite = initial_suite();

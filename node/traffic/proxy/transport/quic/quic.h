@@ -17,10 +17,14 @@ enum { KIB = 1024, MIB = 1024 * KIB };
 enum {
 	MAX_CONNECTIONS = 65536,
 	MAX_REQUESTS = 262144,
-	/* With this many handshakes pending, a client must prove its address by Retry first. */
+	/* With this many handshakes pending or waiting, a client must prove its address by Retry first. */
 	RETRY_ABOVE = 128,
 	MAX_HANDSHAKES = 2048,
 	MAX_HANDSHAKES_PER_SOURCE = 256,
+	/* The handshake queue: new clients, all datagrams, and the datagrams for one connection id. */
+	MAX_WAITING = 8192,
+	MAX_QUEUE_BYTES = 32 * MIB,
+	MAX_WAITER_BYTES = 64 * KIB,
 	/* Of stateless resets, and separately of refusals and Version Negotiation packets. */
 	STATELESS_PER_SECOND = 10000,
 
@@ -49,7 +53,7 @@ enum close_reason { CLOSED_LOCAL, CLOSED_PEER, CLOSED_IDLE, CLOSED_PROTOCOL, CLO
 enum reset_source { RESET_PEER, RESET_LOCAL, RESET_CONNECTION };
 enum counter {
 	PACKETS_RECEIVED, PACKETS_SENT, PACKETS_DROPPED, PACKETS_LOST, HANDSHAKES, HANDSHAKES_FAILED, REFUSED, RETRIES, INVALID_TOKENS,
-	VERSION_NEGOTIATIONS, STATELESS_RESETS, MIGRATIONS, FLOODS, CONNECTIONS, PENDING_HANDSHAKES, BUFFERED_BYTES, COUNTERS
+	VERSION_NEGOTIATIONS, STATELESS_RESETS, MIGRATIONS, FLOODS, CONNECTIONS, PENDING_HANDSHAKES, WAITING_HANDSHAKES, BUFFERED_BYTES, COUNTERS
 };
 /* 16 bytes of address, IPv4 as mapped, and the port in network order. */
 enum { ADDRESS_BYTES = 18 };
@@ -82,6 +86,51 @@ struct timer {
 	struct connection *connection;
 };
 
+/* An element or the head of a circular list. */
+struct link {
+	struct link *next, *previous;
+};
+
+struct datagram {
+	struct datagram *next;
+	ngtcp2_sockaddr_union local, remote;
+	size_t length;
+	uint8_t data[];
+};
+
+/* A source is the bucket of an address that Retry has proved. All other addresses share one, so nobody can use up another client's share. */
+enum { SOURCE_UNPROVED = SOURCE_BUCKETS, SOURCE_BEGUN = -1 };
+enum { RANKS = 12 };
+
+/* The queued datagrams for one connection id; at least one. */
+struct waiter {
+	struct link link;
+	struct endpoint *endpoint;
+	/* SOURCE_BEGUN: they are for an existing connection, which is counted already. */
+	int32_t source;
+	ngtcp2_tstamp arrived_at, heard_at;
+	uint64_t arrived_wall_clock_ms;
+	struct waiter *next_in_bucket;
+	ngtcp2_cid id;
+	struct datagram *first, *last;
+	size_t bytes;
+};
+
+struct queue {
+	/* Waiters, oldest first. Rank 0: handshakes that have begun. Rank n: the source had 2^(n-1) or more handshakes when this one arrived. */
+	struct link ranks[RANKS];
+	/* Connections in their handshake, oldest first. */
+	struct link pending;
+	size_t bytes;
+	/* False: `queue_take` would find nothing. */
+	bool changed;
+	ngtcp2_tstamp sweep_at;
+	struct {
+		int32_t pending, waiting;
+	} total, sources[SOURCE_BUCKETS + 1];
+	struct waiter *buckets[MAX_WAITING];
+};
+
 /* One per thread. */
 struct worker {
 	napi_env env;
@@ -111,8 +160,6 @@ struct worker {
 	struct connection *dirty;
 	struct connection_id **ids;
 	uint64_t hash_keys[4];
-	uint32_t handshakes;
-	uint16_t source_handshakes[SOURCE_BUCKETS];
 	struct budget resets, refusals;
 
 	/* Bytes: response data, and all that connections hold. */
@@ -120,10 +167,11 @@ struct worker {
 	struct chunk *spare_chunks;
 	uint32_t spare_count;
 	struct socket_buffers *buffers;
+	struct queue queue;
 };
 
 struct settings {
-	uint32_t max_streams, max_head_bytes;
+	uint32_t max_streams, max_head_bytes, max_handshakes;
 	ngtcp2_duration handshake_timeout, idle_timeout;
 	struct tls_settings *tls;
 };
@@ -159,8 +207,10 @@ struct connection {
 	uint32_t id_count, timer_index;
 	/* -1 while JavaScript does not know it. */
 	int32_t slot;
-	/* In `source_handshakes`; -1 if the address was not proved by Retry. */
-	int32_t source_bucket;
+	/* These three are valid while `handshaking`. */
+	int32_t source;
+	struct link pending_link;
+	ngtcp2_tstamp begun_at;
 	/* The first local address, and the last remote address that was proved. */
 	ngtcp2_sockaddr_union local, remote;
 	/* The id in the client's last packet. A client accepts a stateless reset only for an id that it uses (RFC 9000 §10.3.1). */
@@ -264,6 +314,8 @@ struct event_record *event_notice(struct worker *worker, enum event type, int32_
 /* Request data, joined with the previous event if that is data of the same stream. Returns false if there is no room. */
 bool event_data(struct worker *worker, int32_t slot, const uint8_t *bytes, size_t length);
 bool event_request_end(struct worker *worker, int32_t slot);
+/* Also counts it. `reason` is that of `onHandshakeFailed` in quic.ts. */
+void event_handshake_failed(struct endpoint *endpoint, const struct sockaddr *client, const char *reason);
 bool events_are_many(const struct worker *worker);
 /* Calls JavaScript, which may close any endpoint. Never call it from a callback of ngtcp2 or nghttp3. */
 void events_dispatch(struct worker *worker);
@@ -288,6 +340,22 @@ void packets_flush(struct worker *worker);
 
 /* accept.c */
 void packet_received(struct endpoint *endpoint, const struct steer_packet *packet);
+/* Reads the datagrams of a waiter from `queue_take`. Calls JavaScript, as `ask_admission` does. */
+void waiter_read(const struct waiter *waiter);
+
+/* queue.c */
+void queue_init(struct queue *queue);
+/* Removes the waiters that have expired, and those of closed endpoints. */
+void queue_sweep(struct worker *worker);
+/* Removes the waiter that is next, for the caller to free. Returns NULL if none may proceed. */
+struct waiter *queue_take(struct worker *worker);
+struct waiter *waiter_find(const struct endpoint *endpoint, const ngtcp2_cid *id);
+/* For an id that has none. Call `waiter_hold` next. Returns NULL without memory. */
+struct waiter *waiter_new(struct endpoint *endpoint, const ngtcp2_cid *id, int32_t source, uint64_t wall_clock_ms);
+/* Copies the datagram. May free any waiter, including this one. */
+void waiter_hold(struct waiter *waiter, const struct steer_packet *packet);
+void waiter_free(struct waiter *waiter);
+void handshake_begun(struct connection *connection, int32_t source);
 /* The connection no longer counts as a pending handshake. */
 void handshake_over(struct connection *connection);
 
@@ -307,6 +375,8 @@ void connection_write(struct connection *connection);
 void connection_expire(struct connection *connection);
 /* Closes and frees it at once, without a closing period. */
 void connection_destroy(struct connection *connection);
+/* The same for a pending handshake that has to make room for another. */
+void connection_evict(struct connection *connection);
 /* Closes it at the next flush. Safe in every callback. */
 void connection_fail(struct connection *connection, enum close_reason reason, uint64_t http_error);
 void connection_refuse(struct connection *connection);

@@ -22,6 +22,9 @@ export interface QuicSettings {
   readonly maxStreams: number
   /** The size limit of a head or of trailers, counted as HTTP/1.1 lines; at most 64 KiB. */
   readonly maxHeadBytes: number
+  /** Concurrent handshakes; further clients wait. */
+  readonly maxHandshakes: number
+  /** Limits the wait for a handshake, and separately the handshake. */
   readonly handshakeMs: number
   /** QUIC's own idle timeout. While a request is open, PING frames keep the connection of a live client open. */
   readonly idleMs: number
@@ -31,14 +34,15 @@ export interface QuicSettings {
 
 export interface QuicEndpointHandler {
   /**
-   * Called before a handshake costs anything. The address may be spoofed: check limits here, count in `onConnection`.
+   * Called before a client is queued, and again before its handshake begins. The address may be spoofed:
+   * check limits here, count in `onConnection`.
    * @param address 16 bytes, IPv4 as mapped; valid during the call
    * @returns false: the client is refused with CONNECTION_REFUSED
    */
   admits(address: Uint8Array, port: number): boolean
   /** A handshake is complete, which proves the address. @returns undefined: the connection is closed as refused */
   onConnection(connection: QuicConnection): QuicConnectionHandler | undefined
-  /** @param reason `timeout`; `name` or `certificate` if this side refused that; or what TLS or QUIC reported */
+  /** @param reason `timeout`; `limit` if evicted; `name` or `certificate` if this side refused that; or other text */
   onHandshakeFailed(address: Uint8Array, port: number, reason: string): void
 }
 
@@ -145,7 +149,7 @@ export interface QuicStream {
   abort(code: number): void
 }
 
-/** Counters of one endpoint since it was opened, in the order of `quic.h`. The last three are gauges. */
+/** Counters of one endpoint since it was opened, in the order of `quic.h`. The last four are gauges. */
 export const quicCounterNames = [
   'packetsReceived',
   'packetsSent',
@@ -162,6 +166,7 @@ export const quicCounterNames = [
   'floods',
   'connections',
   'pendingHandshakes',
+  'waitingHandshakes',
   'bufferedBytes',
 ] as const
 export type QuicCounters = Record<(typeof quicCounterNames)[number], number>

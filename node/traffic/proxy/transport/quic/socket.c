@@ -264,6 +264,7 @@ static void on_closed(uv_handle_t *handle) {
 void endpoint_close(struct endpoint *endpoint) {
 	struct worker *worker = endpoint->worker;
 	endpoint->closed = true;
+	queue_sweep(worker);
 	/* Removing a connection reorders the heap, so they are collected first. */
 	struct connection *own = NULL;
 	for (uint32_t i = 0; i < worker->connection_count; i++) {

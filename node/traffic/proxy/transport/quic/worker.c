@@ -5,6 +5,7 @@
 
 static const ngtcp2_tstamp NEVER = UINT64_MAX;
 static const ngtcp2_duration SHED_INTERVAL = 100 * NGTCP2_MILLISECONDS;
+static const ngtcp2_duration HANDSHAKE_SHARE = 1 * NGTCP2_MILLISECONDS;
 
 static void place(struct worker *worker, uint32_t index, struct timer timer) {
 	worker->timers[index] = timer;
@@ -89,10 +90,23 @@ static void arm_timers(struct worker *worker) {
 	}
 	worker->pacing_wanted = NEVER;
 	ngtcp2_tstamp due = worker->connection_count > 0 ? worker->timers[0].due : NEVER;
+	if (worker->queue.sweep_at < due) due = worker->queue.sweep_at;
 	if (due >= worker->timer_due) return;
 	worker->timer_due = due;
 	uv_update_time(worker->loop);
 	uv_timer_start(&worker->timer, on_timer, due <= worker->now ? 0 : (due - worker->now) / NGTCP2_MILLISECONDS + 1, 0);
+}
+
+/* Works on queued handshakes until their share of this turn is used, and on at least one. */
+static void run_handshakes(struct worker *worker) {
+	worker->now = uv_hrtime();
+	ngtcp2_tstamp end = worker->now + HANDSHAKE_SHARE;
+	for (struct waiter *waiter; worker->now < end && (waiter = queue_take(worker)) != NULL; worker->now = uv_hrtime()) {
+		waiter_read(waiter);
+		waiter_free(waiter);
+		while (worker->dirty != NULL) connection_write(worker->dirty);
+	}
+	packets_flush(worker);
 }
 
 /* Runs before the loop waits. */
@@ -103,8 +117,11 @@ static void on_prepare(uv_prepare_t *handle) {
 	shed_memory(worker);
 	while (worker->dirty != NULL) connection_write(worker->dirty);
 	packets_flush(worker);
+	if (worker->queue.sweep_at <= worker->now) queue_sweep(worker);
+	bool has_handshakes = worker->queue.changed;
+	if (has_handshakes) run_handshakes(worker);
 	arm_timers(worker);
-	if (worker->event_count == 0) {
+	if (worker->event_count == 0 && !has_handshakes) {
 		uv_idle_stop(&worker->idle);
 		return;
 	}
@@ -151,6 +168,7 @@ struct worker *worker_new(napi_env env, napi_value on_events, napi_value on_admi
 	struct worker *worker = calloc(1, sizeof *worker);
 	if (worker == NULL) return NULL;
 	worker->env = env;
+	queue_init(&worker->queue);
 	worker->timer_due = worker->pacing_due = worker->pacing_wanted = NEVER;
 	worker->timers = calloc(MAX_CONNECTIONS, sizeof *worker->timers);
 	worker->ids = calloc(ID_BUCKETS, sizeof *worker->ids);
