@@ -12,6 +12,8 @@ pools:
         maxConnections: 1
     healthCheck:
       type: none
+    # Frees the server when a client gives up. Queued requests of such clients are always dropped.
+    abortOnClose: true
     queue:
       maxLength: 4
       timeout: 3s

@@ -50,7 +50,7 @@ export const haproxy: Subject = {
       lists: [harmlessOptions, connectionOptions, lostOptions],
       cases: {
         option: `dontlog<null,-normal> | logasap | log-<separate-errors,health-checks> | contstats | splice-<auto,request,response>
-          tcp-smart-<accept,connect> | abortonclose | socket-stats | nolinger | idle-close-on-response | independent-streams
+          tcp-smart-<accept,connect> | socket-stats | nolinger | idle-close-on-response | independent-streams
           http-<ignore-probes,no-delay,keep-alive,pretend-keepalive,server-close,use-proxy-header>
           redispatch | httpclose | prefer-last-server | !originalto | persist | accept-invalid-http-<request,response>
           h1-case-adjust-bogus-<client,server>`,

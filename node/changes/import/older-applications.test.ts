@@ -48,6 +48,12 @@ test('HAProxy: TLS details in the PROXY header, and http-buffer-request', (t) =>
   })
 })
 
+test('HAProxy: option abortonclose is inherited, can be turned off, and applies only to HTTP', (t) => {
+  const valueWith = (lines: string) =>
+    imported('haproxy', `defaults\noption abortonclose\nlisten a\n${lines}\nbind :80\nserver a 192.0.2.1:80`).pool.abortOnClose
+  t.deepEqual(['mode http', 'mode http\nno option abortonclose', 'mode tcp'].map(valueWith), [true, undefined, undefined])
+})
+
 test('nginx: TLS 1.0 is imported only where it is in use', (t) => {
   const all = 'ssl_protocols TLSv1 TLSv1.1 TLSv1.2 TLSv1.3;'
   t.like(nginx(all), defaults)

@@ -123,4 +123,11 @@ export const poolHttpFields = {
     }),
     { implied: 'safe' },
   ),
+  abortOnClose: OptionalField(
+    Type.Boolean({
+      description:
+        'http: true aborts a request at its member when an HTTP/1.x client closes or half-closes before the response begins. Queued requests are dropped in any case. Left out: false.',
+    }),
+    { implied: false, level: 8 },
+  ),
 }

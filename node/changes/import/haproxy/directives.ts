@@ -31,7 +31,7 @@ export const harmless = wordSet(`id guid description enabled bind-process backlo
   external-check log-steps hash-preserve-affinity max-session-srv-conns .diag .notice .warning`)
 export const harmlessOptions =
   wordSet(`dontlognull dontlog-normal logasap log-separate-errors log-health-checks contstats
-  splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect abortonclose
+  splice-auto splice-request splice-response tcp-smart-accept tcp-smart-connect
   socket-stats http-use-htx http-ignore-probes nolinger idle-close-on-response independent-streams
   http-no-delay redispatch http-keep-alive http-pretend-keepalive`)
 /** Options that change how long connections live, not where requests go. */

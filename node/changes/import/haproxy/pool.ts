@@ -111,7 +111,7 @@ export class PoolDraft {
     else if (keyword === 'stick' || keyword === 'cookie' || keyword === 'appsession') this.#stickLines.push(line)
     else if (keyword === 'option' && checkOptions.has(first)) this.#settings.set('check', line)
     else if (keyword === 'persist' && /^rdp-cookie(\(msts\))?$/i.test(first)) this.#settings.set(keyword, line)
-    else if (keyword === 'option' && first === 'allbackups') this.#settings.set(first, line)
+    else if (keyword === 'option' && ['allbackups', 'abortonclose'].includes(first)) this.#settings.set(first, line)
     else if (['balance', 'hash-type', 'hash-balance-factor', 'retries', 'http-reuse'].includes(keyword)) {
       this.#settings.set(keyword, line)
     } else if (keyword === 'source') {
@@ -181,6 +181,7 @@ export class PoolDraft {
       sourceAddresses: sourceAddressesOf(this.#servers, this.#fixedSource, draft),
       protocol: isHttp ? first.protocol : undefined,
       connectionReuse: this.#reuse(isHttp, draft),
+      abortOnClose: this.#abortOnClose(isHttp, draft),
       persistence: persistenceOf(this.#stickLines, name, isHttp, context) ?? balance['persistence'],
       rdpRoutingToken: this.#routingToken(isHttp, draft),
       queue: servers.every(({ member }) => member['maxConnections'] === undefined)
@@ -332,6 +333,12 @@ export class PoolDraft {
       balance: 'hash',
       hash: percent > 0 ? { ...hash, balanceFactor: bounded(percent, 101, 10_000, draft, factor!) } : hash,
     }
+  }
+
+  #abortOnClose(isHttp: boolean, draft: Draft): true | undefined {
+    const line = this.#settings.get('abortonclose')
+    if (line === undefined) return undefined
+    return isHttp ? true : void draft.note('differs', line, haproxyMessages.abortOnCloseTcp())
   }
 
   #routingToken(isHttp: boolean, draft: Draft): true | undefined {

@@ -278,6 +278,24 @@ test('queue: requests leave it on overflow, timeout and disconnect; without a qu
   await again.ends()
 })
 
+test('bug: queue: a client that closes leaves it, also behind a body', async (t) => {
+  const { backend, waiting, answer } = await slowBackend()
+  const proxy = await TestProxy.start()
+  t.teardown(() => Promise.all([proxy.stop(), backend.close()]))
+  await proxy.apply(proxy.document([backend.port], { pool: { maxConnections: 1, queue: { timeout: '1m' } } }))
+  const first = ask(proxy, '/first')
+  await until('the member is busy', () => waiting.length === 1)
+  const [get, post] = [ask(proxy, '/get'), ask(proxy, '/post', 'Content-Length: 5\r\n')]
+  await until('both are queued', () => waitingAt(proxy) === 2)
+  get.socket.destroy()
+  post.socket.end('hello')
+  await until('both have left', () => waitingAt(proxy) === 0)
+  await post.ends()
+  answer()
+  await first.ends()
+  t.deepEqual([waiting, errors(proxy)['client-closed']], [['/first'], 2])
+})
+
 test('queue: a slot freed on one worker goes to a request queued on the other, also with a body', async (t) => {
   const { backend, waiting, answer } = await slowBackend()
   const proxy = await TestProxy.start(2)

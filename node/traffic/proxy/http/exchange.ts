@@ -140,6 +140,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** The body filters have passed the end of the response on. */
   #delivered = false
   #readsAhead = false
+  /** The client has given up while the member had its request. */
+  #isAbandoned = false
 
   constructor(router: Router, client: Downstream) {
     this.#router = router
@@ -350,6 +352,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (pool === undefined) return this.fail('no-route')
     const upstream = (this.#upstream = this.#upstreams.select(pool, head))
     attempts.begin(pool, action)
+    if (pool.plan.abortOnClose && client.hasEnded === true) return this.#drop('client-closed')
     const { layer4, slot } = this.#listener.plan
     if (layer4.transparent) attempts.useSource(client.addressText, slot)
     const { limiter } = pool
@@ -363,6 +366,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     attempts.preferred = this.chosenMember < 0 ? upstream : preferMember(this.chosenMember, this.chosenPool!.plan)
     const acquired = attempts.acquire()
     if (!acquired && !attempts.mayQueue) return this.fail('no-member-available')
+    if (!acquired && client.hasEnded === true) return this.#drop('client-closed')
     this.#upgrade = head.upgrade
     this.#namesMember = head.question >= 0 && asksForMember(head, this.#runtime.memberQuestion)
     // A request that is queued has no member yet, and gets the first one's address.
@@ -376,6 +380,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (acquired) return this.#firstAttempt()
     this.phase = Phase.connecting
     client.pauseRequest()
+    client.watchForEnd?.()
     this.trace?.onQueued()
     attempts.enqueue(this, action.priority, head)
   }
@@ -457,6 +462,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   // — attempts —
 
   onDequeued(): void {
+    this.client.pauseRequest()
     this.chosenMs = performance.now()
     this.#firstAttempt()
   }
@@ -865,6 +871,17 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.resetClient(code)
   }
 
+  /**
+   * An HTTP/1.x client has sent its FIN, which looks the same for a close and a half-close.
+   * @param hasGivenUp the FIN came long after the request
+   */
+  onClientEnd(hasGivenUp: boolean): void {
+    if (!this.isInProgress || this.status !== 0) return
+    if (this.attempts.queued || this.pool?.plan.abortOnClose === true || (hasGivenUp && this.phase === Phase.paused))
+      this.#drop('client-closed')
+    else this.#isAbandoned = hasGivenUp
+  }
+
   closeWithoutReply(status: number): void {
     this.#respond(status)
     this.abort('')
@@ -886,6 +903,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** Ends the exchange without telling the client's codec. The member sees the request abort. */
   abort(code: ErrorCode | ''): void {
     if (code !== '') this.#runtime.error(this.#listener, code)
+    if (this.attempts.queued) this.chosenMs = performance.now()
     this.#recordWait()
     if (this.adoptResponse?.(code, this.#upstream) === true) this.#upstream = this.#upstreams.replace(this.#upstream)
     this.#upstream.reset(code === '' ? 'client-closed' : code)
@@ -911,7 +929,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.awaitsRequest = false
     this.#requestChain?.close()
     this.#responseChain?.close()
-    const counted = this.served ? this.#serving!.end(code) : code
+    let counted = this.served ? this.#serving!.end(code) : code
+    if (this.#isAbandoned && counted === '') this.#runtime.error(this.#listener, (counted = 'client-closed'))
     this.#collected?.want(0, undefined)
     const hooks = this.filters.onFinish
     for (let i = 0; i < hooks.length; i++) hooks[i]!(this, code)
@@ -920,7 +939,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.#retained?.release()
     this.trail.end()
     this.note = this.reference = this.#retained = this.#requestChain = this.#responseChain = this.#collected = undefined
-    this.served = this.#readsAhead = false
+    this.served = this.#readsAhead = this.#isAbandoned = false
     if (this.slots !== undefined) for (let i = 0; i < this.slots.length; i++) this.slots[i] = undefined
     this.action = this.#router.actionOf(-1)
     this.filters = this.action.filters

@@ -66,6 +66,8 @@ export interface Downstream extends Stream, Peer {
   readonly relaysChunks: boolean
   /** The codec has delivered the whole request. */
   readonly requestComplete: boolean
+  /** The client has closed or half-closed its connection. Absent: the codec aborts the exchange when a client leaves. */
+  readonly hasEnded?: boolean
   /** The connection has carried an earlier request. */
   readonly reused: boolean
   /** The client sends a request again if a reused connection closes without a response (RFC 9112 §9.3.1). */
@@ -88,6 +90,8 @@ export interface Downstream extends Stream, Peer {
   reply(reply: LocalReply, head: Head, code: ErrorCode | ''): void
   /** The request body has to wait: there is no member connection yet. */
   pauseRequest(): void
+  /** Until the next `pauseRequest`: buffers a bounded part of the paused body, to notice a close behind it. */
+  watchForEnd?(): void
   /** The request body may continue. */
   resumeRequest(): void
   /** The exchange is over, and the next one may begin. */

@@ -33,6 +33,8 @@ const lingerMs = 2000
 const betweenRequestsMs = 10
 /** A handover does not wait for a request that has been silent this long. */
 const longRequestMs = 1000
+/** A half-close follows its request at once. A client that ends after so many sweeps of silence has given up. */
+const giveUpSweeps = 5
 
 const emptyBody = ascii('Content-Length: 0\r\n')
 /** The start of HTTP/2's connection preface, which reads like a request head (RFC 9113 §3.4). */
@@ -77,6 +79,8 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   #paused = false
   /** The client has sent its last byte. */
   #clientEnded = false
+  /** Sweeps since the client's last bytes. Unlike a time, it leaves out pauses of the connection and of the worker. */
+  #silentSweeps = 0
   /** The client announced its last request, which has no body and nothing behind it, so no more bytes will come. */
   #silent = false
   /** The one empty line that may precede a request has been skipped. */
@@ -150,6 +154,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   }
 
   received(_connection: Connection, buffer: Buffer, start: number, end: number): void {
+    this.#silentSweeps = 0
     // Pipelined bytes must not extend the member's idle timeout.
     if (this.#request !== Request.complete) this.activeMs = this.#runtime.nowMs
     this.#runtime.shared.addListener(this.#listener.plan.slot, ListenerField.bytesIn, end - start)
@@ -380,6 +385,9 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
   get requestComplete(): boolean {
     return this.#request === Request.complete
   }
+  get hasEnded(): boolean {
+    return this.#clientEnded
+  }
   get reused(): boolean {
     return this.#exchange.id > 1
   }
@@ -395,6 +403,10 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
 
   pauseRequest(): void {
     if (this.#request === Request.body) this.#pause()
+  }
+
+  watchForEnd(): void {
+    if (this.#pending.length < maxPendingBytes) this.#resume()
   }
 
   resumeRequest(): void {
@@ -574,6 +586,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     }
     if (this.#request === Request.discard) this.#end()
     else this.#bodyCutShort()
+    this.#exchange.onClientEnd(this.#silentSweeps >= giveUpSweeps)
   }
 
   /** The client has ended. A half-close after a whole request is allowed; an incomplete body will never finish. */
@@ -633,6 +646,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
       return
     }
     if (exchange.expire(nowMs)) return
+    if (!this.#paused) this.#silentSweeps++
     // The client does not send the rest of its request, or does not read its response.
     const waitsForClient =
       exchange.phase >= Phase.awaited && ((this.#request === Request.body && !this.#paused) || exchange.responsePaused)

@@ -103,6 +103,7 @@ export interface PoolPlan {
   /** One of `MemberProtocol`. */
   readonly protocol: number
   readonly rdpRoutingToken: boolean
+  readonly abortOnClose: boolean
   readonly connectionReuse: NonNullable<Pool['connectionReuse']>
   /** Connections to members begin with a PROXY header of this version; 0: they do not. */
   readonly proxyVersion: 0 | 1 | 2
@@ -188,6 +189,7 @@ export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPla
     maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
     rdpRoutingToken: pool.rdpRoutingToken === true,
     protocol: MemberProtocol[pool.protocol ?? 'http1'],
+    abortOnClose: pool.abortOnClose === true,
     connectionReuse: pool.connectionReuse ?? 'safe',
     proxyVersion: proxyVersionOf(pool.sendProxyProtocol),
     sendsTlsFacts: pool.sendProxyProtocol === 'v2-tls',

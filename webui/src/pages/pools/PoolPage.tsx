@@ -112,6 +112,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
               labelOf={(value) => t(`http.${value}`)}
               testId="pool-reuse"
             />
+            <SchemaField {...bind.field('abortOnClose')} textKey="http.abortOnClose" />
             <SchemaField
               {...bind.field('sendProxyProtocol')}
               textKey="layer4.send"

@@ -1,0 +1,105 @@
+/** HTTP/1.1 clients that close before their response: in the queue, in a filter, and at the member. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import test from 'ava'
+import { Verdict, type FilterExchange } from '../http/filter.ts'
+import { FakeProxy, type FakeConnection } from '../testing/fake-transport.ts'
+
+const get = 'GET / HTTP/1.1\r\nHost: a\r\n\r\n'
+const post = (length: number): string => `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${length}\r\n\r\n`
+const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'
+const queued = { maxConnections: 1, queue: { timeout: '1m' }, connectionReuse: 'always' }
+
+function send(proxy: FakeProxy, request = get): FakeConnection {
+  const client = proxy.client()
+  client.receives(request)
+  return client
+}
+
+function waitOneSecond(proxy: FakeProxy): void {
+  for (let i = 0; i < 10; i++) proxy.passes(100)
+}
+
+function pausingProxy(pool = {}) {
+  const resumes: (() => void)[] = []
+  const onRequestHead = (exchange: FilterExchange): number => {
+    resumes.push(exchange.resume.bind(exchange, exchange.id))
+    return Verdict.pause
+  }
+  return { proxy: FakeProxy.with(1, {}, pool, [() => ({ onRequestHead })]), resume: () => resumes.shift()!() }
+}
+
+test('bug: a client that closes in the queue is dropped and counted, also with a body or pipelining', async (t) => {
+  const proxy = FakeProxy.with(1, {}, queued)
+  send(proxy)
+  proxy.last.connects()
+  const { sent } = proxy.last
+  for (const request of [get, get + get, `${post(2)}ab`, `${post(2)}a`, post(2)]) {
+    const client = send(proxy, request)
+    t.false(client.paused)
+    client.peerEnds()
+    t.true(client.sent === '' && (client.isEnded || client.isClosed))
+  }
+  proxy.last.receives(ok)
+  await nextTurn()
+  t.deepEqual([proxy.last.sent, proxy.shared.waiting(0), proxy.errors()], [sent, 0, { 'client-closed': 5 }])
+})
+
+test('a queued body is read ahead only up to a limit, and reaches the member whole', (t) => {
+  const proxy = FakeProxy.with(1, {}, queued)
+  send(proxy)
+  proxy.last.connects()
+  const client = send(proxy, `${post(70_002)}a`)
+  client.receives('b'.repeat(70_000))
+  t.true(client.paused)
+  proxy.last.receives(ok)
+  proxy.passes(100)
+  t.false(client.paused)
+  client.receives('c')
+  t.regex(proxy.last.sent, /\r\nab{70000}c$/)
+})
+
+test('a half-closed client passes a slow filter, but does not join the queue', (t) => {
+  const { proxy, resume } = pausingProxy(queued)
+  const clients = [send(proxy), send(proxy)]
+  for (const client of clients) {
+    client.peerEnds()
+    waitOneSecond(proxy)
+    resume()
+  }
+  proxy.last.connects()
+  proxy.last.receives(ok)
+  t.like(clients, [{ sent: ok }, { sent: '', isClosed: true }])
+  t.deepEqual(proxy.errors(), { 'client-closed': 1 })
+})
+
+test('a client that gives up during a filter reaches no member', (t) => {
+  const { proxy, resume } = pausingProxy()
+  const client = send(proxy)
+  waitOneSecond(proxy)
+  client.peerEnds()
+  resume()
+  t.deepEqual([proxy.connections.length, proxy.errors()], [0, { 'client-closed': 1 }])
+})
+
+test('a half-close that is read late because of a pause is not counted', (t) => {
+  const proxy = FakeProxy.with(1, {}, { connectTimeout: '5s' })
+  const client = send(proxy, `${post(2)}ab`)
+  waitOneSecond(proxy)
+  proxy.last.connects()
+  client.peerEnds()
+  proxy.last.receives(ok)
+  t.deepEqual([client.sent, proxy.errors()], [ok, {}])
+})
+
+test('bug: a client that gives up on a member is counted, and only abortOnClose aborts its request', (t) => {
+  for (const abortOnClose of [false, true]) {
+    const proxy = FakeProxy.with(1, {}, { abortOnClose })
+    const client = send(proxy)
+    proxy.last.connects()
+    waitOneSecond(proxy)
+    client.peerEnds()
+    t.is(proxy.last.isClosed, abortOnClose)
+    if (!abortOnClose) proxy.last.receives(ok)
+    t.deepEqual([client.sent, proxy.active(), proxy.errors()], [abortOnClose ? '' : ok, 0, { 'client-closed': 1 }])
+  }
+})
