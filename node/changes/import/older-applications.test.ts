@@ -50,8 +50,13 @@ test('HAProxy: TLS details in the PROXY header, and http-buffer-request', (t) =>
 
 test('HAProxy: option abortonclose is inherited, can be turned off, and applies only to HTTP', (t) => {
   const valueWith = (lines: string) =>
-    imported('haproxy', `defaults\noption abortonclose\nlisten a\n${lines}\nbind :80\nserver a 192.0.2.1:80`).pool.abortOnClose
-  t.deepEqual(['mode http', 'mode http\nno option abortonclose', 'mode tcp'].map(valueWith), [true, undefined, undefined])
+    imported('haproxy', `defaults\noption abortonclose\nlisten a\n${lines}\nbind :80\nserver a 192.0.2.1:80`).pool
+      .abortOnClose
+  t.deepEqual(['mode http', 'mode http\nno option abortonclose', 'mode tcp'].map(valueWith), [
+    true,
+    undefined,
+    undefined,
+  ])
 })
 
 test('nginx: TLS 1.0 is imported only where it is in use', (t) => {

@@ -38,7 +38,7 @@ const RequestBuffers = Type.Object(
       bufferBytes.memoryMax,
       2 ** 34,
       bufferDefaults.maxBytesPerWorker,
-      'The total size of the bodies that one worker holds in memory. At the limit, the uploads that have been silent longest get 503.',
+      'The total size of the bodies that one worker holds in memory. At the limit, uploads of the client that holds the most get 503.',
     ),
     memoryBytesPerBody: Bytes(
       1024,

@@ -110,7 +110,7 @@ export const Queue = Type.Object(
       minimum: 1,
       maximum: 100_000,
       default: 1000,
-      description: 'Maximum queued requests per worker; further requests get 503 `queue-full`.',
+      description: 'Maximum queued requests per worker. Beyond it, the client with the most gets 503 `queue-full`.',
     }),
     timeout: Duration('10s', 'Maximum time in the queue; the request then gets 503 `queue-timeout`.'),
     priorityHeader: Type.Optional(

@@ -1,6 +1,7 @@
 /** Requests that are paused until their credentials can be checked. */
 import { Verdict, type FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
+import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { Gate } from './core/gate.ts'
 
 /** In one queue of one worker. */
@@ -18,7 +19,7 @@ export class Waiting {
 
   /** @param check runs when it is the request's turn, and returns one of `Verdict` */
   constructor(exchange: FilterExchange, gate: Gate, check: (exchange: FilterExchange, head: Head) => number) {
-    this.lane = `${gate.provider} ${exchange.client.addressText}`
+    this.lane = `${gate.provider} ${clientNameOf(exchange.client.addressText)}`
     this.#exchange = exchange
     this.#id = exchange.id
     this.#gate = gate

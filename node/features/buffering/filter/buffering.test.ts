@@ -11,8 +11,8 @@ const end = chunk('')
 const ok = 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n'
 const proxyWith = (requestBuffering = {}, pool = {}): FakeProxy => FakeProxy.with(2, { requestBuffering }, pool)
 
-async function post(proxy: FakeProxy, body: string, fields = chunked): Promise<FakeConnection> {
-  const client = proxy.client()
+async function post(proxy: FakeProxy, body: string, fields = chunked, source?: string): Promise<FakeConnection> {
+  const client = proxy.client(80, source)
   client.receives(`POST / HTTP/1.1\r\nHost: a\r\n${fields}\r\n\r\n${body}`)
   await nextTurn()
   return client
@@ -104,6 +104,22 @@ test('at the total limit a stalled upload gets 503, and a body counts until it i
     t.is((await post(proxy, whole)).sent, '')
     t.regex(await forwarded(proxy), /abcd$/)
   }
+})
+
+test('bug: the complete bodies of one client do not keep the upload of another out of memory', async (t) => {
+  const proxy = proxyWith()
+  proxy.runtime.channels.setState('buffering', { ...bufferDefaults, maxBytesPerWorker: 8 })
+  const whole = chunk('abcd') + end
+  const clients = [
+    await post(proxy, whole),
+    await post(proxy, whole),
+    await post(proxy, chunk('ab'), chunked, '192.0.2.7'),
+    await post(proxy, whole),
+  ]
+  t.deepEqual(
+    clients.map(({ sent }) => sent.slice(9, 12)),
+    ['', '503', '', '503'],
+  )
 })
 
 test('bug: a body that is streamed without a length is logged', async (t) => {

@@ -13,6 +13,7 @@ import {
 } from '../../../traffic/proxy/http/filter.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
+import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record.ts'
 import { bufferingMessages } from '../messages/en.ts'
 import { Result } from './channel.ts'
@@ -90,16 +91,18 @@ function refuse(
 }
 
 class BufferedRequest implements BodyHolder, SpoolOwner {
+  readonly client: string
   readonly #route: BufferingRoute
   readonly #exchange: FilterExchange
   readonly #id: number
   readonly #maxBytes: number
   #spooled: SpooledBody | undefined
   #isRefused = false
-  /** Set while it counts in `WorkerBuffers.leavingBytes`. */
+  /** A body in memory, until it has been sent. */
   #body: Buffer | undefined
 
   constructor(route: BufferingRoute, exchange: FilterExchange, maxBytes: number) {
+    this.client = clientNameOf(exchange.client.addressText)
     this.#maxBytes = maxBytes
     this.#route = route
     this.#exchange = exchange
@@ -108,9 +111,7 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
 
   /** Makes room for the body's new size, or refuses the request. */
   reserve(bytes: number): void {
-    const { buffers } = this.#route
-    if (bytes > buffers.roomBytes) this.evict()
-    else if (!this.#isRefused) buffers.arriving.hold(this, bytes)
+    if (!this.#isRefused && !this.#route.buffers.reserve(this, bytes)) this.evict()
   }
 
   evict(): void {
@@ -123,7 +124,7 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
     this.reserve(body.length)
     if (this.#isRefused) return
     buffers.arriving.release(this)
-    buffers.leavingBytes += body.length
+    buffers.leaving.set(this, body.length)
     this.#body = body
     this.#defer((head) => {
       if (isComplete && head.contentLength < 0) head.setLength(body.length)
@@ -167,7 +168,7 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
   release(): void {
     const { buffers } = this.#route
     buffers.arriving.release(this)
-    buffers.leavingBytes -= this.#body?.length ?? 0
+    buffers.leaving.delete(this)
     this.#body = undefined
     this.#spooled?.close()
   }

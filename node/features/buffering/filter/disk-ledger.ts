@@ -2,6 +2,9 @@
  * What each worker holds on disk, and the lock that lets one of them use the disk at a time. A stalled disk therefore
  * holds one thread of libuv's pool, and no other body is written between a check of the free space and its write.
  */
+import { maxFiles } from './channel.ts'
+import type { ListedFile } from './disk-shares.ts'
+
 export interface DiskUsage {
   bytes: number
   files: number
@@ -11,20 +14,27 @@ const maxWorkers = 1024
 /** A worker that has died no longer counts after this time. Its files were closed with it. */
 const validSeconds = 5n
 const handOverMs = 20
+const evictionWaitMs = 2000
 /** The lock has the first cell of its holder's row, or 0. */
 const Cell = { lock: 0, lastRow: 1, firstRow: 2 } as const
-const Column = { expires: 0, bytes: 1, files: 2, count: 3 } as const
+/** `evict`: 1 + the slot of a file that the lock's holder wants closed, or 0. */
+const Column = { expires: 0, bytes: 1, files: 2, evict: 3, count: 4 } as const
 
 const nowSeconds = (): bigint => process.hrtime.bigint() / 1_000_000_000n
 const rowOf = (worker: number): number => Cell.firstRow + worker * Column.count
+const rowBytes = rowOf(maxWorkers) * BigInt64Array.BYTES_PER_ELEMENT
+/** Each worker's list of files follows the rows. A file has two words: its client, or 0, and its size in KiB. */
+const wordOf = (worker: number, slot: number): number => 2 * (worker * maxFiles + slot)
 
 export class DiskLedger {
   readonly memory: SharedArrayBuffer
   readonly #cells: BigInt64Array<SharedArrayBuffer>
+  readonly #lists: Uint32Array
 
-  constructor(memory = new SharedArrayBuffer(rowOf(maxWorkers) * BigInt64Array.BYTES_PER_ELEMENT)) {
+  constructor(memory = new SharedArrayBuffer(rowBytes + wordOf(maxWorkers, 0) * Uint32Array.BYTES_PER_ELEMENT)) {
     this.memory = memory
     this.#cells = new BigInt64Array(memory)
+    this.#lists = new Uint32Array(memory, rowBytes)
   }
 
   /** A worker that has files or the lock calls it every second. */
@@ -43,6 +53,55 @@ export class DiskLedger {
       total.files += this.#read(row + Column.files)
     }
     return total
+  }
+
+  /** Adds or updates a file in the worker's list. Call it with the lock. @returns its slot */
+  list(worker: number, slot: number | undefined, client: number, bytes: number): number {
+    if (slot === undefined) for (slot = 0; this.#lists[wordOf(worker, slot)] !== 0;) slot++
+    this.#lists.set([client, Math.ceil(bytes / 1024)], wordOf(worker, slot))
+    return slot
+  }
+
+  unlist(worker: number, slot: number): void {
+    this.#lists[wordOf(worker, slot)] = 0
+  }
+
+  /** The files of all workers. Call it with the lock. */
+  files(): ListedFile[] {
+    const files: ListedFile[] = []
+    for (let worker = 0; rowOf(worker) <= this.#read(Cell.lastRow); worker++) {
+      if (!this.#isValid(rowOf(worker))) continue
+      for (let slot = 0; slot < maxFiles; slot++) {
+        const client = this.#lists[wordOf(worker, slot)]!
+        if (client !== 0) files.push({ worker, slot, client, bytes: 1024 * this.#lists[wordOf(worker, slot) + 1]! })
+      }
+    }
+    return files
+  }
+
+  /**
+   * Has another worker close a file. The caller keeps the lock meanwhile, so that no other upload takes the room.
+   * @returns false: that worker has not responded in time
+   */
+  async requestEviction({ worker, slot }: ListedFile): Promise<boolean> {
+    const cell = rowOf(worker) + Column.evict
+    Atomics.store(this.#cells, cell, BigInt(slot + 1))
+    Atomics.notify(this.#cells, cell)
+    await Atomics.waitAsync(this.#cells, cell, BigInt(slot + 1), evictionWaitMs).value
+    return Atomics.exchange(this.#cells, cell, 0n) === 0n
+  }
+
+  /** Clears the list of the worker's predecessor, and serves `requestEviction` for the life of the worker. */
+  async serveEvictions(worker: number, evict: (slot: number) => Promise<void>): Promise<never> {
+    const cell = rowOf(worker) + Column.evict
+    this.#lists.fill(0, wordOf(worker, 0), wordOf(worker + 1, 0))
+    for (;;) {
+      await Atomics.waitAsync(this.#cells, cell, 0n).value
+      const request = Atomics.load(this.#cells, cell)
+      if (request === 0n) continue
+      await evict(Number(request) - 1)
+      if (Atomics.compareExchange(this.#cells, cell, request, 0n) === request) Atomics.notify(this.#cells, cell)
+    }
   }
 
   async lock(worker: number): Promise<void> {

@@ -9,8 +9,9 @@ import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { maxFiles, Result, type BufferingState } from './channel.ts'
 import { DiskLedger } from './disk-ledger.ts'
+import { fileToEvict } from './disk-shares.ts'
 import { WorkerBuffers } from './worker-buffers.ts'
-import { blockBytes } from './worker-disk.ts'
+import { blockBytes, WorkerDisk } from './worker-disk.ts'
 
 const until = untilWith({ timeoutMs: 15_000, everyMs: 2 })
 const body = randomBytes(2 * blockBytes).toString('hex')
@@ -39,7 +40,8 @@ function siteWith(t: ExecutionContext, limits: Partial<BufferingState> = {}) {
   const untilFiles = (count: number) => until(`${count} files`, () => ledger.total().files === count)
   const untilStored = () => until('a member is chosen', () => proxy.connections.length > 0)
   const { disk } = WorkerBuffers.of(proxy.runtime)
-  return { proxy, ledger, disk, directory, post, refusalOf, untilFiles, untilStored }
+  const otherDisk = () => new WorkerDisk(otherWorker, () => ({ ...state, ledger: ledger.memory }))
+  return { proxy, ledger, disk, otherDisk, directory, post, refusalOf, untilFiles, untilStored }
 }
 
 test('a body on disk survives a failed connection, and is sent as fast as the member reads', async (t) => {
@@ -95,12 +97,52 @@ test('each limit and an unusable directory refuse the body, and name the cause',
 
 test('a silent upload gives up its disk space to a new one', async (t) => {
   const { disk, post, untilStored, ledger } = siteWith(t, { maxDiskBytes: body.length })
-  const silent = { silentMs: 5000, fail: (): void => disk.remove(silent) }
+  const silent = { client: '192.0.2.7', silentMs: 5000, fail: (): void => disk.remove(silent) }
   await new Promise<void>((done) => disk.append(silent, [Buffer.alloc(1)], done))
   const client = post()
   await untilStored()
   t.deepEqual(ledger.total(), { bytes: body.length, files: 1 })
   client.breaks('ECONNRESET')
+})
+
+for (const limit of ['files', 'bytes'])
+  for (const worker of ['the same', 'another'])
+    test(`bug: at the limit of ${limit}, the largest user on ${worker} worker loses an upload`, async (t) => {
+      const site = siteWith(t, limit === 'bytes' ? { maxDiskBytes: 3 * body.length } : {})
+      const disk = worker === 'another' ? site.otherDisk() : site.disk
+      // A third worker stands for the other files.
+      const holdFiles = (): void => site.ledger.record(2, { bytes: 0, files: limit === 'files' ? maxFiles - 3 : 0 })
+      const timer = setInterval(holdFiles, 500)
+      t.teardown(() => clearInterval(timer))
+      await site.ledger.lock(2)
+      holdFiles()
+      await site.ledger.unlock(2)
+      let refused = 0
+      const upload = () =>
+        new Promise<void>((done) => {
+          const fail = (): void => {
+            refused++
+            disk.remove(user)
+            done()
+          }
+          const user = { client: '192.0.2.7', silentMs: 0, fail }
+          t.teardown(() => disk.remove(user))
+          disk.append(user, [Buffer.from(body)], done)
+        })
+      for (let i = 0; i < 4; i++) await upload()
+      t.is(refused, 1)
+      const client = site.post()
+      await site.untilStored()
+      t.is(refused, 2)
+      await upload()
+      t.deepEqual([refused, client.sent], [3, ''])
+      client.breaks('ECONNRESET')
+    })
+
+test('a silent upload does not lose its file while another client has more files', (t) => {
+  const files = [1, 2, 2, 2].map((client, slot) => ({ worker: 0, slot, client, bytes: 9 - slot }))
+  const evictedFor = (client: number) => fileToEvict(files, client, 'file', ({ slot }) => slot === 0)?.slot
+  t.deepEqual([2, 3].map(evictedFor), [undefined, 3])
 })
 
 test('a stalled disk refuses only large bodies, is not counted against the member, and recovers', async (t) => {

@@ -7,6 +7,7 @@ import { Result } from './channel.ts'
 import { blockBytes, type DiskUser, type WorkerDisk } from './worker-disk.ts'
 
 export interface SpoolOwner {
+  readonly client: string
   /** Reports the memory that waits to be written. */
   reserve(bytes: number): void
   /** The disk takes more, or has the next piece. */
@@ -38,6 +39,10 @@ export class SpooledBody implements BodyStore, DiskUser {
     this.#disk = disk
     this.#owner = owner
     this.#maxBytes = maxBytes
+  }
+
+  get client(): string {
+    return this.#owner.client
   }
 
   get isBusy(): boolean {

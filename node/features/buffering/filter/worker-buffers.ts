@@ -1,8 +1,9 @@
 /** The limits, the disk and the counters that all buffering routes of one worker share. */
 import { bufferDefaults } from '../../../config/values/request-buffering.ts'
-import { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
+import { BodyBudget, type BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
+import { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
 import type { BufferingChannel } from './channel.ts'
 import { WorkerDisk } from './worker-disk.ts'
 
@@ -12,8 +13,8 @@ const instances = new WeakMap<Runtime, WorkerBuffers>()
 export class WorkerBuffers {
   /** The bodies that are still being read. */
   readonly arriving = new BodyBudget(() => this.roomBytes)
-  /** The bodies that wait for a member or are being sent. They are never evicted. */
-  leavingBytes = 0
+  /** The bodies that wait for a member or are being sent. */
+  readonly leaving = new ClientShares<BodyHolder>()
   readonly #channel: WorkerChannel<BufferingChannel>
   readonly #worker: number
   #disk: WorkerDisk | undefined
@@ -38,7 +39,28 @@ export class WorkerBuffers {
 
   /** The limit for all arriving bodies. */
   get roomBytes(): number {
-    return this.limits.maxBytesPerWorker - this.leavingBytes
+    return this.limits.maxBytesPerWorker - this.leaving.total
+  }
+
+  /** Makes room for the new size of an arriving body. @returns false: there is none */
+  reserve(holder: BodyHolder, bytes: number): boolean {
+    const { leaving } = this
+    const { held } = this.arriving
+    const growth = bytes - held.amountOf(holder)
+    while (held.total + growth > this.roomBytes) {
+      const wanted = held.totalOf(holder.client) + leaving.totalOf(holder.client) + growth
+      const evicted = leaving.newestAbove(Math.max(wanted, held.largestTotal))
+      if (evicted === undefined) {
+        // The client's complete bodies make it the largest user, so it must not evict the uploads of others.
+        if (leaving.totalOf(holder.client) > held.largestTotal) return false
+        break
+      }
+      leaving.delete(evicted)
+      evicted.evict()
+    }
+    if (bytes > this.roomBytes) return false
+    this.arriving.hold(holder, bytes)
+    return true
   }
 
   /** @param result one of `Result` */

@@ -1,5 +1,5 @@
 /** Runs one worker's disk operations in order, enforces the limits of the disk, and notices when it stalls. */
-import { randomUUID } from 'node:crypto'
+import { hash, randomUUID } from 'node:crypto'
 import { mkdir, open, statfs, unlink, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Message } from '../../../../messages/message.ts'
@@ -7,8 +7,11 @@ import { defaultReserveBytes } from '../../../config/values/request-buffering.ts
 import { bufferingMessages } from '../messages/en.ts'
 import { maxFiles, Result, type BufferingState } from './channel.ts'
 import { DiskLedger, type DiskUsage } from './disk-ledger.ts'
+import { fileToEvict, type ListedFile, type Need } from './disk-shares.ts'
 
 export interface DiskUser {
+  /** From `clientNameOf`. */
+  readonly client: string
   /** How long its client has sent nothing; 0 if the body is complete or waits for the disk. */
   readonly silentMs: number
   /** Must call `WorkerDisk.remove` at once. @param result one of `Result` */
@@ -16,6 +19,9 @@ export interface DiskUser {
 }
 
 interface BodyFile {
+  /** As in `ListedFile`. */
+  readonly client: number
+  slot?: number
   handle?: FileHandle
   bytes: number
 }
@@ -35,6 +41,7 @@ export class WorkerDisk {
   readonly #jobs = new Map<DiskUser, () => Promise<void>>()
   readonly #closing: BodyFile[] = []
   readonly #spareBlocks: Buffer[] = []
+  #eviction = Promise.resolve()
   #isRunning = false
   #waitedSeconds = 0
   #timer: NodeJS.Timeout | undefined
@@ -43,6 +50,7 @@ export class WorkerDisk {
     this.#worker = worker
     this.#state = state
     this.#ledger = new DiskLedger(state().ledger)
+    void this.#ledger.serveEvictions(worker, (slot) => this.#evict(slot))
   }
 
   takeBlock(): Buffer {
@@ -70,6 +78,7 @@ export class WorkerDisk {
       const { bytesWritten } = await file.handle.writev(blocks, file.bytes)
       file.bytes += bytesWritten
       this.#usage.bytes += bytesWritten
+      file.slot = this.#ledger.list(this.#worker, file.slot, file.client, file.bytes)
       if (bytesWritten < bytes) throw new Error('incomplete write')
     })
   }
@@ -94,7 +103,10 @@ export class WorkerDisk {
 
   #enqueue(user: DiskUser, done: () => void, operation: (file: BodyFile) => Promise<void>): void {
     if (this.#waitedSeconds >= stallSeconds) return this.#failStalled(user)
-    const file = this.#files.get(user) ?? { bytes: 0 }
+    const file = this.#files.get(user) ?? {
+      client: hash('sha256', user.client, 'buffer').readUInt32LE() || 1,
+      bytes: 0,
+    }
     this.#files.set(user, file)
     this.#jobs.set(user, async () => {
       await operation(file).catch(({ code, message }: NodeJS.ErrnoException) => {
@@ -143,31 +155,42 @@ export class WorkerDisk {
       if (file === inUse || file.handle === undefined) continue
       // The descriptor is released even if the call reports an error.
       await file.handle.close().catch(() => undefined)
+      if (file.slot !== undefined) this.#ledger.unlist(this.#worker, file.slot)
       this.#usage.files--
       this.#usage.bytes -= file.bytes
       this.#ledger.record(this.#worker, this.#usage)
     }
   }
 
-  /** Evicts silent uploads, so that they cannot block all others. @returns the limit that is still in the way */
+  /** Evicts the uploads of larger users, and silent ones. @returns the limit that is still in the way */
   async #makeRoom(file: BodyFile, bytes: number): Promise<Message | undefined> {
     for (;;) {
       const shortage = await this.#shortage(file, bytes)
       if (shortage === undefined) return undefined
-      const silent = [...this.#files.keys()].find(({ silentMs }) => silentMs >= evictableAfterMs)
-      if (silent === undefined) return shortage
-      silent.fail(Result['disk-full'], shortage)
-      await this.#closeRemoved(file)
+      const silent = new Set<number | undefined>()
+      for (const [{ silentMs }, { slot }] of this.#files) if (silentMs >= evictableAfterMs) silent.add(slot)
+      const isSilent = ({ worker, slot }: ListedFile): boolean => worker === this.#worker && silent.has(slot)
+      const evicted = fileToEvict(this.#ledger.files(), file.client, shortage.need, isSilent)
+      if (evicted === undefined || this.#closing.includes(file)) return shortage.cause
+      if (evicted.worker === this.#worker) await this.#evict(evicted.slot, shortage.cause, file)
+      else if (!(await this.#ledger.requestEviction(evicted))) return shortage.cause
     }
   }
 
-  async #shortage(file: BodyFile, bytes: number): Promise<Message | undefined> {
+  async #evict(slot: number, cause: Message = bufferingMessages.largestUser(), inUse?: BodyFile): Promise<void> {
+    for (const [user, file] of this.#files) if (file.slot === slot) user.fail(Result['disk-full'], cause)
+    // A close for another worker may still be in progress, and the caller must not find its file again.
+    await (this.#eviction = Promise.all([this.#eviction, this.#closeRemoved(inUse)]).then(() => undefined))
+  }
+
+  async #shortage(file: BodyFile, bytes: number): Promise<{ need: Need; cause: Message } | undefined> {
     const { directory, maxDiskBytes, minFreeBytes } = this.#state()
     const total = this.#ledger.total()
-    if (file.handle === undefined && total.files >= maxFiles) return bufferingMessages.tooManyFiles({ max: maxFiles })
-    if (total.bytes + bytes > maxDiskBytes) return bufferingMessages.diskLimit()
+    if (file.handle === undefined && total.files >= maxFiles)
+      return { need: 'file', cause: bufferingMessages.tooManyFiles({ max: maxFiles }) }
+    if (total.bytes + bytes > maxDiskBytes) return { need: bytes, cause: bufferingMessages.diskLimit() }
     const { bavail, blocks, bsize } = await statfs(directory)
     const fits = bavail * bsize - bytes >= (minFreeBytes ?? defaultReserveBytes(blocks * bsize))
-    return fits ? undefined : bufferingMessages.diskReserve({ directory })
+    return fits ? undefined : { need: bytes, cause: bufferingMessages.diskReserve({ directory }) }
   }
 }

@@ -7,6 +7,7 @@ export const bufferingMessages = defineMessages('buffering', {
   streamLimit: 'must be at most 64 MiB with `oversizedBody: stream`, which buffers only in memory',
   diskLimit: 'the bodies on disk have reached `requestBuffers.maxDiskBytes`',
   tooManyFiles: '{{max}} bodies are already on disk',
+  largestUser: 'the bodies on disk have reached a limit, and this client holds the most',
   diskReserve: 'the free space of {{directory}} would fall below `requestBuffers.minFreeBytes`',
   diskStalled: 'the disk of {{directory}} does not respond',
   diskError: 'cannot buffer the body in {{directory}}: {{cause}}',

@@ -8,6 +8,7 @@ export const buffering: Translation<typeof bufferingMessages> = {
   streamLimit: '`oversizedBody: stream`은 메모리에만 버퍼링하므로 64 MiB 이하여야 합니다',
   diskLimit: '디스크의 본문이 `requestBuffers.maxDiskBytes`에 도달했습니다',
   tooManyFiles: '이미 본문 {{max}}개가 디스크에 있습니다',
+  largestUser: '디스크의 본문이 한도에 도달했으며 이 클라이언트가 가장 많이 사용하고 있습니다',
   diskReserve: '{{directory}}의 여유 공간이 `requestBuffers.minFreeBytes`보다 적어집니다',
   diskStalled: '{{directory}}의 디스크가 응답하지 않습니다',
   diskError: '{{directory}}에 본문을 버퍼링할 수 없습니다: {{cause}}',

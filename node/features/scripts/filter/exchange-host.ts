@@ -182,6 +182,6 @@ export class ExchangeHost implements ScriptHost {
   }
 
   fetch(request: ScriptSubrequest, done: (result: ScriptResponse | Error) => void): void {
-    sendSubrequest(this.context, this.#exchange.client, this.#pool(request.pool), request, done)
+    sendSubrequest(this.context, this.#exchange, this.#pool(request.pool), request, done)
   }
 }

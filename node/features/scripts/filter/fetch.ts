@@ -1,7 +1,6 @@
 /** A script's subrequest. It outlives a client that leaves, because other requests may await the same promise. */
-import type { FilterContext } from '../../../traffic/proxy/http/filter.ts'
+import type { FilterContext, FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import { Head } from '../../../traffic/proxy/http/message/head.ts'
-import type { Peer } from '../../../traffic/proxy/http/stream.ts'
 import { Subrequest } from '../../../traffic/proxy/http/subrequest.ts'
 import type { PoolRuntime } from '../../../traffic/proxy/pool/pool.ts'
 import type { HeaderList, ScriptResponse, ScriptSubrequest } from '../engine/host.ts'
@@ -14,33 +13,34 @@ const overheadBytes = 16 * 1024
 
 export function sendSubrequest(
   context: FilterContext,
-  client: Peer,
+  exchange: FilterExchange,
   pool: PoolRuntime,
   request: ScriptSubrequest,
   done: (result: ScriptResponse | Error) => void,
 ): void {
-  const worker = workerScriptsOf(context.runtime)
   const body = Buffer.from(request.body)
   const head = headOf(request, body.length)
-  if (!worker.reserve(overheadBytes + body.length)) throw new Error(buffersFull)
-  const received = new HeldBody(worker, request.maxBytes)
+  const reservation = workerScriptsOf(context.runtime).reservation(exchange, () => cancel(buffersFull))
+  if (!reservation.grow(overheadBytes + body.length)) throw new Error(buffersFull)
+  const received = new HeldBody(reservation, request.maxBytes)
   let status = 0
   let headers: HeaderList = []
   const end = (cause: string): void => {
-    worker.release(overheadBytes + body.length)
     const response = { status, headers, body: received.take().toString() }
     setImmediate(done, cause === '' ? response : new Error(`the subrequest to pool ${request.pool} failed: ${cause}`))
   }
-  const subrequest: Subrequest = new Subrequest(context, client, {
+  const cancel = (cause: string): void => {
+    subrequest.cancel()
+    end(cause)
+  }
+  const subrequest: Subrequest = new Subrequest(context, exchange.client, {
     onHead(response) {
       status = response.status
       headers = new HeadFields(response).entries()
     },
     onData(bytes, from, to) {
       const cause = received.add(bytes, from, to)
-      if (cause === '') return
-      subrequest.cancel()
-      end(cause)
+      if (cause !== '') cancel(cause)
     },
     onEnd: end,
   })

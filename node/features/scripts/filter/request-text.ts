@@ -1,18 +1,18 @@
 /** Reads a request's body for its scripts. The member still gets all of it. */
 import type { FilterExchange } from '../../../traffic/proxy/http/filter.ts'
+import type { Reservation } from './reservation.ts'
 import { buffersFull, type WorkerScripts } from './worker-scripts.ts'
 
 type Done = (result: string | Error) => void
 
 export class RequestText {
   readonly #exchange: FilterExchange
-  readonly #worker: WorkerScripts
-  #reservedBytes = 0
+  readonly #reservation: Reservation
   #done: Done | undefined
 
   constructor(exchange: FilterExchange, worker: WorkerScripts) {
     this.#exchange = exchange
-    this.#worker = worker
+    this.#reservation = worker.reservation(exchange)
   }
 
   /** @param done gets a RangeError if the body exceeds `maxBytes` */
@@ -20,9 +20,8 @@ export class RequestText {
     if (this.#done !== undefined) throw new Error('the body is already being read')
     this.#done = done
     const onGrowth = (bytes: number): void => {
-      if (this.#done !== done || bytes <= this.#reservedBytes) return
-      if (this.#worker.reserve(bytes - this.#reservedBytes)) this.#reservedBytes = bytes
-      else this.#settle(new Error(buffersFull))
+      const growth = bytes - this.#reservation.bytes
+      if (this.#done === done && growth > 0 && !this.#reservation.grow(growth)) this.#settle(new Error(buffersFull))
     }
     const onBody = (body: Buffer, complete: boolean): void => {
       onGrowth(body.length)
@@ -38,8 +37,7 @@ export class RequestText {
   /** The scripts are done with the request. */
   release(): void {
     if (this.#done !== undefined) this.#settle(new Error('the request is no longer being handled'))
-    this.#worker.release(this.#reservedBytes)
-    this.#reservedBytes = 0
+    this.#reservation.release()
   }
 
   #settle(result: string | Error): void {

@@ -109,7 +109,8 @@ export class ScriptedExchange {
       this.#record(run, failure)
       this.#exchange.fail('script-failed')
     }
-    this.responseText = new ResponseText(new HeldBody(this.#route.worker, maxBytes), maxBytes, {
+    const held = new HeldBody(this.#route.worker.reservation(this.#exchange), maxBytes)
+    this.responseText = new ResponseText(held, maxBytes, {
       fail: (cause) => reset(runs[0]!, { cause, line: 0, column: 0 }),
       transform(text) {
         for (const run of runs) {

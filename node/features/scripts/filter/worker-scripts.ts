@@ -1,9 +1,11 @@
 /** A worker's scripts, with what they count and log, and the memory that their bodies take. */
+import type { FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
+import { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
 import { Script } from '../engine/script.ts'
-import { scriptLimits } from '../limits.ts'
 import type { ScriptChannel, ScriptReport } from './channel.ts'
+import { Reservation } from './reservation.ts'
 
 const missing = { cause: 'it is not loaded on this node', line: 0, column: 0 }
 
@@ -11,7 +13,7 @@ export class WorkerScripts {
   readonly #channel: WorkerChannel<ScriptChannel>
   readonly #scripts = new Map<string, Script>()
   readonly #reports = new Map<string, ScriptReport>()
-  #bufferedBytes = 0
+  readonly #reservations = new ClientShares<Reservation>()
 
   constructor({ channels }: Runtime) {
     const channel = (this.#channel = channels.get<ScriptChannel>('scripts'))
@@ -42,15 +44,9 @@ export class WorkerScripts {
     this.#reports.clear()
   }
 
-  /** Counts bytes against the limit for all bodies. @returns false: they do not fit, and are not counted */
-  reserve(bytes: number): boolean {
-    if (this.#bufferedBytes + bytes > scriptLimits.bufferedBytes) return false
-    this.#bufferedBytes += bytes
-    return true
-  }
-
-  release(bytes: number): void {
-    this.#bufferedBytes -= bytes
+  /** An empty reservation for the exchange's client. With the default `onEvicted`, release it when the exchange ends. */
+  reservation(exchange: FilterExchange, onEvicted = () => exchange.fail('resource-limit')): Reservation {
+    return new Reservation(this.#reservations, exchange.client.addressText, onEvicted)
   }
 }
 

@@ -8,6 +8,7 @@ import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { removeOtherSpellings } from '../../../traffic/proxy/filters/core/spellings.ts'
 import { withoutTrailers } from '../../../traffic/proxy/filters/core/trailers.ts'
 import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
+import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { Inspection } from './engine-queue.ts'
 import { forwardedEncoding, GrpcBodyCheck, notGrpc, type GrpcEncoding } from './grpc-call.ts'
 import type { Guard, Outcome } from './guard.ts'
@@ -48,6 +49,7 @@ export function blockFilter(guard: Guard): Filter {
 
 class PausedRequest implements Inspection, BodyHolder {
   readonly isBackground = false
+  readonly client: string
   readonly policy: string
   readonly timeoutMs: number
   frame: Buffer
@@ -65,6 +67,7 @@ class PausedRequest implements Inspection, BodyHolder {
   #upload: LargeUpload | undefined
 
   constructor(guard: Guard, exchange: FilterExchange, head: Head) {
+    this.client = clientNameOf(exchange.client.addressText)
     this.policy = guard.policy
     this.timeoutMs = guard.timeoutMs
     this.#guard = guard

@@ -4,6 +4,7 @@ import { Verdict, type BodyFilter, type Filter, type FilterExchange } from '../.
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
 import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
+import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { Inspection } from './engine-queue.ts'
 import { forwardedEncoding, GrpcBodyCheck, notGrpc, type GrpcEncoding } from './grpc-call.ts'
 import type { Guard } from './guard.ts'
@@ -38,6 +39,7 @@ export function detectFilter(guard: Guard): Filter {
 /** Its inspection can outlast the exchange. */
 class ObservedRequest implements Inspection, BodyHolder {
   readonly isBackground = true
+  readonly client: string
   readonly policy: string
   readonly timeoutMs: number
   frame: Buffer
@@ -53,6 +55,7 @@ class ObservedRequest implements Inspection, BodyHolder {
   #isOversized: boolean
 
   constructor(guard: Guard, exchange: FilterExchange, head: Head) {
+    this.client = clientNameOf(exchange.client.addressText)
     this.policy = guard.policy
     this.timeoutMs = guard.timeoutMs
     this.#guard = guard

@@ -1,5 +1,6 @@
 /** A worker's connections to the engines of one rule set, and the requests that wait for them. */
 import { connect, type Socket } from 'node:net'
+import { Backlog, weightOf, type Queued, type QueueLimits } from './backlog.ts'
 import { withPolicy, type EngineAddress, type Failure, type Finding, type RuleSetState } from './protocol.ts'
 
 /** Requests wait this long for the first engine of a rule set, before their own time limit begins. */
@@ -16,6 +17,8 @@ const maxBatchBytes = 8192
 const readBuffer = Buffer.allocUnsafeSlow(4096)
 
 export interface Inspection {
+  /** From `clientNameOf`. */
+  readonly client: string
   readonly frame: Buffer
   /** As JSON. */
   readonly policy: string
@@ -26,22 +29,11 @@ export interface Inspection {
   finish(outcome: Finding | Failure | undefined): void
 }
 
-export interface QueueLimits {
-  readonly maxQueuedRequests: number
-  readonly maxQueuedBytes: number
-}
-
-interface Entry {
+interface Entry extends Queued {
   readonly inspection: Inspection
   readonly addedMs: number
   deadlineMs: number
   isRetry: boolean
-}
-
-/** Requests that no engine has, oldest first. */
-interface Backlog {
-  readonly entries: Set<Entry>
-  bytes: number
 }
 
 /** It carries one batch at a time, so that later requests can go to whichever engine is free first. */
@@ -63,8 +55,8 @@ export class EngineQueue {
   readonly #links = new Map<string, Link>()
   /** All whose outcome is still wanted. */
   readonly #open = new Map<Inspection, Entry>()
-  readonly #paused: Backlog = { entries: new Set(), bytes: 0 }
-  readonly #background: Backlog = { entries: new Set(), bytes: 0 }
+  readonly #paused = new Backlog<Entry>()
+  readonly #background = new Backlog<Entry>()
   #connectedMs = -Infinity
 
   constructor(onStuck: (path: string) => void) {
@@ -85,24 +77,35 @@ export class EngineQueue {
   }
 
   /** @returns why it was not accepted */
-  add(inspection: Inspection, { maxQueuedRequests, maxQueuedBytes }: QueueLimits): Failure | undefined {
+  add(inspection: Inspection, limits: QueueLimits): Failure | undefined {
     if (this.#state.phase === 'failed') return 'unavailable'
-    const { entries, bytes } = this.#backlogOf(inspection)
-    if (entries.size >= maxQueuedRequests || (entries.size > 0 && bytes + inspection.frame.length > maxQueuedBytes))
-      return 'queue-full'
+    const { client, timeoutMs, frame } = inspection
     const addedMs = performance.now()
-    const entry = { inspection, addedMs, deadlineMs: addedMs + inspection.timeoutMs, isRetry: false }
+    const entry = {
+      inspection,
+      client,
+      bytes: frame.length,
+      weight: weightOf(frame.length, limits),
+      timeoutMs,
+      addedMs,
+      deadlineMs: addedMs + timeoutMs,
+      isRetry: false,
+    }
+    if (!this.#backlogOf(inspection).makeRoom(entry, limits, this.#onDisplaced)) return 'queue-full'
     this.#open.set(inspection, entry)
     this.#enqueue(entry)
     return undefined
   }
+
+  /** An exchange must not end while another one is being filtered. */
+  readonly #onDisplaced = (entry: Entry): void => queueMicrotask(() => this.#finish(entry, 'queue-full'))
 
   /** Its outcome is no longer wanted. */
   remove(inspection: Inspection): void {
     const entry = this.#open.get(inspection)
     if (entry === undefined) return
     this.#open.delete(inspection)
-    this.#dequeue(entry)
+    this.#backlogOf(inspection).delete(entry)
   }
 
   /** Ends the requests whose time is up. @returns whether the engines are too slow */
@@ -127,20 +130,13 @@ export class EngineQueue {
     return isSlow && this.#state.phase === 'running'
   }
 
-  #backlogOf(inspection: Inspection): Backlog {
+  #backlogOf(inspection: Inspection): Backlog<Entry> {
     return inspection.isBackground ? this.#background : this.#paused
   }
 
   #enqueue(entry: Entry): void {
-    const backlog = this.#backlogOf(entry.inspection)
-    backlog.entries.add(entry)
-    backlog.bytes += entry.inspection.frame.length
+    this.#backlogOf(entry.inspection).add(entry)
     this.#dispatch()
-  }
-
-  #dequeue(entry: Entry): void {
-    const backlog = this.#backlogOf(entry.inspection)
-    if (backlog.entries.delete(entry)) backlog.bytes -= entry.inspection.frame.length
   }
 
   #finish({ inspection }: Entry, outcome: Finding | Failure | undefined): void {
@@ -170,24 +166,26 @@ export class EngineQueue {
     this.#sendTo(idle, this.#background)
   }
 
-  #sendTo(idle: Link[], backlog: Backlog): void {
-    while (idle.length > 0 && backlog.entries.size > 0) {
+  #sendTo(idle: Link[], backlog: Backlog<Entry>): void {
+    if (backlog.entries.size === 0) return
+    const nowMs = performance.now()
+    while (idle.length > 0 && backlog.next(nowMs) !== undefined) {
       const share = Math.ceil(backlog.entries.size / this.#links.size)
       // At random, because other workers use the same engines.
       const [link] = idle.splice(Math.floor(Math.random() * idle.length), 1)
-      this.#send(link!, backlog, Math.min(share, maxBatchRequests))
+      this.#send(link!, backlog, Math.min(share, maxBatchRequests), nowMs)
     }
   }
 
-  #send(link: Link, backlog: Backlog, maxRequests: number): void {
+  #send(link: Link, backlog: Backlog<Entry>, maxRequests: number, nowMs: number): void {
     const frames: Buffer[] = []
     let bytes = 0
-    for (const entry of backlog.entries) {
+    for (let entry = backlog.next(nowMs); entry !== undefined; entry = backlog.next(nowMs)) {
       const { frame, policy } = entry.inspection
       // A retry goes alone, so that a request that crashes engines takes no other with it twice.
       bytes += entry.isRetry ? Infinity : frame.length
       if (frames.length === maxRequests || (frames.length > 0 && bytes > maxBatchBytes)) break
-      this.#dequeue(entry)
+      backlog.take(entry)
       link.entries.push(entry)
       frames.push(policy === link.policy ? frame : withPolicy(frame, policy))
       link.policy = policy

@@ -91,6 +91,19 @@ test('requests in detect mode get an engine after all others, and do not fill th
   for (const target of ['/detect/1', '/a', '/b', '/detect/2', '/detect/3']) t.is((await judge()).target, target)
 })
 
+test('bug: a full queue refuses its largest user, and a client that gave up is not inspected', async (t) => {
+  const { proxy, judge } = await start(t)
+  const [, gone, displaced] = ['/first', '/gone', '/displaced', '/other'].map((path) => {
+    const client = proxy.client(80, path === '/other' ? '192.0.2.7' : '192.0.2.1')
+    client.receives(`GET ${path} HTTP/1.1\r\nHost: a\r\n\r\n`)
+    return client
+  })
+  for (let i = 0; i < 10; i++) proxy.passes(100)
+  gone!.peerEnds()
+  for (const target of ['/first', '/other']) t.is((await judge()).target, target)
+  t.regex(displaced!.sent, /^HTTP\/1.1 503 /)
+})
+
 test('bug: Explain does not report a WAF that only detects or fails open as passed', (t) => {
   const routes = [{ name: 'detect', paths: ['/detect'], pool: 'web', waf: { mode: 'detect' } }]
   const proxy = FakeProxy.with(1, { waf: { failurePolicy: 'open' }, routes })

@@ -7,6 +7,7 @@ import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
 import { ByteQueue } from '../../../traffic/proxy/shared/byte-queue.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget.ts'
+import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { Inspection } from './engine-queue.ts'
 import type { Guard, Outcome } from './guard.ts'
 import { withBody } from './protocol.ts'
@@ -25,6 +26,7 @@ export interface UploadStart {
 export class LargeUpload implements BodyFilter, Inspection, BodyHolder {
   readonly keepsLength = true
   readonly isBackground = false
+  readonly client: string
   readonly policy: string
   readonly timeoutMs: number
   frame: Buffer
@@ -46,6 +48,7 @@ export class LargeUpload implements BodyFilter, Inspection, BodyHolder {
   #inspected: { readonly length: number; readonly bytes: number } | undefined
 
   constructor(guard: Guard, exchange: FilterExchange, next: BodyStream, start: UploadStart) {
+    this.client = clientNameOf(exchange.client.addressText)
     this.policy = guard.policy
     this.timeoutMs = guard.timeoutMs
     this.frame = start.headFrame

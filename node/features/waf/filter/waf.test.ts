@@ -14,9 +14,17 @@ test('bug: detect mode forwards a request before its body has ended', (t) => {
 test('bug: unfinished bodies have a total limit', (t) => {
   const budget = new BodyBudget(() => 10)
   const evicted: number[] = []
-  const holders = [0, 1, 2].map((index) => ({ evict: () => void evicted.push(index) }))
+  const holders = [0, 1, 2].map((index) => ({ client: `${index}`, evict: () => void evicted.push(index) }))
   for (const index of [0, 1, 0, 2]) budget.hold(holders[index]!, 4)
   t.deepEqual(evicted, [1])
+})
+
+test('bug: a client with many active bodies does not evict the silent body of another', (t) => {
+  const budget = new BodyBudget(() => 12)
+  const evicted: number[] = []
+  for (const [index, client] of ['other', 'large', 'large', 'large', 'third'].entries())
+    budget.hold({ client, evict: () => void evicted.push(index) }, 4)
+  t.deepEqual(evicted, [1, 2])
 })
 
 test('bug: JSON with a gRPC content type is inspected', (t) => {

@@ -382,7 +382,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     client.pauseRequest()
     client.watchForEnd?.()
     this.trace?.onQueued()
-    attempts.enqueue(this, action.priority, head)
+    attempts.enqueue(this, client.addressText, action.priority, head)
   }
 
   usePool(pool: PoolRuntime, member = -1): void {

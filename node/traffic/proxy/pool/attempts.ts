@@ -8,6 +8,7 @@ import type { RetriesPlan } from '../route/plan.ts'
 import type { RetryBudget } from '../route/retry-budget.ts'
 import type { SourceAddress } from '../route/source-plan.ts'
 import type { MemberPlan } from '../route/table.ts'
+import { clientNameOf } from '../shared/client-name.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField, maxMembers, MemberField, type Shared } from '../shared/memory.ts'
 import { proxyHeader } from '../transport/proxy-protocol.ts'
@@ -312,10 +313,11 @@ export class Attempts implements Waiter {
   }
 
   /** Joins the queue. @param priority of the route. @param head of a request, for the priority header */
-  enqueue(owner: QueueOwner, priority: number | undefined, head?: Head): void {
+  enqueue(owner: QueueOwner, clientAddress: string, priority: number | undefined, head?: Head): void {
     const queue = (this.#queue = this.pool!.queue!)
     this.#owner = owner
-    this.#ticket = this.#host.queues.join(queue, this, queue.priorityOf(priority, head), this.#host.nowMs)
+    const client = clientNameOf(clientAddress)
+    this.#ticket = this.#host.queues.join(queue, this, client, queue.priorityOf(priority, head), this.#host.nowMs)
     if (this.#ticket === undefined) owner.onQueueFailure('queue-full')
   }
 
@@ -328,6 +330,13 @@ export class Attempts implements Waiter {
 
   onQueueFailure(code: ErrorCode): void {
     this.#owner!.onQueueFailure(code)
+  }
+
+  onDisplaced(ticket: Ticket<Waiter>): void {
+    // A reply may begin its connection's next request, which would overwrite the head being processed.
+    queueMicrotask(() => {
+      if (this.#ticket === ticket) this.onQueueFailure('queue-full')
+    })
   }
 
   refusal(): ErrorCode | '' {

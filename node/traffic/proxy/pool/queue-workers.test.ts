@@ -15,9 +15,10 @@ function twoWorkers() {
     const waiter = {
       takeSlot: () => served.push(priority) > 0,
       onQueueFailure: () => undefined,
+      onDisplaced: () => undefined,
       refusal: () => '' as const,
     }
-    return { shared, queues, pool, ticket: queues.join(pool, waiter, Priority[priority], 0)! }
+    return { shared, queues, pool, ticket: queues.join(pool, waiter, 'client', Priority[priority], 0)! }
   }
   return { served, low: start(0, 'low'), high: start(1, 'high') }
 }

@@ -145,3 +145,21 @@ test('in random event orders, no queued request is lost or served twice, and the
   )
   t.pass()
 })
+
+test('bug: a full queue refuses the newest requests of its largest user, but none of a higher priority', async (t) => {
+  const proxy = FakeProxy.with(1, {}, { maxConnections: 1, queue: { maxLength: 4, priorityHeader: 'X-Class' } })
+  const send = (source: string, priority = 'normal'): FakeConnection => {
+    const client = proxy.client(80, source)
+    client.receives(`GET / HTTP/1.1\r\nHost: a\r\nX-Class: ${priority}\r\n\r\n`)
+    return client
+  }
+  const large = [1, 2, 3, 4, 5, 6].map((host) => send(`2001:db8::${host}`))
+  const other = ['low', 'normal', 'high', 'normal'].map((priority) => send('192.0.2.7', priority))
+  await Promise.resolve()
+  const isRefused = ({ sent }: FakeConnection): boolean => sent.includes('queue-full')
+  t.deepEqual(large.map(isRefused), [false, false, false, true, true, true])
+  t.deepEqual(other.map(isRefused), [true, false, false, true])
+  t.is(proxy.shared.waiting(0), 4)
+  for (const client of [...large, ...other]) client.breaks('ECONNRESET')
+  t.is(proxy.shared.waiting(0), 0)
+})

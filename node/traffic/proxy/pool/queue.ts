@@ -20,6 +20,8 @@ export interface Waiter {
   takeSlot(): boolean
   /** It has left the queue without a slot. */
   onQueueFailure(code: ErrorCode): void
+  /** It has lost this ticket to another client, whose request is still being processed. */
+  onDisplaced(ticket: Ticket<Waiter>): void
   /** Why waiting cannot help any more, or empty. */
   refusal(): ErrorCode | ''
 }
@@ -73,10 +75,10 @@ export class Queues {
   }
 
   /**
-   * Joins the queue of a pool.
+   * Joins the queue of a pool. If it is full, a client with more waiters loses one.
    * @returns the ticket, for `leave`; undefined: the queue is full
    */
-  join(pool: PoolQueue, waiter: Waiter, priority: number, nowMs: number): Ticket<Waiter> | undefined {
+  join(pool: PoolQueue, waiter: Waiter, client: string, priority: number, nowMs: number): Ticket<Waiter> | undefined {
     const { slot, plan, line } = pool
     let pools = this.#queues.get(slot)
     if (pools === undefined) this.#queues.set(slot, (pools = []))
@@ -84,7 +86,9 @@ export class Queues {
     // `maxLength` limits all queues of the pool together.
     let others = 0
     for (const other of pools) if (other !== pool) others += other.line.length
-    const ticket = line.add(waiter, priority, nowMs + plan.timeoutMs, plan.maxLength - others)
+    const room = plan.maxLength - others
+    const hasDisplaced = line.length >= room && this.#displace(pools, client, priority)
+    const ticket = line.add(waiter, client, priority, nowMs + plan.timeoutMs, hasDisplaced ? Infinity : room)
     if (ticket === undefined) return undefined
     this.#length++
     this.#shared.addWaiting(slot, 1)
@@ -93,6 +97,21 @@ export class Queues {
     // A slot may be free that none of the other waiters could use.
     this.#serveSoon()
     return ticket
+  }
+
+  /** Removes a waiter of a larger user, from the lowest class up to `priority`. @returns false: there is none */
+  #displace(pools: readonly PoolQueue[], client: string, priority: number): boolean {
+    const wanted = pools.reduce((sum, { line }) => sum + line.countOf(client), 1)
+    for (let lowest = classes - 1; lowest >= priority; lowest--) {
+      for (const pool of pools) {
+        const ticket = pool.line.newestAbove(wanted, lowest)
+        if (ticket === undefined) continue
+        this.leave(pool, ticket)
+        ticket.item.onDisplaced(ticket)
+        return true
+      }
+    }
+    return false
   }
 
   /** Removes a waiter that has gone or was served. */

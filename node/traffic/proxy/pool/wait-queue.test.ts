@@ -26,7 +26,7 @@ test('the queue orders by class and then by arrival, under random additions and 
         let nowMs = 0
         for (const one of events) {
           if (one.kind === 'add') {
-            const ticket = queue.add(next, one.priority, nowMs + one.after, maxLength)
+            const ticket = queue.add(next, 'client', one.priority, nowMs + one.after, maxLength)
             if ((ticket === undefined) !== model.length >= maxLength) throw new Error('the limit')
             if (ticket !== undefined)
               model.push({ item: next, priority: one.priority, deadlineMs: nowMs + one.after, ticket })

@@ -2,9 +2,10 @@
  * The bounded queue of requests that wait for a connection slot: ordered by class, then by arrival. Removal costs the
  * same at any position. Pure: time is an argument.
  */
+import { ClientShares, type Holder } from '../shared/client-shares.ts'
 
 /** A queue entry. Its neighbours are `undefined` at the ends of its class. */
-export interface Ticket<T> {
+export interface Ticket<T> extends Holder {
   readonly item: T
   readonly priority: number
   readonly deadlineMs: number
@@ -17,6 +18,8 @@ export interface Ticket<T> {
 export class WaitQueue<T> {
   readonly #first: (Ticket<T> | undefined)[]
   readonly #last: (Ticket<T> | undefined)[]
+  /** By class; made at its first use. */
+  readonly #shares: (ClientShares<Ticket<T>> | undefined)[] = []
   #length = 0
 
   /** @param classes priorities are 0 (goes first) to `classes` − 1 */
@@ -30,15 +33,27 @@ export class WaitQueue<T> {
   }
 
   /** Joins the queue at the end of its class. @returns undefined when it is full */
-  add(item: T, priority: number, deadlineMs: number, maxLength: number): Ticket<T> | undefined {
+  add(item: T, client: string, priority: number, deadlineMs: number, maxLength: number): Ticket<T> | undefined {
     if (this.#length >= maxLength) return undefined
     const last = this.#last[priority]
-    const ticket: Ticket<T> = { item, priority, deadlineMs, before: last, after: undefined, waits: true }
+    const ticket: Ticket<T> = { item, client, priority, deadlineMs, before: last, after: undefined, waits: true }
     if (last === undefined) this.#first[priority] = ticket
     else last.after = ticket
     this.#last[priority] = ticket
+    const shares = (this.#shares[priority] ??= new ClientShares())
+    shares.set(ticket, 1)
     this.#length++
     return ticket
+  }
+
+  /** How many tickets a client has. */
+  countOf(client: string): number {
+    return this.#shares.reduce((sum, shares) => sum + (shares?.totalOf(client) ?? 0), 0)
+  }
+
+  /** The newest ticket of the client with the most in a class, if it has more than `count` there. */
+  newestAbove(count: number, priority: number): Ticket<T> | undefined {
+    return this.#shares[priority]?.newestAbove(count)
   }
 
   /** The next ticket to serve. */
@@ -58,6 +73,7 @@ export class WaitQueue<T> {
     else after.before = before
     ticket.before = undefined
     ticket.after = undefined
+    this.#shares[priority]!.delete(ticket)
     this.#length--
   }
 

@@ -116,7 +116,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     const refusal = attempts.admit()
     if (refusal !== '') this.#fail(refusal)
     else if (attempts.acquire()) this.#connect()
-    else if (attempts.mayQueue) attempts.enqueue(this, this.#priority)
+    else if (attempts.mayQueue) attempts.enqueue(this, this.#client.remoteAddress, this.#priority)
     else this.#fail('no-member-available')
   }
 

@@ -199,8 +199,9 @@ export class FakeProxy {
   }
 
   /** A fresh HTTP client of the listener. */
-  client(port = this.listener.plan.port): FakeConnection {
+  client(port = this.listener.plan.port, source?: string): FakeConnection {
     const connection = new FakeConnection()
+    if (source !== undefined) connection.announce({ ...connection.endpoints, source })
     this.shared.openConnection(0, 1000)
     void new HttpClient(this.router, connection, port, () => undefined)
     return connection

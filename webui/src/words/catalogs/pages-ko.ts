@@ -328,7 +328,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     addPage: '오류 페이지 추가',
     removePage: '오류 페이지 {{n}} 삭제',
     abortOnClose: '클라이언트가 닫으면 요청 중단',
-    abortOnCloseHint: 'HTTP/1.x 클라이언트가 떠나면 멤버 연결을 닫습니다. 절반만 닫은 클라이언트도 응답을 받지 못합니다.',
+    abortOnCloseHint:
+      'HTTP/1.x 클라이언트가 떠나면 멤버 연결을 닫습니다. 절반만 닫은 클라이언트도 응답을 받지 못합니다.',
     reuse: '연결 재사용',
     safe: '안전',
     retryable: '재시도 가능한 요청만',

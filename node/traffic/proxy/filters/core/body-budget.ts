@@ -1,6 +1,7 @@
 /** Limits the total size of the unfinished request bodies that a filter holds in one worker. */
+import { ClientShares, type Holder } from '../../shared/client-shares.ts'
 
-export interface BodyHolder {
+export interface BodyHolder extends Holder {
   /** The body no longer counts, and its holder has to give it up. Called while a codec delivers another body. */
   evict(): void
 }
@@ -8,32 +9,28 @@ export interface BodyHolder {
 export class BodyBudget {
   readonly #maxBytes: () => number
   /** In the order in which they last grew. */
-  readonly #held = new Map<BodyHolder, number>()
-  #totalBytes = 0
+  readonly held = new ClientShares<BodyHolder>()
 
   constructor(maxBytes: () => number) {
     this.#maxBytes = maxBytes
   }
 
   /**
-   * Records the new size of a body. Above the limit, the bodies that have been silent longest are evicted. Refusing the
-   * newest instead would let one client block all others with bodies that never end.
+   * Records the new size of a body. Above the limit, the largest user loses the body that has been silent longest. If it
+   * has only one, the longest silence of any client decides, so that stalled uploads cannot displace a large active one.
    */
   hold(holder: BodyHolder, bytes: number): void {
-    this.release(holder)
-    this.#totalBytes += bytes
-    const maxBytes = this.#maxBytes()
-    if (this.#totalBytes > maxBytes)
-      for (const other of this.#held.keys()) {
-        this.release(other)
-        other.evict()
-        if (this.#totalBytes <= maxBytes) break
-      }
-    this.#held.set(holder, bytes)
+    const { held } = this
+    held.set(holder, bytes)
+    while (held.total > this.#maxBytes()) {
+      const evicted = held.oldestOfLargest ?? held.oldest!
+      if (evicted === holder) return
+      held.delete(evicted)
+      evicted.evict()
+    }
   }
 
   release(holder: BodyHolder): void {
-    this.#totalBytes -= this.#held.get(holder) ?? 0
-    this.#held.delete(holder)
+    this.held.delete(holder)
   }
 }
