@@ -29,7 +29,7 @@ const { values } = parseArgs({
     runs: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '0.7' },
     'warm-up': { type: 'string', default: '4' },
-    connections: { type: 'string', default: '6000' },
+    connections: { type: 'string', default: '4000' },
     idle: { type: 'string', default: '2' },
     pause: { type: 'boolean', default: false },
     json: { type: 'string' },

@@ -22,6 +22,8 @@ names.push(
   'reaction',
   'resets',
   'restart',
+  'storm',
+  'surge',
   'traffic',
   'vips',
   ...filterNames,

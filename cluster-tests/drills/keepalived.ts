@@ -52,6 +52,12 @@ ${excluded}}
 
 export type PairProxy = 'haechi' | 'haproxy'
 
+interface HaproxyOptions {
+  readonly program: string
+  /** Appended to haproxy.cfg. */
+  readonly sections: string
+}
+
 /** haproxy.cfg of one host. `maxconn` is for 10,000 waiting clients, half of which have a member connection. */
 function haproxyConfiguration(lab: Lab, name: string): string {
   const backends = lab.hosts().filter((host) => host.plan.kind === 'backend')
@@ -83,8 +89,10 @@ class KeepalivedNode implements DrillNode {
   readonly #lab: Lab
   readonly #directory: string
   readonly #proxy: PairProxy
+  readonly #haproxy: HaproxyOptions
 
-  constructor(lab: Lab, host: LabHost, proxy: PairProxy) {
+  constructor(lab: Lab, host: LabHost, proxy: PairProxy, haproxy: HaproxyOptions) {
+    this.#haproxy = haproxy
     this.#proxy = proxy
     this.#lab = lab
     this.host = host
@@ -112,7 +120,7 @@ class KeepalivedNode implements DrillNode {
       pool: 'web',
       via: true,
     }))
-    writeFileSync(this.#file('haproxy.cfg'), haproxyConfiguration(this.#lab, this.name))
+    writeFileSync(this.#file('haproxy.cfg'), haproxyConfiguration(this.#lab, this.name) + this.#haproxy.sections)
     // JSON is YAML, too.
     writeFileSync(this.#file('proxy.yaml'), JSON.stringify({ haechi: 1, pools, listeners }))
   }
@@ -122,7 +130,7 @@ class KeepalivedNode implements DrillNode {
       // The proxy names itself in `Via` after its host, and namespaces of a lab have the machine's name.
       const command =
         this.#proxy === 'haproxy'
-          ? ['haproxy', '-db', '-f', this.#file('haproxy.cfg')]
+          ? [this.#haproxy.program, '-db', '-f', this.#file('haproxy.cfg')]
           : [process.execPath, 'node/cli/main.ts', 'run', '--config', this.#file('proxy.yaml')]
       this.#spawn('proxy', ['unshare', '--uts', 'sh', '-c', `hostname ${this.name} && exec "$@"`, 'sh', ...command])
     }
@@ -218,12 +226,12 @@ export class KeepalivedPair implements DrillSystem<DrillNode> {
   readonly #lab: Lab
   readonly #nodes: readonly KeepalivedNode[]
 
-  constructor(lab: Lab, proxy: PairProxy = 'haechi') {
+  constructor(lab: Lab, proxy: PairProxy = 'haechi', haproxy: HaproxyOptions = { program: 'haproxy', sections: '' }) {
     this.#lab = lab
     this.#nodes = lab
       .hosts()
       .filter((host) => host.plan.kind === 'node')
-      .map((host) => new KeepalivedNode(lab, host, proxy))
+      .map((host) => new KeepalivedNode(lab, host, proxy, haproxy))
   }
 
   /** Starts it on both hosts, with kernels as after a boot. Nothing else may hold the VIP. */
