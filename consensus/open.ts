@@ -1,5 +1,6 @@
 /** Assembles the driver with the real clock, disk and network, after repairing the log if it is damaged. */
 import { join as joinPath } from 'node:path'
+import { isRunnable, threadPool } from '../libc/scheduler.ts'
 import type { ConsensusOptions, LiveCredentials } from './contract/consensus.ts'
 import type { Membership } from './core/types.ts'
 import { resetLog, demandRepair, MembersFile, readRepairMarker, readMembersFile, setAside } from './recovery/damage.ts'
@@ -22,11 +23,13 @@ import { StorageError, type LogStorage } from './storage/storage.ts'
 import { parseHostPort } from './transport/address.ts'
 import { Transport } from './transport/transport.ts'
 
+const thisHost: World = { ...realWorld, diskWaitsForCpu: () => isRunnable(threadPool) }
+
 /**
  * Opens the log in `options.directory`, listens, and joins in consensus. A damaged log is first repaired from the
  * leader, and the call then waits for as long as there is no leader. Only tests pass `world`.
  */
-export async function openConsensus(options: ConsensusOptions, world: World = realWorld): Promise<AbortableConsensus> {
+export async function openConsensus(options: ConsensusOptions, world: World = thisHost): Promise<AbortableConsensus> {
   const { directory, hooks, log } = options
   warmUp()
   const listenText = options.listen ?? loadIdentity(directory).address

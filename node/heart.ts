@@ -45,7 +45,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
   const identity = loadIdentity(options.directory)
   witness = identity.role === 'witness'
   const storage = new StorageWatch({
-    probe: () => probeWrite(options.directory),
+    probe: (onProgress) => probeWrite(options.directory, onProgress),
     logFault: () => node.consensus.status().storage,
     gossip: (data) => node.consensus.gossip(tagged(gossipTag.storage, data)),
     now: () => performance.now(),

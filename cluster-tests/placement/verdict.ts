@@ -67,7 +67,7 @@ const largeGain = 2
 const delayedShares = { lossy: 0.15, clean: 0.02 }
 
 /** Alarms about the machine that runs the lab. */
-const machineAlarms = ['clock-unsynchronized', 'disk-full', 'memory-low']
+const machineAlarms = ['clock-unsynchronized', 'disk-full', 'memory-low', 'node-overloaded']
 
 /** The entries of `notChecked` that name the probe for a kind of fault. */
 const probeTexts: Readonly<Partial<Record<FaultKind, RegExp>>> = {

@@ -26,6 +26,8 @@ export interface World {
   readonly random: () => number
   /** Called for a broken invariant or an unreadable log. Stops this node; in production it ends the process. */
   readonly crash: (error: Error) => void
+  /** Whether a write that is late needs only CPU time. It is then no disk stall. */
+  readonly diskWaitsForCpu?: () => boolean
 }
 
 export function pause(clock: Clock, ms: number): Promise<void> {

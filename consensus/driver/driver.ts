@@ -435,6 +435,7 @@ export class Driver implements AbortableConsensus {
     const { minElectionMs: limitMs } = atLeastBalanced(this.#raft.timing)
     const stalled = () => {
       watch = this.#clock.after(limitMs, stalled)
+      if (this.#storageError === undefined && this.#world.diskWaitsForCpu?.() === true) return
       this.#reportStorageFault('warn', clusterMessages.diskStalled({ limitMs }))
       this.#raft.diskStalled(this.#clock.now())
       this.#pump()

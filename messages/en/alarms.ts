@@ -17,6 +17,7 @@ export const alarmsMessages = defineMessages('alarms', {
   storageStalled: 'writes do not complete',
   storageFailing: 'the disk is full or reports errors',
   diskSpace: '{{count}} MiB are free',
+  overloaded: 'not enough CPU time for {{busy}} of {{total}} proxy workers',
   memoryHigh: 'memory use is near the limit of {{limit}} MiB, so idle connections are closed',
   memoryCritical: 'memory use is near the limit of {{limit}} MiB, so new connections are rejected',
   settingsExceedMemory:

@@ -17,6 +17,7 @@ import { KernelInterception } from '../traffic/forward/transparent/interception.
 import { createHealthMonitor, type HealthMonitorOptions } from '../traffic/health/monitor.ts'
 import { startHealthThread } from '../traffic/health/thread/supervisor.ts'
 import { MemoryService } from '../services/memory/service.ts'
+import { OverloadService } from '../services/overload/service.ts'
 import type { ListenerCounters } from '../observe/counters.ts'
 import { createProxy } from '../traffic/proxy/control/manager.ts'
 import type { ProxyOptions } from '../traffic/proxy/control/proxy.ts'
@@ -31,6 +32,7 @@ import { Services, type ServiceClass, type ServicesOptions } from '../services/s
 export const sharedServices: readonly ServiceClass<ServiceContext>[] = [
   FileService,
   MemoryService,
+  OverloadService,
   ...Object.values(features),
   RateService,
   QuicService,

@@ -138,7 +138,7 @@ export class Readiness {
   }
 
   #checkMoves(services: Services, { nodes }: ClusterOverview): void {
-    const { heart, replica } = this.#options
+    const { heart, replica, plane } = this.#options
     const nowMs = performance.now()
     this.#handOvers.update(replica.state, nowMs)
     const hasChanged = this.#moves.update({
@@ -148,6 +148,7 @@ export class Readiness {
       comparison: heart.status?.comparison,
       isForced: (scope, atMs) => this.#handOvers.isForced(scope, atMs),
       retransmitsTotal: retransmitsTotal(),
+      isSaturated: plane.proxy.workerLoads().some(({ saturatedSeconds }) => saturatedSeconds > 1),
     })
     if (hasChanged) this.reportFaults()
   }

@@ -43,5 +43,6 @@ export const conditions = [
   'node-fault',
   'network-down',
   'clock-unsynchronized',
+  'node-overloaded',
 ] as const
 export type Condition = (typeof conditions)[number]

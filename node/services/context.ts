@@ -64,7 +64,7 @@ export interface ServiceContext {
   readonly channels: ServiceChannels
   readonly proxy: Pick<
     Proxy,
-    'setChallenges' | 'closeHttp3' | 'routeCounters' | 'reserveDescriptors' | 'accessLogCopies'
+    'setChallenges' | 'closeHttp3' | 'routeCounters' | 'reserveDescriptors' | 'accessLogCopies' | 'workerLoads'
   >
   readonly services: Pick<Services, 'get' | 'call' | 'wait'>
   /** Without a cluster, there are no other nodes. */

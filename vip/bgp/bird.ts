@@ -20,6 +20,7 @@ import { connect, type Socket } from 'node:net'
 import { setPriority } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { mainThreadOf, setStallTimeout, StallClock, type Threads } from '../../libc/scheduler.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { causeOf, coded, type Message, textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
@@ -234,7 +235,11 @@ export class Bird {
       } catch {
         // Raising BIRD's priority is optional. It fails without the permission, or if BIRD has already exited.
       }
-      const control = await Control.open(join(directory, 'bird.ctl'), () => this.#process === child)
+      const control = await Control.open(
+        join(directory, 'bird.ctl'),
+        mainThreadOf(child.pid),
+        () => this.#process === child,
+      )
       if (control === undefined) return
       this.#control = control
       this.#running = true
@@ -345,10 +350,12 @@ function endLeftover(directory: string): number[] {
 /** A client of BIRD's control socket. It runs one command at a time. */
 class Control {
   readonly #socket: Socket
+  readonly #bird: Threads
   #text = ''
   #answered: ((text: string) => void) | undefined
 
-  private constructor(socket: Socket) {
+  private constructor(socket: Socket, bird: Threads) {
+    this.#bird = bird
     this.#socket = socket
     socket.setEncoding('utf8')
     socket.on('data', (text: string) => this.#data(text))
@@ -356,20 +363,21 @@ class Control {
   }
 
   /** Retries until connected; undefined if `wanted` turns false first. @throws Error on timeout. */
-  static async open(path: string, wanted: () => boolean): Promise<Control | undefined> {
-    const deadlineMs = performance.now() + startMs
+  static async open(path: string, bird: Threads, wanted: () => boolean): Promise<Control | undefined> {
+    const clock = new StallClock(bird)
+    const retryMs = 20
     while (wanted()) {
       const socket = await new Promise<Socket | undefined>((resolve) => {
         const attempt = connect(path)
         attempt.once('connect', () => resolve(attempt)).once('error', () => resolve(undefined))
       })
       if (socket !== undefined) {
-        const control = new Control(socket)
+        const control = new Control(socket, bird)
         await control.#answer()
         return control
       }
-      if (performance.now() > deadlineMs) throw new Error('it does not answer on its control socket')
-      await new Promise((resolve) => setTimeout(resolve, 20))
+      if (clock.add(retryMs) > startMs) throw new Error('it does not answer on its control socket')
+      await new Promise((resolve) => setTimeout(resolve, retryMs))
     }
     return undefined
   }
@@ -386,7 +394,9 @@ class Control {
 
   #answer(): Promise<string> {
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error('no answer on its control socket')), replyTimeoutMs)
+      const timer = setStallTimeout(this.#bird, replyTimeoutMs, () =>
+        reject(new Error('no answer on its control socket')),
+      )
       const gone = (): void => reject(new Error('its control socket was closed'))
       this.#socket.once('close', gone)
       this.#answered = (text) => {

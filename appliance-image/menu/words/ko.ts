@@ -316,6 +316,10 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
     (object) => `노드 ${object}에 펜스가 없어 VIP를 보유할 수 없습니다`,
     '장비를 재시작하십시오. 계속되면 지원 번들을 만드십시오.',
   ],
+  'node-overloaded': [
+    (object) => `노드 ${object}이(가) 과부하 상태입니다`,
+    '코어를 늘리거나 트래픽을 여러 노드로 분산하십시오.',
+  ],
   'memory-low': [
     (object) => `노드 ${object}의 메모리가 부족합니다`,
     '메모리 한도를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',

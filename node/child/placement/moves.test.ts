@@ -269,3 +269,11 @@ for (const [name, pattern] of Object.entries(patterns))
     })
     t.deepEqual(wrong, [])
   })
+
+test('a move is not undone because reconnecting clients saturate the new holder', (t) => {
+  const site = siteWith('mtu')
+  site.b.isSaturated = true
+  site.handOver(site.b)
+  site.run(30_000)
+  t.is(targets(site), '')
+})

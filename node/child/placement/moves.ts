@@ -36,6 +36,8 @@ export interface MoveInput {
   isForced(scope: string, atMs: number): boolean
   /** The TCP segments that this node has sent again since it started. */
   readonly retransmitsTotal: number
+  /** Clients saturate a worker here, as when all reconnect at once. Another move would repeat that. */
+  readonly isSaturated: boolean
 }
 
 type Failure = Subject & { readonly symptom: Symptom }
@@ -185,7 +187,7 @@ export class MoveCheck {
     const isUndo = faultsOf(release.from).some(({ kind, scopes }) => kind === 'move' && scopes?.[scope] !== undefined)
     const elapsedMs = nowMs - (hold?.sinceMs ?? release.atMs)
     if (isUndo || elapsedMs > (hold === undefined ? skewMs : checkMs.max)) return void this.#releases.delete(scope)
-    if (hold === undefined || elapsedMs < checkMs.min) return
+    if (hold === undefined || elapsedMs < checkMs.min || input.isSaturated) return
     // The comparison has weighed what this node is known to lack.
     const known = faultsOf(this.#self).filter(({ kind }) => kind === 'pool' || kind === 'listener' || kind === 'vip')
     const isKnown = (number: number): boolean => known.some(({ services = '' }) => hasService(services, number))

@@ -1,4 +1,5 @@
 /** What the heart sends to the current child: committed entries, log lines, and requests that expect a response. */
+import { isRunnable, type Threads } from '../../../libc/scheduler.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded, type Coded, messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
@@ -9,7 +10,7 @@ import type { Link, ToChild, ToHeart } from '../../base/ipc/link.ts'
 /** Log lines kept for the next child, and the longest line that is forwarded, in characters. */
 const maxKeptLines = 100
 const maxLineLength = 4096
-/** A bind-mode VIP fails if the child is silent for `holdSilenceMs`, or does not listen within `holdLimitMs`. */
+/** A bind-mode VIP fails if the child is blocked for `holdSilenceMs`, or does not listen within `holdLimitMs`. */
 const holdSilenceMs = 5000
 const holdLimitMs = 60_000
 
@@ -24,8 +25,10 @@ export class ChildChannel {
   readonly #pending = new Map<number, (response: Response) => void>()
   #nextId = 1
   #messagesHeard = 0
+  #mainThread: Threads = () => []
 
-  attach(link: ChildLink): void {
+  attach(link: ChildLink, mainThread: Threads = () => []): void {
+    this.#mainThread = mainThread
     this.link = link
     for (const line of this.#lines) link.send({ type: 'log', line, again: true })
   }
@@ -67,7 +70,7 @@ export class ChildChannel {
     const id = this.#nextId
     let heard = this.#messagesHeard
     const watch = setInterval(() => {
-      if (heard === this.#messagesHeard) this.#timeOut(id)
+      if (heard === this.#messagesHeard && !isRunnable(this.#mainThread)) this.#timeOut(id)
       heard = this.#messagesHeard
     }, holdSilenceMs)
     const response = await this.request(() => ({ type: 'hold', id, addresses }), holdLimitMs)

@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 import { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
+import { mainThreadOf } from '../../../libc/scheduler.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import type { LeaseMap } from '../../../vip/fence/lease-map.ts'
 import { tickMs } from '../failover/gossip.ts'
@@ -77,8 +78,9 @@ export class ChildSupervisor {
     const gone = (): void => this.#gone(link, child)
     const link: ChildLink = new Link(pipe, (message) => this.#received(link, message), gone)
     const isCurrent = (): boolean => channel.link === link
-    channel.attach(link)
-    own.liveness.started()
+    const mainThread = mainThreadOf(child.pid)
+    channel.attach(link, mainThread)
+    own.liveness.started(mainThread)
     notifier.on('error', () => undefined).resume()
     notifier.on('close', () => child.pid !== undefined && void dies(child.pid, isCurrent).then((is) => is && gone()))
     child.on('error', gone).on('exit', (code, signal) => {

@@ -114,3 +114,16 @@ test('a child that waits for a stalled disk is suspect, and gets the full timeou
   t.true(liveness.suspect)
   t.is(patience(liveness, true), 2000)
 })
+
+test('bug: a child that waits for a CPU stays ready, and a frozen one is still killed after 3 s', (t) => {
+  const thread = { isRunnable: true, cpuMs: 0, queuedMs: 0 }
+  const liveness = new Liveness()
+  liveness.started(() => [{ ...thread }])
+  liveness.spoke()
+  liveness.cameUp()
+  for (let turn = 0; turn < 100; turn++, thread.cpuMs += 5) t.is(liveness.turn(true), '')
+  t.false(liveness.suspect)
+  liveness.spoke()
+  thread.isRunnable = false
+  t.is(patience(liveness, true), 3000)
+})

@@ -1,4 +1,5 @@
 /** Detects a hung data plane process, and keeps the peers' status reports. The caller passes in the time. */
+import { StallClock, type Threads } from '../../../libc/scheduler.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
 import { aliveEveryMs } from '../../base/ipc/link.ts'
 
@@ -17,17 +18,20 @@ const startTicks = ticks(120_000)
 
 /**
  * Detects a hung data plane process. Silence is counted in the control process's timer ticks (`aliveEveryMs`) rather
- * than by the clock, so that a pause of both processes is not blamed on the data plane.
+ * than by the clock, so that a pause of both processes is not blamed on the data plane. Nor is the time in which it
+ * waits for a CPU.
  */
 export class Liveness {
   #silent = 0
+  #clock = new StallClock(() => [])
   #spoken = false
   #up = false
   /** How many data plane processes in a row were killed before they finished starting. */
   #failedStarts = 0
 
   /** Resets the counters for a newly started data plane process. */
-  started(): void {
+  started(mainThread: Threads = () => []): void {
+    this.#clock = new StallClock(mainThread)
     this.#silent = 0
     this.#spoken = false
     this.#up = false
@@ -56,13 +60,23 @@ export class Liveness {
 
   /** Counts one timer tick of silence. Returns why the data plane must be killed, or empty. */
   turn(otherCanServe: boolean): string {
-    this.#silent++
+    this.#silent += this.#countedShare()
     // After a start has timed out, double the limit once. Otherwise a slow machine would never finish a start.
     const limit = !this.#up ? startTicks * 2 ** Math.min(this.#failedStarts, 1) : otherCanServe ? hungTicks : aloneTicks
     if (this.#silent < limit) return ''
     if (!this.#up) this.#failedStarts++
-    const seconds = (this.#silent * aliveEveryMs) / 1000
+    const seconds = (Math.floor(this.#silent) * aliveEveryMs) / 1000
     return this.#up ? `it has said nothing for ${seconds} s` : `it has not come up within ${seconds} s`
+  }
+
+  #countedShare(): number {
+    // One tick between two messages is normal, and not worth reading /proc.
+    if (this.#silent === 0) {
+      this.#clock.reset()
+      return 1
+    }
+    const beforeMs = this.#clock.stalledMs
+    return (this.#clock.add(aliveEveryMs) - beforeMs) / aliveEveryMs
   }
 }
 

@@ -90,6 +90,12 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     title: (object, detail) => `The disk of node ${object} is nearly full${because(detail)}`,
     next: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
   },
+  'node-overloaded': {
+    raiseMs: 30_000,
+    clearMs: 60_000,
+    title: (object, detail) => `Node ${object} is overloaded${because(detail)}`,
+    next: 'Clients wait longer. Give it more cores, workers or CPU quota, or spread the traffic over more nodes.',
+  },
   'memory-low': {
     raiseMs: 0,
     clearMs: 300_000,

@@ -15,6 +15,7 @@ export function testOptions(more: Partial<ServicesOptions> = {}): ServicesOption
       closeHttp3: () => Promise.resolve(),
       reserveDescriptors: () => undefined,
       accessLogCopies: [],
+      workerLoads: () => [],
       routeCounters: { version: () => 0, routeTotals: () => byFigure(() => 0) },
     },
     peers: new Peers(),

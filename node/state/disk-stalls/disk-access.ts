@@ -5,6 +5,7 @@
 import { constants } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
+import { setStallTimeout, threadPool } from '../../../libc/scheduler.ts'
 
 /** 1 while the storage is stalled. Threads inherit the cell, because script checks run in one. */
 const stalled =
@@ -38,7 +39,7 @@ export function fileResponds(path: string, limitMs: number): Promise<boolean> {
 /** Callers that wait, by operation. One that gives up is removed: an operation that hangs collects nothing. */
 const waiters = new WeakMap<Promise<unknown>, Set<(hasCompleted: boolean) => void>>()
 
-/** Whether `operation`, which must not reject, completes within `limitMs`. */
+/** Whether `operation`, which must not reject, completes within `limitMs`. Waits for a CPU do not count. */
 export function completesWithin(operation: Promise<unknown>, limitMs: number): Promise<boolean> {
   const waiting = waiters.get(operation) ?? new Set()
   if (!waiters.has(operation)) {
@@ -50,13 +51,11 @@ export function completesWithin(operation: Promise<unknown>, limitMs: number): P
   }
   return new Promise((resolve) => {
     const end = (hasCompleted: boolean): void => {
-      clearInterval(timer)
+      clearTimeout(timer)
       waiting.delete(end)
       resolve(hasCompleted)
     }
-    // Counted in steps: a long pause of the event loop is not the disk's fault, and uses up only one of them.
-    let steps = 20
-    const timer = setInterval(() => --steps === 0 && end(false), limitMs / steps)
+    const timer = setStallTimeout(threadPool, limitMs, () => end(false))
     waiting.add(end)
   })
 }

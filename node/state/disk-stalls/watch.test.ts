@@ -13,6 +13,7 @@ function members() {
   const peer = new StorageWatch({ probe: () => Promise.resolve(), logFault: () => undefined, gossip() {}, now })
   const own = new StorageWatch({
     probe: () => world.probes[world.probes.push(Promise.withResolvers()) - 1]!.promise,
+    diskWaitsForCpu: () => false,
     logFault: () => world.logFault,
     gossip: (data) => peer.heard('a', data),
     now,
@@ -67,4 +68,25 @@ test('the probe leaves no file behind', async (t) => {
   t.teardown(() => rmSync(directory, { recursive: true }))
   await probeWrite(directory)
   t.deepEqual(readdirSync(directory), [])
+})
+
+test('bug: a probe that makes progress or waits for a CPU is no stall', (t) => {
+  const world = { now: 0, waitsForCpu: false, progress() {} }
+  const watch = new StorageWatch({
+    probe: (onProgress) => new Promise(() => (world.progress = onProgress)),
+    diskWaitsForCpu: () => world.waitsForCpu,
+    logFault: () => undefined,
+    gossip() {},
+    now: () => world.now,
+  })
+  const stateAt = (now: number, waitsForCpu: boolean) => {
+    Object.assign(world, { now, waitsForCpu })
+    return watch.own?.state
+  }
+  watch.probe()
+  t.is(stateAt(5000, true), undefined)
+  world.progress()
+  t.is(stateAt(6000, false), undefined)
+  t.is(stateAt(6001, false), 'stalled')
+  t.is(stateAt(7000, true), 'stalled')
 })

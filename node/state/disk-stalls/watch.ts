@@ -6,11 +6,12 @@
 import { constants } from 'node:fs'
 import { open, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isRunnable, threadPool } from '../../../libc/scheduler.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
 import type { StorageFault } from '../../base/ipc/link.ts'
 
 const probeEveryMs = 3000
-/** A probe that takes longer is a stall. */
+/** A step of a probe that takes longer is a stall. */
 const stalledAfterMs = 1000
 /** A member repeats its fault twice a second; one that has fallen silent is reported by other alarms. */
 const reportValidMs = 2000
@@ -20,20 +21,26 @@ const diskErrors: ReadonlySet<string> = new Set(['ENOSPC', 'EDQUOT', 'EIO', 'ERO
 const states = [undefined, 'stalled', 'failing'] as const
 
 /** Writes one block to a new file in `directory` and forces it to disk. Leaves nothing behind. */
-export async function probeWrite(directory: string): Promise<void> {
+export async function probeWrite(directory: string, onProgress?: () => void): Promise<void> {
   const path = join(directory, 'storage-probe')
   const file = await open(path, constants.O_WRONLY | constants.O_CREAT | constants.O_NOFOLLOW, 0o600)
   try {
+    onProgress?.()
     await unlink(path)
+    onProgress?.()
     await file.writeFile(Buffer.alloc(4096, 1))
+    onProgress?.()
     await file.datasync()
+    onProgress?.()
   } finally {
     await file.close()
   }
 }
 
 export interface StorageWatchOptions {
-  readonly probe: () => Promise<void>
+  readonly probe: (onProgress: () => void) => Promise<void>
+  /** Whether a probe that is late needs only CPU time. Default: a thread of libuv's pool is runnable. */
+  readonly diskWaitsForCpu?: () => boolean
   /** What consensus has found when writing its log. */
   readonly logFault: () => StorageFault | undefined
   readonly gossip: (data: Uint8Array) => void
@@ -45,7 +52,10 @@ export class StorageWatch {
   readonly #options: StorageWatchOptions
   readonly #peers = new Map<NodeId, { readonly fault: StorageFault; readonly atMs: number }>()
   #probeStartedMs = -Infinity
+  #progressMs = -Infinity
   #isProbing = false
+  /** Lasts until the probe ends. */
+  #isStalled = false
   #failingSinceMs: number | undefined
   #hasReportedFault = false
 
@@ -56,8 +66,9 @@ export class StorageWatch {
   /** Undefined while this member's storage works. */
   get own(): StorageFault | undefined {
     const now = this.#options.now()
-    const probeMs = now - this.#probeStartedMs
-    if (this.#isProbing && probeMs > stalledAfterMs) return { state: 'stalled', forMs: probeMs }
+    const isLate = this.#isProbing && now - this.#progressMs > stalledAfterMs
+    this.#isStalled ||= isLate && !(this.#options.diskWaitsForCpu?.() ?? isRunnable(threadPool))
+    if (this.#isStalled) return { state: 'stalled', forMs: now - this.#probeStartedMs }
     if (this.#failingSinceMs !== undefined) return { state: 'failing', forMs: now - this.#failingSinceMs }
     const fault = this.#options.logFault()
     // A single slow write of the Raft log is not a fault.
@@ -97,9 +108,9 @@ export class StorageWatch {
   probe(): void {
     if (this.#isProbing) return
     this.#isProbing = true
-    this.#probeStartedMs = this.#options.now()
+    this.#probeStartedMs = this.#progressMs = this.#options.now()
     void this.#options
-      .probe()
+      .probe(() => (this.#progressMs = this.#options.now()))
       .then(
         () => {
           this.#failingSinceMs = undefined
@@ -109,7 +120,7 @@ export class StorageWatch {
         },
       )
       .then(() => {
-        this.#isProbing = false
+        this.#isProbing = this.#isStalled = false
       })
   }
 

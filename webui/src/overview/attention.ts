@@ -55,6 +55,7 @@ const others: ReadonlySet<AlarmCondition> = new Set([
   'fence-missing',
   'disk-full',
   'memory-low',
+  'node-overloaded',
   'clock-off',
   'clock-unsynchronized',
   'foreign-claim',

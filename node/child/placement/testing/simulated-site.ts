@@ -40,6 +40,7 @@ class SimulatedNode {
   ready = true
   members: Pick<MemberCounters, 'pool' | 'health'>[] = []
   retransmitsTotal = 0
+  isSaturated = false
   sinceMs = 0
   report: MoveInput['reports'][number] | undefined
 
@@ -157,8 +158,8 @@ export class SimulatedSite {
     const { nowMs, services, comparison } = this
     const reports = this.nodes.flatMap(({ report }) => report ?? [])
     const isForced = (_scope: string, atMs: number): boolean => atMs <= this.#forcedMs + 10_000
-    const { retransmitsTotal } = node
-    if (!node.check.update({ nowMs, services, reports, comparison, isForced, retransmitsTotal })) return
+    const { retransmitsTotal, isSaturated } = node
+    if (!node.check.update({ nowMs, services, reports, comparison, isForced, retransmitsTotal, isSaturated })) return
     node.found = node.check.faults(services)
     for (const { reason } of node.found) this.reasons.add(textOf(reason))
   }

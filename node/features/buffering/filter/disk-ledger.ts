@@ -16,7 +16,7 @@ const validSeconds = 5n
 const handOverMs = 20
 const evictionWaitMs = 2000
 /** The lock has the first cell of its holder's row, or 0. */
-const Cell = { lock: 0, lastRow: 1, firstRow: 2 } as const
+const Cell = { lock: 0, lastRow: 1, progress: 2, firstRow: 3 } as const
 /** `evict`: 1 + the slot of a file that the lock's holder wants closed, or 0. */
 const Column = { expires: 0, bytes: 1, files: 2, evict: 3, count: 4 } as const
 
@@ -102,6 +102,15 @@ export class DiskLedger {
       await evict(Number(request) - 1)
       if (Atomics.compareExchange(this.#cells, cell, request, 0n) === request) Atomics.notify(this.#cells, cell)
     }
+  }
+
+  /** Changes with each finished file operation of any worker. */
+  get progress(): number {
+    return this.#read(Cell.progress)
+  }
+
+  addProgress(): void {
+    Atomics.add(this.#cells, Cell.progress, 1n)
   }
 
   async lock(worker: number): Promise<void> {

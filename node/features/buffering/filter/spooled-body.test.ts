@@ -40,6 +40,7 @@ function siteWith(t: ExecutionContext, limits: Partial<BufferingState> = {}) {
   const untilFiles = (count: number) => until(`${count} files`, () => ledger.total().files === count)
   const untilStored = () => until('a member is chosen', () => proxy.connections.length > 0)
   const { disk } = WorkerBuffers.of(proxy.runtime)
+  disk.threads = () => []
   const otherDisk = () => new WorkerDisk(otherWorker, () => ({ ...state, ledger: ledger.memory }))
   return { proxy, ledger, disk, otherDisk, directory, post, refusalOf, untilFiles, untilStored }
 }
@@ -143,6 +144,21 @@ test('a silent upload does not lose its file while another client has more files
   const files = [1, 2, 2, 2].map((client, slot) => ({ worker: 0, slot, client, bytes: 9 - slot }))
   const evictedFor = (client: number) => fileToEvict(files, client, 'file', ({ slot }) => slot === 0)?.slot
   t.deepEqual([2, 3].map(evictedFor), [undefined, 3])
+})
+
+test('bug: a disk that serves another worker, or whose threads wait for a CPU, is not stalled', async (t) => {
+  const { disk, ledger, post, untilStored, untilFiles } = siteWith(t)
+  ledger.record(otherWorker, { bytes: 0, files: 0 })
+  await ledger.lock(otherWorker)
+  const client = post()
+  for (let second = 0; second < 30; second++, ledger.addProgress()) disk.everySecond()
+  disk.threads = () => [{ isRunnable: true, cpuMs: 0, queuedMs: 0 }]
+  for (let second = 0; second < 30; second++) disk.everySecond()
+  await ledger.unlock(otherWorker)
+  await untilStored()
+  t.is(client.sent, '')
+  client.breaks('ECONNRESET')
+  await untilFiles(0)
 })
 
 test('a stalled disk refuses only large bodies, is not counted against the member, and recovers', async (t) => {

@@ -2,6 +2,7 @@
 import { hash, randomUUID } from 'node:crypto'
 import { mkdir, open, statfs, unlink, type FileHandle } from 'node:fs/promises'
 import { join } from 'node:path'
+import { StallClock, threadPool, type Threads } from '../../../../libc/scheduler.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { defaultReserveBytes } from '../../../config/values/request-buffering.ts'
 import { bufferingMessages } from '../messages/en.ts'
@@ -28,10 +29,12 @@ interface BodyFile {
 
 export const blockBytes = 128 * 1024
 const maxSpareBlocks = 16
-const stallSeconds = 10
+const stallMs = 10_000
 const evictableAfterMs = 5000
 
 export class WorkerDisk {
+  /** The threads that run the operations. Tests replace them. */
+  threads: Threads = threadPool
   readonly #worker: number
   readonly #state: () => BufferingState
   readonly #ledger: DiskLedger
@@ -43,7 +46,8 @@ export class WorkerDisk {
   readonly #spareBlocks: Buffer[] = []
   #eviction = Promise.resolve()
   #isRunning = false
-  #waitedSeconds = 0
+  readonly #stall = new StallClock(() => this.threads())
+  #seenProgress = 0
   #timer: NodeJS.Timeout | undefined
 
   constructor(worker: number, state: () => BufferingState) {
@@ -73,6 +77,7 @@ export class WorkerDisk {
         const path = join(directory, randomUUID())
         file.handle = await open(path, 'wx+', 0o600)
         this.#usage.files++
+        this.#onProgress()
         await unlink(path)
       }
       const { bytesWritten } = await file.handle.writev(blocks, file.bytes)
@@ -102,7 +107,7 @@ export class WorkerDisk {
   }
 
   #enqueue(user: DiskUser, done: () => void, operation: (file: BodyFile) => Promise<void>): void {
-    if (this.#waitedSeconds >= stallSeconds) return this.#failStalled(user)
+    if (this.#stall.stalledMs >= stallMs) return this.#failStalled(user)
     const file = this.#files.get(user) ?? {
       client: hash('sha256', user.client, 'buffer').readUInt32LE() || 1,
       bytes: 0,
@@ -127,7 +132,7 @@ export class WorkerDisk {
       await this.#ledger.lock(this.#worker)
       await this.#closeRemoved()
       await this.#jobs.values().next().value?.()
-      this.#waitedSeconds = 0
+      this.#onProgress()
       this.#ledger.record(this.#worker, this.#usage)
       await this.#ledger.unlock(this.#worker)
     }
@@ -137,10 +142,20 @@ export class WorkerDisk {
     this.#timer = undefined
   }
 
-  /** A stall is counted in steps, because a pause of the worker is not the disk's fault. */
+  #onProgress(): void {
+    this.#ledger.addProgress()
+    this.#restartStall()
+  }
+
+  #restartStall(): void {
+    this.#seenProgress = this.#ledger.progress
+    this.#stall.reset()
+  }
+
   everySecond(): void {
     this.#ledger.record(this.#worker, this.#usage)
-    if (this.#isRunning && ++this.#waitedSeconds >= stallSeconds)
+    if (this.#ledger.progress !== this.#seenProgress) this.#restartStall()
+    else if (this.#isRunning && this.#stall.add(1000) >= stallMs)
       for (const user of this.#jobs.keys()) this.#failStalled(user)
   }
 
@@ -156,6 +171,7 @@ export class WorkerDisk {
       // The descriptor is released even if the call reports an error.
       await file.handle.close().catch(() => undefined)
       if (file.slot !== undefined) this.#ledger.unlist(this.#worker, file.slot)
+      this.#onProgress()
       this.#usage.files--
       this.#usage.bytes -= file.bytes
       this.#ledger.record(this.#worker, this.#usage)
@@ -190,6 +206,7 @@ export class WorkerDisk {
       return { need: 'file', cause: bufferingMessages.tooManyFiles({ max: maxFiles }) }
     if (total.bytes + bytes > maxDiskBytes) return { need: bytes, cause: bufferingMessages.diskLimit() }
     const { bavail, blocks, bsize } = await statfs(directory)
+    this.#onProgress()
     const fits = bavail * bsize - bytes >= (minFreeBytes ?? defaultReserveBytes(blocks * bsize))
     return fits ? undefined : { need: bytes, cause: bufferingMessages.diskReserve({ directory }) }
   }

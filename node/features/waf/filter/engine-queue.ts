@@ -5,7 +5,7 @@ import { withPolicy, type EngineAddress, type Failure, type Finding, type RuleSe
 
 /** Requests wait this long for the first engine of a rule set, before their own time limit begins. */
 const startWaitMs = 20_000
-/** An engine that has not responded so long after a request's time limit is not merely slow. */
+/** An engine that has not responded so long after a request's time limit may be stuck. */
 const stuckAfterMs = 15_000
 const reconnectMs = 500
 /** A request without a verdict after so long, or after half of its time limit, calls for more engines. */

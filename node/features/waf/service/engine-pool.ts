@@ -150,9 +150,9 @@ export class EnginePool {
     for (const engine of spare) this.#retire(engine)
   }
 
-  /** Kills the engine with this socket, if it is one of this pool. */
+  /** Kills the engine with this socket, if it is one of this pool and makes no progress. */
   killStuck(path: string): void {
-    for (const engine of this.#all()) if (engine.address?.path === path) engine.kill()
+    for (const engine of this.#all()) if (engine.address?.path === path) engine.killUnlessWorking()
   }
 
   async stop(): Promise<void> {

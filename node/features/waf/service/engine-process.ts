@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process'
 import { getPriority, setPriority } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { serialize } from 'node:v8'
+import { mainThreadOf, setStallTimeout, type Threads } from '../../../../libc/scheduler.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { EngineAddress } from '../filter/protocol.ts'
@@ -11,6 +12,8 @@ import type { ScreenReport } from './screen/tally.ts'
 
 /** To load the rules, and for a retired engine to finish its requests. */
 const graceMs = 90_000
+/** An engine that works reports every second. */
+const silenceMs = 3000
 /**
  * Rules are spread over the heap, so transparent huge pages save TLB misses. Older glibc ignores `hugetlb`.
  * An arena for each of V8's threads would hold huge pages of its own.
@@ -45,13 +48,15 @@ export class EngineProcess {
   readonly ended: Promise<void>
   #child: ChildProcess | undefined
   #cause: Message | undefined
-  #timer = setTimeout(() => this.kill(), graceMs).unref()
+  #timer = this.#killAfter(graceMs)
+  #silenceTimer: NodeJS.Timeout | undefined
 
   constructor(setup: EngineSetup, events: EngineEvents) {
     this.ended = this.#run(setup, events)
       .catch((error: Error) => wafMessages.engineEnded({ cause: error.message }))
       .then((cause) => {
         clearTimeout(this.#timer)
+        clearTimeout(this.#silenceTimer)
         events.onEnd(this, this.#cause ?? cause)
       })
   }
@@ -65,7 +70,7 @@ export class EngineProcess {
     if (this.address === undefined) return this.kill()
     this.#child?.kill('SIGTERM')
     clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => this.kill(), graceMs).unref()
+    this.#timer = this.#killAfter(graceMs)
   }
 
   /** Has no effect before the engine is ready. */
@@ -76,6 +81,16 @@ export class EngineProcess {
   kill(): void {
     this.#cause ??= wafMessages.timeLimit()
     this.#child?.kill('SIGKILL')
+  }
+
+  /** For an engine whose verdict is overdue. It may only lack CPU time, or be serving other workers. */
+  killUnlessWorking(): void {
+    this.#silenceTimer ??= this.#killAfter(silenceMs)
+  }
+
+  #killAfter(limitMs: number): NodeJS.Timeout {
+    const thread: Threads = () => mainThreadOf(this.pid)()
+    return setStallTimeout(thread, limitMs, () => this.kill()).unref()
   }
 
   #run(setup: EngineSetup, events: EngineEvents): Promise<Message> {
@@ -120,6 +135,8 @@ export class EngineProcess {
 
   #reported(report: EngineReport, events: EngineEvents): void {
     if ('screen' in report) {
+      clearTimeout(this.#silenceTimer)
+      this.#silenceTimer = undefined
       this.#setPriority(report.cpuShare >= cpuShares.heavy ? priorities.heavy : priorities.normal)
       if (report.cpuShare >= cpuShares.busy) events.onBusy?.()
       return events.onScreenReport?.(report.screen)

@@ -7,6 +7,8 @@ import { connect as connectHttp2, createServer as createHttp2Server } from 'node
 import { connect, type AddressInfo } from 'node:net'
 import { getPriority } from 'node:os'
 import { text } from 'node:stream/consumers'
+import { mock } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { skipIf, whyNoRoot } from '../../../../vip/testing/prerequisites.ts'
 import { FakeQuicConnection } from '../../../traffic/proxy/testing/fake-quic.ts'
@@ -431,6 +433,26 @@ wafTest('bug: rule files from Windows are accepted, and errors name the file and
   t.is(await check('@rx a'), undefined)
   t.regex((await check('@rx (a'))!, /^own.conf, line 2: the regular expression is invalid/)
   t.regex((await check('@ipMatch nonsense'))!, /^own.conf, line 2: libmodsecurity refuses/)
+})
+
+wafTest('an engine with an overdue verdict is killed only if it inspects nothing', async (t) => {
+  const channel = proxy.test.proxy.channels.get('waf')
+  const publish = mock.method(channel, 'publish')
+  t.teardown(() => publish.mock.restore())
+  await useRules(`${ownRules}\n# overdue\n`)
+  await configure({ ruleSet: 'own' })
+  await ready()
+  const { path } = publish.mock.calls.at(-1)!.arguments[0].ruleSets.get('own').engines[0]
+  const engine = engines.at(-1)!
+  channel.onMessage!(0, { type: 'stuck', path })
+  for (let i = 0; i < 10; i++, await sleep(500)) t.is(await statusOf(send('/?a=forbidden')), 403)
+  t.is(engines.at(-1), engine)
+  process.kill(engine, 'SIGSTOP')
+  await until('it is replaced', () => {
+    channel.onMessage!(0, { type: 'stuck', path })
+    return engines.at(-1) !== engine
+  })
+  t.regex(errors.pop()!, /exceeded its time limit/)
 })
 
 wafTest('with the engine saturated or killed, a route without the WAF fails no request', async (t) => {

@@ -1,5 +1,6 @@
 /** Runs the health-check thread, and replaces it when it ends or hangs. Members keep their health meanwhile. */
 import { closeSync } from 'node:fs'
+import { StallClock, threadsNamed } from '../../../../libc/scheduler.ts'
 import { Thread } from '../../../base/threads/thread.ts'
 import type { HealthMonitorOptions } from '../monitor.ts'
 import type { JobKey, Order, Scheduler, SchedulerOwner } from '../orders.ts'
@@ -10,8 +11,7 @@ import type { FromThread, ThreadData, ToThread } from './messages.ts'
 type HealthThread = Thread<ToThread, FromThread>
 type Options = Pick<HealthMonitorOptions, 'log' | 'checksDirectory' | 'descriptors'>
 
-/** Counted in rounds, so that a pause of the whole process uses up only one. */
-const watchdog = { intervalMs: 5000, maxSilentRounds: 6 }
+const watchdog = { intervalMs: 5000, limitMs: 30_000 }
 const restartDelay = { firstMs: 100, maxMs: 5000 }
 const stopWaitMs = 200
 
@@ -77,11 +77,14 @@ class Supervisor implements Scheduler {
       return this.#onExit(String(error))
     }
     this.#thread = thread
-    let silentRounds = 0
+    const clock = new StallClock(threadsNamed('health'))
     this.#timer = setInterval(() => {
-      silentRounds = Atomics.exchange(this.#data.heartbeat, 0, 0) === 0 ? silentRounds + 1 : 0
-      if (silentRounds === 0) this.#restartDelayMs = restartDelay.firstMs
-      if (silentRounds !== watchdog.maxSilentRounds) return
+      if (Atomics.exchange(this.#data.heartbeat, 0, 0) !== 0) {
+        this.#restartDelayMs = restartDelay.firstMs
+        return clock.reset()
+      }
+      if (clock.add(watchdog.intervalMs) < watchdog.limitMs) return
+      clearInterval(this.#timer)
       this.#log?.('error', 'the health-check thread does not respond')
       void thread.worker.terminate()
     }, watchdog.intervalMs)

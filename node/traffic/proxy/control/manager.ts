@@ -3,6 +3,7 @@
  * restarts dead workers, and reads the counters.
  */
 import { randomBytes } from 'node:crypto'
+import { threadsNamed } from '../../../../libc/scheduler.ts'
 import { Thread } from '../../../base/threads/thread.ts'
 import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import { compileMap } from '../maps/compile.ts'
@@ -65,6 +66,7 @@ import { maxCrowd } from '../transport/uring/ring.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import { SharedMaterial, type TlsUpdate } from '../tls/shared-material.ts'
 import type { FromWorker, ToWorker, WorkerData } from '../worker/worker.ts'
+import { WorkerLoad } from './worker-load.ts'
 import { WorkerWatchdog } from './worker-watchdog.ts'
 import { sixteenths } from '../pool/balance/weights.ts'
 
@@ -94,6 +96,7 @@ interface ProxyWorker {
   /** The table that it was sent last. */
   table: RouteTable
   readonly watchdog: WorkerWatchdog
+  readonly load: WorkerLoad
   /** The worker has exited and was not replaced, so it replies to no message. */
   dead: boolean
 }
@@ -223,7 +226,9 @@ class Manager implements Proxy {
   #watchWorkers(): void {
     for (const thread of this.#threads) {
       if (thread.dead) continue
-      const finding = thread.watchdog.check(this.#shared.turns(thread.index))
+      const work = this.#shared.work(thread.index, this.#table.listeners)
+      thread.load.update(performance.now(), this.#shared.idleMs(thread.index), work)
+      const finding = thread.watchdog.check(this.#shared.turns(thread.index), work)
       if (finding === 'hangs') {
         this.#options.log('error', `proxy worker ${thread.index} hangs: ending it`)
         this.#absent.hangs(thread.index)
@@ -262,9 +267,10 @@ class Manager implements Proxy {
       sessions: this.#sessions.buffer,
       sentinelDescriptor,
     }
+    const name = `proxy-${index}`
     const handle = new Thread<ToWorker, FromWorker>(new URL('../worker/worker.ts', import.meta.url), {
       workerData,
-      name: `proxy-${index}`,
+      name,
       resourceLimits,
       onMessage: (message) => this.#receive(thread, message),
       onError: ({ message, stack }) =>
@@ -276,7 +282,8 @@ class Manager implements Proxy {
       index,
       waiting: new Map(),
       table: emptyTable,
-      watchdog: new WorkerWatchdog(),
+      watchdog: new WorkerWatchdog(threadsNamed(name)),
+      load: new WorkerLoad(),
       dead: false,
     }
     this.#threads[index] = thread
@@ -355,6 +362,10 @@ class Manager implements Proxy {
 
   absence(): Message | undefined {
     return this.#absent.problem(performance.now())
+  }
+
+  workerLoads(): readonly WorkerLoad[] {
+    return this.#threads.map(({ load }) => load)
   }
 
   silentWorkers(): number {

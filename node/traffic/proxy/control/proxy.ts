@@ -21,6 +21,7 @@ import type { ServiceChannels } from './channels.ts'
 import type { TlsMaterial } from '../tls/material.ts'
 import type { SessionKeeper, SessionUpdate } from '../../../state/sessions/keeper.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
+import type { WorkerLoad } from './worker-load.ts'
 
 /** Makes the kernel deliver members' responses to transparent sockets (`node/traffic/forward/transparent`). */
 export interface Interception {
@@ -109,6 +110,7 @@ export interface Proxy {
   absence(): Message | undefined
   /** How many running workers have made no progress for a second. */
   silentWorkers(): number
+  workerLoads(): readonly WorkerLoad[]
   listeners(): readonly ListenerCounters[]
   /** Counters and histograms by route, pool and member. A row's counters are read on access. */
   traffic(): TrafficReport

@@ -94,6 +94,8 @@ export interface SharedBuffers {
   readonly versions: SharedArrayBuffer
   /** The tick count of each worker's timer, for the watchdog. */
   readonly turns: SharedArrayBuffer
+  /** How long each worker's event loop has waited for events, in milliseconds. */
+  readonly idleTimes: SharedArrayBuffer
   /** Descriptors in use: of all workers, then each worker's own part. */
   readonly descriptors: SharedArrayBuffer
   readonly descriptorLimits: DescriptorLimits
@@ -168,6 +170,7 @@ export function allocate(
     cursors: new SharedArrayBuffer(4 * slots.pools),
     versions: new SharedArrayBuffer(4),
     turns: new SharedArrayBuffer(4 * workers),
+    idleTimes: new SharedArrayBuffer(8 * workers),
     descriptors: new SharedArrayBuffer(4 * (workers + 1)),
     descriptorLimits: limits,
     traffic: allocateTraffic(workers, trafficSizes),
@@ -210,6 +213,7 @@ export class Shared {
   readonly #cursors: Int32Array
   readonly #versions: Int32Array
   readonly #turns: Int32Array
+  readonly #idleTimes: Float64Array
   /** Slots freed while requests were queued; then queued requests in total, by pool, and by worker and pool. */
   readonly #waiting: Int32Array
   readonly #queueRanks: Uint8Array
@@ -253,6 +257,7 @@ export class Shared {
     this.#cursors = new Int32Array(buffers.cursors)
     this.#versions = new Int32Array(buffers.versions)
     this.#turns = new Int32Array(buffers.turns)
+    this.#idleTimes = new Float64Array(buffers.idleTimes)
     this.#waiting = new Int32Array(buffers.waiting)
     this.#queueRanks = new Uint8Array(buffers.queueRanks)
     this.#descriptors = new Int32Array(buffers.descriptors)
@@ -508,6 +513,23 @@ export class Shared {
   }
   turns(worker: number): number {
     return Atomics.load(this.#turns, worker)
+  }
+  /** A number that changes whenever the worker accepts a client of these listeners, or reads from or writes to one. */
+  work(worker: number, listeners: readonly { readonly slot: number }[]): number {
+    const { connectionsTotal, requests, bytesIn, bytesOut } = ListenerField
+    const cells = this.#listeners
+    let sum = 0
+    for (const { slot } of listeners) {
+      const at = (worker * maxListeners + slot) * listenerStride
+      sum += cells[at + connectionsTotal]! + cells[at + requests]! + cells[at + bytesIn]! + cells[at + bytesOut]!
+    }
+    return sum
+  }
+  setIdleMs(idleMs: number): void {
+    this.#idleTimes[this.#worker] = idleMs
+  }
+  idleMs(worker: number): number {
+    return this.#idleTimes[worker]!
   }
 
   // — latency: written by all workers, without locks, because a lost sample does not matter —

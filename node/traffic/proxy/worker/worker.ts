@@ -314,6 +314,7 @@ class ProxyWorker {
 
   #sweep(nowMs: number): void {
     this.#runtime.shared.turn()
+    this.#runtime.shared.setIdleMs(performance.nodeTiming.idleTime)
     this.#runtime.failures.flush(nowMs, postFailure)
     this.#runtime.observers.tap.flush(nowMs, postRequests)
     if (!this.#runtime.sweep(nowMs, sweepTurnMs)) this.#sweepTimer ??= setTimeout(() => this.#sweepOn(), sweepPauseMs)

@@ -384,6 +384,7 @@ export const en = {
       'network-down': 'A network of node {{object}} is down.',
       'workers-missing': 'Proxy workers are missing on node {{object}}.',
       'fence-missing': 'Node {{object}} has no fencing and cannot hold VIPs.',
+      'node-overloaded': 'Node {{object}} is overloaded.',
       'memory-low': 'Node {{object}} is low on memory.',
       'disk-full': 'The disk of node {{object}} is nearly full.',
       'clock-unsynchronized': 'The clock of {{object}} is not synchronized.',
@@ -424,6 +425,8 @@ export const en = {
       'network-down': 'Check the cables and switch ports at both ends.',
       'workers-missing': 'Check its log for the cause, then restart the node.',
       'fence-missing': 'The haechi service needs CAP_NET_ADMIN and a kernel with nf_tables.',
+      'node-overloaded':
+        'Clients wait longer. Give it more cores, workers or CPU quota, or spread the traffic over more nodes.',
       'memory-low': 'Give it more memory, or reduce its workers, cache size or connection limits.',
       'disk-full': 'Free up space on the file system of its data directory.',
       'storage-failing': 'Check its disk and the free space.',

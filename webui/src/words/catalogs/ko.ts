@@ -380,6 +380,7 @@ export const ko: Translation = {
       'workers-missing': '노드 {{object}}의 프록시 워커가 부족합니다.',
       'fence-missing': '노드 {{object}}에 펜스가 없어 VIP를 보유할 수 없습니다.',
       'storage-failing': '노드 {{object}}이(가) 스토리지에 쓸 수 없습니다.',
+      'node-overloaded': '노드 {{object}}에 과부하가 걸렸습니다.',
       'memory-low': '노드 {{object}}의 메모리가 부족합니다.',
       'disk-full': '노드 {{object}}의 디스크가 거의 찼습니다.',
       'clock-unsynchronized': '{{object}} 시계가 동기화되지 않았습니다.',
@@ -421,6 +422,8 @@ export const ko: Translation = {
       'network-down': '양쪽의 케이블과 스위치 포트를 확인하십시오.',
       'workers-missing': '로그에서 원인을 확인한 뒤 노드를 다시 시작하십시오.',
       'fence-missing': 'haechi 서비스의 권한과 커널의 nf_tables를 확인하십시오.',
+      'node-overloaded':
+        '클라이언트의 대기 시간이 늘어납니다. 코어, 워커 또는 CPU 할당량을 늘리거나 트래픽을 여러 노드로 분산하십시오.',
       'memory-low': '메모리를 늘리거나 워커 수, 캐시 크기, 연결 한도를 줄이십시오.',
       'disk-full': '데이터 디렉터리가 있는 파일 시스템의 공간을 확보하십시오.',
       'clock-unsynchronized': '시스템 페이지에서 시간 서버를 확인하십시오.',

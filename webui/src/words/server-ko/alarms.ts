@@ -23,6 +23,7 @@ export const alarms: Translation<typeof alarmsMessages> = {
   storageStalled: '쓰기가 끝나지 않습니다.',
   storageFailing: '디스크가 가득 찼거나 오류를 보고합니다.',
   diskSpace: '남은 공간 {{count}} MiB',
+  overloaded: '프록시 워커 {{total}}개 중 {{busy}}개의 CPU 시간이 부족합니다',
   memoryHigh: '메모리 사용량이 한도 {{limit}} MiB에 가까워 유휴 연결을 닫습니다',
   memoryCritical: '메모리 사용량이 한도 {{limit}} MiB에 가까워 새 연결을 거부합니다',
   settingsExceedMemory:

@@ -1,6 +1,7 @@
 /** Reads and verifies chunks for one worker: at once from the page cache, and otherwise through a reader thread. */
 import { randomInt } from 'node:crypto'
 import { BroadcastChannel } from 'node:worker_threads'
+import { isRunnable, threadsNamed } from '../../../../../libc/scheduler.ts'
 import { addressOf, libc } from '../../../../../libc/libc.ts'
 import { checksumBytes, checksumOf, chunkBytes, storedBytes } from './chunks.ts'
 import {
@@ -18,6 +19,8 @@ const RWF_NOWAIT = 8
 /** From so many waiting reads on, new requests that need the disk are misses. */
 const maxReads = 256
 const timeoutMs = 2000
+/** A read gets this much longer while a CPU shortage explains its delay. */
+const extensionMs = 500
 
 export type ReadOutcome = 'ok' | 'corrupt' | 'timeout'
 
@@ -27,6 +30,7 @@ export class ChunkReader {
   readonly #vector = new BigUint64Array([addressOf(this.buffer), 0n])
   readonly #signals: Int32Array
   readonly #channels: BroadcastChannel[]
+  readonly #threads = threadsNamed('cache-reader')
   readonly #waiting = new Map<number, (bytes: Uint8Array) => void>()
   /** Random, because results for this worker's predecessor may still arrive. */
   #nextId = randomInt(2 ** 40)
@@ -73,12 +77,20 @@ export class ChunkReader {
     const id = this.#nextId++
     const length = lengthOf(location, chunk) + checksumBytes
     let isOverdue = false
-    const timer = setTimeout(() => {
+    // If the first timer is late, this worker was busy, and the result may be in its queue.
+    let lateMs = performance.now() + timeoutMs + extensionMs
+    const onTimeout = (): void => {
+      if (performance.now() > lateMs || isRunnable(this.#threads)) {
+        lateMs = Infinity
+        timer = setTimeout(onTimeout, extensionMs)
+        return
+      }
       isOverdue = true
       this.#overdue++
       Atomics.add(this.#signals, Signal.readErrors, 1)
       done('timeout')
-    }, timeoutMs)
+    }
+    let timer = setTimeout(onTimeout, timeoutMs)
     this.#waiting.set(id, (bytes) => {
       this.#waiting.delete(id)
       clearTimeout(timer)

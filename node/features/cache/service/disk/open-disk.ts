@@ -1,5 +1,6 @@
 /** The shared memory and the threads for one directory, as the main thread sees them. It makes no file call itself. */
 import { randomInt, randomUUID } from 'node:crypto'
+import { isRunnable, threadsNamed } from '../../../../../libc/scheduler.ts'
 import { Thread } from '../../../../base/threads/thread.ts'
 import { sharedClockMs } from '../../../../traffic/proxy/shared/clock.ts'
 import {
@@ -37,6 +38,9 @@ export class OpenDisk {
   status: WriterStatus = { usedBytes: 0, evictions: 0, writeErrors: 0, isFull: false, error: '' }
   readonly #writer: Thread<ToWriter, FromWriter>
   readonly #readers: Thread[] = []
+  readonly #writerThread = threadsNamed('cache-writer')
+  /** The heartbeat after which the writer was found blocked. */
+  #blockedAfter: number | undefined
   readonly #saving: (() => void)[] = []
 
   constructor({ workers, indexBytes, onFailure, ...data }: Options) {
@@ -71,7 +75,9 @@ export class OpenDisk {
 
   get isStalled(): boolean {
     const seconds = Math.max(this.memory.openedMs / 1000, Atomics.load(this.memory.signals, Signal.heartbeat))
-    return sharedClockMs(performance.now()) / 1000 - seconds >= stalledSeconds
+    if (sharedClockMs(performance.now()) / 1000 - seconds < stalledSeconds) return false
+    if (!isRunnable(this.#writerThread)) this.#blockedAfter = seconds
+    return this.#blockedAfter === seconds
   }
 
   setSignal(signal: number, value: number): void {
