@@ -8,7 +8,7 @@ import type { Connection } from '../transport/transport.ts'
 import { HelloHandshake, type HelloOutcome } from './hello-handshake.ts'
 
 /** How long a client may wait for its turn. That time is not its fault, and does not count towards its timeout. */
-const maxWaitMs = 60_000
+const maxWaitMs = 300_000
 
 export class TlsHandshake implements Timed, QueuedHandshake, HelloOutcome {
   #timed = noEntry
