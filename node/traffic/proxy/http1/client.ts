@@ -4,7 +4,7 @@
  */
 import { DiscardBudget, maxDiscardBytes, maxDiscardIdleMs } from '../http/discard-budget.ts'
 import { Exchange, Phase } from '../http/exchange.ts'
-import { ascii, findEmptyLine } from '../http/message/bytes.ts'
+import { ascii, unpooledAscii, findEmptyLine } from '../http/message/bytes.ts'
 import { codeOfFault, type LocalReply } from '../http/message/errors.ts'
 import { Fault, HeadScanner, Method, type Head } from '../http/message/head.ts'
 import type { Router } from '../http/router.ts'
@@ -104,7 +104,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     this.port = port
     this.#gone = gone
     this.#onPreface = onPreface
-    this.address = ascii(connection.remoteAddress)
+    this.address = unpooledAscii(connection.remoteAddress)
     const { tls } = connection
     this.secure = tls !== undefined
     this.certificateFields =

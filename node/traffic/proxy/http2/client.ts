@@ -1,5 +1,5 @@
 /** The client side of HTTP/2: one connection, its streams' exchanges, and its graceful end (RFC 9113 §6.8). */
-import { ascii } from '../http/message/bytes.ts'
+import { unpooledAscii } from '../http/message/bytes.ts'
 import type { Router } from '../http/router.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import { noEntry } from '../shared/linked-list.ts'
@@ -55,7 +55,7 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
     this.#gone = gone
     this.connection = connection
     this.port = port
-    this.address = ascii(connection.remoteAddress)
+    this.address = unpooledAscii(connection.remoteAddress)
     this.secure = tls !== undefined
     this.certificateFields =
       tls !== undefined && listener.plan.tls?.forwardHeaders === true ? certificateFields(tls) : undefined

@@ -1,7 +1,7 @@
 /** One client of a TCP listener: choose a member, connect (others if it fails), then tunnel. */
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
-import { ascii } from '../http/message/bytes.ts'
+import { unpooledAscii } from '../http/message/bytes.ts'
 import { Attempts, connectErrorCode, type QueueOwner } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { MemberPlan } from '../route/table.ts'
@@ -84,7 +84,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
         : route === undefined || route.serverIdleMs === 0
           ? named.pool.plan.serverIdleMs
           : route.serverIdleMs
-    this.#address = ascii(client.remoteAddress)
+    this.#address = unpooledAscii(client.remoteAddress)
     this.#facts = new SessionFacts(
       denial === '' ? pool : undefined,
       listener.observer,

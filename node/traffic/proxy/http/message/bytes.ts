@@ -118,6 +118,13 @@ export function ascii(text: string): Buffer {
   return Buffer.from(text, 'latin1')
 }
 
+/** As `ascii`, for a short text that a connection keeps. A part of Node's buffer pool would keep all of that alive. */
+export function unpooledAscii(text: string): Buffer {
+  const bytes = Buffer.alloc(text.length)
+  for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i)
+  return bytes
+}
+
 /** Writes `bytes` at `at`. @returns the position after them */
 export function put(target: Buffer, at: number, bytes: Uint8Array): number {
   // Short: a loop costs less than a call into native code.

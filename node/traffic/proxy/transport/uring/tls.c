@@ -232,6 +232,14 @@ static int encrypt_held(struct tls *tls) {
 	return 1;
 }
 
+/* Frees what only the first handshake needs. */
+static void release_handshake(struct tls *tls) {
+	drop(&tls->alpn);
+	drop(&tls->ocsp);
+	if (tls->choose != NULL) napi_delete_reference(tls->ring->env, tls->choose);
+	tls->choose = NULL;
+}
+
 /* Goes on with the handshake and gives plaintext. All of the input is read when it returns. */
 static void advance(struct tls *tls) {
 	struct ring *ring = tls->ring;
@@ -247,6 +255,7 @@ static void advance(struct tls *tls) {
 			return push(tls);
 		}
 		tls->secured = 1;
+		release_handshake(tls);
 		if (tls->flags & IS_CLIENT) tls->member = SSL_get1_peer_certificate(tls->ssl);
 		SSL_set_msg_callback(tls->ssl, count_key_update);
 		SSL_set_msg_callback_arg(tls->ssl, tls);
@@ -445,10 +454,8 @@ void tls_free(struct ring *ring, int slot) {
 	drop(&tls->early);
 	drop(&tls->out);
 	drop(&tls->flying);
-	drop(&tls->alpn);
-	drop(&tls->ocsp);
 	drop(&tls->session);
-	if (tls->choose != NULL) napi_delete_reference(ring->env, tls->choose);
+	release_handshake(tls);
 	free(tls);
 }
 
