@@ -9,6 +9,8 @@ pools:
       - { name: web1, address: 127.17.6.11, port: 9001 }
     healthCheck: { type: none }
     connectTimeout: 2s
+    # While the server restarts, a refused connection is retried after this delay.
+    retryDelay: 1s
     # If a server sends nothing for this long while a response is expected, the client gets 504.
     serverIdleTimeout: 30s
     # Idle timeout of pooled server connections. Keep it shorter than the servers' own keep-alive timeout.

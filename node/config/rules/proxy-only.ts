@@ -35,6 +35,7 @@ const ofPool = {
   drainTimeout: rulesMessages.natDrainTimeout(),
   closeOnDown: rulesMessages.natCloseOnDown(),
   retries: rulesMessages.natRetries(),
+  retryDelay: rulesMessages.natRetries(),
   connectTimeout: rulesMessages.natConnectTimeout(),
   queue: rulesMessages.natQueue(),
   tcpKeepalive: rulesMessages.natTcpKeepalive(),

@@ -37,6 +37,7 @@ import { listenerTlsFields, poolTlsFields, tlsDurationLimits, tlsPatternText } f
 import {
   Address,
   annotated,
+  optionalDuration,
   closed,
   Description,
   oneLinePattern,
@@ -99,6 +100,7 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   ...ofFeatures('durationLimits'),
   preemptDelay: { minimumMs: 1000, maximumMs: 24 * 3600_000 },
   connectTimeout: { minimumMs: 1, maximumMs: 600_000 },
+  retryDelay: { minimumMs: 100, maximumMs: 10_000 },
   serverIdleTimeout: { minimumMs: 1, maximumMs: maxDurationMs },
   keepAlive: { minimumMs: 1, maximumMs: maxDurationMs },
   requestHeadTimeout: { minimumMs: 1, maximumMs: 600_000 },
@@ -245,8 +247,14 @@ export const Pool = Type.Object(
       maximum: 10,
       default: 2,
       description:
-        'Number of other members to try after a connection failure. A request is never retried once the response has started. A request without a body is resent once if the member was closing the pooled connection.',
+        'Number of retries after a connection failure. Each goes to another member; see also `retryDelay`. A request is never retried once the response has started. A request without a body is resent once if the member was closing the pooled connection.',
     }),
+    retryDelay: annotated(
+      optionalDuration(
+        'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. Does not apply to udp. Left out: each member is tried once.',
+      ),
+      { level: 8 },
+    ),
     maxIdleConnections: Type.Integer({
       minimum: 0,
       maximum: 10000,

@@ -560,11 +560,18 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.trace?.onFailure(code)
     this.#upstream.reset(code)
     this.trail.addFailure(this.attempts.member, this.chosenMs, code, cause)
+    if (this.attempts.delayRetry(code)) return
     this.attempts.connectFailed(code)
     if (!this.attempts.reconnect()) {
       logFailure(this, this.#router, code, cause)
       return this.fail(code)
     }
+    this.chosenMs = performance.now()
+    this.#attempt()
+  }
+
+  #resumeRetry(): void {
+    if (!this.attempts.resumeRetry()) return this.fail('no-member-available')
     this.chosenMs = performance.now()
     this.#attempt()
   }
@@ -981,7 +988,9 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
       return
     }
     const { connectMs, serverIdleMs } = this.pool!.plan
-    if (this.phase === Phase.connecting) {
+    if (this.attempts.retryAtMs > 0) {
+      if (nowMs >= this.attempts.retryAtMs) this.#resumeRetry()
+    } else if (this.phase === Phase.connecting) {
       if (nowMs - activeMs >= connectMs)
         this.#connectFailed('member-connect-timeout', `no connection within ${connectMs} ms`)
     } else if (this.#upstream.isIdle(activeMs, nowMs, this.action.serverIdleMs || serverIdleMs)) {

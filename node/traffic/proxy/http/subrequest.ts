@@ -206,7 +206,8 @@ export class Subrequest implements UpstreamOwner, Timed {
     if (this.#untilClose && code === 'member-closed') return this.#end('')
     if (this.#connected) {
       if (!isShortage(code)) attempts.failed(true)
-    } else if (code !== 'descriptor-limit') {
+    } else if (code !== 'descriptor-limit' && attempts.retryAtMs === 0) {
+      if (this.#mayRetry && attempts.delayRetry(code)) return
       attempts.connectFailed(isShortage(code) ? code : undefined)
       if (this.#mayRetry && attempts.reconnect()) return this.#attempt()
     }
@@ -218,6 +219,10 @@ export class Subrequest implements UpstreamOwner, Timed {
     if (nowMs >= this.#deadlineMs) {
       this.#mayRetry = false
       this.#fail('member-timeout')
+    } else if (this.#attempts.retryAtMs > 0) {
+      if (nowMs < this.#attempts.retryAtMs) return
+      if (this.#attempts.resumeRetry()) this.#attempt()
+      else this.#end('no-member-available')
     } else if (
       !this.#isPaused &&
       nowMs - this.#activeMs >= (this.#connected ? this.#idleMs || serverIdleMs : connectMs)

@@ -88,6 +88,8 @@ export class Attempts implements Waiter {
   source = ''
   /** The address of the SNAT pool that the current connection comes from. */
   snat: SourceAddress | undefined = undefined
+  /** When a delayed retry is due, by the worker's clock; 0: none is waiting. */
+  retryAtMs = 0
   /** The SNAT addresses that have failed for the current member. */
   #failedSnat: string[] | undefined = undefined
   /** From `SourceAddresses.keyOf`. */
@@ -96,7 +98,7 @@ export class Attempts implements Waiter {
   /** How many of `#tried` were skipped because `source` cannot reach them. */
   #skipped = 0
   readonly #host: AttemptsHost
-  /** Indexes into the pool's members; -1 for one that has left the pool. */
+  /** Indexes into the pool's members; -1 for one that has left the pool or may be picked again. */
   #tried: number[] = []
   #policy: RetryPolicy | undefined
   /** A client address whose persistence entry is looked up at the next pick. */
@@ -508,19 +510,65 @@ export class Attempts implements Waiter {
 
   /** No connection could be made. Releases the slot. */
   connectFailed(code?: ErrorCode): void {
-    if (isShortage(code)) return this.release()
+    if (!isShortage(code)) this.#countConnectFailure(code)
+    this.release()
+  }
+
+  #countConnectFailure(code: ErrorCode | undefined): void {
     const isExcused = code === 'member-connect-timeout' && this.suspectReturnPath()
     this.#countFailure(this.member.slot, MemberField.connectFailures, !isExcused)
-    this.release()
   }
 
   // — retries —
 
   /** After `connectFailed`: whether another member may be tried. Nothing was sent, so that is always safe. */
   mayReconnect(): boolean {
+    return this.#hasConnectRetries() && (this.#policy?.retries === undefined || this.#takeBudget())
+  }
+
+  #hasConnectRetries(): boolean {
     const retries = this.#policy?.retries
     if (retries === undefined) return this.count <= this.pool!.plan.retries
-    return retries.onConnectFailure && this.count <= retries.attempts && this.#takeBudget()
+    return retries.onConnectFailure && this.count <= retries.attempts
+  }
+
+  /**
+   * Call before `connectFailed`: schedules a retry of the same member if the pool has `retryDelay` and no other member
+   * is left. The connection slot stays taken, so that limits and the order of the queue hold during the wait.
+   * @returns true: the failure is counted, and the owner calls `resumeRetry` at `retryAtMs`
+   */
+  delayRetry(code: ErrorCode): boolean {
+    const { retryDelayMs } = this.pool!.plan
+    if (retryDelayMs === 0 || (code !== 'member-connect-failed' && code !== 'member-connect-timeout')) return false
+    if (!this.#hasConnectRetries() || this.#hasUntriedMember()) return false
+    const { nowMs } = this.#host
+    if (this.#policy?.retries !== undefined && !this.#policy.budget!.take(nowMs)) return false
+    this.#countConnectFailure(code)
+    // A timeout has paced the attempts already.
+    this.retryAtMs = nowMs + (code === 'member-connect-timeout' ? 1 : retryDelayMs)
+    return true
+  }
+
+  #hasUntriedMember(): boolean {
+    const { pool, source } = this
+    return pool!.plan.members.some(
+      ({ address }, index) =>
+        pool!.isEligible(index) && !this.#tried.includes(index) && (source === '' || canReach(source, address)),
+    )
+  }
+
+  /** Ends the delay. Picks again if the pool has changed or the member has left service. @returns false: no member */
+  resumeRetry(): boolean {
+    const pool = this.pool!
+    this.retryAtMs = 0
+    if (pool.current === pool && pool.isEligible(this.index)) this.#tried.push(this.index)
+    else {
+      this.release()
+      this.#tried.fill(-1)
+      if (!this.pick()) return false
+    }
+    this.#countRetry(ListenerField.retries)
+    return true
   }
 
   /** After `connectFailed`: picks another member, if that is allowed. */
@@ -560,6 +608,7 @@ export class Attempts implements Waiter {
     this.#ticket = this.#queue = undefined
     if (this.index >= 0) this.pool!.release(this.index)
     this.index = -1
+    this.retryAtMs = 0
   }
 
   /** Between requests: drops all references to the table. */

@@ -211,6 +211,13 @@ export class PoolRuntime {
     return this.#shared.keepsClients(slot)
   }
 
+  /** Whether a retry may go to this member, if it is not full. */
+  isEligible(member: number): boolean {
+    if (this.plan.balance === 'single-active') return member === this.#activeMember()
+    this.#follow()
+    return this.#weights[member]! > 0 || this.#spares[member] === 1
+  }
+
   /** Whether any members are active. If `pick` has found none, all are at their limits, so waiting may help. */
   get full(): boolean {
     if (this.plan.balance === 'single-active') return this.#activeMember() >= 0

@@ -99,6 +99,8 @@ export interface PoolPlan {
   readonly serverIdleMs: number
   readonly keepAliveMs: number
   readonly retries: number
+  /** 0: a member is never retried. */
+  readonly retryDelayMs: number
   readonly maxIdle: number
   /** One of `MemberProtocol`. */
   readonly protocol: number
@@ -186,6 +188,7 @@ export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPla
     serverIdleMs: durationMs(pool.serverIdleTimeout),
     keepAliveMs: durationMs(pool.keepAlive),
     retries: pool.retries,
+    retryDelayMs: durationMs(pool.retryDelay ?? '0s'),
     maxIdle: pool.connectionReuse === 'never' ? 0 : pool.maxIdleConnections,
     rdpRoutingToken: pool.rdpRoutingToken === true,
     protocol: MemberProtocol[pool.protocol ?? 'http1'],

@@ -228,6 +228,8 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     if (this.#tunnel !== undefined) return this.#awaitResponse(this.#tunnel, nowMs)
     if (nowMs < this.#deadlineMs) return
     if (this.#rdpPool !== undefined) return this.#selectMember(this.#rdpPool.current)
+    if (this.#attempts.retryAtMs > 0)
+      return this.#attempts.resumeRetry() ? this.#connect() : this.#fail('no-member-available')
     const member = this.#member
     this.#member = undefined
     member?.close()
@@ -268,6 +270,10 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
 
   #failed(code: ErrorCode): void {
     this.#member = undefined
+    if (this.#attempts.delayRetry(code)) {
+      this.#deadlineMs = this.#attempts.retryAtMs
+      return
+    }
     this.#attempts.connectFailed(code)
     if (this.#attempts.reconnect()) this.#connect()
     else this.#fail(code)
