@@ -35,6 +35,8 @@ pools:
       ejectionTime: 5s
     # Slow start: a recovered member begins with an eighth of its weight and reaches its full weight after this time.
     slowStart: 5s
+    # While no member is healthy, those whose checks only time out still get traffic.
+    serveWhenSlow: true
   # Circuit breaker: after repeated failures, the pool gets no requests for `openTime`.
   - name: fragile
     members:

@@ -22,6 +22,11 @@ groups:
         for: 30s
         labels: { severity: page }
         annotations: { summary: 'No member of pool {{ $labels.pool }} is up.' }
+      - alert: HaechiPoolSlow
+        expr: max by (pool) (haechi_member_slow) == 1 unless on (pool) haechi_pool_maintenance
+        for: 30s
+        labels: { severity: page }
+        annotations: { summary: 'Pool {{ $labels.pool }} has only members whose health checks time out.' }
       - alert: HaechiStandsAlone
         expr: haechi_pair_alone == 1 or haechi_serve_alone == 1
         labels: { severity: page }

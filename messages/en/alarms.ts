@@ -32,6 +32,7 @@ export const alarmsMessages = defineMessages('alarms', {
   memberFails: '{{member}} fails {{requests}}',
   memberFailsWith: '{{member}} fails {{requests}} ({{cause}})',
   allRequests: 'all requests',
+  slowMembers: 'slow members still get traffic ({{result}})',
   someRequests: '{{percent}} % of requests',
   moreMembersFail: '{{count}} members fail in total',
 

@@ -158,6 +158,7 @@ export const rulesMessages = defineMessages('rules', {
     'must name a member of pool {{name}} that has a fixed address; it can be left out if exactly one there has this member’s address',
   natAgentCheck: 'the kernel does not apply the weights that agents report',
   closeOnDownWithPanic: 'cannot be combined with `panicThreshold`, which sends traffic to members that are down',
+  slowWithRole: 'cannot be combined with a check of a `role`, because the role of a slow member is unknown',
   stepsWithSend: 'cannot be combined with `send` or `expect`',
   emptyStep: 'a step needs `send`, `expect`, `contains` or `pattern`',
   checkNeedsUser: 'a check of type {{type}} needs a user to log in',

@@ -52,7 +52,12 @@ export function buildReport(sources: ReportSources): NodeReport {
   const services = monitoring.services.take(listeners, proxy.poolTraffic(), performance.now())
   return {
     ...summary,
-    members: monitoring.probeResults.addTo(proxy.members(), health.statusOf.bind(health), kernelFlows),
+    members: monitoring.probeResults.addTo(
+      proxy.members(),
+      health.statusOf.bind(health),
+      kernelFlows,
+      health.slowPools(),
+    ),
     latencies: poolLatencies(services),
     services,
   }

@@ -21,3 +21,12 @@ test('flows in the kernel count as active until kernel forwarding ends', (t) => 
   const active = (flows) => results.addTo(counters, () => undefined, flows)[0].active
   t.deepEqual([active(undefined), active(() => 3), active(undefined)], [0, 3, 0])
 })
+
+test('members that become slow or recover are reported at once', (t) => {
+  const results = new ProbeResults()
+  const count = (slow) =>
+    results
+      .addTo(counters, () => ({ health: 'up', slow }), undefined, new Set(slow ? ['web'] : []))
+      .filter((one) => one.slow).length
+  t.deepEqual([count(false), count(true), count(false)], [0, counters.length, 0])
+})

@@ -18,26 +18,33 @@ export class ProbeResults {
   #counters: readonly MemberCounters[] = []
   #members: readonly MemberCounters[] = []
   #refreshFrom = 0
+  #slowPools: ReadonlySet<string> = new Set()
   /** By position, 1: the member has a coded result or flows in the kernel, so each report must look at it. */
   #isSpecial = new Uint8Array(0)
 
-  /** @param kernelFlows the flows that the kernel forwards to a member, which count as `active`; undefined: none */
+  /**
+   * @param kernelFlows the flows that the kernel forwards to a member, which count as `active`; undefined: none
+   * @param slowPools the pools with slow members, which the counters show only as up
+   */
   addTo(
     counters: readonly MemberCounters[],
     statusOf: (pool: string, member: string) => MemberHealthStatus | undefined,
     kernelFlows: ((member: MemberCounters) => number) | undefined,
+    slowPools: ReadonlySet<string> = new Set(),
   ): readonly MemberCounters[] {
     const refreshFrom = this.#refreshFrom < counters.length ? this.#refreshFrom : 0
     const refreshEnd = refreshFrom + refreshedPerReport
     const shift = this.#counters.length - counters.length
     const next = new NextList(this.#members)
     const isSpecial = new Uint8Array(counters.length)
+    const changedPools = slowPools.symmetricDifference(this.#slowPools)
+    this.#slowPools = slowPools
     let codes = 0
     for (let at = 0; at < counters.length; at++) {
       const one = counters[at]!
       const known = Object.is(this.#counters[at], one) ? at : at + shift
       const isKnown = Object.is(this.#counters[known], one)
-      const isDue = at >= refreshFrom && at < refreshEnd
+      const isDue = (at >= refreshFrom && at < refreshEnd) || (changedPools.size > 0 && changedPools.has(one.pool))
       if (isKnown && !isDue && kernelFlows === undefined && this.#isSpecial[known] === 0) {
         next.push(this.#members[known]!)
         continue
@@ -75,6 +82,7 @@ function withStatus(
   // Only the proxy knows the results of passive health checks.
   if (counters.health === 'ejected') return member
   member.health = status.health
+  if (status.slow) member.slow = true
   member.healthSinceEpochMs = status.sinceEpochMs
   return member
 }

@@ -150,6 +150,8 @@ const memberCounters = Type.Object({
   /** Requests and sessions that ended at this member with a server error. Absent from older versions. */
   serverErrorsTotal: Type.Optional(Type.Number()),
   health: MemberHealth,
+  /** It is up only because of the pool's `serveWhenSlow`. */
+  slow: Type.Optional(Type.Boolean()),
   healthSinceEpochMs: EpochMs,
   /** Ejections by passive health checks. Absent from older versions. */
   ejectionsTotal: Type.Optional(Type.Number()),

@@ -399,6 +399,11 @@ function memberMetrics(page: Page, source: Iterable<MemberCounters>): void {
     (member) => member.reportedUtilization,
   )
   members.gauge(
+    'haechi_member_slow',
+    '1 while the member is kept up although its health checks time out; otherwise absent.',
+    (member) => (member.slow === true ? 1 : undefined),
+  )
+  members.gauge(
     'haechi_member_health',
     '1 for the state that the member is in, 0 for the others.',
     ({ pool, member, health }) => memberStates.map((state) => [{ pool, member, state }, health === state ? 1 : 0]),

@@ -46,6 +46,7 @@ function page(): string {
           connectFailuresTotal: 1,
           errorsTotal: 1,
           health: 'up',
+          slow: true,
           healthSinceEpochMs: 1,
           ejectionsTotal: 1,
           weightFactor: 1,

@@ -169,6 +169,7 @@ export class PoolViews {
       serverErrorsPerSecond,
     }
     if (first?.lastProbeCoded !== undefined) view.lastProbeCoded = first.lastProbeCoded
+    if (first?.slow === true) view.slow = true
     if (first?.weightFactor !== undefined && first.weightFactor < 1) view.weightFactor = first.weightFactor
     const failure = view.health === 'up' ? this.#rates.failing.failureOf(pool, member.name) : undefined
     if (failure !== undefined) view.failure = failure
@@ -185,6 +186,7 @@ function isSameMember(a: MemberView, b: MemberView): boolean {
     a.failure?.text === b.failure?.text &&
     a.active === b.active &&
     a.health === b.health &&
+    a.slow === b.slow &&
     a.healthSinceEpochMs === b.healthSinceEpochMs &&
     a.lastProbe === b.lastProbe &&
     a.lastProbeCoded === b.lastProbeCoded &&

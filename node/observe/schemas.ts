@@ -214,6 +214,11 @@ export const MemberView = Type.Object({
   port: Type.Integer(),
   weight: Type.Integer(),
   health: MemberHealth,
+  slow: Type.Optional(
+    Type.Boolean({
+      description: 'Its health checks time out, and it is up only because of the pool’s `serveWhenSlow`.',
+    }),
+  ),
   healthSinceEpochMs: EpochMs,
   lastProbe: Type.String(),
   lastProbeCoded: CodedMessage,
@@ -305,9 +310,17 @@ export const OverviewState = Type.Object(
     traffic: Type.Object({
       state: OneOf(['served', 'impaired', 'down', 'unknown', 'idle'], {
         description:
-          'impaired: some traffic fails. down: no listener can serve. unknown: this node is cut off from the others, or neither probes nor clients show that a holder is reachable. idle: there are no listeners.',
+          'impaired: some traffic fails, or a pool has only slow members. down: no listener can serve. unknown: this node is cut off from the others, or neither probes nor clients show that a holder is reachable. idle: there are no listeners.',
       }),
-      reasons: reasons(['vip-unheld', 'pool-down', 'pool-errors', 'listener-down', 'listener-errors', 'holder-fault']),
+      reasons: reasons([
+        'vip-unheld',
+        'pool-down',
+        'pool-errors',
+        'pool-slow',
+        'listener-down',
+        'listener-errors',
+        'holder-fault',
+      ]),
       notChecked: NotChecked,
     }),
     redundancy: Type.Object({

@@ -347,7 +347,7 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   ],
   'pool-empty': [
     (object) => `풀 ${object}에 정상 멤버가 없습니다`,
-    '요청에 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.',
+    '느린 멤버도 없으면 503으로 응답합니다. 서버와 헬스 체크를 확인하십시오.',
   ],
   'pool-errors': [(object) => `풀 ${object}의 오류율이 높습니다`, '멤버의 로그와 최근 배포를 확인하십시오.'],
   'pool-latency': [(object) => `풀 ${object}의 응답이 느립니다`, '멤버의 부하와 풀의 대기열을 확인하십시오.'],

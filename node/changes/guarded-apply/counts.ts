@@ -169,10 +169,10 @@ const memberTotals = ({ requestsTotal, connectFailuresTotal, errorsTotal }: Memb
 
 const activity = (row: ListenerCounters | undefined): number => (row?.connectionsTotal ?? 0) + (row?.requestsTotal ?? 0)
 
-/** The members that a node has ejected, or that are down on all nodes. */
+/** The members that a node has ejected, or that are down or slow on all nodes. */
 export function failedMembers(subject: Subject, nodes: readonly Rows[]): string[] {
   const failed = nodes.flatMap((rows) =>
-    rows.members(subject).filter(({ health }) => health === 'down' || health === 'ejected'),
+    rows.members(subject).filter(({ health, slow }) => health === 'down' || health === 'ejected' || slow === true),
   )
   return [...Map.groupBy(failed, ({ member }) => member)]
     .filter(([, rows]) => rows.length === nodes.length || rows.some(({ health }) => health === 'ejected'))

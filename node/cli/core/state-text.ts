@@ -23,6 +23,7 @@ const reasons: Readonly<Record<Part['reasons'][number]['code'], string>> = {
   'listener-errors': 'listener % returns errors',
   'pool-down': 'pool % has no available member',
   'pool-errors': 'pool % returns errors',
+  'pool-slow': 'pool % still serves, but its health checks time out',
   'holder-fault': 'holder %',
   'node-fault': '%',
   'network-down': '%',
@@ -56,8 +57,8 @@ export function errorsOf(row: { readonly errorsPerSecond: number; readonly serve
 
 export const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
 
-export const isFailing = ({ health, failure }: MemberView): boolean =>
-  health === 'down' || health === 'ejected' || failure !== undefined
+export const isFailing = ({ health, slow, failure }: MemberView): boolean =>
+  health === 'down' || health === 'ejected' || slow === true || failure !== undefined
 
 export function hostPort(address: string, port: number): string {
   if (port === 0) return address

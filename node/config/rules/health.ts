@@ -94,6 +94,9 @@ export function checkPoolHealth(pool: Pool, field: string, out: ProblemList): vo
   if (pool.closeOnDown === true && (pool.panicThreshold ?? 0) > 0) {
     out.add(`${field}/closeOnDown`, rulesMessages.closeOnDownWithPanic())
   }
+  const checks = [pool.healthCheck, ...(pool.additionalChecks ?? [])]
+  if (pool.serveWhenSlow === true && checks.some(({ role }) => role !== undefined))
+    out.add(`${field}/serveWhenSlow`, rulesMessages.slowWithRole())
   const passive = pool.passiveHealth
   if (passive !== undefined) {
     checkStatusRanges(passive.statuses, `${field}/passiveHealth/statuses`, out)

@@ -14,6 +14,7 @@ function conflictsOf(pool: Pool): string[] {
     persistence: (pool.persistence?.type ?? 'none') !== 'none',
     passiveHealth: pool.passiveHealth !== undefined,
     panicThreshold: (pool.panicThreshold ?? 0) > 0,
+    serveWhenSlow: pool.serveWhenSlow === true,
     slowStart: durationMs(pool.slowStart ?? '0s') > 0,
     dynamicWeights: pool.dynamicWeights === true,
     minimumMembers: (pool.minimumMembers ?? 1) > 1,

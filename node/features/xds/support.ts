@@ -12,7 +12,7 @@ const listenerFields = names(`name vip address port portEnd protocol routes pool
 const routeFields = names('name description hosts paths match pool pools split timeouts')
 const matchFields = names('pathsExact ignoreCase headers')
 const poolFields = names(`name members discover healthCheck connectTimeout protocol panicThreshold maintenance
-  additionalChecks minimumChecks trackPool minimumMembers forecast alarms managedBy xds description`)
+  additionalChecks minimumChecks trackPool minimumMembers forecast alarms managedBy xds description serveWhenSlow`)
 /** gRPC hides these from its route matching. */
 const hiddenHeader = /^(grpc-.*|.*-bin|host|te|user-agent|content-type)$/i
 

@@ -106,6 +106,14 @@ test('after a clean failover traffic is served and redundancy is lost', (t) => {
   t.is(stateOf({ nodes: 'n1! n2 w', holder: 'n2' }), 'served; lost node-unreachable:n1')
 })
 
+test('a pool with only slow members is impaired, not down', (t) => {
+  const pools = overviewOf({}).pools.map((pool) => ({
+    ...pool,
+    members: pool.members.map((one) => ({ ...one, slow: true })),
+  }))
+  t.is(stateOf({ more: { pools } }), 'impaired pool-slow:web; redundant')
+})
+
 test('errors name the pool, or the listener when no pool explains them; stray errors do not count', (t) => {
   const half = serving(54, 27)
   t.is(stateOf({ pool: half, listener: half }), 'impaired pool-errors:web; redundant')

@@ -27,6 +27,7 @@ interface PoolSummary {
   readonly members: ReadonlyMap<string, { readonly up: number; readonly total: number }>
   readonly down: ReadonlySet<PoolView>
   readonly failing: ReadonlySet<PoolView>
+  readonly slow: ReadonlySet<PoolView>
 }
 
 /** Overviews between two reports share their list of pools. */
@@ -69,6 +70,7 @@ function summarize(document: ConfigurationDocument, views: readonly PoolView[]):
   const members = new Map<string, { up: number; total: number }>()
   const down = new Set<PoolView>()
   const failing = new Set<PoolView>()
+  const slow = new Set<PoolView>()
   for (const [listener, pools] of poolsByListener) {
     const counts = { up: 0, total: 0 }
     members.set(listener, counts)
@@ -78,9 +80,10 @@ function summarize(document: ConfigurationDocument, views: readonly PoolView[]):
       if (pool.maintenance !== undefined) continue
       if (isDown(pool)) down.add(pool)
       else if (isFailing(pool.service)) failing.add(pool)
+      else if (pool.members.some((member) => member.slow)) slow.add(pool)
     }
   }
-  return { listeners: document.listeners, maps: document.maps, poolsByListener, members, down, failing }
+  return { listeners: document.listeners, maps: document.maps, poolsByListener, members, down, failing, slow }
 }
 
 function isFailing(service: ServiceView | undefined): boolean {
@@ -105,7 +108,7 @@ const hasProblemOn = (node: string, problems: readonly string[]): boolean =>
 function trafficOf(
   overview: ClusterOverview,
   document: ConfigurationDocument,
-  { poolsByListener, down, failing }: PoolSummary,
+  { poolsByListener, down, failing, slow }: PoolSummary,
   compared: readonly ComparedNode[],
   services: ServiceModel | undefined,
 ): Traffic {
@@ -165,6 +168,7 @@ function trafficOf(
     ...[...down].slice(0, maxReasons).map(({ name }) => ({ code: 'pool-down', object: name }) as const),
     ...[...failing].map(({ name }) => ({ code: 'pool-errors', object: name }) as const),
     ...reasons,
+    ...[...slow].map(({ name }) => ({ code: 'pool-slow', object: name }) as const),
   ]
   if (all.length === 0) all.push(...earlySigns(overview, document, poolsByListener))
   const state = unavailable === document.listeners.length ? 'down' : all.length > 0 ? 'impaired' : 'served'

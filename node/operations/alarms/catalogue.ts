@@ -137,7 +137,7 @@ export const catalogue: Readonly<Record<Condition, Entry>> = {
     raiseMs: 3000,
     clearMs: 30_000,
     title: (object, detail) => `Pool ${object} has no healthy members${because(detail)}`,
-    next: 'Requests to it get a 503 response. Check the servers and the health check.',
+    next: 'Requests to it get a 503 response, unless slow members still serve them. Check the servers and the health check.',
   },
   'member-down': {
     raiseMs: 10_000,

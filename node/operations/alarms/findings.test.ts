@@ -95,6 +95,11 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
     ['warning member-down web/a'],
   ],
   [
+    'a pool with only slow members',
+    { pools: [poolOf('web', { ...memberOf('a'), slow: true })] },
+    ['critical pool-empty web'],
+  ],
+  [
     'all members down: one alarm',
     { pools: [poolOf('web', memberOf('a', 'down'), memberOf('b', 'down'), memberOf('c', 'disabled'))] },
     ['critical pool-empty web'],

@@ -57,6 +57,7 @@ export function findingsOf(
     else if (holder === '') add('critical', 'vip-unheld', name, error)
   }
   checkPools(overview.pools, add)
+  checkSlowPools(overview.pools, add)
   for (const { name: pool, discovery = [] } of overview.pools) {
     for (const source of discovery) {
       const { member, state, members } = source
@@ -100,6 +101,15 @@ function checkPools(pools: readonly PoolView[], add: Add): void {
       for (const member of down)
         add('warning', 'member-down', `${pool.name}/${member.name}`, messageAt(member, 'lastProbe'))
     }
+  }
+}
+
+/** Such a pool serves, but has no healthy member either: a check cannot tell a slow server from one that hangs. */
+function checkSlowPools(pools: readonly PoolView[], add: Add): void {
+  for (const { name, members, maintenance } of pools) {
+    const member = members.find(({ slow }) => slow)
+    if (member !== undefined && maintenance === undefined)
+      add('critical', 'pool-empty', name, alarmsMessages.slowMembers({ result: messageAt(member, 'lastProbe') }))
   }
 }
 

@@ -7,18 +7,20 @@ export type HealthLog = (level: 'info' | 'warn' | 'error', message: string, fiel
 const maxLines = 1000
 const windowMs = 10_000
 
-const levelOf = (health: MemberHealth): 'info' | 'warn' => (health === 'down' ? 'warn' : 'info')
+type State = MemberHealth | 'slow'
+
+const levelOf = (health: State): 'info' | 'warn' => (health === 'down' || health === 'slow' ? 'warn' : 'info')
 
 export class ChangeLog {
   readonly #log: HealthLog | undefined
-  readonly #counts = new Map<MemberHealth, number>()
+  readonly #counts = new Map<State, number>()
   #timer: NodeJS.Timeout | undefined
 
   constructor(log: HealthLog | undefined) {
     this.#log = log
   }
 
-  add(health: MemberHealth, fields: Readonly<Record<'pool' | 'member' | 'before' | 'detail', string>>): void {
+  add(health: State, fields: Readonly<Record<'pool' | 'member' | 'before' | 'detail', string>>): void {
     if (this.#counts.size === 0) this.#timer = setTimeout(() => this.flush(), windowMs).unref()
     const count = (this.#counts.get(health) ?? 0) + 1
     this.#counts.set(health, count)

@@ -12,6 +12,7 @@ import type { Verdict } from './transitions.ts'
 
 interface Probed {
   readonly verdict: Verdict
+  readonly isLate: boolean
   readonly health: MemberHealth
   readonly lastProbe: Message | string
   readonly agent?: AgentState | undefined
@@ -91,9 +92,16 @@ export class CombinedHealth {
     }
   }
 
-  /** @param own the verdict of the pool's first check */
-  healthOf(pool: Pool, member: string, own: MemberHealth): Finding {
-    const findings = [this.#ofTracked(pool, member), this.#ofChecks(pool, member, own), this.#ofAgent(pool, member)]
+  /**
+   * @param own the verdict of the pool's first check
+   * @param acceptsLate further checks that only time out count as passed
+   */
+  healthOf(pool: Pool, member: string, own: MemberHealth, acceptsLate = false): Finding {
+    const findings = [
+      this.#ofTracked(pool, member),
+      this.#ofChecks(pool, member, own, acceptsLate),
+      this.#ofAgent(pool, member),
+    ]
     return findings
       .filter((finding) => finding !== undefined)
       .sort((a, b) => worstFirst.indexOf(a.health) - worstFirst.indexOf(b.health))[0]!
@@ -108,9 +116,17 @@ export class CombinedHealth {
     return this.#pools.get(pool)?.members.get(member)
   }
 
-  #ofChecks({ name, additionalChecks = [], minimumChecks }: Pool, member: string, own: MemberHealth): Finding {
+  #ofChecks(
+    { name, additionalChecks = [], minimumChecks }: Pool,
+    member: string,
+    own: MemberHealth,
+    acceptsLate: boolean,
+  ): Finding {
     const others = additionalChecks.map((_, index) => this.#probed(`${name}#${index}`, member))
-    const verdicts = [own, ...others.map((other) => other?.verdict ?? 'checking')]
+    const verdicts = [
+      own,
+      ...others.map((other) => (acceptsLate && other?.isLate ? 'up' : (other?.verdict ?? 'checking'))),
+    ]
     const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length
     const needed = minimumChecks ?? verdicts.length
     const health = count('up') >= needed ? 'up' : count('up') + count('checking') >= needed ? 'checking' : 'down'

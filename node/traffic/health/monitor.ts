@@ -16,6 +16,8 @@ import { endpointOf, planFields, Planner, type CheckCertificates } from './probe
 import type { OpenPassword } from './probe/settings.ts'
 import { createProbe, type Probe, type ProbeResult } from './probes.ts'
 import { ProbeScheduler, type SchedulerSettings } from './scheduler.ts'
+import { isShortage } from './probe/shortage.ts'
+import { isLate, SlowMembers } from './slow-members.ts'
 import type { Verdict } from './transitions.ts'
 import { afterAgentReply, initialAgentState, type AgentState } from './agent.ts'
 import { CombinedHealth, isAgentPool, isCombined, isHiddenPool } from './combined.ts'
@@ -50,6 +52,8 @@ export interface MemberHealthStatus extends Coded<'lastProbe'> {
   readonly sinceEpochMs: number
   /** The number of transitions between up and down since the member was added. */
   readonly turns: number
+  /** It is up only because of the pool's `serveWhenSlow`. */
+  readonly slow?: true
 }
 
 export interface HealthMonitor {
@@ -69,6 +73,8 @@ export interface HealthMonitor {
   healthOf(pool: string, member: string): MemberHealth | undefined
   /** The pools that still have members up, although each of these has failed its latest probe. */
   failingPools(): string[]
+  /** The pools that have members up only because of `serveWhenSlow`. */
+  slowPools(): ReadonlySet<string>
   /**
    * Probes once, immediately, as the pool's check would. The pool need not be configured, and nothing is stored.
    * Without a check it only connects. `limitMs`: time limit in milliseconds, even if the check allows more.
@@ -81,6 +87,8 @@ export interface HealthMonitor {
 interface WatchedPool {
   config: Pool
   readonly members: Map<string, Watched>
+  /** Only with `serveWhenSlow`. */
+  slow?: SlowMembers<Watched> | undefined
 }
 
 interface Watched {
@@ -90,6 +98,8 @@ interface Watched {
   serial: number
   member: ExpandedMember
   verdict: Verdict
+  /** Its latest failed probe lacked only a timely response, and it has not recovered since. */
+  isLate: boolean
   turns: number
   health: MemberHealth
   sinceEpochMs: number
@@ -125,6 +135,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   readonly #unsent = new Set<number>()
   /** Members whose latest probe has failed, but not yet often enough to take them down. */
   readonly #failing = new Set<Watched>()
+  /** Members that are up only because of `serveWhenSlow`. */
+  readonly #slow = new Set<Watched>()
   #followUpPools: ReadonlySet<string> = new Set()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
   #scheduler: Scheduler | undefined
@@ -188,10 +200,15 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   }
 
   failingPools(): string[] {
+    const failing = new Set([...this.#failing, ...this.#slow])
     const hasOnlyFailing = ({ members }: WatchedPool): boolean =>
-      [...members.values()].every((one) => one.health !== 'up' || this.#failing.has(one))
-    const pools = new Set([...this.#failing].flatMap(({ health, pool }) => (health === 'up' ? [pool] : [])))
+      [...members.values()].every((one) => one.health !== 'up' || failing.has(one))
+    const pools = new Set([...failing].flatMap(({ health, pool }) => (health === 'up' ? [pool] : [])))
     return [...pools].filter(hasOnlyFailing).flatMap(({ config: { name } }) => (isHiddenPool(name) ? [] : name))
+  }
+
+  slowPools(): ReadonlySet<string> {
+    return new Set([...this.#slow].map(({ pool }) => pool.config.name))
   }
 
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
@@ -213,6 +230,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     this.#pending.clear()
     this.#unsent.clear()
     this.#failing.clear()
+    this.#slow.clear()
     this.#byId.length = 0
   }
 
@@ -224,7 +242,9 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     watched.lastProbe = report.detail
     if (report.verdict === 'up' && !report.success) this.#failing.add(watched)
     else this.#failing.delete(watched)
-    const { name } = watched.pool.config
+    const { name, healthCheck } = watched.pool.config
+    if (report.success) watched.isLate &&= report.verdict === 'down'
+    else if (!isShortage(report.detail)) watched.isLate = isLate(healthCheck, report.detail)
     if (isAgentPool(name)) watched.agent = afterAgentReply(watched.agent ?? initialAgentState, report.detail)
     if (!isHiddenPool(name)) this.#options.onProbe?.(name, watched.member.name, report)
     this.#publish(watched, textOf(report.detail))
@@ -297,13 +317,19 @@ class Monitor implements HealthMonitor, SchedulerOwner {
 
   /** Skips members that are the same objects under the same settings. Returns how many it handled. */
   #configurePool(config: Pool): number {
-    const pool = this.#pools.get(config.name) ?? {
+    const pool: WatchedPool = this.#pools.get(config.name) ?? {
       config: { ...config, members: [] },
       members: new Map<string, Watched>(),
     }
     const before = pool.config
     pool.config = config
     this.#pools.set(config.name, pool)
+    const togglesSlow = (config.serveWhenSlow === true) !== (pool.slow !== undefined)
+    if (togglesSlow) {
+      pool.slow = config.serveWhenSlow === true ? new SlowMembers() : undefined
+      // All passing members must be known before the first slow one is published.
+      for (const watched of pool.members.values()) this.#assess(watched, false)
+    }
     const changedFields = planFields.filter(
       (name) => before[name] !== config[name] && JSON.stringify(before[name]) !== JSON.stringify(config[name]),
     )
@@ -322,6 +348,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     }
     if (changedFields.length > 0) this.#resend(config.name)
     if (isCombined(before) || isCombined(config)) this.#recombine(pool, before)
+    if (togglesSlow) for (const watched of pool.members.values()) this.#publish(watched, 'configured')
+    this.#publishSlow(pool)
     this.#publishDependents(config.name, undefined, 'configured')
     return Math.max(1, changed.length, removed.length)
   }
@@ -351,6 +379,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       serial: 0,
       member,
       verdict: 'checking',
+      isLate: false,
       turns: 0,
       health: 'checking',
       sinceEpochMs: this.#now(),
@@ -371,6 +400,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const startsOver = moved || (before.state === 'disabled' && !disabled)
     if (startsOver) {
       watched.verdict = 'checking'
+      watched.isLate = false
       watched.turns = 0
       watched.lastProbe = ''
       watched.agent = undefined
@@ -388,6 +418,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   #remove(watched: Watched): void {
     const { id, serial, pool, member } = watched
     this.#failing.delete(watched)
+    this.#slow.delete(watched)
+    pool.slow?.set(watched, undefined)
     pool.members.delete(member.name)
     if (pool.config.agentCheck !== undefined) this.#options.onWeight?.(pool.config.name, member.name, 100)
     this.#byId[id] = undefined
@@ -403,13 +435,34 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     watched.serial = isProbed ? ++this.#lastSerial : 0
   }
 
-  #status({ id, pool, member, health, sinceEpochMs, lastProbe, cause, turns }: Watched): MemberHealthStatus {
+  #status(watched: Watched): MemberHealthStatus {
+    const { id, pool, member, health, sinceEpochMs, lastProbe, cause, turns } = watched
     const detail = coded('lastProbe', cause ?? withDuration(lastProbe, this.durationsMs[id]!))
-    return { pool: pool.config.name, member: member.name, health, sinceEpochMs, turns, ...detail }
+    return {
+      pool: pool.config.name,
+      member: member.name,
+      health,
+      sinceEpochMs,
+      turns,
+      ...detail,
+      ...(this.#slow.has(watched) && { slow: true }),
+    }
+  }
+
+  /** The health to publish: that by the checks, unless the pool keeps the member although it is slow. */
+  #assess(watched: Watched, isNew: boolean): MemberHealth {
+    const health = this.#healthByChecks(watched, isNew)
+    const { member, verdict } = watched
+    const { config, slow } = watched.pool
+    if (slow === undefined) return health
+    const own = healthOf(member, config.healthCheck, watched.isLate ? 'up' : verdict)
+    const isSlow = health === 'down' && this.#combined.healthOf(config, member.name, own, true).health === 'up'
+    slow.set(watched, isSlow ? 'slow' : health === 'up' && member.weight > 0 ? 'passing' : undefined)
+    return slow.keeps(watched) ? 'up' : health
   }
 
   /** The member's health by all its checks; also sets its `cause`. Only a new server goes back to `checking`. */
-  #assess(watched: Watched, isNew: boolean): MemberHealth {
+  #healthByChecks(watched: Watched, isNew: boolean): MemberHealth {
     const { member, health: before } = watched
     const { config } = watched.pool
     const own = healthOf(member, config.healthCheck, watched.verdict)
@@ -430,16 +483,34 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   #publish(watched: Watched, result: string, isNew = false): void {
     const { config } = watched.pool
     const pool = config.name
-    const { member, health: before } = watched
+    const { member } = watched
     if (isHiddenPool(pool)) return this.#publishDependents(pool, member.name, result)
     if (config.agentCheck !== undefined)
       this.#options.onWeight?.(pool, member.name, this.#combined.percentOf(config, member.name))
     const health = this.#assess(watched, isNew)
-    if (health === before || this.#stopped) return
+    // Members come up before others go down, so that workers never see an empty pool in between.
+    if (health !== 'up') this.#publishSlow(watched.pool)
+    this.#setHealth(watched, health, result, isNew)
+    this.#publishSlow(watched.pool)
+  }
+
+  #publishSlow({ slow }: WatchedPool): void {
+    for (const watched of slow?.takeChanged() ?? []) this.#publish(watched, textOf(watched.lastProbe))
+  }
+
+  #setHealth(watched: Watched, health: MemberHealth, result: string, isNew: boolean): void {
+    const { member, health: before } = watched
+    const pool = watched.pool.config.name
+    const isSlow = watched.pool.slow?.keeps(watched) === true
+    const wasSlow = this.#slow.has(watched)
+    if ((health === before && isSlow === wasSlow) || this.#stopped) return
+    if (isSlow) this.#slow.add(watched)
+    else this.#slow.delete(watched)
     const detail = textOf(watched.cause ?? result)
+    this.#log.add(isSlow ? 'slow' : health, { pool, member: member.name, before: wasSlow ? 'slow' : before, detail })
+    if (health === before) return
     watched.health = health
     watched.sinceEpochMs = this.#now()
-    this.#log.add(health, { pool, member: member.name, before, detail })
     this.#options.onChange(pool, member.name, health, detail)
     this.#publishDependents(pool, member.name, detail, isNew)
   }

@@ -115,3 +115,15 @@ test('a pool that only a map names is behind the VIP too', (t) => {
   for (const nowMs of [0, 60_000]) reach.look(mapped, sees({ c: 'down' }), [sees({})], nowMs)
   t.deepEqual([...reach.lost], [['shop', ['files']]])
 })
+
+test('slow members cost a node its pools only if another node has better results', (t) => {
+  const slow = sees({}).map((verdict) => ({ ...verdict, slow: verdict.pool === 'web' }))
+  const down = sees({ a: 'down', b: 'down' })
+  const lost = (own: Verdict[], other: Verdict[]) => {
+    const reach = new Reach()
+    for (const nowMs of [0, 60_000]) reach.look(document, own, [other], nowMs)
+    t.is(reach.deadEverywhere.size, 0)
+    return reach.lost.has('shop')
+  }
+  t.deepEqual([lost(slow, slow), lost(slow, down), lost(down, slow), lost(slow, sees({}))], [false, false, true, true])
+})

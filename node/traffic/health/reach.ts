@@ -16,7 +16,12 @@ export interface Verdict {
   readonly pool: string
   readonly member: string
   readonly health: MemberHealth
+  /** It is up although it responds too late. */
+  readonly slow?: boolean
 }
+
+/** Responses that are late on one node only are that node's fault, as in an MTU black hole. */
+const failsChecks = (verdict: Verdict | undefined): boolean => verdict?.health === 'down' || verdict?.slow === true
 
 /** How long other nodes need to learn of a health change. Nodes exchange reports once a second. */
 const tellingMs = 1500
@@ -29,12 +34,16 @@ export class Reach {
   /** The pools that are down here, with the time from which each counts as lost; Infinity while no node reaches it. */
   #dueMs: ReadonlyMap<string, number> = new Map()
   #own: readonly Verdict[] = []
-  /** How many of `#own` are down. */
+  /** How many of `#own` fail their checks. */
   #down = 0
+  /** The pools that this node serves with slow members. */
+  readonly #slow = new Set<string>()
 
   /** The pools whose members are all down on every node. */
   get deadEverywhere(): ReadonlySet<string> {
-    return new Set([...this.#dueMs].flatMap(([pool, dueMs]) => (dueMs === Infinity ? pool : [])))
+    return new Set(
+      [...this.#dueMs].flatMap(([pool, dueMs]) => (dueMs === Infinity && !this.#slow.has(pool) ? pool : [])),
+    )
   }
 
   /**
@@ -56,13 +65,14 @@ export class Reach {
     const isLost = (pool: string): boolean =>
       (this.#dueMs.get(pool) ?? Infinity) + (unsteady.has(pool) ? unsteadyWaitMs : 0) <= nowMs
     if (![...this.#dueMs.keys()].some(isLost)) return reasons
+    const isServed = (pool: string): boolean => !this.#dueMs.has(pool) || (this.#slow.has(pool) && !isLost(pool))
     const used = new Set(document.pools.filter((pool) => enabled(pool).length > 0).map(({ name }) => name))
     for (const [vip, listeners] of Map.groupBy(document.listeners, (listener) => listener.vip)) {
       const pools = [...new Set(listeners.flatMap((listener) => allPoolsOfListener(listener, document.maps)))]
       const names = pools.filter(isLost)
       if (vip === undefined || names.length === 0) continue
       lost.set(vip, names)
-      if (pools.every((pool) => this.#dueMs.has(pool) || !used.has(pool)))
+      if (pools.every((pool) => !isServed(pool) || !used.has(pool)))
         reasons.set(vip, healthMessages.unreachableFromNode({ vip }))
     }
     return reasons
@@ -76,8 +86,9 @@ export class Reach {
   ): Map<string, number> {
     const down = new MemberMap<true>()
     const suspects = new Set<string>()
-    for (const { pool, member, health } of own) {
-      if (health !== 'down') continue
+    this.#slow.clear()
+    for (const { pool, member, slow } of own.filter(failsChecks)) {
+      if (slow === true) this.#slow.add(pool)
       down.set(pool, member, true)
       suspects.add(pool)
     }
@@ -89,7 +100,8 @@ export class Reach {
     )
     const reached = new Set<string>()
     for (const verdicts of dead.length === 0 ? [] : others)
-      for (const { pool, member, health } of verdicts) if (health === 'up' && down.get(pool, member)) reached.add(pool)
+      for (const { pool, member, health, slow } of verdicts)
+        if (health === 'up' && down.get(pool, member) && !(slow === true && this.#slow.has(pool))) reached.add(pool)
     const slowest = (pool: Pool, spreadMs: (check: HealthCheck) => number): number => {
       const tracked = pool.trackPool === undefined ? [] : pools.filter(({ name }) => name === pool.trackPool)
       const checks = [pool, ...tracked].flatMap((one) => [one.healthCheck, ...(one.additionalChecks ?? [])])
@@ -104,7 +116,7 @@ export class Reach {
   }
 
   #countDown(own: readonly Verdict[]): void {
-    const count = (verdict: Verdict | undefined): number => Number(verdict?.health === 'down')
+    const count = (verdict: Verdict | undefined): number => Number(failsChecks(verdict))
     diffRows(
       this.#own,
       own,

@@ -32,7 +32,7 @@ export function Members({ pool }: { readonly pool: PoolView }) {
     ...(namesShowAddress ? [] : [addressColumn]),
     {
       title: t('pool.health'),
-      cell: (member) => <Health health={member.health} failure={member.failure} />,
+      cell: (member) => <Health health={member.health} slow={member.slow} failure={member.failure} />,
       width: '11%',
     },
     {

@@ -20,6 +20,7 @@ export type AttentionCode =
   | 'poolErrors'
   | 'listenerErrors'
   | 'poolDown'
+  | 'poolSlow'
   | 'memberFailing'
   | 'memberDown'
   | 'membersDown'
@@ -136,6 +137,7 @@ export function attentionOf(overview: ClusterOverview, alarms: readonly Alarm[])
         },
         href,
       )
+    if (wanted.some(({ slow }) => slow)) add('bad', 'poolSlow', { name: pool.name }, href)
     if (pool.circuit === 'open') add('bad', 'circuitOpen', { name: pool.name }, href)
     if (wanted.length > 0 && down.length === wanted.length)
       add('bad', 'poolDown', { name: pool.name, count: down.length }, href)

@@ -21,13 +21,16 @@ const kinds: Readonly<Record<MemberHealth, StatusKind>> = {
 
 export function Health({
   health,
+  slow,
   failure,
 }: {
   readonly health: MemberHealth
+  readonly slow?: boolean | undefined
   readonly failure?: MemberView['failure']
 }) {
   const { t } = useTranslation()
   if (failure !== undefined) return <Status kind="bad">{t('health.failing')}</Status>
+  if (slow === true) return <Status kind="warn">{t('health.slow')}</Status>
   return <Status kind={kinds[health]}>{t(`health.${health}`)}</Status>
 }
 

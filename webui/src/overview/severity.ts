@@ -8,7 +8,12 @@ const hasErrors = ({ service }: Pick<PoolView, 'service'>): boolean => (service?
 
 /** Draining and disabled members are intended, so they are no problem. */
 export function memberSeverity(member: Pick<MemberView, 'health' | 'failure'> | undefined): number {
-  return member?.health === 'down' || member?.health === 'ejected' || member?.failure !== undefined ? 1 : 0
+  return member?.health === 'down' ||
+    member?.health === 'ejected' ||
+    member?.slow === true ||
+    member?.failure !== undefined
+    ? 1
+    : 0
 }
 
 export function poolSeverity(pool: PoolView | undefined): number {

@@ -233,7 +233,7 @@ function stateOf(part: Part, live: LiveParts, t: TFunction): ReactNode {
       if (found !== undefined)
         return <PoolState up={found.filter(({ health }) => health === 'up').length} members={found.length} />
       const now = memberOf(live, part.of, part.name)
-      return now === undefined ? off : <Health health={now.health} failure={now.failure} />
+      return now === undefined ? off : <Health health={now.health} slow={now.slow} failure={now.failure} />
     }
   }
 }

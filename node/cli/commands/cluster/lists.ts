@@ -99,7 +99,7 @@ function problemOf({ circuit, members, up, service, discovery }: PoolView): stri
   const [first, ...others] = members.filter(isFailing)
   if (first !== undefined)
     return (
-      (first.failure?.text ?? `${first.name} is ${first.health}`) +
+      (first.failure?.text ?? `${first.name} is ${first.slow ? 'slow' : first.health}`) +
       (others.length === 0 ? '' : `, and ${others.length} more`)
     )
   if (discovery?.some(({ state }) => state === 'failing') === true) return 'discovery fails'

@@ -226,8 +226,9 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
     hostPort(member.address, member.port),
     paint(
       terminal,
-      healthColours[member.health] ?? 'dim',
-      member.health + (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
+      member.slow ? 'yellow' : (healthColours[member.health] ?? 'dim'),
+      (member.slow ? 'slow' : member.health) +
+        (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
     ),
     String(member.active),
     rate(member.requestsPerSecond),

@@ -375,6 +375,11 @@ export const poolHealthFields = {
     }),
     { unit: 'percent', implied: 0 },
   ),
+  serveWhenSlow: Switch(
+    false,
+    'While no member passes its health check, members that accept the check’s connection but respond too late stay up. Does not apply to udp, radius and script checks. Cannot be combined with a check of a `role`.',
+    { level: 8 },
+  ),
   slowStart: optionalDuration(
     'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. Left out: the full weight applies immediately.',
   ),

@@ -51,7 +51,7 @@ export function ServerDialog({ server: { address, members }, action, revision, c
   const columns: Column<Server['members'][number]>[] = [
     { title: core('word.pool'), cell: ({ pool }) => pool },
     { title: core('word.member'), cell: ({ view }) => view.name },
-    { title: core('column.state'), cell: ({ view }) => <Health health={view.health} /> },
+    { title: core('column.state'), cell: ({ view }) => <Health health={view.health} slow={view.slow} /> },
     { title: t('active'), numeric: true, cell: ({ view }) => view.active },
   ]
   return (

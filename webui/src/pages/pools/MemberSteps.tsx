@@ -40,7 +40,14 @@ export function MemberSteps({ pool, live }: { readonly pool: Pool; readonly live
     if (discover.has(name)) return <SourceState live={live} name={name} />
     const source = sources.get(name)
     if (source !== undefined) return <NameState source={source} members={liveMembersOf(name, live.members)} />
-    if (address !== '') return <Health health={now.get(name)?.health ?? 'checking'} failure={now.get(name)?.failure} />
+    if (address !== '')
+      return (
+        <Health
+          health={now.get(name)?.health ?? 'checking'}
+          slow={now.get(name)?.slow}
+          failure={now.get(name)?.failure}
+        />
+      )
     const isFromSource = discover.has(name.slice(0, name.indexOf('@')))
     return <span className="h-dim">{isFromSource ? discoveryText('source.notListed') : t('dns.notInDns')}</span>
   }

@@ -30,6 +30,7 @@ const notWithSingleActive = [
   'persistence',
   'passiveHealth',
   'panicThreshold',
+  'serveWhenSlow',
 ] as const
 const defaultHash: Hash = withDefaults('/pools/[]/hash')
 

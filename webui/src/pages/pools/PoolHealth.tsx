@@ -326,6 +326,7 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
       pointers={[
         'passiveHealth',
         'panicThreshold',
+        'serveWhenSlow',
         'slowStart',
         'drainTimeout',
         'closeOnDown',
@@ -335,6 +336,7 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
       holds={[
         passive !== undefined && t('passive.eject'),
         pool.panicThreshold !== undefined && t('passive.panic'),
+        pool.serveWhenSlow === true && t('passive.serveWhenSlow'),
         pool.slowStart !== undefined && t('passive.slowStart'),
         pool.drainTimeout !== undefined && t('passive.drain'),
         pool.closeOnDown === true && t('protocolCheck.closeOnDown'),
@@ -371,7 +373,7 @@ export function PoolTraffic({ pool, pointer }: { readonly pool: Pool; readonly p
       <DurationField {...bindPool.optional('drainTimeout')} textKey="passive.drain" />
       <SchemaField {...bindPool.field('closeOnDown')} textKey="protocolCheck.closeOnDown" />
       <SchemaField {...bindPool.field('unavailableOnConnectFailure')} textKey="maintenance.connectFailure" />
-      <span />
+      <SchemaField {...bindPool.field('serveWhenSlow')} textKey="passive.serveWhenSlow" />
       <SwitchField {...bindPool.toggle('circuitBreaker', newBreaker)} textKey="passive.breaker" testId="breaker" />
       {circuit === 'none' ? (
         <span />

@@ -11,7 +11,7 @@ import { Rate, ServerErrors } from '../../display/Values.tsx'
 import { liveMembersOf, withMemberField } from '../../draft/model/discovered.ts'
 import { invalidIndexes, useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
-import { RemoveButton, TextField } from '../../draft/Fields.tsx'
+import { DurationField, RemoveButton, TextField } from '../../draft/Fields.tsx'
 import { ObjectPage } from '../../draft/ObjectPage.tsx'
 import { changePool, freeName, newMember, removePool, renamePool, usersOfPool } from '../../draft/model/operations.ts'
 import { FailingMembers } from '../../members/FailingMembers.tsx'
@@ -101,6 +101,7 @@ function Editor({ pool, pointer }: { readonly pool: Pool; readonly pointer: stri
             <BalanceFields pool={pool} pointer={pointer} />
             <PoolProtocolField pool={pool} pointer={pointer} />
             <SchemaField {...bind.field('retries')} textKey="pool.retries" />
+            <DurationField {...bind.optional('retryDelay')} textKey="pool.retryDelay" />
             <SchemaField {...bind.field('connectTimeout')} textKey="pool.connectTimeout" />
             <SchemaField {...bind.field('serverIdleTimeout')} textKey="pool.serverIdleTimeout" />
             <SchemaField {...bind.field('maxIdleConnections')} textKey="pool.maxIdle" />
@@ -166,8 +167,8 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
     liveMembersOf(name, livePool?.members ?? []).reduce((sum, one) => sum + (one[field] ?? 0), 0)
 
   /** The reason for a member's state, and what it is still waiting for. */
-  const reasonOf = ({ health, lastProbe, lastProbeCoded, active, weightFactor }: MemberView): string => {
-    if (health === 'down') return localize(lastProbe, lastProbeCoded)
+  const reasonOf = ({ health, slow, lastProbe, lastProbeCoded, active, weightFactor }: MemberView): string => {
+    if (health === 'down' || slow === true) return localize(lastProbe, lastProbeCoded)
     if (health === 'ejected') return t('member.ejected')
     if (health === 'draining')
       return active === 0
@@ -273,7 +274,7 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
                 }
               >
                 <span tabIndex={0}>
-                  <Health health={now.health} failure={now.failure} />
+                  <Health health={now.health} slow={now.slow} failure={now.failure} />
                 </span>
               </Tooltip>
             </MemberTry>

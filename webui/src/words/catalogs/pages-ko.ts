@@ -282,6 +282,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     shareHint: '멤버 기준. 마지막 하나는 남깁니다.',
     panic: '패닉 기준',
     panicHint: '정상 멤버가 이보다 적으면 모두 사용합니다. 0: 사용 안 함',
+    serveWhenSlow: '모든 멤버가 느려도 계속 서비스',
+    serveWhenSlowHint: '정상 멤버가 없으면 응답 시간만 초과한 멤버를 사용합니다.',
     slowStart: '점진적 시작',
     slowStartHint: '멤버가 제 몫을 다 받기까지의 시간. 비우면 바로.',
     drain: '드레인 제한 시간',

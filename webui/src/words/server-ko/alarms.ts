@@ -12,6 +12,7 @@ export const alarms: Translation<typeof alarmsMessages> = {
   memberFails: '멤버 {{member}}: {{requests}}에서 오류가 발생합니다.',
   memberFailsWith: '멤버 {{member}}: {{requests}}에서 오류({{cause}})가 발생합니다.',
   allRequests: '모든 요청',
+  slowMembers: '느린 멤버가 계속 트래픽을 받습니다({{result}})',
   someRequests: '요청의 {{percent}}%',
   moreMembersFail: '오류가 발생하는 멤버는 모두 {{count}}개입니다.',
   entriesBehind: '로그 {{count}}건 뒤처짐',

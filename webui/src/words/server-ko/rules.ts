@@ -147,6 +147,7 @@ export const rules: Translation<typeof rulesMessages> = {
     '풀 {{name}}에서 고정 주소를 가진 멤버를 지정해야 합니다. 주소가 같은 멤버가 그 풀에 하나뿐이면 생략할 수 있습니다.',
   natAgentCheck: '커널은 에이전트가 보고한 가중치를 적용하지 않습니다.',
   closeOnDownWithPanic: '다운된 멤버에도 트래픽을 보내는 `panicThreshold`와 함께 사용할 수 없습니다.',
+  slowWithRole: '느린 멤버의 역할은 알 수 없으므로 `role` 검사와 함께 사용할 수 없습니다.',
   stepsWithSend: '`send`, `expect`와 함께 사용할 수 없습니다.',
   emptyStep: '단계에는 `send`, `expect`, `contains`, `pattern` 중 하나가 필요합니다.',
   checkNeedsUser: '{{type}} 점검에는 로그인할 사용자가 필요합니다.',
