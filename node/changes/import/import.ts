@@ -4,6 +4,7 @@ import { coded, textOf, type Message } from '../../../messages/message.ts'
 import type { Problem } from '../../config/schema/document.ts'
 import type { ValidationResult } from '../../config/validate.ts'
 import { withLineFeeds } from '../../config/values/text.ts'
+import { poolAtLevel } from '../../config/templates/pools.ts'
 import { toYaml } from '../../config/yaml/yaml.ts'
 import { Draft, type CertificateNeed, type Note } from './draft/draft.ts'
 import { noFiles, type Files } from './draft/files.ts'
@@ -61,6 +62,8 @@ export interface ConvertOptions extends F5Options {
   readonly keepalived?: { readonly name: string; readonly text: string; readonly files: Files } | undefined
   /** The node that replaces the machine of the keepalived.conf. */
   readonly node?: string | undefined
+  /** The command level of the cluster that gets the document. Left out: the newest. */
+  readonly level?: number | undefined
 }
 
 /** Why a file cannot be parsed. */
@@ -101,7 +104,10 @@ export function tryConvert(
     draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, { draft, node, file: keepalived.name })
     if (!(draft instanceof Draft)) return { cause: draft, input: 'keepalived' }
   }
-  return conversionOf(format, draft, validateRepairing(draft))
+  const result = validateRepairing(draft)
+  if (!result.ok) return conversionOf(format, draft, result)
+  const pools = result.document.pools.map((pool) => poolAtLevel(pool, options.level))
+  return conversionOf(format, draft, { ...result, document: { ...result.document, pools } })
 }
 
 function conversionOf(format: Format, draft: Draft, result: ValidationResult): Conversion {

@@ -3,6 +3,7 @@
  * docs/listeners/templates.md gives the reasons. Data only.
  */
 import type { HealthCheck, Listener, Pool } from '../schema/document.ts'
+import { webCheckTiming } from './pools.ts'
 
 type ListenerSettings = Omit<Partial<Listener>, 'tls'> & { readonly protocol: 'http' | 'tcp' | 'udp' }
 
@@ -74,7 +75,8 @@ export const templates: Readonly<Record<TemplateId, Template>> = {
     name: 'web',
     port: 80,
     listenerPort: 80,
-    healthCheck: { type: 'http' },
+    healthCheck: { type: 'http', ...webCheckTiming },
+    pool: { serveWhenSlow: true },
     listener: { protocol: 'http' },
   },
   kubernetes: {
@@ -112,7 +114,7 @@ export const templates: Readonly<Record<TemplateId, Template>> = {
     name: 'exchange',
     port: 443,
     healthCheck: { type: 'https', path: '/owa/healthcheck.htm', expectStatus: '200', interval: '5s', timeout: '5s' },
-    pool: { balance: 'least-connections' },
+    pool: { balance: 'least-connections', serveWhenSlow: true },
     // ActiveSync holds a request open for up to 30 minutes with the recommended heartbeat.
     listener: { protocol: 'tcp', tunnelTimeout: '1h' },
   },
@@ -267,9 +269,9 @@ export const templates: Readonly<Record<TemplateId, Template>> = {
     name: 's3',
     port: 9000,
     // The check has no signature, so a working server may deny it.
-    healthCheck: { type: 'http', expectStatus: '200,403' },
+    healthCheck: { type: 'http', expectStatus: '200,403', ...webCheckTiming },
     // Completing a multipart upload can take minutes.
-    pool: { balance: 'least-connections', serverIdleTimeout: '10m' },
+    pool: { balance: 'least-connections', serverIdleTimeout: '10m', serveWhenSlow: true },
     listener: { protocol: 'http' },
   },
   tcp: {

@@ -136,13 +136,18 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
 /** Undefined: the error response has been sent. */
 function draftOf(reply: FastifyReply, context: NodeContext, host: string): SiteDraft | undefined {
   const state = context.state()
-  const draft = SiteDraft.of(state.document, host, {
-    certificates: state.certificates,
-    hostsOf(name) {
-      const stored = state.certificate(name)
-      return stored && hostsOf(stored)
+  const draft = SiteDraft.of(
+    state.document,
+    host,
+    {
+      certificates: state.certificates,
+      hostsOf(name) {
+        const stored = state.certificate(name)
+        return stored && hostsOf(stored)
+      },
     },
-  })
+    state.level,
+  )
   return draft ?? void problem(reply, 'not-found', siteMessages.noSite({ host }))
 }
 

@@ -62,7 +62,7 @@ type Prepared =
   | { readonly problems: readonly Problem[] }
 
 async function prepare({ certificateHosts, ...body }: PreviewBody, context: NodeContext): Promise<Prepared> {
-  const { document, revision, certificates } = context.state()
+  const { document, revision, certificates, level } = context.state()
   const store: CertificateStore = {
     certificates,
     hostsOf(name) {
@@ -72,7 +72,7 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
     },
   }
   const findings = new Findings()
-  const publication = await inSlices(publish(document, store, body, findings))
+  const publication = await inSlices(publish(document, store, body, findings, level))
   if (publication === undefined) return findings
   const { input, ...site } = publication
   const read = await readDocument(input, document)

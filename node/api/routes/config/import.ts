@@ -18,9 +18,9 @@ import { readApart } from '../../core/document.ts'
 import { invalidField } from '../../contract/problems.ts'
 import { ImportBody, ImportView } from '../../contract/schemas/config.ts'
 import type { ImportView as View } from '../../contract/types.ts'
-import { routesOf } from '../../core/route-kit.ts'
+import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 
-export function importRoutes(app: FastifyInstance): void {
+export function importRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
   routes.post(
     '/config/import',
@@ -48,7 +48,7 @@ export function importRoutes(app: FastifyInstance): void {
       }
       const made = await readApart<Conversion | Unreadable | { readonly fault: Message | string }>(
         new URL('./import-worker.ts', import.meta.url),
-        { text, format, keepalived, node },
+        { text, format, keepalived, node, level: context.state().level },
         (fault: string, message?: Message) => ({ fault: message ?? fault }),
       )
       if ('fault' in made) return refuse(made.fault)

@@ -4,6 +4,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { explainRoute } from '../../../traffic/proxy/control/explain.ts'
 import type { Draft } from '../draft/draft.ts'
 import type { Files } from '../draft/files.ts'
+import { convert } from '../import.ts'
 import { importHaproxy } from './haproxy.ts'
 
 interface Imported extends ConfigurationDocument {
@@ -414,4 +415,15 @@ test('reqirep of the Host header sets the host', (t) => {
 
 test('a path after the port of a server is ignored', (t) => {
   t.like(tcp('server s 192.0.2.1:81/app').pools[0]!.members, [{ address: '192.0.2.1', port: 81 }])
+})
+
+test('retries are paced as in HAProxy, except for a cluster below level 8', (t) => {
+  const pool = (line: string, level?: number) =>
+    convert(`listen web\n bind :80\n ${line}\n server a 192.0.2.1:80\n`, 'haproxy', undefined, { level }).document
+      .pools[0]
+  t.like(pool(''), { retries: 3, retryDelay: '1s' })
+  t.like(pool('timeout connect 300ms'), { retryDelay: '300ms' })
+  t.like(pool('timeout connect 5'), { retryDelay: '100ms' })
+  t.like(pool('retries 0'), { retries: 0, retryDelay: undefined })
+  t.like(pool('', 7), { retries: 3, retryDelay: undefined })
 })

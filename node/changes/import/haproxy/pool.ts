@@ -177,7 +177,7 @@ export class PoolDraft {
       connectTimeout: connect && boundedTime(connect.ms, 1, 600_000, draft, connect.line),
       serverIdleTimeout: server && duration(server.ms),
       tcpKeepalive: keepaliveField(proxy.keepalive.srv),
-      retries: this.#retries(draft),
+      ...this.#retrySettings(draft),
       sourceAddresses: sourceAddressesOf(this.#servers, this.#fixedSource, draft),
       protocol: isHttp ? first.protocol : undefined,
       connectionReuse: this.#reuse(isHttp, draft),
@@ -345,6 +345,13 @@ export class PoolDraft {
     const line = this.#settings.get('persist')
     if (line === undefined) return undefined
     return isHttp ? void noteUnsupported(draft, line, 'persist') : true
+  }
+
+  /** HAProxy retries three times by default, and waits a second or `timeout connect`, whichever is shorter. */
+  #retrySettings(draft: Draft): Part {
+    const retries = this.#retries(draft) ?? 3
+    const delayMs = Math.max(100, Math.min(1000, this.timeouts.get('connect')?.ms || 1000))
+    return { retries, retryDelay: retries === 0 ? undefined : duration(delayMs) }
   }
 
   #retries(draft: Draft): number | undefined {

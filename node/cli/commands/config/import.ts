@@ -16,6 +16,7 @@ import {
 } from '../../../changes/import/import.ts'
 import { certificateOffer, uploadCertificates, virtualServerReport } from './import-f5.ts'
 import { inputOf, type Input } from './import-input.ts'
+import { namedClusterLevel } from '../../core/cluster-level.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, paint, printable, type Colour, type Terminal } from '../../core/terminal.ts'
 
@@ -108,11 +109,12 @@ async function run(
       'Add --force to overwrite it.',
     )
   const names = keepalived === undefined ? [name] : [name, keepalived.name]
+  const level = format === 'haproxy' ? await namedClusterLevel(command, context) : undefined
   const made = convert(
     text,
     format,
     { ...files, environment: options.env },
-    { keepalived, node: options.node, virtualServers: options.virtual, moreFiles: archive?.moreFiles },
+    { keepalived, level, node: options.node, virtualServers: options.virtual, moreFiles: archive?.moreFiles },
   )
   if (typeof made === 'string') throw new Failure(`${names.join(' with ')} cannot be read: ${printable(made)}`)
   const json = command.optsWithGlobals<Options>().json === true

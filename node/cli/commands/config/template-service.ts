@@ -8,6 +8,7 @@ import {
   portFault,
 } from '../../../config/templates/build.ts'
 import { templates, type TemplateId } from '../../../config/templates/catalog.ts'
+import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { readHost } from '../../../config/values/host-name.ts'
 import { exit, Failure, printable } from '../../core/terminal.ts'
 
@@ -38,8 +39,16 @@ const portFaults = {
   notServerPort: 'connects to servers on the port that the client used, so --port and all servers need the same port',
 }
 
-/** @throws a usage failure if an option is missing, or would have no effect */
-export function serviceObjects(id: TemplateId, options: ServiceOptions, at: ServiceAddress): ServiceObjects {
+/**
+ * @param level the cluster's command level; undefined: the newest
+ * @throws a usage failure if an option is missing, or would have no effect
+ */
+export function serviceObjects(
+  id: TemplateId,
+  options: ServiceOptions,
+  at: ServiceAddress,
+  level?: number,
+): ServiceObjects {
   const template = templates[id]
   const refusal = (reason: string): Failure => new Failure(`the template ${id} ${reason}`, exit.usage)
   const { name = template.name, healthPath, certificate } = options
@@ -73,7 +82,10 @@ export function serviceObjects(id: TemplateId, options: ServiceOptions, at: Serv
     members,
   }
   const tls = certificate === undefined ? {} : { tls: { certificates: [certificate] } }
-  return { pools: [pool], listeners: listenersOf(template, name, port).map((one) => ({ ...one, ...at, ...tls })) }
+  return {
+    pools: [poolAtLevel(pool, level)],
+    listeners: listenersOf(template, name, port).map((one) => ({ ...one, ...at, ...tls })),
+  }
 }
 
 function parseServer(text: string, usualPort: number): { readonly address: string; readonly port: number } {

@@ -53,9 +53,16 @@ export class SiteDraft {
   host: string
   /** All its names, in lower case. */
   hosts: readonly string[]
+  /** The cluster's command level; undefined: the newest. */
+  readonly level: number | undefined
 
   /** Undefined: no route lists the host. */
-  static of(document: ConfigurationDocument, name: string, store: CertificateStore): SiteDraft | undefined {
+  static of(
+    document: ConfigurationDocument,
+    name: string,
+    store: CertificateStore,
+    level?: number,
+  ): SiteDraft | undefined {
     const host = name.toLowerCase()
     const main = mainRouteOf(document, host)
     if (main === undefined) return undefined
@@ -65,14 +72,22 @@ export class SiteDraft {
       host,
       isUnconditional(main.route) ? [...new Set(namesOf(main.route))] : [host],
       store,
+      level,
     )
   }
 
-  private constructor(document: ConfigurationDocument, host: string, hosts: string[], store: CertificateStore) {
+  private constructor(
+    document: ConfigurationDocument,
+    host: string,
+    hosts: string[],
+    store: CertificateStore,
+    level: number | undefined,
+  ) {
     this.document = document
     this.host = host
     this.hosts = hosts
     this.store = store
+    this.level = level
   }
 
   get main(): PlacedRoute {

@@ -4,6 +4,7 @@
  */
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../../config/schema/document.ts'
+import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { guardsOf, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import { canonicalPath } from '../../../config/values/path.ts'
 import type { PathRule } from '../api-schemas.ts'
@@ -171,7 +172,9 @@ function actionOf(
   if (read.length === 0) return undefined
   const name = poolNameFor(hosts[0]!, path, document.pools)
   out.trace(`/pools/${document.pools.length}`, `${field}/servers`)
-  draft.set({ pools: [...document.pools, poolOf(document, {}, hosts, read, out, name) as Pool] })
+  draft.set({
+    pools: [...document.pools, poolAtLevel(poolOf(document, {}, hosts, read, out, name), draft.level) as Pool],
+  })
   return { pool: name }
 }
 

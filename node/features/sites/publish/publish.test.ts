@@ -1,5 +1,6 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { newerFields } from '../../../config/levels.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { PublishBody } from '../api-schemas.ts'
@@ -227,4 +228,11 @@ test('a site gets a monitor on request, for its first host without a wildcard', 
   const { document } = run({}, { hosts: ['*.other.test', 'shop.example.test'], healthPath: '/up', monitor: {} })
   t.like(document.monitors, [{ url: 'https://shop.example.test/up', listener: document.listeners[0]!.name }])
   t.deepEqual(run({}, { hosts: ['*.other.test'], monitor: {} }).problems, ['/monitor site.monitorNeedsHost'])
+})
+
+test('a site outlasts slow and restarting servers, with settings that are left out below level 8', (t) => {
+  const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21'], certificate: 'wild' }
+  const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
+  t.like(at(8).pools[1], { serveWhenSlow: true, retryDelay: '1s', healthCheck: { timeout: '5s' } })
+  t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [2, 0])
 })

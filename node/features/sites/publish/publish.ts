@@ -1,5 +1,6 @@
 /** Turns a request to publish a site into the next document. The caller validates and applies it. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { poolAtLevel, webCheckTiming } from '../../../config/templates/pools.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { PublishBody, SitePreview } from '../api-schemas.ts'
@@ -21,12 +22,13 @@ interface Named {
   readonly [field: string]: unknown
 }
 
-/** Returns undefined if `out` has problems. */
+/** Returns undefined if `out` has problems. `level`: the cluster's command level; undefined: the newest. */
 export function* publish(
   document: ConfigurationDocument,
   store: CertificateStore,
   body: PublishBody,
   out: Findings,
+  level?: number,
 ): Steps<Publication | undefined> {
   const { httpsPort = defaultPorts.https, httpPort = defaultPorts.http } = body
   const protocol = body.tls === false ? 'http' : 'https'
@@ -43,7 +45,7 @@ export function* publish(
     if (server.address === place.address) out.refuse('/servers', siteMessages.serverIsListener())
     if (hosts.includes(server.address)) out.warnings.push(siteMessages.serverIsHost({ host: server.address }))
   }
-  const pool = poolOf(document, body, hosts, servers, out)
+  const pool = poolAtLevel(poolOf(document, body, hosts, servers, out), level)
   const main = listenerAt(document, place, protocol, port, out)
   const plain = redirects ? listenerAt(document, place, 'http', httpPort, out) : undefined
   if (out.problems.length > 0) return undefined
@@ -133,7 +135,10 @@ export function poolOf(
   return {
     name,
     members: servers.map(({ address, port }, at) => ({ name: `server-${at + 1}`, address, port })),
-    healthCheck: { type: scheme, path, host, expectStatus: statuses },
+    healthCheck: { type: scheme, path, host, expectStatus: statuses, ...webCheckTiming },
+    serveWhenSlow: true,
+    retries: 3,
+    retryDelay: '1s',
     ...(scheme === 'https' ? { tls: { ...serverTls } } : {}),
   }
 }

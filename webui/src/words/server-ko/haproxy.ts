@@ -135,7 +135,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   balanceUnsupported: 'balance {{method}}에 해당하는 방식이 없어 라운드 로빈을 사용합니다.',
   consistentHash:
     '항상 일관된 해시(Maglev)를 사용합니다. 멤버가 바뀌어도 일부 키만 옮겨지지만, 키가 이전과 다른 멤버로 갑니다.',
-  retryOtherMember: '재시도는 기다리지 않고 다른 멤버로 보냅니다.',
+  retryOtherMember: '다른 멤버가 있으면 기다리지 않고 그 멤버로 재시도합니다.',
   reuseAlways: '모든 요청이 유휴 연결을 사용할 수 있습니다.',
   persistenceNeedsHttp: '쿠키와 헤더 필드는 HTTP 요청에만 있습니다.',
   onePersistence: '풀에는 세션 유지 방식을 하나만 설정할 수 있습니다.',

@@ -1,0 +1,14 @@
+/** Settings that templates, published sites and imports give to their pools. The console imports this file. Pure. */
+
+/** A web page can be costly and take seconds. A server that is down is checked more often, so that it returns soon. */
+export const webCheckTiming = { interval: '5s', timeout: '5s', downInterval: '2s' } as const
+
+/**
+ * Leaves out the settings that nobody has asked for, and that a cluster refuses until its upgrade is finished.
+ * @param level the cluster's command level; undefined: the newest
+ */
+export function poolAtLevel<Settings extends object>(pool: Settings, level: number | undefined): Settings {
+  if (level === undefined || level >= 8) return pool
+  const { serveWhenSlow: _serveWhenSlow, retryDelay: _retryDelay, ...older } = pool as Record<string, unknown>
+  return older as Settings
+}
