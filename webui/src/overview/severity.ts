@@ -7,7 +7,7 @@ export const highErrorRatio = 0.01
 const hasErrors = ({ service }: Pick<PoolView, 'service'>): boolean => (service?.errorRatio ?? 0) >= highErrorRatio
 
 /** Draining and disabled members are intended, so they are no problem. */
-export function memberSeverity(member: Pick<MemberView, 'health' | 'failure'> | undefined): number {
+export function memberSeverity(member: Pick<MemberView, 'health' | 'slow' | 'failure'> | undefined): number {
   return member?.health === 'down' ||
     member?.health === 'ejected' ||
     member?.slow === true ||
