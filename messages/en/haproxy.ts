@@ -46,6 +46,8 @@ export const haproxyMessages = defineMessages('haproxy', {
   forwardedForEveryClient: 'the header is set for every client',
   keepAlive: 'connections are kept alive and reused; see `connectionReuse`',
   timeInvalid: 'the timeout is not a valid duration',
+  abortOnCloseNeedsUpgrade:
+    'needs command level 8; finish the upgrade of the cluster, then set abortOnClose on the pool',
   abortOnCloseTcp: 'in TCP mode, a client that has closed stays in the queue',
   halfClosedTimeout: 'a half-closed connection has the timeout of an open one',
   longestTimeout: 'the longest timeout that Haechi allows is used',

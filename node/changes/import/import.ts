@@ -97,7 +97,7 @@ export function tryConvert(
     format === 'keepalived'
       ? importKeepalived(text, files, { node })
       : format === 'haproxy'
-        ? importHaproxy(text, files)
+        ? importHaproxy(text, files, options.level)
         : importNginx(text, files)
   if (!(draft instanceof Draft)) return { cause: draft, input: 'text' }
   if (keepalived !== undefined) {

@@ -338,7 +338,9 @@ export class PoolDraft {
   #abortOnClose(isHttp: boolean, draft: Draft): true | undefined {
     const line = this.#settings.get('abortonclose')
     if (line === undefined) return undefined
-    return isHttp ? true : void draft.note('differs', line, haproxyMessages.abortOnCloseTcp())
+    if (!isHttp) return void draft.note('differs', line, haproxyMessages.abortOnCloseTcp())
+    if (draft.level === undefined || draft.level >= 8) return true
+    return void draft.note('skipped', line, haproxyMessages.abortOnCloseNeedsUpgrade())
   }
 
   #routingToken(isHttp: boolean, draft: Draft): true | undefined {

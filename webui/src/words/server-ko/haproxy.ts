@@ -46,6 +46,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   forwardedForEveryClient: '모든 클라이언트에 대해 헤더를 설정합니다.',
   keepAlive: '연결을 유지하고 재사용합니다. `connectionReuse`를 참고하세요.',
   timeInvalid: '올바른 시간 값이 아닙니다.',
+  abortOnCloseNeedsUpgrade: '명령 레벨 8이 필요합니다. 클러스터 업그레이드를 마친 뒤 풀에 abortOnClose를 설정하세요.',
   abortOnCloseTcp: 'TCP 모드에서는 연결을 닫은 클라이언트도 대기열에 남습니다.',
   halfClosedTimeout: '절반만 닫힌 연결에도 열린 연결과 같은 타임아웃을 적용합니다.',
   longestTimeout: 'Haechi가 허용하는 가장 긴 타임아웃을 사용합니다.',
