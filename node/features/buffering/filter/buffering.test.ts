@@ -4,6 +4,7 @@ import test from 'ava'
 import { bufferDefaults } from '../../../config/values/request-buffering.ts'
 import { FakeQuicConnection } from '../../../traffic/proxy/testing/fake-quic.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
+import { WorkerBuffers } from './worker-buffers.ts'
 
 const chunked = 'Transfer-Encoding: chunked'
 const chunk = (text: string): string => `${text.length.toString(16)}\r\n${text}\r\n`
@@ -120,6 +121,45 @@ test('bug: the complete bodies of one client do not keep the upload of another o
     clients.map(({ sent }) => sent.slice(9, 12)),
     ['', '503', '', '503'],
   )
+})
+
+test('bug: a stalled upload is evicted before a complete body, and one that resumes is kept', (t) => {
+  const { runtime } = proxyWith()
+  runtime.channels.setState('buffering', { ...bufferDefaults, maxBytesPerWorker: 8 })
+  const buffers = WorkerBuffers.of(runtime)
+  const evicted: string[] = []
+  const bodyOf = (client: string) => ({ client, evict: () => void evicted.push(client) })
+  const resumed = bodyOf('resumed')
+  buffers.leaving.set(bodyOf('complete'), 4)
+  buffers.reserve(resumed, 2, 0)
+  buffers.reserve(bodyOf('stalled'), 2, 0)
+  t.true(buffers.reserve(resumed, 3, 5000))
+  t.deepEqual(evicted, ['stalled'])
+})
+
+test('bug: an NTLM body that the member has is not evicted, and counts until the exchange ends', async (t) => {
+  const proxy = proxyWith()
+  proxy.runtime.channels.setState('buffering', { ...bufferDefaults, maxBytesPerWorker: 5 })
+  const client = await post(proxy, chunk('abcd') + end, `${chunked}\r\nAuthorization: NTLM a`)
+  t.regex(await forwarded(proxy), /abcd$/)
+  t.regex((await post(proxy, chunk('ab'), chunked, '192.0.2.7')).sent, /^HTTP\/1.1 503/)
+  proxy.last.receives(ok)
+  t.regex(client.sent, /^HTTP\/1.1 200/)
+  t.is(WorkerBuffers.of(proxy.runtime).roomBytes, 5)
+})
+
+test('bug: a request whose last piece is sent just after its eviction is not refused', async (t) => {
+  const proxy = proxyWith()
+  proxy.runtime.channels.setState('buffering', { ...bufferDefaults, maxBytesPerWorker: 500_000 })
+  const client = await post(proxy, chunk('x'.repeat(500_000)) + end)
+  proxy.last.stuck = true
+  await forwarded(proxy)
+  const other = post(proxy, chunk('ab'), chunked, '192.0.2.7')
+  t.is(WorkerBuffers.of(proxy.runtime).leaving.total, 0)
+  proxy.last.drains()
+  t.is((await other).sent, '')
+  proxy.last.receives(ok)
+  t.regex(client.sent, /^HTTP\/1.1 200/)
 })
 
 test('bug: a body that is streamed without a length is logged', async (t) => {

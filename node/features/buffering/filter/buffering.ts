@@ -98,6 +98,8 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
   readonly #maxBytes: number
   #spooled: SpooledBody | undefined
   #isRefused = false
+  /** The member may have executed the request, so it is too late to refuse it. */
+  #isSent = false
   /** A body in memory, until it has been sent. */
   #body: Buffer | undefined
 
@@ -161,14 +163,24 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
     if (this.#spooled !== undefined) return undefined
     const { buffer } = this.#body!
     // An early NTLM challenge keeps its connection only if the whole body has been written to it.
-    if (head.signsIn) return new PacedBody(next, buffer, Infinity, () => undefined)
-    return new PacedBody(next, buffer, pieceBytes, () => this.release())
+    const { signsIn } = head
+    return new PacedBody(next, buffer, signsIn ? Infinity : pieceBytes, () => this.#onSent(signsIn))
+  }
+
+  /** @param isWrittenWhole the connection may hold all of the body, so it counts until the exchange ends */
+  #onSent(isWrittenWhole: boolean): void {
+    const body = this.#body
+    if (body === undefined) return
+    this.#isSent = true
+    this.release()
+    if (isWrittenWhole) this.#route.buffers.written.set(this, body.length)
   }
 
   release(): void {
     const { buffers } = this.#route
     buffers.arriving.release(this)
     buffers.leaving.delete(this)
+    buffers.written.delete(this)
     this.#body = undefined
     this.#spooled?.close()
   }
@@ -179,7 +191,8 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
     this.#spooled?.close()
     const exchange = this.#exchange
     setImmediate(() => {
-      if (exchange.id === this.#id && exchange.isInProgress) refuse(this.#route, exchange, result, cause)
+      if (exchange.id === this.#id && exchange.isInProgress && !this.#isSent)
+        refuse(this.#route, exchange, result, cause)
     })
   }
 

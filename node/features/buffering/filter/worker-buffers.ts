@@ -15,6 +15,8 @@ export class WorkerBuffers {
   readonly arriving = new BodyBudget(() => this.roomBytes)
   /** The bodies that wait for a member or are being sent. */
   readonly leaving = new ClientShares<BodyHolder>()
+  /** The bodies that a member connection has taken whole. They are never evicted: the request may have been executed. */
+  readonly written = new ClientShares<BodyHolder>()
   readonly #channel: WorkerChannel<BufferingChannel>
   readonly #worker: number
   #disk: WorkerDisk | undefined
@@ -39,27 +41,31 @@ export class WorkerBuffers {
 
   /** The limit for all arriving bodies. */
   get roomBytes(): number {
-    return this.limits.maxBytesPerWorker - this.leaving.total
+    return this.limits.maxBytesPerWorker - this.leaving.total - this.written.total
   }
 
   /** Makes room for the new size of an arriving body. @returns false: there is none */
-  reserve(holder: BodyHolder, bytes: number): boolean {
+  reserve(holder: BodyHolder, bytes: number, nowMs = performance.now()): boolean {
     const { leaving } = this
     const { held } = this.arriving
-    const growth = bytes - held.amountOf(holder)
-    while (held.total + growth > this.roomBytes) {
-      const wanted = held.totalOf(holder.client) + leaving.totalOf(holder.client) + growth
+    const previousBytes = held.amountOf(holder)
+    // The growing body must not be taken for a stalled one.
+    held.delete(holder)
+    while (held.total + bytes > this.roomBytes) {
+      if (this.arriving.evictStalled(nowMs)) continue
+      const completeBytes = leaving.totalOf(holder.client) + this.written.totalOf(holder.client)
+      const wanted = held.totalOf(holder.client) + completeBytes + bytes
       const evicted = leaving.newestAbove(Math.max(wanted, held.largestTotal))
       if (evicted === undefined) {
         // The client's complete bodies make it the largest user, so it must not evict the uploads of others.
-        if (leaving.totalOf(holder.client) > held.largestTotal) return false
+        if (completeBytes > Math.max(held.largestTotal, held.totalOf(holder.client) + previousBytes)) return false
         break
       }
       leaving.delete(evicted)
       evicted.evict()
     }
     if (bytes > this.roomBytes) return false
-    this.arriving.hold(holder, bytes)
+    this.arriving.hold(holder, bytes, nowMs)
     return true
   }
 

@@ -19,6 +19,15 @@ test('bug: unfinished bodies have a total limit', (t) => {
   t.deepEqual(evicted, [1])
 })
 
+test('bug: the stalled bodies of many clients do not displace two active bodies of one', (t) => {
+  const budget = new BodyBudget(() => 400)
+  const evicted: string[] = []
+  const bodyOf = (client: string) => ({ client, evict: () => void evicted.push(client) })
+  for (const client of ['a', 'b', 'c', 'd']) budget.hold(bodyOf(client), 100, 0)
+  for (const client of ['active', 'active']) budget.hold(bodyOf(client), 80, 5000)
+  t.deepEqual(evicted, ['a', 'b'])
+})
+
 test('bug: a client with many active bodies does not evict the silent body of another', (t) => {
   const budget = new BodyBudget(() => 12)
   const evicted: number[] = []
