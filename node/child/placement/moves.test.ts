@@ -277,3 +277,13 @@ test('a move is not undone because reconnecting clients saturate the new holder'
   site.run(30_000)
   t.is(targets(site), '')
 })
+
+test('a bad move is undone once the new holder is no longer saturated', (t) => {
+  const site = siteWith('mtu')
+  site.b.isSaturated = true
+  site.handOver(site.b)
+  site.run(12_000)
+  site.b.isSaturated = false
+  site.run(10_000)
+  t.is(targets(site), 'a')
+})

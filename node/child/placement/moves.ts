@@ -13,6 +13,8 @@ import { NodeTraffic, type TrafficReport } from './traffic.ts'
 
 /** A check gives no result before `min`, so that clients can retry, and ends at `max`. */
 const checkMs = { min: 4000, max: 8000 }
+/** A saturated worker postpones the check for at most this long. */
+const maxPostponedMs = 30_000
 /** The two nodes' reports of one move arrive within this time of each other. */
 const skewMs = 3000
 /** An operator's hand-over often follows a load test at once, so its alarm needs longer traffic. */
@@ -49,6 +51,8 @@ interface Release {
   /** Its last sample as the holder. */
   readonly sample: number
   readonly subjects: readonly Subject[]
+  /** The check starts again after this sample, in which a worker of this node was saturated. */
+  restart?: Pick<Hold, 'sinceMs' | 'sample'>
 }
 
 /** This node holds a scope. */
@@ -181,7 +185,10 @@ export class MoveCheck {
 
   #check(scope: string, release: Release, input: MoveInput): void {
     const { nowMs, comparison } = input
-    const hold = this.#holds.get(scope)
+    if (input.isSaturated && nowMs - release.atMs < maxPostponedMs)
+      release.restart = { sinceMs: nowMs, sample: this.#nodes.get(this.#self)!.traffic.number }
+    const held = this.#holds.get(scope)
+    const hold = held && { ...held, ...release.restart }
     const faultsOf = (id: string): readonly Fault[] => comparison?.nodes.find((node) => node.id === id)?.faults ?? []
     // An undo is not checked in turn, or two nodes could blame each other for traffic that has ended.
     const isUndo = faultsOf(release.from).some(({ kind, scopes }) => kind === 'move' && scopes?.[scope] !== undefined)

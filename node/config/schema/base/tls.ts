@@ -100,10 +100,7 @@ export const ListenerTls = Type.Object(
         'Enables TLS session resumption with tickets. All nodes share the ticket keys, so a client can resume on any node.',
     }),
     clientAuth: ClientAuth,
-    handshakeTimeout: Duration(
-      '10s',
-      'Timeout for the TLS handshake, without the time that the client waits for its turn.',
-    ),
+    handshakeTimeout: Duration('10s', 'Timeout for the TLS handshake. Over TCP, the wait for its turn does not count.'),
     maxHandshakes: Type.Integer({
       minimum: 1,
       maximum: 100_000,

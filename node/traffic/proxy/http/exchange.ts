@@ -571,6 +571,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   }
 
   #resumeRetry(): void {
+    if (this.#isAbandoned) return this.#drop('client-closed')
     if (!this.attempts.resumeRetry()) return this.fail('no-member-available')
     this.chosenMs = performance.now()
     this.#attempt()
@@ -884,7 +885,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
    */
   onClientEnd(hasGivenUp: boolean): void {
     if (!this.isInProgress || this.status !== 0) return
-    if (this.attempts.queued || this.pool?.plan.abortOnClose === true || (hasGivenUp && this.phase === Phase.paused))
+    const isWaiting = this.phase === Phase.paused || this.attempts.retryAtMs > 0
+    if (this.attempts.queued || this.pool?.plan.abortOnClose === true || (hasGivenUp && isWaiting))
       this.#drop('client-closed')
     else this.#isAbandoned = hasGivenUp
   }

@@ -103,3 +103,31 @@ test('bug: a client that gives up on a member is counted, and only abortOnClose 
     t.deepEqual([client.sent, proxy.active(), proxy.errors()], [abortOnClose ? '' : ok, 0, { 'client-closed': 1 }])
   }
 })
+
+test('a client that gives up before a delayed retry reaches no member', (t) => {
+  const proxy = FakeProxy.with(1, {}, { retryDelay: '2s' })
+  const client = send(proxy)
+  proxy.last.breaks('ECONNREFUSED')
+  waitOneSecond(proxy)
+  client.peerEnds()
+  proxy.passes(2000)
+  t.deepEqual([proxy.connections.length, proxy.active(), proxy.errors()['client-closed']], [1, 0, 1])
+})
+
+test('a worker that is behind serves queued requests whole, and drops those whose clients have given up', async (t) => {
+  const proxy = FakeProxy.with(1, {}, {})
+  proxy.runtime.isBehind = true
+  const [halfClosed, gone, reset] = [send(proxy, post(2)), send(proxy), send(proxy)]
+  halfClosed.receives('ab')
+  halfClosed.peerEnds()
+  waitOneSecond(proxy)
+  gone.peerEnds()
+  reset.breaks('ECONNRESET')
+  t.is(proxy.connections.length, 0)
+  for (let turn = 0; turn < 4; turn++) await nextTurn()
+  proxy.last.connects()
+  t.regex(proxy.last.sent, /\r\n\r\nab$/)
+  proxy.last.receives(ok)
+  t.deepEqual([halfClosed.sent, gone.isClosed, proxy.connections.length], [ok, true, 1])
+  t.deepEqual(proxy.errors(), { 'client-closed': 2 })
+})

@@ -3,14 +3,14 @@ import { noEntry } from '../shared/linked-list.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { clientRemedy } from '../../../config/values/tls-remedy.ts'
-import type { HandshakeTicket, QueuedHandshake } from '../runtime/handshake-queue.ts'
+import type { WorkTicket, QueuedWork } from '../runtime/work-queue.ts'
 import type { Connection } from '../transport/transport.ts'
 import { HelloHandshake, type HelloOutcome } from './hello-handshake.ts'
 
 /** How long a client may wait for its turn. That time is not its fault, and does not count towards its timeout. */
 const maxWaitMs = 300_000
 
-export class TlsHandshake implements Timed, QueuedHandshake, HelloOutcome {
+export class TlsHandshake implements Timed, QueuedWork, HelloOutcome {
   #timed = noEntry
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
@@ -18,7 +18,7 @@ export class TlsHandshake implements Timed, QueuedHandshake, HelloOutcome {
   readonly #done: (connection: Connection, hello?: Buffer) => void
   readonly #failed: () => void
   /** These two are absent if the listener has no certificate. */
-  readonly #ticket: HandshakeTicket | undefined
+  readonly #ticket: WorkTicket | undefined
   readonly #hello: HelloHandshake | undefined
   /** What was left of the handshake timeout when the current stage began. */
   #remainingMs: number

@@ -11,7 +11,7 @@ import { alpnChallengeResponses, HttpChallengeResponses } from './challenge-resp
 import type { Challenges } from './challenges.ts'
 import { WorkerChannels } from './channels.ts'
 import { ClusterRates } from './cluster-rates.ts'
-import { HandshakeQueue, HandshakeScheduler } from './handshake-queue.ts'
+import { WorkQueue, WorkScheduler } from './work-queue.ts'
 import { mapSourceOf } from '../maps/source.ts'
 import { mapsOf } from './maps.ts'
 import { MemoryPressure } from './memory-pressure.ts'
@@ -78,7 +78,9 @@ export class ListenerRuntime {
   /** Why the TLS of the newest plan could not be applied. The previous settings stay. */
   tlsError: Message | undefined
   /** Absent if the listener has never had TLS. */
-  handshakes: HandshakeQueue | undefined
+  handshakes: WorkQueue | undefined
+  /** Absent until one of its requests has to wait for the worker. */
+  requests: WorkQueue | undefined
   /** The UDP port on which this worker serves HTTP/3 for it now; 0: none. */
   http3Port = 0
   /** The listener was removed, and its connections drain. */
@@ -142,7 +144,7 @@ export class ListenerRuntime {
 
   #prepareTls(): void {
     const { tls, name } = this.plan
-    if (tls !== undefined) (this.handshakes ??= new HandshakeQueue(this.#runtime.handshakes)).limit = tls.maxHandshakes
+    if (tls !== undefined) (this.handshakes ??= new WorkQueue(this.#runtime.handshakes)).limit = tls.maxHandshakes
     const prepared = tls === undefined ? undefined : this.#runtime.tls.forListener(tls, name)
     this.tlsError = prepared === undefined || prepared.ok ? undefined : prepared.error
     if (prepared === undefined || prepared.ok) this.tls = prepared?.tls
@@ -186,7 +188,10 @@ export class Runtime {
   readonly refusals: Refusals
   readonly observers: ObserverWorker
   readonly queues: Queues
-  readonly handshakes: HandshakeScheduler
+  readonly handshakes: WorkScheduler
+  /** New HTTP/1.x requests wait here while `isBehind`. */
+  readonly requests: WorkScheduler
+  isBehind = false
   readonly idle: IdleConnections
   readonly memory: MemoryPressure
   readonly #filtering: AdmissionContext
@@ -208,7 +213,8 @@ export class Runtime {
     this.nowMs = nowMs
     this.refusals = new Refusals(this.channels, nodeId)
     this.queues = new Queues(shared)
-    this.handshakes = new HandshakeScheduler(this, shared.keyHash)
+    this.handshakes = new WorkScheduler(this, shared.keyHash)
+    this.requests = new WorkScheduler(this, shared.keyHash)
     this.idle = new IdleConnections(shared, transport)
     this.memory = new MemoryPressure(this.channels, this.idle, this.timed)
     const [a, b, c, d] = crypto.getRandomValues(new Uint32Array(4))

@@ -1,13 +1,13 @@
 import { setImmediate } from 'node:timers/promises'
 import test from 'ava'
 import { KeyHash } from '../shared/rate-table.ts'
-import { HandshakeQueue, HandshakeScheduler } from './handshake-queue.ts'
+import { WorkQueue, WorkScheduler } from './work-queue.ts'
 
 /** A worker on which each handshake takes `costMs`. */
 function worker(limit = 1000, costMs = 0) {
   const clock = { nowMs: 0, exactMs: 0 }
-  const scheduler = new HandshakeScheduler(clock, new KeyHash(1, 2), () => clock.exactMs)
-  const listener = () => Object.assign(new HandshakeQueue(scheduler), { limit })
+  const scheduler = new WorkScheduler(clock, new KeyHash(1, 2), () => clock.exactMs)
+  const listener = () => Object.assign(new WorkQueue(scheduler), { limit })
   const queue = listener()
   const [started, evicted] = [[], []]
   const connect = (name, address = '192.0.2.1', to = queue) => {
@@ -82,10 +82,12 @@ test('a client with many handshakes, also from one /64, waits behind other clien
   t.deepEqual([order.indexOf('other listener'), order.indexOf('other client'), order.length], [1, 17, 202])
 })
 
-test('behind a backlog of a second, the newest client goes first', async (t) => {
-  const { clock, hello, at } = worker()
-  hello('old')
-  clock.nowMs = 1000
-  hello('new')
-  t.deepEqual(await at(1000), ['new', 'old'])
+test('patient clients are served in order, and the newest first once one has given up', async (t) => {
+  const { clock, queue, hello, at } = worker()
+  for (const name of ['old', 'new']) hello(name)
+  t.deepEqual(await at(5000), ['old', 'new'])
+  const [gone] = ['gone', 'old', 'new'].map((name) => hello(name))
+  clock.nowMs = 6000
+  queue.leave(gone)
+  t.deepEqual(await at(6000), ['new', 'old'])
 })

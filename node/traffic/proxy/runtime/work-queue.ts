@@ -1,88 +1,99 @@
 /**
- * Decides when the TLS handshakes of a worker's clients begin. The response to a ClientHello costs as much as dozens of
- * requests, so clients wait here, and each turn of the event loop starts only a few of them.
+ * Paces a worker's new work: TLS handshakes, which cost as much as dozens of requests, and HTTP/1.x requests while the
+ * worker is behind. Clients wait here, and each turn of the event loop starts only a few of them.
  */
 import { parseAddress } from '../shared/address.ts'
 import { LinkedList, noEntry } from '../shared/linked-list.ts'
 import type { KeyHash } from '../shared/rate-table.ts'
 
-/** A turn gives new handshakes half of the time that other work took before it, within these bounds. */
+/** A turn gives new work half of the time that other work took before it, within these bounds. */
 const sliceMs = { min: 1, max: 10 } as const
 /** While clients keep arriving, they are read for this long first, so that those who have left again cost nothing. */
 const arrivalsMs = 2
-/** Once a client has waited this long, the newest go first. Otherwise all would be served just as they give up. */
-const backlogMs = 1000
+/**
+ * For this long after a waiting client has given up, the newest go first. Otherwise all would be served just as they
+ * give up. Patient clients are served in order.
+ */
+const newestFirstMs = 2000
+/** A client that leaves sooner has not given up because of the wait. */
+export const giveUpMs = 500
 /** At a limit, a connection gives way if it has been idle this long; sooner if its client has the largest share. */
 const idleMs = { usual: 3000, largest: 1000 } as const
-/** A client with this many unfinished handshakes waits behind those that have fewer. */
+/** A client with this many tickets waits behind those that have fewer. */
 const shareSteps = [16, 128] as const
 const clientBuckets = 4096
 
-/** A connection from its accept to the end of its handshake. */
-export interface QueuedHandshake {
-  /** Responds to the ClientHello. The work must be done before the callbacks of `process.nextTick` have ended. */
+export interface QueuedWork {
+  /** The work must be done before the callbacks of `process.nextTick` have ended. */
   start(): void
   /** Closes the connection, and calls `leave`. */
   evict(): void
 }
 
-export class HandshakeTicket {
-  /** `reading`: the ClientHello is not complete. */
+export class WorkTicket {
+  /** `reading`: the client's first message is not complete. */
   stage: 'reading' | 'waiting' | 'running' = 'reading'
   sinceMs = 0
   entry = noEntry
-  readonly handshake: QueuedHandshake
-  /** The client's bucket in `HandshakeScheduler.shares`. */
+  readonly work: QueuedWork
+  /** The client's bucket in `WorkScheduler.shares`. */
   readonly client: number
 
-  constructor(handshake: QueuedHandshake, client: number) {
-    this.handshake = handshake
+  constructor(work: QueuedWork, client: number) {
+    this.work = work
     this.client = client
   }
 }
 
-/** The unfinished handshakes of one listener. */
-export class HandshakeQueue {
-  /** `tls.maxHandshakes`. */
-  limit = 1
-  /** Its entry in the scheduler, while it may have a handshake to start. */
+/** One kind of work of one listener. */
+export class WorkQueue {
+  /** Of the running tickets, and of the idle ones that are being read. */
+  limit = Infinity
+  /** Its entry in the scheduler, while it may have work to start. */
   entry = noEntry
-  readonly #scheduler: HandshakeScheduler
-  readonly #reading = new LinkedList<HandshakeTicket>()
-  readonly #running = new LinkedList<HandshakeTicket>()
+  readonly #scheduler: WorkScheduler
+  readonly #reading = new LinkedList<WorkTicket>()
+  readonly #running = new LinkedList<WorkTicket>()
   /** By the share of the client, the smallest first. */
-  readonly #waiting = [0, ...shareSteps].map(() => new LinkedList<HandshakeTicket>())
+  readonly #waiting = [0, ...shareSteps].map(() => new LinkedList<WorkTicket>())
+  #newestFirstUntilMs = -Infinity
 
-  constructor(scheduler: HandshakeScheduler) {
+  constructor(scheduler: WorkScheduler) {
     this.#scheduler = scheduler
   }
 
-  /** Adds a connection that has just been accepted. */
-  enter(handshake: QueuedHandshake, address: string): HandshakeTicket {
-    const ticket = new HandshakeTicket(handshake, this.#scheduler.bucketOf(address))
+  hasWaitedSince(sinceMs: number): boolean {
+    return this.#waiting.some(({ first }) => first !== undefined && first.sinceMs <= sinceMs)
+  }
+
+  enter(work: QueuedWork, address: string): WorkTicket {
+    const ticket = new WorkTicket(work, this.#scheduler.bucketOf(address))
     this.#makeRoom(this.#reading, ticket)
     this.#scheduler.shares[ticket.client]!++
     this.#move(ticket, 'reading', this.#reading)
     return ticket
   }
 
-  /** Its ClientHello is complete. `start` follows, in a later turn of the event loop. */
-  wait(ticket: HandshakeTicket): void {
+  /** The client's message has arrived. `start` follows, in a later turn of the event loop. */
+  wait(ticket: WorkTicket): void {
     const share = this.#scheduler.shares[ticket.client]!
     this.#move(ticket, 'waiting', this.#waiting[Number(share > shareSteps[0]) + Number(share > shareSteps[1])]!)
     this.#scheduler.hasArrivals = true
     this.wake()
   }
 
-  /** Call it once, when the handshake has ended in any way. */
-  leave(ticket: HandshakeTicket): void {
+  /** Call it once, when the work has ended in any way. */
+  leave(ticket: WorkTicket): void {
+    const { nowMs } = this.#scheduler.clock
+    if (ticket.stage === 'waiting' && nowMs - ticket.sinceMs >= giveUpMs)
+      this.#newestFirstUntilMs = nowMs + newestFirstMs
     const wasFull = this.#running.size >= this.limit
     ticket.entry.remove()
     this.#scheduler.shares[ticket.client]!--
     if (wasFull) this.wake()
   }
 
-  /** Looks again whether a handshake can start. */
+  /** Looks again whether work can start. */
   wake(): void {
     this.#scheduler.schedule(this)
   }
@@ -96,27 +107,27 @@ export class HandshakeQueue {
   startNext(): boolean {
     const list = this.#waiting.find(({ size }) => size > 0)
     if (list === undefined) return false
-    const ticket = this.#scheduler.clock.nowMs - list.first!.sinceMs < backlogMs ? list.first! : list.last!
+    const ticket = this.#scheduler.clock.nowMs < this.#newestFirstUntilMs ? list.last! : list.first!
     if (!this.#makeRoom(this.#running, ticket)) return false
     this.#move(ticket, 'running', this.#running)
-    ticket.handshake.start()
+    ticket.work.start()
     return true
   }
 
-  #makeRoom(list: LinkedList<HandshakeTicket>, ticket: HandshakeTicket): boolean {
+  #makeRoom(list: LinkedList<WorkTicket>, ticket: WorkTicket): boolean {
     if (list.size < this.limit) return true
     const { shares } = this.#scheduler
     const isLargest = shares[list.first!.client]! > this.limit / 2 + shares[ticket.client]!
     return this.#evictOldest(list, isLargest ? idleMs.largest : idleMs.usual)
   }
 
-  #evictOldest({ first }: LinkedList<HandshakeTicket>, minAgeMs: number): boolean {
+  #evictOldest({ first }: LinkedList<WorkTicket>, minAgeMs: number): boolean {
     if (first === undefined || this.#scheduler.clock.nowMs - first.sinceMs < minAgeMs) return false
-    first.handshake.evict()
+    first.work.evict()
     return true
   }
 
-  #move(ticket: HandshakeTicket, stage: HandshakeTicket['stage'], list: LinkedList<HandshakeTicket>): void {
+  #move(ticket: WorkTicket, stage: WorkTicket['stage'], list: LinkedList<WorkTicket>): void {
     ticket.entry.remove()
     ticket.entry = list.add(ticket)
     ticket.stage = stage
@@ -125,17 +136,17 @@ export class HandshakeQueue {
 }
 
 /** Gives the listeners of a worker their turns. */
-export class HandshakeScheduler {
-  /** The unfinished handshakes of each client: an IPv4 address or an IPv6 /64, hashed. */
+export class WorkScheduler {
+  /** The tickets of each client: an IPv4 address or an IPv6 /64, hashed. */
   readonly shares = new Int32Array(clientBuckets)
   /** The worker's coarse clock. */
   readonly clock: { readonly nowMs: number }
-  /** A ClientHello has arrived in this turn of the event loop. */
+  /** A client has begun to wait in this turn of the event loop. */
   hasArrivals = false
   readonly #hash: KeyHash
   readonly #now: () => number
   readonly #words = new Uint32Array(4)
-  readonly #queues = new LinkedList<HandshakeQueue>()
+  readonly #queues = new LinkedList<WorkQueue>()
   #isActive = false
   /** When other work got its turn, and when the current slice ends. */
   #pausedMs = 0
@@ -157,7 +168,12 @@ export class HandshakeScheduler {
     return hash.low & (clientBuckets - 1)
   }
 
-  schedule(queue: HandshakeQueue): void {
+  hasWaitedSince(sinceMs: number): boolean {
+    for (const queue of this.#queues) if (queue.hasWaitedSince(sinceMs)) return true
+    return false
+  }
+
+  schedule(queue: WorkQueue): void {
     if (queue.entry === noEntry) queue.entry = this.#queues.add(queue)
     if (this.#isActive) return
     this.#isActive = true
