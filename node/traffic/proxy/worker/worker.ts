@@ -1,4 +1,5 @@
 /** One proxy thread. It accepts its own connections, keeps them for life, and applies tables from the main thread. */
+import { performance } from 'node:perf_hooks'
 import { flushCompileCache } from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import { coded, type Coded, type Message } from '../../../../messages/message.ts'
