@@ -34,6 +34,7 @@ function received({ vips = [], listeners = [], health = [], problems = [], troub
       forwarding: { ...noProblems, listeners: none, active: () => 0 },
       direct: { ...noProblems, listeners: none, activeFlows: () => new Map() },
       health: {
+        slowPools: () => new Set(),
         failingPools: none,
         statusOf: (_pool, name) => ({ ...members[name.slice(1)], ...coded('lastProbe', probe) }),
       },
