@@ -1,4 +1,6 @@
 /** The kinds of work of the surge benchmark. Each costs the proxy milliseconds, and the client a fraction of that. */
+import { connect, constants, type ClientHttp2Session } from 'node:http2'
+import { createConnection } from 'node:net'
 import { ports } from '../proxy/systems.ts'
 import { subnet } from '../traffic/members.ts'
 import { Client, closingRequest, getRequest, keepAliveRequest, type Outcome, type Target } from './client.ts'
@@ -37,6 +39,39 @@ function keepAliveCaller(request: Buffer): SurgeCase['caller'] {
   }
 }
 
+const http2Connections = 50
+
+/** Uses its connections in turn, and cancels a stream at the timeout. */
+function http2Caller(host: string, timeoutMs: number): () => Promise<Outcome> {
+  const sessions: ClientHttp2Session[] = []
+  const options = { createConnection: () => createConnection(targetOf(host, ports.http)) }
+  let count = 0
+  return () => {
+    const index = count++ % http2Connections
+    let session = sessions[index]
+    if (session === undefined || session.closed || session.destroyed)
+      session = sessions[index] = connect(`http://${host}`, options).on('error', () => undefined)
+    return sendOnStream(session, timeoutMs)
+  }
+}
+
+function sendOnStream(session: ClientHttp2Session, timeoutMs: number): Promise<Outcome> {
+  return new Promise((resolve) => {
+    const stream = session.request({ ':path': '/' }).resume()
+    let outcome: Outcome = 'closed'
+    const timer = setTimeout(() => {
+      resolve('timeout')
+      stream.close(constants.NGHTTP2_CANCEL)
+    }, timeoutMs)
+    stream.on('response', (headers) => (outcome = headers[':status']!))
+    stream.on('error', () => (outcome = 'closed'))
+    stream.on('close', () => {
+      clearTimeout(timer)
+      resolve(outcome)
+    })
+  })
+}
+
 const source = `export function onRequest(request: ProxyRequest): void {
   let sum = 0
   for (let i = 0; i < 30000; i++) sum ^= i
@@ -57,6 +92,15 @@ export const surgeCases: SurgeCase[] = [
     text: 'a request for which a script computes in the worker',
     setup: { plainListener: { scripts: ['costly'] }, document: { scripts: [{ name: 'costly', source }] } },
     caller: keepAliveCaller(keepAliveRequest),
+  },
+  {
+    name: 'http2',
+    text: 'an HTTP/2 request for which a script computes in the worker',
+    setup: {
+      plainListener: { scripts: ['costly'], http2: { cleartext: true } },
+      document: { scripts: [{ name: 'costly', source }] },
+    },
+    caller: http2Caller,
   },
   {
     name: 'waf',

@@ -34,7 +34,7 @@ export const ban: FilterFactory = (context) => {
     onRequestHead(exchange) {
       const address = exchange.client.addressText
       if (requests !== undefined && (exchange.reroutes === 0 || !exchange.earlierRoutes.some(hasSameRule)))
-        count(requests, 'requests', address, exchange.arrivedMs)
+        count(requests, 'requests', address, exchange.chosenMs)
       if (!list.refuses(plan, address)) return Verdict.continue
       // A proxy's connection carries other clients too.
       if (exchange.client.forwarded === undefined) exchange.client.lastExchange = true

@@ -49,7 +49,7 @@ export const challenge: FilterFactory = (context) => {
         Atomics.add(state.counts, clearedCount, 1)
         return Verdict.continue
       }
-      if (requests !== undefined && !requests.exceeds(client, exchange.arrivedMs)) return Verdict.continue
+      if (requests !== undefined && !requests.exceeds(client, exchange.chosenMs)) return Verdict.continue
       if (state === undefined || !isNavigation(head)) {
         if (state !== undefined) Atomics.add(state.counts, refusedCount, 1)
         exchange.trail.explain(described, abuseMessages.noChallengePage)

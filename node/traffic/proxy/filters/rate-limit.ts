@@ -33,14 +33,14 @@ export const rateLimit: FilterFactory = (context) => {
         if (limits[i]!.header.length > 0) removeRepeats(head, limits[i]!.header)
         const template = templates[i]
         let waitMs = 0
-        if (template === undefined) waitMs = admission.take(limits[i]!, head, source, exchange.arrivedMs)
+        if (template === undefined) waitMs = admission.take(limits[i]!, head, source, exchange.chosenMs)
         else {
           for (const key of keysOf(template, scopeOf(exchange, head))) {
             if (key === undefined) {
               exchange.fail('bad-request')
               return Verdict.replied
             }
-            waitMs ||= admission.takeValue(limits[i]!, key, source, exchange.arrivedMs)
+            waitMs ||= admission.takeValue(limits[i]!, key, source, exchange.chosenMs)
           }
         }
         if (waitMs <= 0) continue

@@ -42,6 +42,7 @@ import { asksForMember, nameMember } from './member-question.ts'
 import type { LocalReply } from './message/errors.ts'
 import { isIdempotent, Method, type Head } from './message/head.ts'
 import { maxReroutes, retarget } from './message/retarget.ts'
+import { QueuedRequest } from './queued-request.ts'
 import { RequestBody } from './request-body.ts'
 import type { RequestTrace } from './request-trace.ts'
 import type { Router } from './router.ts'
@@ -53,8 +54,9 @@ import { ClientIdentity } from './client-identity.ts'
 import { hashValueOf, RequestVariables } from './variables.ts'
 
 /**
- * `none`: between exchanges. `paused`: by a request filter. `connecting`: includes the queue. `awaited`: the request is
- * being sent and the response has not begun. `flushing`: the member is done, but a body filter is not.
+ * `none`: between exchanges. `paused`: by a request filter, or in the worker's queue. `connecting`: includes the pool's
+ * queue. `awaited`: the request is being sent and the response has not begun.
+ * `flushing`: the member is done, but a body filter is not.
  * `collecting`: paused, but the request body is read. From `awaited` on, the client's codec delivers that body.
  */
 export const Phase = { none: 0, paused: 1, connecting: 2, awaited: 3, body: 4, flushing: 5, collecting: 6 } as const
@@ -92,6 +94,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   adoptResponse: FilterExchange['adoptResponse'] = undefined
   slots: unknown[] | undefined = undefined
   trace: RequestTrace | undefined = undefined
+  /** Set while the request waits for a worker that is behind. */
+  queued: QueuedRequest | undefined = undefined
 
   // The values that are counted and logged at the end: see `Finished`.
   route = -1
@@ -202,7 +206,17 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (this.sampleWeight > 0)
       this.#runtime.replay.add(this.#listener.plan.name, head, !last, this.client.address, this.sampleWeight)
     if (route === refusedPath) this.fail(this.#listener.matcher.refusal)
+    else if (this.#runtime.isBehind) this.#awaitWorker(head)
     else this.#filterRequest(head, 0)
+  }
+
+  #awaitWorker(head: Head): void {
+    this.queued = QueuedRequest.enter(this, this.#listener, this.#runtime)
+    if (this.queued === undefined) return this.#filterRequest(head, 0)
+    this.retainHead(head)
+    this.phase = Phase.paused
+    this.client.pauseRequest()
+    this.client.watchForEnd?.()
   }
 
   /** Begins and fails an exchange that gets no route. @param head undefined: not parsed, because of the `Fault` */
@@ -930,6 +944,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   #finish(code: ErrorCode | ''): void {
     if (!this.#open) return
     this.#open = false
+    this.queued?.leave()
     this.#identity?.release()
     this.#permit?.ended(code)
     this.#grpc?.onFinish(code, this.status)
@@ -984,6 +999,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** The idle timeouts while the exchange waits for a member or a filter. */
   sweep(nowMs: number): void {
     const { activeMs } = this.client
+    if (this.queued !== undefined) return this.queued.sweep(nowMs)
     if (this.attempts.queued || this.#collected?.store?.isBusy === true) return
     if (this.phase === Phase.paused || this.phase >= Phase.flushing || this.served) {
       if (nowMs - activeMs >= this.#listener.plan.clientIdleMs) this.fail('route-timeout')

@@ -10,7 +10,6 @@ import { Fault, HeadScanner, Method, type Head } from '../http/message/head.ts'
 import type { Router } from '../http/router.ts'
 import type { Downstream } from '../http/stream.ts'
 import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
-import { giveUpMs, WorkQueue, type QueuedWork, type WorkTicket } from '../runtime/work-queue.ts'
 import { noEntry } from '../shared/linked-list.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { ListenerField } from '../shared/memory.ts'
@@ -22,19 +21,13 @@ import { Body, Framing, responseFraming } from './body.ts'
 import { PendingBytes } from './pending.ts'
 import { ResponseWriter } from './response-writer.ts'
 
-/**
- * The state of the request. `discard`: its exchange is over, and the rest of its body precedes the next request.
- * `queued`: it waits, unread, for a worker that is behind.
- */
-const Request = { idle: 0, head: 1, body: 2, complete: 3, discard: 4, queued: 5 } as const
+/** The state of the request. `discard`: its exchange is over, and the rest of its body precedes the next request. */
+const Request = { idle: 0, head: 1, body: 2, complete: 3, discard: 4 } as const
 
 /** Pipelined bytes kept while an exchange continues; more waits in the kernel. */
 const maxPendingBytes = 64 * 1024
 /** Before a close: how long the client's bytes are read and discarded, so that the response is not lost to a reset. */
 const lingerMs = 2000
-
-/** A queued request that newer ones have overtaken for this long is started in any case. */
-const maxQueuedMs = 30_000
 
 /** Grace period for a request already in flight. */
 const betweenRequestsMs = 10
@@ -50,7 +43,7 @@ const prefaceHead = ascii('PRI * HTTP/2.0\r\n\r\n')
 /** Takes over a connection that began with that preface, with all its bytes so far in `[start, end)`. */
 export type PrefaceHandler = (buffer: Buffer, start: number, end: number) => void
 
-export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWork {
+export class HttpClient implements ConnectionOwner, Downstream, Timed {
   #timed = noEntry
   readonly connection: Connection
   address: Uint8Array
@@ -94,8 +87,6 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWor
   #emptyLine = false
 
   #headSinceMs: number
-  /** Set while the request is `queued`. */
-  #ticket: WorkTicket | undefined
   #slow: SlowPeer | undefined
   #lingering = false
   /** `finish` has closed the connection between two requests. */
@@ -180,35 +171,10 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWor
       (this.#writer.congested && phase === Phase.none && this.#request !== Request.discard)
     ) {
       this.#stash(buffer, start, end)
-      if (phase === Phase.none && !this.#writer.congested && this.#ticket === undefined) this.#usePending()
-    } else if (this.#runtime.isBehind && this.#request === Request.idle && phase === Phase.none) {
-      const queue = (this.#listener.requests ??= new WorkQueue(this.#runtime.requests))
-      this.#request = Request.queued
-      this.#stash(buffer, start, end)
-      queue.wait((this.#ticket = queue.enter(this, this.connection.remoteAddress)))
+      if (phase === Phase.none && !this.#writer.congested) this.#usePending()
     } else {
       this.#use(buffer, start, end)
     }
-  }
-
-  /** The queued request has its turn. */
-  start(): void {
-    this.#leaveQueue()
-    this.activeMs = this.#headSinceMs = this.#runtime.nowMs
-    this.#proceed()
-  }
-
-  /** Drops the queued request, whose client has gone. */
-  evict(): void {
-    this.#leaveQueue()
-    this.#runtime.error(this.#listener, 'client-closed')
-    this.close()
-  }
-
-  #leaveQueue(): void {
-    this.#listener.requests!.leave(this.#ticket!)
-    this.#ticket = undefined
-    this.#request = Request.idle
   }
 
   /** Processes as many bytes as possible now, and buffers the rest. */
@@ -568,7 +534,6 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWor
 
   /** Processes the bytes that the client has sent meanwhile. */
   #proceed(): void {
-    if (this.#ticket !== undefined) return
     this.#resume()
     if (this.#pending.length > 0) this.#usePending()
     if (this.#clientEnded && !this.#isUsing) this.#endIfDone()
@@ -607,8 +572,6 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWor
 
   ended(): void {
     this.#clientEnded = true
-    if (this.#ticket !== undefined)
-      return this.#runtime.nowMs - this.#ticket.sinceMs >= giveUpMs ? this.evict() : undefined
     if (this.#lingering) {
       // Pending output is sent first. The connection closes itself once both directions have ended.
       if (this.connection.flushed) this.connection.close()
@@ -642,7 +605,6 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWor
   }
 
   closed(): void {
-    if (this.#ticket !== undefined) this.evict()
     if (this.#exchange.phase !== Phase.none) this.#exchange.abort('client-closed')
     this.#finish()
   }
@@ -671,7 +633,6 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed, QueuedWor
         this.connection.close()
       return
     }
-    if (this.#ticket !== undefined) return nowMs - this.#ticket.sinceMs >= maxQueuedMs ? this.start() : undefined
     if (exchange.phase === Phase.none) {
       if (this.#discard?.isExhausted(nowMs) === true) this.#stopDiscarding()
       else if (this.#writer.congested || !this.connection.flushed) {

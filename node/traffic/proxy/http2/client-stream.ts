@@ -195,6 +195,8 @@ export class ClientStream implements Downstream, StreamHandler {
   }
 
   onReset(_code: number, source: ResetSource): void {
+    // The worker's delay has caused this cancellation, so it must not use up the connection's reset budget.
+    if (source === 'peer' && this.#exchange.queued?.hasWaitedLong === true) this.#stream.session.countResponse()
     this.#exchange.abort(source === 'local' ? 'http2-protocol-error' : 'client-closed')
     this.#client.recycle(this)
   }

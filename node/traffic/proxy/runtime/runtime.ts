@@ -189,7 +189,7 @@ export class Runtime {
   readonly observers: ObserverWorker
   readonly queues: Queues
   readonly handshakes: WorkScheduler
-  /** New HTTP/1.x requests wait here while `isBehind`. */
+  /** New HTTP requests wait here while `isBehind`. */
   readonly requests: WorkScheduler
   isBehind = false
   readonly idle: IdleConnections

@@ -1,5 +1,5 @@
 /**
- * Paces a worker's new work: TLS handshakes, which cost as much as dozens of requests, and HTTP/1.x requests while the
+ * Paces a worker's new work: TLS handshakes, which cost as much as dozens of requests, and HTTP requests while the
  * worker is behind. Clients wait here, and each turn of the event loop starts only a few of them.
  */
 import { parseAddress } from '../shared/address.ts'
@@ -49,6 +49,8 @@ export class WorkTicket {
 export class WorkQueue {
   /** Of the running tickets, and of the idle ones that are being read. */
   limit = Infinity
+  /** The number of its tickets, in all stages. */
+  size = 0
   /** Its entry in the scheduler, while it may have work to start. */
   entry = noEntry
   readonly #scheduler: WorkScheduler
@@ -70,6 +72,7 @@ export class WorkQueue {
     const ticket = new WorkTicket(work, this.#scheduler.bucketOf(address))
     this.#makeRoom(this.#reading, ticket)
     this.#scheduler.shares[ticket.client]!++
+    this.size++
     this.#move(ticket, 'reading', this.#reading)
     return ticket
   }
@@ -90,6 +93,7 @@ export class WorkQueue {
     const wasFull = this.#running.size >= this.limit
     ticket.entry.remove()
     this.#scheduler.shares[ticket.client]!--
+    this.size--
     if (wasFull) this.wake()
   }
 
@@ -109,9 +113,14 @@ export class WorkQueue {
     if (list === undefined) return false
     const ticket = this.#scheduler.clock.nowMs < this.#newestFirstUntilMs ? list.last! : list.first!
     if (!this.#makeRoom(this.#running, ticket)) return false
+    this.start(ticket)
+    return true
+  }
+
+  /** Starts waiting work now, whatever its position and the limit. */
+  start(ticket: WorkTicket): void {
     this.#move(ticket, 'running', this.#running)
     ticket.work.start()
-    return true
   }
 
   #makeRoom(list: LinkedList<WorkTicket>, ticket: WorkTicket): boolean {
