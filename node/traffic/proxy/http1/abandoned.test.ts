@@ -131,3 +131,38 @@ test('a worker that is behind serves queued requests whole, and drops those whos
   t.deepEqual([halfClosed.sent, gone.isClosed, proxy.connections.length], [ok, true, 1])
   t.deepEqual(proxy.errors(), { 'client-closed': 2 })
 })
+
+test('abortOnClose does not truncate a response that began before the half-close', (t) => {
+  const proxy = FakeProxy.with(1, {}, { abortOnClose: true })
+  const client = send(proxy)
+  proxy.last.connects()
+  proxy.last.receives('HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\na')
+  waitOneSecond(proxy)
+  client.peerEnds()
+  proxy.last.receives('b')
+  t.regex(client.sent, /\r\n\r\nab$/)
+})
+
+test('abortOnClose applies to a close during a filter and during the connect', (t) => {
+  for (const isConnecting of [false, true]) {
+    const { proxy, resume } = pausingProxy({ abortOnClose: true })
+    const client = send(proxy)
+    if (isConnecting) resume()
+    client.peerEnds()
+    if (!isConnecting) resume()
+    t.deepEqual([client.isClosed, proxy.active(), proxy.errors()], [true, 0, { 'client-closed': 1 }])
+  }
+})
+
+test('a request that leaves a filter just as the last slot is freed does not stay in the queue', async (t) => {
+  const { proxy, resume } = pausingProxy(queued)
+  const clients = [send(proxy), send(proxy), send(proxy)]
+  resume()
+  resume()
+  proxy.last.connects()
+  proxy.last.receives(ok)
+  resume()
+  clients[1]!.breaks('ECONNRESET')
+  await nextTurn()
+  t.deepEqual([proxy.shared.waiting(0), proxy.active()], [0, 1])
+})

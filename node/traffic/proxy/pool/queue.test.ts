@@ -163,3 +163,15 @@ test('bug: a full queue refuses the newest requests of its largest user, but non
   for (const client of [...large, ...other]) client.breaks('ECONNRESET')
   t.is(proxy.shared.waiting(0), 0)
 })
+
+test('bug: clients take turns at a freed slot, however many requests one of them has queued', (t) => {
+  const proxy = FakeProxy.with(1, {}, { maxConnections: 1, queue: {} })
+  for (const path of ['1a', '1b', '1c', '1d', '2a', '2b', '3a'])
+    proxy.client(80, `192.0.2.${path[0]}`).receives(`GET /${path} HTTP/1.1\r\nHost: a\r\n\r\n`)
+  proxy.last.connects()
+  for (let i = 0; i < 7; i++) {
+    proxy.last.receives('HTTP/1.1 204 No Content\r\n\r\n')
+    proxy.passes(100)
+  }
+  t.is(proxy.last.taken.match(/(?<=GET \/)../g)!.join(' '), '1a 1b 2a 3a 1c 2b 1d')
+})

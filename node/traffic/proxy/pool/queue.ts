@@ -115,9 +115,9 @@ export class Queues {
   }
 
   /** Removes a waiter that has gone or was served. */
-  leave(pool: PoolQueue, ticket: Ticket<Waiter>): void {
+  leave(pool: PoolQueue, ticket: Ticket<Waiter>, isServed = false): void {
     if (!ticket.waits) return
-    pool.line.remove(ticket)
+    pool.line.remove(ticket, isServed)
     this.#left(pool.slot)
   }
 
@@ -165,7 +165,8 @@ export class Queues {
     for (const pools of this.#queues.values()) {
       for (let pool = nextOf(pools); pool !== undefined; pool = nextOf(pools)) {
         const ticket = pool.line.first()!
-        if (!this.#shared.isOutranked(pool.slot, rankOf(ticket)) && ticket.item.takeSlot()) this.leave(pool, ticket)
+        if (!this.#shared.isOutranked(pool.slot, rankOf(ticket)) && ticket.item.takeSlot())
+          this.leave(pool, ticket, true)
         else pool.passed = true
       }
       for (const pool of pools) pool.passed = false

@@ -100,3 +100,17 @@ test('a subrequest retries the only member until its own timeout', (t) => {
   t.deepEqual([ends, proxy.connections.length, proxy.active()], [['member-timeout'], 2, 0])
   t.is(proxy.shared.memberTotal(0, MemberField.connectFailures), 2)
 })
+
+test('a POST that the member got before its restart is not sent again, and the next request is served', (t) => {
+  const { proxy, client } = refusedOnce(1)
+  proxy.passes(1001)
+  proxy.last.connects()
+  proxy.last.breaks('ECONNRESET')
+  proxy.passes(1001)
+  t.deepEqual([client.sent.slice(9, 12), proxy.connections.length], ['502', 2])
+  const next = proxy.client()
+  next.receives('GET / HTTP/1.1\r\nHost: a\r\n\r\n')
+  proxy.last.connects()
+  proxy.last.receives('HTTP/1.1 204 No Content\r\n\r\n')
+  t.regex(next.sent, /^HTTP\/1.1 204/)
+})

@@ -37,6 +37,10 @@ export class ClientShares<T extends Holder> {
   get largestTotal(): number {
     return this.#heap[0]?.total ?? 0
   }
+  /** In the order in which they were set. */
+  get holders(): Iterable<T> {
+    return this.#holdings.keys()
+  }
   /** The holder that was set longest ago. */
   get oldest(): T | undefined {
     return this.#holdings.keys().next().value
@@ -50,6 +54,10 @@ export class ClientShares<T extends Holder> {
   /** The newest holder of the largest user, if that user holds more than `amount`. */
   newestAbove(amount: number): T | undefined {
     return this.largestTotal > amount ? this.#heap[0]!.newest!.holder : undefined
+  }
+
+  oldestOf(client: string): T | undefined {
+    return this.#shares.get(client)?.oldest!.holder
   }
 
   totalOf(client: string): number {
