@@ -148,6 +148,17 @@ test('bug: an NTLM body that the member has is not evicted, and counts until the
   t.is(WorkerBuffers.of(proxy.runtime).roomBytes, 5)
 })
 
+test('bug: the NTLM bodies of one client leave room for others, and all reach the member', async (t) => {
+  const proxy = proxyWith()
+  proxy.runtime.channels.setState('buffering', { ...bufferDefaults, maxBytesPerWorker: 16 })
+  for (let i = 0; i < 4; i++) await post(proxy, chunk('abcd') + end, `${chunked}\r\nAuthorization: NTLM a`)
+  for (const member of proxy.connections) member.connects()
+  await nextTurn()
+  t.is(proxy.connections.filter(({ sent }) => sent.endsWith('abcd')).length, 4)
+  t.is((await post(proxy, chunk('x'.repeat(12)) + end, chunked, '192.0.2.7')).sent, '')
+  t.regex(await forwarded(proxy), /x{12}$/)
+})
+
 test('bug: a request whose last piece is sent just after its eviction is not refused', async (t) => {
   const proxy = proxyWith()
   proxy.runtime.channels.setState('buffering', { ...bufferDefaults, maxBytesPerWorker: 500_000 })

@@ -164,7 +164,14 @@ class BufferedRequest implements BodyHolder, SpoolOwner {
     const { buffer } = this.#body!
     // An early NTLM challenge keeps its connection only if the whole body has been written to it.
     const { signsIn } = head
-    return new PacedBody(next, buffer, signsIn ? Infinity : pieceBytes, () => this.#onSent(signsIn))
+    let isWhole: boolean | undefined
+    const writesWhole = (): boolean => (isWhole ??= signsIn && this.#route.buffers.mayWriteWhole(this.client))
+    return new PacedBody(
+      next,
+      buffer,
+      () => (writesWhole() ? Infinity : pieceBytes),
+      () => this.#onSent(writesWhole()),
+    )
   }
 
   /** @param isWrittenWhole the connection may hold all of the body, so it counts until the exchange ends */

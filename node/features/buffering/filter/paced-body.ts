@@ -7,7 +7,7 @@ const nothing = Buffer.alloc(0)
 export class PacedBody implements BodyFilter {
   readonly keepsLength = true
   readonly #next: BodyStream
-  readonly #pieceBytes: number
+  readonly #pieceBytes: () => number
   readonly #onSent: () => void
   /** The memory of the buffered body. Unlike other input, it stays valid after a call. */
   #memory: ArrayBufferLike | undefined
@@ -15,7 +15,7 @@ export class PacedBody implements BodyFilter {
   #hasEnded = false
 
   /** @param onSent called whenever all input so far has been passed on */
-  constructor(next: BodyStream, memory: ArrayBufferLike, pieceBytes: number, onSent: () => void) {
+  constructor(next: BodyStream, memory: ArrayBufferLike, pieceBytes: () => number, onSent: () => void) {
     this.#next = next
     this.#memory = memory
     this.#pieceBytes = pieceBytes
@@ -41,7 +41,7 @@ export class PacedBody implements BodyFilter {
     const queue = this.#queue
     while (queue.length > 0) {
       const bytes = queue[0]!
-      const end = Math.min(bytes.length, this.#pieceBytes)
+      const end = Math.min(bytes.length, this.#pieceBytes())
       if (end < bytes.length) queue[0] = bytes.subarray(end)
       else queue.shift()
       if (queue.length === 0) this.#onSent()

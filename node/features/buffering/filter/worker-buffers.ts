@@ -44,6 +44,11 @@ export class WorkerBuffers {
     return this.limits.maxBytesPerWorker - this.leaving.total - this.written.total
   }
 
+  /** Limits the memory that one client can hold beyond the reach of eviction. */
+  mayWriteWhole(client: string): boolean {
+    return this.written.totalOf(client) < this.limits.maxBytesPerWorker / 4
+  }
+
   /** Makes room for the new size of an arriving body. @returns false: there is none */
   reserve(holder: BodyHolder, bytes: number, nowMs = performance.now()): boolean {
     const { leaving } = this
