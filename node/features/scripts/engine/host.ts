@@ -31,6 +31,8 @@ export interface ScriptSubrequest {
 }
 
 export interface ScriptHost {
+  /** Receives the duration of each call into the script. */
+  chargeTime?(elapsedMs: number): void
   readonly method: string
   readonly scheme: string
   /** The Host header, with its port. */

@@ -103,7 +103,9 @@ export class ScriptRun {
   #enter(task: (sandbox: Sandbox, run: ScriptRun) => void): void {
     const sandbox = this.#sandbox!
     const isAwaited = this.phase !== 'idle'
+    const startedMs = performance.now()
     const failure = sandbox.enter(this, task)
+    this.host.chargeTime?.(performance.now() - startedMs)
     if (!isAwaited) return
     if (failure !== undefined || !this.#isSuspended) this.finish(failure)
     else if (sandbox.waits === 0) this.finish(neverSettles)

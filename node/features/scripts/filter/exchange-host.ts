@@ -36,6 +36,10 @@ export class ExchangeHost implements ScriptHost {
     this.requestHeaders = new HeadFields(head, exchange.client, context.listener.plan.spiffeHeaders)
   }
 
+  chargeTime(elapsedMs: number): void {
+    this.#worker.cpu.charge(this.#exchange.client, elapsedMs)
+  }
+
   get method(): string {
     const { buffer, start, methodEnd } = this.requestHeaders.head
     return buffer.toString('latin1', start, methodEnd)

@@ -10,6 +10,7 @@ import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { localReply, type LocalReply } from '../../../traffic/proxy/http/message/errors.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
+import { noEntry } from '../../../traffic/proxy/shared/linked-list.ts'
 import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record.ts'
 import type { ScriptFailure, ScriptResponse } from '../engine/host.ts'
 import { ScriptRun } from '../engine/run.ts'
@@ -42,6 +43,8 @@ export class ScriptedExchange {
   #isMoved = false
   /** A copy of the request head, for `onResponse`. */
   #retained: Head | undefined
+  /** Set while the request waits for its client's turn. */
+  #waiting = noEntry
 
   constructor(route: RouteScripts, exchange: FilterExchange, head: Head) {
     this.#route = route
@@ -49,8 +52,25 @@ export class ScriptedExchange {
     this.#host = new ExchangeHost(route.context, route.worker, exchange, head)
   }
 
+  /** Runs a route's scripts when it is the client's turn. @returns one of `Verdict` */
+  enterRoute(route: RouteScripts, head: Head): number {
+    const { client } = this.#exchange
+    if (this.#runs.length > 0 || !route.worker.cpu.mustWait(client)) return this.#onRequest(route, head)
+    this.#host.requestHeaders.head = this.#exchange.retainHead(head)
+    this.#waiting = route.worker.cpu.wait(client, () => {
+      this.#stopWaiting()
+      this.#continue()
+    })
+    return Verdict.pause
+  }
+
+  #stopWaiting(): void {
+    this.#waiting.remove()
+    this.#waiting = noEntry
+  }
+
   /** Runs those of a route's scripts that have not seen the request yet. @returns one of `Verdict` */
-  onRequest(route: RouteScripts, head: Head): number {
+  #onRequest(route: RouteScripts, head: Head): number {
     const host = this.#host
     const { names, worker } = (this.#route = route)
     if (this.#isMoved) host.forgetNewTarget()
@@ -80,9 +100,12 @@ export class ScriptedExchange {
   }
 
   #resume(run: ScriptRun): void {
+    if (!this.#endsExchange(run)) this.#continue()
+  }
+
+  #continue(): void {
     const exchange = this.#exchange
-    if (this.#endsExchange(run)) return
-    if (this.onRequest(this.#route, this.#host.requestHeaders.head) === Verdict.continue) exchange.resume(exchange.id)
+    if (this.#onRequest(this.#route, this.#host.requestHeaders.head) === Verdict.continue) exchange.resume(exchange.id)
   }
 
   /** Removes the client's trailers that have the name of a header which a script has set or deleted. */
@@ -153,6 +176,7 @@ export class ScriptedExchange {
   }
 
   end(): void {
+    this.#stopWaiting()
     for (const run of this.#runs) run.end()
     this.#host.body?.release()
     this.responseText?.held.take()

@@ -29,7 +29,7 @@ export const scripts: FilterFactory = (context) => {
     onRequestHead(exchange, head) {
       const scripted = slot.get(exchange) ?? new ScriptedExchange(route, exchange, head)
       slot.set(exchange, scripted)
-      return scripted.onRequest(route, head)
+      return scripted.enterRoute(route, head)
     },
   }
 }

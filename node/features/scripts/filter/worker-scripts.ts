@@ -5,11 +5,13 @@ import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import { ClientShares } from '../../../traffic/proxy/shared/client-shares.ts'
 import { Script } from '../engine/script.ts'
 import type { ScriptChannel, ScriptReport } from './channel.ts'
+import { CpuShares } from './cpu-shares.ts'
 import { Reservation } from './reservation.ts'
 
 const missing = { cause: 'it is not loaded on this node', line: 0, column: 0 }
 
 export class WorkerScripts {
+  readonly cpu = new CpuShares()
   readonly #channel: WorkerChannel<ScriptChannel>
   readonly #scripts = new Map<string, Script>()
   readonly #reports = new Map<string, ScriptReport>()
