@@ -80,9 +80,22 @@ export function PoolState({ up, members }: { readonly up: number; readonly membe
   )
 }
 
+/** `PoolState` of these members. Slow ones count as up, but must not look healthy. */
+export function MembersState({ members }: { readonly members: readonly MemberView[] }) {
+  const { t } = useTranslation()
+  const slow = members.filter((member) => member.slow === true).length
+  if (slow === 0)
+    return <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
+  return (
+    <Status kind="warn">
+      <span className="h-nowrap">{t('pool.slow', { slow, all: members.length })}</span>
+    </Status>
+  )
+}
+
 /** `PoolState` of a whole pool, which may be in maintenance. */
 export function LivePoolState({ pool }: { readonly pool: PoolView }) {
   const { t } = useTranslation()
-  if (pool.maintenance === undefined) return <PoolState up={pool.up} members={pool.members.length} />
+  if (pool.maintenance === undefined) return <MembersState members={pool.members} />
   return <Status kind="info">{t('pool.inMaintenance')}</Status>
 }

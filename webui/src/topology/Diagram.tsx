@@ -25,7 +25,7 @@ import { Link } from 'wouter'
 import { useFormat } from '../display/format.ts'
 import { Status } from '../display/Status.tsx'
 import { MemberActions } from '../members/MemberActions.tsx'
-import { Health, LivePoolState, PoolState } from '../overview/health.tsx'
+import { Health, LivePoolState, MembersState } from '../overview/health.tsx'
 import type { Graph, Line, Part } from './graph.ts'
 import { layOut, partHeight, partWidth, type EdgeShape } from './layout.ts'
 import { discoveredBy, memberOf, rateOf, type LiveParts } from './live.ts'
@@ -230,8 +230,7 @@ function stateOf(part: Part, live: LiveParts, t: TFunction): ReactNode {
       const pool = live.pools.get(part.of)
       if (part.members !== undefined && pool !== undefined) return <LivePoolState pool={pool} />
       const found = discoveredBy(live, part.of, part.name)
-      if (found !== undefined)
-        return <PoolState up={found.filter(({ health }) => health === 'up').length} members={found.length} />
+      if (found !== undefined) return <MembersState members={found} />
       const now = memberOf(live, part.of, part.name)
       return now === undefined ? off : <Health health={now.health} slow={now.slow} failure={now.failure} />
     }

@@ -9,7 +9,7 @@ import { ListField } from '../../draft/Fields.tsx'
 import { bindFields } from '../../draft/bind.ts'
 import { FoldingPanel } from '../../draft/Fold.tsx'
 import { SchemaField } from '../../draft/SchemaField.tsx'
-import { PoolState } from '../../overview/health.tsx'
+import { MembersState } from '../../overview/health.tsx'
 import { localize } from '../../words/localize.ts'
 import { place } from '../../display/format.ts'
 import { Members } from '../../overview/Members.tsx'
@@ -65,7 +65,7 @@ export function NameState({
   if (source.state === 'pending') return <Status kind="off">{t('dns.pending')}</Status>
   return (
     <>
-      <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
+      <MembersState members={members} />
       {source.state === 'failing' && (
         <Text fz="xs" className="h-status-bad">
           {t('dns.failing', { detail: localize(source.error, source.errorCoded) })}

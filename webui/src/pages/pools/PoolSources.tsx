@@ -17,7 +17,7 @@ import { SchemaField } from '../../draft/SchemaField.tsx'
 import type { DiscoveryType, Edited, Source } from '../../features/feature.ts'
 import { slotContents } from '../../features/installed.ts'
 import { MemberActions } from '../../members/MemberActions.tsx'
-import { PoolState } from '../../overview/health.tsx'
+import { MembersState } from '../../overview/health.tsx'
 import type { discoveryEn } from '../../words/catalogs/discovery-en.ts'
 import '../../words/discovery.ts'
 import { localize } from '../../words/localize.ts'
@@ -122,7 +122,7 @@ export function SourceState({ live, name }: { readonly live: PoolView | undefine
   const members = liveMembersOf(name, live.members)
   return (
     <>
-      <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
+      <MembersState members={members} />
       {view.state === 'failing' && (
         <Text fz="xs" className="h-status-bad">
           {t('source.failing', { detail: localize(view.error, view.errorCoded) })}

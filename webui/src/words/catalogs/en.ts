@@ -611,6 +611,7 @@ export const en = {
     none: 'No pools yet',
     noneNext: 'A pool is a group of backend servers. Create one, add its members, then point a listener at it.',
     notUsed: 'No listener sends traffic here yet.',
+    slow: '{{slow}} of {{all}} slow',
     usedByNames: 'Gets traffic from: {{names}}',
     connections: 'Balancing and connections',
     retries: 'Retries',

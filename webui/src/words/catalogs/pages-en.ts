@@ -282,7 +282,7 @@ export const pagesEn = {
     shareHint: 'Share of the pool. The last serving member is never ejected.',
     panic: 'Panic threshold',
     panicHint: 'If a smaller share is healthy, all enabled members get traffic. 0: off.',
-    serveWhenSlow: 'Serve when all members are slow',
+    serveWhenSlow: 'Serve when all are slow',
     serveWhenSlowHint: 'If no member is healthy, those whose checks only time out get traffic.',
     slowStart: 'Slow start',
     slowStartHint: 'Ramp-up time to full weight. Empty: off.',
