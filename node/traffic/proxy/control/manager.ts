@@ -286,13 +286,15 @@ class Manager implements Proxy {
       load: new WorkerLoad(),
       dead: false,
     }
+    const isSuccessor = this.#threads[index] !== undefined
     this.#threads[index] = thread
     handle.post({ type: 'tls', update: this.#tls.snapshot() })
     handle.post({ type: 'challenges', id: 0, challenges: this.#challenges })
     handle.post({ type: 'watch', watches: this.requests.watches })
     handle.post({ type: 'restored-secrets', secrets: this.#restoredSecrets })
     this.channels.workerStarted(index)
-    handle.post({ type: 'warm-up', table: warmUpTable() })
+    // Clients may be waiting for a successor, and a warm-up would delay them longer than cold code does.
+    handle.post({ type: 'warm-up', table: isSuccessor ? undefined : warmUpTable() })
     return thread
   }
 

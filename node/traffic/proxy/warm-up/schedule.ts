@@ -44,10 +44,10 @@ export class WarmUpSchedule {
     this.#worker = worker
   }
 
-  /** Call it before the first table. */
-  async start(table: RouteTable): Promise<void> {
+  /** Call it before the first table. Without `table`, the worker warms up only once it is idle. */
+  async start(table: RouteTable | undefined): Promise<void> {
     this.#timer = setInterval(() => this.#check(), checkMs).unref()
-    await new WarmUp(table, this.#transport).run(startPace)
+    if (table !== undefined) await new WarmUp(table, this.#transport).run(startPace)
   }
 
   #check(): void {

@@ -75,8 +75,8 @@ export type ToWorker =
     }
   /** See `Proxy.closeHttp3`; confirmed with `finished`. */
   | { readonly type: 'close-http3'; readonly id: number; readonly address: string }
-  /** Runs warm-up requests with this table, so that the code is compiled before the first clients arrive. */
-  | { readonly type: 'warm-up'; readonly table: RouteTable }
+  /** Runs warm-up requests with this table, if any, so that the code is compiled before the first clients arrive. */
+  | { readonly type: 'warm-up'; readonly table: RouteTable | undefined }
   /** The response to `idle`. */
   | { readonly type: 'keep-warm'; readonly table: RouteTable; readonly traits: Traits }
   | { readonly type: 'stop'; readonly drainMs: number }
@@ -170,7 +170,9 @@ class ProxyWorker {
   }
 
   /** Runs before the first table, because a listener might need the ports that the warm-up uses. */
-  warmUp(table: RouteTable): void {
+  warmUp(table: RouteTable | undefined): void {
+    // Threads that already serve come first.
+    if (table !== undefined) lowerThisThread()
     this.#applying = this.#applying.then(() => this.#warmUps.start(table)).then(raiseThisThread)
   }
 
@@ -395,8 +397,6 @@ function post(message: FromWorker): void {
   parentPort?.postMessage(message)
 }
 
-// Run at normal priority during the warm-up, so that workers that already serve come first.
-lowerThisThread()
 const { sentinelDescriptor } = workerData as WorkerData
 if (sentinelDescriptor !== undefined) postSentinel(sentinelDescriptor)
 // Frees this thread's copies of the cached code, and stores new code for the next start.
