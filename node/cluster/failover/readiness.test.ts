@@ -127,3 +127,26 @@ test('bug: a child that waits for a CPU stays ready, and a frozen one is still k
   thread.isRunnable = false
   t.is(patience(liveness, true), 3000)
 })
+
+/** A child whose main thread always wants to run, and gets this share of a core. */
+function runningOn(cores: number): Liveness {
+  let cpuMs = 0
+  const liveness = new Liveness()
+  liveness.started(() => [{ isRunnable: true, cpuMs: (cpuMs += cores * aliveEveryMs), queuedMs: 0 }])
+  liveness.spoke()
+  liveness.cameUp()
+  return liveness
+}
+
+test('bug: a child that spins on a tenth of a core is ended after 12 s when another node can serve', (t) => {
+  t.is(patience(runningOn(0.1), true), 12_000)
+  t.true(patience(runningOn(0.1), false) > 90_000)
+})
+
+test('a child on a small share of a core survives repeated work of 900 ms of CPU time', (t) => {
+  const liveness = runningOn(0.04)
+  for (let turn = 1; turn <= 270; turn++) {
+    t.is(liveness.turn(true), '')
+    if (turn % 90 === 0) liveness.spoke()
+  }
+})

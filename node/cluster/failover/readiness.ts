@@ -11,6 +11,11 @@ const ticks = (ms: number): number => Math.ceil(ms / aliveEveryMs)
 const suspectTicks = ticks(750) + 1
 /** The silence after which the data plane is killed if another node can serve. It outlasts any configuration load. */
 const hungTicks = ticks(3000)
+/**
+ * If another node can serve, a main thread that spins on a small share of a core is killed after both of these.
+ * The longest valid work, the first apply of the large site, takes less than half of this CPU time.
+ */
+const spin = { ticks: ticks(12_000), stalledMs: 1000 } as const
 /** The silence after which the data plane is killed if no other node can serve. Longer, as its workers may be fine. */
 const aloneTicks = ticks(10_000)
 /** How long the data plane may take to start. It can need over a minute on a swapping or emulated machine. */
@@ -23,6 +28,8 @@ const startTicks = ticks(120_000)
  */
 export class Liveness {
   #silent = 0
+  /** The ticks of this silence, including those in which it waited for a CPU. */
+  #elapsed = 0
   #clock = new StallClock(() => [])
   #spoken = false
   #up = false
@@ -45,6 +52,7 @@ export class Liveness {
   /** Counts a tick of silence with a known outside cause. The node may become not ready, but nothing is killed. */
   excuse(): void {
     this.#silent = Math.min(this.#silent + 1, suspectTicks)
+    this.#restartClock()
   }
 
   /** Records that the data plane has finished starting, so that the shorter timeouts apply from now on. */
@@ -61,18 +69,25 @@ export class Liveness {
   /** Counts one timer tick of silence. Returns why the data plane must be killed, or empty. */
   turn(otherCanServe: boolean): string {
     this.#silent += this.#countedShare()
+    this.#elapsed++
     // After a start has timed out, double the limit once. Otherwise a slow machine would never finish a start.
     const limit = !this.#up ? startTicks * 2 ** Math.min(this.#failedStarts, 1) : otherCanServe ? hungTicks : aloneTicks
-    if (this.#silent < limit) return ''
+    const isSpinning = this.#elapsed >= spin.ticks && this.#clock.stalledMs >= spin.stalledMs
+    if (this.#silent < limit && !(isSpinning && this.#up && otherCanServe)) return ''
     if (!this.#up) this.#failedStarts++
-    const seconds = (Math.floor(this.#silent) * aliveEveryMs) / 1000
+    const seconds = (Math.max(Math.floor(this.#silent), this.#elapsed) * aliveEveryMs) / 1000
     return this.#up ? `it has said nothing for ${seconds} s` : `it has not come up within ${seconds} s`
+  }
+
+  #restartClock(): void {
+    this.#clock.reset()
+    this.#elapsed = 0
   }
 
   #countedShare(): number {
     // One tick between two messages is normal, and not worth reading /proc.
     if (this.#silent === 0) {
-      this.#clock.reset()
+      this.#restartClock()
       return 1
     }
     const beforeMs = this.#clock.stalledMs
