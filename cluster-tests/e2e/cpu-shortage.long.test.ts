@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { Agent, createServer, request } from 'node:http'
+import { Agent, createServer, request, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -91,6 +91,12 @@ function saturate(owner: Owner, port: number): void {
   }
 }
 
+async function statusOnNewConnection(port: number): Promise<number | undefined> {
+  const sent = request({ host: '127.0.0.1', port, agent: false }).end()
+  const [response] = (await once(sent, 'response')) as [IncomingMessage]
+  return response.resume().statusCode
+}
+
 /** Loaded into every thread. A worker runs the code in the file that has its name, once. */
 const faultInjector = `
 const fs = require('node:fs')
@@ -133,8 +139,7 @@ withQuota('haechi run on a tenth of a core serves, and ends a blocked or spinnin
   await haechi.until('an upload ends', () => Object.keys(uploads).length > 0)
   t.log({ small, uploads })
   t.notRegex(haechi.output(), watchdogLines)
-  // Timeouts of requests count real time. An ended worker would cause resets, and a stalled disk 503.
-  for (const counts of [small, uploads]) t.regex(Object.keys(counts).join(), /^200(,504)?$/)
+  for (const counts of [small, uploads]) t.deepEqual(Object.keys(counts), ['200'], haechi.output())
   await haechi.until('the overload is reported', async () => /^haechi_overloaded 1/m.test(await get('/metrics')))
   t.regex(await get('/metrics'), /result="spooled"\} [1-9]/)
   t.regex(await get('/health'), /"ok":true/)
@@ -145,14 +150,15 @@ withQuota('haechi run on a tenth of a core serves, and ends a blocked or spinnin
     writeFileSync(join(directory, `proxy-${worker}`), code)
     await haechi.until('the worker ends', () => haechi.output().includes(`proxy worker ${worker} ended`))
     const endedMs = performance.now() - startedMs
-    t.log({ code, endedMs })
     t.true(endedMs < 15_000)
+    t.is(await statusOnNewConnection(port), 200, 'the other worker serves')
+    const servedMs = performance.now() - startedMs - endedMs
+    await waitFor('its successor', async () => (await get('/health')).includes('"ok":true') || undefined, {
+      timeoutMs: 90_000,
+      everyMs: 1000,
+    })
+    t.log({ code, endedMs, servedMs, successorMs: performance.now() - startedMs - endedMs })
   }
-  const startedMs = performance.now()
-  await waitFor('their successors', async () => (await get('/health')).includes('"ok":true') || undefined, {
-    timeoutMs: 180_000,
-    everyMs: 1000,
-  })
-  t.log({ successorsServeMs: performance.now() - startedMs })
+  for (const counts of [small, uploads]) t.notRegex(Object.keys(counts).join(), /5\d\d|ECONNREFUSED/, haechi.output())
   t.is(haechi.output().match(/hangs/g)!.length, faults.length)
 })

@@ -1006,12 +1006,13 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
       return
     }
     const { connectMs, serverIdleMs } = this.pool!.plan
+    const lagMs = this.#runtime.lag.since(activeMs)
     if (this.attempts.retryAtMs > 0) {
       if (nowMs >= this.attempts.retryAtMs) this.#resumeRetry()
     } else if (this.phase === Phase.connecting) {
-      if (nowMs - activeMs >= connectMs)
+      if (nowMs - activeMs >= connectMs + lagMs)
         this.#connectFailed('member-connect-timeout', `no connection within ${connectMs} ms`)
-    } else if (this.#upstream.isIdle(activeMs, nowMs, this.action.serverIdleMs || serverIdleMs)) {
+    } else if (this.#upstream.isIdle(activeMs, nowMs, (this.action.serverIdleMs || serverIdleMs) + lagMs)) {
       this.trace?.onFailure('member-timeout')
       // A streaming gRPC call may be silent while its member is healthy.
       const unhealthy = !this.isGrpc || (this.status === 0 && this.client.requestComplete)

@@ -53,6 +53,7 @@ export class Subrequest implements UpstreamOwner, Timed {
   /** A discarded body ends with the connection, so a reset is no failure. */
   #untilClose = false
   #activeMs = 0
+  #sentMs = 0
   #deadlineMs = Infinity
   /** In place of the pool's `serverIdleTimeout`; 0: none. */
   #idleMs = 0
@@ -90,7 +91,8 @@ export class Subrequest implements UpstreamOwner, Timed {
     this.#idleMs = options.idleMs ?? 0
     this.#mayRetry = options.singleAttempt !== true
     this.#idempotent = isIdempotent(head.method)
-    this.#deadlineMs = this.#runtime.nowMs + timeoutMs
+    this.#sentMs = this.#runtime.nowMs
+    this.#deadlineMs = this.#sentMs + timeoutMs
     this.#timed = this.#runtime.timed.add(this)
     if (body !== undefined && (head.chunked || body.length > 0)) this.#body = Buffer.from(body)
     const { host } = head
@@ -216,7 +218,8 @@ export class Subrequest implements UpstreamOwner, Timed {
 
   sweep(nowMs: number): void {
     const { connectMs, serverIdleMs } = this.#attempts.pool!.plan
-    if (nowMs >= this.#deadlineMs) {
+    const { lag } = this.#runtime
+    if (nowMs >= this.#deadlineMs + lag.since(this.#sentMs)) {
       this.#mayRetry = false
       this.#fail('member-timeout')
     } else if (this.#attempts.retryAtMs > 0) {
@@ -225,7 +228,7 @@ export class Subrequest implements UpstreamOwner, Timed {
       else this.#end('no-member-available')
     } else if (
       !this.#isPaused &&
-      nowMs - this.#activeMs >= (this.#connected ? this.#idleMs || serverIdleMs : connectMs)
+      nowMs - this.#activeMs - lag.since(this.#activeMs) >= (this.#connected ? this.#idleMs || serverIdleMs : connectMs)
     )
       this.#fail(this.#connected ? 'member-timeout' : 'member-connect-timeout')
   }

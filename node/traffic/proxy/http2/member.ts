@@ -274,7 +274,8 @@ export class MemberSession implements ConnectionOwner, SessionOwner {
     const { connectMs, keepAliveMs } = this.#poolPlan
     const idleMs = nowMs - this.#activeMs
     if (this.session === undefined) {
-      if (idleMs >= connectMs) this.#end('member-connect-timeout', `no connection within ${connectMs} ms`)
+      if (idleMs >= connectMs + this.#runtime.lag.since(this.#activeMs))
+        this.#end('member-connect-timeout', `no connection within ${connectMs} ms`)
     } else if (idleMs >= keepAliveMs || !this.hasRoom || this.#runtime.shared.isCut(this.plan.slot)) this.closeIfIdle()
   }
 }

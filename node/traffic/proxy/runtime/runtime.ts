@@ -13,6 +13,7 @@ import { WorkerChannels } from './channels.ts'
 import { ClusterRates } from './cluster-rates.ts'
 import { WorkQueue, WorkScheduler } from './work-queue.ts'
 import { mapSourceOf } from '../maps/source.ts'
+import { LoopLag } from './loop-lag.ts'
 import { mapsOf } from './maps.ts'
 import { MemoryPressure } from './memory-pressure.ts'
 import { OpenConnections } from './open-connections.ts'
@@ -166,6 +167,7 @@ export class Runtime {
   readonly #via10: Buffer
   /** Coarse: milliseconds, moved on by every sweep. */
   nowMs: number
+  readonly lag = new LoopLag()
   /** The revision of the newest table. */
   revision = 0
   readonly timed = new LinkedList<Timed>()

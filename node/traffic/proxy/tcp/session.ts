@@ -45,6 +45,8 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   #rdpPool: PoolRuntime | undefined
   #member: Connection | undefined
   #deadlineMs = Infinity
+  /** When the wait for the member's connection or response began. */
+  #awaitedMs = 0
   #clientEnded = false
   #early: Buffer = nothing
   #tunnel: Tunnel | undefined
@@ -141,7 +143,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
   #connect(): void {
     const attempts = this.#attempts
     this.#facts.chosen(attempts.pool!, attempts.index)
-    this.#deadlineMs = this.#runtime.nowMs + attempts.pool!.plan.connectMs
+    this.#awaitMember(attempts.pool!.plan.connectMs)
     attempts.startClock()
     this.#member = attempts.connect(this, this.#portOf(attempts.member), this.#client)
   }
@@ -162,7 +164,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     attempts.reached()
     attempts.confirmMember()
     attempts.recordLatency()
-    this.#deadlineMs = this.#runtime.nowMs + (this.#responseMs > 0 ? this.#responseMs : provenMs)
+    this.#awaitMember(this.#responseMs > 0 ? this.#responseMs : provenMs)
     // The member is judged at the end in any case; only passive health needs the verdict sooner.
     if (this.#responseMs === 0 && !attempts.pool!.health.counts) this.#timed.remove()
     const ended = this.#clientEnded
@@ -230,16 +232,26 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     if (this.#rdpPool !== undefined) return this.#selectMember(this.#rdpPool.current)
     if (this.#attempts.retryAtMs > 0)
       return this.#attempts.resumeRetry() ? this.#connect() : this.#fail('no-member-available')
+    if (!this.#isMemberOverdue(nowMs)) return
     const member = this.#member
     this.#member = undefined
     member?.close()
     this.#failed('member-connect-timeout')
   }
 
+  #awaitMember(timeoutMs: number): void {
+    this.#awaitedMs = this.#runtime.nowMs
+    this.#deadlineMs = this.#awaitedMs + timeoutMs
+  }
+
+  #isMemberOverdue(nowMs: number): boolean {
+    return nowMs >= this.#deadlineMs + this.#runtime.lag.since(this.#awaitedMs)
+  }
+
   /** Checks a connected member that had not responded at the last sweep. */
   #awaitResponse(tunnel: Tunnel, nowMs: number): void {
     if (tunnel.bytesOut > 0 || (nowMs >= this.#deadlineMs && this.#responseMs === 0)) this.#prove()
-    else if (nowMs >= this.#deadlineMs) tunnel.fail('member-timeout')
+    else if (this.#isMemberOverdue(nowMs)) tunnel.fail('member-timeout')
   }
 
   #prove(): void {

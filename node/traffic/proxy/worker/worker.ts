@@ -324,6 +324,7 @@ class ProxyWorker {
     this.#runtime.isBehind = this.#backlog.update(nowMs, (user + system) / 1000, this.#runtime.requests)
     this.#runtime.failures.flush(nowMs, postFailure)
     this.#runtime.observers.tap.flush(nowMs, postRequests)
+    this.#runtime.lag.record(this.#runtime.nowMs, nowMs)
     if (!this.#runtime.sweep(nowMs, sweepTurnMs)) this.#sweepTimer ??= setTimeout(() => this.#sweepOn(), sweepPauseMs)
     for (const listening of this.#leaving) {
       listening.sweep(nowMs)
