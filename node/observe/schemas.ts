@@ -219,6 +219,11 @@ export const MemberView = Type.Object({
       description: 'Its health checks time out, and it is up only because of the pool’s `serveWhenSlow`.',
     }),
   ),
+  standby: Type.Optional(
+    Type.Boolean({
+      description: 'A healthy database server that gets no traffic because it has another role than the pool asks for.',
+    }),
+  ),
   healthSinceEpochMs: EpochMs,
   lastProbe: Type.String(),
   lastProbeCoded: CodedMessage,
@@ -232,6 +237,9 @@ export const MemberView = Type.Object({
   requestsPerSecond: Type.Number(),
   errorsPerSecond: Type.Number({ description: 'Failed attempts, including those that were retried successfully.' }),
   serverErrorsPerSecond: Type.Optional(serverErrorsPerSecond),
+  latencyMs: Type.Optional(
+    Type.Number({ description: 'Mean time to first byte of its recent responses. Absent while it has had none.' }),
+  ),
   failure: Type.Optional(
     Type.Object(
       { percent: Type.Integer(), text: Type.String(), textCoded: CodedMessage },
