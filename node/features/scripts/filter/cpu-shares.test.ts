@@ -24,6 +24,7 @@ test('bug: a client that has used its time for scripts waits for others, and is 
   send('2001:db8::2', 'a').breaks('ECONNRESET')
   send('2001:db8::3', 'b')
   t.is(report.calls, 0)
+  t.true(proxy.runtime.requests.hasWaitedSince(Infinity), 'the wait counts towards an overload')
   send('192.0.2.7', 'c')
   t.is(report.calls, 1)
   for (let turn = 0; turn < 8; turn++) await nextTurn()

@@ -10,7 +10,7 @@ import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { localReply, type LocalReply } from '../../../traffic/proxy/http/message/errors.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
-import { noEntry } from '../../../traffic/proxy/shared/linked-list.ts'
+import type { WorkTicket } from '../../../traffic/proxy/runtime/work-queue.ts'
 import type { FilterRule } from '../../../traffic/proxy/telemetry/refusal-record.ts'
 import type { ScriptFailure, ScriptResponse } from '../engine/host.ts'
 import { ScriptRun } from '../engine/run.ts'
@@ -44,7 +44,7 @@ export class ScriptedExchange {
   /** A copy of the request head, for `onResponse`. */
   #retained: Head | undefined
   /** Set while the request waits for its client's turn. */
-  #waiting = noEntry
+  #ticket: WorkTicket | undefined
 
   constructor(route: RouteScripts, exchange: FilterExchange, head: Head) {
     this.#route = route
@@ -57,16 +57,19 @@ export class ScriptedExchange {
     const { client } = this.#exchange
     if (this.#runs.length > 0 || !route.worker.cpu.mustWait(client)) return this.#onRequest(route, head)
     this.#host.requestHeaders.head = this.#exchange.retainHead(head)
-    this.#waiting = route.worker.cpu.wait(client, () => {
+    const { queue } = route.worker.cpu
+    const start = (): void => {
       this.#stopWaiting()
       this.#continue()
-    })
+    }
+    this.#ticket = queue.enter({ start, evict: () => this.#exchange.fail('resource-limit') }, client.addressText)
+    queue.wait(this.#ticket)
     return Verdict.pause
   }
 
   #stopWaiting(): void {
-    this.#waiting.remove()
-    this.#waiting = noEntry
+    if (this.#ticket !== undefined) this.#route.worker.cpu.queue.leave(this.#ticket)
+    this.#ticket = undefined
   }
 
   /** Runs those of a route's scripts that have not seen the request yet. @returns one of `Verdict` */

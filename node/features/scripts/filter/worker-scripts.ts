@@ -11,13 +11,14 @@ import { Reservation } from './reservation.ts'
 const missing = { cause: 'it is not loaded on this node', line: 0, column: 0 }
 
 export class WorkerScripts {
-  readonly cpu = new CpuShares()
+  readonly cpu: CpuShares
   readonly #channel: WorkerChannel<ScriptChannel>
   readonly #scripts = new Map<string, Script>()
   readonly #reports = new Map<string, ScriptReport>()
   readonly #reservations = new ClientShares<Reservation>()
 
-  constructor({ channels }: Runtime) {
+  constructor({ channels, requests }: Runtime) {
+    this.cpu = new CpuShares(requests)
     const channel = (this.#channel = channels.get<ScriptChannel>('scripts'))
     channel.onState = () => {
       for (const [name, { code }] of this.#scripts) if (channel.state?.get(name) !== code) this.#scripts.delete(name)
