@@ -21,7 +21,7 @@ const routes = [
 ]
 
 /** Sends a request, and returns what the client would add to each figure. */
-async function visit(path: string, host = 'shop.test'): Promise<SiteTraffic['totals']> {
+async function visit(path: string, host = 'shop.test'): Promise<Omit<SiteTraffic['totals'], 'firstByteUs'>> {
   const request = get({
     host: place.address,
     port: place.port,
@@ -46,6 +46,7 @@ async function visit(path: string, host = 'shop.test'): Promise<SiteTraffic['tot
     compressionSavedBytes: headers['content-encoding'] === 'gzip' ? text.length - body.length : 0,
     wafBlocks: Number(status === 403),
     rateLimited: Number(status === 429),
+    timedResponses: Number(status !== 403 && status !== 429),
   }
 }
 
@@ -100,7 +101,7 @@ test('the figures of a site equal what its client saw, also after the loss of a 
       const view = (await cluster.api(id, 'GET', '/sites/shop.test/traffic')).body as SiteTraffic
       return view.totals.requests >= 120 && view
     })
-  for (const id of ['node1', 'node2']) t.deepEqual((await trafficOn(id)).totals, sent)
+  for (const id of ['node1', 'node2']) t.like((await trafficOn(id)).totals, sent)
   const [first, second] = await metrics('requests', 'shop.test')
   t.true(first > 0 && second > 0 && first + second === 120)
 
@@ -113,6 +114,8 @@ test('the figures of a site equal what its client saw, also after the loss of a 
   const shown = await cluster.haechi('node2', 'site', 'show', 'Shop.test')
   t.log(output, shown.output)
   t.regex(shown.output, /Requests +120 /)
+  t.regex(shown.output, /Mean latency +[\d.]+ ms/)
+  t.regex(shown.output, /^shop +a .* [\d.]+ ms$/m)
   cluster.start('node1')
-  t.deepEqual((await trafficOn('node1')).totals, sent)
+  t.like((await trafficOn('node1')).totals, sent)
 })

@@ -37,7 +37,7 @@ const pure = [
   'node/observe/{rates,overview,counters,histogram,latency,traffic-metrics,history/series}.ts',
   'node/observe/{services,status/{state,events,redundancy,takeovers,holder-faults,early-signs,networks,hand-over-warnings}}.ts',
   'node/observe/status/{announcers,pair,lost-listeners,stop-warnings}.ts',
-  'node/observe/{pool-views,report-index,gossip/deltas,rows/*}.ts',
+  'node/observe/{pool-views,member-latency,report-index,gossip/deltas,rows/*}.ts',
   'node/observe/requests/top-lists.ts',
   'node/features/forecast/service/{series,model,backtest,forecaster,recommend,view,metrics}.ts',
   'node/traffic/proxy/pool/{hash-key,wait-queue}.ts',

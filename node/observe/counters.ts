@@ -169,6 +169,9 @@ export type MemberCounters = Shape<typeof memberCounters> & {
   readonly reportedUtilization?: number
   /** The status or error code of its latest server error. Not part of the API schema either. */
   readonly lastError?: string
+  /** HTTP responses, and the sum of their times to first byte. Absent without any, and from older versions. */
+  readonly timedResponsesTotal?: number
+  readonly firstByteUsTotal?: number
 }
 
 export const circuitStates = ['closed', 'open', 'half-open'] as const

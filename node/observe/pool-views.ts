@@ -173,6 +173,8 @@ export class PoolViews {
     if (first?.weightFactor !== undefined && first.weightFactor < 1) view.weightFactor = first.weightFactor
     const failure = view.health === 'up' ? this.#rates.failing.failureOf(pool, member.name) : undefined
     if (failure !== undefined) view.failure = failure
+    const latencyMs = this.#rates.latencies.meanMs(pool, member.name)
+    if (latencyMs !== undefined) view.latencyMs = latencyMs
     return before !== undefined && isSameMember(view, before) ? before : view
   }
 }
@@ -183,6 +185,7 @@ function isSameMember(a: MemberView, b: MemberView): boolean {
     a.requestsPerSecond === b.requestsPerSecond &&
     a.errorsPerSecond === b.errorsPerSecond &&
     a.serverErrorsPerSecond === b.serverErrorsPerSecond &&
+    a.latencyMs === b.latencyMs &&
     a.failure?.text === b.failure?.text &&
     a.active === b.active &&
     a.health === b.health &&

@@ -7,6 +7,7 @@ import type { NodeReport } from './report.ts'
 import type { TrafficPoint } from './schemas.ts'
 import type { ListenerCounters, MemberCounters, RouteCounters, ServiceCounters } from './counters.ts'
 import { FailingMembers } from './failing-members.ts'
+import { MemberLatencies } from './member-latency.ts'
 import { MemberMap } from './rows/member-map.ts'
 import { increase, Totals } from './rows/totals.ts'
 import { addTally, noTally, serviceKey, serviceSamples, servicesOf, tallyOf, type Tally } from './services.ts'
@@ -74,6 +75,7 @@ interface NodeRates {
 
 export class Rates {
   readonly failing = new FailingMembers()
+  readonly latencies = new MemberLatencies()
   readonly #nodes = new Map<string, NodeRates>()
   readonly #ring: TrafficPoint[] = []
   /** The last samples of all services, summed over the nodes; oldest first. */
@@ -118,6 +120,7 @@ export class Rates {
     const changed = this.#services.length > serviceSamples ? [this.#services.shift()!, services] : this.#services
     this.#changedPools = poolsIn([...before, ...nodes], changed)
     for (const pool of this.failing.expire(nowMs)) this.#changedPools.add(pool)
+    for (const pool of this.latencies.finishSample(nowMs)) this.#changedPools.add(pool)
     this.#samples++
     this.#ring.push(this.#point(nowMs, atEpochMs))
     if (this.#ring.length > trafficPoints) this.#ring.shift()
@@ -190,7 +193,7 @@ export class Rates {
     const wasComplete = known !== undefined && before?.report.incomplete !== true
     const interval: Interval = { report, totals, nowMs, seconds: intervalMs / 1000, wasComplete }
     const services = serviceRates(interval)
-    const members = memberRates(interval, this.failing)
+    const members = memberRates(interval, this.failing, this.latencies)
     if (report.services === undefined) estimatePools(services, report, members)
     this.#nodes.set(id, {
       report,
@@ -329,11 +332,13 @@ function routeRates({ report, totals, nowMs, seconds, wasComplete }: Interval): 
 function memberRates(
   { report, totals, nowMs, seconds, wasComplete }: Interval,
   failing: FailingMembers,
+  latencies: MemberLatencies,
 ): MemberMap<MemberRates> {
   const rates = new MemberMap<MemberRates>()
   const failuresOf = (row: MemberCounters): number => row.errorsTotal + row.connectFailuresTotal
   totals.members.advance(report.members, nowMs, wasComplete, (row, old) => {
     failing.add(row, old, nowMs)
+    latencies.add(row, old, nowMs)
     const requestsPerSecond = increase(old?.requestsTotal, row.requestsTotal) / seconds
     const errorsPerSecond = increase(old && failuresOf(old), failuresOf(row)) / seconds
     const serverErrorsPerSecond = increase(old && serverErrorsOf(old, report), serverErrorsOf(row, report)) / seconds

@@ -3,7 +3,7 @@
 /** What filters count for their route. */
 export const Saving = { cacheHits: 0, cacheMisses: 1, cacheBytes: 2, compressionBytes: 3 } as const
 
-/** Nodes exchange figures in this order. */
+/** Nodes exchange figures in this order, so new ones go at the end. */
 export const figures = [
   'requests',
   'clientErrors',
@@ -16,6 +16,8 @@ export const figures = [
   'compressionSavedBytes',
   'wafBlocks',
   'rateLimited',
+  'timedResponses',
+  'firstByteUs',
 ] as const
 export type Figure = (typeof figures)[number]
 export type RouteTotals = Readonly<Record<Figure, number>>

@@ -136,7 +136,14 @@ export const ListenerView = Type.Object({
   service: Type.Optional(ServiceView),
   members: Type.Optional(
     Type.Object(
-      { up: Type.Integer(), total: Type.Integer() },
+      {
+        up: Type.Integer(),
+        total: Type.Integer(),
+        failing: Type.Optional(
+          Type.Integer({ description: 'Members that are up, but have a `failure`. Absent: none.' }),
+        ),
+        slow: Type.Optional(Type.Integer({ description: 'Members that are up, but `slow`. Absent: none.' })),
+      },
       { description: 'Members of all pools that the listener uses.' },
     ),
   ),
@@ -238,7 +245,7 @@ export const MemberView = Type.Object({
   errorsPerSecond: Type.Number({ description: 'Failed attempts, including those that were retried successfully.' }),
   serverErrorsPerSecond: Type.Optional(serverErrorsPerSecond),
   latencyMs: Type.Optional(
-    Type.Number({ description: 'Mean time to first byte of its recent responses. Absent while it has had none.' }),
+    Type.Number({ description: 'Mean time to first byte of its recent HTTP responses. Absent: none in 5 minutes.' }),
   ),
   failure: Type.Optional(
     Type.Object(

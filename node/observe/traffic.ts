@@ -243,6 +243,8 @@ export class Traffic {
       compressionSavedBytes: total(Field.savings + Saving.compressionBytes),
       wafBlocks: total(Field.failures + this.#codes.indexOf('waf-blocked')),
       rateLimited: total(Field.failures + this.#codes.indexOf('rate-limited')),
+      timedResponses: this.#sum(offset, Field.firstByte, bucketCount),
+      firstByteUs: Math.round(1000 * total(Field.firstByte + bucketCount)),
     }
   }
 

@@ -1,6 +1,6 @@
 /** The traffic and redundancy states and the figures of a service, as `haechi status` and `haechi top` print them. */
 import type { MemberView, OverviewState, ServiceView } from '../../api/contract/types.ts'
-import { paint, printable, type Terminal } from './terminal.ts'
+import { healthColours, paint, printable, type Terminal } from './terminal.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 
 type Part = OverviewState[keyof OverviewState]
@@ -57,7 +57,23 @@ export function errorsOf(row: { readonly errorsPerSecond: number; readonly serve
 
 export const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
 
-export const isFailing = ({ health, slow, failure }: MemberView): boolean =>
+type MemberState = Pick<MemberView, 'health' | 'slow' | 'failure'>
+
+/** A member that is up, but fails requests or is slow, must not look healthy. */
+export function healthText(terminal: Terminal, { health, slow, failure }: MemberState): string {
+  if (failure !== undefined) return paint(terminal, 'red', 'failing')
+  return slow === true ? paint(terminal, 'yellow', 'slow') : paint(terminal, healthColours[health] ?? 'dim', health)
+}
+
+/** Follows a count of members that are up, as in `2/2, 1 failing`. Empty if none is failing or slow. */
+export function impairedText(terminal: Terminal, members: readonly MemberState[]): string {
+  const failing = members.filter(({ failure }) => failure !== undefined).length
+  if (failing > 0) return `, ${paint(terminal, 'red', `${failing} failing`)}`
+  const slow = members.filter((member) => member.slow === true).length
+  return slow === 0 ? '' : `, ${paint(terminal, 'yellow', `${slow} slow`)}`
+}
+
+export const isFailing = ({ health, slow, failure }: MemberState): boolean =>
   health === 'down' || health === 'ejected' || slow === true || failure !== undefined
 
 export function hostPort(address: string, port: number): string {
@@ -72,5 +88,6 @@ export function errorRateText(terminal: Terminal, service: ServiceView | undefin
   return hasHighErrorRate(service) ? paint(terminal, 'red', text) : text
 }
 
-/** A negative value is unknown. */
-export const latencyText = (ms: number): string => (ms < 0 ? '-' : `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`)
+/** A missing or negative value is unknown. */
+export const latencyText = (ms: number = -1): string =>
+  ms < 0 ? '-' : `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`

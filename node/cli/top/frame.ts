@@ -1,17 +1,16 @@
 /** What `haechi top` shows: one screen of lines from one overview. Pure. */
 import type { ClusterOverview, ListenerView, MemberView, NodeView, PoolView } from '../../api/contract/types.ts'
+import { bytes, duration, paint, printable, rate, table, textWidth, type Terminal } from '../core/terminal.ts'
 import {
-  bytes,
-  duration,
-  paint,
-  printable,
-  rate,
-  table,
-  textWidth,
-  type Terminal,
-  healthColours,
-} from '../core/terminal.ts'
-import { errorRateText, errorsOf, hasHighErrorRate, isFailing, latencyText, stateText } from '../core/state-text.ts'
+  errorRateText,
+  errorsOf,
+  hasHighErrorRate,
+  healthText,
+  impairedText,
+  isFailing,
+  latencyText,
+  stateText,
+} from '../core/state-text.ts'
 import { searchRows } from '../core/paging.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 
@@ -100,7 +99,11 @@ const poolColumns: readonly Column<PoolView>[] = [
     name: 'UP',
     value: ({ up, members }) => up / Math.max(1, members.length),
     text: ({ up, members }, terminal) =>
-      paint(terminal, up === members.length ? 'green' : up === 0 ? 'red' : 'yellow', `${up} of ${members.length}`),
+      paint(
+        terminal,
+        up === members.length && !members.some(isFailing) ? 'green' : up === 0 ? 'red' : 'yellow',
+        `${up} of ${members.length}`,
+      ) + impairedText(terminal, members),
   },
   figure('REQUESTS/S', (row) => row.requestsPerSecond),
   figure('IN PROGRESS', (row) => row.active, String),
@@ -120,11 +123,7 @@ type MemberRow = MemberView & { readonly pool: string }
 const memberColumns: readonly Column<MemberRow>[] = [
   { name: 'MEMBER', value: ({ pool, name }) => `${pool}/${name}` },
   { name: 'ADDRESS', value: ({ address, port }) => place(address, port) },
-  {
-    name: 'HEALTH',
-    value: ({ health }) => health,
-    text: ({ health }, terminal) => paint(terminal, healthColours[health] ?? 'dim', health),
-  },
+  { name: 'HEALTH', value: ({ health }) => health, text: (member, terminal) => healthText(terminal, member) },
   {
     name: 'FOR',
     isNumber: true,
@@ -135,6 +134,7 @@ const memberColumns: readonly Column<MemberRow>[] = [
   figure('REQUESTS/S', (row) => row.requestsPerSecond),
   errors,
   figure('IN PROGRESS', (row) => row.active, String),
+  figure('LATENCY', (row) => row.latencyMs ?? -1, latencyText),
   { name: 'LAST PROBE', value: ({ lastProbe }) => lastProbe, text: ({ lastProbe }) => printable(lastProbe) },
 ]
 

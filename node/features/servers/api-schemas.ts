@@ -2,6 +2,7 @@
 import { Type } from 'typebox'
 import { MemberHealth } from '../../observe/counters.ts'
 import { ClosedObject, List, NonEmptyText, OneOf, type Shape } from '../../observe/schema-kit.ts'
+import { MemberView } from '../../observe/schemas.ts'
 
 const state = OneOf(['enabled', 'drain', 'disabled'])
 
@@ -24,6 +25,9 @@ export const ServerView = Type.Object({
       port: Type.Integer(),
       health: MemberHealth,
       active: Type.Number(),
+      slow: MemberView.properties.slow,
+      failure: MemberView.properties.failure,
+      latencyMs: MemberView.properties.latencyMs,
     }),
   ),
 })

@@ -6,7 +6,7 @@ import { basedOn } from '../../cli/core/base-revision.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { Pager, withPagingOptions } from '../../cli/core/paging.ts'
-import { hostPort } from '../../cli/core/state-text.ts'
+import { healthText, hostPort, impairedText, isFailing, latencyText } from '../../cli/core/state-text.ts'
 import { Failure, table, type Terminal } from '../../cli/core/terminal.ts'
 import type { ServerView } from './api-schemas.ts'
 
@@ -110,17 +110,18 @@ function serverTable(terminal: Terminal, views: readonly ServerView[], pager: Pa
     rows: views.toSorted((a, b) => compare(a.address, b.address)),
     searchText: ({ address, hostNames, state, members }) =>
       [address, ...hostNames, state, ...members.map(({ pool, name }) => `${pool}/${name}`)].join(' '),
-    severity: ({ state, members }) =>
-      members.some(({ health }) => health === 'down' || health === 'ejected') ? 2 : Number(state !== 'enabled'),
+    severity: ({ state, members }) => (members.some(isFailing) ? 2 : Number(state !== 'enabled')),
   })
   return table(
     terminal,
-    ['SERVER', 'STATE', '>UP', '>ACTIVE', 'POOLS'],
+    ['SERVER', 'STATE', '>UP', '>ACTIVE', '>LATENCY', 'POOLS'],
     rows.map((view) => [
       [view.address, ...view.hostNames].join(' '),
       view.state,
-      `${view.members.filter(({ health }) => health === 'up').length}/${view.members.length}`,
+      `${view.members.filter(({ health }) => health === 'up').length}/${view.members.length}` +
+        impairedText(terminal, view.members),
       String(view.active),
+      latencyText(view.members.reduce((highest, { latencyMs = -1 }) => Math.max(highest, latencyMs), -1)),
       poolList(view),
     ]),
   )
@@ -129,6 +130,13 @@ function serverTable(terminal: Terminal, views: readonly ServerView[], pager: Pa
 const memberTable = (terminal: Terminal, { members }: ServerView): string =>
   table(
     terminal,
-    ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE'],
-    members.map((one) => [one.pool, one.name, hostPort(one.address, one.port), one.health, String(one.active)]),
+    ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE', '>LATENCY'],
+    members.map((one) => [
+      one.pool,
+      one.name,
+      hostPort(one.address, one.port),
+      healthText(terminal, one),
+      String(one.active),
+      latencyText(one.latencyMs),
+    ]),
   )

@@ -22,9 +22,21 @@ export function* serverViews(
   const members = new Map<string, ServerView['members'][number][]>()
   const hostNames = new Map<string, Set<string>>()
   for (const pool of pools) {
-    for (const { name, address, port, health, active } of pool.members) {
+    for (const { name, address, port, health, active, slow, failure, latencyMs } of pool.members) {
       if (!members.has(address)) members.set(address, [])
-      members.get(address)!.push({ pool: pool.name, name, address, port, health, active })
+      members
+        .get(address)!
+        .push({
+          pool: pool.name,
+          name,
+          address,
+          port,
+          health,
+          active,
+          ...(slow && { slow }),
+          ...(failure && { failure }),
+          ...(latencyMs !== undefined && { latencyMs }),
+        })
       listed.add(address)
     }
     for (const { name, type } of pool.discovery ?? []) {

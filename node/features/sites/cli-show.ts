@@ -2,6 +2,7 @@
 import { Option, type Command } from 'commander'
 import type { ClusterOverview, PoolView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
+import { healthText, latencyText } from '../../cli/core/state-text.ts'
 import { bytes, Failure, localTime, printable, table, type Terminal } from '../../cli/core/terminal.ts'
 import type { Site, SiteSettings } from './api-schemas.ts'
 import type { SiteCertificate, SiteTraffic } from './api-status-schemas.ts'
@@ -67,6 +68,7 @@ function trafficText({ sinceEpochMs, fromEpochMs, totals, cacheHitRatio, missing
   const ratio = cacheHitRatio === null ? '-' : `${(100 * cacheHitRatio).toFixed(1)}%`
   const figures = {
     Requests: `${totals.requests} (${bytes(totals.bytesIn)} received, ${bytes(totals.bytesOut)} sent)`,
+    'Mean latency': totals.timedResponses > 0 ? latencyText(totals.firstByteUs / 1000 / totals.timedResponses) : '-',
     'Server errors': totals.serverErrors,
     '4xx responses': totals.clientErrors,
     'WAF blocks': totals.wafBlocks,
@@ -100,7 +102,14 @@ function listenerTable(terminal: Terminal, { listeners }: Site, certificates: re
 
 function memberTables(terminal: Terminal, pools: readonly PoolView[]): string[] {
   return pools.map((pool) => {
-    const rows = pool.members.map(({ name, address, port, health }) => [pool.name, name, address, String(port), health])
-    return table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'PORT', 'HEALTH'], rows)
+    const rows = pool.members.map((one) => [
+      pool.name,
+      one.name,
+      one.address,
+      String(one.port),
+      healthText(terminal, one),
+      latencyText(one.latencyMs),
+    ])
+    return table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'PORT', 'HEALTH', '>LATENCY'], rows)
   })
 }

@@ -13,4 +13,6 @@ export const figureTexts: Readonly<Record<Figure, readonly [metric: string, desc
   compressionSavedBytes: ['haechi_site_compression_saved_bytes_total', 'Bytes that compression took off responses.'],
   wafBlocks: ['haechi_site_waf_blocks_total', 'Requests that the WAF blocked.'],
   rateLimited: ['haechi_site_rate_limited_total', 'Requests that a rate limit refused with 429.'],
+  timedResponses: ['haechi_site_timed_responses_total', 'Responses whose time to first byte was measured.'],
+  firstByteUs: ['haechi_site_first_byte_seconds_total', 'The sum of the times to first byte of the timed responses.'],
 }

@@ -83,7 +83,11 @@ function pageOf(report: NodeReport, at: number): NodeReport {
     const { latencyBuckets: _buckets, ...totals } = service
     return totals
   })
-  return { ...report, listeners, members: report.members.slice(at, at + membersPerPage), ...(services && { services }) }
+  let members = report.members.slice(at, at + membersPerPage)
+  // The versions that need large pages do not read these totals, which compress badly.
+  if (report.members.length > maxWholeRows)
+    members = members.map(({ timedResponsesTotal: _count, firstByteUsTotal: _sum, ...rest }) => rest)
+  return { ...report, listeners, members, ...(services && { services }) }
 }
 
 /** Reads the messages of one node. */

@@ -114,6 +114,15 @@ test('a pool with only slow members is impaired, not down', (t) => {
   t.is(stateOf({ more: { pools } }), 'impaired pool-slow:web; redundant')
 })
 
+test('a listener counts the members that are up, but fail requests or are slow', (t) => {
+  const faults = [{ slow: true }, { failure: { percent: 100, text: 'b fails all requests' } }]
+  const pools = overviewOf({}).pools.map((pool) => ({
+    ...pool,
+    members: pool.members.map((one, at) => ({ ...one, ...faults[at] })),
+  }))
+  t.deepEqual(overviewOf({ more: { pools } }).listeners[0]!.members, { up: 2, total: 2, failing: 1, slow: 1 })
+})
+
 test('errors name the pool, or the listener when no pool explains them; stray errors do not count', (t) => {
   const half = serving(54, 27)
   t.is(stateOf({ pool: half, listener: half }), 'impaired pool-errors:web; redundant')

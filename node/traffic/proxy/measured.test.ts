@@ -65,7 +65,22 @@ test('the latency of a TCP connection is its connect time', async (t) => {
   t.is(proxy.shared.memberTotal(1 - first, MemberField.answers), 1)
 })
 
-test('latency is not measured for a pool whose balancing does not use it', async (t) => {
+test('the latency in a member’s status leaves out a failed attempt at another member and the upload', (t) => {
+  const proxy = FakeProxy.with(2)
+  const client = proxy.client()
+  client.receives('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\na')
+  proxy.last.breaks('ECONNREFUSED')
+  proxy.last.connects()
+  const bodyEnds = performance.now()
+  client.receives('b')
+  proxy.last.receives(answer(200))
+  const atMostMs = performance.now() - bodyEnds
+  const total = (field: number): number => proxy.shared.memberTotal(0, field) + proxy.shared.memberTotal(1, field)
+  t.is(total(MemberField.timedResponses), 1)
+  t.true(total(MemberField.firstByteMs) > 0 && total(MemberField.firstByteMs) <= atMostMs)
+})
+
+test('latency is not estimated for a pool whose balancing does not use it', async (t) => {
   const proxy = FakeProxy.with(1)
   proxy.client().receives(get)
   proxy.last.connects()

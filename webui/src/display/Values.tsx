@@ -44,6 +44,13 @@ export function Latency({
   )
 }
 
+/** The mean time to first byte of a member, or of the slowest of several. */
+export function MemberLatency({ of }: { readonly of: readonly { readonly latencyMs?: number }[] }) {
+  const format = useFormat()
+  const ms = of.reduce((highest, { latencyMs = -1 }) => Math.max(highest, latencyMs), -1)
+  return ms < 0 ? '–' : <Unit {...format.latency(ms)} />
+}
+
 export function Speed({ value }: { readonly value: number }) {
   return <Unit {...useFormat().speed(value)} />
 }

@@ -17,6 +17,8 @@ export interface Format {
   readonly volume: (bytes: number) => Quantity
   /** Memory in binary steps. */
   readonly memory: (bytes: number) => Quantity
+  /** Milliseconds, with one decimal below 10. */
+  readonly latency: (milliseconds: number) => Quantity
   /** A duration in at most two units: `3 h 12 min`. */
   readonly span: (milliseconds: number) => string
   /** `2026-11-24 08:51:44`, local time. */
@@ -57,6 +59,7 @@ export function makeFormat(
     speed: (value) => steps(value, 1000, ['B/s', 'kB/s', 'MB/s', 'GB/s']),
     volume: (value) => steps(value, 1000, ['B', 'kB', 'MB', 'GB', 'TB']),
     memory: (value) => steps(value, 1024, ['B', 'KiB', 'MiB', 'GiB', 'TiB']),
+    latency: (ms) => ({ value: (ms < 10 ? tenth : whole).format(ms), unit: 'ms' }),
     span: (milliseconds) => {
       const ms = Math.max(0, milliseconds)
       if (ms < 1000) return part(Math.round(ms), words.ms)

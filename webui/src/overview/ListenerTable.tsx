@@ -9,7 +9,7 @@ import { EmptyState, Panel } from '../display/Panel.tsx'
 import { Status } from '../display/Status.tsx'
 import { PageLink } from '../display/Text.tsx'
 import { localizeAll } from '../words/localize.ts'
-import { PoolState } from './health.tsx'
+import { ImpairedMembers, PoolState } from './health.tsx'
 import { useServiceColumns } from './service-columns.tsx'
 import { listenerSeverity } from './severity.ts'
 
@@ -39,7 +39,12 @@ export function ListenerTable({
     {
       title: t('word.members'),
       width: '11%',
-      cell: ({ members }) => (members?.total ? <PoolState up={members.up} members={members.total} /> : '–'),
+      cell: ({ members }) => {
+        if (!members?.total) return '–'
+        const { up, total, failing, slow } = members
+        if (failing || slow) return <ImpairedMembers failing={failing} slow={slow} all={total} />
+        return <PoolState up={up} members={total} />
+      },
     },
     ...useServiceColumns(),
   ]

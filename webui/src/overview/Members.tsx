@@ -4,7 +4,7 @@ import { useTranslation } from 'react-i18next'
 import type { MemberView, PoolView } from '../../../node/api/contract/types.ts'
 import { actionsColumn, byName, DataTable, type Column } from '../display/DataTable.tsx'
 import { place, useFormat } from '../display/format.ts'
-import { Rate, Since, ServerErrors } from '../display/Values.tsx'
+import { MemberLatency, Rate, Since, ServerErrors } from '../display/Values.tsx'
 import { MemberActions } from '../members/MemberActions.tsx'
 import { localize } from '../words/localize.ts'
 import { Health } from './health.tsx'
@@ -25,7 +25,7 @@ export function Members({ pool }: { readonly pool: PoolView }) {
     title: t('column.address'),
     wide: true,
     cell: (member) => <span className="h-mono">{place(member.address, member.port)}</span>,
-    width: '16%',
+    width: '14%',
   }
   const columns: Column<MemberView>[] = [
     { title: t('word.member'), cell: (member) => member.name, width: namesShowAddress ? '24%' : '13%' },
@@ -40,7 +40,7 @@ export function Members({ pool }: { readonly pool: PoolView }) {
       numeric: true,
       wide: true,
       cell: (member) => <Since at={member.healthSinceEpochMs} />,
-      width: '11%',
+      width: '9%',
     },
     {
       title: t('member.lastProbe'),
@@ -62,10 +62,12 @@ export function Members({ pool }: { readonly pool: PoolView }) {
     {
       title: t('column.requests'),
       numeric: true,
+      wide: true,
       cell: (member) => <Rate value={member.requestsPerSecond} />,
       width: '9%',
     },
     { title: t('column.errors'), numeric: true, cell: (member) => <ServerErrors of={member} />, width: '9%' },
+    { title: t('column.latency'), numeric: true, cell: (member) => <MemberLatency of={[member]} />, width: '8%' },
     actionsColumn(36, (member) => <Actions menu pool={pool.name} member={member.name} />),
   ]
   return (

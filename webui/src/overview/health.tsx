@@ -9,6 +9,7 @@ import type {
   PoolView,
 } from '../../../node/api/contract/types.ts'
 import { Status, type StatusKind } from '../display/Status.tsx'
+import { countImpaired } from './severity.ts'
 
 const kinds: Readonly<Record<MemberHealth, StatusKind>> = {
   up: 'ok',
@@ -80,17 +81,31 @@ export function PoolState({ up, members }: { readonly up: number; readonly membe
   )
 }
 
-/** `PoolState` of these members. Slow ones count as up, but must not look healthy. */
-export function MembersState({ members }: { readonly members: readonly MemberView[] }) {
+/** Replaces "2 of 2 up" while members fail requests or are slow. They count as up, but must not look healthy. */
+export function ImpairedMembers({
+  failing = 0,
+  slow = 0,
+  all,
+}: {
+  readonly failing?: number | undefined
+  readonly slow?: number | undefined
+  readonly all: number
+}) {
   const { t } = useTranslation()
-  const slow = members.filter((member) => member.slow === true).length
-  if (slow === 0)
-    return <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
   return (
-    <Status kind="warn">
-      <span className="h-nowrap">{t('pool.slow', { slow, all: members.length })}</span>
+    <Status kind={failing > 0 ? 'bad' : 'warn'}>
+      <span className="h-nowrap">
+        {failing > 0 ? t('pool.failing', { failing, all }) : t('pool.slow', { slow, all })}
+      </span>
     </Status>
   )
+}
+
+/** `PoolState` of these members. */
+export function MembersState({ members }: { readonly members: readonly MemberView[] }) {
+  const { failing, slow } = countImpaired(members)
+  if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={members.length} />
+  return <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
 }
 
 /** `PoolState` of a whole pool, which may be in maintenance. */

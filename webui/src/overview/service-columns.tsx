@@ -51,7 +51,7 @@ export function useServiceColumns(): Column<Service>[] {
       wide: true,
       cell: ({ service }: Service) => {
         const ms = service?.latency?.[`${key}Ms`]
-        return ms === undefined ? '–' : <Unit value={ms < 10 ? ms.toFixed(1) : format.count(ms)} unit="ms" />
+        return ms === undefined ? '–' : <Unit {...format.latency(ms)} />
       },
     })),
   ]

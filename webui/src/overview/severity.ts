@@ -16,6 +16,14 @@ export function memberSeverity(member: Pick<MemberView, 'health' | 'slow' | 'fai
     : 0
 }
 
+/** The members that count as up, but fail requests or are slow. */
+export function countImpaired(members: readonly MemberView[]): { failing: number; slow: number } {
+  return {
+    failing: members.filter(({ failure }) => failure !== undefined).length,
+    slow: members.filter(({ slow }) => slow === true).length,
+  }
+}
+
 export function poolSeverity(pool: PoolView | undefined): number {
   if (pool === undefined || pool.maintenance !== undefined) return 0
   const hasFailedMember = pool.members.some((member) => memberSeverity(member) > 0)
@@ -25,7 +33,11 @@ export function poolSeverity(pool: PoolView | undefined): number {
 
 export function listenerSeverity(listener: ListenerView | undefined): number {
   if (listener === undefined) return 0
-  return listener.problems.length > 0 ? 2 : hasErrors(listener) ? 1 : 0
+  return listener.problems.length > 0
+    ? 2
+    : hasErrors(listener) || listener.members?.failing || listener.members?.slow
+      ? 1
+      : 0
 }
 
 const certificateStates = { ok: 0, 'not-yet-valid': 1, soon: 1, urgent: 2, expired: 3 } as const

@@ -15,6 +15,7 @@ import {
   errorRateText,
   errorsOf,
   hasHighErrorRate,
+  healthText,
   hostPort,
   isFailing,
   latencyText,
@@ -23,7 +24,7 @@ import {
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { quorumLines } from './quorum.ts'
-import { bytes, duration, paint, printable, rate, table, type Terminal, healthColours } from '../../core/terminal.ts'
+import { bytes, duration, paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
 
 export function addStatusCommands(program: Command, context: CommandContext): void {
@@ -224,19 +225,16 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
     pool.name,
     member.name,
     hostPort(member.address, member.port),
-    paint(
-      terminal,
-      member.slow ? 'yellow' : (healthColours[member.health] ?? 'dim'),
-      (member.slow ? 'slow' : member.health) +
-        (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
-    ),
+    healthText(terminal, member) +
+      (member.weightFactor === undefined ? '' : `, ${Math.round(member.weightFactor * 100)} %`),
     String(member.active),
     rate(member.requestsPerSecond),
     rate(errorsOf(member)),
+    latencyText(member.latencyMs),
     printable(member.lastProbe),
   ])
   if (members.length > 0) {
-    text += `\n${table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE', '>REQUESTS/S', '>ERRORS/S', 'LAST PROBE'], members)}`
+    text += `\n${table(terminal, ['POOL', 'MEMBER', 'ADDRESS', 'HEALTH', '>ACTIVE', '>REQUESTS/S', '>ERRORS/S', '>LATENCY', 'LAST PROBE'], members)}`
   }
   for (const { pool, member } of poolMembers)
     if (member.failure !== undefined)

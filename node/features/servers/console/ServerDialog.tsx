@@ -10,6 +10,7 @@ import { EffectList } from '../../../../webui/src/display/Effects.tsx'
 import { notify } from '../../../../webui/src/display/notify.ts'
 import { QueryFallback } from '../../../../webui/src/display/Panel.tsx'
 import { Hint } from '../../../../webui/src/display/Text.tsx'
+import { MemberLatency } from '../../../../webui/src/display/Values.tsx'
 import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
 import { Health } from '../../../../webui/src/overview/health.tsx'
@@ -51,8 +52,12 @@ export function ServerDialog({ server: { address, members }, action, revision, c
   const columns: Column<Server['members'][number]>[] = [
     { title: core('word.pool'), cell: ({ pool }) => pool },
     { title: core('word.member'), cell: ({ view }) => view.name },
-    { title: core('column.state'), cell: ({ view }) => <Health health={view.health} slow={view.slow} /> },
+    {
+      title: core('column.state'),
+      cell: ({ view }) => <Health health={view.health} slow={view.slow} failure={view.failure} />,
+    },
     { title: t('active'), numeric: true, cell: ({ view }) => view.active },
+    { title: core('column.latency'), numeric: true, cell: ({ view }) => <MemberLatency of={[view]} /> },
   ]
   return (
     <Confirm

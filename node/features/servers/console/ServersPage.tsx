@@ -10,10 +10,11 @@ import { EmptyState, PageHead, Panel, Waiting } from '../../../../webui/src/disp
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { Hint, PageLink } from '../../../../webui/src/display/Text.tsx'
 import { useUrlFilter } from '../../../../webui/src/display/url-filter.ts'
+import { MemberLatency } from '../../../../webui/src/display/Values.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
-import { Health } from '../../../../webui/src/overview/health.tsx'
-import { memberSeverity } from '../../../../webui/src/overview/severity.ts'
+import { Health, ImpairedMembers } from '../../../../webui/src/overview/health.tsx'
+import { countImpaired, memberSeverity } from '../../../../webui/src/overview/severity.ts'
 import { activeOf, serversOf, type Server } from './model.ts'
 import { ServerDialog } from './ServerDialog.tsx'
 
@@ -62,6 +63,11 @@ export function ServersPage() {
     { title: core('column.state'), cell: (server) => <State server={server} /> },
     { title: t('pools'), cell: (server) => <Pools server={server} /> },
     { title: t('active'), numeric: true, cell: (server) => format.count(activeOf(server)) },
+    {
+      title: core('column.latency'),
+      numeric: true,
+      cell: ({ members }) => <MemberLatency of={members.map(({ view }) => view)} />,
+    },
     actionsColumn(170, (server) =>
       server.setBy === undefined ? buttons(server) : <Hint>{t('setBy', { name: server.setBy })}</Hint>,
     ),
@@ -98,6 +104,8 @@ function State({ server }: { readonly server: Server }) {
   const { state, members } = server
   const up = members.filter(({ view }) => view.health === 'up').length
   if (state === 'enabled') {
+    const { failing, slow } = countImpaired(members.map(({ view }) => view))
+    if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={members.length} />
     const kind = isFailing(server) ? (up === 0 ? 'bad' : 'warn') : up === 0 ? 'off' : 'ok'
     return <Status kind={kind}>{t('up', { up, all: members.length })}</Status>
   }

@@ -28,7 +28,8 @@ export function SitePage() {
   const host = useParams<{ name: string }>().name.toLowerCase().replaceAll('%3a', ':')
   const { document, current, failure, retry } = useEditing()
   const routes = useMemo(() => document && routesOf(document, host), [document, host])
-  const isApplied = useMemo(() => current !== undefined && routesOf(current.document, host).length > 0, [current, host])
+  const applied = useMemo(() => (current === undefined ? [] : routesOf(current.document, host)), [current, host])
+  const isApplied = applied.length > 0
   const settings = useSiteSettings(host, isApplied ? current?.revision : undefined)
   if (routes === undefined) return failure === null ? <Waiting /> : <FailureNote error={failure} retry={retry} />
   const site = settings && { host, settings }
@@ -74,7 +75,7 @@ export function SitePage() {
           <SiteCertificates path={sitePath(host)} />
           <SiteTest host={host} />
           <Slot name="site" host={host} />
-          <SiteTraffic path={sitePath(host)} />
+          <SiteTraffic path={sitePath(host)} routes={applied} />
         </>
       )}
       {routes.length > 0 && <SiteFilters routes={routes} />}

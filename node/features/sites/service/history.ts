@@ -2,13 +2,12 @@
  * The cluster's traffic by site. Every node broadcasts its samples and adds up those of all nodes, so the figures
  * outlive the node that counted them. Messages can be lost, so a read also consults the other nodes' copies.
  */
-import { figures } from '../../../observe/route-totals.ts'
 import type { Peers } from '../../../services/peers.ts'
 import type { SiteCounts } from './sampler.ts'
-import { Series, seriesBytes } from './series.ts'
+import { baseFigures, baseSeriesBytes, Series, seriesBytes } from './series.ts'
 
 export const maxSites = 10_000
-/** About 160 KiB. */
+/** About 190 KiB. */
 const sitesPerPage = 24
 const readTimeoutMs = 500
 /** The times of a node whose clock differs by more are not used. */
@@ -20,7 +19,10 @@ interface Sample {
 }
 
 /** One site, or the page that follows a host in alphabetical order. */
-type Wanted = { readonly host: string } | { readonly after: string }
+type Wanted = ({ readonly host: string } | { readonly after: string }) & {
+  /** How much of each series the sender can read. Absent from older versions. */
+  readonly seriesBytes?: number
+}
 
 interface Copies {
   readonly nowEpochMs: number
@@ -38,7 +40,9 @@ export interface SiteRecord {
 const isNow = (epochMs: number): boolean => Math.abs(epochMs - Date.now()) <= maxSkewMs
 
 const isSiteCounts = ([host, counts]: SiteCounts): boolean =>
-  typeof host === 'string' && figures.every((_, i) => Number.isSafeInteger(counts[i]) && counts[i]! >= 0)
+  typeof host === 'string' &&
+  counts.length >= baseFigures &&
+  counts.every((count) => Number.isSafeInteger(count) && count >= 0)
 
 function isUsable(body: unknown): body is Copies {
   const { nowEpochMs = 0, sinceEpochMs, sites } = (body ?? {}) as Partial<Copies>
@@ -46,7 +50,7 @@ function isUsable(body: unknown): body is Copies {
     Array.isArray(site) &&
     typeof site[0] === 'string' &&
     site[1] instanceof Uint8Array &&
-    site[1].length === seriesBytes
+    (site[1].length === seriesBytes || site[1].length === baseSeriesBytes)
   return isNow(nowEpochMs) && Number.isFinite(sinceEpochMs) && Array.isArray(sites) && sites.every(isCopy)
 }
 
@@ -87,8 +91,8 @@ export class SiteHistory {
   }
 
   async read(host: string): Promise<SiteRecord> {
-    const { byNode, missing } = await this.#peers.query('site-history', { host }, readTimeoutMs)
-    const copies = [this.#copies({ host }), ...byNode.values()].filter(isUsable)
+    const { byNode, missing } = await this.#peers.query('site-history', { host, seriesBytes }, readTimeoutMs)
+    const copies = [this.#copies({ host, seriesBytes }), ...byNode.values()].filter(isUsable)
     const series = new Series()
     for (const [, bytes] of copies.flatMap(({ sites }) => sites)) series.merge(new Series(bytes))
     const hasRoom = this.#series.has(host) || this.#series.size < maxSites
@@ -100,7 +104,10 @@ export class SiteHistory {
       'host' in wanted
         ? [wanted.host].filter((host) => this.#series.has(host))
         : [...this.#series.keys()].filter((host) => host > wanted.after).sort()
-    const sites = hosts.slice(0, sitesPerPage).map((host) => [host, this.#series.get(host)!.bytes] as const)
+    const length = wanted.seriesBytes ?? baseSeriesBytes
+    const sites = hosts
+      .slice(0, sitesPerPage)
+      .map((host) => [host, this.#series.get(host)!.bytes.subarray(0, length)] as const)
     return { nowEpochMs: Date.now(), sinceEpochMs: this.#sinceEpochMs, sites }
   }
 
@@ -108,7 +115,7 @@ export class SiteHistory {
   async catchUp(): Promise<void> {
     if (this.#cursor === undefined || this.#isCatchingUp) return
     this.#isCatchingUp = true
-    const { byNode } = await this.#peers.query('site-history', { after: this.#cursor })
+    const { byNode } = await this.#peers.query('site-history', { after: this.#cursor, seriesBytes })
     this.#isCatchingUp = false
     if (byNode.size === 0) return
     const pages = [...byNode.values()].filter(isUsable)

@@ -1,7 +1,7 @@
 /** The recent counts of one site, in one buffer of fixed size with a ring of cells for each range. Pure. */
 import { byFigure, figures, type Figure } from '../../../observe/route-totals.ts'
 
-/** One number for each of `figures`. */
+/** One number for each of `figures`. Older versions send only the first `baseFigures`. */
 export type Counts = readonly number[]
 
 export const rings = {
@@ -13,11 +13,21 @@ export type Range = keyof typeof rings
 type Ring = (typeof rings)[Range]
 
 const allRings = Object.values(rings)
+const cells = allRings.reduce((sum, { length }) => sum + length, 0)
+/** The figures that every version has. */
+export const baseFigures = 11
+const addedFigures = figures.length - baseFigures
 /** A cell is the number of its step since the epoch, and then its counts. An idle site thus needs no clearing. */
-const cellWords = 1 + figures.length
-export const seriesBytes = 4 * cellWords * allRings.reduce((cells, { length }) => cells + length, 0)
+const cellWords = 1 + baseFigures
+/** The series of an older version ends here. The counts of the added figures follow. */
+export const baseSeriesBytes = 4 * cellWords * cells
+export const seriesBytes = baseSeriesBytes + 4 * addedFigures * cells
 
 const cellOf = ({ first, length }: Ring, step: number): number => (first + (step % length)) * cellWords
+
+/** The position of a cell's count of the figure with this index. */
+const countAt = (cell: number, index: number): number =>
+  index < baseFigures ? cell + 1 + index : cells * cellWords + (index - baseFigures) * cells + cell / cellWords
 
 export class Series {
   readonly #steps: Uint32Array
@@ -40,23 +50,25 @@ export class Series {
       const step = Math.floor(atEpochMs / ring.stepMs)
       const cell = cellOf(ring, step)
       if (this.#steps[cell] !== step) this.#restart(cell, step)
-      for (let i = 0; i < figures.length; i++) this.#counts[cell + 1 + i]! += counts[i]!
+      for (let i = 0; i < figures.length; i++) this.#counts[countAt(cell, i)]! += counts[i] ?? 0
     }
   }
 
   /** Completes this series from another node's copy. A copy can only lack counts, so the larger one is kept. */
   merge(other: Series): void {
-    for (let cell = 0; cell < this.#steps.length; cell += cellWords) {
+    for (let cell = 0; cell < cells * cellWords; cell += cellWords) {
       const step = other.#steps[cell]!
       if (step < this.#steps[cell]!) continue
       if (step > this.#steps[cell]!) this.#restart(cell, step)
-      for (let at = cell + 1; at < cell + cellWords; at++)
+      for (let i = 0; i < figures.length; i++) {
+        const at = countAt(cell, i)
         if (other.#counts[at]! > this.#counts[at]!) this.#counts[at] = other.#counts[at]!
+      }
     }
   }
 
   #restart(cell: number, step: number): void {
-    this.#steps.fill(0, cell, cell + cellWords)
+    for (let i = 0; i < figures.length; i++) this.#counts[countAt(cell, i)] = 0
     this.#steps[cell] = step
   }
 
@@ -76,7 +88,7 @@ export class Series {
     const values = byFigure((_figure, index) =>
       Array.from({ length }, (_, i) => {
         const cell = cellOf(ring, first + i)
-        return this.#steps[cell] === first + i ? this.#counts[cell + 1 + index]! : 0
+        return this.#steps[cell] === first + i ? this.#counts[countAt(cell, index)]! : 0
       }),
     )
     return { fromEpochMs: first * stepMs, stepMs, values }

@@ -13,7 +13,7 @@ import { rings, type Range } from './series.ts'
 
 /** Samples are taken at multiples of this on the wall clock, so that each lies within one step of every range. */
 const sampleMs = 5000
-/** With the longest host names and the largest counts, a message has 180 KiB. */
+/** With the longest host names and the largest counts, a message has 190 KiB. */
 const sitesPerMessage = 500
 const messageGapMs = 10
 
@@ -98,8 +98,12 @@ export class SiteTrafficService implements Service {
 
   metrics(page: Page): void {
     const sites = page.rows(this.#totals)
-    for (const [i, figure] of figures.entries())
-      sites.counter(...figureTexts[figure], ([host, totals]) => (totals[i] === 0 ? [] : [[{ host }, totals[i]!]]))
+    for (const [i, figure] of figures.entries()) {
+      const perUnit = figure === 'firstByteUs' ? 1e6 : 1
+      sites.counter(...figureTexts[figure], ([host, totals]) =>
+        totals[i] === 0 ? [] : [[{ host }, totals[i]! / perUnit]],
+      )
+    }
   }
 
   stop(): void {

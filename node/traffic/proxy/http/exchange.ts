@@ -664,6 +664,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     grpc?.acceptHead()
     this.phase = Phase.body
     this.answeredMs = performance.now()
+    attempts.countFirstByte(this.answeredMs)
     if (!this.#filterResponseHead(head, 0)) return
     const { responseBody } = this.filters
     if (this.#namesMember) nameMember(head, attempts.pool!.plan.name, attempts.member.name)

@@ -112,9 +112,9 @@ export class Attempts implements Waiter {
   /** Where the ticket is: the queue of the version that the wait began with. */
   #queue: PoolQueue | undefined
   #owner: QueueOwner | undefined
-  /** The start time for the member's latency; set only if the pool measures it. */
+  /** The start time for the member's latency. */
   #startedMs = 0
-  /** The member's requests in flight at that time. */
+  /** The member's requests in flight at that time; set only if the pool measures latency. */
   #load = 1
   /** `IdleConnections.closed` at the last `connect`. */
   #closedBefore = 0
@@ -429,9 +429,16 @@ export class Attempts implements Waiter {
 
   /** The member's latency counts from now. */
   startClock(): void {
-    if (!this.pool!.measures) return
     this.#startedMs = performance.now()
-    if (this.index >= 0) this.#load = Math.max(1, this.#host.shared.active(this.member.slot))
+    if (this.pool!.measures && this.index >= 0) this.#load = Math.max(1, this.#host.shared.active(this.member.slot))
+  }
+
+  /** Counts a response head for the latency in the member's status. */
+  countFirstByte(nowMs: number): void {
+    const { shared } = this.#host
+    const { slot } = this.member
+    shared.addMember(slot, MemberField.firstByteMs, nowMs - this.#startedMs)
+    shared.addMember(slot, MemberField.timedResponses, 1)
   }
 
   /** @param status of an HTTP response below 500 */

@@ -62,6 +62,9 @@ export const MemberField = {
   latencyUs: 4,
   transparentTimeouts: 5,
   transparentResponses: 6,
+  /** HTTP responses of any status and pool, and the sum of their times to first byte. */
+  timedResponses: 7,
+  firstByteMs: 8,
 } as const
 
 const fullTrafficSizes: TrafficSizes = {
@@ -319,13 +322,16 @@ export class Shared {
       sum += this.#members[(worker * maxMembers + slot) * memberStride + field]!
     return sum - (this.#memberBase.get(slot)?.[field] ?? 0)
   }
-  /** Grows with every request, connect failure and error of the member. */
+  /** Grows with every request, response, connect failure and error of the member. */
   memberEvents(slot: number): number {
     const cells = this.#members
     let sum = 0
     for (let at = slot * memberStride; at < cells.length; at += maxMembers * memberStride)
       sum +=
-        cells[at + MemberField.requests]! + cells[at + MemberField.connectFailures]! + cells[at + MemberField.errors]!
+        cells[at + MemberField.requests]! +
+        cells[at + MemberField.timedResponses]! +
+        cells[at + MemberField.connectFailures]! +
+        cells[at + MemberField.errors]!
     return sum
   }
   /** Restarts the totals of this slot at zero. The rows stay as they are: each has one writer, and that is a worker. */

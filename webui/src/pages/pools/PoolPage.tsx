@@ -7,7 +7,7 @@ import { AddButton } from '../../display/Allowed.tsx'
 import { actionsColumn, DataTable, type Column } from '../../display/DataTable.tsx'
 import { EmptyState, Panel } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
-import { Rate, ServerErrors } from '../../display/Values.tsx'
+import { MemberLatency, Rate, ServerErrors } from '../../display/Values.tsx'
 import { liveMembersOf, withMemberField } from '../../draft/model/discovered.ts'
 import { invalidIndexes, useEditing } from '../../draft/document.tsx'
 import { bindFields } from '../../draft/bind.ts'
@@ -301,6 +301,11 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
       title: t('column.errors'),
       numeric: true,
       cell: ({ member }) => <ServerErrors of={{ serverErrorsPerSecond: rateOf(member, 'serverErrorsPerSecond') }} />,
+    },
+    {
+      title: t('column.latency'),
+      numeric: true,
+      cell: ({ member }) => <MemberLatency of={liveMembersOf(member.name, livePool?.members ?? [])} />,
     },
     actionsColumn(36, ({ member }) => <MemberActions menu pool={pool.name} member={member.name} />),
     {

@@ -21,6 +21,7 @@ export const en = {
     revision: 'Revision',
   },
   column: {
+    latency: 'Latency',
     name: 'Name',
     address: 'Address',
     port: 'Port',
@@ -611,6 +612,7 @@ export const en = {
     none: 'No pools yet',
     noneNext: 'A pool is a group of backend servers. Create one, add its members, then point a listener at it.',
     notUsed: 'No listener sends traffic here yet.',
+    failing: '{{failing}} of {{all}} failing',
     slow: '{{slow}} of {{all}} slow',
     usedByNames: 'Gets traffic from: {{names}}',
     connections: 'Balancing and connections',

@@ -15,6 +15,7 @@ export const ko: Translation = {
     revision: '리비전',
   },
   column: {
+    latency: '지연 시간',
     name: '이름',
     address: '주소',
     port: '포트',
@@ -605,6 +606,7 @@ export const ko: Translation = {
     noneNext:
       '풀은 같은 서비스를 제공하는 서버의 묶음입니다. 풀을 만들고 멤버를 추가한 뒤 리스너의 트래픽을 보내십시오.',
     notUsed: '이 풀로 트래픽을 보내는 리스너가 없습니다.',
+    failing: '{{all}}대 중 {{failing}}대 실패',
     slow: '{{all}}대 중 {{slow}}대 느림',
     usedByNames: '트래픽을 보내는 곳: {{names}}',
     connections: '분산과 연결',

@@ -14,12 +14,13 @@ import TrafficPlot, { type Line } from '../../../../../webui/src/overview/Traffi
 import { refreshMs } from '../../../../../webui/src/pages/edge/parts.tsx'
 import type { SiteTraffic as View } from '../../api-schemas.ts'
 import type { page } from './en.ts'
+import { featuresInUse, type SiteRoute } from './model.ts'
 import { plotData } from './plot-data.ts'
 
 const ranges = ['5m', '1h', '24h'] as const satisfies View['range'][]
 const percent = (ratio: number): Quantity => ({ value: (100 * ratio).toFixed(1), unit: '%' })
 
-export function SiteTraffic({ path }: { readonly path: string }) {
+export function SiteTraffic({ path, routes }: { readonly path: string; readonly routes: readonly SiteRoute[] }) {
   const { t } = useTranslation(['console', 'sites'])
   const format = useFormat()
   const [filter, setFilter] = useUrlFilter(['range'])
@@ -55,7 +56,7 @@ export function SiteTraffic({ path }: { readonly path: string }) {
     <Panel title={t('traffic.title')} note={t('sites:page.since', { since })} actions={choice} testId="site-traffic">
       {failure}
       <Totals view={view} />
-      <Plots view={view} />
+      <Plots view={view} routes={routes} />
       {view.missing.length > 0 && (
         <Text mt="xs">
           <Status kind="warn">{t('sites:page.missing', { nodes: view.missing.join(', ') })}</Status>
@@ -101,10 +102,11 @@ function Totals({ view: { totals, cacheHitRatio } }: { readonly view: View }) {
   )
 }
 
-function Plots({ view }: { readonly view: View }) {
+function Plots({ view, routes }: { readonly view: View; readonly routes: readonly SiteRoute[] }) {
   const { t } = useTranslation(['console', 'sites'])
   const format = useFormat()
   const data = useMemo(() => plotData(view), [view])
+  const { waf, rateLimit, cache, compression } = featuresInUse(routes, view.totals)
   const plots = useMemo(() => {
     type Name = keyof typeof page.figures
     const rate = { leastTop: 1, format: (value: number): Quantity => ({ value: format.rate(value), unit: '/s' }) }
@@ -114,20 +116,21 @@ function Plots({ view }: { readonly view: View }) {
       label: t(`sites:page.figures.${quantity}`),
       color: `--h-plot-${color}`,
     })
-    const plot = (name: Name, scale: typeof rate, ...lines: Line[]) => ({
+    const plot = (name: Name, scale: typeof rate, ...lines: (Line | false)[]) => ({
       title: t(`sites:page.figures.${name}`),
-      lines,
+      lines: lines.filter((one) => one !== false),
       ...scale,
     })
     return [
       plot('requests', rate, line('requests', 1)),
       plot('errors', rate, line('serverErrors', 2), line('clientErrors', 4)),
-      plot('refused', rate, line('wafBlocks', 2), line('rateLimited', 4)),
+      plot('latency', { leastTop: 10, format: format.latency }, line('latency', 1)),
       plot('throughput', speed, line('bytesOut', 3), line('bytesIn', 4)),
-      plot('cacheHitRatio', { leastTop: 1, format: percent }, line('cacheHitRatio', 1)),
-      plot('saved', speed, line('cacheSavedBytes', 3), line('compressionSavedBytes', 4)),
-    ]
-  }, [t, format])
+      plot('refused', rate, waf && line('wafBlocks', 2), rateLimit && line('rateLimited', 4)),
+      plot('cacheHitRatio', { leastTop: 1, format: percent }, cache && line('cacheHitRatio', 1)),
+      plot('saved', speed, cache && line('cacheSavedBytes', 3), compression && line('compressionSavedBytes', 4)),
+    ].filter(({ lines }) => lines.length > 0)
+  }, [t, format, waf, rateLimit, cache, compression])
   return (
     <div className="h-plots">
       {plots.map((plot) => (

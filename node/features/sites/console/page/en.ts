@@ -14,6 +14,7 @@ export const page = {
   figures: {
     requests: 'Requests',
     errors: 'Errors',
+    latency: 'Mean latency',
     serverErrors: 'Server errors',
     clientErrors: '4xx',
     refused: 'Refused',

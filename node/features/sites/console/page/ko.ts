@@ -16,6 +16,7 @@ export const page: typeof en = {
   figures: {
     requests: '요청',
     errors: '오류',
+    latency: '평균 지연 시간',
     serverErrors: '서버 오류',
     clientErrors: '4xx',
     refused: '거부',

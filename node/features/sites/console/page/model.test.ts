@@ -1,7 +1,7 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../../../api/contract/types.ts'
 import { blankAt } from '../../../../../webui/src/draft/model/filters.ts'
-import { routesOf, turnedOff, turnedOn, type SiteRoute } from './model.ts'
+import { featuresInUse, routesOf, turnedOff, turnedOn, type SiteRoute } from './model.ts'
 
 const waf = { name: 'waf', initial: { mode: 'detect' } }
 const blocking = blankAt('/listeners/[]/waf')
@@ -33,4 +33,12 @@ test('a blocking WAF still blocks after it is turned off and on, whether own or 
 
 test('a route that lacks the filter gets the settings of another route of the site', (t) => {
   t.is(turnedOn(routeWith(undefined), waf, blocking), blocking)
+})
+
+test('a feature gets a chart only if it is on, or has counts in the range', (t) => {
+  const totals = { wafBlocks: 0, rateLimited: 0, cacheHits: 0, cacheMisses: 0, compressionSavedBytes: 0 }
+  const off = [routeWith({ enabled: false }, blocking)]
+  t.deepEqual(featuresInUse(off, totals), { waf: false, rateLimit: false, cache: false, compression: false })
+  t.true(featuresInUse([routeWith(undefined, blocking)], totals).waf)
+  t.true(featuresInUse(off, { ...totals, wafBlocks: 1 }).waf)
 })

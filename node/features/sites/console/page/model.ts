@@ -3,6 +3,7 @@ import type { ConfigurationDocument, Listener, Route } from '../../../../api/con
 import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
+import type { SiteTraffic } from '../../api-schemas.ts'
 
 export interface SiteRoute {
   readonly listener: Listener
@@ -42,6 +43,20 @@ export function routesOf({ listeners }: ConfigurationDocument, host: string): Si
 export function effectiveSettings({ listener, route }: SiteRoute, name: string): Settings | undefined {
   const settings = settingsOf(route, name) ?? settingsOf(listener, name)
   return isOn(settings) ? settings : undefined
+}
+
+/** The features that get a chart: those that are on for a route, or were at work during the range of `totals`. */
+export function featuresInUse(
+  routes: readonly SiteRoute[],
+  totals: SiteTraffic['totals'],
+): Record<'waf' | 'rateLimit' | 'cache' | 'compression', boolean> {
+  const has = (name: string): boolean => routes.some((one) => effectiveSettings(one, name) !== undefined)
+  return {
+    waf: has('waf') || totals.wafBlocks > 0,
+    rateLimit: routes.some(({ route, listener }) => route.rateLimit ?? listener.rateLimit) || totals.rateLimited > 0,
+    cache: has('cache') || totals.cacheHits + totals.cacheMisses > 0,
+    compression: has('compression') || totals.compressionSavedBytes > 0,
+  }
 }
 
 export const allEqual = (values: readonly unknown[]): boolean => values.every((value) => sameValue(value, values[0]))

@@ -1,4 +1,4 @@
-/** Turns the counts of a site's steps into rates per second. Pure. */
+/** Turns the counts of a site's steps into rates per second and means. Pure. */
 import type { PlotData } from '../../../../../webui/src/overview/TrafficPlot.tsx'
 import type { SiteTraffic } from '../../api-schemas.ts'
 
@@ -13,9 +13,10 @@ export function plotData({ fromEpochMs, untilEpochMs, sinceEpochMs, stepMs, valu
     const lookups = hits + values.cacheMisses[i]!
     return lookups === 0 ? null : hits / lookups
   })
+  const latency = values.timedResponses.map((count, i) => (count === 0 ? null : values.firstByteUs[i]! / 1000 / count))
   return {
     atEpochMs,
-    values: { ...Object.fromEntries(rates), cacheHitRatio },
+    values: { ...Object.fromEntries(rates), cacheHitRatio, latency },
     events: [],
     fromEpochMs,
     untilEpochMs,

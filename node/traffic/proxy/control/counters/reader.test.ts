@@ -66,6 +66,14 @@ test('only pools with traffic cause work, and only until it has left the latency
   t.true(lists().every((list, at) => list === before[at]))
 })
 
+test('a member has a latency from its response head on, before the request has ended', (t) => {
+  const { shared, views, second } = site()
+  second()
+  shared.addMember(599, MemberField.firstByteMs, 4000)
+  shared.addMember(599, MemberField.timedResponses, 1)
+  t.deepEqual([second(), second(), views.all()[599].members[0].latencyMs], [1, 0, 4000])
+})
+
 test('bug: pools beyond the first 256 had no latency, and those beyond 512 no percentiles', (t) => {
   const { reader, views, serve, second } = site()
   second()

@@ -275,6 +275,7 @@ export class CounterReader {
     const connectFailuresTotal = shared.memberTotal(slot, MemberField.connectFailures)
     const errorsTotal = shared.memberTotal(slot, MemberField.errors)
     const serverErrorsTotal = shared.traffic.serverErrors('members', slot)
+    const timedResponsesTotal = shared.memberTotal(slot, MemberField.timedResponses)
     const known = this.#memberRows[slot]
     const hasSameTraffic =
       known?.member === member &&
@@ -283,6 +284,7 @@ export class CounterReader {
       known.requestsTotal === requestsTotal &&
       known.connectFailuresTotal === connectFailuresTotal &&
       known.errorsTotal === errorsTotal &&
+      (known.timedResponsesTotal ?? 0) === timedResponsesTotal &&
       known.serverErrorsTotal === serverErrorsTotal
     const health = shared.health(slot)
     const weightFactor =
@@ -305,6 +307,10 @@ export class CounterReader {
       ejectionsTotal: ejection.total,
       weightFactor,
       lastProbe: '',
+      ...(timedResponsesTotal > 0 && {
+        timedResponsesTotal,
+        firstByteUsTotal: Math.round(1000 * shared.memberTotal(slot, MemberField.firstByteMs)),
+      }),
       ...(serverErrorsTotal > 0 && { lastError: shared.traffic.lastError(slot) }),
     })
   }
