@@ -10,6 +10,8 @@ withBrowser('switches edit the routes of a site, and a provider is created in pl
     const config = async () => ((await (await page.request.get('/api/v1/config')).json()) as ConfigView).document
     const [before] = (await config()).listeners
     await page.goto('/sites/API.example.com')
+    for (const title of ['Mean latency', 'Cache hit ratio'])
+      await page.getByTestId('site-traffic').locator('.h-plots').getByText(title).first().waitFor()
     const toggle = (name: string) => page.getByTestId(`filter-${name}`).getByRole('switch').first().press('Space')
     await page.getByTestId('filter-cache').getByText('Inherited from listener web').waitFor()
     await toggle('cache')
