@@ -31,6 +31,12 @@ export function untilHealth(haechi: Example, wanted: Readonly<Record<string, 'up
   )
 }
 
+/** Waits until the last log line about the member (`pool/member`) has this state, which tells standby from down. */
+export function untilState(haechi: Example, member: string, state: 'up' | 'down' | 'down (standby)'): Promise<true> {
+  const pattern = new RegExp(`member ${member} is (down \\(standby\\)|\\w+)`, 'g')
+  return until(`${member} is ${state}`, () => [...haechi.log().matchAll(pattern)].at(-1)?.[1] === state)
+}
+
 /** Files of a self-signed certificate for db.example.com, and its PEM. */
 export function selfSigned(t: ExecutionContext): { certificate: string; key: string; pem: string } {
   const directory = scratchDirectory(t)

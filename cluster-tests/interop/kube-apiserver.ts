@@ -16,7 +16,7 @@ import { freePort } from '../../testing/ports.ts'
 
 const directories = [process.env['HAECHI_DISCOVERY_PROGRAMS'] ?? [], process.env['PATH']?.split(delimiter) ?? []].flat()
 const pathOf = (name: string): string => directories.map((directory) => join(directory, name)).find(existsSync) ?? name
-const etcdPath = pathOf('etcd')
+export const etcdPath = pathOf('etcd')
 const apiServerPath = pathOf('kube-apiserver')
 
 /** For `testWith(...kubePrograms)`: from `$HAECHI_DISCOVERY_PROGRAMS` or `PATH`. */

@@ -1,4 +1,5 @@
 /** The MySQL check against a real MariaDB. */
+import { until } from '../examples/example.ts'
 import { probeOnce, selfSigned } from './checks.ts'
 import { mariadbPrograms, startMariadb } from './mariadb.ts'
 import { testWith } from './programs.ts'
@@ -15,7 +16,7 @@ testWith(...mariadbPrograms, 'openssl')('MariaDB: login, role and TLS', async (t
   t.regex(await probe({ user: 'open', password: undefined }), /^up/)
   t.regex(await probe({ user: 'secure', tls: true, verify: true, sni: 'db.example.com' }, pem), /^up/)
   await sql('SET GLOBAL read_only = 1')
-  t.is(await probe({ role: 'primary' }), 'down: role is replica, expected primary')
+  t.is(await probe({ role: 'primary' }), 'down: role is replica, but replication is not running')
   t.regex(await probe({ role: 'replica' }), /^up: role is replica/)
   t.is(await sql("SHOW GLOBAL STATUS LIKE 'Aborted_c%s'"), 'Aborted_clients\t0\nAborted_connects\t0')
 
@@ -24,4 +25,24 @@ testWith(...mariadbPrograms, 'openssl')('MariaDB: login, role and TLS', async (t
   t.is(await probe({ tls: true, verify: true }, pem), 'down: TLS: the certificate is for another name')
   // All three were denied logins, which do not count towards max_connect_errors as broken handshakes do.
   t.is(await sql("SHOW GLOBAL STATUS LIKE 'Access_denied_errors'"), 'Access_denied_errors\t3')
+})
+
+testWith(...mariadbPrograms)('MariaDB: a replica is a standby only while it replicates', async (t) => {
+  const [primary, replica] = await Promise.all([
+    startMariadb(t, '--log-bin=log', '--server-id=1'),
+    startMariadb(t, '--read-only', '--server-id=2'),
+  ])
+  await replica.sql('CREATE USER haechi')
+  const probe = (): Promise<string> => probeOnce(replica.port, { type: 'mysql', user: 'haechi', role: 'primary' })
+  const source = `MASTER_HOST='127.0.0.1', MASTER_PORT=${primary.port}, MASTER_USER='root'`
+  for (const [start, stop] of [
+    [`CHANGE MASTER 'named' TO ${source}; START SLAVE 'named'`, "STOP SLAVE 'named'; RESET SLAVE 'named' ALL"],
+    [`CHANGE MASTER TO ${source}; START SLAVE`, 'STOP SLAVE IO_THREAD'],
+    ['START SLAVE', 'STOP SLAVE SQL_THREAD'],
+  ] as const) {
+    await replica.sql(start)
+    await until(start, async () => (await probe()) === 'down: role is replica, expected primary')
+    await replica.sql(stop)
+    t.is(await probe(), 'down: role is replica, but replication is not running', stop)
+  }
 })

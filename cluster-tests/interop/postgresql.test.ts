@@ -2,7 +2,7 @@
 import { appendFileSync, chownSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startText, until } from '../examples/example.ts'
-import { probeOnce, selfSigned, untilHealth } from './checks.ts'
+import { probeOnce, selfSigned, untilHealth, untilState } from './checks.ts'
 import { holdSession, postgresPrograms, sql, startPostgres, type Endpoint } from './postgresql.ts'
 import { testWith } from './programs.ts'
 import { freePort } from '../../testing/ports.ts'
@@ -45,6 +45,7 @@ for (const transport of ['net', 'io_uring']) {
       { members: false, arguments: ['--transport', transport] },
     )
     await untilHealth(haechi, { 'writes/a': 'up', 'writes/b': 'down', 'reads/a': 'down', 'reads/b': 'up' })
+    await untilState(haechi, 'writes/b', 'down (standby)')
     const insert = 'INSERT INTO t VALUES (1) RETURNING inet_server_port()'
     t.is(await sql(writes, insert), String(a.port))
     t.is(await sql(reads, 'SELECT inet_server_port()'), String(b.port))

@@ -6,7 +6,7 @@ import { promisify } from 'node:util'
 import type { ExecutionContext } from 'ava'
 import { scratchDirectory, startProgram, type Program } from './programs.ts'
 
-const binaries =
+export const binaries =
   globSync('/usr/lib/postgresql/*/bin/postgres')
     .sort()
     .at(-1)
@@ -40,15 +40,19 @@ export async function holdSession(t: ExecutionContext, endpoint: Endpoint): Prom
   return session
 }
 
+/** Options for a process that owns this directory. PostgreSQL refuses to run as root. */
+export function unprivilegedIn(cwd: string): { uid?: number; gid?: number; env: NodeJS.ProcessEnv; cwd: string } {
+  const idOf = (flag: string): number => Number(execFileSync('id', [flag, 'nobody']))
+  const owner = process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : undefined
+  if (owner !== undefined) chownSync(cwd, owner.uid, owner.gid)
+  return { ...owner, env, cwd }
+}
+
 /** Starts a new primary, or with `primary` a replica of it. */
 export async function startPostgres(t: ExecutionContext, endpoint: Endpoint, primary?: Endpoint): Promise<Postgres> {
   const scratch = scratchDirectory(t)
   const directory = join(scratch, 'data')
-  // PostgreSQL refuses to run as root.
-  const idOf = (flag: string): number => Number(execFileSync('id', [flag, 'nobody']))
-  const owner = process.getuid?.() === 0 ? { uid: idOf('-u'), gid: idOf('-g') } : undefined
-  if (owner !== undefined) chownSync(scratch, owner.uid, owner.gid)
-  const options = { ...owner, env, cwd: scratch }
+  const options = unprivilegedIn(scratch)
   if (primary === undefined) {
     writeFileSync(join(scratch, 'password'), env.PGPASSWORD)
     const args = ['-D', directory, '-U', 'admin', '-A', 'scram-sha-256', '--pwfile', 'password', '--no-sync']

@@ -1,6 +1,6 @@
 /** The Redis check and send/expect steps against real servers, and a promotion seen by redis-cli through Haechi. */
 import { startText, until } from '../examples/example.ts'
-import { probeOnce, selfSigned, untilHealth } from './checks.ts'
+import { probeOnce, selfSigned, untilHealth, untilState } from './checks.ts'
 import { startProgram, testWith } from './programs.ts'
 import { login, password, redis, startRedis } from './redis.ts'
 import { freePort } from '../../testing/ports.ts'
@@ -28,6 +28,7 @@ listeners: [{name: writes, address: 127.0.0.1, port: ${port}, protocol: tcp, poo
     await untilHealth(haechi, { 'writes/a': 'up', 'writes/b': 'down' })
     t.is(await redis(port, 'SET', 'key', 'before'), 'OK')
     await until('the write is replicated', async () => (await redis(b, 'GET', 'key')) === 'before')
+    await untilState(haechi, 'writes/b', 'down (standby)')
     // Redis keeps subscribers connected when it is demoted, so only Haechi can close this connection.
     const subscriber = startProgram(t, 'redis-cli', [...login(port), 'SUBSCRIBE', 'news'])
     await subscriber.until('it has subscribed', async () => (await redis(a, 'PUBSUB', 'CHANNELS')) === 'news')
@@ -59,4 +60,7 @@ test('the Redis check with a password, an ACL user and TLS; steps', async (t) =>
   ]
   t.regex(await probeOnce(port, { type: 'tcp', steps }), /^up/)
   t.regex(await probeOnce(tlsPort, { type: 'tls', steps }), /^up/)
+  await redis(port, 'REPLICAOF', '127.0.0.1', String(await freePort()))
+  t.regex(await probeOnce(port, { type: 'redis', password, role: 'primary' }), /^down: .*replication is not running/)
+  t.regex(await probeOnce(port, { type: 'redis', password, role: 'replica' }), /^up: .*replication is not running/)
 })

@@ -35,6 +35,7 @@ function received({ vips = [], listeners = [], health = [], problems = [], troub
       direct: { ...noProblems, listeners: none, activeFlows: () => new Map() },
       health: {
         slowPools: () => new Set(),
+        takeStandbyChanges: () => new Set(),
         failingPools: none,
         statusOf: (_pool, name) => ({ ...members[name.slice(1)], ...coded('lastProbe', probe) }),
       },

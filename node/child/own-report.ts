@@ -57,6 +57,7 @@ export function buildReport(sources: ReportSources): NodeReport {
       health.statusOf.bind(health),
       kernelFlows,
       health.slowPools(),
+      health.takeStandbyChanges(),
     ),
     latencies: poolLatencies(services),
     services,
@@ -68,11 +69,15 @@ export function* eachMember(
   plane: Pick<ClusterPlane, 'proxy' | 'forwarding' | 'direct' | 'health'>,
 ): Generator<MemberCounters> {
   const kernelFlows = kernelFlowCounter(plane)
+  const slowPools = plane.health.slowPools()
   for (const one of plane.proxy.eachMember()) {
     // Only the proxy knows the results of passive health checks.
     const health = one.health === 'ejected' ? one.health : (plane.health.healthOf(one.pool, one.member) ?? one.health)
     const active = one.active + kernelFlows(one)
-    yield health === one.health && active === one.active ? one : { ...one, health, active }
+    const status = health === 'down' || (health === 'up' && slowPools.has(one.pool)) ? plane.health.statusOf(one.pool, one.member) : undefined
+    if (status?.standby) yield { ...one, health, active, standby: true }
+    else if (status?.slow) yield { ...one, health, active, slow: true }
+    else yield health === one.health && active === one.active ? one : { ...one, health, active }
   }
 }
 

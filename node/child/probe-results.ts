@@ -25,19 +25,21 @@ export class ProbeResults {
   /**
    * @param kernelFlows the flows that the kernel forwards to a member, which count as `active`; undefined: none
    * @param slowPools the pools with slow members, which the counters show only as up
+   * @param standbyChanges the pools whose standbys have changed, which the counters show only as down
    */
   addTo(
     counters: readonly MemberCounters[],
     statusOf: (pool: string, member: string) => MemberHealthStatus | undefined,
     kernelFlows: ((member: MemberCounters) => number) | undefined,
     slowPools: ReadonlySet<string> = new Set(),
+    standbyChanges: ReadonlySet<string> = new Set(),
   ): readonly MemberCounters[] {
     const refreshFrom = this.#refreshFrom < counters.length ? this.#refreshFrom : 0
     const refreshEnd = refreshFrom + refreshedPerReport
     const shift = this.#counters.length - counters.length
     const next = new NextList(this.#members)
     const isSpecial = new Uint8Array(counters.length)
-    const changedPools = slowPools.symmetricDifference(this.#slowPools)
+    const changedPools = slowPools.symmetricDifference(this.#slowPools).union(standbyChanges)
     this.#slowPools = slowPools
     let codes = 0
     for (let at = 0; at < counters.length; at++) {
@@ -83,6 +85,7 @@ function withStatus(
   if (counters.health === 'ejected') return member
   member.health = status.health
   if (status.slow) member.slow = true
+  if (status.standby) member.standby = true
   member.healthSinceEpochMs = status.sinceEpochMs
   return member
 }

@@ -152,6 +152,8 @@ const memberCounters = Type.Object({
   health: MemberHealth,
   /** It is up only because of the pool's `serveWhenSlow`. */
   slow: Type.Optional(Type.Boolean()),
+  /** It is down only because of its replication role. */
+  standby: Type.Optional(Type.Boolean()),
   healthSinceEpochMs: EpochMs,
   /** Ejections by passive health checks. Absent from older versions. */
   ejectionsTotal: Type.Optional(Type.Number()),

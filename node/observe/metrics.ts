@@ -399,6 +399,11 @@ function memberMetrics(page: Page, source: Iterable<MemberCounters>): void {
     (member) => member.reportedUtilization,
   )
   members.gauge(
+    'haechi_member_standby',
+    '1 while the member is a healthy database server that is down only because of its role; otherwise absent.',
+    (member) => (member.standby === true ? 1 : undefined),
+  )
+  members.gauge(
     'haechi_member_slow',
     '1 while the member is kept up although its health checks time out; otherwise absent.',
     (member) => (member.slow === true ? 1 : undefined),

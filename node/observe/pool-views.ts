@@ -170,6 +170,7 @@ export class PoolViews {
     }
     if (first?.lastProbeCoded !== undefined) view.lastProbeCoded = first.lastProbeCoded
     if (first?.slow === true) view.slow = true
+    if (first?.standby === true) view.standby = true
     if (first?.weightFactor !== undefined && first.weightFactor < 1) view.weightFactor = first.weightFactor
     const failure = view.health === 'up' ? this.#rates.failing.failureOf(pool, member.name) : undefined
     if (failure !== undefined) view.failure = failure
@@ -190,6 +191,7 @@ function isSameMember(a: MemberView, b: MemberView): boolean {
     a.active === b.active &&
     a.health === b.health &&
     a.slow === b.slow &&
+    a.standby === b.standby &&
     a.healthSinceEpochMs === b.healthSinceEpochMs &&
     a.lastProbe === b.lastProbe &&
     a.lastProbeCoded === b.lastProbeCoded &&

@@ -31,7 +31,7 @@ async function template(line: string, env = {}): Promise<{ code: number; output:
 test('list shows the ports, and marks the templates that ran only against mocks', async (t) => {
   const { output } = await template('list')
   t.regex(output, /^ftp .* 21\/tcp 21000-22000\/tcp +vsftpd/m)
-  t.deepEqual(output.match(/^\w+(?= .*mock only)/gm), ['kubernetes', 'patroni', 'exchange'])
+  t.deepEqual(output.match(/^\w+(?= .*mock only)/gm), ['kubernetes', 'exchange'])
 })
 
 test('render prints a valid document as YAML or JSON', async (t) => {

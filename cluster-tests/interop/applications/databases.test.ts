@@ -1,4 +1,4 @@
-/** The database templates, with real servers and their own clients. Patroni's REST API is a mock. */
+/** The database templates, with real servers and their own clients. A mock of Patroni's API moves only the lock. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { freePort } from '../../../testing/ports.ts'

@@ -11,10 +11,17 @@ export function patternsOfCheck({ expectBodyPattern, steps = [] }: HealthCheck):
   return [expectBodyPattern, ...steps.map(({ pattern }) => pattern)].filter((pattern) => pattern !== undefined)
 }
 
+/** The role that an HTTP check asks for, if its path is one of Patroni's role endpoints. */
+export function roleOfPath({ type, path }: { readonly type: string; readonly path: string }): HealthCheck['role'] {
+  if (type !== 'http' && type !== 'https') return undefined
+  if (/^\/(primary|master|leader|read-write)(\?|$)/.test(path)) return 'primary'
+  return /^\/replica(\?|$)/.test(path) ? 'replica' : undefined
+}
+
 /** Whether a pool may select its members by replication role. A tracked pool or an agent often does. */
 export function checksRole({ healthCheck, additionalChecks = [], trackPool, agentCheck }: Pool): boolean {
   if ((trackPool ?? agentCheck) !== undefined) return true
-  return [healthCheck, ...additionalChecks].some(({ type, role }) => type !== 'none' && role !== undefined)
+  return [healthCheck, ...additionalChecks].some((check) => check.type !== 'none' && (check.role ?? roleOfPath(check)) !== undefined)
 }
 
 /** Whether a health check connects to the same address and port as the member's traffic. Never for port 0. */

@@ -29,7 +29,7 @@ export interface Template {
   readonly second?: { readonly suffix: string; readonly listener: ListenerSettings }
   /** The user chooses a certificate for the listener. */
   readonly terminatesTls?: true
-  /** Only the primary passes the health check, so replicas are down by design. */
+  /** Only the primary passes the health check, so replicas are standbys. */
   readonly primaryOnly?: true
 }
 
@@ -90,11 +90,13 @@ export const templates: Readonly<Record<TemplateId, Template>> = {
   },
   patroni: {
     title: 'PostgreSQL with Patroni',
+    testedWith: 'Patroni',
     name: 'postgres',
     port: 5432,
-    healthCheck: { type: 'http', port: 8008, path: '/primary', expectStatus: '200', interval: '3s', timeout: '5s' },
-    pool: { closeOnDown: true, connectTimeout: '4s' },
-    listener: { protocol: 'tcp', tunnelTimeout: '30m' },
+    healthCheck: { type: 'http', port: 8008, path: '/primary', expectStatus: '200', timeout: '5s' },
+    // After a switchover, the new primary can be up before the old one has failed enough checks.
+    pool: { balance: 'single-active', closeOnDown: true, connectTimeout: '4s' },
+    listener: { protocol: 'tcp', tunnelTimeout: '24h' },
     primaryOnly: true,
   },
   redis: {

@@ -29,6 +29,7 @@ type Part = 'status' | 'head' | 'body' | 'chunk-size' | 'chunk-data' | 'chunk-en
 export class AnswerReader {
   readonly #expectBody: string
   readonly #pattern: Regex | undefined
+  readonly #wholeBodyStatus: number | undefined
   readonly #statusReader = new StatusReader()
   #part: Part = 'status'
   #status = 0
@@ -42,10 +43,19 @@ export class AnswerReader {
   #left = Infinity
   #body = ''
 
-  /** The body must contain `expectBody` (ASCII; empty: any) and match `pattern`. With neither, only status counts. */
-  constructor(expectBody: string, pattern?: Regex) {
+  /**
+   * The body must contain `expectBody` (ASCII; empty: any) and match `pattern`. With neither, only status counts.
+   * @param wholeBodyStatus the body of a response with this status is read in any case, for `wholeBody`
+   */
+  constructor(expectBody: string, pattern?: Regex, wholeBodyStatus?: number) {
+    this.#wholeBodyStatus = wholeBodyStatus
     this.#expectBody = expectBody
     this.#pattern = pattern
+  }
+
+  /** The first 16 KiB of the body as Latin-1, if the response has `wholeBodyStatus`. */
+  get wholeBody(): string | undefined {
+    return this.#status === this.#wholeBodyStatus ? this.#body : undefined
   }
 
   /** The next bytes from the server. Not to be called again after anything but `more`. */
@@ -57,7 +67,7 @@ export class AnswerReader {
       at += pieceBytes
       if (result.kind === 'invalid') return result
       if (result.kind === 'more') continue
-      if (this.#expectBody === '' && this.#pattern === undefined)
+      if (this.#expectBody === '' && this.#pattern === undefined && result.status !== this.#wholeBodyStatus)
         return { kind: 'answer', status: result.status, found: true }
       this.#status = result.status
       this.#part = 'head'
@@ -126,7 +136,7 @@ export class AnswerReader {
           const from = Math.max(0, this.#body.length - this.#expectBody.length + 1)
           this.#body += taken
           if (
-            (this.#pattern === undefined && this.#body.includes(this.#expectBody, from)) ||
+            (this.#pattern === undefined && this.#status !== this.#wholeBodyStatus && this.#body.includes(this.#expectBody, from)) ||
             this.#body.length >= maxBodyBytes
           )
             return this.#verdict()

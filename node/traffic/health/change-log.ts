@@ -7,7 +7,7 @@ export type HealthLog = (level: 'info' | 'warn' | 'error', message: string, fiel
 const maxLines = 1000
 const windowMs = 10_000
 
-type State = MemberHealth | 'slow'
+type State = MemberHealth | 'slow' | 'down (standby)'
 
 const levelOf = (health: State): 'info' | 'warn' => (health === 'down' || health === 'slow' ? 'warn' : 'info')
 

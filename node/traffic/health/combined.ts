@@ -13,10 +13,15 @@ import type { Verdict } from './transitions.ts'
 interface Probed {
   readonly verdict: Verdict
   readonly isLate: boolean
+  readonly hasOtherRole: boolean
+  readonly isStandby: boolean
   readonly health: MemberHealth
   readonly lastProbe: Message | string
   readonly agent?: AgentState | undefined
 }
+
+/** A kind of failure that counts as passed. */
+type Accepted = 'isLate' | 'hasOtherRole'
 
 type ProbedPools = ReadonlyMap<string, { readonly config: Pool; readonly members: ReadonlyMap<string, Probed> }>
 
@@ -94,12 +99,12 @@ export class CombinedHealth {
 
   /**
    * @param own the verdict of the pool's first check
-   * @param acceptsLate further checks that only time out count as passed
+   * @param accepted further checks that fail only in this way count as passed
    */
-  healthOf(pool: Pool, member: string, own: MemberHealth, acceptsLate = false): Finding {
+  healthOf(pool: Pool, member: string, own: MemberHealth, accepted?: Accepted): Finding {
     const findings = [
-      this.#ofTracked(pool, member),
-      this.#ofChecks(pool, member, own, acceptsLate),
+      this.#ofTracked(pool, member, accepted),
+      this.#ofChecks(pool, member, own, accepted),
       this.#ofAgent(pool, member),
     ]
     return findings
@@ -120,12 +125,12 @@ export class CombinedHealth {
     { name, additionalChecks = [], minimumChecks }: Pool,
     member: string,
     own: MemberHealth,
-    acceptsLate: boolean,
+    accepted: Accepted | undefined,
   ): Finding {
     const others = additionalChecks.map((_, index) => this.#probed(`${name}#${index}`, member))
     const verdicts = [
       own,
-      ...others.map((other) => (acceptsLate && other?.isLate ? 'up' : (other?.verdict ?? 'checking'))),
+      ...others.map((other) => (accepted && other?.[accepted] ? 'up' : (other?.verdict ?? 'checking'))),
     ]
     const count = (wanted: Verdict): number => verdicts.filter((verdict) => verdict === wanted).length
     const needed = minimumChecks ?? verdicts.length
@@ -144,12 +149,13 @@ export class CombinedHealth {
     return { health, cause: probed.lastProbe }
   }
 
-  #ofTracked(follower: Pool, name: string): Finding | undefined {
+  #ofTracked(follower: Pool, name: string, accepted: Accepted | undefined): Finding | undefined {
     const { trackPool: pool } = follower
     if (pool === undefined) return undefined
     const member = this.#pairingOf(follower)?.byFollower.get(name)
     if (member === undefined) return { health: 'down', cause: healthMessages.notTracked({ pool }) }
-    const health = this.#probed(pool, member)?.health ?? 'checking'
+    const tracked = this.#probed(pool, member)
+    const health = accepted === 'hasOtherRole' && tracked?.isStandby ? 'up' : (tracked?.health ?? 'checking')
     return { health: health === 'disabled' ? 'down' : health, cause: healthMessages.tracked({ pool, member }) }
   }
 

@@ -54,6 +54,8 @@ export interface MemberHealthStatus extends Coded<'lastProbe'> {
   readonly turns: number
   /** It is up only because of the pool's `serveWhenSlow`. */
   readonly slow?: true
+  /** It is down only because of its replication role. */
+  readonly standby?: true
 }
 
 export interface HealthMonitor {
@@ -75,6 +77,8 @@ export interface HealthMonitor {
   failingPools(): string[]
   /** The pools that have members up only because of `serveWhenSlow`. */
   slowPools(): ReadonlySet<string>
+  /** The pools in which a member has become or ceased to be a standby since the last call. */
+  takeStandbyChanges(): ReadonlySet<string>
   /**
    * Probes once, immediately, as the pool's check would. The pool need not be configured, and nothing is stored.
    * Without a check it only connects. `limitMs`: time limit in milliseconds, even if the check allows more.
@@ -100,6 +104,10 @@ interface Watched {
   verdict: Verdict
   /** Its latest failed probe lacked only a timely response, and it has not recovered since. */
   isLate: boolean
+  /** Its own check finds a healthy server with another replication role. */
+  hasOtherRole: boolean
+  /** By all its checks, it is down only because of its role. */
+  isStandby: boolean
   turns: number
   health: MemberHealth
   sinceEpochMs: number
@@ -137,6 +145,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
   readonly #failing = new Set<Watched>()
   /** Members that are up only because of `serveWhenSlow`. */
   readonly #slow = new Set<Watched>()
+  #standbyChanges = new Set<string>()
   #followUpPools: ReadonlySet<string> = new Set()
   #certificates: CheckCertificates = { authorities: [], keyPairs: [] }
   #scheduler: Scheduler | undefined
@@ -211,6 +220,12 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     return new Set([...this.#slow].map(({ pool }) => pool.config.name))
   }
 
+  takeStandbyChanges(): ReadonlySet<string> {
+    const pools = this.#standbyChanges
+    this.#standbyChanges = new Set()
+    return pools
+  }
+
   tryMember(pool: Pool, member: Member, limitMs: number): Promise<ProbeResult> {
     const plan = new Planner(this.#certificates, this.#options.openPassword).planOf(pool, member)
     const target = targetOf(plan, endpointOf(pool, member))
@@ -239,6 +254,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     if (watched?.serial !== report.serial) return
     watched.verdict = report.verdict
     watched.turns = report.turns
+    watched.hasOtherRole = report.standby === true
     watched.lastProbe = report.detail
     if (report.verdict === 'up' && !report.success) this.#failing.add(watched)
     else this.#failing.delete(watched)
@@ -367,6 +383,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const { config, members } = this.#pools.get(name)!
     for (const watched of members.values()) this.#remove(watched)
     this.#pools.delete(name)
+    this.#standbyChanges.delete(name)
     return config.members.length
   }
 
@@ -380,6 +397,8 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       member,
       verdict: 'checking',
       isLate: false,
+      hasOtherRole: false,
+      isStandby: false,
       turns: 0,
       health: 'checking',
       sinceEpochMs: this.#now(),
@@ -401,6 +420,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     if (startsOver) {
       watched.verdict = 'checking'
       watched.isLate = false
+      watched.hasOtherRole = false
       watched.turns = 0
       watched.lastProbe = ''
       watched.agent = undefined
@@ -446,6 +466,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
       turns,
       ...detail,
       ...(this.#slow.has(watched) && { slow: true }),
+      ...(watched.isStandby && { standby: true }),
     }
   }
 
@@ -456,7 +477,7 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const { config, slow } = watched.pool
     if (slow === undefined) return health
     const own = healthOf(member, config.healthCheck, watched.isLate ? 'up' : verdict)
-    const isSlow = health === 'down' && this.#combined.healthOf(config, member.name, own, true).health === 'up'
+    const isSlow = health === 'down' && this.#combined.healthOf(config, member.name, own, 'isLate').health === 'up'
     slow.set(watched, isSlow ? 'slow' : health === 'up' && member.weight > 0 ? 'passing' : undefined)
     return slow.keeps(watched) ? 'up' : health
   }
@@ -471,6 +492,13 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const { health, cause } = this.#combined.healthOf(config, member.name, own)
     watched.cause = cause
     return health === 'checking' && !isNew && (before === 'up' || before === 'down') ? before : health
+  }
+
+  #failsOnlyByRole({ member, verdict, hasOtherRole, pool: { config } }: Watched): boolean {
+    if (!isCombined(config)) return hasOtherRole
+    const own = healthOf(member, config.healthCheck, hasOtherRole ? 'up' : verdict)
+    const { health } = this.#combined.healthOf(config, member.name, own, 'hasOtherRole')
+    return health === 'up' || health === 'draining'
   }
 
   #publishDependents(pool: string, member: string | undefined, detail: string, isNew = false): void {
@@ -503,15 +531,20 @@ class Monitor implements HealthMonitor, SchedulerOwner {
     const pool = watched.pool.config.name
     const isSlow = watched.pool.slow?.keeps(watched) === true
     const wasSlow = this.#slow.has(watched)
-    if ((health === before && isSlow === wasSlow) || this.#stopped) return
+    const isStandby = health === 'down' && this.#failsOnlyByRole(watched)
+    const isSame = health === before && isStandby === watched.isStandby
+    if ((isSame && isSlow === wasSlow) || this.#stopped) return
     if (isSlow) this.#slow.add(watched)
     else this.#slow.delete(watched)
     const detail = textOf(watched.cause ?? result)
-    this.#log.add(isSlow ? 'slow' : health, { pool, member: member.name, before: wasSlow ? 'slow' : before, detail })
-    if (health === before) return
+    const state = isSlow ? 'slow' : isStandby ? 'down (standby)' : health
+    this.#log.add(state, { pool, member: member.name, before: wasSlow ? 'slow' : before, detail })
+    if (isSame) return
+    if (isStandby !== watched.isStandby) this.#standbyChanges.add(pool)
+    watched.isStandby = isStandby
     watched.health = health
     watched.sinceEpochMs = this.#now()
-    this.#options.onChange(pool, member.name, health, detail)
+    if (health !== before) this.#options.onChange(pool, member.name, health, detail)
     this.#publishDependents(pool, member.name, detail, isNew)
   }
 }

@@ -27,6 +27,8 @@ export interface Order extends JobState, Endpoint {
 /** Sent when the verdict changes, or the result changes in more than its duration. */
 export interface Report extends JobState {
   readonly success: boolean
+  /** The verdict is `down` only because of the server's replication role. */
+  readonly standby?: true
   readonly detail: Message | string
 }
 

@@ -10,6 +10,7 @@ import { AnswerReader, type AnswerResult } from './answer.ts'
 import { probeHttp2 } from './http2/probe.ts'
 import { endWithStatus, requestOf } from './probe/request.ts'
 import { beginsWith } from './probe/payload.ts'
+import { explainRefusal, refusalStatusOf } from './protocols/patroni.ts'
 import { probeProtocol } from './protocols/probe.ts'
 import { isShortage, shortageText } from './probe/shortage.ts'
 import type { Attempt, ProbeResult, ProbeTarget } from './probe/target.ts'
@@ -106,7 +107,7 @@ function attempt(now: () => number, signal: AbortSignal, start: (one: Attempt) =
         const dueMs = now() + ms
         timer = setTimeout(() => (now() < dueMs ? one.setTimeout(expire, dueMs - now()) : expire()), Math.ceil(ms))
       },
-      end(success, detail, wrongRole = false) {
+      end(success, detail, wrongRole) {
         if (settled) return
         settled = true
         clearTimeout(timer)
@@ -186,10 +187,13 @@ function sendRequest(socket: Socket, target: ProbeTarget, one: Attempt): (() => 
 }
 
 function readAnswer(socket: Socket, target: ProbeTarget, one: Attempt): void {
-  const reader = new AnswerReader(target.expectBody ?? '', target.expectBodyPattern)
+  const reader = new AnswerReader(target.expectBody ?? '', target.expectBodyPattern, refusalStatusOf(target))
   const take = (result: AnswerResult): void => {
-    if (result.kind === 'invalid') one.end(false, result.reason)
-    else if (result.kind === 'answer') endWithStatus(one, target, result.status, result.found)
+    if (result.kind === 'more') return
+    if (result.kind === 'invalid') return one.end(false, result.reason)
+    const refusal = reader.wholeBody === undefined ? undefined : explainRefusal(reader.wholeBody, target)
+    if (refusal === undefined) endWithStatus(one, target, result.status, result.found)
+    else one.end(false, refusal.detail, refusal.wrongRole)
   }
   socket.on('data', (data: Buffer) => {
     if (!one.settled) take(reader.push(data))

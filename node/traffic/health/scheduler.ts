@@ -10,7 +10,7 @@ import { targetOf } from './probe/job.ts'
 import { statusExpected } from './probe/expectation.ts'
 import { createProbe, withLatencyLimit, type Probe, type ProbeResult, type ProbeTarget } from './probes.ts'
 import { nextProbeMs, ProbeClock, tickMs, TimerWheel } from './timing.ts'
-import { afterProbe, afterWrongRole, unchecked, type Transitions } from './transitions.ts'
+import { afterProbe, afterStandbyProbe, afterWrongRole, unchecked, type Transitions } from './transitions.ts'
 
 export interface SchedulerSettings {
   /** Where the programs of script checks are. Without it such checks fail. */
@@ -49,6 +49,8 @@ export type CreatePlainProber = <Subject>(
 interface Job {
   order: Order
   transitions: Transitions
+  /** See `afterStandbyProbe`. */
+  standby: Transitions
   /** From `PlainProber.prepare`; undefined before the first probe of an order. */
   prepared: string | undefined
   /** The last detail without its duration. */
@@ -128,6 +130,7 @@ export class ProbeScheduler implements Scheduler {
     const job: Job = {
       order,
       transitions: verdict === 'checking' ? unchecked : { verdict, against: 0, turns },
+      standby: unchecked,
       prepared: undefined,
       outcome: undefined,
       steadyStatus: -1,
@@ -236,14 +239,20 @@ export class ProbeScheduler implements Scheduler {
     if (!this.#isActive(job)) return this.#reschedule(job)
     const { id, serial, plan } = job.order
     const before = job.transitions
-    if (result.wrongRole === true) job.transitions = afterWrongRole(before, plan)
+    if (result.wrongRole !== undefined) job.transitions = afterWrongRole(before, plan)
     else if (result.inconclusive !== true) job.transitions = afterProbe(before, result.success, plan)
     const { verdict, turns } = job.transitions
+    const wasStandby = job.standby.verdict === 'up'
+    if (verdict !== 'down') job.standby = unchecked
+    else if (!result.success && result.inconclusive !== true)
+      job.standby = afterStandbyProbe(job.standby, result.wrongRole === 'standby', plan)
+    const standby = job.standby.verdict === 'up'
     const { outcome, ms } = splitDuration(result.detail)
     this.#owner.durationsMs[id] = ms
-    if (verdict !== before.verdict || outcome !== job.outcome) {
+    if (verdict !== before.verdict || standby !== wasStandby || outcome !== job.outcome) {
       job.outcome = outcome
-      this.#owner.report({ id, serial, verdict, turns, success: result.success, detail: messageAt(result, 'detail') })
+      const detail = messageAt(result, 'detail')
+      this.#owner.report({ id, serial, verdict, turns, success: result.success, detail, ...(standby && { standby }) })
     }
     this.#reschedule(job)
   }

@@ -52,3 +52,11 @@ export function afterProbe(before: Transitions, success: boolean, { rise, fall }
 export function afterWrongRole(before: Transitions, thresholds: Thresholds): Transitions {
   return afterProbe(before, false, before.verdict === 'checking' ? { ...thresholds, fall: 1 } : thresholds)
 }
+
+/**
+ * Whether a member that is down is a healthy standby (`up`), after one more failed probe. The first result decides.
+ * Later changes take `rise` or `fall` results, so that one lost probe does not report a standby as broken.
+ */
+export function afterStandbyProbe(before: Transitions, isStandby: boolean, thresholds: Thresholds): Transitions {
+  return isStandby ? afterProbe(before, true, thresholds) : afterWrongRole(before, thresholds)
+}

@@ -53,12 +53,15 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
   readonly script?: string
 }
 
+/** The state of a database server that has another role than the check asks for. `standby`: it is healthy. */
+export type WrongRole = 'standby' | 'broken'
+
 /** `detail` is the result for users: `200 in 3 ms`, `connection refused`. */
 export interface ProbeResult extends Coded<'detail'> {
   readonly success: boolean
   readonly durationMs: number
   /** The probe failed because the server reported another replication role. */
-  readonly wrongRole?: true
+  readonly wrongRole?: WrongRole
   /** The probe could not run on this node, and says nothing about the server. */
   readonly inconclusive?: true
   /** The success that `maxLatencyMs` has turned into this failure. */
@@ -73,5 +76,5 @@ export interface Attempt {
   /** Calls `expire` after `ms` on the probe's clock, unless the attempt ends first. Replaces an earlier timeout. */
   setTimeout(expire: () => void, ms: number): void
   /** A string as `detail` is an error of the system, such as `EACCES`. */
-  end(success: boolean, detail: Message | string, wrongRole?: boolean): void
+  end(success: boolean, detail: Message | string, wrongRole?: WrongRole): void
 }

@@ -13,8 +13,14 @@ export const maxReceivedBytes = 256 * 1024
 /** Ends a check as failed. The message is the probe's detail. */
 export class CheckFailure extends MessageError {}
 
+/** The server has responded with an error. After a query, the connection is still usable. */
+export class ServerError extends CheckFailure {}
+
+/** `stopped-replica`: the check can see that the replica does not receive or apply changes. */
+export type FoundRole = Role | 'stopped-replica'
+
 /** Runs one protocol. Resolves with the role of the server, if the check asks for one; rejects with `CheckFailure`. */
-export type Protocol = (channel: Channel, target: ProbeTarget) => Promise<Role | void>
+export type Protocol = (channel: Channel, target: ProbeTarget) => Promise<FoundRole | void>
 
 /** The server sent something that the protocol does not allow here. */
 export function unexpected(bytes: Uint8Array): CheckFailure {
@@ -23,7 +29,7 @@ export function unexpected(bytes: Uint8Array): CheckFailure {
 
 /** The server reported an error in its protocol. */
 export function serverError(text: string): CheckFailure {
-  return new CheckFailure(healthMessages.serverError({ text: printable(Buffer.from(text), 120) }))
+  return new ServerError(healthMessages.serverError({ text: printable(Buffer.from(text), 120) }))
 }
 
 export class Channel {

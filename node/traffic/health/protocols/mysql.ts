@@ -1,5 +1,5 @@
 /**
- * MySQL and MariaDB check (client/server protocol 4.1): login, `read_only` for the role, and COM_QUIT.
+ * MySQL and MariaDB check (client/server protocol 4.1): login, queries for the role, and COM_QUIT.
  *
  * The server blocks a host after `max_connect_errors` interrupted handshakes, while a denied login does not count. So a
  * check that already knows that it has failed still completes the handshake, without its password.
@@ -9,7 +9,7 @@ import type { ProbeTarget } from '../probe/target.ts'
 import { printable } from '../probe/sockets.ts'
 import { CheckFailure, serverError, unexpected, type Channel, type Protocol } from './channel.ts'
 import { cachingPlugin, encryptPassword, firstResponse, nativePlugin } from './mysql-password.ts'
-import type { Role } from '../probe/settings.ts'
+import { queryRole } from './mysql-role.ts'
 
 const Capability = {
   longPassword: 0x1,
@@ -20,6 +20,7 @@ const Capability = {
 } as const
 /** The first byte of a packet from the server. */
 const Marker = { ok: 0x00, moreData: 0x01, greeting: 0x0a, authSwitch: 0xfe, eof: 0xfe, error: 0xff } as const
+const Length = { null: 0xfb, twoBytes: 0xfc } as const
 const Command = { quit: 0x01, query: 0x03 } as const
 const Caching = { requestPublicKey: 2, fastAuthSuccess: 3, fullAuthRequired: 4 } as const
 const utf8mb4 = 45
@@ -64,7 +65,7 @@ export const checkMysql: Protocol = async (channel, target) => {
   })
   try {
     if (login.failure !== undefined) throw login.failure
-    return target.role === undefined ? undefined : await queryRole(packets)
+    return target.role === undefined ? undefined : await queryRole((text) => query(packets, text))
   } finally {
     packets.command(Command.quit)
   }
@@ -165,12 +166,25 @@ function responseHeader(tls: boolean): Buffer {
   return header
 }
 
-async function queryRole(packets: Packets): Promise<Role> {
-  packets.command(Command.query, 'SELECT @@global.read_only')
-  // The column count and the column definition, then the rows; each part ends with an EOF packet.
+async function query(packets: Packets, text: string): Promise<string[][]> {
+  packets.command(Command.query, text)
+  if ((await packets.receive())[0] === Marker.ok) return []
+  // After the column count come the column definitions, then the rows; each part ends with an EOF packet.
   while ((await packets.receive())[0] !== Marker.eof);
-  const row = await packets.receive()
-  if (row[0] !== row.length - 1 || (await packets.receive())[0] !== Marker.eof) throw unexpected(row)
-  // Newer versions of MariaDB have names in place of 0 and 1.
-  return ['0', 'OFF'].includes(row.toString('latin1', 1)) ? 'primary' : 'replica'
+  const rows: string[][] = []
+  for (let row = await packets.receive(); row[0] !== Marker.eof; row = await packets.receive()) rows.push(parseRow(row))
+  return rows
+}
+
+/** Length-encoded strings below 64 KiB. NULL becomes the empty string. */
+function parseRow(row: Buffer): string[] {
+  const values: string[] = []
+  for (let at = 0; at < row.length; ) {
+    const first = row[at]!
+    const start = at + (first === Length.twoBytes ? 3 : 1)
+    at = start + (first === Length.twoBytes ? row.readUInt16LE(at + 1) : first === Length.null ? 0 : first)
+    if (first > Length.twoBytes || at > row.length) throw unexpected(row)
+    values.push(row.toString('latin1', start, at))
+  }
+  return values
 }

@@ -1,9 +1,8 @@
 /** PostgreSQL check (frontend/backend protocol 3.0): startup, login, and `pg_is_in_recovery()` for the role. */
 import { createHash } from 'node:crypto'
 import { healthMessages } from '../../../../messages/en/health.ts'
-import { CheckFailure, serverError, unexpected, type Channel, type Protocol } from './channel.ts'
+import { CheckFailure, ServerError, serverError, unexpected, type Channel, type FoundRole, type Protocol } from './channel.ts'
 import { Scram } from './scram.ts'
-import type { Role } from '../probe/settings.ts'
 
 const protocolVersion = 0x3_0000
 const sslRequestCode = 80_877_103
@@ -54,14 +53,28 @@ async function logIn(channel: Channel, request: Buffer, user: string, password: 
   scram.verify(await receiveAuthentication(channel, Authentication.saslFinal))
 }
 
-async function queryRole(channel: Channel): Promise<Role> {
-  send(channel, 'Q', 'SELECT pg_catalog.pg_is_in_recovery()\0')
+/** Every user can see whether a WAL receiver is connected, although not its details. */
+const hasStopped = 'pg_catalog.pg_is_wal_replay_paused() OR NOT EXISTS (SELECT FROM pg_catalog.pg_stat_wal_receiver)'
+
+async function queryRole(channel: Channel): Promise<FoundRole> {
+  if (!(await queryBoolean(channel, 'pg_catalog.pg_is_in_recovery()'))) return 'primary'
+  try {
+    return (await queryBoolean(channel, hasStopped)) ? 'stopped-replica' : 'replica'
+  } catch (error) {
+    // Not every compatible server has these functions, and access to them can be revoked.
+    if (error instanceof ServerError) return 'replica'
+    throw error
+  }
+}
+
+async function queryBoolean(channel: Channel, expression: string): Promise<boolean> {
+  send(channel, 'Q', `SELECT ${expression}\0`)
   const row = await receive(channel, 'D')
   await receive(channel, 'Z')
   // The value follows the column count and its own length.
   const value = row.toString('latin1', 6)
   if (value !== 't' && value !== 'f') throw unexpected(row)
-  return value === 't' ? 'replica' : 'primary'
+  return value === 't'
 }
 
 function int32(value: number): Buffer {

@@ -93,7 +93,20 @@ const cases: readonly (readonly [string, object, string, RegExp])[] = [
     /^down: the password was encrypted by/,
   ],
 ]
-for (const [title, check, response, expected] of cases) {
+const patroni = { type: 'http', path: '/primary' }
+const refusal = (status: object): string =>
+  `HTTP/1.0 503 Service Unavailable\r\n\r\n${JSON.stringify({ state: 'running', role: 'replica', patroni: { version: '4.0.5' }, ...status })}`
+const patroniCases: typeof cases = [
+  ['a streaming Patroni replica', patroni, refusal({ replication_state: 'streaming' }), /^down: .*expected primary$/],
+  ['a Patroni replica without replication', patroni, refusal({}), /^down: .*replication is not running$/],
+  ['a replica of Patroni 3.0.2', patroni, refusal({ patroni: { version: '3.0.2' } }), /expected primary$/],
+  ['Patroni without PostgreSQL', patroni, refusal({ state: 'stopped' }), /^down: .*state "stopped"$/],
+  ['a Patroni primary without the lock', patroni, refusal({ role: 'primary' }), /without the leader lock$/],
+  ['a Patroni primary among replicas', { ...patroni, path: '/replica?lag=1' }, refusal({ role: 'primary' }), /expected replica$/],
+  ['a 503 that is not from Patroni', patroni, refusal({ patroni: null }), /^down: 503 in/],
+  ['a 503 without JSON', patroni, 'HTTP/1.0 503 No\r\n\r\n<', /^down: 503 in/],
+]
+for (const [title, check, response, expected] of [...cases, ...patroniCases]) {
   test(`result for ${title}`, async (t) =>
     t.regex(await probe(t, check, (socket) => socket.end(bytes(response))), expected))
 }
@@ -176,5 +189,5 @@ test('bug: the wrong role takes a member from checking to down with one probe', 
   t.teardown(() => monitor.stop())
   monitor.configure(result.document.pools)
   await probed.promise
-  t.like(monitor.snapshot(), [{ health: 'down', lastProbe: 'role is replica, expected primary' }])
+  t.like(monitor.snapshot(), [{ health: 'down', standby: true, lastProbe: 'role is replica, expected primary' }])
 })

@@ -62,12 +62,17 @@ async function converse(channel: Channel, target: ProbeTarget, one: Attempt): Pr
   if (target.type === 'tls' || target.tls === 'direct') await channel.startTls()
   const role = await (protocols[target.type] ?? runSteps)(channel, target)
   if (target.role === undefined) return { success: true, detail: healthMessages.passed({ ms: one.elapsedMs() }) }
+  if (role === 'stopped-replica') {
+    const detail = healthMessages.replicationStopped()
+    // A pool of replicas keeps it: otherwise the loss of the primary would stop all reads too.
+    return target.role === 'replica' ? { success: true, detail } : { success: false, detail, wrongRole: 'broken' }
+  }
   if (role === target.role)
     return { success: true, detail: healthMessages.role({ role: target.role, ms: one.elapsedMs() }) }
   return {
     success: false,
     detail: healthMessages.wrongRole({ role: String(role), expected: target.role }),
-    wrongRole: true,
+    wrongRole: 'standby',
   }
 }
 

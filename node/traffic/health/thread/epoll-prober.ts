@@ -9,6 +9,7 @@ import { coded, type Message } from '../../../../messages/message.ts'
 import { AnswerReader, type AnswerResult } from '../answer.ts'
 import { compilePlan, type ProbePlan } from '../probe/job.ts'
 import { endWithStatus, requestOf } from '../probe/request.ts'
+import { refusalStatusOf } from '../protocols/patroni.ts'
 import { isShortage } from '../probe/shortage.ts'
 import { errorText, proxyHeaders } from '../probe/sockets.ts'
 import type { ProbeTarget } from '../probe/target.ts'
@@ -56,7 +57,7 @@ export class EpollProber<Subject> implements PlainProber<Subject> {
 
   prepare(target: ProbeTarget): string {
     const { type, protocol = 'http1', proxyProtocol } = target
-    const isHttp = type === 'http' && protocol !== 'http2'
+    const isHttp = type === 'http' && protocol !== 'http2' && refusalStatusOf(target) === undefined
     const isConnect = type === 'tcp' && !target.send?.length && !target.expect?.length && target.steps === undefined
     if (!(isHttp || isConnect) || target.fault !== undefined) return ''
     if (!writeAddress(this.#buffer, target.address, target.port)) return ''

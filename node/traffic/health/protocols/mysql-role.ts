@@ -1,0 +1,54 @@
+/** The role of a MySQL or MariaDB server, with the state of Galera or of its replication. Needs no privileges. */
+import { healthMessages } from '../../../../messages/en/health.ts'
+import type { Message } from '../../../../messages/message.ts'
+import { printable } from '../probe/sockets.ts'
+import { CheckFailure, ServerError, type FoundRole } from './channel.ts'
+
+/** Runs a statement, and returns its rows. */
+type Query = (text: string) => Promise<string[][]>
+/** By name in lower case. */
+type Values = Readonly<Partial<Record<string, string>>>
+
+const galeraVariables = ['wsrep_on', 'wsrep_provider', 'wsrep_reject_queries', 'wsrep_dirty_reads']
+const galeraStatus = ['wsrep_cluster_status', 'wsrep_ready', 'wsrep_local_state_comment']
+const replicaStatus = ['Slave_running', 'Slaves_running', 'Slave_heartbeat_period']
+
+/** Rejects with `CheckFailure` if Galera refuses the queries of clients. */
+export async function queryRole(query: Query): Promise<FoundRole> {
+  const [row] = await query('SELECT @@global.read_only')
+  // Newer versions of MariaDB have names in place of 0 and 1.
+  const role = ['0', 'OFF'].includes(row![0]!) ? 'primary' : 'replica'
+  const variables = await show(query, 'VARIABLES', galeraVariables)
+  const { wsrep_on: enabled, wsrep_provider: provider = '', wsrep_reject_queries: rejects = 'NONE' } = variables
+  if (enabled === 'OFF' || provider === '' || provider.toLowerCase() === 'none')
+    return role === 'replica' && hasStopped(await show(query, 'STATUS', replicaStatus)) ? 'stopped-replica' : role
+  if (rejects !== 'NONE') throw new CheckFailure(healthMessages.galeraRejects())
+  const fault = galeraFault(await show(query, 'STATUS', galeraStatus))
+  if (fault === undefined) return role
+  if (role === 'replica' && variables['wsrep_dirty_reads'] === 'ON') return 'stopped-replica'
+  throw new CheckFailure(fault)
+}
+
+/** A donor or desynchronized server passes: every backup causes that state, and a donor may be the last server. */
+function galeraFault(status: Values): Message | undefined {
+  const { wsrep_cluster_status: component = 'Primary', wsrep_ready: ready, wsrep_local_state_comment: state = '' } = status
+  if (component !== 'Primary') return healthMessages.galeraCutOff()
+  return ready === 'OFF' ? healthMessages.galeraNotReady({ state: printable(Buffer.from(state)) }) : undefined
+}
+
+/** `Slave_running` covers only MariaDB's default connection, which has no heartbeat period unless it is configured. */
+function hasStopped({ slave_running: running, slaves_running: count, slave_heartbeat_period: period }: Values): boolean {
+  const usesNamedConnections = Number(count) > 0 && Number(period) === 0
+  return running === 'OFF' && !usesNamedConnections
+}
+
+/** Returns no values if the server refuses the statement, as a proxy or a compatible database may. */
+async function show(query: Query, kind: 'VARIABLES' | 'STATUS', names: readonly string[]): Promise<Values> {
+  try {
+    const rows = await query(`SHOW GLOBAL ${kind} WHERE Variable_name IN ('${names.join("', '")}')`)
+    return Object.fromEntries(rows.map(([name = '', value]) => [name.toLowerCase(), value]))
+  } catch (error) {
+    if (error instanceof ServerError) return {}
+    throw error
+  }
+}
