@@ -20,6 +20,7 @@ import { version } from '../operations/support/version.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Monitoring } from './monitoring.ts'
 import type { Parts } from './parts.ts'
+import { withHealthFlags } from './probe-results.ts'
 import { sha256 } from './proposals.ts'
 import type { Readiness } from './readiness.ts'
 import type { Reconciler } from './reconciler.ts'
@@ -69,15 +70,11 @@ export function* eachMember(
   plane: Pick<ClusterPlane, 'proxy' | 'forwarding' | 'direct' | 'health'>,
 ): Generator<MemberCounters> {
   const kernelFlows = kernelFlowCounter(plane)
-  const slowPools = plane.health.slowPools()
-  for (const one of plane.proxy.eachMember()) {
+  for (const one of withHealthFlags(plane.proxy.eachMember(), plane.health)) {
     // Only the proxy knows the results of passive health checks.
     const health = one.health === 'ejected' ? one.health : (plane.health.healthOf(one.pool, one.member) ?? one.health)
     const active = one.active + kernelFlows(one)
-    const status = health === 'down' || (health === 'up' && slowPools.has(one.pool)) ? plane.health.statusOf(one.pool, one.member) : undefined
-    if (status?.standby) yield { ...one, health, active, standby: true }
-    else if (status?.slow) yield { ...one, health, active, slow: true }
-    else yield health === one.health && active === one.active ? one : { ...one, health, active }
+    yield health === one.health && active === one.active ? one : { ...one, health, active }
   }
 }
 

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { ProbeResults, refreshedPerReport } from './probe-results.ts'
+import { ProbeResults, refreshedPerReport, withHealthFlags } from './probe-results.ts'
 
 const counters = Array.from({ length: 4 * refreshedPerReport }, (_, at) => ({
   pool: 'web',
@@ -29,4 +29,25 @@ test('members that become slow or recover are reported at once', (t) => {
       .addTo(counters, () => ({ health: 'up', slow }), undefined, new Set(slow ? ['web'] : []))
       .filter((one) => one.slow).length
   t.deepEqual([count(false), count(true), count(false)], [0, counters.length, 0])
+})
+
+test('the next report shows the failure of a standby, although its counters are unchanged', (t) => {
+  const results = new ProbeResults()
+  const standbys = (standby) =>
+    results
+      .addTo(counters, () => ({ health: 'down', standby }), undefined, new Set(), new Set(['web']))
+      .filter((one) => one.standby).length
+  t.deepEqual([standbys(true), standbys(undefined)], [counters.length, 0])
+})
+
+test('bug: a scrape has the slow members, and the standbys', (t) => {
+  const members = [
+    { pool: 'web', health: 'up' },
+    { pool: 'db', health: 'down' },
+  ]
+  const monitor = {
+    slowPools: () => new Set(['web']),
+    statusOf: (pool) => (pool === 'web' ? { slow: true } : { standby: true }),
+  }
+  t.like([...withHealthFlags(members, monitor)], [{ slow: true }, { standby: true }])
 })

@@ -1,5 +1,5 @@
 /** Adds the results of health checks to the members of a status report. Unchanged members stay the same objects. */
-import type { MemberHealthStatus } from '../traffic/health/monitor.ts'
+import type { HealthMonitor, MemberHealthStatus } from '../traffic/health/monitor.ts'
 import type { MemberCounters } from '../observe/counters.ts'
 import { isSameData, NextList } from '../observe/rows/diff.ts'
 
@@ -68,6 +68,19 @@ export class ProbeResults {
     this.#isSpecial = isSpecial
     this.#counters = counters
     return (this.#members = next.finish())
+  }
+}
+
+/** Adds `slow` and `standby`, which the proxy does not know, to the members of a scrape. */
+export function* withHealthFlags(
+  members: Iterable<MemberCounters>,
+  monitor: Pick<HealthMonitor, 'slowPools' | 'statusOf'>,
+): Generator<MemberCounters> {
+  const slowPools = monitor.slowPools()
+  for (const one of members) {
+    const mayHaveFlag = one.health === 'down' || (one.health === 'up' && slowPools.has(one.pool))
+    const status = mayHaveFlag ? monitor.statusOf(one.pool, one.member) : undefined
+    yield status?.standby ? { ...one, standby: true } : status?.slow ? { ...one, slow: true } : one
   }
 }
 

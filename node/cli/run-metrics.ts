@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream'
 import { residentBytes } from '../../libc/last-known.ts'
 import type { HostPort } from '../../consensus/transport/address.ts'
 import type { DataPlane } from '../child/data-plane.ts'
+import { withHealthFlags } from '../child/probe-results.ts'
 import type { Log } from '../observe/log.ts'
 import { metricsContentType, metricsPage, type CertificateExpiry, type MetricsInput } from '../observe/metrics.ts'
 import { watchLoopDelay } from '../observe/scrape/loop-delay.ts'
@@ -26,7 +27,7 @@ export interface StandaloneState {
 export interface MetricsServerOptions {
   readonly address: HostPort
   readonly nodeId: string
-  readonly plane: Pick<DataPlane, 'proxy' | 'services' | 'listeners'>
+  readonly plane: Pick<DataPlane, 'proxy' | 'services' | 'listeners' | 'health'>
   readonly state: () => StandaloneState
   readonly log: Log
 }
@@ -117,7 +118,7 @@ function* metricsOf(options: Sources): Generator<string> {
       degraded: problemsOf(options).join('; '),
       revisionInForce: revision,
       listeners: plane.listeners(),
-      members: proxy.eachMember(),
+      members: withHealthFlags(proxy.eachMember(), plane.health),
       circuits: proxy.circuits(),
       concurrencyLimits: proxy.concurrencyLimits(),
       ...(proxy.transport === undefined ? {} : { transport: proxy.transport }),

@@ -37,7 +37,10 @@ async function startLink(t: ExecutionContext, toPort: number): Promise<Link> {
   const server = createServer((socket) => {
     if (isCut) return void socket.destroy()
     const upstream = connect(toPort, front).on('error', () => socket.destroy())
-    sockets.push(socket.on('error', () => upstream.destroy()), upstream)
+    sockets.push(
+      socket.on('error', () => upstream.destroy()),
+      upstream,
+    )
     socket.pipe(upstream).pipe(socket)
   })
   const setCut = (value: boolean): void => {
@@ -80,7 +83,10 @@ async function startPatroni(t: ExecutionContext, address: string, etcdPort: numb
   const options = { ...unprivilegedIn(directory), env: { PATH: '/usr/bin:/bin', HOME: directory } }
   // A paused Patroni leaves PostgreSQL running when it ends. Otherwise this command fails, which is harmless.
   t.teardown(async () => {
-    await once(startProgram({ teardown: () => undefined }, `${binaries}pg_ctl`, ['stop', '-Ddata', '-mi'], options).process, 'exit')
+    await once(
+      startProgram({ teardown: () => undefined }, `${binaries}pg_ctl`, ['stop', '-Ddata', '-mi'], options).process,
+      'exit',
+    )
   })
   const patroni = startProgram(t, 'patroni', ['patroni.yaml'], options)
   t.teardown(() => (t.passed ? undefined : t.log(patroni.output().slice(-2000))))
@@ -88,7 +94,11 @@ async function startPatroni(t: ExecutionContext, address: string, etcdPort: numb
   return { address, port }
 }
 
-testWith(...postgresPrograms, 'patroni', etcdPath)('Patroni: a switchover, a partition and a pause', async (t) => {
+testWith(
+  ...postgresPrograms,
+  'patroni',
+  etcdPath,
+)('Patroni: a switchover, a partition and a pause', async (t) => {
   const etcdPort = await startEtcd(t)
   const link = await startLink(t, etcdPort)
   const a = await startPatroni(t, hosts[0], etcdPort)
@@ -96,7 +106,8 @@ testWith(...postgresPrograms, 'patroni', etcdPath)('Patroni: a switchover, a par
   const b = await startPatroni(t, hosts[1], link.port)
   const service = await serve(t, 'patroni', [a, b])
   const insert = 'INSERT INTO log VALUES (1) RETURNING inet_server_addr()'
-  const write = (): Promise<string> => until('a write succeeds', () => sql({ address: front, port: service.port }, insert))
+  const write = (): Promise<string> =>
+    until('a write succeeds', () => sql({ address: front, port: service.port }, insert))
   const call = (method: string, path: string, body: object): Promise<string> =>
     curl(['--fail-with-body', '-X', method, '-d', JSON.stringify(body), `http://${a.address}:8008${path}`])
   const probeApi = (): Promise<string> => probeOnce(8008, { type: 'http', address: b.address, path: '/primary' })

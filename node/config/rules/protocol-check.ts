@@ -21,7 +21,9 @@ export function roleOfPath({ type, path }: { readonly type: string; readonly pat
 /** Whether a pool may select its members by replication role. A tracked pool or an agent often does. */
 export function checksRole({ healthCheck, additionalChecks = [], trackPool, agentCheck }: Pool): boolean {
   if ((trackPool ?? agentCheck) !== undefined) return true
-  return [healthCheck, ...additionalChecks].some((check) => check.type !== 'none' && (check.role ?? roleOfPath(check)) !== undefined)
+  return [healthCheck, ...additionalChecks].some(
+    (check) => check.type !== 'none' && (check.role ?? roleOfPath(check)) !== undefined,
+  )
 }
 
 /** Whether a health check connects to the same address and port as the member's traffic. Never for port 0. */

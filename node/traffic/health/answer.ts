@@ -136,7 +136,9 @@ export class AnswerReader {
           const from = Math.max(0, this.#body.length - this.#expectBody.length + 1)
           this.#body += taken
           if (
-            (this.#pattern === undefined && this.#status !== this.#wholeBodyStatus && this.#body.includes(this.#expectBody, from)) ||
+            (this.#pattern === undefined &&
+              this.#status !== this.#wholeBodyStatus &&
+              this.#body.includes(this.#expectBody, from)) ||
             this.#body.length >= maxBodyBytes
           )
             return this.#verdict()

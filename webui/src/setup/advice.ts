@@ -26,7 +26,11 @@ const byResult: Readonly<Record<string, ServerAdvice>> = {
 export function adviceForServer(result: Message | undefined, primaryOnly = false): ServerAdvice {
   if (result === undefined) return 'other'
   const { code, params } = result
-  if (primaryOnly && (code === 'health.wrongRole' || code === 'health.patroniPaused' || Number(params['status']) === 503)) return 'replica'
+  if (
+    primaryOnly &&
+    (code === 'health.wrongRole' || code === 'health.patroniPaused' || Number(params['status']) === 503)
+  )
+    return 'replica'
   // A server that expects TLS responds to plain HTTP with an alert (RFC 8446 §6), whose bytes are shown as dots.
   const { response } = params
   if (code === 'health.notHttp' && typeof response === 'string' && response.startsWith('"...')) return 'needsTls'

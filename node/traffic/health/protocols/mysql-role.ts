@@ -31,13 +31,21 @@ export async function queryRole(query: Query): Promise<FoundRole> {
 
 /** A donor or desynchronized server passes: every backup causes that state, and a donor may be the last server. */
 function galeraFault(status: Values): Message | undefined {
-  const { wsrep_cluster_status: component = 'Primary', wsrep_ready: ready, wsrep_local_state_comment: state = '' } = status
+  const {
+    wsrep_cluster_status: component = 'Primary',
+    wsrep_ready: ready,
+    wsrep_local_state_comment: state = '',
+  } = status
   if (component !== 'Primary') return healthMessages.galeraCutOff()
   return ready === 'OFF' ? healthMessages.galeraNotReady({ state: printable(Buffer.from(state)) }) : undefined
 }
 
 /** `Slave_running` covers only MariaDB's default connection, which has no heartbeat period unless it is configured. */
-function hasStopped({ slave_running: running, slaves_running: count, slave_heartbeat_period: period }: Values): boolean {
+function hasStopped({
+  slave_running: running,
+  slaves_running: count,
+  slave_heartbeat_period: period,
+}: Values): boolean {
   const usesNamedConnections = Number(count) > 0 && Number(period) === 0
   return running === 'OFF' && !usesNamedConnections
 }

@@ -179,7 +179,7 @@ async function query(packets: Packets, text: string): Promise<string[][]> {
 /** Length-encoded strings below 64 KiB. NULL becomes the empty string. */
 function parseRow(row: Buffer): string[] {
   const values: string[] = []
-  for (let at = 0; at < row.length; ) {
+  for (let at = 0; at < row.length;) {
     const first = row[at]!
     const start = at + (first === Length.twoBytes ? 3 : 1)
     at = start + (first === Length.twoBytes ? row.readUInt16LE(at + 1) : first === Length.null ? 0 : first)

@@ -45,7 +45,8 @@ export function explainRefusal(body: string, target: ProbeTarget): Refusal | und
     return { detail: healthMessages.patroniNoLeader(), wrongRole: 'broken' }
   if (role === 'replica' && hasStopped(status, version))
     return { detail: healthMessages.replicationStopped(), wrongRole: 'broken' }
-  const detail = status.pause === true ? healthMessages.patroniPaused({ role }) : healthMessages.wrongRole({ role, expected })
+  const detail =
+    status.pause === true ? healthMessages.patroniPaused({ role }) : healthMessages.wrongRole({ role, expected })
   return { detail, wrongRole: 'standby' }
 }
 

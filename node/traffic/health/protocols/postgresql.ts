@@ -1,7 +1,15 @@
 /** PostgreSQL check (frontend/backend protocol 3.0): startup, login, and `pg_is_in_recovery()` for the role. */
 import { createHash } from 'node:crypto'
 import { healthMessages } from '../../../../messages/en/health.ts'
-import { CheckFailure, ServerError, serverError, unexpected, type Channel, type FoundRole, type Protocol } from './channel.ts'
+import {
+  CheckFailure,
+  ServerError,
+  serverError,
+  unexpected,
+  type Channel,
+  type FoundRole,
+  type Protocol,
+} from './channel.ts'
 import { Scram } from './scram.ts'
 
 const protocolVersion = 0x3_0000

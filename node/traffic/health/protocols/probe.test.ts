@@ -102,7 +102,12 @@ const patroniCases: typeof cases = [
   ['a replica of Patroni 3.0.2', patroni, refusal({ patroni: { version: '3.0.2' } }), /expected primary$/],
   ['Patroni without PostgreSQL', patroni, refusal({ state: 'stopped' }), /^down: .*state "stopped"$/],
   ['a Patroni primary without the lock', patroni, refusal({ role: 'primary' }), /without the leader lock$/],
-  ['a Patroni primary among replicas', { ...patroni, path: '/replica?lag=1' }, refusal({ role: 'primary' }), /expected replica$/],
+  [
+    'a Patroni primary among replicas',
+    { ...patroni, path: '/replica?lag=1' },
+    refusal({ role: 'primary' }),
+    /expected replica$/,
+  ],
   ['a 503 that is not from Patroni', patroni, refusal({ patroni: null }), /^down: 503 in/],
   ['a 503 without JSON', patroni, 'HTTP/1.0 503 No\r\n\r\n<', /^down: 503 in/],
 ]
