@@ -172,8 +172,8 @@ test.serial(
     )
     t.true(wanted.length >= groups.flatMap(({ rules }) => rules).length)
     for (const { alert, name, label } of wanted) {
-      // Here are no routers and no circuit breakers; node/observe/monitoring.test.ts knows their names.
-      if (/^haechi_(bgp_|pool_circuit)/.test(name)) continue
+      // These need a router, a circuit breaker, a database or a fault; node/observe/monitoring.test.ts checks them.
+      if (/^haechi_(bgp_|pool_circuit|member_slow|member_standby|alarm$)/.test(name)) continue
       await until(`${alert}: ${name}{${label}} is there`, async () =>
         (await pages())
           .split('\n')

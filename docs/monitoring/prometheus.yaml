@@ -4,6 +4,7 @@
 #   prometheus --config.file docs/monitoring/prometheus.yaml
 global:
   scrape_interval: 15s
+  evaluation_interval: 15s
 rule_files:
   - prometheus-rules.yaml
 scrape_configs:

@@ -138,6 +138,7 @@ export function createContext(options: Options): NodeContext {
         discovery: plane.members.view(replica.state.document, replica.state.discovery).sources,
         droppedLogLines: droppedLogLines(),
         loopDelayMs: loopDelayMs(),
+        alarms: replica.caughtUp ? monitoring.alarms.view() : undefined,
       }).pieces()
       yield* plane.services.metrics().pieces()
     },

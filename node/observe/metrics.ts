@@ -6,6 +6,7 @@ import type { BgpReport, NodeReport } from './report.ts'
 import type { DiscoveryView, OverviewState } from './schemas.ts'
 import type { HeartStatus } from '../base/ipc/link.ts'
 import type { ClusterSessionCounters } from '../state/sessions/cluster.ts'
+import { alarmMetrics, type ExportedAlarms } from './alarm-metrics.ts'
 import { comparisonMetrics, stateMetrics } from './comparison-metrics.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import type { TrafficReport } from './traffic.ts'
@@ -35,6 +36,8 @@ export interface MetricsInput {
   readonly heart: HeartStatus | undefined
   /** From the latest overview; left out without a cluster. */
   readonly state?: OverviewState | undefined
+  /** Left out without a cluster, and while the node evaluates no alarms. */
+  readonly alarms?: ExportedAlarms | undefined
   readonly poolsInMaintenance?: readonly string[]
   /** Committed configuration revision as known here; left out when there is none. */
   readonly revision?: number
@@ -151,6 +154,7 @@ export function metricsPage(input: MetricsInput): Page {
       [{ process: 'heart' }, heart?.droppedLogLines ?? 0],
     ])
   }
+  if (input.alarms !== undefined) alarmMetrics(page, input.alarms)
   if (report.bgp !== undefined) bgpMetrics(page, report.bgp)
   return page
 }

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { TestNode } from '../api/testing/node.ts'
+import { conditions } from './conditions.ts'
 import { metricsText } from './metrics.ts'
 import { allocateTraffic, Traffic } from './traffic.ts'
 
@@ -47,6 +48,7 @@ function page(): string {
           errorsTotal: 1,
           health: 'up',
           slow: true,
+          standby: true,
           healthSinceEpochMs: 1,
           ejectionsTotal: 1,
           weightFactor: 1,
@@ -84,6 +86,11 @@ function page(): string {
           paths: [{ name: 'main', address: '', up: true, lastHeardAgoMs: 1, roundTripMs: 1 }],
         })),
       },
+    },
+    alarms: {
+      node: 'n1',
+      teller: 'n1',
+      present: [{ condition: 'pool-empty', object: 'web', severity: 'critical', silenced: true }],
     },
     revision: 1,
     sessions: 1,
@@ -131,7 +138,7 @@ function missing(expression: string): string[] {
       const values = metrics.get(name!)?.get(label!)
       if (values === undefined) faults.push(`${name} has no label ${label}`)
       // States and classes are fixed; what begins with $ is chosen in the dashboard.
-      else if (['state', 'class', 'result', 'process'].includes(label!)) {
+      else if (['state', 'class', 'result', 'process', 'silenced'].includes(label!)) {
         for (const wanted of operator === '=' ? [value!] : value!.split('|'))
           if (!values.has(wanted)) faults.push(`${name} is never ${label} ${wanted}`)
       }
@@ -186,15 +193,27 @@ test('the dashboard uses only metrics and labels that exist', (t) => {
 
 test('the alert rules use only metrics and labels that exist', (t) => {
   const { groups } = parse(readFileSync(join(directory, 'prometheus-rules.yaml'), 'utf8')) as {
-    groups: { rules: { alert: string; expr: string }[] }[]
+    groups: { rules: { alert?: string; expr: string }[] }[]
   }
   const rules = groups.flatMap(({ rules }) => rules)
   t.true(rules.length > 10)
   t.deepEqual(
-    rules.flatMap(({ expr }) => missing(expr)),
+    rules.flatMap(({ expr }) => missing(expr.replaceAll('haechi:alarm', 'haechi_alarm'))),
     [],
   )
-  t.is(new Set(rules.map(({ alert }) => alert)).size, rules.length)
+  const alerts = rules.flatMap(({ alert }) => alert ?? [])
+  t.is(new Set(alerts).size, alerts.length)
+  for (const { expr } of rules)
+    for (const [, names] of expr.matchAll(/condition[=!]~?"([^"]*)"/g))
+      for (const name of names!.split('|')) t.true(conditions.includes(name), name)
+})
+
+test('no dashboard panel is green without data', (t) => {
+  const text = readFileSync(join(directory, 'grafana-dashboard.json'), 'utf8')
+  t.false(text.includes('vector('))
+  // Grafana gives "No data" the color of the lowest threshold, which is green by default.
+  for (const { type, title, fieldConfig } of JSON.parse(text).panels)
+    if (type === 'stat') t.is(fieldConfig.defaults.thresholds.steps[0].color, 'red', title)
 })
 
 test('the check detects a missing metric or label', (t) => {
