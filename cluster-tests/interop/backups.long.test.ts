@@ -1,13 +1,16 @@
 /** Scheduled backups of a real cluster to OpenSSH and SeaweedFS. The tests share the cluster, and run in order. */
+import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import type { Schedule } from '../../node/features/backups/schema.ts'
+import { sftpStore } from '../../node/features/backups/service/sftp.ts'
 import { findProgram } from '../../testing/find-program.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'
 import { LoopbackCluster } from '../e2e/loopback-cluster.ts'
 import { backupIs, nightly, startSeaweed, startSshd, weed, weekly } from './backups.ts'
-import type { Owner } from './programs.ts'
+import { type Owner, scratchDirectory } from './programs.ts'
 import { apply, until } from './snmp.ts'
 
 const canRun = process.getuid?.() === 0 && ['sshd', 'sftp', weed].every((name) => findProgram(name) !== undefined)
@@ -122,3 +125,32 @@ for (const [index, kind] of ['SFTP', 'S3'].entries()) {
     },
   )
 }
+
+const withSftp = skipIf(test.serial, findProgram('sftp') === undefined ? 'needs OpenSSH' : '')
+
+withSftp('SFTP: a server with only an outdated host key type fails with its offer', async (t) => {
+  // SSH_MSG_KEXINIT (RFC 4253 §7.1). All lengths are below 256.
+  const sized = (text: string): string => `\0\0\0${String.fromCharCode(text.length)}${text}`
+  const bothWays = ['aes128-ctr', 'hmac-sha2-256', 'none', ''].flatMap((name) => [name, name])
+  const lists = ['curve25519-sha256', 'ssh-rsa', ...bothWays].map(sized).join('')
+  const payload = `\x14${'\0'.repeat(16)}${lists}${'\0'.repeat(5)}`
+  const padding = 16 - ((payload.length + 5) % 8)
+  const greeting = `SSH-2.0-old\r\n${sized(String.fromCharCode(padding) + payload + '\0'.repeat(padding))}`
+  const server = createServer((socket) =>
+    socket
+      .on('error', () => {})
+      .resume()
+      .write(greeting, 'latin1'),
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void server.close())
+  const settings = {
+    host: '127.0.0.1',
+    port: (server.address() as AddressInfo).port,
+    user: 'u',
+    password: 'p',
+    hostKey: '',
+  }
+  const store = sftpStore(settings, join(scratchDirectory(t), 'work'), AbortSignal.timeout(30_000))
+  await t.throwsAsync(store.list(''), { message: /Their offer: ssh-rsa.*Ed25519/ })
+})

@@ -7,6 +7,7 @@ import { isComplete, isRoleClaimOmitted, userNameOf } from './provider-claims.ts
 import type { ProviderSettings } from '../contract/types.ts'
 import { sendOutbound } from '../../base/http-client/outbound.ts'
 import { readBody } from '../../base/http-client/send.ts'
+import { describeOAuthError } from '../../base/http-client/oauth-error.ts'
 
 /** The timeout of one request to the provider. */
 const timeoutS = 10
@@ -62,12 +63,17 @@ export class ProviderClient {
     query: string,
   ): Promise<Readonly<Record<string, unknown>> & { readonly iss: string; readonly sub: string }> {
     const configuration = await this.#configuration(access)
-    const tokens = await oidc.authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), {
-      pkceCodeVerifier: verifier,
-      expectedState: state,
-      expectedNonce: nonce,
-      idTokenExpected: true,
-    })
+    const tokens = await oidc
+      .authorizationCodeGrant(configuration, new URL(`${redirectUri}?${query}`), {
+        pkceCodeVerifier: verifier,
+        expectedState: state,
+        expectedNonce: nonce,
+        idTokenExpected: true,
+      })
+      .catch((error: unknown) => {
+        const refusal = describeOAuthError(error, [access.secret, verifier, new URLSearchParams(query).get('code')])
+        throw refusal === undefined ? error : new Error(refusal)
+      })
     const claims = tokens.claims()
     if (claims === undefined) throw new Error('the provider gave no ID token')
     const { settings } = access

@@ -6,6 +6,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { discoveryMessages } from '../../../messages/en/discovery.ts'
 import { MessageError } from '../../../messages/message.ts'
+import { explainConnectionError } from './connection-error.ts'
 import { sendOutbound } from './outbound.ts'
 import { collectorRule } from './responder-address.ts'
 import { send } from './send.ts'
@@ -62,7 +63,8 @@ export async function sendRequest(server: Server, request: HttpRequest): Promise
     if (signal.aborted) return signal.reason
     if (error instanceof MessageError) return error
     const { message, code } = error as NodeJS.ErrnoException
-    return new MessageError(discoveryMessages.requestFailed({ host, cause: message || String(code) }))
+    const cause = explainConnectionError(error, url.protocol === 'http:') ?? (message || String(code))
+    return new MessageError(discoveryMessages.requestFailed({ host, cause }))
   }
 
   const { token, ca, cert, key } = server

@@ -98,6 +98,7 @@ async function send(host: string, address: string, listener: HttpListener, conte
         ...(socket instanceof TLSSocket && {
           certificate: socket.getPeerX509Certificate(),
           isTrusted: socket.authorized,
+          lacksIssuer: String(socket.authorizationError) === 'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
         }),
       }
     },

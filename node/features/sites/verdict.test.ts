@@ -37,3 +37,9 @@ test('only a current and trusted certificate for the host is ok', async (t) => {
   t.is(judge('blog.test', false, 0), 'failed')
   t.is(judge('shop.test', false, 100), 'failed')
 })
+
+test('a chain without its intermediate certificate gets the advice to upload it', async (t) => {
+  const certificate = new X509Certificate((await makeCertificate('shop', { names: ['shop.test'] })).pem)
+  const verdict = judgeCertificate({ ...trial, certificate, lacksIssuer: true }, 'shop.test', undefined, Date.now())
+  t.regex(verdict![1].text, /Upload the certificate again with its intermediate/)
+})

@@ -21,6 +21,8 @@ export interface Trial {
   readonly setsCookie?: boolean
   readonly certificate?: X509Certificate | undefined
   readonly isTrusted?: boolean
+  /** The certificate came without that of its issuer, which is no public root CA. */
+  readonly lacksIssuer?: boolean
 }
 
 export type Verdict = readonly [state: SiteCheck['state'], detail: Message]
@@ -33,7 +35,7 @@ export const worstState = (checks: readonly SiteCheck[]): SiteCheck['state'] =>
 
 /** `awaited`: the host's managed certificate, if it has not been issued. Undefined: no certificate was seen. */
 export function judgeCertificate(
-  { certificate, isTrusted }: Trial,
+  { certificate, isTrusted, lacksIssuer }: Trial,
   host: string,
   awaited: ManagedCertificate | undefined,
   nowEpochMs: number,
@@ -50,6 +52,7 @@ export function judgeCertificate(
   if (nowEpochMs < fromMs || nowEpochMs > untilMs)
     return ['failed', siteMessages.certificateOutdated({ from: day(fromMs), until })]
   const issuer = /^CN=(.*)$/m.exec(certificate.issuer)?.[1] ?? String(certificate.issuer).replaceAll('\n', ', ')
+  if (lacksIssuer === true) return ['warning', siteMessages.certificateIncomplete({ issuer })]
   return isTrusted === true
     ? ['ok', siteMessages.certificateOk({ issuer, until })]
     : ['warning', siteMessages.certificateUntrusted({ issuer, until })]

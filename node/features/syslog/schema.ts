@@ -21,7 +21,8 @@ const Collector = Type.Object(
     ),
     framing: OptionalField(
       Type.Union([Type.Literal('octet-counting'), Type.Literal('newline')], {
-        description: 'tcp, tls: how messages are separated (RFC 6587). Left out: octet-counting.',
+        description:
+          'tcp, tls: how messages are separated (RFC 6587). Logstash needs newline. Left out: octet-counting.',
       }),
       { implied: 'octet-counting' },
     ),

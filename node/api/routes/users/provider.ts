@@ -7,7 +7,7 @@ import { auditMessages, lines } from '../../../../messages/en/audit.ts'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { usersMessages } from '../../../../messages/en/users.ts'
-import { coded, MessageError, withoutRuntimeAdvice, type Message } from '../../../../messages/message.ts'
+import { coded, MessageError, textOf, withoutRuntimeAdvice, type Message } from '../../../../messages/message.ts'
 import { sealerOf } from '../../../traffic/certificates/seal.ts'
 import { providerLevel } from '../../../state/command.ts'
 import { providerVersion } from '../../../state/provider.ts'
@@ -34,6 +34,7 @@ import type {
 } from '../../contract/types.ts'
 import { same } from '../../../config/values/same.ts'
 import { grantedGroups, grantsLevel } from '../../../state/grants.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 
 const cookie = 'haechi_provider'
 const path = `${apiPrefix}/session/provider`
@@ -96,7 +97,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
   const refuse = (reply: FastifyReply, why: Refusal, detail: unknown): FastifyReply => {
     log(why === 'cancelled' ? 'info' : 'warn', 'a sign-in through the identity provider failed', {
       why,
-      reason: reasonOf(detail),
+      reason: textOf(reasonOf(detail)),
     })
     return reply.redirect(`/?refused=${why}`)
   }
@@ -163,8 +164,13 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
       void reply.clearCookie(cookie, { httpOnly: true, sameSite: 'lax', secure: options.tls, path })
       if (known === undefined || journey === undefined) return refuse(reply, 'expired', 'no journey was under way')
       const query = request.url.slice(request.url.indexOf('?') + 1)
-      if (new URLSearchParams(query).get('error') === 'access_denied')
-        return refuse(reply, 'cancelled', 'access_denied')
+      const parameters = new URLSearchParams(query)
+      if (parameters.get('error') === 'access_denied')
+        return refuse(
+          reply,
+          'cancelled',
+          new Error(`access_denied ${parameters.get('error_description') ?? ''}`.trim()),
+        )
       let claims
       try {
         claims = await converse(() => client.finish(accessOf(known), journey, query))
@@ -326,10 +332,7 @@ export function providerRoutes(app: FastifyInstance, options: RouteOptions): voi
           ),
         )
       } catch (error) {
-        return fault(
-          '/issuer',
-          usersMessages.fieldNotAProvider({ cause: error instanceof MessageError ? error.coded : reasonOf(error) }),
-        )
+        return fault('/issuer', usersMessages.fieldNotAProvider({ cause: reasonOf(error) }))
       }
       const sealedSecret =
         secret === undefined
@@ -426,10 +429,13 @@ function changesOf(before: ProviderSettings = nothing, after: ProviderSettings =
 }
 
 /** An error's message and cause, without request data, which may contain a code or a secret. */
-function reasonOf(error: unknown): string {
+function reasonOf(error: unknown): Message | string {
   if (!(error instanceof Error)) return String(error)
+  if (error instanceof MessageError) return error.coded
+  const explained = explainConnectionError(error.cause ?? error)
+  if (explained !== undefined) return explained
   const inner = error.cause instanceof Error ? `: ${error.cause.message}` : ''
   return withoutRuntimeAdvice(`${error.message}${inner}`)
     .replaceAll(/\p{Cc}/gu, ' ')
-    .slice(0, 300)
+    .slice(0, 400)
 }

@@ -33,8 +33,13 @@ export const backupsMessages = defineMessages('backups', {
   unknownAuthority: 'the certificate store has no CA {{name}}',
   keyEncrypted: '`sftp.privateKey` has a passphrase; use a key without one',
   sftpMissing: 'sftp is not installed (Debian package: openssh-client)',
-  wrongHostKey: 'the host key of {{host}} does not match `sftp.hostKey`',
+  wrongHostKey:
+    'the host key of {{host}} does not match `sftp.hostKey`; if the server’s key was replaced, enter its new public key',
+  oldAlgorithms:
+    'the SFTP server offers only outdated algorithms ({{cause}}); enable current ones on it, such as an Ed25519 host key, and update `sftp.hostKey` if the key changes',
   sftpFailed: 'SFTP failed: {{cause}}',
   s3Failed: 'the S3 {{method}} request failed: HTTP {{cause}}',
+  s3Region: '{{cause}}; the bucket is in {{region}}: set `s3.region` and `s3.endpoint` to that region',
+  s3Redirect: '{{cause}}; the server redirects to {{target}}: correct `s3.endpoint` and `s3.region`',
   badListing: 'the response of the S3 server is too large or not valid',
 })

@@ -34,8 +34,12 @@ export const backups: Translation<typeof backupsMessages> = {
   unknownAuthority: '인증서 저장소에 해당 CA가 없습니다: {{name}}',
   keyEncrypted: '`sftp.privateKey`가 암호화되어 있습니다. 암호화되지 않은 키를 사용하십시오.',
   sftpMissing: 'sftp가 설치되어 있지 않습니다(Debian 패키지: openssh-client).',
-  wrongHostKey: '{{host}}의 호스트 키가 `sftp.hostKey`와 다릅니다.',
+  wrongHostKey: '{{host}}의 호스트 키가 `sftp.hostKey`와 다릅니다. 서버의 키를 교체했다면 새 공개 키를 입력하십시오.',
+  oldAlgorithms:
+    'SFTP 서버가 오래된 알고리즘만 제공합니다({{cause}}). 서버에서 Ed25519 호스트 키 등 최신 알고리즘을 사용하고, 키가 바뀌면 `sftp.hostKey`도 변경하십시오.',
   sftpFailed: 'SFTP 작업에 실패했습니다: {{cause}}',
   s3Failed: 'S3 {{method}} 요청에 실패했습니다: HTTP {{cause}}',
+  s3Region: '{{cause}}. 버킷이 {{region}} 리전에 있습니다. `s3.region`과 `s3.endpoint`를 이 리전으로 설정하십시오.',
+  s3Redirect: '{{cause}}. 서버가 {{target}}(으)로 리디렉션합니다. `s3.endpoint`와 `s3.region`을 수정하십시오.',
   badListing: 'S3 서버의 응답이 너무 크거나 올바르지 않습니다.',
 }

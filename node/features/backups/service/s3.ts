@@ -1,6 +1,8 @@
 /** Stores backups in an S3 bucket: PutObject, ListObjectsV2 and DeleteObject, with AWS Signature Version 4. */
 import { createHash, createHmac, hash } from 'node:crypto'
+import type { IncomingMessage } from 'node:http'
 import { MessageError } from '../../../../messages/message.ts'
+import type { Reason } from '../../../../messages/reason.ts'
 import { sendOutbound } from '../../../base/http-client/outbound.ts'
 import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { readBody } from '../../../base/http-client/send.ts'
@@ -11,6 +13,7 @@ import type { S3 } from '../schema.ts'
 import type { Store } from './store.ts'
 
 const mebibyte: number = 1024 * 1024
+const defaultRegion: string = 'us-east-1'
 const maxListPages: number = 100
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
 
@@ -62,7 +65,7 @@ export function s3Store(settings: S3, ca: string | undefined, signal: AbortSigna
       .join(' ')
       .replaceAll(/\p{Cc}/gu, ' ')
       .slice(0, 300)
-    throw new MessageError(backupsMessages.s3Failed({ method, cause }))
+    throw new MessageError(backupsMessages.s3Failed({ method, cause: withRemedy(cause, incoming, xml, settings) }))
   }
 
   return {
@@ -85,6 +88,16 @@ export function s3Store(settings: S3, ca: string | undefined, signal: AbortSigna
   }
 }
 
+/** Adds the setting to change if the bucket is elsewhere. A redirect cannot be followed, as the host is signed. */
+function withRemedy(cause: string, { statusCode = 0, headers }: IncomingMessage, xml: string, settings: S3): Reason {
+  const region = String(headers['x-amz-bucket-region'] ?? textsOf(xml, 'Region')[0] ?? '')
+  const isRedirect = statusCode >= 300 && statusCode < 400
+  const isOtherRegion = statusCode === 400 && region !== (settings.region ?? defaultRegion)
+  if ((isRedirect || isOtherRegion) && /^[\w-]{1,64}$/.test(region)) return backupsMessages.s3Region({ cause, region })
+  const target = textsOf(xml, 'Endpoint')[0] ?? URL.parse(headers.location ?? '')?.origin ?? ''
+  return isRedirect && /^[!-~]{1,300}$/.test(target) ? backupsMessages.s3Redirect({ cause, target }) : cause
+}
+
 function* digestsOf(body: Buffer): Steps<{ readonly sha256: string; readonly md5: string }> {
   const [sha256, md5] = [createHash('sha256'), createHash('md5')]
   for (let start = 0; start < body.length; start += mebibyte) {
@@ -96,7 +109,7 @@ function* digestsOf(body: Buffer): Steps<{ readonly sha256: string; readonly md5
 
 /** The headers and the URL's query must be sorted by name. */
 function authorizationOf(
-  { accessKeyId, secretAccessKey, region = 'us-east-1' }: S3,
+  { accessKeyId, secretAccessKey, region = defaultRegion }: S3,
   method: string,
   url: URL,
   headers: Readonly<Record<'x-amz-date' | 'x-amz-content-sha256', string>>,

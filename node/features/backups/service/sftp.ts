@@ -24,7 +24,8 @@ const sshOptions: readonly string[] = [
   'NumberOfPasswordPrompts=1',
   'ConnectTimeout=20',
   'ServerAliveInterval=15',
-  'LogLevel=ERROR',
+  // ssh reports a failed negotiation only at this level.
+  'LogLevel=INFO',
 ]
 
 /** `settings` has its secrets in clear. `workDirectory` exists only during an operation, and is for one at a time. */
@@ -95,6 +96,8 @@ function runBatch(
       if (error.code === 'ENOENT') return reject(new MessageError(backupsMessages.sftpMissing()))
       if (stderr.includes('Host key verification failed'))
         return reject(new MessageError(backupsMessages.wrongHostKey({ host })))
+      const offer = /no matching [\w ]+ found\. Their offer: [!-~]{0,200}/.exec(stderr)?.[0]
+      if (offer !== undefined) return reject(new MessageError(backupsMessages.oldAlgorithms({ cause: offer })))
       const cause =
         stderr
           .replaceAll(/[\p{Cc}\s]+/gu, ' ')

@@ -11,6 +11,7 @@ import { expiredFiles, incompleteNameOf } from '../../../operations/backup/reten
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { ClusterState } from '../../../state/machine/state.ts'
 import { noRun } from './runs.ts'
+import { s3Store } from './s3.ts'
 import { prefixOf } from './store.ts'
 import { transfer } from './transfer.ts'
 
@@ -93,4 +94,25 @@ test('retention keeps the newest complete files, and the incomplete ones between
   t.deepEqual(expiredFiles(names, prefix, file(7), 2), [file(1), file(3), incomplete(2), incomplete(4), partial])
   t.deepEqual(expiredFiles(names, prefix, file(7), 3), [file(1), incomplete(2), partial])
   t.deepEqual(expiredFiles(names, prefix, file(7), 9), [partial])
+})
+
+test('a bucket in another region is reported with that region or its endpoint', async (t) => {
+  const server = createServer()
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => server.close())
+  const s3 = {
+    endpoint: `http://127.0.0.1:${server.address().port}`,
+    bucket: 'b',
+    accessKeyId: 'a',
+    secretAccessKey: 's',
+  }
+  for (const [status, headers, xml, message] of [
+    [301, { 'x-amz-bucket-region': 'eu-west-1' }, '', /is in eu-west-1: set `s3.region`/],
+    [400, {}, '<Region>eu-west-2</Region>', /is in eu-west-2/],
+    [301, {}, '<Endpoint>b.s3.test</Endpoint>', /redirects to b.s3.test/],
+    [403, { 'x-amz-bucket-region': 'eu-west-1' }, '<Code>AccessDenied</Code>', /403 AccessDenied$/],
+  ]) {
+    server.once('request', (_request, response) => response.writeHead(status, headers).end(xml))
+    await t.throwsAsync(s3Store(s3, undefined, new AbortController().signal).list(''), { message })
+  }
 })

@@ -9,6 +9,7 @@ import type { ClusterServiceContext } from '../../../services/context.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import { backupsMessages } from '../messages/en.ts'
 import type { Schedule } from '../schema.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import type { Run } from './runs.ts'
 import { s3Store } from './s3.ts'
 import { sftpStore } from './sftp.ts'
@@ -62,7 +63,8 @@ export async function transfer(
   } catch (error) {
     const cause: Reason = expired.aborted
       ? backupsMessages.timeout({ minutes: limitMinutes })
-      : causeOf(error) || String((error as NodeJS.ErrnoException).code)
+      : (explainConnectionError(error, schedule.s3?.endpoint.startsWith('http:')) ??
+        (causeOf(error) || String((error as NodeJS.ErrnoException).code)))
     return stored === null
       ? { last: run.last, error: cause }
       : { last: stored, error: backupsMessages.retentionFailed({ cause }) }

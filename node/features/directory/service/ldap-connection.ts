@@ -5,6 +5,7 @@ import { connect as connectTls, type TLSSocket } from 'node:tls'
 import { BerReader, Client, ExtendedRequest } from 'ldapts'
 import { causeOf, MessageError } from '../../../../messages/message.ts'
 import { directoryMessages } from '../messages/en.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import type { Step } from './check.ts'
 
 const startTlsOid = '1.3.6.1.4.1.1466.20037'
@@ -108,7 +109,8 @@ async function requestStartTls(socket: Socket): Promise<void> {
 }
 
 function describeError(error: unknown): Step['detail'] {
-  const cause = causeOf(error instanceof AggregateError ? error.errors[0] : error)
+  const first: unknown = error instanceof AggregateError ? error.errors[0] : error
+  const cause = explainConnectionError(first) ?? causeOf(first)
   if (typeof cause !== 'string') return cause
   // Servers often send only a result code, which the name of the error explains.
   const name = error instanceof Error && error.name !== 'Error' ? `${error.name}: ` : ''

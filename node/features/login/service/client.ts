@@ -6,6 +6,7 @@ import { secretAuthentication } from '../../../base/http-client/client-secret.ts
 import { sendRequest } from '../../../base/http-client/request.ts'
 import { satisfies, type Claims } from '../../auth/filter/exports.ts'
 import type { Callback, Refresh } from '../filter/channel.ts'
+import { describeOAuthError } from '../../../base/http-client/oauth-error.ts'
 import type { Grant } from './grants.ts'
 
 /** Of each request to the provider. */
@@ -38,6 +39,7 @@ export class OidcClient {
   /** Undefined: the provider has no RP-initiated logout. */
   readonly logoutUrl: string | undefined
   readonly #configuration: oidc.Configuration
+  readonly #secret: string | undefined
 
   /** Reads the provider's metadata (OpenID Connect Discovery §4). @param signal ends all requests of the client */
   static async discover(access: Access, signal: AbortSignal): Promise<OidcClient | { readonly cause: string }> {
@@ -55,7 +57,8 @@ export class OidcClient {
     }
   }
 
-  private constructor(configuration: oidc.Configuration, { scopes, postLogoutUrl }: Access) {
+  private constructor(configuration: oidc.Configuration, { scopes, postLogoutUrl, clientSecret }: Access) {
+    this.#secret = clientSecret
     this.#configuration = configuration
     const scope = [...new Set(['openid', ...scopes])].join(' ')
     this.authorizationUrl = locationOf(oidc.buildAuthorizationUrl(configuration, { scope }))
@@ -68,14 +71,16 @@ export class OidcClient {
 
   /** Exchanges the code for tokens, and validates them. @param wanted names of the claims that the settings use */
   async redeem({ url, state, nonce, verifier }: Callback, wanted: readonly string[]): Promise<Redeemed> {
+    const secrets = [this.#secret, verifier, URL.parse(url)?.searchParams.get('code') ?? undefined]
     try {
       const checks = { expectedState: state, expectedNonce: nonce, pkceCodeVerifier: verifier, idTokenExpected: true }
       const tokens = await oidc.authorizationCodeGrant(this.#configuration, new URL(url), checks)
+      secrets.push(tokens.access_token)
       const claims = tokens.claims()!
       const more = hasAll(claims, wanted) ? {} : await this.#userInfo(tokens.access_token, claims.sub)
       return { result: 'allowed', claims: { ...more, ...claims }, ...grantOf(tokens) }
     } catch (error) {
-      return { result: refusalOf(error), cause: describe(error) }
+      return { result: refusalOf(error), cause: describe(error, secrets) }
     }
   }
 
@@ -98,7 +103,7 @@ export class OidcClient {
     } catch (error) {
       // A response without an OAuth error, such as a 404 from the provider's proxy, is no verdict on the user.
       const isVerdict = isOAuthError(error) || statusOf(error) === 0
-      return { result: isVerdict ? refusalOf(error) : 'unavailable', cause: describe(error) }
+      return { result: isVerdict ? refusalOf(error) : 'unavailable', cause: describe(error, [this.#secret, token]) }
     }
   }
 
@@ -106,7 +111,10 @@ export class OidcClient {
   async revoke(token: string): Promise<string | undefined> {
     if (this.#configuration.serverMetadata().revocation_endpoint === undefined) return undefined
     const hint = { token_type_hint: 'refresh_token' }
-    return oidc.tokenRevocation(this.#configuration, token, hint).then(() => undefined, describe)
+    return oidc.tokenRevocation(this.#configuration, token, hint).then(
+      () => undefined,
+      (error: unknown) => describe(error, [this.#secret, token]),
+    )
   }
 
   async #userInfo(accessToken: string, subject: string): Promise<Claims> {
@@ -156,13 +164,13 @@ function refusalOf(error: unknown): 'invalid' | 'forbidden' | 'unavailable' {
   return isUnreachable || statusOf(error) >= 500 || statusOf(error) === 429 ? 'unavailable' : 'invalid'
 }
 
-/** For the log. It omits response bodies, which may hold tokens. */
-function describe(error: unknown): string {
+/** For the log. Of a response body, which may hold tokens, it quotes only the OAuth error. */
+function describe(error: unknown, secrets: readonly (string | undefined)[] = []): string {
   const chain = chainOf(error)
   const { message } = chain.find((cause) => cause instanceof MessageError) ?? chain.at(-1) ?? { message: String(error) }
-  const hasCode = error instanceof oidc.ResponseBodyError || error instanceof oidc.AuthorizationResponseError
+  const refusal = describeOAuthError(error, secrets)
   const status = statusOf(error)
-  return `${message}${hasCode ? `: ${error.error.slice(0, 64)}` : ''}${status === 0 ? '' : ` (status ${status})`}`
+  return `${refusal ?? message}${status === 0 ? '' : ` (status ${status})`}`
 }
 
 /** Unlike `fetch`, it takes a private CA, limits the response, and refuses link-local and metadata addresses. */

@@ -97,8 +97,10 @@ export const siteMessages = defineMessages('site', {
   certificateFailed: 'Certificate {{name}} could not be issued: {{cause}}',
   certificateWrong: 'The listener sent a certificate that is not valid for {{host}}. Its names: {{names}}.',
   certificateOutdated: 'The certificate is valid only from {{from}} to {{until}}.',
+  certificateIncomplete:
+    'The chain lacks the certificate of {{issuer}}. Upload the certificate again with its intermediate certificates. If the issuer is your own root CA, clients must trust it instead.',
   certificateUntrusted:
-    'The certificate is valid until {{until}}, but its chain does not lead to a public CA. Clients must trust {{issuer}}.',
+    'The certificate is valid until {{until}}, but its chain does not lead to a public CA. Clients must trust {{issuer}}. If that is a public CA, upload the certificate with all its intermediates.',
   certificateOk: 'The certificate from {{issuer}} is valid until {{until}}.',
   responded: '{{member}} responded with status {{status}} in {{ms}} ms.',
   otherPool:

@@ -99,8 +99,10 @@ export const site: Translation<typeof siteMessages> = {
   certificateFailed: '{{name}} 인증서를 발급받지 못했습니다: {{cause}}',
   certificateWrong: '리스너가 {{host}}에 유효하지 않은 인증서를 보냈습니다. 인증서의 이름: {{names}}.',
   certificateOutdated: '인증서는 {{from}}부터 {{until}}까지만 유효합니다.',
+  certificateIncomplete:
+    '체인에 {{issuer}}의 인증서가 없습니다. 중간 인증서를 포함하여 인증서를 다시 업로드하십시오. 발급자가 자체 루트 CA라면 클라이언트가 이 CA를 신뢰해야 합니다.',
   certificateUntrusted:
-    '인증서는 {{until}}까지 유효하지만 체인이 공인 CA로 이어지지 않습니다. 클라이언트가 {{issuer}}을(를) 신뢰해야 합니다.',
+    '인증서는 {{until}}까지 유효하지만 체인이 공인 CA로 이어지지 않습니다. 클라이언트가 {{issuer}}을(를) 신뢰해야 합니다. 공인 CA라면 모든 중간 인증서를 포함하여 업로드하십시오.',
   certificateOk: '{{issuer}}에서 발급한 인증서가 {{until}}까지 유효합니다.',
   responded: '{{member}}에서 {{ms}} ms 만에 상태 코드 {{status}} 응답을 보냈습니다.',
   otherPool: '이 사이트의 서버가 아닌 {{member}}에서 응답했습니다. 다른 라우트나 기본 풀이 요청을 받습니다.',

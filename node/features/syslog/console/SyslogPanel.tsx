@@ -88,6 +88,9 @@ function CollectorFields(edited: Edited<Collector>) {
       <TextField mono {...bind.trimmed('host')} textKey="syslog:host" />
       <SchemaField {...bind.field('transport')} textKey="syslog:transport" labelOf={(name) => name.toUpperCase()} />
       <SchemaField {...bind.field('port')} textKey="syslog:port" implied={transport === 'tls' ? 6514 : 514} />
+      {transport !== 'udp' && (
+        <SchemaField {...bind.field('framing')} textKey="syslog:framing" labelOf={(framing) => t(framing)} />
+      )}
       <SchemaField {...bind.field('access')} textKey="syslog:access" />
       <SchemaField {...bind.field('audit')} textKey="syslog:audit" />
       <SchemaField {...bind.field('system')} textKey="syslog:system" />
@@ -96,9 +99,6 @@ function CollectorFields(edited: Edited<Collector>) {
       )}
       <SchemaField {...bind.field('facility')} textKey="syslog:facility" />
       <SchemaField {...bind.field('maxMessageBytes')} textKey="syslog:maxMessageBytes" />
-      {transport !== 'udp' && (
-        <SchemaField {...bind.field('framing')} textKey="syslog:framing" labelOf={(framing) => t(framing)} />
-      )}
       {transport === 'tls' && choice('authority', 'authority')}
       {transport === 'tls' && choice('certificate', 'key-pair')}
     </>

@@ -6,6 +6,7 @@ import type { Reason } from '../../../../messages/reason.ts'
 import type { AuditEntry } from '../../../state/types.ts'
 import { syslogMessages } from '../messages/en.ts'
 import { queueBytes } from '../values.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import { Connection } from './connection.ts'
 import { auditMessagesOf, messagesOf, severities, type Batch } from './format.ts'
 import { Queue } from './queue.ts'
@@ -151,5 +152,5 @@ function reasonOf(error: unknown): Reason {
   if (error instanceof MessageError) return error.coded
   // OpenSSL's `reason` is the readable part of its message. A failure of several addresses has only a code.
   const { reason, message, code } = error as NodeJS.ErrnoException & { reason?: string }
-  return (reason || message || String(code)).trim().slice(0, 300)
+  return explainConnectionError(error) ?? (reason || message || String(code)).trim().slice(0, 300)
 }

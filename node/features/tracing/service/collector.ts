@@ -7,6 +7,7 @@ import { collectorRule } from '../../../base/http-client/responder-address.ts'
 import { readBody, send, type Received } from '../../../base/http-client/send.ts'
 import type { CollectorSettings } from '../../../observe/span-queue.ts'
 import { version } from '../../../operations/support/version.ts'
+import { explainConnectionError } from '../../../base/http-client/connection-error.ts'
 import type { Span } from './spans.ts'
 
 /** OTLP forbids a retry after any other status. */
@@ -47,7 +48,10 @@ export class Collector {
       return { ok: false, cause: `HTTP ${status}`, retryable, retryAfterMs }
     } catch (error) {
       const { message, code = '' } = error as NodeJS.ErrnoException
-      const cause = signal.aborted ? `no response within ${timeoutMs} ms` : (message || code).slice(0, 300)
+      const explained = explainConnectionError(error, !(this.#agent instanceof HttpsAgent))
+      const cause = signal.aborted
+        ? `no response within ${timeoutMs} ms`
+        : (explained?.text ?? (message || code).slice(0, 300))
       return { ok: false, cause, retryable: true, retryAfterMs: 0 }
     }
   }

@@ -5,6 +5,7 @@ import { MessageError, type Message } from '../../../../../messages/message.ts'
 import type { Reason } from '../../../../../messages/reason.ts'
 import { sendOutbound } from '../../../../base/http-client/outbound.ts'
 import { readBody } from '../../../../base/http-client/send.ts'
+import { explainConnectionError } from '../../../../base/http-client/connection-error.ts'
 import type { ClientSettings } from './types.ts'
 
 const maxResponseBytes = 256 * 1024
@@ -51,7 +52,10 @@ export async function send(request: HttpRequest, settings: Omit<ClientSettings, 
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     // `aborted` is Node's error for a connection that ends inside the body.
-    const cause = message === 'aborted' ? acmeProtocolMessages.closed() : networkCause(error, signal)
+    const cause =
+      message === 'aborted'
+        ? acmeProtocolMessages.closed()
+        : (explainConnectionError(error, url.protocol === 'http:') ?? networkCause(error, signal))
     const isCutOff = error === late || cutOffCodes.has(code)
     return { ok: false, reason: acmeProtocolMessages.requestFailed({ server: url.host, cause }), isCutOff }
   }

@@ -9,6 +9,7 @@ import { kubernetesMessages } from '../../messages/en.ts'
 import { causeOf } from '../../../../../messages/message.ts'
 import { collectorRule } from '../../../../base/http-client/responder-address.ts'
 import { readBody, send, type Received } from '../../../../base/http-client/send.ts'
+import { explainConnectionError } from '../../../../base/http-client/connection-error.ts'
 import { LineSplitter } from './lines.ts'
 import { eventOf, objectOf, pageOf, parseJson, statusError } from './responses.ts'
 import {
@@ -167,7 +168,9 @@ class Client implements KubernetesClient {
       response?.body.destroy()
       if (error instanceof KubernetesError) throw error
       // The error for a host with several addresses has a code but no message.
-      const cause = causeOf(error) || ((error as NodeJS.ErrnoException).code ?? '')
+      const cause =
+        explainConnectionError(error, this.#access.url.startsWith('http:')) ??
+        (causeOf(error) || ((error as NodeJS.ErrnoException).code ?? ''))
       throw new KubernetesError('connection', kubernetesMessages.connectionFailed({ cause }))
     }
   }
