@@ -5,7 +5,7 @@ import test from 'ava'
 import { parse } from 'yaml'
 import { destinationPlans } from '../../node/operations/alarms/destination.ts'
 import type { Notice } from '../../node/operations/alarms/notices.ts'
-import { httpReceiver, mailReceiver, tcpReceiver } from '../../node/operations/alarms/testing/receivers.ts'
+import { httpReceiver, lineReceiver, mailReceiver } from '../../node/operations/alarms/testing/receivers.ts'
 import { makeCertificate } from '../../node/traffic/certificates/testing/chain.ts'
 import { validateDocument } from '../../node/config/validate.ts'
 import { waitFor } from '../lab/wait.ts'
@@ -34,7 +34,7 @@ test('alarms.yaml: the chat, on-call and archive destinations are notified', asy
   const [hook, post, log] = await Promise.all([
     httpReceiver(),
     mailReceiver({ keys: { cert, key }, login: 'haechi\0its password' }),
-    tcpReceiver(),
+    lineReceiver(),
   ])
   t.teardown(() => Promise.all([hook.close(), post.close(), log.close()]))
   const here = {
@@ -55,5 +55,5 @@ test('alarms.yaml: the chat, on-call and archive destinations are notified', asy
   })
   t.truthy(hook.got[0]!.headers['x-haechi-signature'])
   t.deepEqual(post.got[0]!.to, ['on-call@example.com'])
-  t.regex(log.got[0]!, /No member of pool web is up/)
+  t.regex(log.got[0]!, /^<130>1 .*No member of pool web is up/)
 })

@@ -6,7 +6,8 @@ haechi: 1
 alarms:
   webhooks:
     # Each request is signed with the secret, so that the receiver can verify the sender.
-    - { name: chat, url: "https://hooks.example.com/haechi", secret: a long random text }
+    # With a heartbeat, the receiver can also notice that the whole cluster is down.
+    - { name: chat, url: "https://hooks.example.com/haechi", secret: a long random text, heartbeatInterval: 1h }
   mail:
     - name: on-call
       host: mail.example.com
@@ -18,5 +19,14 @@ alarms:
       to: [on-call@example.com]
       # Send only critical alarms to the people on call.
       minimumSeverity: critical
+      heartbeatInterval: 24h
   syslog:
-    - { name: archive, host: logs.example.com, port: 601, transport: tcp, facility: 16, minimumSeverity: info }
+    - name: archive
+      host: logs.example.com
+      port: 601
+      transport: tcp
+      # For Logstash. Leave it out for rsyslog.
+      framing: newline
+      facility: 16
+      minimumSeverity: info
+      heartbeatInterval: 1m

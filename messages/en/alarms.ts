@@ -44,6 +44,8 @@ export const alarmsMessages = defineMessages('alarms', {
   connectionClosed: 'the connection was closed',
   lookupTimeout: '{{host}} was not resolved within {{seconds}} s',
   recipientRefused: '{{recipient}} is refused: {{reason}}',
+  noGreeting:
+    'the mail server sent no greeting ({{cause}}); if the port uses implicit TLS, as 465 does, set `security: tls`',
   noStartTls: 'the mail server does not offer STARTTLS: nothing was sent ({{response}})',
   signInRejected: 'the mail server rejected the sign-in: {{response}}',
   commandRejected: 'the mail server rejected {{command}}: {{response}}',

@@ -6,6 +6,9 @@ export const rulesMessages = defineMessages('rules', {
   nameTaken: 'the name "{{name}}" is taken already, by {{field}}',
   routingKeyMissing: 'is missing; the format "pagerduty" needs the integration key',
   routingKeyUnused: 'is only used with the format "pagerduty"',
+  heartbeatOpensIncident:
+    'a heartbeat in the format "{{format}}" would open an incident; add a webhook for a heartbeat monitor instead',
+  framingUnused: 'is only used with the transports "tcp" and "tls"',
   webhookPort: 'expected a port from 1 to 65535, found {{port}}',
   httpHasNoCertificate: 'has no effect with an http URL; use https, or leave it out',
   noRecipients: 'expected at least one address',

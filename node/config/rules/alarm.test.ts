@@ -31,6 +31,25 @@ test('valid alarm destinations are accepted and get their defaults', (t) => {
 
 const faults: readonly (readonly [what: string, alarms: object, field: string, message: RegExp])[] = [
   [
+    'a heartbeat to PagerDuty',
+    { webhooks: [{ ...webhook, format: 'pagerduty', routingKey: 'a'.repeat(32), heartbeatInterval: '1m' }] },
+    '/alarms/webhooks/0/heartbeatInterval',
+    /would open an incident/,
+  ],
+  [
+    'a heartbeat to Alertmanager',
+    { webhooks: [{ ...webhook, format: 'alertmanager', heartbeatInterval: '1m' }] },
+    '/alarms/webhooks/0/heartbeatInterval',
+    /would open an incident/,
+  ],
+  [
+    'a heartbeat every second',
+    { mail: [{ ...mail, heartbeatInterval: '1s' }] },
+    '/alarms/mail/0/heartbeatInterval',
+    /10s/,
+  ],
+  ['framing over UDP', { syslog: [{ ...syslog, framing: 'newline' }] }, '/alarms/syslog/0/framing', /only used with/],
+  [
     'a password in an address',
     { webhooks: [{ ...webhook, url: 'https://a:b@example.com/' }] },
     '/alarms/webhooks/0/url',

@@ -13,16 +13,21 @@ export function checkAlarms({ alarms }: ConfigurationDocument, out: ProblemList)
       claimName(seen, name, field, out)
     }
   }
-  for (const [index, { url, authority, format, routingKey }] of alarms.webhooks.entries()) {
+  for (const [index, { url, authority, format, routingKey, heartbeatInterval }] of alarms.webhooks.entries()) {
     if (format === 'pagerduty' && routingKey === undefined)
       out.add(`/alarms/webhooks/${index}/routingKey`, rulesMessages.routingKeyMissing())
     if (format !== 'pagerduty' && routingKey !== undefined)
       out.add(`/alarms/webhooks/${index}/routingKey`, rulesMessages.routingKeyUnused())
+    if (heartbeatInterval !== undefined && (format === 'pagerduty' || format === 'alertmanager'))
+      out.add(`/alarms/webhooks/${index}/heartbeatInterval`, rulesMessages.heartbeatOpensIncident({ format }))
     const port = Number(/^https?:\/\/(?:[^/[\]]*|\[[^\]]*\]):([0-9]+)(?:\/|$)/.exec(url)?.[1] ?? 1)
     if (port < 1 || port > 65535) out.add(`/alarms/webhooks/${index}/url`, rulesMessages.webhookPort({ port }))
     if (authority !== undefined && url.startsWith('http:'))
       out.add(`/alarms/webhooks/${index}/authority`, rulesMessages.httpHasNoCertificate())
   }
+  for (const [index, { transport, framing }] of alarms.syslog.entries())
+    if (framing !== undefined && transport === 'udp')
+      out.add(`/alarms/syslog/${index}/framing`, rulesMessages.framingUnused())
   for (const [index, { to, user, password, security }] of alarms.mail.entries()) {
     const field = `/alarms/mail/${index}`
     if (to.length === 0) out.add(`${field}/to`, rulesMessages.noRecipients())

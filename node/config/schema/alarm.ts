@@ -6,7 +6,7 @@ import Type, { type Static } from 'typebox'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
-import { annotated, closed, Name, OneOf, OptionalField, Port } from './base/parts.ts'
+import { annotated, closed, durationPattern, Name, OneOf, OptionalField, Port } from './base/parts.ts'
 import { AsciiSecret } from './base/secret.ts'
 
 /** Without a user name or password: the host is shown to everyone who may read the configuration. */
@@ -39,6 +39,14 @@ const commonFields = {
         'Name of the CA in the certificate store that must have issued the server certificate. Left out: the public CAs.',
     }),
     { refersTo: 'authority' },
+  ),
+  heartbeatInterval: OptionalField(
+    Type.String({
+      pattern: durationPattern,
+      description:
+        'Interval of heartbeat messages, for a receiver that alerts when they stop. Not for the formats alertmanager and pagerduty. Left out: no heartbeat.',
+    }),
+    { level: 8 },
   ),
 }
 
@@ -106,8 +114,15 @@ export const AlarmSyslog = Type.Object(
     port: Port('Port of the syslog server, such as 514 (udp, tcp) or 6514 (tls).'),
     transport: OneOf(['udp', 'tcp', 'tls'], {
       default: 'udp',
-      description: 'tcp and tls use octet-counting framing (RFC 6587, RFC 5425). udp: delivery is not confirmed.',
+      description: 'tcp: RFC 6587. tls: RFC 5425. udp: delivery is not confirmed.',
     }),
+    framing: OptionalField(
+      OneOf(['octet-counting', 'newline'], {
+        description:
+          'tcp, tls: how messages are separated (RFC 6587). Logstash needs newline. Left out: octet-counting.',
+      }),
+      { implied: 'octet-counting', level: 8 },
+    ),
     facility: Type.Integer({ minimum: 0, maximum: 23, default: 16, description: 'Facility of RFC 5424; 16: local0.' }),
     ...commonFields,
   },

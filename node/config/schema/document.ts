@@ -107,6 +107,7 @@ export const durationLimits: Readonly<Record<string, DurationLimits>> = {
   clientKeepAlive: { minimumMs: 1, maximumMs: maxDurationMs },
   clientIdleTimeout: { minimumMs: 1, maximumMs: maxDurationMs },
   tunnelTimeout: { minimumMs: 1, maximumMs: maxDurationMs },
+  heartbeatInterval: { minimumMs: 10_000, maximumMs: 24 * 3600_000 },
   ...healthDurationLimits,
   ...layer4DurationLimits,
   ...tcpKeepaliveDurationLimits,

@@ -125,6 +125,40 @@ async function setUp(
   return { cluster, hook, told, hears }
 }
 
+function enableHeartbeat(cluster: Cluster): void {
+  const alarms = cluster.document.alarms!
+  const webhooks = alarms.webhooks.map((one) => ({ ...one, heartbeatInterval: '1m' }))
+  cluster.document = { ...cluster.document, alarms: { ...alarms, webhooks } }
+}
+
+test('heartbeats list no alarm, continue after a failover, and stop without a leader', async (t) => {
+  const { cluster, hook, told } = await setUp(t)
+  const senders = (): string[] =>
+    hook.got
+      .map(({ body }) => JSON.parse(body))
+      .filter(({ heartbeat }) => heartbeat)
+      .map(({ node }) => node)
+  enableHeartbeat(cluster)
+  await cluster.pass(100)
+  t.deepEqual(senders(), ['n1', 'n1'])
+  cluster.leader = 'n2'
+  await cluster.pass(70)
+  t.deepEqual(senders(), ['n1', 'n1', 'n2', 'n2'])
+  t.deepEqual(told(), [])
+  cluster.quorum = false
+  await cluster.pass(130)
+  t.is(senders().length, 4)
+})
+
+test('refused heartbeats are retried and reported until one is accepted', async (t) => {
+  const { cluster } = await setUp(t, ['n1'], (request) => (request <= 3 ? 400 : 204))
+  enableHeartbeat(cluster)
+  await cluster.pass(30)
+  t.like(cluster.nodes['n1']!.troubles, [{ condition: 'destination-failing', object: 'chat' }])
+  await cluster.pass(20)
+  t.deepEqual(cluster.nodes['n1']!.troubles, [])
+})
+
 test('only the leader notifies, and its successor continues after a failover', async (t) => {
   const { cluster, hears } = await setUp(t)
   await cluster.pass(100)

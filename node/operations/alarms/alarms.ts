@@ -327,6 +327,7 @@ export class Alarms {
         kind: plan.kind,
         ...(plan.format === undefined ? {} : { format: plan.format }),
         to: plan.to,
+        ...(plan.heartbeatInterval === undefined ? {} : { heartbeatInterval: plan.heartbeatInterval }),
         minimumSeverity: plan.minimumSeverity,
         last: last ?? null,
       })),

@@ -5,6 +5,7 @@ import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded, type Message, MessageError, textOf } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import { checkHost, type ResponderRule, ruledLookup } from '../../base/http-client/responder-address.ts'
+import { explainConnectionError } from '../../base/http-client/connection-error.ts'
 import type { Notice } from './notices.ts'
 
 /** The restrictions on a connection to a destination. */
@@ -46,8 +47,11 @@ export function answerOf(ok: boolean, message: Reason): Answer {
   return { ok, ...coded('text', text === textOf(message) ? message : text) }
 }
 
-export function failed(error: unknown): Answer {
+/** @param isPlain the connection did not use TLS */
+export function failed(error: unknown, isPlain: boolean = false): Answer {
   if (error instanceof MessageError) return answerOf(false, error.coded)
+  const explained = explainConnectionError(error, isPlain)
+  if (explained !== undefined) return answerOf(false, explained)
   const { message, code } = error as NodeJS.ErrnoException
   return { ok: false, text: toShortLine(message === '' || message === undefined ? String(code ?? error) : message) }
 }

@@ -180,7 +180,10 @@ test('mail is sent with STARTTLS and a login, and an unknown recipient does not 
     text: 'the mail server rejected the sign-in: 535 5.7.8 bad credentials',
     textCoded: alarmsMessages.signInRejected({ response: '535 5.7.8 bad credentials' }),
   })
-  t.regex((await mail(settings, 'pass word')([raised], sender, way)).text, /certificate/)
+  t.regex(
+    (await mail(settings, 'pass word')([raised], sender, way)).text,
+    /certificate is not trusted \([\w ]+\).*`authority`$/,
+  )
   t.is(post.got.length, 1)
 })
 
@@ -200,8 +203,8 @@ test('delivery to a silent mail server times out', async (t) => {
   const startedMs = performance.now()
   t.deepEqual(await mail({ ...mailbox, port: silent.port }, undefined)([raised], sender, { ...way, timeoutMs: 100 }), {
     ok: false,
-    text: 'no response within 0.6 s',
-    textCoded: alarmsMessages.timeout({ seconds: 0.6 }),
+    text: 'the mail server sent no greeting (no response within 0.6 s); if the port uses implicit TLS, as 465 does, set `security: tls`',
+    textCoded: alarmsMessages.noGreeting({ cause: alarmsMessages.timeout({ seconds: 0.6 }) }),
   })
   t.true(performance.now() - startedMs < 3000)
 })
@@ -232,4 +235,24 @@ test('bug: a webhook that returns 200 but never ends its response counts as deli
     }),
     { ok: true },
   )
+})
+
+test('a private CA, a wrong name, TLS on a plain port and the reverse each name their remedy', async (t) => {
+  const keys = await keysFor('localhost')
+  const [tls, http, smtp] = [
+    await opened(t, tcpReceiver(keys)),
+    await opened(t, httpReceiver()),
+    await opened(t, mailReceiver()),
+  ]
+  for (const [deliver, code, authorities] of [
+    [webhook(`https://localhost:${tls.port}/`, undefined), 'untrusted'],
+    [webhook(`https://127.0.0.1:${tls.port}/`, undefined), 'wrongName', keys.authority],
+    [webhook(`https://127.0.0.1:${http.port}/`, undefined), 'notTls'],
+    [webhook(`http://127.0.0.1:${tls.port}/`, undefined), 'mayNeedTls'],
+    [mail({ ...mailbox, port: smtp.port, security: 'tls' }, undefined), 'notTls'],
+  ] as const)
+    t.like(await deliver([raised], sender, { ...way, authorities }), {
+      ok: false,
+      textCoded: { code: `connection.${code}` },
+    })
 })

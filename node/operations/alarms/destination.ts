@@ -5,6 +5,7 @@ import type { Reason } from '../../../messages/reason.ts'
 import type { AlarmSettings, AlarmWebhook, WebhookFormat } from '../../config/schema/alarm.ts'
 import type { Severity } from './catalogue.ts'
 import { type Answer, answerOf, type Deliver } from './connection.ts'
+import { Heartbeat, heartbeatKey } from './heartbeat.ts'
 import { mail } from './mail.ts'
 import { type Notice, noticesOf, type Situation, type DeliveryState, afterDelivery } from './notices.ts'
 import { syslog } from './syslog.ts'
@@ -20,6 +21,7 @@ export interface DestinationPlan {
   readonly to: string
   readonly minimumSeverity: Severity
   readonly authority: string | undefined
+  readonly heartbeatInterval?: string | undefined
   readonly deliver: Deliver
 }
 
@@ -45,10 +47,12 @@ export function destinationPlans(
     name,
     minimumSeverity,
     authority,
+    heartbeatInterval,
   }: AlarmSettings['syslog'][number] | AlarmSettings['mail'][number] | AlarmSettings['webhooks'][number]) => ({
     name,
     minimumSeverity,
     authority,
+    heartbeatInterval,
   })
   return [
     ...settings.webhooks.map((one): DestinationPlan => ({
@@ -78,6 +82,8 @@ const maxRetryMs = 600_000
 /** Consecutive failures after which the destination gets its own alarm. */
 const failuresBeforeAlarm = 3
 
+type Send = (plan: DestinationPlan, notices: readonly Notice[]) => Promise<Answer>
+
 export class Destination {
   plan: DestinationPlan
   #delivered: DeliveryState = new Map()
@@ -85,6 +91,8 @@ export class Destination {
   #failures = 0
   #retryAtMs = -Infinity
   #repeatedMs = -Infinity
+  /** Only on the node that sends. */
+  #heartbeat: Heartbeat | undefined
   /** The result of the last delivery; undefined if there has been none since the start. */
   last: (Answer & { readonly atEpochMs: number }) | undefined
 
@@ -99,6 +107,7 @@ export class Destination {
     this.plan = plan
     this.#failures = 0
     this.#retryAtMs = -Infinity
+    this.#heartbeat = undefined
   }
 
   get told(): DeliveryState {
@@ -112,16 +121,29 @@ export class Destination {
 
   /** Why deliveries keep failing, or empty. */
   get problem(): Reason {
-    return this.#failures >= failuresBeforeAlarm && this.last !== undefined ? messageAt(this.last, 'text') : ''
+    return this.#failures >= failuresBeforeAlarm && this.last !== undefined
+      ? messageAt(this.last, 'text')
+      : (this.#heartbeat?.problem ?? '')
+  }
+
+  #sendHeartbeat({ mine }: Situation, nowMs: number, send: Send, after: () => void): void {
+    const { heartbeatInterval } = this.plan
+    const isSender = heartbeatInterval !== undefined && mine(heartbeatKey, false)
+    this.#heartbeat = isSender ? (this.#heartbeat ?? new Heartbeat(heartbeatInterval)) : undefined
+    this.#heartbeat?.sendIfDue(
+      nowMs,
+      (notice) => send(this.plan, [notice]),
+      (answer) => {
+        // An accepted heartbeat must not hide why alarms are refused.
+        if (this.#failures === 0) this.last = { ...answer, atEpochMs: Date.now() }
+        after()
+      },
+    )
   }
 
   /** Starts the next delivery if one is due, and calls `after` when it ends. `now` is a monotonic clock. */
-  notify(
-    situation: Situation,
-    now: () => number,
-    send: (plan: DestinationPlan, notices: readonly Notice[]) => Promise<Answer>,
-    after: () => void,
-  ): void {
+  notify(situation: Situation, now: () => number, send: Send, after: () => void): void {
+    this.#sendHeartbeat(situation, now(), send, after)
     if (this.#busy) return
     const { format } = this.plan
     const policy = format === undefined ? undefined : formats[format]

@@ -2,7 +2,7 @@
 import { isIPv6, type Socket } from 'node:net'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { clauses } from '../../../messages/en/common.ts'
-import { type Message, MessageError } from '../../../messages/message.ts'
+import { causeOf, type Message, MessageError } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { AlarmMail } from '../../config/schema/alarm.ts'
 import { answerOf, type Deliver, failed, toShortLine, onConnection, type Sender, type DialRules } from './connection.ts'
@@ -39,13 +39,18 @@ function textOf(notices: readonly Notice[], { clusterId, nodeId }: Sender): stri
 export function mail(settings: Settings, password: string | undefined): Deliver {
   const { host, port, security } = settings
   return async (notices, sender, way) => {
+    let connected: Socket | undefined
     try {
       const limits = { ...way, timeoutMs: timeoutFactor * way.timeoutMs }
-      const response = await onConnection(host, port, security === 'tls', limits, (socket) =>
-        send(socket, settings, password, notices, sender, limits),
-      )
+      const response = await onConnection(host, port, security === 'tls', limits, (socket) => {
+        connected = socket
+        return send(socket, settings, password, notices, sender, limits)
+      })
       return answerOf(true, response)
     } catch (error) {
+      // A port with implicit TLS waits for the client to begin.
+      if (security !== 'tls' && connected?.bytesRead === 0)
+        return answerOf(false, alarmsMessages.noGreeting({ cause: causeOf(error) }))
       return failed(explain(error as MailError))
     }
   }

@@ -9,7 +9,7 @@ export interface Notice {
   readonly status: 'raised' | 'cleared'
   /** Identifies the alarm, as `condition/object`. */
   readonly key: string
-  readonly condition: Condition | 'test'
+  readonly condition: Condition | 'test' | 'heartbeat'
   readonly object: string
   readonly severity: Severity
   /** What is wrong, as a sentence without a final full stop. */

@@ -58,6 +58,7 @@ export const AlarmsView = Type.Object({
       kind: OneOf(['webhook', 'mail', 'syslog']),
       format: Type.Optional(Type.String({ description: 'The webhook format. Absent from older versions.' })),
       to: Type.String(),
+      heartbeatInterval: Type.Optional(Type.String({ description: 'Absent: the destination gets no heartbeat.' })),
       minimumSeverity: AlarmSeverity,
       /** The result of the last delivery to this destination; null before the first. */
       last: Nullable(AlarmAnswer),

@@ -1,4 +1,4 @@
-/** Sends each alarm as one RFC 5424 syslog message, over UDP (RFC 5426), TCP (RFC 6587 §3.4.1) or TLS (RFC 5425). */
+/** Sends each alarm as one RFC 5424 syslog message, over UDP (RFC 5426), TCP (RFC 6587 §3.4) or TLS (RFC 5425). */
 import { createSocket } from 'node:dgram'
 import { isIP } from 'node:net'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
@@ -30,12 +30,17 @@ export function syslog({
   port,
   transport,
   facility,
-}: Pick<AlarmSyslog, 'host' | 'port' | 'transport' | 'facility'>): Deliver {
+  framing,
+}: Pick<AlarmSyslog, 'host' | 'port' | 'transport' | 'facility' | 'framing'>): Deliver {
   return async (notices, sender, way) => {
     const messages = notices.map((notice) => Buffer.from(syslogMessage(notice, facility, sender)))
     try {
       if (transport === 'udp') return await datagrams(messages, host, port, way)
-      const framed = Buffer.concat(messages.flatMap((message) => [Buffer.from(`${message.length} `), message]))
+      const framed = Buffer.concat(
+        messages.flatMap((message) =>
+          framing === 'newline' ? [message, Buffer.from('\n')] : [Buffer.from(`${message.length} `), message],
+        ),
+      )
       await onConnection(
         host,
         port,
@@ -52,7 +57,7 @@ export function syslog({
       )
       return answerOf(true, alarmsMessages.sent({ address: `${host}:${port}`, transport }))
     } catch (error) {
-      return failed(error)
+      return failed(error, transport === 'tcp')
     }
   }
 }

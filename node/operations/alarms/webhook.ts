@@ -7,6 +7,7 @@ import { signatureOf, withoutSecrets } from '../../base/http-client/webhook.ts'
 import { alertmanagerBody, alertmanagerRepeatMs, pagerDutyBatch, pagerDutyBodies } from './alert-formats.ts'
 import { chatBatch, googleChatBody, slackBody, teamsBody } from './chat-formats.ts'
 import { type Answer, type Deliver, failed, toShortLine, type Sender, type DialRules } from './connection.ts'
+import { isHeartbeat } from './heartbeat.ts'
 import { inOneLine, type Notice, type Policy } from './notices.ts'
 
 /** The most characters that are read from a response body. */
@@ -26,18 +27,22 @@ export function bodyOf(notices: readonly Notice[], { clusterId, nodeId, nowEpoch
           `[${notice.status === 'raised' ? notice.severity : 'over'}] ${notice.title}${notice.next === '' ? '' : `. ${notice.next}`}`,
       )
       .join('\n'),
-    alarms: notices.map((notice) => ({
-      status: notice.status,
-      // Stable for the alarm's duration and across nodes, so that receivers can detect duplicates.
-      id: `${clusterId}/${notice.key}`,
-      condition: notice.condition,
-      object: notice.object,
-      severity: notice.severity,
-      summary: inOneLine(notice),
-      next: notice.next,
-      since: instant(notice.sinceEpochMs),
-      cleared: instant(notice.clearedEpochMs),
-    })),
+    ...(notices.some(isHeartbeat) ? { heartbeat: true } : {}),
+    // Receivers open an incident for each entry.
+    alarms: notices
+      .filter((notice) => !isHeartbeat(notice))
+      .map((notice) => ({
+        status: notice.status,
+        // Stable for the alarm's duration and across nodes, so that receivers can detect duplicates.
+        id: `${clusterId}/${notice.key}`,
+        condition: notice.condition,
+        object: notice.object,
+        severity: notice.severity,
+        summary: inOneLine(notice),
+        next: notice.next,
+        since: instant(notice.sinceEpochMs),
+        cleared: instant(notice.clearedEpochMs),
+      })),
   })
 }
 
@@ -116,6 +121,6 @@ async function post({ url, body, signature, routingKey }: Post, rules: DialRules
       text: toShortLine(`HTTP ${status} ${incoming.statusMessage} ${quoted}`),
     }
   } catch (error) {
-    return failed(error)
+    return failed(error, url.startsWith('http:'))
   }
 }

@@ -224,11 +224,11 @@ function listText(
       table(
         terminal,
         ['DESTINATION', 'KIND', 'MIN SEVERITY', 'TO', 'LAST RESULT'],
-        destinations.map(({ name, kind, format = 'haechi', minimumSeverity, to, last }) => [
+        destinations.map(({ name, kind, format = 'haechi', minimumSeverity, to, heartbeatInterval, last }) => [
           name,
           format === 'haechi' ? kind : format,
           minimumSeverity,
-          printable(to),
+          printable(heartbeatInterval === undefined ? to : `${to}, heartbeat every ${heartbeatInterval}`),
           last === null ? '-' : paint(terminal, last.ok ? 'green' : 'red', printable(last.text)),
         ]),
       ),

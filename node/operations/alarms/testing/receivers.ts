@@ -88,6 +88,20 @@ export function tcpReceiver(keys?: Keys): Promise<Receiver<string>> {
   return listening(keys === undefined ? createServer(take) : createTls(keys, take), got)
 }
 
+/** Starts a TCP syslog server that records lines. */
+export function lineReceiver(): Promise<Receiver<string>> {
+  const got: string[] = []
+  const server = createServer((socket) => {
+    let rest = ''
+    socket.setEncoding('utf8').on('data', (text: string) => {
+      const lines = (rest + text).split('\n')
+      rest = lines.pop()!
+      got.push(...lines)
+    })
+  })
+  return listening(server, got)
+}
+
 interface MailOptions {
   readonly keys?: Keys
   /** The accepted `user\0password`; absent: no authentication is needed. */

@@ -189,6 +189,7 @@ function Mail({ settings, at, view }: OneProps) {
 
 function Syslog({ settings, at, view }: OneProps) {
   const { t } = useTranslation()
+  const { t: alarmText } = useTranslation('alarms')
   const one = settings.syslog[at]!
   const set = useField('syslog', at)
   const pointer = `/alarms/syslog/${at}`
@@ -198,6 +199,13 @@ function Syslog({ settings, at, view }: OneProps) {
       <TextField mono {...bind.trimmed('host')} label={t('alarm.syslogHost')} hint={t('alarm.hostHint')} />
       <SchemaField {...bind.field('port')} label={t('column.port')} hint={t('alarm.syslogPortHint')} />
       <SchemaField {...bind.field('transport')} textKey="alarm.transport" labelOf={(value) => value.toUpperCase()} />
+      {(one.transport !== 'udp' || one.framing !== undefined) && (
+        <SchemaField
+          {...bind.field('framing')}
+          textKey="alarms:framing"
+          labelOf={(value) => alarmText(`framings.${value}`)}
+        />
+      )}
       <SchemaField {...bind.field('facility')} textKey="alarm.facility" />
     </Destination>
   )
@@ -225,6 +233,7 @@ function Destination({
   const set = useField<Kind>(kind, at)
   const pointer = `/alarms/${kind}/${at}`
   const known = view.destinations.find(({ name }) => name === one.name)
+  const opensIncidents = 'format' in one && (one.format === 'pagerduty' || one.format === 'alertmanager')
   const touched =
     draft?.differences.some(
       ({ path }) =>
@@ -261,6 +270,9 @@ function Destination({
           textKey="alarm.minimum"
           labelOf={(value) => t(`alarm.severities.${value}`)}
         />
+        {(!opensIncidents || one.heartbeatInterval !== undefined) && (
+          <SchemaField {...bind.field('heartbeatInterval')} textKey="alarms:heartbeatInterval" />
+        )}
         {secure && (
           <ChoiceField
             {...bind.optional('authority')}

@@ -25,6 +25,11 @@ export const alarmsEn = {
   },
   routingKey: 'Integration key',
   routingKeyHint: 'Stored encrypted.',
+  heartbeatInterval: 'Heartbeat interval',
+  heartbeatIntervalHint: 'For a receiver that alerts when messages stop. Empty: no heartbeat.',
+  framing: 'Framing',
+  framingHint: 'Which collector is it? Logstash cannot read octet counting.',
+  framings: { 'octet-counting': 'Octet counting (rsyslog)', newline: 'Newline (Logstash)' },
   thresholds: 'Error rate and latency thresholds',
   defaults:
     'By default, a pool or listener raises a warning when {{percent}}% of at least {{requests}} requests in a minute fail. A latency alarm needs a threshold.',

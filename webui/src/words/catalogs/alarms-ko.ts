@@ -27,6 +27,11 @@ export const alarmsKo: typeof alarmsEn = {
   },
   routingKey: '통합 키',
   routingKeyHint: '암호화하여 저장합니다.',
+  heartbeatInterval: '하트비트 간격',
+  heartbeatIntervalHint: '메시지가 끊기면 알려 주는 수신 서비스용입니다. 비워 두면 보내지 않습니다.',
+  framing: '프레이밍',
+  framingHint: '어떤 수집기를 사용합니까? Logstash는 길이 접두사를 읽지 못합니다.',
+  framings: { 'octet-counting': '길이 접두사(rsyslog)', newline: '줄 바꿈(Logstash)' },
   thresholds: '오류율 및 지연 시간 임계값',
   defaults:
     '기본적으로 풀이나 리스너의 1분간 요청이 {{requests}}건 이상이고 그중 {{percent}}% 이상이 실패하면 경고합니다. 지연 시간 경보는 임계값을 설정해야 동작합니다.',

@@ -41,6 +41,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   connectionClosed: '연결이 종료됨',
   lookupTimeout: '{{seconds}}초 안에 {{host}}의 주소를 찾지 못함',
   recipientRefused: '{{recipient}}이(가) 거부됨: {{reason}}',
+  noGreeting:
+    '메일 서버가 시작 응답을 보내지 않았습니다({{cause}}). 465처럼 처음부터 TLS를 쓰는 포트라면 `security: tls`를 설정하십시오.',
   noStartTls: '메일 서버가 STARTTLS를 지원하지 않아 보내지 않음({{response}})',
   signInRejected: '메일 서버가 로그인을 거부함: {{response}}',
   commandRejected: '메일 서버가 {{command}}을(를) 거부함: {{response}}',

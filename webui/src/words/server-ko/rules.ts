@@ -6,6 +6,9 @@ export const rules: Translation<typeof rulesMessages> = {
   nameTaken: '이름 "{{name}}"은(는) {{field}}에서 이미 사용 중입니다.',
   routingKeyMissing: 'PagerDuty 형식에는 통합 키가 필요합니다.',
   routingKeyUnused: 'PagerDuty 형식에서만 사용합니다.',
+  heartbeatOpensIncident:
+    '{{format}} 형식의 하트비트는 인시던트를 생성합니다. 하트비트 모니터용 웹훅을 따로 추가하십시오.',
+  framingUnused: 'TCP와 TLS 전송에서만 사용합니다.',
   webhookPort: '포트는 1~65535 사이여야 합니다. 현재 값: {{port}}',
   httpHasNoCertificate: 'http에는 인증서가 없으므로 비워 두십시오.',
   noRecipients: '주소를 하나 이상 입력하십시오.',
