@@ -17,15 +17,20 @@ interface Mariadb {
   restart(): Promise<void>
 }
 
-export async function startMariadb(t: Owner, ...options: string[]): Promise<Mariadb> {
+export function startMariadb(t: Owner, ...options: string[]): Promise<Mariadb> {
+  return startMariadbAs(t, userInfo().username, ...options)
+}
+
+export async function startMariadbAs(t: Owner, user: string, ...options: string[]): Promise<Mariadb> {
   const directory = scratchDirectory(t)
+  await run('chown', [user, directory])
   const port = await freePort()
   const socket = `--socket=${directory}/socket`
   const common = [
     '--no-defaults',
     `--datadir=${directory}/data`,
     `--tmpdir=${directory}`,
-    `--user=${userInfo().username}`,
+    `--user=${user}`,
     '--innodb-log-file-size=4M',
     '--skip-name-resolve',
   ]

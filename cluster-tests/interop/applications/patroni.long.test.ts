@@ -116,12 +116,6 @@ testWith(
   await untilState(service, 's/s-2', 'down (standby)')
   t.is(await write(), a.address)
 
-  await sql(b, 'SELECT pg_wal_replay_pause()')
-  await untilState(service, 's/s-2', 'down')
-  for (const probe of [probeApi, probeSql]) t.regex(await probe(), /replication is not running/)
-  await sql(b, 'SELECT pg_wal_replay_resume()')
-  await untilState(service, 's/s-2', 'down (standby)')
-
   await call('POST', '/switchover', { leader: a.address, candidate: b.address })
   t.is(await write(), b.address)
   await untilState(service, 's/s-1', 'down (standby)')
@@ -137,4 +131,11 @@ testWith(
   await call('PATCH', '/config', { pause: true })
   await until('the check reports the pause', async () => /Patroni is paused/.test(await probeApi()))
   t.is(await write(), a.address)
+
+  // Unless it is paused itself, Patroni resumes the replay at once.
+  await sql(b, 'SELECT pg_wal_replay_pause()')
+  await untilState(service, 's/s-2', 'down')
+  for (const probe of [probeApi, probeSql]) t.regex(await probe(), /replication is not running/)
+  await sql(b, 'SELECT pg_wal_replay_resume()')
+  await untilState(service, 's/s-2', 'down (standby)')
 })
