@@ -139,6 +139,7 @@ export const ListenerView = Type.Object({
       {
         up: Type.Integer(),
         total: Type.Integer(),
+        standby: Type.Optional(Type.Integer({ description: 'Healthy database standbys. Absent if there are none.' })),
         failing: Type.Optional(
           Type.Integer({ description: 'Members that are up, but have a `failure`. Absent: none.' }),
         ),

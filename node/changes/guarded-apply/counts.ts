@@ -169,11 +169,16 @@ const memberTotals = ({ requestsTotal, connectFailuresTotal, errorsTotal }: Memb
 
 const activity = (row: ListenerCounters | undefined): number => (row?.connectionsTotal ?? 0) + (row?.requestsTotal ?? 0)
 
-/** The members that a node has ejected, or that are down or slow on all nodes. */
+/** The members that a node has ejected, or that are down or slow on all nodes. A standby counts only if no member is up. */
 export function failedMembers(subject: Subject, nodes: readonly Rows[]): string[] {
-  const failed = nodes.flatMap((rows) =>
-    rows.members(subject).filter(({ health, slow }) => health === 'down' || health === 'ejected' || slow === true),
-  )
+  const failed = nodes.flatMap((rows) => {
+    const isServed = rows.members({ kind: 'members', owner: subject.owner }).some(({ health }) => health === 'up')
+    return rows
+      .members(subject)
+      .filter(({ health, slow, standby }) =>
+        standby === true ? !isServed : health === 'down' || health === 'ejected' || slow === true,
+      )
+  })
   return [...Map.groupBy(failed, ({ member }) => member)]
     .filter(([, rows]) => rows.length === nodes.length || rows.some(({ health }) => health === 'ejected'))
     .map(([name]) => name)

@@ -3,7 +3,7 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { atOnce } from '../../base/slices/steps.ts'
-import { Rows, type Report } from './counts.ts'
+import { failedMembers, Rows, type Report } from './counts.ts'
 import { Judge } from './judge.ts'
 import { Baseline, type GuardPlan } from './plan.ts'
 import { touchedBy } from './scope.ts'
@@ -292,4 +292,15 @@ test('bug: a short silence is harm for a site that loses its certificate, and fo
   const outcome = (route: string) => judged(editListener, { ok: 1 }, () => ({}), 12, { uncovered: new Set([route]) })
   t.regex(outcome('web/small'), /^route web\/small: its traffic stopped/)
   t.is(outcome('web/big'), 'passed')
+})
+
+test('bug: an added database standby is not a failed member, unless no member is up', (t) => {
+  const failedBeside = (health: string): string[] => {
+    const members = [
+      { pool: 'db', member: 'a', health },
+      { pool: 'db', member: 'b', health: 'down', standby: true },
+    ]
+    return failedMembers({ kind: 'members', owner: 'db', names: ['b'] }, [new Rows({ members } as Report)])
+  }
+  t.deepEqual([failedBeside('up'), failedBeside('down')], [[], ['b']])
 })

@@ -57,11 +57,12 @@ export function errorsOf(row: { readonly errorsPerSecond: number; readonly serve
 
 export const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
 
-type MemberState = Pick<MemberView, 'health' | 'slow' | 'failure'>
+type MemberState = Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure'>
 
 /** A member that is up, but fails requests or is slow, must not look healthy. */
-export function healthText(terminal: Terminal, { health, slow, failure }: MemberState): string {
+export function healthText(terminal: Terminal, { health, slow, standby, failure }: MemberState): string {
   if (failure !== undefined) return paint(terminal, 'red', 'failing')
+  if (standby === true) return paint(terminal, 'dim', 'standby')
   return slow === true ? paint(terminal, 'yellow', 'slow') : paint(terminal, healthColours[health] ?? 'dim', health)
 }
 
@@ -73,8 +74,15 @@ export function impairedText(terminal: Terminal, members: readonly MemberState[]
   return slow === 0 ? '' : `, ${paint(terminal, 'yellow', `${slow} slow`)}`
 }
 
-export const isFailing = ({ health, slow, failure }: MemberState): boolean =>
-  health === 'down' || health === 'ejected' || slow === true || failure !== undefined
+export const countStandbys = (members: readonly MemberState[]): number =>
+  members.filter(({ standby }) => standby).length
+
+/** Follows a count of members that are up, as in `1/3, 2 standby`. */
+export const standbyText = (terminal: Terminal, count: number = 0): string =>
+  count === 0 ? '' : `, ${paint(terminal, 'dim', `${count} standby`)}`
+
+export const isFailing = ({ health, slow, standby, failure }: MemberState): boolean =>
+  (health === 'down' && standby !== true) || health === 'ejected' || slow === true || failure !== undefined
 
 export function hostPort(address: string, port: number): string {
   if (port === 0) return address

@@ -147,3 +147,10 @@ test('/ searches and p shows only problems; q is a letter while a search is type
   t.false(quits(press('/', 'q', 'return'), 'escape'))
   t.true(quits(press('/', 'q', 'return', 'escape'), 'escape'))
 })
+
+test('a standby is counted beside the members that are up, and is not listed as down', (t) => {
+  const pools = [pool('db', 1, [member('a'), member('b', { health: 'down', standby: true })])]
+  const text = draw(overview(pools)).join('\n')
+  t.regex(text, /1 of 2, 1 standby/)
+  t.notRegex(text, /db\/b for/)
+})

@@ -2,6 +2,7 @@
 import type { ClusterOverview, ListenerView, MemberView, NodeView, PoolView } from '../../api/contract/types.ts'
 import { bytes, duration, paint, printable, rate, table, textWidth, type Terminal } from '../core/terminal.ts'
 import {
+  countStandbys,
   errorRateText,
   errorsOf,
   hasHighErrorRate,
@@ -9,6 +10,7 @@ import {
   impairedText,
   isFailing,
   latencyText,
+  standbyText,
   stateText,
 } from '../core/state-text.ts'
 import { searchRows } from '../core/paging.ts'
@@ -101,9 +103,15 @@ const poolColumns: readonly Column<PoolView>[] = [
     text: ({ up, members }, terminal) =>
       paint(
         terminal,
-        up === members.length && !members.some(isFailing) ? 'green' : up === 0 ? 'red' : 'yellow',
+        (up === 0 ? 0 : up + countStandbys(members)) === members.length && !members.some(isFailing)
+          ? 'green'
+          : up === 0
+            ? 'red'
+            : 'yellow',
         `${up} of ${members.length}`,
-      ) + impairedText(terminal, members),
+      ) +
+      impairedText(terminal, members) +
+      standbyText(terminal, countStandbys(members)),
   },
   figure('REQUESTS/S', (row) => row.requestsPerSecond),
   figure('IN PROGRESS', (row) => row.active, String),
@@ -123,7 +131,11 @@ type MemberRow = MemberView & { readonly pool: string }
 const memberColumns: readonly Column<MemberRow>[] = [
   { name: 'MEMBER', value: ({ pool, name }) => `${pool}/${name}` },
   { name: 'ADDRESS', value: ({ address, port }) => place(address, port) },
-  { name: 'HEALTH', value: ({ health }) => health, text: (member, terminal) => healthText(terminal, member) },
+  {
+    name: 'HEALTH',
+    value: ({ health, standby }) => (standby ? 'standby' : health),
+    text: (member, terminal) => healthText(terminal, member),
+  },
   {
     name: 'FOR',
     isNumber: true,
@@ -332,7 +344,8 @@ export const matching = {
     searchRows(
       membersOf(pools),
       search,
-      ({ pool, name, address, port, health }) => `${pool}/${name} ${place(address, port)} ${health}`,
+      ({ pool, name, address, port, health, standby }) =>
+        `${pool}/${name} ${place(address, port)} ${standby ? 'standby' : health}`,
     ).filter((member) => !problemsOnly || isFailing(member)),
 } as const
 

@@ -26,6 +26,7 @@ export const ServerView = Type.Object({
       health: MemberHealth,
       active: Type.Number(),
       slow: MemberView.properties.slow,
+      standby: MemberView.properties.standby,
       failure: MemberView.properties.failure,
       latencyMs: MemberView.properties.latencyMs,
     }),

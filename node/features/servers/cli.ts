@@ -6,7 +6,15 @@ import { basedOn } from '../../cli/core/base-revision.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { checkedChange, withEffectOptions } from '../../cli/core/hard-effects.ts'
 import { Pager, withPagingOptions } from '../../cli/core/paging.ts'
-import { healthText, hostPort, impairedText, isFailing, latencyText } from '../../cli/core/state-text.ts'
+import {
+  countStandbys,
+  healthText,
+  hostPort,
+  impairedText,
+  isFailing,
+  latencyText,
+  standbyText,
+} from '../../cli/core/state-text.ts'
 import { Failure, table, type Terminal } from '../../cli/core/terminal.ts'
 import type { ServerView } from './api-schemas.ts'
 
@@ -119,7 +127,8 @@ function serverTable(terminal: Terminal, views: readonly ServerView[], pager: Pa
       [view.address, ...view.hostNames].join(' '),
       view.state,
       `${view.members.filter(({ health }) => health === 'up').length}/${view.members.length}` +
-        impairedText(terminal, view.members),
+        impairedText(terminal, view.members) +
+        standbyText(terminal, countStandbys(view.members)),
       String(view.active),
       latencyText(view.members.reduce((highest, { latencyMs = -1 }) => Math.max(highest, latencyMs), -1)),
       poolList(view),

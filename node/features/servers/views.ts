@@ -22,7 +22,7 @@ export function* serverViews(
   const members = new Map<string, ServerView['members'][number][]>()
   const hostNames = new Map<string, Set<string>>()
   for (const pool of pools) {
-    for (const { name, address, port, health, active, slow, failure, latencyMs } of pool.members) {
+    for (const { name, address, port, health, active, slow, standby, failure, latencyMs } of pool.members) {
       if (!members.has(address)) members.set(address, [])
       members
         .get(address)!
@@ -34,6 +34,7 @@ export function* serverViews(
           health,
           active,
           ...(slow && { slow }),
+          ...(standby && { standby }),
           ...(failure && { failure }),
           ...(latencyMs !== undefined && { latencyMs }),
         })

@@ -72,7 +72,7 @@ function summarize(document: ConfigurationDocument, views: readonly PoolView[]):
   const failing = new Set<PoolView>()
   const slow = new Set<PoolView>()
   for (const [listener, pools] of poolsByListener) {
-    const counts: { up: number; total: number; failing?: number; slow?: number } = { up: 0, total: 0 }
+    const counts: { up: number; total: number; failing?: number; slow?: number; standby?: number } = { up: 0, total: 0 }
     members.set(listener, counts)
     for (const pool of pools) {
       counts.up += pool.up
@@ -80,6 +80,7 @@ function summarize(document: ConfigurationDocument, views: readonly PoolView[]):
       for (const member of pool.members) {
         if (member.failure !== undefined) counts.failing = (counts.failing ?? 0) + 1
         if (member.slow === true) counts.slow = (counts.slow ?? 0) + 1
+        if (member.standby === true) counts.standby = (counts.standby ?? 0) + 1
       }
       if (pool.maintenance !== undefined) continue
       if (isDown(pool)) down.add(pool)

@@ -43,7 +43,7 @@ export function ListenerTable({
         if (!members?.total) return '–'
         const { up, total, failing, slow } = members
         if (failing || slow) return <ImpairedMembers failing={failing} slow={slow} all={total} />
-        return <PoolState up={up} members={total} />
+        return <PoolState up={up} standby={members.standby} members={total} />
       },
     },
     ...useServiceColumns(),

@@ -32,7 +32,9 @@ export function Members({ pool }: { readonly pool: PoolView }) {
     ...(namesShowAddress ? [] : [addressColumn]),
     {
       title: t('pool.health'),
-      cell: (member) => <Health health={member.health} slow={member.slow} failure={member.failure} />,
+      cell: (member) => (
+        <Health health={member.health} slow={member.slow} standby={member.standby} failure={member.failure} />
+      ),
       width: '11%',
     },
     {

@@ -21,7 +21,8 @@ export function PoolTable({ pools }: { readonly pools: readonly PoolView[] }) {
     () => new Map(pools.toSorted((a, b) => b.requestsPerSecond - a.requestsPerSecond).map((pool, i) => [pool.name, i])),
   )
   const busiestFirst = pools.toSorted((a, b) => (rank.get(a.name) ?? pools.length) - (rank.get(b.name) ?? pools.length))
-  const opened = (pool: PoolView) => toggled.get(pool.name) ?? pool.members.some((member) => member.health === 'down')
+  const opened = (pool: PoolView) =>
+    toggled.get(pool.name) ?? pool.members.some((member) => member.health === 'down' && !member.standby)
   const columns: Column<PoolView>[] = [
     {
       title: t('word.pool'),

@@ -23,15 +23,18 @@ const kinds: Readonly<Record<MemberHealth, StatusKind>> = {
 export function Health({
   health,
   slow,
+  standby,
   failure,
 }: {
   readonly health: MemberHealth
   readonly slow?: boolean | undefined
+  readonly standby?: boolean | undefined
   readonly failure?: MemberView['failure']
 }) {
   const { t } = useTranslation()
   if (failure !== undefined) return <Status kind="bad">{t('health.failing')}</Status>
   if (slow === true) return <Status kind="warn">{t('health.slow')}</Status>
+  if (standby === true) return <Status kind="off">{t('health.standby')}</Status>
   return <Status kind={kinds[health]}>{t(`health.${health}`)}</Status>
 }
 
@@ -71,12 +74,32 @@ export function NodeState({
   return <Status kind="ok">{t('node.fit')}</Status>
 }
 
-export function PoolState({ up, members }: { readonly up: number; readonly members: number }) {
+/** Follows a count of members that are up. */
+export function StandbyCount({ count }: { readonly count: number }) {
   const { t } = useTranslation()
-  const kind: StatusKind = members === 0 ? 'off' : up === 0 ? 'bad' : up < members ? 'warn' : 'ok'
+  return count === 0 ? null : (
+    <>
+      {' '}
+      <span className="h-dim h-nowrap">{t('pool.standby', { standby: count })}</span>
+    </>
+  )
+}
+
+export function PoolState({
+  up,
+  standby = 0,
+  members,
+}: {
+  readonly up: number
+  readonly standby?: number | undefined
+  readonly members: number
+}) {
+  const { t } = useTranslation()
+  const kind: StatusKind = members === 0 ? 'off' : up === 0 ? 'bad' : up + standby < members ? 'warn' : 'ok'
   return (
     <Status kind={kind}>
       <span className="h-nowrap">{members === 0 ? t('pool.empty') : t('pool.up', { up, all: members })}</span>
+      <StandbyCount count={standby} />
     </Status>
   )
 }
@@ -105,7 +128,13 @@ export function ImpairedMembers({
 export function MembersState({ members }: { readonly members: readonly MemberView[] }) {
   const { failing, slow } = countImpaired(members)
   if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={members.length} />
-  return <PoolState up={members.filter(({ health }) => health === 'up').length} members={members.length} />
+  return (
+    <PoolState
+      up={members.filter(({ health }) => health === 'up').length}
+      standby={members.filter(({ standby }) => standby).length}
+      members={members.length}
+    />
+  )
 }
 
 /** `PoolState` of a whole pool, which may be in maintenance. */

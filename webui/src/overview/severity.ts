@@ -6,9 +6,11 @@ export const highErrorRatio = 0.01
 
 const hasErrors = ({ service }: Pick<PoolView, 'service'>): boolean => (service?.errorRatio ?? 0) >= highErrorRatio
 
-/** Draining and disabled members are intended, so they are no problem. */
-export function memberSeverity(member: Pick<MemberView, 'health' | 'slow' | 'failure'> | undefined): number {
-  return member?.health === 'down' ||
+/** Standbys, and draining and disabled members, are intended, so they are no problem. */
+export function memberSeverity(
+  member: Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure'> | undefined,
+): number {
+  return (member?.health === 'down' && member.standby !== true) ||
     member?.health === 'ejected' ||
     member?.slow === true ||
     member?.failure !== undefined
@@ -27,7 +29,8 @@ export function countImpaired(members: readonly MemberView[]): { failing: number
 export function poolSeverity(pool: PoolView | undefined): number {
   if (pool === undefined || pool.maintenance !== undefined) return 0
   const hasFailedMember = pool.members.some((member) => memberSeverity(member) > 0)
-  if (pool.circuit === 'open' || (hasFailedMember && pool.up === 0)) return 2
+  if (pool.circuit === 'open' || (pool.up === 0 && (hasFailedMember || pool.members.some(({ standby }) => standby))))
+    return 2
   return hasFailedMember || hasErrors(pool) || pool.discovery?.some(({ state }) => state === 'failing') ? 1 : 0
 }
 

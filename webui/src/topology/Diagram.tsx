@@ -232,7 +232,11 @@ function stateOf(part: Part, live: LiveParts, t: TFunction): ReactNode {
       const found = discoveredBy(live, part.of, part.name)
       if (found !== undefined) return <MembersState members={found} />
       const now = memberOf(live, part.of, part.name)
-      return now === undefined ? off : <Health health={now.health} slow={now.slow} failure={now.failure} />
+      return now === undefined ? (
+        off
+      ) : (
+        <Health health={now.health} slow={now.slow} standby={now.standby} failure={now.failure} />
+      )
     }
   }
 }

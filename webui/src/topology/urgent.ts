@@ -17,8 +17,9 @@ export function urgentOf({ parts }: Graph, { listeners, pools }: LiveParts): Beg
       return now === undefined ? 0 : now.problems.length > 0 ? Infinity : now.requestsPerSecond
     }
     const members = kind === 'pool' ? (pools.get(name)?.members ?? []) : []
-    const down = members.filter(({ health }) => health === 'down').length
-    return down === 0 ? -1 : down === members.length ? Infinity : Number.MAX_VALUE
+    const down = members.filter(({ health }) => health === 'down')
+    if (down.length > 0 && down.length === members.length) return Infinity
+    return down.every(({ standby }) => standby) ? -1 : Number.MAX_VALUE
   }
   return parts
     .map((part) => ({ part, rank: rankOf(part) }))

@@ -4,7 +4,15 @@ import type { ClusterOverview, ListenerView, PoolView } from '../../../api/contr
 import type { CommandContext } from '../../core/context.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
 import { addListenerStateCommands } from './listener-state.ts'
-import { errorRateText, errorsOf, hasHighErrorRate, hostPort, isFailing } from '../../core/state-text.ts'
+import {
+  countStandbys,
+  errorRateText,
+  errorsOf,
+  hasHighErrorRate,
+  hostPort,
+  isFailing,
+  standbyText,
+} from '../../core/state-text.ts'
 import { paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 
 export function addListCommands(program: Command, context: CommandContext): void {
@@ -81,7 +89,7 @@ function poolTable(terminal: Terminal, pools: readonly PoolView[]): string {
     pools.map((pool) => [
       pool.name,
       pool.balance,
-      `${pool.up}/${pool.members.length}`,
+      `${pool.up}/${pool.members.length}${standbyText(terminal, countStandbys(pool.members))}`,
       String(pool.active),
       rate(pool.requestsPerSecond),
       errorRateText(terminal, pool.service),

@@ -12,6 +12,7 @@ import { drainText } from '../../../observe/status/draining.ts'
 import { handOverWarnings } from '../../../observe/status/hand-over-warnings.ts'
 import type { CommandContext } from '../../core/context.ts'
 import {
+  countStandbys,
   errorRateText,
   errorsOf,
   hasHighErrorRate,
@@ -19,6 +20,7 @@ import {
   hostPort,
   isFailing,
   latencyText,
+  standbyText,
   stateText,
 } from '../../core/state-text.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
@@ -314,7 +316,7 @@ function serviceTable(terminal: Terminal, listeners: readonly ListenerView[], po
     ...pools.map(({ name, service, up, members }) => ({
       name: `pool ${name}`,
       service,
-      members: { up, total: members.length },
+      members: { up, total: members.length, standby: countStandbys(members) },
     })),
   ].flatMap(({ name, service, members }) => {
     if (service === undefined) return []
@@ -322,7 +324,9 @@ function serviceTable(terminal: Terminal, listeners: readonly ListenerView[], po
     return [
       [
         name,
-        members === undefined || members.total === 0 ? '-' : `${members.up} of ${members.total}`,
+        members === undefined || members.total === 0
+          ? '-'
+          : `${members.up} of ${members.total}${standbyText(terminal, members.standby)}`,
         rate(requestsPerSecond),
         ...(['2xx', '3xx', '4xx', '5xx'] as const).map((status) => rate(responsesPerSecond[status])),
         errorRateText(terminal, service),

@@ -54,7 +54,9 @@ export function ServerDialog({ server: { address, members }, action, revision, c
     { title: core('word.member'), cell: ({ view }) => view.name },
     {
       title: core('column.state'),
-      cell: ({ view }) => <Health health={view.health} slow={view.slow} failure={view.failure} />,
+      cell: ({ view }) => (
+        <Health health={view.health} slow={view.slow} standby={view.standby} failure={view.failure} />
+      ),
     },
     { title: t('active'), numeric: true, cell: ({ view }) => view.active },
     { title: core('column.latency'), numeric: true, cell: ({ view }) => <MemberLatency of={[view]} /> },

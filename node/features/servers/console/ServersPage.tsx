@@ -13,7 +13,7 @@ import { useUrlFilter } from '../../../../webui/src/display/url-filter.ts'
 import { MemberLatency } from '../../../../webui/src/display/Values.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
-import { Health, ImpairedMembers } from '../../../../webui/src/overview/health.tsx'
+import { Health, ImpairedMembers, StandbyCount } from '../../../../webui/src/overview/health.tsx'
 import { countImpaired, memberSeverity } from '../../../../webui/src/overview/severity.ts'
 import { activeOf, serversOf, type Server } from './model.ts'
 import { ServerDialog } from './ServerDialog.tsx'
@@ -106,8 +106,15 @@ function State({ server }: { readonly server: Server }) {
   if (state === 'enabled') {
     const { failing, slow } = countImpaired(members.map(({ view }) => view))
     if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={members.length} />
+    const standby = members.filter(({ view }) => view.standby).length
+    if (standby > 0 && standby === members.length) return <Health health="down" standby />
     const kind = isFailing(server) ? (up === 0 ? 'bad' : 'warn') : up === 0 ? 'off' : 'ok'
-    return <Status kind={kind}>{t('up', { up, all: members.length })}</Status>
+    return (
+      <Status kind={kind}>
+        {t('up', { up, all: members.length })}
+        <StandbyCount count={standby} />
+      </Status>
+    )
   }
   if (up > 0 || activeOf(server) > 0) return <Health health="draining" />
   return state === 'drain' ? <Status kind="off">{t('drained')}</Status> : <Health health="disabled" />

@@ -6,7 +6,7 @@ import { place } from '../../../../webui/src/display/format.ts'
 import { EmptyState, FailureNote, Waiting } from '../../../../webui/src/display/Panel.tsx'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { PageLink } from '../../../../webui/src/display/Text.tsx'
-import { ImpairedMembers } from '../../../../webui/src/overview/health.tsx'
+import { ImpairedMembers, StandbyCount } from '../../../../webui/src/overview/health.tsx'
 import { countImpaired, poolSeverity } from '../../../../webui/src/overview/severity.ts'
 import type { PoolView } from '../../../api/contract/types.ts'
 import type { Site } from '../api-schemas.ts'
@@ -75,7 +75,12 @@ function Servers({ pools }: { readonly pools: readonly PoolView[] }) {
   const all = pools.reduce((sum, pool) => sum + pool.members.length, 0)
   const { failing, slow } = countImpaired(pools.flatMap(({ members }) => members))
   if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={all} />
-  return <Status kind={up === 0 ? 'bad' : severityOf(pools) > 0 ? 'warn' : 'ok'}>{t('list.up', { up, all })}</Status>
+  return (
+    <Status kind={up === 0 ? 'bad' : severityOf(pools) > 0 ? 'warn' : 'ok'}>
+      {t('list.up', { up, all })}
+      <StandbyCount count={pools.flatMap(({ members }) => members).filter(({ standby }) => standby).length} />
+    </Status>
+  )
 }
 
 const maxLinks = 4

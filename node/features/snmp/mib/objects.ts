@@ -122,7 +122,9 @@ export const listeners: Group<Counted<ListenerView, ListenerCounters>> = {
 
 function poolState({ up, members }: PoolView): string {
   if (up === 0) return 'down'
-  return members.some(({ health }) => health === 'down' || health === 'ejected') ? 'degraded' : 'up'
+  return members.some(({ health, standby }) => (health === 'down' && standby !== true) || health === 'ejected')
+    ? 'degraded'
+    : 'up'
 }
 
 export const pools: Group<Counted<PoolView, ServiceCounters>> = {

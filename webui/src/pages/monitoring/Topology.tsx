@@ -215,7 +215,8 @@ function Members({ pool }: { readonly pool: PoolView | undefined }) {
     <span className="h-inline" style={{ columnGap: 14 }}>
       {pool.members.map((member) => (
         <span key={member.name} className="h-inline">
-          {member.name} <Health health={member.health} slow={member.slow} failure={member.failure} />
+          {member.name}{' '}
+          <Health health={member.health} slow={member.slow} standby={member.standby} failure={member.failure} />
           <MemberActions menu pool={pool.name} member={member.name} />
         </span>
       ))}

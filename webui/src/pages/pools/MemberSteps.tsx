@@ -45,6 +45,7 @@ export function MemberSteps({ pool, live }: { readonly pool: Pool; readonly live
         <Health
           health={now.get(name)?.health ?? 'checking'}
           slow={now.get(name)?.slow}
+          standby={now.get(name)?.standby}
           failure={now.get(name)?.failure}
         />
       )

@@ -274,7 +274,7 @@ function Members({ pool, pointer }: { readonly pool: Pool; readonly pointer: str
                 }
               >
                 <span tabIndex={0}>
-                  <Health health={now.health} slow={now.slow} failure={now.failure} />
+                  <Health health={now.health} slow={now.slow} standby={now.standby} failure={now.failure} />
                 </span>
               </Tooltip>
             </MemberTry>
