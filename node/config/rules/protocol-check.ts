@@ -3,19 +3,13 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { compilePattern } from '../values/pattern.ts'
+import { roleOfPath } from '../values/role-path.ts'
 import { isProtocolCheck } from '../schema/base/protocol-check.ts'
 import type { HealthCheck, Member, Pool } from '../schema/document.ts'
 
 /** Lists the regular expressions that a health check uses. */
 export function patternsOfCheck({ expectBodyPattern, steps = [] }: HealthCheck): string[] {
   return [expectBodyPattern, ...steps.map(({ pattern }) => pattern)].filter((pattern) => pattern !== undefined)
-}
-
-/** The role that an HTTP check asks for, if its path is one of Patroni's role endpoints. */
-export function roleOfPath({ type, path }: { readonly type: string; readonly path: string }): HealthCheck['role'] {
-  if (type !== 'http' && type !== 'https') return undefined
-  if (/^\/(primary|master|leader|read-write)(\?|$)/.test(path)) return 'primary'
-  return /^\/replica(\?|$)/.test(path) ? 'replica' : undefined
 }
 
 /** Whether a pool may select its members by replication role. A tracked pool or an agent often does. */

@@ -97,6 +97,7 @@ test('bug: with a role check, nothing is forwarded to members that are checking'
   const places = (healthCheck: object): readonly number[] =>
     services({ pool: { healthCheck }, health: { a: 'down', b: 'checking' } })[0]!.places
   t.deepEqual(places({ type: 'redis', role: 'primary' }), [])
+  t.deepEqual(places({ type: 'http', path: '/primary' }), [])
   t.deepEqual(places({ type: 'redis' }), [1])
 })
 

@@ -4,7 +4,7 @@
  */
 import { healthMessages } from '../../../../messages/en/health.ts'
 import type { Message } from '../../../../messages/message.ts'
-import { roleOfPath } from '../../../config/rules/protocol-check.ts'
+import { roleOfPath } from '../../../config/values/role-path.ts'
 import { statusExpected } from '../probe/expectation.ts'
 import { printable } from '../probe/sockets.ts'
 import type { ProbeTarget, WrongRole } from '../probe/target.ts'
