@@ -34,7 +34,7 @@ const pure = [
   'node/traffic/proxy/route/*.ts',
   'node/features/*/plan.ts',
   'node/traffic/proxy/pool/balance/*.ts',
-  'node/observe/{rates,overview,counters,histogram,latency,traffic-metrics,history/series}.ts',
+  'node/observe/{rates,overview,counters,histogram,latency,traffic-metrics,metric-lines,history/series}.ts',
   'node/observe/{services,status/{state,events,redundancy,takeovers,holder-faults,early-signs,networks,hand-over-warnings}}.ts',
   'node/observe/status/{announcers,pair,lost-listeners,stop-warnings}.ts',
   'node/observe/{pool-views,member-latency,report-index,gossip/deltas,rows/*}.ts',

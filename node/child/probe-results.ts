@@ -1,7 +1,8 @@
 /** Adds the results of health checks to the members of a status report. Unchanged members stay the same objects. */
 import type { HealthMonitor, MemberHealthStatus } from '../traffic/health/monitor.ts'
 import type { MemberCounters } from '../observe/counters.ts'
-import { isSameData, NextList } from '../observe/rows/diff.ts'
+import { isSameData } from '../observe/rows/diff.ts'
+import { changedPositions, NextList } from '../observe/rows/next-list.ts'
 
 /**
  * Reports and live updates go out every second, and a coded result is several times as long as its text. A node with
@@ -42,13 +43,15 @@ export class ProbeResults {
     const changedPools = slowPools.symmetricDifference(this.#slowPools).union(standbyChanges)
     this.#slowPools = slowPools
     let codes = 0
-    for (let at = 0; at < counters.length; at++) {
+    const toVisit = this.#toVisit(counters, kernelFlows !== undefined || changedPools.size > 0)
+    toVisit.fill(1, refreshFrom, refreshEnd)
+    for (let at = toVisit.indexOf(1); at >= 0; at = toVisit.indexOf(1, at + 1)) {
       const one = counters[at]!
       const known = Object.is(this.#counters[at], one) ? at : at + shift
       const isKnown = Object.is(this.#counters[known], one)
       const isDue = (at >= refreshFrom && at < refreshEnd) || (changedPools.size > 0 && changedPools.has(one.pool))
       if (isKnown && !isDue && kernelFlows === undefined && this.#isSpecial[known] === 0) {
-        next.push(this.#members[known]!)
+        next.set(at, this.#members[known]!)
         continue
       }
       const active = one.active + (kernelFlows?.(one) ?? 0)
@@ -58,16 +61,26 @@ export class ProbeResults {
         const status = statusOf(one.pool, one.member)
         const wantsCode = counters.length <= maxCodedProbes || (status?.health !== 'up' && codes < maxCodedProbes)
         const fresh = withStatus(one, active, status, wantsCode)
-        if (member === undefined || !isSameData(fresh, member)) member = fresh
+        if (member?.lastProbe !== fresh.lastProbe || !isSameData(fresh, member)) member = fresh
       }
       if (member.lastProbeCoded !== undefined) codes++
       if (member.lastProbeCoded !== undefined || active !== one.active) isSpecial[at] = 1
-      next.push(member)
+      next.set(at, member)
     }
     this.#refreshFrom = refreshEnd
     this.#isSpecial = isSpecial
     this.#counters = counters
-    return (this.#members = next.finish())
+    return (this.#members = next.finish(counters.length))
+  }
+
+  /** By position, 1: the member is special, or its counters may have changed. */
+  #toVisit(counters: readonly MemberCounters[], wantsAll: boolean): Uint8Array {
+    const changed = changedPositions(this.#counters, counters)
+    if (wantsAll || changed === undefined || counters.length !== this.#counters.length)
+      return new Uint8Array(counters.length).fill(1)
+    const toVisit = this.#isSpecial.slice()
+    for (const at of changed) toVisit[at] = 1
+    return toVisit
   }
 }
 
@@ -90,7 +103,8 @@ function withStatus(
   status: MemberHealthStatus | undefined,
   wantsCode: boolean,
 ): MemberCounters {
-  const member = { ...counters, active }
+  const member = { ...counters }
+  member.active = active
   if (status === undefined) return member
   member.lastProbe = status.lastProbe
   if (wantsCode && status.lastProbeCoded !== undefined) member.lastProbeCoded = status.lastProbeCoded

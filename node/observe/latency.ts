@@ -16,6 +16,8 @@ const windowMs = 30_000
 export class LatencyWindow {
   /** The oldest one first. */
   readonly #kept: { readonly atMs: number; readonly histogram: Histogram }[] = []
+  /** The last result, and the totals between which it lies. */
+  #last: { readonly from: Histogram | undefined; readonly to: Histogram; readonly recent: Histogram } | undefined
 
   /** Without new responses, `recent` need not be called before this instant. */
   get dueMs(): number {
@@ -27,14 +29,16 @@ export class LatencyWindow {
     const kept = this.#kept
     // The window begins at the newest snapshot that is at least one window old.
     while (kept.length > 1 && kept[1]!.atMs <= nowMs - windowMs) kept.shift()
-    const recent = since(histogram, kept[0]?.histogram)
+    const from = kept[0]?.histogram
+    if (this.#last?.to !== histogram || this.#last.from !== from)
+      this.#last = { from, to: histogram, recent: since(histogram, from) }
     const newest = kept.at(-1)
     if (newest === undefined || nowMs - newest.atMs >= keptEveryMs) {
       // An idle pool keeps one histogram, not one for every five seconds.
       const isIdle = newest !== undefined && isSame(histogram, newest.histogram)
       kept.push({ atMs: nowMs, histogram: isIdle ? newest.histogram : histogram })
     }
-    return recent
+    return this.#last.recent
   }
 }
 
@@ -52,12 +56,21 @@ export function latencyOf(counts: readonly number[]): Latency | undefined {
 /** `NodeReport.latencies` is sent whole each second. The overview takes further pools from `NodeReport.services`. */
 const maxPools = 256
 
+/** An unchanged row of a report stays the same object. */
+const latencies = new WeakMap<ServiceCounters, PoolLatency>()
+
 /** The latencies of the first pools with recent responses. */
 export function poolLatencies(services: readonly ServiceCounters[]): PoolLatency[] {
   const found: PoolLatency[] = []
-  for (const { kind, name, latencyBuckets } of services) {
-    const latency = kind === 'pool' && latencyBuckets !== undefined ? latencyOf(latencyBuckets) : undefined
-    if (latency !== undefined && found.push({ pool: name, ...latency }) === maxPools) break
+  for (const row of services) {
+    if (row.kind !== 'pool' || row.latencyBuckets === undefined) continue
+    let known = latencies.get(row)
+    if (known === undefined) {
+      const latency = latencyOf(row.latencyBuckets)
+      if (latency === undefined) continue
+      latencies.set(row, (known = { pool: row.name, ...latency }))
+    }
+    if (found.push(known) === maxPools) break
   }
   return found
 }

@@ -1,6 +1,7 @@
 import test from 'ava'
 import type { NodeReport } from '../api/contract/types.ts'
-import { escapeLabel, metricsPage, metricsText } from './metrics.ts'
+import { escapeLabel } from './metric-lines.ts'
+import { metricsPage, metricsText } from './metrics.ts'
 
 const report: NodeReport = {
   id: 'n1',

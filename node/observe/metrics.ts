@@ -8,6 +8,17 @@ import type { HeartStatus } from '../base/ipc/link.ts'
 import type { ClusterSessionCounters } from '../state/sessions/cluster.ts'
 import { alarmMetrics, type ExportedAlarms } from './alarm-metrics.ts'
 import { comparisonMetrics, stateMetrics } from './comparison-metrics.ts'
+import {
+  familyHead,
+  histogramLines,
+  type HistogramSeries,
+  type Labels,
+  labelText,
+  plainLine,
+  RowLabels,
+  type Split,
+  splitLines,
+} from './metric-lines.ts'
 import { trafficMetrics } from './traffic-metrics.ts'
 import type { TrafficReport } from './traffic.ts'
 import type { ConcurrencyCounters, ListenerCounters, MemberCounters, PoolCircuit } from './counters.ts'
@@ -64,9 +75,10 @@ export interface CertificateExpiry {
   readonly notAfterEpochMs: number
 }
 
-type Labels = Readonly<Record<string, string>>
-
 const memberStates = ['checking', 'up', 'down', 'draining', 'disabled', 'ejected'] as const
+const healthValues = new Map(
+  memberStates.map((health) => [health, memberStates.map((state) => Number(state === health))]),
+)
 const circuitStates = ['closed', 'open', 'half-open'] as const
 
 /** The whole page at once. A server streams `metricsPage` instead. */
@@ -412,10 +424,12 @@ function memberMetrics(page: Page, source: Iterable<MemberCounters>): void {
     '1 while the member is kept up although its health checks time out; otherwise absent.',
     (member) => (member.slow === true ? 1 : undefined),
   )
-  members.gauge(
+  members.split(
+    'gauge',
     'haechi_member_health',
     '1 for the state that the member is in, 0 for the others.',
-    ({ pool, member, health }) => memberStates.map((state) => [{ pool, member, state }, health === state ? 1 : 0]),
+    { label: 'state', variants: memberStates },
+    ({ health }) => healthValues.get(health)!,
   )
 }
 
@@ -590,47 +604,78 @@ export type Sample = readonly [Labels, number]
 /** Samples with their labels, or one plain number. An unknown value (undefined) has no sample. */
 type Values = readonly Sample[] | number | undefined
 
-const samplesOf = (values: Values, labels: Labels): readonly Sample[] =>
-  typeof values === 'number' ? [[labels, values]] : (values ?? [])
-
-/** One histogram of a family. Buckets are cumulative, by upper bound in seconds. */
-export interface HistogramSeries {
-  readonly labels: Labels
-  readonly buckets: readonly (readonly [bound: string, below: number])[]
-  readonly count: number
-  readonly sumSeconds: number
-}
+const samplesOf = (values: Values): readonly Sample[] => (typeof values === 'number' ? [[{}, values]] : (values ?? []))
 
 /** Adds families that have samples for each of many rows. The samples of a row are made when they are written. */
 interface Rows<Row> {
   gauge(name: string, help: string, valuesOf: (row: Row) => Values): void
   counter(name: string, help: string, valuesOf: (row: Row) => Values): void
-  histogram(name: string, help: string, seriesOf: (row: Row) => HistogramSeries | undefined): void
+  /** A sample for each of `variants`, the values of a further label. `valuesOf` returns them in that order. */
+  split(
+    type: 'gauge' | 'counter',
+    name: string,
+    help: string,
+    by: Split,
+    valuesOf: (row: Row) => readonly number[],
+  ): void
+  /** @param bounds the upper bounds of the buckets, in seconds */
+  histogram(
+    name: string,
+    help: string,
+    bounds: readonly string[],
+    seriesOf: (row: Row) => HistogramSeries | undefined,
+  ): void
 }
+
+interface Family<Row> {
+  readonly head: string
+  readonly rows: Iterable<Row>
+  linesOf(row: Row, at: number): string
+}
+
+const emptyRowsPerPiece = 32
 
 /** Collects families in order and writes them as text, once. A family without samples is left out. */
 export class Page {
   readonly #snapshots: Iterable<string>[] = []
-  readonly #families: Iterable<string>[] = []
+  readonly #families: Family<unknown>[] = []
 
   gauge(name: string, help: string, values: Values): void {
-    this.rows(samplesOf(values, {})).gauge(name, help, (sample) => [sample])
+    this.rows(samplesOf(values)).gauge(name, help, (sample) => [sample])
   }
 
   counter(name: string, help: string, values: Values): void {
-    this.rows(samplesOf(values, {})).counter(name, help, (sample) => [sample])
+    this.rows(samplesOf(values)).counter(name, help, (sample) => [sample])
   }
 
   /** `rows` is iterated once for each family. `labelsOf` labels the values that are plain numbers. */
   rows<Row>(rows: Iterable<Row>, labelsOf: (row: Row) => Labels = () => ({})): Rows<Row> {
-    const add = (type: string, name: string, help: string, linesOf: (row: Row) => string): void =>
-      void this.#families.push(familyPieces(type, name, help, rows, linesOf))
-    const family = (type: string) => (name: string, help: string, valuesOf: (row: Row) => Values) =>
-      add(type, name, help, (row) => sampleLines(name, samplesOf(valuesOf(row), labelsOf(row))))
+    const labels = new RowLabels(labelsOf)
+    const add = (type: string, name: string, help: string, linesOf: Family<Row>['linesOf']): void =>
+      void this.#families.push({ head: familyHead(type, name, help), rows, linesOf })
+    const family = (type: string) => (name: string, help: string, valuesOf: (row: Row) => Values) => {
+      const lineOf = plainLine(name)
+      add(type, name, help, (row, at) => {
+        const values = valuesOf(row)
+        if (values === undefined) return ''
+        if (typeof values === 'number') return lineOf(labels.textOf(row, at), values)
+        return values.reduce((lines, [own, value]) => lines + lineOf(labelText(own), value), '')
+      })
+    }
     return {
       gauge: family('gauge'),
       counter: family('counter'),
-      histogram: (name, help, seriesOf) => add('histogram', name, help, (row) => histogramLines(name, seriesOf(row))),
+      split: (type, name, help, by, valuesOf) => {
+        const linesOf = splitLines(name, by)
+        add(type, name, help, (row, at) => linesOf(labels.textOf(row, at), valuesOf(row)))
+      },
+      histogram: (name, help, bounds, seriesOf) => {
+        const linesOf = histogramLines(name, bounds)
+        add('histogram', name, help, (row, at) => {
+          const series = seriesOf(row)
+          return series === undefined ? '' : linesOf(labels.textOf(row, at), series)
+        })
+      },
     }
   }
 
@@ -642,9 +687,20 @@ export class Page {
     this.#snapshots.push(snapshotPieces(items, read))
   }
 
-  /** The text, one piece per row. A row without lines gives an empty piece, so that the caller can always pause. */
+  /** The text, one piece per row. Rows without lines give empty pieces, so that the caller can always pause. */
   *pieces(): Generator<string> {
-    for (const part of [...this.#snapshots, ...this.#families]) yield* part
+    for (const snapshot of this.#snapshots) yield* snapshot
+    for (const family of this.#families) {
+      let { head } = family
+      let at = 0
+      for (const row of family.rows) {
+        const lines = family.linesOf(row, at++)
+        if (lines !== '') {
+          yield head + lines
+          head = ''
+        } else if (at % emptyRowsPerPiece === 0) yield ''
+      }
+    }
   }
 
   text(): string {
@@ -657,59 +713,4 @@ function* snapshotPieces<Item>(items: Iterable<Item>, read: (item: Item) => void
     read(item)
     yield ''
   }
-}
-
-function* familyPieces<Row>(
-  type: string,
-  name: string,
-  help: string,
-  rows: Iterable<Row>,
-  linesOf: (row: Row) => string,
-): Generator<string> {
-  let head = `# HELP ${name} ${help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')}\n# TYPE ${name} ${type}\n`
-  for (const row of rows) {
-    const lines = linesOf(row)
-    yield lines === '' ? '' : head + lines
-    if (lines !== '') head = ''
-  }
-}
-
-function sampleLines(name: string, samples: readonly Sample[]): string {
-  let lines = ''
-  for (const [labels, value] of samples) {
-    const text = labelText(labels)
-    lines += `${name}${text === '' ? '' : `{${text}}`} ${number(value)}\n`
-  }
-  return lines
-}
-
-function histogramLines(name: string, series: HistogramSeries | undefined): string {
-  if (series === undefined) return ''
-  const { labels, buckets, count, sumSeconds } = series
-  const text = labelText(labels)
-  const bucket = `${name}_bucket{${text}${text === '' ? '' : ','}le="`
-  const braces = text === '' ? '' : `{${text}}`
-  let lines = ''
-  for (const [bound, below] of buckets) lines += `${bucket}${bound}"} ${below}\n`
-  return `${lines}${bucket}+Inf"} ${count}\n${name}_sum${braces} ${number(sumSeconds)}\n${name}_count${braces} ${count}\n`
-}
-
-function labelText(labels: Labels): string {
-  let text = ''
-  for (const label in labels) text += `${text === '' ? '' : ','}${label}="${escapeLabel(labels[label]!)}"`
-  return text
-}
-
-const needsEscape = /["\\\n]/
-
-/** A label value: backslash, double quote and line feed are escaped. */
-export function escapeLabel(text: string): string {
-  if (!needsEscape.test(text)) return text
-  return text.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
-}
-
-function number(value: number): string {
-  if (Number.isNaN(value)) return 'NaN'
-  if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf'
-  return String(value)
 }

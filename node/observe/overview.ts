@@ -300,11 +300,18 @@ function totalsOf(
   return Object.keys(sums).length === 0 ? {} : { [field]: sums }
 }
 
+/** The position of each route by name. Only a few of thousands have traffic in a given second. */
+const routePositions = new WeakMap<Listener['routes'], ReadonlyMap<string, number>>()
+
 function routeViews(listener: Listener, rates: Rates): RouteView[] {
+  const { routes } = listener
+  const taken = [...rates.routesTaken(listener.name)]
+  if (taken.length === 0) return []
+  const positions = routePositions.get(routes) ?? new Map(routes.map(({ name }, at) => [name, at]))
+  routePositions.set(routes, positions)
   const views: RouteView[] = []
-  const taken = rates.routesTaken(listener.name)
-  for (const { name } of taken.size === 0 ? [] : listener.routes) {
-    if (!taken.has(name)) continue
+  for (const at of new Int32Array(taken.flatMap((name) => positions.get(name) ?? [])).sort()) {
+    const { name } = routes[at]!
     const { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond } = rates.route(listener.name, name)
     if (requestsPerSecond > 0) views.push({ name, requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
   }

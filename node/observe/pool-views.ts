@@ -10,6 +10,7 @@ import { type Latency, latencyOf } from './latency.ts'
 import type { Rates } from './rates.ts'
 import type { NodeReport } from './report.ts'
 import { isSameData } from './rows/diff.ts'
+import { withRows } from './rows/next-list.ts'
 import type { DiscoveryView, MemberView, PoolView, ServiceView } from './schemas.ts'
 import { mergedLatency, serviceKey, type ServiceKind, serviceView } from './services.ts'
 import { ReportIndex } from './report-index.ts'
@@ -24,6 +25,8 @@ interface Entry {
   view: PoolView | undefined
   /** The pool's index in the document. */
   position: number
+  /** The members of `view` while they are up to date. */
+  members: PoolView['members'] | undefined
 }
 
 export class PoolViews {
@@ -39,6 +42,8 @@ export class PoolViews {
   /** By position. `#views` is a copy that callers may keep. */
   #current: (PoolView | undefined)[] = []
   #views: readonly PoolView[] | undefined
+  /** The positions at which `#current` differs from `#views`. */
+  #rebuilt: number[] = []
 
   constructor(rates: Rates) {
     this.#rates = rates
@@ -47,17 +52,20 @@ export class PoolViews {
   /** Finds the outdated views. @param reports the first one that has a member decides its health */
   update(pools: readonly Pool[], sources: Sources | undefined, reports: readonly NodeReport[]): void {
     if (pools !== this.#pools || sources !== this.#sources) this.#configure(pools, sources)
-    const invalidate = (pool: string): void => {
+    const invalidate = (pool: string, isMember = false): void => {
       const entry = this.#entries.get(pool)
-      if (entry !== undefined) this.#outdated.add(entry)
+      if (entry === undefined) return
+      if (isMember) entry.members = undefined
+      this.#outdated.add(entry)
     }
     const nodeIds = reports.map(({ id }) => id)
     const changed = isSameData(nodeIds, this.#nodeIds) ? this.#rates.poolsChangedSince(this.#sample) : undefined
-    for (const pool of changed ?? this.#entries.keys()) invalidate(pool)
+    for (const pool of changed?.members ?? this.#entries.keys()) invalidate(pool, true)
+    for (const pool of changed?.averages ?? []) invalidate(pool)
     this.#sample = this.#rates.samples
     this.#indexes = nodeIds.map((id) => this.#indexes[this.#nodeIds.indexOf(id)] ?? new ReportIndex())
     this.#nodeIds = nodeIds
-    reports.forEach((report, at) => this.#indexes[at]!.update(report, invalidate))
+    reports.forEach((report, at) => this.#indexes[at]!.update(report, invalidate, this.#indexes[at - 1]))
   }
 
   /** @param pools those whose routes are all in maintenance */
@@ -73,17 +81,23 @@ export class PoolViews {
     for (const entry of this.#outdated) {
       const view = this.#poolView(entry)
       this.#outdated.delete(entry)
-      if (!isSameData(view, entry.view)) {
+      const hasNewMember = view.members.some((member, at) => member !== entry.view?.members[at])
+      if (hasNewMember || !isSameData(view, entry.view)) {
         this.#current[entry.position] = entry.view = view
-        this.#views = undefined
+        this.#rebuilt.push(entry.position)
       }
+      entry.members = entry.view?.members
       yield
     }
   }
 
   all(): readonly PoolView[] {
     atOnce(this.rebuild())
-    return (this.#views ??= this.#current.slice() as PoolView[])
+    const current = this.#current as PoolView[]
+    this.#views =
+      this.#views === undefined ? current.slice() : withRows(this.#views, this.#rebuilt, (at) => current[at]!)
+    this.#rebuilt = []
+    return this.#views
   }
 
   /** The traffic of a pool or listener on all nodes; undefined while there is none. */
@@ -98,9 +112,15 @@ export class PoolViews {
     this.#current = []
     for (const pool of pools) {
       const discovery = sources?.get(pool.name)
-      const entry = this.#entries.get(pool.name) ?? { pool, discovery, view: undefined, position: 0 }
+      const entry = this.#entries.get(pool.name) ?? {
+        pool,
+        discovery,
+        view: undefined,
+        members: undefined,
+        position: 0,
+      }
       if (entry.view === undefined || entry.pool !== pool || !isSameData(entry.discovery, discovery))
-        this.#outdated.add(Object.assign(entry, { pool, discovery }))
+        this.#outdated.add(Object.assign(entry, { pool, discovery, members: undefined }))
       entry.position = this.#current.push(entry.view) - 1
       entries.set(pool.name, entry)
     }
@@ -111,9 +131,9 @@ export class PoolViews {
     this.#views = undefined
   }
 
-  #poolView({ pool, discovery, view: before }: Entry): PoolView {
+  #poolView({ pool, discovery, view: before, members: current }: Entry): PoolView {
     const { name } = pool
-    const members = pool.members.map((member, at) => this.#memberView(name, member, before?.members[at]))
+    const members = current ?? pool.members.map((member, at) => this.#memberView(name, member, before?.members[at]))
     const view: Writable<PoolView> = {
       name,
       balance: pool.balance,
@@ -194,7 +214,7 @@ function isSameMember(a: MemberView, b: MemberView): boolean {
     a.standby === b.standby &&
     a.healthSinceEpochMs === b.healthSinceEpochMs &&
     a.lastProbe === b.lastProbe &&
-    a.lastProbeCoded === b.lastProbeCoded &&
+    isSameData(a.lastProbeCoded, b.lastProbeCoded) &&
     a.name === b.name &&
     a.address === b.address &&
     a.port === b.port &&

@@ -81,8 +81,9 @@ export class Rates {
   /** The last samples of all services, summed over the nodes; oldest first. */
   readonly #services: Map<string, Tally>[] = []
   #samples = 0
-  /** The pools whose rates the last sample may have changed. */
+  /** The pools whose members or shed rate the last sample may have changed, and those whose averages it may have. */
   #changedPools = new Set<string>()
+  #changedAverages: readonly string[] = []
 
   /** How many samples were taken. */
   get samples(): number {
@@ -90,9 +91,9 @@ export class Rates {
   }
 
   /** The pools whose rates may have changed since `samples` had this value; undefined: any. */
-  poolsChangedSince(samples: number): Iterable<string> | undefined {
-    if (samples === this.#samples) return []
-    return samples === this.#samples - 1 ? this.#changedPools : undefined
+  poolsChangedSince(samples: number): Record<'members' | 'averages', Iterable<string>> | undefined {
+    if (samples === this.#samples) return { members: [], averages: [] }
+    return samples === this.#samples - 1 ? { members: this.#changedPools, averages: this.#changedAverages } : undefined
   }
 
   /**
@@ -118,7 +119,8 @@ export class Rates {
     if (nodes.some((node) => node.intervalMs > 0)) this.#services.push(services)
     // While the number of samples grows, every average changes.
     const changed = this.#services.length > serviceSamples ? [this.#services.shift()!, services] : this.#services
-    this.#changedPools = poolsIn([...before, ...nodes], changed)
+    this.#changedPools = poolsIn([...before, ...nodes])
+    this.#changedAverages = changed.flatMap(poolsInSample)
     for (const pool of this.failing.expire(nowMs)) this.#changedPools.add(pool)
     for (const pool of this.latencies.finishSample(nowMs)) this.#changedPools.add(pool)
     this.#samples++
@@ -258,17 +260,19 @@ function shareBeforeTakeover(node: NodeRates, nodes: readonly NodeRates[], share
   return share
 }
 
-/** The pools that have a rate on one of the nodes or in one of the samples. */
-function poolsIn(nodes: readonly NodeRates[], samples: readonly ReadonlyMap<string, Tally>[]): Set<string> {
+/** The pools that have a rate on one of the nodes. */
+function poolsIn(nodes: readonly NodeRates[]): Set<string> {
   const pools = new Set<string>()
   for (const { members, shed } of nodes) {
     for (const pool of members.pools()) pools.add(pool)
     for (const [pool, rate] of shed) if (rate > 0) pools.add(pool)
   }
-  const prefix = serviceKey('pool', '')
-  for (const sample of samples)
-    for (const key of sample.keys()) if (key.startsWith(prefix)) pools.add(key.slice(prefix.length))
   return pools
+}
+
+function poolsInSample(sample: ReadonlyMap<string, Tally>): string[] {
+  const prefix = serviceKey('pool', '')
+  return [...sample.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length))
 }
 
 /** From one report of a node to its next. The functions that take it store the new totals and return the rates. */
@@ -337,6 +341,7 @@ function memberRates(
   const rates = new MemberMap<MemberRates>()
   const failuresOf = (row: MemberCounters): number => row.errorsTotal + row.connectFailuresTotal
   totals.members.advance(report.members, nowMs, wasComplete, (row, old) => {
+    if (old !== undefined && hasSameTotals(row, old)) return
     failing.add(row, old, nowMs)
     latencies.add(row, old, nowMs)
     const requestsPerSecond = increase(old?.requestsTotal, row.requestsTotal) / seconds
@@ -346,6 +351,18 @@ function memberRates(
       rates.set(row.pool, row.member, { requestsPerSecond, errorsPerSecond, serverErrorsPerSecond })
   })
   return rates
+}
+
+/** Most rows that change have only a new probe result. */
+function hasSameTotals(row: MemberCounters, old: MemberCounters): boolean {
+  return (
+    row.requestsTotal === old.requestsTotal &&
+    row.timedResponsesTotal === old.timedResponsesTotal &&
+    row.errorsTotal === old.errorsTotal &&
+    row.connectFailuresTotal === old.connectFailuresTotal &&
+    row.serverErrorsTotal === old.serverErrorsTotal &&
+    row.health === old.health
+  )
 }
 
 function shedRates(before: NodeReport | undefined, report: NodeReport, seconds: number): Map<string, number> {

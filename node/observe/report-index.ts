@@ -13,16 +13,27 @@ export class ReportIndex {
   readonly latencies = new Map<string, PoolLatency>()
   #report: NodeReport | undefined
 
-  /** Calls `onChanged` with the pool of each row that differs from the previous report. */
-  update(report: NodeReport, onChanged: (pool: string) => void): void {
+  /**
+   * Calls `onChanged` with the pool of each row that differs from the previous report.
+   * @param preferred another node's index. For the members that it has, only changes of load and health count here.
+   */
+  update(report: NodeReport, onChanged: (pool: string, isMember?: boolean) => void, preferred?: ReportIndex): void {
     const before = this.#report
     if (report === before) return
     this.#report = report
     diffRows(
       before?.members ?? [],
       report.members,
-      (row) => (this.members.set(row.pool, row.member, row), onChanged(row.pool)),
-      (row) => (this.members.delete(row.pool, row.member), onChanged(row.pool)),
+      (row, old) => {
+        this.members.set(row.pool, row.member, row)
+        if (
+          row.active !== old?.active ||
+          row.health !== old.health ||
+          preferred?.members.get(row.pool, row.member) === undefined
+        )
+          onChanged(row.pool, true)
+      },
+      (row) => (this.members.delete(row.pool, row.member), onChanged(row.pool, true)),
     )
     // A newer version may report other kinds.
     diffRows(

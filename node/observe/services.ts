@@ -6,6 +6,7 @@ import type { ServiceCounters } from './counters.ts'
 import { bucketCount, countOf, emptyHistogram, type Histogram, quantile, slowCounts } from './histogram.ts'
 import { keptEveryMs, LatencyWindow } from './latency.ts'
 import { diffRows, isSameData } from './rows/diff.ts'
+import { withRows } from './rows/next-list.ts'
 import type { NodeReport } from './report.ts'
 import type { ServiceView } from './schemas.ts'
 import type { TrafficCounters, TrafficReport } from './traffic.ts'
@@ -25,6 +26,8 @@ interface Totals {
   readonly window: LatencyWindow
   readonly firstByte: Histogram
   row: ServiceCounters
+  /** In the list of rows. */
+  position: number
 }
 
 /** Builds `NodeReport.services`. The counters of a source row that is the same object as before are not read again. */
@@ -35,6 +38,7 @@ export class ServiceReporter {
   readonly #dueMs = new Map<Totals, number>()
   #listeners: TrafficReport['listeners'] = []
   #pools: TrafficReport['pools'] = []
+  /** Undefined after a removal, which changes the positions. */
   #rows: readonly ServiceCounters[] | undefined
 
   /** Leaves out listeners and pools that have had no requests. */
@@ -57,14 +61,19 @@ export class ServiceReporter {
     )
     this.#pools = pools
     this.#listeners = listeners
+    const changed = new Map<number, ServiceCounters>()
     this.#dueMs.forEach((dueMs, totals) => {
       if (nowMs < dueMs) return
       moveWindow(totals, nowMs)
-      this.#rows = undefined
+      if (totals.row !== this.#rows?.[totals.position]) changed.set(totals.position, totals.row)
       if (totals.row.latencyBuckets === undefined) this.#dueMs.delete(totals)
       else this.#dueMs.set(totals, Math.ceil(totals.window.dueMs))
     })
-    return (this.#rows ??= [...this.#totals.values()].map(({ row }) => row))
+    if (this.#rows !== undefined)
+      return (this.#rows = withRows(this.#rows, [...changed.keys()], (at) => changed.get(at)!))
+    const rows: ServiceCounters[] = []
+    for (const totals of this.#totals.values()) totals.position = rows.push(totals.row) - 1
+    return (this.#rows = rows)
   }
 
   #update(kind: ServiceKind, name: string, counters: TrafficCounters | undefined, nowMs: number): void {
@@ -72,9 +81,12 @@ export class ServiceReporter {
     const before = this.#totals.get(key)
     const totals = counters && totalsOf(kind, name, counters, before, nowMs)
     if (isSameData(totals && tallyOf(totals.row), before && tallyOf(before.row))) return
-    this.#rows = undefined
     if (before !== undefined) this.#dueMs.delete(before)
-    if (totals === undefined) return void this.#totals.delete(key)
+    if (totals === undefined) {
+      this.#rows = undefined
+      return void this.#totals.delete(key)
+    }
+    totals.position = before?.position ?? this.#totals.size
     this.#totals.set(key, totals)
     this.#dueMs.set(totals, 0)
   }
@@ -96,11 +108,12 @@ function totalsOf(
   const slowTotal = slowCounts((from) =>
     firstByte.counts.reduce((sum, count, at) => (at < from ? sum : sum + count), 0),
   )
-  return { window, firstByte, row: slowTotal === undefined ? row : { ...row, slowTotal } }
+  return { window, firstByte, position: 0, row: slowTotal === undefined ? row : { ...row, slowTotal } }
 }
 
 function moveWindow(totals: Totals, nowMs: number): void {
   const recent = totals.window.recent(totals.firstByte, nowMs)
+  if (recent.counts === totals.row.latencyBuckets) return
   const latencyBuckets = countOf(recent) === 0 ? undefined : recent.counts
   if (isSameData(latencyBuckets, totals.row.latencyBuckets)) return
   const { kind, name, requestsTotal, serverErrorsTotal, responsesTotal, slowTotal } = totals.row

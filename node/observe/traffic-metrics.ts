@@ -6,10 +6,10 @@
  * page manageable only pools and the first 500 listeners, routes and members with requests have them.
  */
 import { boundsMs, countOf, type Histogram } from './histogram.ts'
-import type { HistogramSeries, Page } from './metrics.ts'
+import type { HistogramSeries, Labels } from './metric-lines.ts'
+import type { Page } from './metrics.ts'
 import type { TrafficCounters, TrafficReport } from './traffic.ts'
 
-type Labels = Readonly<Record<string, string>>
 /** The counters of a row that has had requests. */
 interface Row extends Pick<TrafficCounters, 'responsesTotal' | 'failuresTotal' | 'bytesInTotal' | 'bytesOutTotal'> {
   readonly labels: Labels
@@ -32,6 +32,9 @@ const maxHistograms = 500
 const shown = boundsMs.flatMap((bound, i): [string, number][] =>
   i % 2 === 1 ? [] : [[String(Number((bound / 1000).toPrecision(3))), i]],
 )
+const shownBounds = shown.map(([bound]) => bound)
+const shownBuckets = shown.map(([, bucket]) => bucket)
+const byClass = { label: 'class', variants: ['1xx', '2xx', '3xx', '4xx', '5xx'] }
 
 export function trafficMetrics(page: Page, traffic: TrafficReport): void {
   const listeners = snapshotOf(page, traffic.listeners, ({ listener }) => ({ listener }), maxHistograms)
@@ -81,19 +84,23 @@ function snapshotOf<Source extends { readonly counters: TrafficCounters }>(
 }
 
 function family(page: Page, kind: string, of: string, snapshot: Snapshot): void {
-  const rows = page.rows(snapshot.used)
-  rows.counter(`haechi_${kind}_responses_total`, `Answers to requests ${of} by status class.`, (row) =>
-    row.responsesTotal.map((count, i) => [{ ...row.labels, class: `${i + 1}xx` }, count]),
+  const rows = page.rows(snapshot.used, ({ labels }) => labels)
+  rows.split(
+    'counter',
+    `haechi_${kind}_responses_total`,
+    `Answers to requests ${of} by status class.`,
+    byClass,
+    (row) => row.responsesTotal,
   )
   rows.counter(`haechi_${kind}_failures_total`, `Requests and sessions ${of} that failed, by error code.`, (row) =>
     Object.entries(row.failuresTotal).map(([code, count]) => [{ ...row.labels, code }, count]),
   )
-  rows.counter(`haechi_${kind}_received_bytes_total`, `Bytes of requests ${of} received from clients.`, (row) => [
-    [row.labels, row.bytesInTotal],
-  ])
-  rows.counter(`haechi_${kind}_sent_bytes_total`, `Bytes of answers ${of} sent to clients.`, (row) => [
-    [row.labels, row.bytesOutTotal],
-  ])
+  rows.counter(
+    `haechi_${kind}_received_bytes_total`,
+    `Bytes of requests ${of} received from clients.`,
+    (row) => row.bytesInTotal,
+  )
+  rows.counter(`haechi_${kind}_sent_bytes_total`, `Bytes of answers ${of} sent to clients.`, (row) => row.bytesOutTotal)
   histograms(page, kind, of, snapshot)
 }
 
@@ -105,26 +112,29 @@ function grpcResponses(page: Page, kind: string, { withGrpc }: Snapshot): void {
 }
 
 function histograms(page: Page, kind: string, of: string, { withHistograms }: Snapshot): void {
-  const rows = page.rows(withHistograms)
+  const rows = page.rows(withHistograms, ({ labels }) => labels)
   rows.histogram(
     `haechi_${kind}_first_byte_seconds`,
     `Time from the head of a request ${of} to the head of its answer.`,
-    ({ labels, counters }) => (countOf(counters.firstByte) > 0 ? seriesOf(labels, counters.firstByte) : undefined),
+    shownBounds,
+    ({ counters }) => (countOf(counters.firstByte) > 0 ? seriesOf(counters.firstByte) : undefined),
   )
   rows.histogram(
     `haechi_${kind}_duration_seconds`,
     `Time from the head of a request ${of} (or the beginning of a session) to its end.`,
-    ({ labels, counters }) => seriesOf(labels, counters.duration),
+    shownBounds,
+    ({ counters }) => seriesOf(counters.duration),
   )
 }
 
-function seriesOf(labels: Labels, histogram: Histogram): HistogramSeries {
-  const buckets: [string, number][] = []
+function seriesOf(histogram: Histogram): HistogramSeries {
+  const buckets: number[] = []
   let below = 0
   let bucket = 0
-  for (const [bound, index] of shown) {
+  for (const index of shownBuckets) {
     for (; bucket <= index; bucket++) below += histogram.counts[bucket]!
-    buckets.push([bound, below])
+    buckets.push(below)
   }
-  return { labels, buckets, count: countOf(histogram), sumSeconds: histogram.sumMs / 1000 }
+  buckets.push(countOf(histogram))
+  return { buckets, sumSeconds: histogram.sumMs / 1000 }
 }

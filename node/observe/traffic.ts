@@ -34,7 +34,9 @@ const Field = {
   firstByte: 10,
   duration: 10 + histogramStride,
   savings: 10 + 2 * histogramStride,
-  failures: 14 + 2 * histogramStride,
+  /** 1 once any failure was counted. Until then, readers skip the many error codes. */
+  hasFailures: 14 + 2 * histogramStride,
+  failures: 15 + 2 * histogramStride,
 } as const
 
 /** A cause is an HTTP status, or `firstCodeCause` plus the number of an error code. */
@@ -69,6 +71,7 @@ export interface TrafficReport {
   readonly routes: readonly { readonly listener: string; readonly route: string; readonly counters: TrafficCounters }[]
   /** `waiting`: requests in the queue of the pool now. */
   readonly pools: readonly { readonly pool: string; readonly waiting: number; readonly counters: TrafficCounters }[]
+  /** Only those that have had traffic. */
   readonly members: readonly { readonly pool: string; readonly member: string; readonly counters: TrafficCounters }[]
   /** Lines of the access log that were dropped because the disk was slower than the traffic. */
   readonly logLinesDroppedTotal: number
@@ -187,7 +190,10 @@ export class Traffic {
     const rows = this.#rows
     const step = this.#step(row - this.#own)
     if (status >= 100) rows[row + statusClass(status) * step]! += 1
-    if (failure >= 0) rows[row + (Field.failures + failure) * step]! += 1
+    if (failure >= 0) {
+      rows[row + Field.hasFailures * step] = 1
+      rows[row + (Field.failures + failure) * step]! += 1
+    }
     rows[row + Field.bytesIn * step]! += bytesIn
     rows[row + Field.bytesOut * step]! += bytesOut
     if (firstByteMs >= 0) {
@@ -251,6 +257,20 @@ export class Traffic {
   /** Changes whenever the counters of the row do, apart from its gRPC counters. 0: nothing was counted. */
   version(kind: TrafficKind, slot: number): number {
     return this.#sum(this.#offset(kind, slot), Field.version, 1)
+  }
+
+  /** Adds to `sums`, for each of `slots`, a number that grows with its `version`. */
+  addVersions(kind: TrafficKind, slots: Int32Array, sums: Float64Array): void {
+    const rows = this.#rows
+    const stride = this.#stride
+    const adjacent = this.#offset(kind, 0) + Field.version
+    const column = this.#offset(kind, adjacentRows) - adjacentRows + Field.version * this.#columnLength
+    for (let part = 0; part < rows.length; part += this.#perWorker) {
+      for (let i = 0; i < slots.length; i++) {
+        const slot = slots[i]!
+        sums[i]! += rows[part + (slot < adjacentRows ? adjacent + slot * stride : column + slot)]!
+      }
+    }
   }
 
   read(kind: TrafficKind, slot: number): TrafficCounters {
@@ -333,12 +353,14 @@ export class Traffic {
   }
 
   #sums(offset: number): Float64Array {
-    const stride = this.#stride
+    const rows = this.#rows
     const sums = this.#scratch.fill(0)
     const step = this.#step(offset)
     for (let worker = 0; worker < this.#workers; worker++) {
       const at = worker * this.#perWorker + offset
-      for (let i = 0; i < stride; i++) sums[i]! += this.#rows[at + i * step]!
+      if (rows[at + Field.version * step] === 0) continue
+      const fields = rows[at + Field.hasFailures * step] === 0 ? Field.hasFailures : this.#stride
+      for (let i = 0; i < fields; i++) sums[i]! += rows[at + i * step]!
     }
     return sums
   }

@@ -3,7 +3,8 @@
  * of bounded size. The last part has the rest of the report. A reader that misses a part asks for all rows. Pure.
  */
 import type { NodeReport } from '../report.ts'
-import { diffRows, isSameData, type Row, rowKey } from '../rows/diff.ts'
+import { diffRows, hasSameKey, isSameData, type Row, rowKey } from '../rows/diff.ts'
+import { withRows } from '../rows/next-list.ts'
 
 /** Encoding or applying this many rows takes a few milliseconds. */
 const rowsPerPart = 1500
@@ -172,7 +173,9 @@ class ReceivedList {
   #slots: (Row | undefined)[] = []
   /** By position, 1: the current snapshot has not had the row yet. */
   #unconfirmed = new Uint8Array(0)
+  /** The last result of `rows`, unless a row was removed since, and the positions that were written since. */
   #rows: readonly Row[] | undefined
+  #written: number[] = []
 
   get rows(): readonly Row[] {
     if (this.#slots.length > this.#positions.size) {
@@ -180,19 +183,33 @@ class ReceivedList {
       this.#positions.forEach((at, key) => this.#positions.set(key, slots.push(this.#slots[at]!) - 1))
       this.#slots = slots
     }
-    return (this.#rows ??= this.#slots.slice() as Row[])
+    const slots = this.#slots as Row[]
+    this.#rows = this.#rows === undefined ? slots.slice() : withRows(this.#rows, this.#written, (at) => slots[at]!)
+    this.#written = []
+    return this.#rows
+  }
+
+  /** Changed rows mostly arrive in runs, and comparing a few names costs less than building a key. */
+  #positionOf(row: Row): number {
+    const next = (this.#written.at(-1) ?? -1) + 1
+    for (let at = next; at < next + 3; at++) {
+      const known = this.#slots[at]
+      if (known !== undefined && hasSameKey(known, row)) return at
+    }
+    return this.#positions.get(rowKey(row)) ?? this.#slots.length
   }
 
   put(row: Row): void {
-    const key = rowKey(row)
-    const at = this.#positions.get(key) ?? this.#slots.length
-    if (at === this.#slots.length) this.#positions.set(key, at)
+    const at = this.#positionOf(row)
+    if (at === this.#slots.length) this.#positions.set(rowKey(row), at)
     else if (this.#unconfirmed[at] === 1) {
       this.#unconfirmed[at] = 0
       if (isSameData(this.#slots[at], row)) return
     }
     this.#slots[at] = row
-    this.#rows = undefined
+    // The record stays bounded even if the last part of each report is lost.
+    if (this.#written.length < this.#slots.length) this.#written.push(at)
+    else this.#rows = undefined
   }
 
   remove(row: Row): void {

@@ -4,6 +4,7 @@
  *
  * `Object.is` is used on purpose: unlike `===`, it finds two references equal without loading the object from memory.
  */
+import { changedPositions } from './next-list.ts'
 
 /** The fields that identify a row. Each list uses one or two of them. */
 export interface Row {
@@ -17,7 +18,7 @@ export interface Row {
 export const rowKey = (row: Row): string =>
   `${row.pool ?? row.kind ?? row.listener ?? ''}/${row.member ?? row.name ?? ''}`
 
-const hasSameKey = (a: Row, b: Row): boolean =>
+export const hasSameKey = (a: Row, b: Row): boolean =>
   Object.is(a, b) ||
   (a.member === b.member && a.pool === b.pool && a.name === b.name && a.kind === b.kind && a.listener === b.listener)
 
@@ -28,7 +29,18 @@ export function diffRows<Item extends Row>(
   onChanged: (row: Item, old: Item | undefined) => void,
   onRemoved: (old: Item) => void,
 ): void {
-  if (before === after) return
+  const positions = changedPositions(before, after)
+  if (positions?.every((at) => at >= before.length || hasSameKey(after[at]!, before[at]!)) === true)
+    for (const at of positions) onChanged(after[at]!, before[at])
+  else compareAllRows(before, after, onChanged, onRemoved)
+}
+
+function compareAllRows<Item extends Row>(
+  before: readonly Item[],
+  after: readonly Item[],
+  onChanged: (row: Item, old: Item | undefined) => void,
+  onRemoved: (old: Item) => void,
+): void {
   let start = 0
   let beforeEnd = before.length
   let afterEnd = after.length
@@ -39,9 +51,7 @@ export function diffRows<Item extends Row>(
     compare(after[start]!, before[start])
   while (start < beforeEnd && start < afterEnd && hasSameKey(after[afterEnd - 1]!, before[beforeEnd - 1]!))
     compare(after[--afterEnd]!, before[--beforeEnd])
-  // Rows that have only moved are matched by identity, which needs no key.
-  const unmatched = new Set(before.slice(start, beforeEnd))
-  const rows = after.slice(start, afterEnd).filter((row) => !unmatched.delete(row))
+  const { unmatched, rows } = withoutCommonRows(before.slice(start, beforeEnd), after.slice(start, afterEnd))
   const byKey = new Map<string, Item>()
   for (const old of unmatched) byKey.set(rowKey(old), old)
   for (const row of rows) {
@@ -50,6 +60,30 @@ export function diffRows<Item extends Row>(
     byKey.delete(key)
   }
   for (const old of byKey.values()) onRemoved(old)
+}
+
+/** How many adjacent new rows `withoutCommonRows` can skip. */
+const lookAhead = 32
+
+/** Drops the rows that have only moved. Most keep their order, and are matched without a set. */
+function withoutCommonRows<Item>(
+  before: readonly Item[],
+  after: readonly Item[],
+): { unmatched: Set<Item>; rows: Item[] } {
+  const unmatched = new Set<Item>()
+  const skipped: Item[] = []
+  let next = 0
+  for (const old of before) {
+    const end = Math.min(after.length, next + lookAhead)
+    let at = next
+    while (at < end && after[at] !== old) at++
+    if (at === end) unmatched.add(old)
+    else {
+      while (next < at) skipped.push(after[next++]!)
+      next++
+    }
+  }
+  return { unmatched, rows: skipped.concat(after.slice(next)).filter((row) => !unmatched.delete(row)) }
 }
 
 /** Deep equality of JSON-like data. An absent property equals an undefined one. */
@@ -67,25 +101,4 @@ export function isSameData(a: unknown, b: unknown): boolean {
   }
   for (const key in other) if (other[key] !== undefined) fields--
   return fields === 0
-}
-
-/** Builds the next version of a list row by row. It allocates nothing while the rows are those of the last version. */
-export class NextList<Item> {
-  readonly #before: readonly Item[]
-  #copy: Item[] | undefined
-  #length = 0
-
-  constructor(before: readonly Item[]) {
-    this.#before = before
-  }
-
-  push(row: Item): void {
-    if (!Object.is(row, this.#before[this.#length])) (this.#copy ??= this.#before.slice())[this.#length] = row
-    this.#length++
-  }
-
-  finish(): readonly Item[] {
-    const rows = this.#copy ?? this.#before
-    return rows.length === this.#length ? rows : rows.slice(0, this.#length)
-  }
 }

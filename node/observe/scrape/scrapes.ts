@@ -18,6 +18,8 @@ export const scrapeLimits = {
 /** A turn ends after this time, or with this many characters. */
 const turnMs = 5
 const chunkLength = 64 * 1024
+/** Reading the clock costs as much as a typical piece. */
+const piecesPerClockCheck = 8
 
 export class Scrapes {
   /** In order of arrival; the first ones are active. */
@@ -76,12 +78,17 @@ class Scrape extends Readable {
     const endMs = performance.now() + turnMs
     let chunk = ''
     let isLast = false
+    let count = 0
     try {
       do {
         const piece = this.#pieces.next()
         if (piece.done === true) isLast = true
         else chunk += piece.value
-      } while (!isLast && chunk.length < chunkLength && performance.now() < endMs)
+      } while (
+        !isLast &&
+        chunk.length < chunkLength &&
+        (count++ % piecesPerClockCheck !== 0 || performance.now() < endMs)
+      )
     } catch (error) {
       return void this.destroy(error as Error)
     }

@@ -322,17 +322,29 @@ export class Shared {
       sum += this.#members[(worker * maxMembers + slot) * memberStride + field]!
     return sum - (this.#memberBase.get(slot)?.[field] ?? 0)
   }
-  /** Grows with every request, response, connect failure and error of the member. */
-  memberEvents(slot: number): number {
+  /**
+   * For `SlotRows`: `totals` grow with every request, response, connect failure and error. The reads are not atomic,
+   * which is several times faster; a write that they miss is seen by the next report.
+   */
+  measureMembers(slots: Int32Array, totals: Float64Array, active: Int32Array): void {
+    this.traffic.addVersions('members', slots, totals)
     const cells = this.#members
-    let sum = 0
-    for (let at = slot * memberStride; at < cells.length; at += maxMembers * memberStride)
-      sum +=
-        cells[at + MemberField.requests]! +
-        cells[at + MemberField.timedResponses]! +
-        cells[at + MemberField.connectFailures]! +
-        cells[at + MemberField.errors]!
-    return sum
+    for (let worker = 0; worker < this.#workers; worker++) {
+      for (let i = 0; i < slots.length; i++) {
+        const at = (worker * maxMembers + slots[i]!) * memberStride
+        totals[i]! +=
+          cells[at + MemberField.requests]! +
+          cells[at + MemberField.timedResponses]! +
+          cells[at + MemberField.connectFailures]! +
+          cells[at + MemberField.errors]!
+      }
+    }
+    for (let i = 0; i < slots.length; i++) active[i] = this.#active[slots[i]!]!
+  }
+  /** Like `measureMembers`. */
+  measurePools(slots: Int32Array, totals: Float64Array, waiting: Int32Array): void {
+    this.traffic.addVersions('pools', slots, totals)
+    for (let i = 0; i < slots.length; i++) waiting[i] = this.#waiting[2 + slots[i]!]!
   }
   /** Restarts the totals of this slot at zero. The rows stay as they are: each has one writer, and that is a worker. */
   renewListener(slot: number): void {

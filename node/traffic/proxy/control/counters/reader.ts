@@ -136,8 +136,7 @@ export class CounterReader {
     let list = this.#routeLists.get(routes)
     if (list === undefined) {
       const slots = new SlotRows(routes, {
-        total: (slot) => this.#shared.traffic.version('routes', slot),
-        gauge: () => 0,
+        measure: (all, totals) => this.#shared.traffic.addVersions('routes', all, totals),
         read: (route) => this.#route(route),
       })
       this.#routeLists.set(routes, (list = { slots, all: [], taken: [] }))
@@ -191,8 +190,7 @@ export class CounterReader {
     const pools = new SlotRows(
       plans,
       {
-        total: (slot) => shared.traffic.version('pools', slot),
-        gauge: (slot) => shared.waiting(slot),
+        measure: (slots, totals, waiting) => shared.measurePools(slots, totals, waiting),
         read: (pool, waiting) => this.#pool(pool, waiting),
       },
       earlier?.pools,
@@ -201,8 +199,7 @@ export class CounterReader {
     const members = new SlotRows(
       memberPlans,
       {
-        total: (slot) => shared.memberEvents(slot) + shared.traffic.version('members', slot),
-        gauge: (slot) => shared.active(slot),
+        measure: (slots, totals, active) => shared.measureMembers(slots, totals, active),
         read: ({ name, slot }, active, at) => this.#member(owners[at]!, name, slot, active),
       },
       earlier?.members,
@@ -233,15 +230,18 @@ export class CounterReader {
   traffic(): TrafficReport {
     const { traffic } = this.#shared
     const { listeners, pools } = this.#sources.table()
+    const members: TrafficReport['members'][number][] = []
+    for (const pool of pools)
+      for (const { name, slot } of pool.members)
+        if (traffic.version('members', slot) > 0)
+          members.push(traffic.lazy('members', slot, { pool: pool.name, member: name }))
     return {
       listeners: listeners.map(({ name, slot }) => traffic.lazy('listeners', slot, { listener: name })),
       routes: listeners.flatMap(({ name, routes }) =>
         routes.map((route) => traffic.lazy('routes', route.slot, { listener: name, route: route.name })),
       ),
       pools: this.poolTraffic(),
-      members: pools.flatMap((pool) =>
-        pool.members.map(({ name, slot }) => traffic.lazy('members', slot, { pool: pool.name, member: name })),
-      ),
+      members,
       logLinesDroppedTotal: this.#sources.accessLog.dropped,
     }
   }
@@ -316,9 +316,11 @@ export class CounterReader {
   }
 
   circuits(): readonly PoolCircuit[] {
-    return this.#sources.table().pools.flatMap((pool) => {
+    const circuits: PoolCircuit[] = []
+    for (const pool of this.#sources.table().pools) {
       const state = this.#sources.memberWatch.circuit(pool)
-      return state === undefined ? [] : [{ pool: pool.name, state }]
-    })
+      if (state !== undefined) circuits.push({ pool: pool.name, state })
+    }
+    return circuits
   }
 }

@@ -8,7 +8,10 @@ test('a list that inherits rows equals one that reads all of them', (t) => {
   const steps = fc.array(fc.tuple(fc.subarray(all), fc.nat(7), fc.boolean()), { minLength: 3 })
   const property = fc.property(steps, (changes) => {
     const totals = all.map(() => 0)
-    const counters = { total: (slot) => totals[slot], gauge: () => 0, read: ({ slot }) => `${slot} ${totals[slot]}` }
+    const counters = {
+      measure: (slots, sums) => sums.set(slots.map((slot) => totals[slot])),
+      read: ({ slot }) => `${slot} ${totals[slot]}`,
+    }
     let list = new SlotRows([], counters)
     let before = []
     for (const [items, busySlot, isRead] of changes) {

@@ -2,12 +2,14 @@
  * A list with one row for each route, pool or member. It finds changes by comparing numbers in typed arrays, because
  * merely visiting tens of thousands of objects takes milliseconds.
  */
+import { NextList } from '../../../../observe/rows/next-list.ts'
 
 interface Counters<Item, Row> {
-  /** A number that grows whenever one of the slot's totals does. */
-  total(slot: number): number
-  /** The value in the row that can also fall. */
-  gauge(slot: number): number
+  /**
+   * Adds to `totals`, for each slot, a number that grows whenever one of its totals does. Writes to `gauges` the value
+   * that can also fall.
+   */
+  measure(slots: Int32Array, totals: Float64Array, gauges: Int32Array): void
   read(item: Item, gauge: number, at: number): Row
 }
 
@@ -17,6 +19,8 @@ export class SlotRows<Item extends { readonly slot: number }, Row> {
   readonly #slots: Int32Array
   readonly #totals: Float64Array
   readonly #gauges: Int32Array
+  readonly #newTotals: Float64Array
+  readonly #newGauges: Int32Array
   #rows: readonly Row[]
 
   /** @param origins by item: its position in `earlier`, whose row is then not read again, or -1 */
@@ -31,6 +35,8 @@ export class SlotRows<Item extends { readonly slot: number }, Row> {
     this.#slots = new Int32Array(items.length)
     this.#totals = new Float64Array(items.length).fill(NaN)
     this.#gauges = new Int32Array(items.length)
+    this.#newTotals = new Float64Array(items.length)
+    this.#newGauges = new Int32Array(items.length)
     const rows: (Row | undefined)[] = []
     for (let at = 0; at < items.length; at++) {
       const from = origins[at] ?? -1
@@ -55,18 +61,21 @@ export class SlotRows<Item extends { readonly slot: number }, Row> {
 
   /** The same array while no row changes. */
   rows(): readonly Row[] {
-    const counters = this.#counters
-    let rows: Row[] | undefined
-    for (let at = 0; at < this.#slots.length; at++) {
-      const slot = this.#slots[at]!
-      const total = counters.total(slot)
-      const gauge = counters.gauge(slot)
-      if (total === this.#totals[at] && gauge === this.#gauges[at]) continue
-      this.#totals[at] = total
-      this.#gauges[at] = gauge
-      const row = counters.read(this.#items[at]!, gauge, at)
-      if (row !== this.#rows[at]) (rows ??= this.#rows.slice())[at] = row
+    const totals = this.#newTotals.fill(0)
+    const gauges = this.#newGauges
+    this.#counters.measure(this.#slots, totals, gauges)
+    const next = new NextList(this.#rows)
+    for (let at = this.#nextChange(0); at >= 0; at = this.#nextChange(at + 1)) {
+      this.#totals[at] = totals[at]!
+      this.#gauges[at] = gauges[at]!
+      next.set(at, this.#counters.read(this.#items[at]!, gauges[at]!, at))
     }
-    return (this.#rows = rows ?? this.#rows)
+    return (this.#rows = next.finish())
+  }
+
+  #nextChange(from: number): number {
+    for (let at = from; at < this.#totals.length; at++)
+      if (this.#newTotals[at] !== this.#totals[at] || this.#newGauges[at] !== this.#gauges[at]) return at
+    return -1
   }
 }
