@@ -7,12 +7,15 @@ import type { FeatureRules, MemoryNeed } from '../../config/rules/feature.ts'
 import { coded } from '../../../messages/message.ts'
 import { exclusionLists } from './exclusion-lists.ts'
 import { mayServe } from './exclusion-host.ts'
-import { wafEngineDefaults } from './values.ts'
+import type { WafExclusion } from './schema.ts'
+import { wafEngineDefaults, wafExclusionKinds } from './values.ts'
 
 /** Each rule set has its own engine processes. */
 const maxRuleSets = 4
 /** A low estimate for an engine process with its rules. */
 const engineBytes = 64 * 1024 * 1024
+/** They decide how the rest of a request is read. */
+const structuralHeader = /^header:(?:content-(?:type|length|encoding)|transfer-encoding|connection|cookie|host)$/i
 
 export const wafRules: FeatureRules = { check: checkWaf, submissionErrors, warnings, memory }
 
@@ -28,12 +31,20 @@ function checkWaf(document: ConfigurationDocument, out: ProblemList): void {
     if (!ruleSets.has(settings.ruleSet) && ruleSets.add(settings.ruleSet).size > maxRuleSets)
       out.add(`${field}/ruleSet`, wafMessages.tooManyRuleSets({ limit: maxRuleSets }))
   }
-  for (const { exclusions, field } of exclusionLists(document)) {
-    for (const [i, { rule, tag, path }] of exclusions.entries()) {
-      if ((rule === undefined) === (tag === undefined)) out.add(`${field}/${i}`, wafMessages.ruleOrTag())
-      if (path !== undefined && /[?#]/.test(path)) out.add(`${field}/${i}/path`, wafMessages.pathOnly())
-    }
-  }
+  for (const { exclusions, field } of exclusionLists(document))
+    for (const [i, exclusion] of exclusions.entries()) checkExclusion(exclusion, `${field}/${i}`, out)
+}
+
+function checkExclusion(exclusion: WafExclusion, field: string, out: ProblemList): void {
+  const { rule, tag, target, path, pathPattern, freeText = '' } = exclusion
+  if (wafExclusionKinds.filter((kind) => exclusion[kind]).length !== 1) out.add(field, wafMessages.ruleOrTag())
+  else if (target !== undefined && (rule ?? tag) === undefined) out.add(`${field}/target`, wafMessages.targetNeedsRule())
+  for (const key of ['path', 'pathPattern'] as const)
+    if (/[?#]/.test(exclusion[key] ?? '')) out.add(`${field}/${key}`, wafMessages.pathOnly())
+  if (path !== undefined && pathPattern !== undefined) out.add(`${field}/pathPattern`, wafMessages.pathOrPattern())
+  if (/[^/]\*|\*[^/]/.test(pathPattern ?? '')) out.add(`${field}/pathPattern`, wafMessages.wholeSegment())
+  if (/\*[^.[\]]*\*/.test(freeText)) out.add(`${field}/freeText`, wafMessages.oneWildcard())
+  if (structuralHeader.test(freeText)) out.add(`${field}/freeText`, wafMessages.notFreeText())
 }
 
 /** The exclusions whose path has `*`, which is not a wildcard. `key` identifies one across revisions. */

@@ -12,7 +12,7 @@ import {
   OptionalField,
   pathPattern,
 } from '../../config/schema/base/parts.ts'
-import { wafEngineDefaults, wafHostPattern, wafTagPattern, wafTargetPattern } from './values.ts'
+import { wafEngineDefaults, wafFieldPattern, wafHostPattern, wafProfilePattern, wafTagPattern, wafTargetPattern } from './values.ts'
 
 export const WafExclusion = Type.Object(
   {
@@ -24,6 +24,31 @@ export const WafExclusion = Type.Object(
         description: 'Instead of `rule`: all rules with this tag, such as `attack-sqli`.',
       }),
     ),
+    profile: OptionalField(
+      Type.String({
+        pattern: wafProfilePattern,
+        maxLength: 63,
+        description:
+          'Instead of `rule`: an application profile. Built in: `git`, `registry`, `s3`, `rest`. Others, such as `wordpress`, come from the rule set.',
+      }),
+      { level: 8 },
+    ),
+    freeText: OptionalField(
+      Type.String({
+        pattern: wafFieldPattern,
+        maxLength: 136,
+        description:
+          'Instead of `rule`: no rule inspects the value of `arg:NAME`, `header:NAME` or `cookie:NAME`, or its copy in the raw request. `*` stands for one array index or id.',
+      }),
+      { level: 8 },
+    ),
+    files: OptionalField(
+      Type.Boolean({
+        description:
+          'Instead of `rule`: with `true`, bodies are files of any type and size, and are not inspected. The request line and headers still are.',
+      }),
+      { implied: false, level: 8 },
+    ),
     path: Type.Optional(
       Type.String({
         pattern: pathPattern,
@@ -31,6 +56,14 @@ export const WafExclusion = Type.Object(
         description:
           'Only for this path and the paths below it, however the client percent-encodes them. Left out: every path.',
       }),
+    ),
+    pathPattern: OptionalField(
+      Type.String({
+        pattern: pathPattern,
+        maxLength: 512,
+        description: 'Instead of `path`: the same, but a segment `*` matches any one segment.',
+      }),
+      { level: 8 },
     ),
     target: Type.Optional(
       Type.String({
@@ -49,7 +82,7 @@ export const WafExclusion = Type.Object(
       { level: 8 },
     ),
   },
-  { ...closed, description: 'Turns a rule off, or keeps it from inspecting one part of a request.' },
+  { ...closed, description: 'Turns on an application profile, declares free text or files, or turns a rule off.' },
 )
 export type WafExclusion = Static<typeof WafExclusion>
 
@@ -170,6 +203,8 @@ export const wafSchema = {
   document: { wafEngine: OptionalField(WafEngine, { level: 5 }) },
   patternText: {
     [wafHostPattern]: wafMessages.hostPattern(),
+    [wafProfilePattern]: wafMessages.profilePattern(),
+    [wafFieldPattern]: wafMessages.fieldPattern(),
     [wafTagPattern]: wafMessages.tagPattern(),
     [wafTargetPattern]: wafMessages.targetPattern(),
   },

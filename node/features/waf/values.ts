@@ -3,6 +3,11 @@
 // These texts end up in generated rules, so they have no character with a meaning in SecLang.
 export const wafTagPattern = '^[A-Za-z0-9_./-]+$'
 export const wafTargetPattern = '^(arg|header|cookie)(:[A-Za-z0-9_.:$\\[\\]-]{1,128})?$'
+export const wafProfilePattern = '^[a-z][a-z0-9-]*$'
+export const wafFieldPattern = '^(arg|header|cookie):[A-Za-z0-9_.:$*\\[\\]-]{1,128}$'
+
+/** An exclusion has exactly one of these. */
+export const wafExclusionKinds = ['rule', 'tag', 'profile', 'freeText', 'files'] as const
 
 /** As the `hosts` of a route, without wildcards. */
 export const wafHostPattern = '^([A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
