@@ -40,6 +40,12 @@ listeners:
         pool: shop
         wafExclusions:
           - { tag: attack-xss, path: /edit, target: 'arg:text' }
+          # The Core Rule Set's exclusions for this application.
+          - { profile: dokuwiki }
+          # No rule inspects this field.
+          - { freeText: 'arg:json.blocks.*.text', pathPattern: /pages/*/draft }
+          # Bodies of any type and size pass without inspection.
+          - { files: true, pathPattern: /pages/*/attachments }
       # A route's settings replace the listener's.
       - name: uploads
         paths: [/uploads]

@@ -2,6 +2,7 @@
  * CPU per request of the WAF, engine processes included, against Debian's nginx with ModSecurity and the same rules.
  * Each proxy has one core.
  * `npm run bench -- waf [--case page,form,JSON,blocked] [--seconds 2] [--rounds 3] [--rules CRS.tar.gz]`
+ * `--profile wordpress` turns a profile on. nginx gets it too if it is one of Core Rule Set 3.
  */
 import { execFileSync, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
@@ -20,7 +21,7 @@ import { freePort } from '../../../testing/ports.ts'
 import { wafScript, type WafCase } from '../../interop/waf/wrk-scripts.ts'
 
 /** Against nginx, and for a request that the screen refers, against Haechi without the screen. */
-const limits = { screened: 0.2, referred: 1.15 }
+const limits = { screened: 0.2, withProfile: 0.25, referred: 1.15 }
 const allCases: readonly WafCase[] = ['page', 'form', 'JSON', 'blocked']
 const { values } = parseArgs({
   options: {
@@ -28,6 +29,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '2' },
     rounds: { type: 'string', default: '3' },
     rules: { type: 'string' },
+    profile: { type: 'string' },
   },
 })
 const cases = values.case.split(',') as WafCase[]
@@ -109,8 +111,9 @@ async function startHaechi(name: string, screen: boolean): Promise<Side> {
     const file = join(directory, `${port}.json`)
     const members = [{ name: 'm', address: '127.0.0.1', port: memberPort }]
     const pools = [{ name: 'web', members, healthCheck: { type: 'none' } }]
+    const exclusions = values.profile === undefined ? [] : [{ profile: values.profile }]
     const listeners = [
-      { name: 'web', address: '127.0.0.1', port, pool: 'web', waf: { ruleSet: values.rules && 'crs' } },
+      { name: 'web', address: '127.0.0.1', port, pool: 'web', waf: { ruleSet: values.rules && 'crs', exclusions } },
     ]
     writeFileSync(file, JSON.stringify({ haechi: 1, wafEngine: { screen }, pools, listeners }))
     const main = join(import.meta.dirname, '../../../node/cli/main.ts')
@@ -132,11 +135,12 @@ try {
   }
   const nginx = await start('nginx', (port) => [
     'nginx',
-    ...nginxWithModSecurity(directory, port, memberPort, values.rules && release),
+    ...nginxWithModSecurity(directory, port, memberPort, values.rules && release, values.profile),
   ])
   const haechi = await startHaechi('Haechi', true)
   await measure(nginx, 'page', 1)
-  for (const kind of cases) if (kind !== 'blocked') await compare(kind, haechi, nginx, limits.screened)
+  const limit = values.profile === undefined ? limits.screened : limits.withProfile
+  for (const kind of cases) if (kind !== 'blocked') await compare(kind, haechi, nginx, limit)
   if (cases.includes('blocked')) {
     const unscreened = await startHaechi('without the screen', false)
     for (let i = 0; i < 2; i++) await warmUp(unscreened, 'blocked')

@@ -7,9 +7,16 @@ export const modsecurityModule = '/usr/lib/nginx/modules/ngx_http_modsecurity_mo
 /**
  * Writes the configuration into `directory`.
  * @param release an unpacked Core Rule Set to use instead of the installed one
+ * @param profile an application profile of Core Rule Set 3
  * @returns the arguments for nginx, which runs as one process
  */
-export function nginxWithModSecurity(directory: string, port: number, memberPort: number, release?: string): string[] {
+export function nginxWithModSecurity(
+  directory: string,
+  port: number,
+  memberPort: number,
+  release?: string,
+  profile?: string,
+): string[] {
   // Haechi inspects no response bodies, so nginx does not pay for that either.
   const packaged = readFileSync('/etc/nginx/modsecurity.conf', 'utf8').replace(
     /^Sec(?:RuleEngine|Audit|StatusEngine|UnicodeMapFile|ResponseBodyAccess).*$/gm,
@@ -19,7 +26,12 @@ export function nginxWithModSecurity(directory: string, port: number, memberPort
     release !== undefined
       ? `Include ${release}/crs-setup.conf.example\nInclude ${release}/rules/*.conf\n`
       : 'Include /etc/modsecurity/crs/crs-setup.conf\nInclude /usr/share/modsecurity-crs/rules/*.conf\n'
-  writeFileSync(join(directory, 'rules.conf'), `SecRuleEngine On\nSecResponseBodyAccess Off\n${packaged}\n${includes}`)
+  const tuning =
+    profile === undefined ? '' : `SecAction "id:900130,phase:1,pass,nolog,setvar:tx.crs_exclusions_${profile}=1"\n`
+  writeFileSync(
+    join(directory, 'rules.conf'),
+    `SecRuleEngine On\nSecResponseBodyAccess Off\n${packaged}\n${tuning}${includes}`,
+  )
   const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${name};`,
   )

@@ -5,16 +5,13 @@ import type { ApplyResult, ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, Failure, table } from '../../cli/core/terminal.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
+import type { WafExclusion } from './schema.ts'
+import { wafExclusionKinds } from './values.ts'
 
 type RuleSet = WafStatusView['ruleSets'][number]
 
-interface ExcludeOptions {
+interface ExcludeOptions extends WafExclusion {
   readonly route?: string
-  readonly host?: string
-  readonly rule?: number
-  readonly tag?: string
-  readonly path?: string
-  readonly target?: string
 }
 
 const missingNote = (missing: readonly string[]): string =>
@@ -70,17 +67,23 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     .argument('<listener>', 'name of the listener')
     .option('--route <name>', 'only for this route; "" for requests that match no route')
     .option('--host <host>', 'only for requests to this host')
+    .option('--profile <name>', 'turn on an application profile, such as wordpress, git, registry, s3 or rest')
+    .option('--free-text <field>', 'do not inspect arg:NAME, header:NAME or cookie:NAME; * is one index or id')
+    .option('--files', 'bodies are files of any type and size, and are not inspected')
     .option('--rule <id>', 'the rule to exclude', parseNumber)
     .option('--tag <tag>', 'exclude all rules with this tag')
     .option('--path <path>', 'only for this path and the paths below it')
+    .option('--path-pattern <pattern>', 'like --path, but a segment * matches any one segment')
     .option('--target <target>', 'only for arg:NAME, header:NAME or cookie:NAME')
-    .action(async (listener: string, { route, host, rule, tag, path, target }: ExcludeOptions, command: Command) => {
-      if ((rule === undefined) === (tag === undefined)) throw new Failure('give either --rule or --tag', exit.usage)
+    .action(async (listener: string, options: ExcludeOptions, command: Command) => {
+      const { route, host, rule, tag, profile, freeText, files, path, pathPattern, target } = options
+      if (wafExclusionKinds.filter((kind) => options[kind] !== undefined).length !== 1)
+        throw new Failure('give exactly one of --profile, --free-text, --files, --rule and --tag', exit.usage)
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener}${route ? `/${route}` : ''}`)
       const result = await api.change<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
-        body: { listener, route, exclusion: { rule, tag, path, target, host } },
+        body: { listener, route, exclusion: { rule, tag, profile, freeText, files, path, pathPattern, target, host } },
         headers: basedOn(revision),
       })
       context.print(command, result, () =>

@@ -2,6 +2,7 @@
 import { withLineFeeds } from '../../config/values/text.ts'
 import type { GuardContext, NginxGuard } from '../../changes/import/draft/nginx-guard.ts'
 import { wafMessages } from './messages/en.ts'
+import { installedProfiles } from './profiles.ts'
 
 const coreRuleSet = /(^|[/_-])(crs|coreruleset)([/_.-]|$)/i
 /** The rules of modsecurity.conf-recommended, which choose the body parser. */
@@ -26,6 +27,16 @@ function statementsOf(text: string, from: string | undefined, depth: number, con
   })
 }
 
+/** The profiles that a `SecAction` turns on, as rule 900130 of crs-setup.conf does. Empty if it does anything else. */
+function profilesOf(line: string): string[] {
+  const names = (/^SecAction\s+"([^"]*)"$/i.exec(line)?.[1] ?? '')
+    .split(',')
+    .map((action) => action.trim().replaceAll("'", ''))
+    .filter((action) => !/^(id:\d+|phase:1|nolog|pass|t:none)$/.test(action))
+    .map((action) => /^setvar:tx\.crs_exclusions_(\w+)=1$/i.exec(action)?.[1] ?? '')
+  return names.every((name) => installedProfiles.includes(name)) ? names : []
+}
+
 export const modsecurity: NginxGuard = {
   directive: 'modsecurity',
   settings: ['modsecurity_rules', 'modsecurity_rules_file', 'modsecurity_rules_remote'],
@@ -43,7 +54,7 @@ function translate(
   })
   const isCore = (line: string): boolean => /^Include\s/i.test(line) && coreRuleSet.test(line.replace(/^\w+\s+"?/, ''))
   const isKnown = (line: string): boolean =>
-    isCore(line) || (ownRule.test(line) ? stockRule.test(line) : /^Sec/i.test(line))
+    isCore(line) || profilesOf(line).length > 0 || (ownRule.test(line) ? stockRule.test(line) : /^Sec/i.test(line))
   // The last setting counts, and those of a location come after those of its server.
   const at = statements.findLastIndex((line) => /^SecRuleEngine\s/i.test(line))
   const engine = /^\w+\s+["']?(\w+)/.exec(statements[at] ?? '')?.[1]?.toLowerCase()
@@ -54,5 +65,7 @@ function translate(
   }
   if (!statements.some(isCore) || !statements.every(isKnown)) return { fault: wafMessages.importOwnRules() }
   context.draft.note('differs', guard, wafMessages.importCoreRuleSet())
-  return { value: { mode: engine === undefined || engine === 'detectiononly' ? 'detect' : 'block' } }
+  const mode = engine === undefined || engine === 'detectiononly' ? 'detect' : 'block'
+  const exclusions = [...new Set(statements.flatMap(profilesOf))].map((profile) => ({ profile }))
+  return { value: exclusions.length === 0 ? { mode } : { mode, exclusions } }
 }

@@ -7,6 +7,7 @@ import type { FeatureRules, MemoryNeed } from '../../config/rules/feature.ts'
 import { coded } from '../../../messages/message.ts'
 import { exclusionLists } from './exclusion-lists.ts'
 import { mayServe } from './exclusion-host.ts'
+import { standardProfiles } from './profiles.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafEngineDefaults, wafExclusionKinds } from './values.ts'
 
@@ -38,7 +39,8 @@ function checkWaf(document: ConfigurationDocument, out: ProblemList): void {
 function checkExclusion(exclusion: WafExclusion, field: string, out: ProblemList): void {
   const { rule, tag, target, path, pathPattern, freeText = '' } = exclusion
   if (wafExclusionKinds.filter((kind) => exclusion[kind]).length !== 1) out.add(field, wafMessages.ruleOrTag())
-  else if (target !== undefined && (rule ?? tag) === undefined) out.add(`${field}/target`, wafMessages.targetNeedsRule())
+  else if (target !== undefined && (rule ?? tag) === undefined)
+    out.add(`${field}/target`, wafMessages.targetNeedsRule())
   for (const key of ['path', 'pathPattern'] as const)
     if (/[?#]/.test(exclusion[key] ?? '')) out.add(`${field}/${key}`, wafMessages.pathOnly())
   if (path !== undefined && pathPattern !== undefined) out.add(`${field}/pathPattern`, wafMessages.pathOrPattern())
@@ -58,9 +60,24 @@ export function wildcardExclusions(document: ConfigurationDocument): { key: stri
 
 function submissionErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
   const known = new Set(current === undefined ? [] : wildcardExclusions(current).map(({ key }) => key))
-  return wildcardExclusions(document)
+  const wildcards = wildcardExclusions(document)
     .filter(({ key }) => !known.has(key))
     .map(({ field }) => ({ field, ...coded('message', wafMessages.pathWildcard()) }))
+  return [...wildcards, ...unknownProfiles(document)]
+}
+
+/** Only an engine knows the profiles of an uploaded rule set, and it reports a missing one in the status. */
+function unknownProfiles(document: ConfigurationDocument): Problem[] {
+  const available = standardProfiles.join(', ')
+  return exclusionLists(document)
+    .filter(({ settings }) => settings !== undefined && settings.ruleSet === undefined)
+    .flatMap(({ exclusions, field }) =>
+      exclusions.flatMap(({ profile: name }, i) =>
+        name === undefined || standardProfiles.includes(name)
+          ? []
+          : [{ field: `${field}/${i}/profile`, ...coded('message', wafMessages.profileMissing({ name, available })) }],
+      ),
+    )
 }
 
 function warnings(document: ConfigurationDocument): Problem[] {

@@ -12,7 +12,14 @@ import {
   OptionalField,
   pathPattern,
 } from '../../config/schema/base/parts.ts'
-import { wafEngineDefaults, wafFieldPattern, wafHostPattern, wafProfilePattern, wafTagPattern, wafTargetPattern } from './values.ts'
+import {
+  wafEngineDefaults,
+  wafFieldPattern,
+  wafHostPattern,
+  wafProfilePattern,
+  wafTagPattern,
+  wafTargetPattern,
+} from './values.ts'
 
 export const WafExclusion = Type.Object(
   {

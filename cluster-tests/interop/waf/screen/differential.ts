@@ -2,6 +2,7 @@
  * Compares the screen with the library on texts from a rule set's own patterns, and on everyday texts. A text that the
  * screen refers is edited until it passes, so that many of the passed requests are one edit away from a match.
  */
+import type { Transaction } from '../../../../node/features/waf/service/library/library.ts'
 import { parsePattern } from '../../../../node/features/waf/service/screen/pattern.ts'
 import { readProgram } from '../../../../node/features/waf/service/screen/program.ts'
 import { everydayTexts } from '../everyday-texts.ts'
@@ -44,7 +45,13 @@ function textSources({ rules }: Pair, inputs: Inputs): (() => string)[] {
   return [...ofRules, ...others.flatMap((source) => Array.from({ length: 10 }, () => source))]
 }
 
-export function compare(pair: Pair, paranoiaLevel: number, requests: number): Comparison {
+/** @param tune changes each request before both get it */
+export function compare(
+  pair: Pair,
+  paranoiaLevel: number,
+  requests: number,
+  tune = (request: Transaction, _inputs: Inputs): Transaction => request,
+): Comparison {
   const inputs = new Inputs(seed * 10 + paranoiaLevel)
   const sources = textSources(pair, inputs)
   const result: Comparison = { passed: 0, nearMisses: 0, rules: new Set() }
@@ -52,7 +59,7 @@ export function compare(pair: Pair, paranoiaLevel: number, requests: number): Co
     const [position, encode] = [inputs.pick(inputs.pick([argumentPositions, positions])), inputs.encoding()]
     let text = inputs.pick(sources)()
     for (let edits = 0; edits <= maxEdits && sent++ < requests; edits++, text = inputs.mutated(text)) {
-      const request = requestOf(position(encode(text)), paranoiaLevel)
+      const request = tune(requestOf(position(encode(text)), paranoiaLevel), inputs)
       // From the third time on, results come from the cache.
       const referral = pair.screen.check(request) && pair.screen.check(request) && pair.screen.check(request)
       if (referral?.rule === 0) break

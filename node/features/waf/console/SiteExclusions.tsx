@@ -22,7 +22,13 @@ export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
       note={t(`${field}.note`)}
       testId={isListener ? 'listener-waf-exclusions' : 'route-waf-exclusions'}
       pointers={[`${pointer}/${field}`]}
-      holds={[...new Set(exclusions?.map(({ rule, tag }) => String(rule ?? tag ?? '')))]}
+      holds={[
+        ...new Set(
+          exclusions?.map((one) =>
+            String(one.rule ?? one.tag ?? one.profile ?? one.freeText ?? one.path ?? one.pathPattern ?? ''),
+          ),
+        ),
+      ]}
     >
       <Rows pointer={`${pointer}/${field}`} value={exclusions} onChange={(_key, next) => onChange(field, next)} />
     </Section>

@@ -1,6 +1,16 @@
 /** English texts of the WAF. */
 
-const exclusionFields = { rule: ['Rule ID'], tag: ['Tag'], path: ['Path'], target: ['Target'], host: ['Host'] }
+const exclusionFields = {
+  rule: ['Rule ID'],
+  tag: ['Tag'],
+  profile: ['Application profile'],
+  freeText: ['Free-text field'],
+  files: ['Bodies are files'],
+  path: ['Path'],
+  pathPattern: ['Path pattern'],
+  target: ['Target'],
+  host: ['Host'],
+}
 
 export const en = {
   file: {
@@ -71,7 +81,7 @@ export const en = {
       anomalyThreshold: ['Anomaly threshold', 'A critical rule adds 5 to the score.'],
       exclusions: [
         'Exclusions',
-        'For false positives. Enter a rule ID or a tag. A path, a target (arg:NAME, header:NAME, cookie:NAME) or a host narrows the exclusion. Without a host, those of a listener hold for all its sites.',
+        'For false positives. Choose a profile, a free-text field (arg:NAME, header:NAME, cookie:NAME), files, a rule ID or a tag. A path, a path pattern (/posts/*/edit) or a host narrows the exclusion. Without a host, those of a listener hold for all its sites.',
       ],
       maxInspectedBytes: ['Body inspection limit', 'Buffered for each request.'],
       oversizedBody: ['Larger bodies', 'For a body above the inspection limit.'],
@@ -82,13 +92,13 @@ export const en = {
     routes: {
       wafExclusions: [
         'Route exclusions',
-        'They add to the WAF settings that apply to the route. Enter a rule ID or a tag.',
+        'They add to the WAF settings that apply to the route. Choose a profile, a free-text field (arg:NAME), files, a rule ID or a tag. Free text and files are not inspected.',
       ],
     },
     listeners: {
       defaultPoolWafExclusions: [
         'Default pool exclusions',
-        'They add to the WAF settings of the listener. Enter a rule ID or a tag.',
+        'They add to the WAF settings of the listener. Choose a profile, a free-text field (arg:NAME), files, a rule ID or a tag. Free text and files are not inspected.',
       ],
     },
     exclusions: exclusionFields,

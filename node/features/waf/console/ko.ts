@@ -1,7 +1,17 @@
 /** Korean texts of the WAF. */
 import type { en } from './en.ts'
 
-const exclusionFields = { rule: ['규칙 ID'], tag: ['태그'], path: ['경로'], target: ['대상'], host: ['호스트'] }
+const exclusionFields = {
+  rule: ['규칙 ID'],
+  tag: ['태그'],
+  profile: ['애플리케이션 프로필'],
+  freeText: ['자유 텍스트 필드'],
+  files: ['본문이 파일임'],
+  path: ['경로'],
+  pathPattern: ['경로 패턴'],
+  target: ['대상'],
+  host: ['호스트'],
+}
 
 export const ko: typeof en = {
   file: {
@@ -67,7 +77,7 @@ export const ko: typeof en = {
       anomalyThreshold: ['이상 점수 임계값', '심각 등급 규칙은 5점을 더합니다.'],
       exclusions: [
         '예외',
-        '오탐을 제외합니다. 규칙 ID나 태그를 입력하십시오. 경로, 대상(arg:NAME, header:NAME, cookie:NAME), 호스트로 범위를 좁힐 수 있습니다. 호스트가 없는 리스너의 예외는 모든 사이트에 적용됩니다.',
+        '오탐을 제외합니다. 프로필, 자유 텍스트 필드(arg:NAME, header:NAME, cookie:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 경로, 경로 패턴(/posts/*/edit), 호스트로 범위를 좁힐 수 있습니다. 호스트가 없는 리스너의 예외는 모든 사이트에 적용됩니다.',
       ],
       maxInspectedBytes: ['본문 검사 한도', '요청마다 버퍼링하는 크기입니다.'],
       oversizedBody: ['한도 초과 본문', '검사 한도를 넘는 본문의 처리 방법입니다.'],
@@ -76,10 +86,16 @@ export const ko: typeof en = {
       failurePolicy: ['검사 실패 시', '차단 모드에 적용됩니다.'],
     },
     routes: {
-      wafExclusions: ['라우트 예외', '라우트에 적용되는 WAF 설정에 추가됩니다. 규칙 ID나 태그를 입력하십시오.'],
+      wafExclusions: [
+        '라우트 예외',
+        '라우트에 적용되는 WAF 설정에 추가됩니다. 프로필, 자유 텍스트 필드(arg:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 자유 텍스트와 파일은 검사하지 않습니다.',
+      ],
     },
     listeners: {
-      defaultPoolWafExclusions: ['기본 풀 예외', '리스너의 WAF 설정에 추가됩니다. 규칙 ID나 태그를 입력하십시오.'],
+      defaultPoolWafExclusions: [
+        '기본 풀 예외',
+        '리스너의 WAF 설정에 추가됩니다. 프로필, 자유 텍스트 필드(arg:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 자유 텍스트와 파일은 검사하지 않습니다.',
+      ],
     },
     exclusions: exclusionFields,
     wafExclusions: exclusionFields,

@@ -59,6 +59,7 @@ class PausedRequest implements Inspection, BodyHolder {
   readonly #headFrame: Buffer
   readonly #grpc: GrpcEncoding | undefined
   readonly #boundary: string | undefined
+  readonly #isFile: boolean
   readonly #isStream: boolean
   #isEvicted = false
   #hasEnded = false
@@ -73,7 +74,8 @@ class PausedRequest implements Inspection, BodyHolder {
     this.#guard = guard
     this.#exchange = exchange
     this.#id = exchange.id
-    this.#grpc = guard.grpcEncoding(head)
+    this.#isFile = guard.hasFile(exchange, head)
+    this.#grpc = this.#isFile ? undefined : guard.grpcEncoding(head)
     this.#boundary = guard.uploadBoundary(head)
     this.#isStream = head.major >= 2
     this.frame = this.#headFrame = encodeHead(head, exchange.client.address, this.#grpc !== undefined)
@@ -82,7 +84,7 @@ class PausedRequest implements Inspection, BodyHolder {
   /** @returns undefined: the request has to wait. Otherwise its error; empty: it passes. */
   begin(head: Head): ErrorCode | '' | undefined {
     const { maxInspectedBytes, oversizedBody } = this.#guard.settings
-    if (!this.#exchange.hasBody || this.#grpc !== undefined) return this.#submit()
+    if (!this.#exchange.hasBody || this.#isFile || this.#grpc !== undefined) return this.#submit()
     if (head.contentLength > maxInspectedBytes && oversizedBody === 'reject' && this.#boundary === undefined)
       return this.#judge('body-too-large')
     this.#exchange.collectBody(

@@ -60,13 +60,17 @@ class ObservedRequest implements Inspection, BodyHolder {
     this.timeoutMs = guard.timeoutMs
     this.#guard = guard
     this.#exchange = exchange
-    this.#grpc = guard.grpcEncoding(head)
-    const boundary = guard.uploadBoundary(head)
+    const isFile = guard.hasFile(exchange, head)
+    this.#grpc = isFile ? undefined : guard.grpcEncoding(head)
+    const boundary = isFile ? undefined : guard.uploadBoundary(head)
     if (boundary !== undefined) this.#form = new UploadForm(boundary)
     this.#isOversized =
-      this.#grpc === undefined && boundary === undefined && head.contentLength > guard.settings.maxInspectedBytes
+      !isFile &&
+      this.#grpc === undefined &&
+      boundary === undefined &&
+      head.contentLength > guard.settings.maxInspectedBytes
     this.frame = this.#headFrame = encodeHead(head, exchange.client.address, this.#grpc !== undefined)
-    if (!exchange.hasBody || this.#grpc !== undefined) this.submit(false)
+    if (!exchange.hasBody || isFile || this.#grpc !== undefined) this.submit(false)
   }
 
   bodyStage(next: BodyStream): BodyFilter {

@@ -7,6 +7,8 @@ import { MemberProtocol } from '../../../traffic/proxy/route/member-protocol.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import type { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import type { EngineQueue, Inspection } from './engine-queue.ts'
+import type { RequestMatcher } from '../allowances.ts'
+import { fileMatchers, hasFileBody } from './file-bodies.ts'
 import { grpcEncodingOf, type GrpcEncoding } from './grpc-call.ts'
 import { decodeRequest, type Failure, type Finding, type Policy, type WorkerEvent } from './protocol.ts'
 import { boundaryOf } from './upload-form.ts'
@@ -37,6 +39,9 @@ export class Guard {
   readonly #servesGrpc: boolean
   readonly #worker: WorkerState
   readonly #queue: EngineQueue
+  readonly #ownExclusions: Policy['exclusions'] | undefined
+  /** Built for the first request with a body. */
+  #files: readonly RequestMatcher[] | undefined
 
   constructor(context: FilterContext, settings: Settings) {
     const { runtime, listener, route, pools } = context
@@ -45,6 +50,7 @@ export class Guard {
     if (own !== undefined) this.policy = policyOf(settings, own)
     else policies.set(settings, (this.policy = policies.get(settings) ?? policyOf(settings, [])))
     this.settings = settings
+    this.#ownExclusions = own
     this.rule = ruleOf(context, 'waf', ['mode', 'ruleSet', 'paranoiaLevel', 'anomalyThreshold'])
     this.#listener = listener.plan.name
     this.#route = route?.name ?? ''
@@ -54,6 +60,13 @@ export class Guard {
     this.#worker = WorkerState.of(runtime)
     this.#queue = this.#worker.queueOf(settings.ruleSet ?? '')
     this.bodies = this.#worker.bodies[settings.mode]
+  }
+
+  /** Whether the request has a body that passes without inspection. */
+  hasFile(exchange: FilterExchange, head: Head): boolean {
+    if (!exchange.hasBody) return false
+    this.#files ??= fileMatchers([...this.settings.exclusions, ...(this.#ownExclusions ?? [])])
+    return hasFileBody(head, this.#files)
   }
 
   /** Undefined unless the request is a gRPC call on a route that can serve one. */

@@ -16,7 +16,7 @@ import { FileService } from '../../../services/file-service.ts'
 import { Activity } from './activity.ts'
 import { EnginePool, type Program } from './engine-pool.ts'
 import { WafEvents } from './events.ts'
-import { exclusionActions } from './rules/exclusions.ts'
+import { actionListsOf } from './rules/exclusions.ts'
 import { WafEvent, WafRuleSetStatus, type WafEventFilter } from './views.ts'
 
 /** Requests keep the table that they began with, so the engines of a rule set outlive its last use. */
@@ -81,7 +81,7 @@ export class WafService implements Service {
     }
     for (const { exclusions, settings } of exclusionLists(document)) {
       const used = settings && this.#used.get(settings.ruleSet ?? '')
-      for (const exclusion of exclusions) used?.add(exclusionActions(exclusion))
+      for (const actions of exclusions.flatMap(actionListsOf)) used?.add(actions)
     }
     this.#activity.useListeners(uses.map(({ listener }) => listener.name))
     this.#warnOfWildcards(document)

@@ -533,3 +533,24 @@ for (const screen of [true, false]) {
     t.is(await get('db.test', '/other'), 200, 'the route follows the listener')
   })
 }
+
+wafTest('files of any size and free text reach the member unchanged, and only under their path', async (t) => {
+  const exclusions = [
+    { files: true, pathPattern: '/*/files' },
+    { freeText: 'arg:text', path: '/a' },
+    { profile: 'git' },
+  ]
+  await configure({ exclusions }, { watched: { mode: 'detect', exclusions } })
+  await ready()
+  const file = '<script>alert(1)</script>'.repeat(20_000)
+  const pack = 'application/x-git-receive-pack-request'
+  for (const type of ['text/html', form, 'application/json', 'multipart/form-data; boundary=b'])
+    for (const path of ['/a/files/1', '/watched/files/1']) t.true((await send(path, file, type)).endsWith(file), type)
+  t.true((await send('/a', `text=${attack}`)).endsWith(attack))
+  t.is(await statusOf(send('/a.git/git-receive-pack', file, pack)), 200)
+  t.is(await statusOf(send('/a.git/git-receive-pack', `q=${attack}`)), 403)
+  t.is(await statusOf(send(`/a/files/1?q=${attack}`, 'a', 'text/html')), 403)
+  t.is(await statusOf(send('/a/other', `q=${attack}`)), 403)
+  const { items } = await proxy.services.get(WafService).events({ route: 'watched', limit: 100 })
+  t.false(items.some(({ path }) => path === '/watched/files/1'))
+})

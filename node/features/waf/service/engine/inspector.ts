@@ -4,17 +4,17 @@ import { closeSync } from 'node:fs'
 import { wafMessages } from '../../messages/en.ts'
 import { MessageError, type Message } from '../../../../../messages/message.ts'
 import { lockTouchedCodeSync } from '../../../../state/disk-stalls/locked-code.ts'
-import { isForHost } from '../../exclusion-host.ts'
 import type { EngineRequest, Finding, MatchedRule, Policy } from '../../filter/protocol.ts'
 import { compileRules, type CompiledRules } from '../rules/compile.ts'
-import { appliesTo, exclusionActions, exclusionFor, exclusionKey, targetOf } from '../rules/exclusions.ts'
-import { ownRuleInfo, transactionId, withOwnRules, type Flag } from '../rules/own-rules.ts'
+import { exclusionFor, targetOf } from '../rules/exclusions.ts'
+import { ownRuleInfo, transactionId, withOwnRules } from '../rules/own-rules.ts'
 import { readReport, type RuleInfo } from '../rules/report.ts'
+import { missingProfile } from '../rules/rule-set-profiles.ts'
 import type { RuleFiles } from '../rules/source.ts'
 import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
 import { loadModSecurity, type ModSecurity, type Transaction } from '../library/library.ts'
-import { closedBody, withBlankFiles, withPlainBoundary } from './multipart.ts'
 import { Screening } from './screening.ts'
+import { transactionOf, type PreparedPolicy } from './transaction.ts'
 
 /** Of one finding. */
 const maxMatches = 20
@@ -33,29 +33,12 @@ const warmUp: Transaction = {
   body: Buffer.alloc(0),
 }
 
-export interface PreparedPolicy extends Policy {
-  readonly keys: readonly {
-    readonly key: string
-    readonly path: string | undefined
-    readonly host: string | undefined
-  }[]
-}
-
-export function preparePolicy(policy: Policy): PreparedPolicy {
-  const keys = policy.exclusions.map((one) => ({
-    key: exclusionKey(exclusionActions(one)),
-    path: one.path,
-    host: one.host?.toLowerCase(),
-  }))
-  return { ...policy, keys }
-}
-
 /** Runs the library. @returns undefined: the request may pass */
 export type FullInspection = () => Finding | undefined
 
 export class Inspector {
   readonly version: string
-  /** The first rule that has no effect. An upload with one is refused, but a stored rule set must still load. */
+  /** The first profile or rule without effect. An upload with one is refused, but a stored rule set must load. */
   readonly warning: Message | undefined
   readonly screening: Screening
   readonly #marker = `h${randomBytes(8).toString('hex')}`
@@ -81,7 +64,7 @@ export class Inspector {
     const text = withOwnRules(compiled, exclusions, options)
     const refusal = this.#library.addRules(text)
     if (refusal !== undefined) throw new MessageError(this.#locate(refusal, compiled))
-    this.warning = this.#invalidPattern(compiled) ?? compiled.warnings[0]
+    this.warning = missingProfile(compiled, exclusions) ?? this.#invalidPattern(compiled) ?? compiled.warnings[0]
     this.screening = new Screening(this.#library, { text, dataFiles }, usesScreen, warmUp)
     for (const descriptor of descriptors) closeSync(descriptor)
     lockTouchedCodeSync()
@@ -148,18 +131,4 @@ export class Inspector {
     }
     return { score, rules: [...matches.values()].slice(0, maxMatches) }
   }
-}
-
-function transactionOf(request: EngineRequest, policy: PreparedPolicy, path: string): Transaction {
-  const { client, method, target, version } = request
-  const flags: Flag[] = []
-  if (request.body.length > 0) flags.push('body')
-  if (request.isPartial) flags.push('partial')
-  if (request.isGrpc) flags.push('grpc')
-  const keys = policy.keys
-    .filter((one) => isForHost(one.host, request.host) && appliesTo(one.path, path))
-    .map((one) => one.key)
-  const headers = withPlainBoundary(request.headers)
-  const body = withBlankFiles(headers, request.isPartial ? closedBody(headers, request.body) : request.body)
-  return { id: transactionId(policy, [...flags, ...keys]), client, method, target, version, headers, body }
 }

@@ -10,14 +10,15 @@ import { MessageError, type Message } from '../../../../../messages/message.ts'
 import { decodeRequest, frameLength, type EngineAddress, type Policy } from '../../filter/protocol.ts'
 import { readUpload, readInstalled } from '../rules/source.ts'
 import type { ScreenReport } from '../screen/tally.ts'
-import { Inspector, preparePolicy, type FullInspection, type PreparedPolicy } from './inspector.ts'
+import { Inspector, type FullInspection } from './inspector.ts'
+import { preparePolicy, type PreparedPolicy } from './transaction.ts'
 
 export interface EngineSetup {
   /** Undefined: the installed rule set. */
   readonly upload: Uint8Array | undefined
   /** Of the upload, for messages. */
   readonly name: string
-  /** Of all routes, each as `exclusionActions` gives it. */
+  /** Of all routes, as `actionListsOf` gives them. */
   readonly exclusions: readonly string[]
   /** SIGUSR2 turns it off later. */
   readonly usesScreen: boolean
@@ -41,6 +42,18 @@ const reportDelayMs = 1000
 const trimIntervalMs = 30_000
 
 const report = (what: EngineReport): boolean => process.stdout.write(`${JSON.stringify(what)}\n`)
+
+/** By their JSON. Requests for different sites alternate on a connection. */
+const policies = new Map<string, PreparedPolicy>()
+const maxPolicies = 256
+
+function policyOf(json: string): PreparedPolicy {
+  let policy = policies.get(json)
+  if (policy !== undefined) return policy
+  if (policies.size === maxPolicies) policies.clear()
+  policies.set(json, (policy = preparePolicy(JSON.parse(json) as Policy)))
+  return policy
+}
 
 function cpuMs(): number {
   const { user, system } = process.threadCpuUsage()
@@ -117,7 +130,7 @@ function serve(socket: Socket, token: Buffer, inspector: Inspector, onInspected:
     let verdicts = ''
     while (bytes.length >= (neededBytes = frameLength(bytes))) {
       const request = decodeRequest(bytes.subarray(0, neededBytes))
-      if (request.policy !== '') policy = preparePolicy(JSON.parse(request.policy) as Policy)
+      if (request.policy !== '') policy = policyOf(request.policy)
       const inspect = inspector.screen(request, policy!)
       if (inspect === undefined) verdicts += `${referred.length}\n`
       else referred.push(inspect)

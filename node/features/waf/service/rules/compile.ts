@@ -44,6 +44,8 @@ export interface CompiledRules {
   /** From the setup file. */
   readonly setup: string
   readonly rules: string
+  /** `rules`, file by file. */
+  readonly files: readonly { readonly path: string; readonly text: string }[]
   /** Such as `OWASP_CRS/4.1.0`; empty if the rule set does not say. */
   readonly version: string
   readonly info: ReadonlyMap<number, RuleInfo>
@@ -60,11 +62,12 @@ export function compileRules(files: RuleFiles, options: CompileOptions): Compile
   const compiler = new Compiler(files, options)
   const setup = compiler.file(setupFile)
   const names = ruleFileNames(files)
-  const rules = names.map((name) => compiler.file(name)).join('')
+  const compiled = names.map((path) => ({ path, text: compiler.file(path) }))
+  const rules = compiled.map(({ text }) => text).join('')
   const { version, info, directives, patterns } = compiler
   const unread = [...files.keys()].filter((name) => /^plugins\/[^.].*\.conf$/.test(name) && !names.includes(name))
   const warnings = [...compiler.warnings(), ...unread.map((file) => wafMessages.pluginNotLoaded({ file }))]
-  return { setup, rules, version, info, directives, patterns, warnings }
+  return { setup, rules, files: compiled, version, info, directives, patterns, warnings }
 }
 
 const at = (place: Place, cause: Message): Message => wafMessages.atLine({ ...place, cause })

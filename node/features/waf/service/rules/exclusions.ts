@@ -1,8 +1,12 @@
-/** Exclusions: the rule actions that apply one, the requests it covers, and the one that would allow a match. */
+/** Exclusions: the rule actions that apply one, and the one that would allow a match. */
 import { createHash } from 'node:crypto'
 import type { WafExclusion } from '../../schema.ts'
 import { canonicalPath } from '../../../../config/values/path.ts'
+import { builtInAllowances } from '../../allowances.ts'
+import { dotSegment } from '../../patterns.ts'
+import type { Allowance } from '../../profiles.ts'
 import { wafTagPattern, wafTargetPattern } from '../../values.ts'
+import { profileAction } from './rule-set-profiles.ts'
 
 const tagSyntax = new RegExp(wafTagPattern)
 const targetSyntax = new RegExp(wafTargetPattern)
@@ -13,18 +17,17 @@ const collections: Readonly<Record<string, readonly string[]>> = {
   cookie: ['REQUEST_COOKIES', 'REQUEST_COOKIES_NAMES'],
 }
 
-/** A member could resolve such a path to one outside the excluded prefix. */
-const dotSegment = /(?:\.|%2e){2}|%25/i
-
 function splitName(text: string): readonly [string, string] {
   const colon = text.indexOf(':')
   return colon < 0 ? [text, ''] : [text.slice(0, colon), text.slice(colon)]
 }
 
-/** The `ctl` actions of an exclusion. Its path is not among them: see `appliesTo`. */
-export function exclusionActions({ rule, tag, target }: WafExclusion): string {
-  if ((tag !== undefined && !tagSyntax.test(tag)) || (target !== undefined && !targetSyntax.test(target)))
+/** The actions for a rule, a tag or a profile of the rule set. `requestMatcher` tests the host and path. */
+export function exclusionActions({ rule, tag, target, profile }: WafExclusion): string {
+  const word = profile ?? tag
+  if ((word !== undefined && !tagSyntax.test(word)) || (target !== undefined && !targetSyntax.test(target)))
     throw new Error('an exclusion was not validated')
+  if (profile !== undefined) return profileAction(profile)
   const rules = tag === undefined ? `ById=${rule}` : `ByTag=${tag}`
   if (target === undefined) return `ctl:ruleRemove${rules}`
   const [kind, name] = splitName(target)
@@ -38,12 +41,13 @@ export function exclusionKey(actions: string): string {
   return createHash('sha256').update(actions).digest('hex').slice(0, 16)
 }
 
-/** @param prefix of the exclusion. @param path of the request, as it was sent */
-export function appliesTo(prefix: string | undefined, path: string): boolean {
-  if (prefix === undefined) return true
-  const [base, canonical] = [canonicalPath(prefix), canonicalPath(path)]
-  if (!canonical.startsWith(base) || dotSegment.test(canonical)) return false
-  return canonical.length === base.length || base.endsWith('/') || canonical[base.length] === '/'
+export function allowancesOf(exclusion: WafExclusion): readonly Allowance[] {
+  return builtInAllowances(exclusion) ?? [{ actions: [exclusionActions(exclusion)] }]
+}
+
+/** What an engine has to load for an exclusion: each list of actions that a request can select by its key. */
+export function actionListsOf(exclusion: WafExclusion): string[] {
+  return allowancesOf(exclusion).flatMap(({ actions }) => actions?.join(',') ?? [])
 }
 
 /**

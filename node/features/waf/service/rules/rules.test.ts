@@ -3,12 +3,14 @@ import { gzipSync } from 'node:zlib'
 import test from 'ava'
 import { submissionErrors } from '../../../../config/submission/submission.ts'
 import { validateDocument } from '../../../../config/validate.ts'
+import { pathMatcher } from '../../patterns.ts'
 import { ruleSetArchive } from '../testing.ts'
 import { compileRules } from './compile.ts'
-import { appliesTo, exclusionActions, exclusionFor, targetOf } from './exclusions.ts'
+import { exclusionActions, exclusionFor, targetOf } from './exclusions.ts'
 import { readReport } from './report.ts'
 import { readUpload } from './source.ts'
 
+const appliesTo = (path: string, sent: string): boolean => pathMatcher({ path })(sent)
 const options = {
   marker: 'M',
   uploadName: 'own.conf',

@@ -99,6 +99,7 @@ export class Condition {
         if (captures === false) continue
         const key = names.length > 0 ? names[i] : undefined
         const name = nameOf(target.variable, key)
+        if (state.removedTargets.some((one) => one.target === name && selects(one.rules, this.#link))) continue
         if (this.#link.hasUpdatedTargets) giveUp()
         if (this.#isExcluded(target, key) || this.#isRemoved(target.variable, name, state)) continue
         const match = { name, captures: captures ?? giveUp(), value: test.transformed(values[i]!)! }
@@ -117,16 +118,24 @@ export class Condition {
     return target.exclusionTests.some((isSelected) => isSelected(key))
   }
 
-  /** By `ctl:ruleRemoveTargetById` or `ByTag`, which compare letter case too. */
+  /** Whether `ctl:ruleRemoveTargetById` or `ByTag` has removed the whole variable. They compare letter case too. */
   #isRemoved(variable: Variable, name: string | undefined, state: State): boolean {
     for (const { rules, target } of state.removedTargets) {
-      if (!selects(rules, this.#link)) continue
-      if (name === undefined) giveUp()
-      if (target === name || (variable.selector === '' && target === variable.name)) return true
-      if (variable.selector !== '') giveUp()
+      if (!selects(rules, this.#link) || !mayName(target, variable)) continue
+      if (name === undefined || variable.selector !== '') giveUp()
+      if (target === variable.name) return true
     }
     return false
   }
+}
+
+/** The library compares a removed target with the variable as the rule spells it, and with the name of each value. */
+function mayName(target: string, { prefix, name, selector }: Variable): boolean {
+  if (!target.startsWith(name)) return false
+  if (selector.startsWith('/')) return true
+  if (selector !== '') return target.slice(name.length + 1).toLowerCase() === selector.toLowerCase()
+  // A count includes the removed values.
+  return target === name || (prefix !== '&' && target[name.length] === ':')
 }
 
 function nameOf({ prefix, name }: Variable, key: Value | undefined): string | undefined {

@@ -1,0 +1,128 @@
+/** The built-in profiles, as data: kinds of requests, and what each is allowed. docs/filters/waf.md lists them. */
+
+/** Applies to a request that meets all of its conditions. */
+export interface Allowance {
+  readonly method?: RegExp
+  /** In canonical form. */
+  readonly path?: RegExp
+  readonly query?: RegExp
+  /** Of the body; empty without a Content-Type. */
+  readonly type?: RegExp
+  readonly needsEmptyBody?: true
+  /** The body is not inspected. */
+  readonly isFile?: true
+  /** For the library, in SecLang. */
+  readonly actions?: readonly string[]
+  readonly freeText?: readonly string[]
+}
+
+/** Ids in Core Rule Set 3 and 4. */
+const rules = {
+  method: [911_100],
+  contentType: [920_420],
+  missingType: [920_340, 920_341],
+  charset: [920_480],
+  fileSize: [920_400],
+  bodySyntax: [200_002, 200_003, 200_004],
+  extension: [920_440, 920_500],
+  restrictedFile: [930_130],
+  percentSign: [920_220, 920_221],
+  missingAccept: [920_300],
+}
+
+const without = (...names: (keyof typeof rules)[]): string[] =>
+  names.flatMap((name) => rules[name].map((id) => `ctl:ruleRemoveById=${id}`))
+
+const anyType = [
+  ...without('contentType', 'missingType', 'charset', 'fileSize', 'bodySyntax'),
+  ...['content-encoding', 'content-range'].map(
+    (name) => `ctl:ruleRemoveTargetById=920450;REQUEST_HEADERS_NAMES:${name}`,
+  ),
+]
+const file = { isFile: true, actions: anyType } as const
+const restMethods = { method: /^(?:PUT|PATCH|DELETE)$/, actions: without('method') }
+
+/** Of `files: true`. The path of a PUT is the name of its file. */
+export const fileAllowances: readonly Allowance[] = [
+  { method: /^(?!GET$|HEAD$)/, ...file },
+  { method: /^PUT$/, actions: without('extension') },
+]
+
+/** Not a dot segment, a work tree's `.git`, or a script that would get the rest of the path as PATH_INFO. */
+const repository = String.raw`(?:/(?!\.{1,2}/|\.git/|[^/]*\.(?:php\d?|jsp|aspx?)/)(?:[\w.~@+-]|%20|%[89A-F][\dA-F])+)+`
+const gitPath = (end: string): RegExp => new RegExp(`^${repository}/(?:${end})$`, 'i')
+const imagePath = (end: string): RegExp => new RegExp(`^/v2${repository}/(?:${end})$`)
+const packs = 'git-(?:upload-pack|receive-pack|upload-archive)'
+const lfsObject = String.raw`(?:info/lfs|gitlab-lfs)/objects/[\da-f]{64}(?:/[\w=-]+)?`
+const lfsApi = String.raw`info/lfs/(?:objects/batch|(?:objects/)?verify|locks(?:/verify|/[\w-]+/unlock)?)`
+const blobUpload = String.raw`blobs/uploads(?:/[\w=-]*)?`
+const manifest = String.raw`manifests/\w[\w.:-]*`
+
+const git: Allowance[] = [
+  { path: gitPath(`info/refs|${packs}|${lfsObject}|${lfsApi}`), actions: without('restrictedFile', 'missingAccept') },
+  { method: /^POST$/, path: gitPath(packs), type: new RegExp(`^application/x-${packs}-request$`), ...file },
+  { method: /^PUT$/, path: gitPath(lfsObject), isFile: true, actions: [...anyType, ...without('method')] },
+  { path: gitPath(lfsApi), type: /^application\/vnd\.git-lfs\+json(?:;|$)/, actions: without('contentType') },
+]
+
+const registry: Allowance[] = [
+  { path: /^\/v2\//, actions: without('missingAccept') },
+  { path: imagePath(String.raw`${blobUpload}|${manifest}|blobs/\w+:\w+`), ...restMethods },
+  { path: imagePath(blobUpload), freeText: ['arg:_state'] },
+  {
+    method: /^(?:POST|PUT|PATCH)$/,
+    path: imagePath(blobUpload),
+    type: /^(?:application\/(?:octet-stream|vnd\.[\w.+-]+))?$/,
+    ...file,
+  },
+  { path: imagePath(manifest), actions: without('extension') },
+  { path: imagePath(manifest), type: /^application\/vnd\.[a-z\d.-]+\+json(?:;|$)/, actions: without('contentType') },
+]
+
+const s3: Allowance[] = [
+  restMethods,
+  // A key can look like any file name.
+  {
+    actions: [
+      ...without('extension', 'restrictedFile', 'percentSign', 'missingAccept'),
+      'ctl:ruleRemoveTargetByTag=attack-injection-php;REQUEST_FILENAME',
+      ...['prefix', 'marker', 'key-marker', 'start-after'].map(
+        (name) => `ctl:ruleRemoveTargetById=930120;ARGS:${name}`,
+      ),
+    ],
+    freeText: ['arg:uploadId', 'arg:upload-id-marker', 'arg:continuation-token', 'arg:X-Amz-Security-Token'],
+  },
+  { method: /^PUT$/, ...file },
+  // The start of a multipart upload has the headers of its object, and some clients send a type with every request.
+  { needsEmptyBody: true, actions: anyType },
+  // Lists of up to 10,000 parts or 1,000 keys.
+  {
+    method: /^POST$/,
+    query: /(?:^|&)(?:uploadId=|delete=?(?:&|$))/,
+    type: /^(?:(?:(?:application|text)\/xml|(?:application|binary)\/octet-stream|text\/plain)(?:; ?charset=utf-8)?)?$/i,
+    ...file,
+  },
+]
+
+const rest: Allowance[] = [
+  restMethods,
+  // The engine parses these. A type that starts like another one could be read in two ways.
+  { type: /^application\/(?!x-www|json|xml)[a-z\d.-]+\+(?:json|xml)(?:;|$)/i, actions: without('contentType') },
+]
+
+export const builtInProfiles: ReadonlyMap<string, readonly Allowance[]> = new Map(
+  Object.entries({ git, registry, s3, rest }),
+)
+
+/** Those of Core Rule Set 3. */
+export const installedProfiles: readonly string[] = [
+  'cpanel',
+  'dokuwiki',
+  'drupal',
+  'nextcloud',
+  'wordpress',
+  'xenforo',
+]
+
+/** The profiles that need no uploaded rule set. */
+export const standardProfiles: readonly string[] = [...builtInProfiles.keys(), ...installedProfiles]
