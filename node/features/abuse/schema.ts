@@ -22,7 +22,8 @@ const ban = FilterField(
     errorStatuses: Type.Array(Type.Integer({ minimum: 400, maximum: 599 }), {
       maxItems: 200,
       default: [401, 403, 429],
-      description: 'The statuses that count as errors, whether a member or Haechi responds with them.',
+      description:
+        'The statuses that count as errors, whether a member or Haechi responds with them. Authentication challenges and a container registry’s 404 to HEAD do not count.',
     }),
     per: Duration('1m', 'Period to which `requests` and `errors` apply.'),
     banTime: Duration('10m', 'Duration of a ban.'),

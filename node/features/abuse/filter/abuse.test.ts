@@ -2,6 +2,8 @@
 import { runInNewContext } from 'node:vm'
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
+import type { FilterFactory } from '../../../traffic/proxy/http/filter.ts'
+import { localReply } from '../../../traffic/proxy/http/message/errors.ts'
 import { FakeProxy, type FakeConnection } from '../../../traffic/proxy/testing/fake-transport.ts'
 import {
   clientPreface,
@@ -274,4 +276,56 @@ test('settings that cannot work are refused by field', (t) => {
     challenge: {},
   }))
   t.deepEqual(fieldsOf({ routes: many, ban: {} }), ['/listeners'])
+})
+
+const asks = (challenge: string): string => `401 X\r\nWWW-Authenticate: ${challenge}`
+const signed = (value: string): string => `Authorization: ${value}\r\n`
+const typed = (type: string): string => `Content-Type: ${type}\r\nContent-Length: 1\r\n`
+const basic = asks('Basic realm="a"')
+const unknownBlob = '404 X\r\nDocker-Distribution-Api-Version: registry/2.0'
+
+for (const [title, counts, method, fields, response] of [
+  ['a challenge to a request without credentials', false, 'GET', '', basic],
+  ['a challenge to a git POST', false, 'POST', typed('application/x-git-receive-pack-request'), basic],
+  ['a challenge to a WebDAV body', false, 'PROPFIND', typed('text/xml'), basic],
+  ['the second NTLM leg', false, 'GET', signed('NTLM TlRMTVNTUAAB'), asks('NTLM TlRMTVNTUAACAAAA')],
+  ['a further Negotiate leg', false, 'GET', signed('Negotiate YA=='), asks('Negotiate oYIBCzCCAQegAwoBAaEM')],
+  ['a stale Digest nonce', false, 'GET', signed('Digest a=b'), asks('Digest realm="a", stale=true')],
+  ['a token for another scope', false, 'GET', signed('Bearer a'), asks('Bearer error="insufficient_scope"')],
+  ["a registry's 404 for a new layer", false, 'HEAD', '', unknownBlob],
+  ['another 404 to HEAD', true, 'HEAD', '', '404 X'],
+  ['a 401 without a challenge', true, 'GET', '', '401 X'],
+  ['a wrong password', true, 'GET', signed('Basic YTpi'), basic],
+  ['a wrong NTLM password', true, 'GET', signed('NTLM TlRMTVNTUAAD'), asks('NTLM')],
+  ['a Negotiate rejection with a token', true, 'GET', signed('Negotiate oQ=='), asks('Negotiate oQcwBaADCgEC')],
+  ['a wrong API key', true, 'GET', 'X-Api-Key: a\r\n', asks('Bearer')],
+  ['a wrong token in a cookie', true, 'GET', 'Cookie: t=a\r\n', asks('Bearer error="invalid_token"')],
+  ['a failed form login', true, 'POST', typed('application/x-www-form-urlencoded'), basic],
+  ['a failed JSON login', true, 'POST', typed('application/json'), basic],
+  ['a failed login with another body type', true, 'POST', typed('text/xml'), asks('Bearer')],
+] as const)
+  test(`${title} ${counts ? 'counts' : 'does not count'} towards a ban`, (t) => {
+    const { proxy, offenses } = banning({ ban: { errors: 1, errorStatuses: [401, 404], per: '24h' } })
+    for (let i = 0; i < 2; i++) {
+      const client = send(proxy, '192.0.2.7', `${method} /`, fields)
+      if (fields.includes('Content-Length')) client.receives('a')
+      proxy.last.connects()
+      proxy.last.receives(`HTTP/1.1 ${response}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
+      t.is(outcome(client), response.slice(0, 3))
+    }
+    t.is(offenses.length, Number(counts))
+  })
+
+test("Haechi's own challenge counts towards a ban only if the request had credentials", (t) => {
+  const reply = localReply(401, '', '', 'WWW-Authenticate: Basic realm="a"\r\n')
+  const guard: FilterFactory = () => ({ onResponseHead: (exchange) => exchange.reply(reply, 'auth-required') })
+  const proxy = FakeProxy.with(1, { ban: { errors: 1, per: '24h' } }, {}, [guard])
+  const wrong = signed('Basic YTpi')
+  for (const fields of ['', '', '', wrong, wrong]) {
+    const client = send(proxy, '192.0.2.7', 'GET /', fields)
+    proxy.last.connects()
+    proxy.last.receives('HTTP/1.1 204 X\r\nConnection: close\r\n\r\n')
+    t.is(outcome(client), '401')
+  }
+  t.is(outcome(send(proxy, '192.0.2.7', 'GET /')), 'client-banned')
 })

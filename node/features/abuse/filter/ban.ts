@@ -3,6 +3,7 @@ import { Verdict, type FilterFactory, type ObservedExchange } from '../../../tra
 import { banListOf, hasBans } from './ban-list.ts'
 import type { Offense } from './channels.ts'
 import { ClientCounter } from './clients.ts'
+import { isProtocolStep, noteCredentials, protocolStepHooks } from './protocol-steps.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { abuseMessages } from '../messages/en.ts'
 
@@ -31,8 +32,9 @@ export const ban: FilterFactory = (context) => {
   const described = ruleOf(context, 'ban', ['requests', 'errors', 'per', 'banTime'])
   return {
     rules: [described],
-    onRequestHead(exchange) {
+    onRequestHead(exchange, head) {
       const address = exchange.client.addressText
+      if (errors !== undefined) noteCredentials(exchange, head)
       if (requests !== undefined && (exchange.reroutes === 0 || !exchange.earlierRoutes.some(hasSameRule)))
         count(requests, 'requests', address, exchange.chosenMs)
       if (!list.refuses(plan, address)) return Verdict.continue
@@ -43,8 +45,10 @@ export const ban: FilterFactory = (context) => {
       return Verdict.replied
     },
     ...(errors !== undefined && {
-      onFinish({ status, client }: ObservedExchange) {
-        if (status >= 400 && rule!.errorStatuses.includes(status))
+      ...protocolStepHooks,
+      onFinish(exchange: ObservedExchange) {
+        const { status, client } = exchange
+        if (status >= 400 && rule!.errorStatuses.includes(status) && !isProtocolStep(exchange))
           count(errors, 'errors', client.addressText, performance.now())
       },
     }),

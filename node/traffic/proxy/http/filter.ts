@@ -170,7 +170,7 @@ export interface Filter {
   /** Wraps the response body, or declines. */
   readonly responseBody?: (exchange: FilterExchange, head: Head, next: BodyStream) => BodyFilter | undefined
   /** A response of Haechi itself: fields can only be added. @param failed it reports an error */
-  readonly onLocalReply?: (exchange: FilterExchange, head: Head, failed: boolean) => void
+  readonly onLocalReply?: (exchange: FilterExchange, head: Head, failed: boolean, reply: LocalReply) => void
   /** Exactly once per request, however it ends, even if an earlier filter has replied. */
   readonly onFinish?: (exchange: ObservedExchange, code: ErrorCode | '') => void
 }

@@ -26,7 +26,7 @@ export function sendLocalReply(
   head.status = status
   if (lines !== undefined) head.addLines(lines)
   const hooks = exchange.filters.onLocalReply
-  for (let i = 0; i < hooks.length; i++) hooks[i]!(exchange, head, code !== '')
+  for (let i = 0; i < hooks.length; i++) hooks[i]!(exchange, head, code !== '', reply)
   if (status < 400 && code === '' && reply.referenceAt === undefined) return client.reply(reply, head, code)
 
   const time = Date.now()
