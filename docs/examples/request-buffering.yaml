@@ -17,6 +17,7 @@ listeners:
     address: 127.12.166.1
     port: 8080
     pool: app
+    # This limit is small so that it is easy to try. For git and registry pushes, use 1073741824 (1 GiB) or more.
     requestBuffering: {bodies: without-length, maxBytes: 4096, oversizedBody: reject}
     routes:
       - name: uploads

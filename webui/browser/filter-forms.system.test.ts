@@ -254,6 +254,8 @@ withBrowser('a listener buffers requests, and a pool allows older TLS', async (t
   await opened({}, async ({ page, errors }) => {
     await page.goto('/listeners/web')
     const buffering = await setMode(await expand(page.getByTestId('listener-filters')), 'requestBuffering', 'On')
+    t.is((await field(buffering, 'Maximum size').inputValue()).replaceAll(/\D/g, ''), '4294967296')
+    await field(buffering, 'Maximum size').fill('1048576')
     await choose(field(buffering, 'Larger bodies'), 'Stream')
     await pictures(page, 'request-buffering')
     const { listeners } = (await apply(page)).document

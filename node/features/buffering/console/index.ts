@@ -7,6 +7,8 @@ export const buffering: ConsoleFeature = {
   slots: {
     forms: async () => ({
       filters: { requestBuffering: { order: 95, main: ['bodies', 'maxBytes', 'oversizedBody'] } },
+      // The schema's default, 1 MiB, would refuse git and registry pushes.
+      initial: { requestBuffering: { maxBytes: 4 * 2 ** 30 } },
       shared: ['requestBuffers'],
     }),
   },
