@@ -14,7 +14,16 @@ export interface Case {
 
 const actions = ['pool', 'pools', 'respond', 'redirect', 'static']
 /** Validation refuses these fields beside the sample. */
-const needPool = ['poolMap', 'mirror', 'retries', 'rewriteResponse', 'cache', 'maxRequestBodyBytes', 'requestBuffering']
+const needPool = [
+  'poolMap',
+  'mirror',
+  'retries',
+  'rewriteResponse',
+  'rewriteRedirects',
+  'cache',
+  'maxRequestBodyBytes',
+  'requestBuffering',
+]
 const refusedBeside: Readonly<Record<string, readonly string[]>> = {
   respond: [...needPool, 'rewrite', 'replace'],
   deny: [...needPool, 'rewrite', 'replace', 'scripts'],

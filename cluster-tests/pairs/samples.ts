@@ -132,6 +132,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   },
   replace: { fields: { replace: { rules: [{ find: 'Hello', with: `Hi ${cookie}` }] } }, shows: (user) => `Hi ${user}` },
   requestBuffering: { fields: { requestBuffering: { bodies: 'all' } } },
+  rewriteRedirects: { fields: { rewriteRedirects: true } },
   rewriteResponse: {
     fields: { rewriteResponse: { location: [{ from: '/inner', to: '/$client_ip' }] } },
     shows: (user) => `content-location=/${users[user].network}`,

@@ -35,6 +35,7 @@ listeners:
         paths: [/shop]
         pool: shop
         rewrite: {prefix: /}
+        rewriteRedirects: true
         rewriteResponse:
           location: [{from: 'http://shop.internal:9001/', to: '$scheme://$http_host/shop/'}]
           cookieDomain: [{from: shop.internal, to: example.com}]

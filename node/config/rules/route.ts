@@ -128,6 +128,7 @@ function checkAction(route: Route, field: string, refer: Refer, out: ProblemList
     'priority',
     'maxRequestBodyBytes',
     'rewriteResponse',
+    'rewriteRedirects',
   ] as const) {
     if (key === 'rewrite' && (onlyReroutes || route.static !== undefined)) continue
     if (route[key] !== undefined && actions.length > 0)

@@ -84,6 +84,7 @@ function checkPassthrough(listener: Listener, field: string, out: ProblemList): 
       'pools',
       'maxRequestBodyBytes',
       'rewriteResponse',
+      'rewriteRedirects',
       'wafExclusions',
       ...filterNames,
     ] as const) {

@@ -113,6 +113,13 @@ export const routeHttpFields = {
     guard: 'request',
   }),
   rewriteResponse: Type.Optional(RewriteResponse),
+  rewriteRedirects: OptionalField(
+    Type.Boolean({
+      description:
+        'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Left out: false.',
+    }),
+    { implied: false, level: 8 },
+  ),
 }
 
 export const poolHttpFields = {

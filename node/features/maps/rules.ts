@@ -167,6 +167,7 @@ const fieldsOfLastRoute = [
   'priority',
   'maxRequestBodyBytes',
   'rewriteResponse',
+  'rewriteRedirects',
   'cache',
   'compression',
   'replace',

@@ -9,7 +9,8 @@ const listenerFields = names(`name vip address port portEnd protocol routes pool
   clientIdleTimeout tunnelTimeout maxConnections maxHeadBytes maxHeaders forwardedHeaders forward proxyProtocol
   trustedSources transparent drainTimeout tcpKeepalive normalizePath via keepDestinationScheme errorPages http2 http3
   clientAddress accessLog requestId trace tls alarms description enabled`)
-const routeFields = names('name description hosts paths match pool pools split timeouts')
+/** gRPC has no redirects, so the `rewriteRedirects` of a published site makes no difference. */
+const routeFields = names('name description hosts paths match pool pools split timeouts rewriteRedirects')
 const matchFields = names('pathsExact ignoreCase headers')
 const poolFields = names(`name members discover healthCheck connectTimeout protocol panicThreshold maintenance
   additionalChecks minimumChecks trackPool minimumMembers forecast alarms managedBy xds description serveWhenSlow`)

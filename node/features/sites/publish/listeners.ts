@@ -50,7 +50,7 @@ export function listenerAt(
 /** The listener's routes with one that forwards `hosts` to `pool`. `bypass` names the routes that it may overtake. */
 export function* withSiteRoute(
   listener: Target,
-  { hosts, pool }: { readonly hosts: readonly string[]; readonly pool: string },
+  { hosts, ...action }: { readonly hosts: readonly string[] } & Pick<Route, 'pool' | 'rewriteRedirects'>,
   bypass: readonly string[],
   out: Findings,
 ): Steps<readonly object[]> {
@@ -68,7 +68,7 @@ export function* withSiteRoute(
   const fields = Object.keys(guards)
   if (fields.length > 0) out.warnings.push(siteMessages.copiesGuards({ route: catchAll!.name, fields }))
   out.steps.push(siteMessages.addsRoute({ hosts, listener: listener.name }))
-  return inserted(listener, placement, { ...guards, hosts, pool }, out)
+  return inserted(listener, placement, { ...guards, hosts, ...action }, out)
 }
 
 /** The listener's routes with one that redirects `hosts` to HTTPS. */

@@ -234,5 +234,9 @@ test('a site outlasts slow and restarting servers, with settings that are left o
   const body = { hosts: ['shop.example.test'], servers: ['192.0.2.21'], certificate: 'wild' }
   const at = (level: number) => valid(atOnce(publish(valid({}), store, body, new Findings(), level))!.input)
   t.like(at(8).pools[1], { serveWhenSlow: true, retryDelay: '1s', healthCheck: { timeout: '5s' } })
-  t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [2, 0])
+  t.deepEqual([newerFields(at(8), 7).length, newerFields(at(7), 7).length], [3, 0])
+})
+
+test("a site rewrites its servers' redirects, and still inherits the listener's response rewrites", (t) => {
+  t.like(run({}).document.listeners[0]!.routes, [{ rewriteRedirects: true, rewriteResponse: undefined }])
 })

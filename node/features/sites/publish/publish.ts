@@ -50,7 +50,8 @@ export function* publish(
   const plain = redirects ? listenerAt(document, place, 'http', httpPort, out) : undefined
   if (out.problems.length > 0) return undefined
 
-  const routes = yield* withSiteRoute(main, { hosts, pool: pool.name }, body.bypass ?? [], out)
+  const route = { hosts, pool: pool.name, ...((level === undefined || level >= 8) && { rewriteRedirects: true }) }
+  const routes = yield* withSiteRoute(main, route, body.bypass ?? [], out)
   const others = plain === undefined ? [] : [{ ...plain, routes: yield* withRedirect(plain, hosts, port, out) }]
   const listeners = [main, ...others]
   const stable = withStableChallenges(document, listeners)

@@ -3,10 +3,12 @@
  * affected fields are removed and added again in their new form.
  */
 import type { RewriteResponse } from '../../../config/schema/http.ts'
-import type { FilterFactory } from '../http/filter.ts'
+import type { FilterExchange, FilterFactory } from '../http/filter.ts'
 import { ascii, copy, equalsIgnoreCase, find } from '../http/message/bytes.ts'
 import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
-import { ByteTemplate, type RequestVariables } from '../http/variables.ts'
+import { ByteTemplate } from '../http/variables.ts'
+import type { PoolRuntime } from '../pool/pool.ts'
+import { memberOriginLength } from './member-url.ts'
 
 const SEMICOLON = 0x3b
 const EQUALS = 0x3d
@@ -25,6 +27,8 @@ const names = {
   sameSite: ascii('samesite'),
 }
 const sameSiteValues = { strict: 'Strict', lax: 'Lax', none: 'None' } as const
+const requestOrigin = new ByteTemplate('$scheme://$http_host')
+const noRules: RewriteResponse = { location: [], cookieDomain: [], cookiePath: [] }
 
 interface Replacement<T> {
   readonly from: T
@@ -48,11 +52,12 @@ function add(bytes: Buffer): void {
   addRange(bytes, 0, bytes.length)
 }
 
-export const rewriteResponse: FilterFactory = ({ listener, route }) => {
+export const rewriteResponse: FilterFactory = ({ listener, route, pools }) => {
   const settings = route?.rewriteResponse ?? listener.plan.rewriteResponse
-  if (settings === undefined) return undefined
-  const rewriting = new ResponseRewriting(settings)
-  return { usesVariables: true, onResponseHead: ({ variables }, head) => rewriting.rewrite(head, variables!) }
+  const redirectPools = route?.rewritesRedirects === true ? pools : undefined
+  if (settings === undefined && redirectPools === undefined) return undefined
+  const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools)
+  return { usesVariables: true, onResponseHead: (exchange, head) => rewriting.rewrite(head, exchange) }
 }
 
 class ResponseRewriting {
@@ -63,8 +68,16 @@ class ResponseRewriting {
   readonly #removed: readonly Buffer[]
   readonly #appended: Buffer
   readonly #changesCookies: boolean
+  readonly #changesUrls: boolean
+  /** The pools whose members' URLs are rewritten; undefined without `rewriteRedirects`. */
+  readonly #pools: readonly PoolRuntime[] | undefined
 
-  constructor({ location, cookieDomain, cookiePath, cookieSecure, cookieHttpOnly, cookieSameSite }: RewriteResponse) {
+  constructor(
+    { location, cookieDomain, cookiePath, cookieSecure, cookieHttpOnly, cookieSameSite }: RewriteResponse,
+    pools: readonly PoolRuntime[] | undefined,
+  ) {
+    this.#pools = pools
+    this.#changesUrls = location.length > 0 || pools !== undefined
     this.#locations = location.map(({ from, to }) => ({ from: new ByteTemplate(from), to: new ByteTemplate(to) }))
     this.#domains = cookieDomain.map(({ from, to }) => ({
       from: ascii(from.replace(/^\./, '').toLowerCase()),
@@ -85,7 +98,7 @@ class ResponseRewriting {
     this.#changesCookies = cookieDomain.length + cookiePath.length + this.#removed.length > 0
   }
 
-  rewrite(head: Head, variables: RequestVariables): void {
+  rewrite(head: Head, exchange: FilterExchange): void {
     const { buffer, fields, kinds, count } = head
     length = 0
     for (let i = 0; i < count; i++) {
@@ -95,18 +108,24 @@ class ResponseRewriting {
       const start = fields[i * fieldStride + 2]!
       const end = fields[i * fieldStride + 3]!
       const isCookie = this.#changesCookies && equalsIgnoreCase(buffer, line, nameEnd, names.setCookie)
-      const url = isCookie || this.#locations.length === 0 ? -1 : urlStart(buffer, line, nameEnd, start, end)
+      const url = isCookie || !this.#changesUrls ? -1 : urlStart(buffer, line, nameEnd, start, end)
       if ((!isCookie && url < 0) || head.namedByConnection(buffer, i)) continue
+      const lineStart = length
       addRange(buffer, line, isCookie ? start : url)
       if (isCookie) this.#cookie(buffer, start, end)
-      else this.#url(buffer, url, end, variables)
+      else if (!this.#url(buffer, url, end, exchange) && !this.#memberUrl(buffer, url, end, exchange)) {
+        length = lineStart
+        continue
+      }
       add(crlf)
       head.remove(i)
     }
     head.addedLength = copy(head.reserve(length), head.addedLength, lines, 0, length)
   }
 
-  #url(buffer: Buffer, start: number, end: number, variables: RequestVariables): void {
+  /** @returns whether a `location` entry matches; the new URL has then been added */
+  #url(buffer: Buffer, start: number, end: number, exchange: FilterExchange): boolean {
+    const variables = exchange.variables!
     for (const { from, to } of this.#locations) {
       reserve(Math.max(from.maxBytes, to.maxBytes))
       // The prefix is expanded behind the lines, where the replacement then overwrites it.
@@ -114,9 +133,23 @@ class ResponseRewriting {
       const rest = start + prefixEnd - length
       if (rest > end || buffer.compare(lines, length, prefixEnd, start, rest) !== 0) continue
       length = to.write(lines, length, variables)
-      return addRange(buffer, rest, end)
+      addRange(buffer, rest, end)
+      return true
     }
-    addRange(buffer, start, end)
+    return false
+  }
+
+  /** The same for a URL that leads to a member. */
+  #memberUrl(buffer: Buffer, start: number, end: number, { variables, chosenPool }: FilterExchange): boolean {
+    if (this.#pools === undefined || buffer[start] === SLASH) return false
+    reserve(requestOrigin.maxBytes)
+    const host = lines.toString('latin1', length, variables!.write('host', lines, length))
+    const pools = chosenPool === undefined ? this.#pools : [chosenPool]
+    const originLength = memberOriginLength(buffer.toString('latin1', start, end), host, pools)
+    if (originLength === 0) return false
+    length = requestOrigin.write(lines, length, variables!)
+    addRange(buffer, start + originLength, end)
+    return true
   }
 
   /** The name and value stay as they are; each attribute follows a semicolon (RFC 6265 §5.2). */

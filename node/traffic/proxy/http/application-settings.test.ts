@@ -77,6 +77,34 @@ test('the first matching prefix of Location, Content-Location and Refresh is rep
   t.deepEqual(rewritten('Link', 'http://app/x'), ['http://app/x'])
 })
 
+/** The Location that the client gets from a route with `rewriteRedirects`. */
+function redirected(url, port, listener = {}) {
+  const members = ['192.0.2.10', '2001:db8::1'].map((address, at) => ({ name: `m${at}`, address, port }))
+  const routes = [{ name: 'site', pool: 'web', rewriteRedirects: true }]
+  const proxy = FakeProxy.with(2, { routes, ...listener }, { members })
+  const client = proxy.client()
+  client.receives('GET / HTTP/1.1\r\nHost: a.test:81\r\n\r\n')
+  proxy.last.connects()
+  proxy.last.receives(`HTTP/1.1 301 X\r\nLocation: ${url}\r\nContent-Length: 0\r\n\r\n`)
+  return valuesOf(client.sent, 'Location').join()
+}
+
+test("`rewriteRedirects` replaces a member's port or address with those of the request", (t) => {
+  for (const host of ['A.test', '192.0.2.10', '[2001:db8::1]'])
+    t.is(redirected(`http://${host}:8001/Admin/?a`, 8001), 'http://a.test:81/Admin/?a')
+  t.is(redirected('http://192.0.2.10', 80), 'http://a.test:81')
+})
+
+test('`rewriteRedirects` leaves other URLs and a redirect to HTTPS unchanged', (t) => {
+  for (const url of ['/a', 'http://a.test:4430/', 'http://b.test:443/', 'http://a.test:443@b.test/', 'https://a.test/'])
+    t.is(redirected(url, 443), url)
+})
+
+test('a `location` entry takes precedence over `rewriteRedirects`', (t) => {
+  const rewriteResponse = { location: [{ from: 'http://a.test:8001/', to: '/app/' }] }
+  t.is(redirected('http://a.test:8001/x', 8001, { rewriteResponse }), '/app/x')
+})
+
 for (const [rewriteResponse, sent, expected] of [
   [
     { cookieDomain: [{ from: 'app.internal', to: 'example.com' }] },

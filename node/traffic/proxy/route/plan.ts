@@ -61,6 +61,7 @@ export interface RoutePlan {
   /** Undefined: those of the listener. */
   readonly maxRequestBodyBytes: number | undefined
   readonly rewriteResponse: RewriteResponse | undefined
+  readonly rewritesRedirects: boolean
   readonly mirror: MirrorPlan | undefined
   /** Milliseconds; 0: none of its own. */
   readonly requestMs: number
@@ -203,6 +204,7 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     headerEdits: headerEditsOf(route.headers),
     maxRequestBodyBytes: route.maxRequestBodyBytes,
     rewriteResponse: route.rewriteResponse,
+    rewritesRedirects: route.rewriteRedirects === true,
     mirror:
       mirror === undefined
         ? undefined

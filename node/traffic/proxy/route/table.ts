@@ -131,6 +131,8 @@ export interface MemberPlan {
   readonly name: string
   readonly slot: number
   readonly address: string
+  /** The DNS name that resolved to `address`, in lower case. */
+  readonly hostName?: string
   /** 0: the port that the client connected to. */
   readonly port: number
   readonly weight: number
@@ -163,6 +165,7 @@ export function memberPlansOf(pool: Pool, slots: Slots): (member: ExpandedMember
     name: member.name,
     slot: slots.member(pool.name, member.name),
     address: member.address,
+    ...(member.hostName !== undefined && { hostName: member.hostName.toLowerCase() }),
     port: member.port,
     weight: member.weight,
     maxConnections: member.maxConnections ?? 0,

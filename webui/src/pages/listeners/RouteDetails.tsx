@@ -135,6 +135,7 @@ function OfRequests(props: Part) {
       priority: _priority,
       maxRequestBodyBytes: _limit,
       rewriteResponse: _response,
+      rewriteRedirects: _redirects,
       ...alone
     } = rest
     if (next === 'pool') onChange('pool', { ...rest, pool: pools?.[0]?.pool ?? pool ?? first })
@@ -576,9 +577,18 @@ function OnTheWay({ route, pointer, document, onChange }: Part) {
       </FoldingPart>
       <FoldingPart
         title={t('http.rewrites')}
-        pointers={[`${pointer}/rewriteResponse`]}
-        holds={[route.rewriteResponse !== undefined && t('http.ownRewrites')]}
+        pointers={[`${pointer}/rewriteResponse`, `${pointer}/rewriteRedirects`]}
+        holds={[
+          route.rewriteResponse !== undefined && t('http.ownRewrites'),
+          route.rewriteRedirects === true && t('http.rewriteRedirects'),
+        ]}
       >
+        <SchemaField
+          pointer={`${pointer}/rewriteRedirects`}
+          textKey="http.rewriteRedirects"
+          value={route.rewriteRedirects}
+          onChange={(value) => onChange('rewriteRedirects', withOptional(route, 'rewriteRedirects', value))}
+        />
         <ResponseRewriteFields
           pointer={`${pointer}/rewriteResponse`}
           value={route.rewriteResponse}

@@ -317,6 +317,8 @@ export const pagesEn = {
     cookieDomainHint: 'One per line: old domain, space, new domain.',
     cookiePath: 'Cookie path',
     cookiePathHint: 'One per line: old prefix, space, new prefix.',
+    rewriteRedirects: 'Rewrite redirects to members',
+    rewriteRedirectsHint: 'Replaces a member’s address or port with the requested one.',
     cookieSecure: 'Secure flag',
     cookieHttpOnly: 'HttpOnly flag',
     cookieSameSite: 'SameSite attribute',

@@ -317,6 +317,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     cookieDomainHint: '한 줄에 하나: 기존 도메인, 공백, 새 도메인.',
     cookiePath: '쿠키 경로',
     cookiePathHint: '한 줄에 하나: 기존 접두사, 공백, 새 접두사.',
+    rewriteRedirects: '멤버로 향하는 리다이렉트 재작성',
+    rewriteRedirectsHint: '멤버의 주소나 포트를 요청한 주소로 바꿉니다.',
     cookieSecure: 'Secure 플래그',
     cookieHttpOnly: 'HttpOnly 플래그',
     cookieSameSite: 'SameSite 속성',
