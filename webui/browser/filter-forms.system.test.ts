@@ -219,11 +219,17 @@ withBrowser('a route and the default pool get WAF exclusions, and keep the setti
     const route = await expand(page.getByTestId('route-waf-exclusions'))
     await field(route, 'Add to Route exclusions').click()
     await field(route, 'Route exclusions 1: Rule ID').fill('942100')
+    for (let i = 0; i < 3; i++) await field(route, 'Add to Route exclusions').click()
+    await field(route, 'Route exclusions 2: Application profile').fill('git')
+    await field(route, 'Route exclusions 3: Free-text field').fill('arg:text')
+    await field(route, 'Route exclusions 4: Bodies are files').press('Space')
+    await field(route, 'Route exclusions 4: Path pattern').fill('/*/files')
     await pictures(page, 'waf-exclusions')
     const { document } = await apply(page)
     const web = document.listeners.find(({ name }) => name === 'web')!
     t.deepEqual(web.defaultPoolWafExclusions, [{ tag: 'attack-xss', host: 'cms.example.com' }])
-    t.deepEqual([web.routes[1]!.wafExclusions, web.routes[1]!.waf], [[{ rule: 942100 }], undefined])
+    const tuning = [{ profile: 'git' }, { freeText: 'arg:text' }, { files: true, pathPattern: '/*/files' }]
+    t.deepEqual([web.routes[1]!.wafExclusions, web.routes[1]!.waf], [[{ rule: 942100 }, ...tuning], undefined])
     t.deepEqual(errors, [])
   })
 })

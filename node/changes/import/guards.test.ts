@@ -95,6 +95,12 @@ test('nginx: the SecRuleEngine of a location replaces that of its server', (t) =
   t.deepEqual([at('/')?.waf?.mode, at('/a')?.waf, at('/b')?.waf?.mode], ['block', undefined, 'detect'])
 })
 
+test('nginx: the switch of a CRS application profile becomes a profile', (t) => {
+  const rules = 'SecAction "id:900130,phase:1,nolog,pass,setvar:tx.crs_exclusions_wordpress=1"\nInclude /crs/*.conf'
+  const { at } = nginx(`modsecurity on; modsecurity_rules '${rules}';`)
+  t.deepEqual(at('/')?.waf?.exclusions, [{ profile: 'wordpress' }])
+})
+
 test('nginx: Server and X-Accel-Redirect are hidden', (t) => {
   const { at, report } = nginx(`location /files { internal; }
     location /a { proxy_pass_header Server; ${pass} }`)

@@ -48,10 +48,12 @@ export function TextField(
     readonly placeholder?: string
     readonly mono?: boolean
     /** Masks the input. */ readonly secret?: boolean
+    /** The id of a `datalist` with suggestions. */ readonly list?: string
   },
 ) {
   return (
     <TextInput
+      list={props.list}
       {...useBound(props)}
       {...(props.placeholder === undefined ? {} : { placeholder: props.placeholder })}
       classNames={props.mono === true ? { input: 'h-mono' } : {}}

@@ -171,6 +171,10 @@ export interface FilterForms {
   readonly actions?: readonly string[]
   /** Its other fields of a listener or route, which it shows in the slot `afterFilters`. */
   readonly fields?: readonly string[]
+  /** By filter: a list of a route that adds to the filter's settings. A site's page shows it with them. */
+  readonly routeLists?: Readonly<Record<string, string>>
+  /** For lists whose entries have too many fields for columns: those to show for an entry, in a grid. */
+  readonly entryFields?: (entry: Readonly<Record<string, unknown>>) => readonly string[]
   /** Its conditions in the `match` of a route. */
   readonly match?: readonly string[]
   /** Replaces the control that the metadata implies, by the name of the field. */

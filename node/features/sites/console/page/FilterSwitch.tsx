@@ -1,13 +1,13 @@
 /** One filter of a site: its switch, where its settings come from, and their form. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
-import { Group } from '@mantine/core'
+import { Box, Group } from '@mantine/core'
 import { useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { SwitchField } from '../../../../../webui/src/draft/Fields.tsx'
 import { isOn, settingsOf, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
 import { useFeatureText } from '../../../../../webui/src/features/installed.ts'
-import type { filterForms } from '../../../../../webui/src/pages/listeners/filters/forms.ts'
-import { SettingsForm } from '../../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
+import { useFieldTexts, type filterForms } from '../../../../../webui/src/pages/listeners/filters/forms.ts'
+import { Rows, SettingsForm } from '../../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
 import { allEqual, effectiveSettings, turnedOff, turnedOn, withField, type SiteRoute } from './model.ts'
 import { Hint, PageLink } from '../../../../../webui/src/display/Text.tsx'
 import { RowButton } from '../../../../../webui/src/display/Allowed.tsx'
@@ -81,6 +81,7 @@ export function FilterSwitch({ form, routes }: Props) {
       </Group>
       {hasForm && isOpen && (
         <div className="h-site-filter-form">
+          {form.routeList !== undefined && <RouteList name={form.routeList} routes={routes} inherits={inherits} />}
           <SettingsForm
             pointer={pointer}
             value={active[0]!}
@@ -91,5 +92,34 @@ export function FilterSwitch({ form, routes }: Props) {
         </div>
       )}
     </div>
+  )
+}
+
+/** A list that adds to the filter's settings, so that the routes keep following their listener. */
+function RouteList({
+  name,
+  routes,
+  inherits,
+}: Pick<Props, 'routes'> & { readonly name: string; readonly inherits: boolean }) {
+  const { t } = useTranslation('sites', { keyPrefix: 'page' })
+  const { edit } = useEditing()
+  const textsOf = useFieldTexts()
+  const pointer = `${routes[0]!.pointer}/${name}`
+  const lists = routes.map(({ route }) => Reflect.get(route, name) as readonly Settings[] | undefined)
+  if (!inherits && lists.every((list) => list === undefined)) return null
+  return (
+    <Box mb="sm">
+      {allEqual(lists) ? (
+        <Rows
+          pointer={pointer}
+          value={lists[0]}
+          onChange={(field, next) => edit(field, (old) => withField(old, routes, name, () => next))}
+        />
+      ) : (
+        <Hint>
+          {textsOf(pointer).label}: {t('differs')}
+        </Hint>
+      )}
+    </Box>
   )
 }

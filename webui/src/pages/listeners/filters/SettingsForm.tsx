@@ -149,17 +149,30 @@ export function Rows({ pointer, value, onChange }: Edited<readonly Settings[] | 
     const row = other === undefined ? list[at]! : withOptional(list[at]!, other, undefined)
     put(`${pointer}/${at}/${name}`, list.with(at, withOptional(row, name, next)))
   }
-  const columns: Column<number>[] = propertiesOf(path).map(({ name }) => ({
-    title: textsOf(`${pointer}/${name}`).label,
-    cell: (at) => (
-      <ValueField
-        row={rowLabel(at)}
-        pointer={`${pointer}/${at}/${name}`}
-        value={list[at]![name]}
-        onChange={(next) => change(at, name, next)}
-      />
-    ),
-  }))
+  const titleOf = (name: string) => textsOf(`${pointer}/${name}`).label
+  const control = (at: number, name: string) => (
+    <ValueField
+      row={rowLabel(at)}
+      pointer={`${pointer}/${at}/${name}`}
+      value={list[at]![name]}
+      onChange={(next) => change(at, name, next)}
+    />
+  )
+  const entryFields = ownerOf(pointer)?.content.entryFields
+  const grid = (at: number) => (
+    <FieldGrid columns={4}>
+      {entryFields!(list[at]!).map((name) => (
+        <Stack key={name} gap={2} py={4}>
+          <Hint>{titleOf(name)}</Hint>
+          {control(at, name)}
+        </Stack>
+      ))}
+    </FieldGrid>
+  )
+  const columns: Column<number>[] =
+    entryFields === undefined
+      ? propertiesOf(path).map(({ name }) => ({ title: titleOf(name), cell: (at) => control(at, name) }))
+      : [{ title: <span className="h-hidden">{label}</span>, cell: grid }]
   const remove: Column<number> = {
     title: <span className="h-hidden">{t('actions')}</span>,
     width: 48,

@@ -12,6 +12,7 @@ export const filterForms = () =>
         name,
         feature: feature.name,
         initial: content.initial?.[name],
+        routeList: content.routeLists?.[name],
         texts: `${feature.name}:filters.${name}`,
       })),
     )
