@@ -33,6 +33,7 @@ const pure = [
   'node/traffic/certificates/{expiry,ticket-keys}.ts',
   'node/traffic/proxy/route/*.ts',
   'node/features/*/plan.ts',
+  'node/features/waf/{generalize,review/*}.ts',
   'node/traffic/proxy/pool/balance/*.ts',
   'node/observe/{rates,overview,counters,histogram,latency,traffic-metrics,metric-lines,history/series}.ts',
   'node/observe/{services,status/{state,events,redundancy,takeovers,holder-faults,early-signs,networks,hand-over-warnings}}.ts',

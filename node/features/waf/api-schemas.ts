@@ -1,8 +1,9 @@
 /** Schemas for the status, events and exclusions of the web application firewall. */
 import { Type } from 'typebox'
 import { WafExclusion } from './schema.ts'
+import { Review } from './review/views.ts'
 import { WafEvent, WafRuleSetStatus } from './service/views.ts'
-import { ClosedObject, List, type Shape } from '../../observe/schema-kit.ts'
+import { ClosedObject, List, OneOf, type Shape } from '../../observe/schema-kit.ts'
 
 const missing = Type.Array(Type.String(), { description: 'Nodes that did not respond.' })
 
@@ -24,3 +25,36 @@ export const WafExclusionRequest = ClosedObject({
   exclusion: WafExclusion,
 })
 export type WafExclusionRequest = Shape<typeof WafExclusionRequest>
+
+const site = {
+  host: Type.Optional(Type.String({ minLength: 1, maxLength: 253, description: 'The site: a host name of routes.' })),
+  listener: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 63,
+      description: 'Instead of `host`: the default pool of this listener, and its routes without hosts.',
+    }),
+  ),
+}
+
+export const WafReviewQuery = ClosedObject({
+  ...site,
+  trust: Type.Optional(
+    Type.String({ maxLength: 2000, description: 'Comma-separated addresses of clients that are known to be users.' }),
+  ),
+})
+
+export const WafReviewView = Type.Object({
+  revision: Type.Integer(),
+  hosts: Type.Array(Type.String(), { description: 'All names of the site.' }),
+  mode: OneOf(['detect', 'block'], { description: '`detect`: on at least one route of the site.' }),
+  ...Review.properties,
+  missing,
+})
+export type WafReviewView = Shape<typeof WafReviewView>
+
+export const WafReviewRequest = ClosedObject({
+  ...site,
+  exclusions: Type.Array(WafExclusion, { maxItems: 256, description: 'Those of the accepted proposals.' }),
+  block: Type.Optional(Type.Boolean({ description: 'Also switch the site to `block` mode. Left out: false.' })),
+})

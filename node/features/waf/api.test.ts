@@ -1,5 +1,6 @@
 /** Adding WAF exclusions through the API. Events of a real cluster are in `cluster-tests/e2e/waf.long.test.ts`. */
 import { commandLevel } from '../../state/level.ts'
+import { withOffers } from './offers.ts'
 import { WafService } from './service/service.ts'
 import { call, document, listener, problemOf, putConfig, test } from '../../api/testing/api.ts'
 
@@ -77,4 +78,56 @@ test('an event offers its exclusion for its host only, and none if the host is u
     body.events.map((event) => event.rules[0].exclusion),
     [{ ...exclusion, host: 'db.test' }, { ...exclusion, host: '[2001:db8::1]' }, null, null],
   )
+})
+
+test('an accepted review loads its exclusions first, and changes only its site in one revision', async (t) => {
+  const { api, node } = t.context
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  const routes = [
+    { name: 'shared', hosts: ['shop.test', 'db.test'], paths: ['/api'], pool: 'web' },
+    ...['blog', 'shop'].map((name) => ({ name, hosts: [`${name}.test`], pool: 'web' })),
+  ]
+  await putConfig(t.context, { ...document, listeners: [{ ...listener, routes, waf: { mode: 'detect' } }] }, '"1"')
+  const token = await t.context.token('operator')
+  const exclusions = [{ files: true, pathPattern: '/up/*' }]
+  const accept = (site: object) =>
+    call(api, 'POST', '/waf/review', {
+      token,
+      body: { ...site, exclusions, block: true },
+      headers: { 'if-match': `"${node.state().revision}"` },
+    })
+  const read = (query: string) => call(api, 'GET', `/waf/review?${query}`, { token })
+  const modes = (): Promise<string[]> =>
+    Promise.all(
+      ['host=blog.test', 'host=shop.test', `listener=${listener.name}`].map(async (one) => (await read(one)).body.mode),
+    )
+  const service = node.services.get(WafService)
+  service.preload = async () => ['n2']
+  problemOf(t, await accept({ host: 'blog.test' }), 503, 'not-ready')
+  service.preload = async () => []
+  t.like((await accept({ host: 'Blog.test' })).body, { changed: true, revision: 3 })
+  t.like((await accept({ host: 'blog.test' })).body, { changed: false })
+  t.deepEqual(await modes(), ['block', 'detect', 'detect'])
+  await accept({ listener: listener.name })
+  t.deepEqual(await modes(), ['block', 'detect', 'block'])
+  t.deepEqual(
+    node.state().document.listeners[0]!.routes.map((route) => route.wafExclusions),
+    [undefined, exclusions, undefined],
+  )
+  t.regex((await accept({ host: 'shop.test' })).text, /also serves the site db.test/)
+  for (const query of ['', 'host=none.test', 'host=blog.test&trust=me'])
+    problemOf(t, await read(query), 400, 'invalid-request')
+})
+
+test('offers have no ids, except in a cluster with older nodes, and a 413 offers its fix', (t) => {
+  const [path, host] = ['/posts/12', 'blog.test']
+  const rules = ['arg:a', 'arg:a[3]'].map((target) => ({ exclusion: { rule: 1, path, target } }))
+  const event = { method: 'POST', host, path, reason: 'body-too-large', rules }
+  const scope = { pathPattern: '/posts/*', path: undefined, host }
+  t.like(withOffers(event, 8), {
+    exclusion: { files: true, ...scope },
+    rules: [{ exclusion: { rule: 1, target: 'arg:a', ...scope } }, { exclusion: { freeText: 'arg:a[*]', ...scope } }],
+  })
+  t.like(withOffers(event, 7), { exclusion: null, rules })
 })

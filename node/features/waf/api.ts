@@ -2,8 +2,9 @@
 import type { FastifyInstance } from 'fastify'
 import { wafMessages } from './messages/en.ts'
 import { withExclusion } from './add-exclusion.ts'
-import { limitedToHost } from './exclusion-host.ts'
-import { WafEventFilter, type WafEvent } from './service/views.ts'
+import { addAcceptRoute, addReviewRoute } from './api-review.ts'
+import { withOffers } from './offers.ts'
+import { WafEventFilter } from './service/views.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { WafEventsView, WafExclusionRequest, WafStatusView } from './api-schemas.ts'
@@ -38,7 +39,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       access: 'viewer',
       summary: 'Requests that the WAF blocked or detected on all nodes, newest first',
       description:
-        'Each node keeps 2,000 events of the cluster in memory. Each matched rule has the exclusion that would allow it, for the host and path of the request.',
+        'Each node keeps 2,000 events of the cluster in memory. Each matched rule has the exclusion that would allow it, for the host and path pattern of the request.',
       querystring: WafEventFilter,
       response: { 200: WafEventsView },
     },
@@ -48,7 +49,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (isViewer && request.query.client !== undefined)
         return problem(reply, 'forbidden', wafMessages.clientFilterForbidden())
       const { items, missing } = await context.services.get(WafService).events({ ...request.query })
-      const events = items.map(withHosts)
+      const events = items.map((event) => withOffers(event, context.state().level))
       return { events: isViewer ? events.map((event) => ({ ...event, client: '***' })) : events, missing }
     },
   )
@@ -71,10 +72,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       return applyDocument(request, reply, options, expected, checked.document)
     },
   )
-}
 
-/** The host is added only here, because older nodes discard the copy of an event whose exclusion has one. */
-function withHosts(event: WafEvent): WafEvent {
-  const rules = event.rules.map((rule) => ({ ...rule, exclusion: limitedToHost(rule.exclusion, event.host) }))
-  return { ...event, rules }
+  addReviewRoute(app, options)
+  addAcceptRoute(app, options)
 }

@@ -1,6 +1,7 @@
 /** `haechi waf …`: the state of the web application firewall, its events, and exclusions. */
 import { type Command, InvalidArgumentError } from 'commander'
 import type { WafEventsView, WafStatusView } from './api-schemas.ts'
+import { addReviewCommand } from './cli-review.ts'
 import type { ApplyResult, ConfigView } from '../../api/contract/types.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { exit, Failure, table } from '../../cli/core/terminal.ts'
@@ -92,6 +93,8 @@ export function addWafCommands(program: Command, context: CommandContext): void 
           : 'Nothing to change: the exclusion exists.\n',
       )
     })
+
+  addReviewCommand(waf, context)
 }
 
 function screenText(screen: RuleSet['screen']): string {
@@ -118,6 +121,9 @@ function eventText(event: WafEventsView['events'][number]): string {
     `${new Date(time).toISOString()} ${node} ${action} ${client} ${place} ${method} ${host}${path} (${cause})`,
     ...event.rules.map(({ id, target, message }) => `  ${id} ${target}: ${message}`),
   ]
+  const files = event.exclusion?.pathPattern ?? event.exclusion?.path
+  if (files !== undefined)
+    lines.push(`  If bodies under ${files} are files, allow them with haechi waf exclude --files.`)
   // Clients and uploaded rules choose parts of this text.
   return lines.map((line) => `${line.replace(/\p{Cc}/gu, '?')}\n`).join('')
 }

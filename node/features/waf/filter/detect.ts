@@ -7,7 +7,7 @@ import type { BodyHolder } from '../../../traffic/proxy/filters/core/body-budget
 import { clientNameOf } from '../../../traffic/proxy/shared/client-name.ts'
 import type { Inspection } from './engine-queue.ts'
 import { forwardedEncoding, GrpcBodyCheck, notGrpc, type GrpcEncoding } from './grpc-call.ts'
-import type { Guard } from './guard.ts'
+import type { Guard, Outcome } from './guard.ts'
 import { encodeHead, withBody, type Failure, type Finding } from './protocol.ts'
 import { UploadForm } from './upload-form.ts'
 
@@ -28,11 +28,13 @@ export function detectFilter(guard: Guard): Filter {
       return (
         request && {
           requestBody: (_exchange, _head, next) => request.bodyStage(next),
-          onFinish: () => request.submit(true),
+          onResponseHead: (_exchange, head) => request.setStatus(head.status),
+          onFinish: ({ status }) => request.end(status),
         }
       )
     },
-    onFinish: (exchange) => requests.get(exchange)?.submit(true),
+    onResponseHead: (exchange, head) => requests.get(exchange)?.setStatus(head.status),
+    onFinish: (exchange) => requests.get(exchange)?.end(exchange.status),
   }
 }
 
@@ -42,7 +44,11 @@ class ObservedRequest implements Inspection, BodyHolder {
   readonly client: string
   readonly policy: string
   readonly timeoutMs: number
+  readonly hasBody: boolean
   frame: Buffer
+  /** The review needs both, and either can come first. Null: it is still to come. */
+  #outcome: Outcome | null = null
+  #status: number | null = null
   readonly #guard: Guard
   readonly #exchange: FilterExchange
   readonly #headFrame: Buffer
@@ -56,6 +62,7 @@ class ObservedRequest implements Inspection, BodyHolder {
 
   constructor(guard: Guard, exchange: FilterExchange, head: Head) {
     this.client = clientNameOf(exchange.client.addressText)
+    this.hasBody = exchange.hasBody
     this.policy = guard.policy
     this.timeoutMs = guard.timeoutMs
     this.#guard = guard
@@ -104,15 +111,33 @@ class ObservedRequest implements Inspection, BodyHolder {
     if (failure !== undefined) this.finish(failure)
   }
 
+  /** `block` mode would refuse the body for its size. */
+  get isOversized(): boolean {
+    return this.#isOversized && this.#guard.settings.oversizedBody === 'reject'
+  }
+
+  setStatus(status: number): void {
+    if (this.#status !== null) return
+    this.#status = status
+    if (this.#outcome !== null) this.#guard.observe(this, this.#outcome, status)
+  }
+
+  /** @param status of the exchange. That of a local reply says nothing about the application. */
+  end(status: number): void {
+    this.submit(true)
+    this.setStatus(status === 101 ? status : 0)
+  }
+
   evict(): void {
     this.submit(true)
   }
 
   finish(outcome: Finding | Failure | undefined): void {
-    const isTooLarge = this.#isOversized && this.#guard.settings.oversizedBody === 'reject'
     // A long response must not keep the body.
     this.frame = this.#headFrame
-    this.#guard.report(this.frame, outcome ?? (isTooLarge ? 'body-too-large' : undefined))
+    this.#outcome = outcome ?? (this.isOversized ? 'body-too-large' : undefined)
+    this.#guard.report(this.frame, this.#outcome)
+    if (this.#status !== null) this.#guard.observe(this, this.#outcome, this.#status)
   }
 
   #copy(bytes: Buffer, start: number, end: number, last: boolean): void {

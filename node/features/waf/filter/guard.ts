@@ -11,6 +11,7 @@ import type { RequestMatcher } from '../allowances.ts'
 import { fileMatchers, hasFileBody } from './file-bodies.ts'
 import { grpcEncodingOf, type GrpcEncoding } from './grpc-call.ts'
 import { decodeRequest, type Failure, type Finding, type Policy, type WorkerEvent } from './protocol.ts'
+import { shapeOf, type BodyFacts } from './observation.ts'
 import { boundaryOf } from './upload-form.ts'
 import { WorkerState } from './worker-state.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
@@ -34,8 +35,7 @@ export class Guard {
   readonly policy: string
   readonly timeoutMs: number
   readonly bodies: BodyBudget
-  readonly #listener: string
-  readonly #route: string
+  readonly #place: { readonly listener: string; readonly route: string }
   readonly #servesGrpc: boolean
   readonly #worker: WorkerState
   readonly #queue: EngineQueue
@@ -52,8 +52,7 @@ export class Guard {
     this.settings = settings
     this.#ownExclusions = own
     this.rule = ruleOf(context, 'waf', ['mode', 'ruleSet', 'paranoiaLevel', 'anomalyThreshold'])
-    this.#listener = listener.plan.name
-    this.#route = route?.name ?? ''
+    this.#place = { listener: listener.plan.name, route: route?.name ?? '' }
     // A pool that is chosen later may not speak gRPC, and would get a body that was not inspected.
     const hasKnownPools = route?.poolMap === undefined && route?.rewrite?.last !== true
     this.#servesGrpc = hasKnownPools && pools.every((pool) => pool.plan.protocol !== MemberProtocol.http1)
@@ -108,7 +107,17 @@ export class Guard {
   report(frame: Buffer, outcome: Outcome): void {
     if (typeof outcome === 'object') this.#record(frame, 'rules', outcome)
     else if (outcome === 'body-too-large') this.#record(frame, outcome, noRules)
-    else this.#worker.count(this.#listener, outcome ?? 'passed')
+    else this.#worker.count(this.#place.listener, outcome ?? 'passed')
+  }
+
+  /** Records a request of `detect` mode for the review. @param status of the member's response; 0: there was none */
+  observe(request: Inspection & BodyFacts, outcome: Outcome, status: number): void {
+    const evidence = this.#worker.evidence()
+    if (typeof outcome === 'object' || outcome === 'body-too-large') {
+      const shape = shapeOf(request.frame, typeof outcome === 'object' ? outcome : undefined, request)
+      evidence.add(this.#place, request.client, { shape, status })
+    } else if (outcome !== undefined) evidence.count(this.#place, request.client, 'unrecorded')
+    else if (status > 0 && status < 400) evidence.count(this.#place, request.client, 'passed')
   }
 
   #record(frame: Buffer, reason: WorkerEvent['reason'], finding: Finding): void {
@@ -116,15 +125,15 @@ export class Guard {
     this.#worker.record({
       time: Date.now(),
       client,
-      listener: this.#listener,
-      route: this.#route,
+      ...this.#place,
       method,
       host: host.slice(0, 255),
       // The query can hold credentials.
       path: target.split('?', 1)[0]!.slice(0, 512),
       action: this.settings.mode === 'block' ? 'blocked' : 'detected',
       reason,
-      ...finding,
+      score: finding.score,
+      rules: finding.rules,
     })
   }
 }

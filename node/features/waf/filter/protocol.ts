@@ -29,9 +29,51 @@ export interface MatchedRule {
   readonly exclusion: WafExclusion | null
 }
 
+export interface MatchedField {
+  /** With `*` for array indexes and ids. */
+  readonly target: string
+  readonly rules: readonly number[]
+}
+
 export interface Finding {
   readonly score: number
   readonly rules: readonly MatchedRule[]
+  /** Also the matches for which `rules` has no room. */
+  readonly fields?: readonly MatchedField[]
+}
+
+/** What the review knows of a request. */
+export interface RequestShape {
+  readonly method: string
+  /** With `*` for ids. */
+  readonly path: string
+  /** An exclusion can be limited to it. */
+  readonly isPathUsable: boolean
+  readonly contentType: string
+  readonly body: 'none' | 'inspected' | 'unreadable' | 'oversized'
+  readonly hasCredentials: boolean
+  readonly isS3: boolean
+  /** Of the page that made the request. */
+  readonly origin: 'site' | 'other' | 'unknown'
+  readonly fields: readonly (MatchedField & { readonly isInQuery: boolean })[]
+}
+
+export interface Observation {
+  readonly shape: RequestShape
+  /** Of the member's response; 0: there was none. */
+  readonly status: number
+}
+
+/** The requests of one client on a route in `detect` mode. */
+export interface ClientReport {
+  readonly listener: string
+  readonly route: string
+  /** Empty: all those for which the report has no room. */
+  readonly client: string
+  /** Clean and successful. */
+  passed: number
+  unrecorded: number
+  readonly observations: Observation[]
 }
 
 /** Why a request was not inspected. */
@@ -66,6 +108,7 @@ export interface WafChannel {
   readonly toWorker: never
   readonly toService:
     | { readonly type: 'stuck'; readonly path: string }
+    | { readonly type: 'evidence'; readonly reports: readonly ClientReport[] }
     | { readonly type: 'slow'; readonly ruleSet: string }
     | {
         readonly type: 'report'

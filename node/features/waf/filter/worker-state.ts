@@ -4,6 +4,7 @@ import type { WorkerChannel } from '../../../traffic/proxy/runtime/channels.ts'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import { BodyBudget } from '../../../traffic/proxy/filters/core/body-budget.ts'
 import { EngineQueue, type Inspection } from './engine-queue.ts'
+import { EvidenceBatch } from './evidence-batch.ts'
 import type { Failure, Result, WafChannel, WorkerEvent } from './protocol.ts'
 
 const tickMs = 100
@@ -19,6 +20,7 @@ export class WorkerState {
   readonly #queues = new Map<string, EngineQueue>()
   #counts = new Map<string, Partial<Record<Result, number>>>()
   #events: WorkerEvent[] = []
+  #evidence: EvidenceBatch | undefined
   /** Only while there is something to wait for or to report. */
   #isTicking = false
 
@@ -66,6 +68,12 @@ export class WorkerState {
     this.count(event.listener, event.action)
   }
 
+  /** The batch that the next tick reports. */
+  evidence(): EvidenceBatch {
+    this.#keepTicking()
+    return (this.#evidence ??= new EvidenceBatch())
+  }
+
   #keepTicking(): void {
     if (this.#isTicking) return
     this.#isTicking = true
@@ -75,6 +83,8 @@ export class WorkerState {
   #tick(): void {
     for (const [ruleSet, queue] of this.#queues)
       if (queue.sweep(performance.now())) this.#channel.post({ type: 'slow', ruleSet })
+    if (this.#evidence !== undefined) this.#channel.post({ type: 'evidence', reports: this.#evidence.reports })
+    this.#evidence = undefined
     if (this.#counts.size > 0) {
       this.#channel.post({ type: 'report', counts: this.#counts, events: this.#events })
       this.#counts = new Map()

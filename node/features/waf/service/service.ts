@@ -1,4 +1,5 @@
 /** Runs the engines for the rule sets in use, tells the workers where they are, and keeps the events. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { TSchema } from 'typebox'
 import { about } from '../../../../messages/en/common.ts'
 import { wafMessages } from '../messages/en.ts'
@@ -13,6 +14,9 @@ import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { WafChannel } from '../filter/protocol.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 import { FileService } from '../../../services/file-service.ts'
+import { EvidenceStore } from '../review/evidence.ts'
+import type { Evidence } from '../review/views.ts'
+import type { WafExclusion } from '../schema.ts'
 import { Activity } from './activity.ts'
 import { EnginePool, type Program } from './engine-pool.ts'
 import { WafEvents } from './events.ts'
@@ -21,6 +25,13 @@ import { WafEvent, WafRuleSetStatus, type WafEventFilter } from './views.ts'
 
 /** Requests keep the table that they began with, so the engines of a rule set outlive its last use. */
 const lingerSeconds = 60
+const preloadWaitMs = 20_000
+
+/** Exclusions that a change is about to add. */
+interface Preload {
+  readonly ruleSets: readonly string[]
+  readonly exclusions: readonly WafExclusion[]
+}
 
 const aboutRuleSet = (name: string, message: Message): Message => about(name === '' ? 'WAF' : `WAF ${name}`, message)
 
@@ -36,6 +47,10 @@ export class WafService implements Service {
   readonly #channel: ServiceChannel<WafChannel>
   readonly #activity = new Activity()
   readonly #events: WafEvents
+  readonly #evidence = new EvidenceStore()
+  /** With the second until which they stay loaded without a change that uses them. */
+  readonly #preloads = new Map<Preload, number>()
+  #seconds = 0
   /** By the name of the rule set; the installed one has the empty name. */
   readonly #pools = new Map<string, EnginePool>()
   /** The exclusions of each rule set in use. */
@@ -60,11 +75,15 @@ export class WafService implements Service {
       if (message.type === 'report') {
         this.#activity.add(message.counts, message.events)
         this.#events.add(message.events)
+      } else if (message.type === 'evidence') {
+        for (const report of message.reports) this.#evidence.add(report, performance.now())
       } else if (message.type === 'slow') this.#pools.get(message.ruleSet)?.scaleUp()
       else for (const pool of this.#pools.values()) pool.killStuck(message.path)
     }
     files.onChange(() => this.#configurePools())
     context.peers.listen('waf-status', () => this.#localStatus())
+    context.peers.listen('waf-evidence', (_from, routes) => this.#evidence.evidenceOf(routes as string[]))
+    context.peers.listen('waf-preload', (_from, preload) => this.#startPreload(preload as Preload))
   }
 
   configure(document: ConfigurationDocument): void {
@@ -99,6 +118,9 @@ export class WafService implements Service {
 
   everySecond(): void {
     this.#events.everySecond()
+    if (++this.#seconds % 3600 === 0) this.#evidence.expire(performance.now())
+    for (const [preload, until] of this.#preloads)
+      if (this.#seconds > until && this.#preloads.delete(preload)) this.#configurePools()
     for (const [name, pool] of this.#pools) {
       pool.everySecond()
       const seconds = this.#used.has(name) ? 0 : (this.#unusedSeconds.get(name) ?? 0) + 1
@@ -141,6 +163,38 @@ export class WafService implements Service {
     return { items: await this.#events.list(filter, items), missing }
   }
 
+  /** What each node has seen on these routes in `detect` mode. */
+  async evidence(routes: readonly string[]): Promise<FromCluster<Evidence>> {
+    const { byNode, missing } = await this.#context.peers.query('waf-evidence', routes, 2000)
+    const items = [this.#evidence.evidenceOf(routes)]
+    const unknown = [...missing]
+    for (const [node, response] of byNode)
+      if (Array.isArray((response as Evidence | null)?.sources)) items.push(response as Evidence)
+      else unknown.push(node)
+    return { items, missing: unknown }
+  }
+
+  /**
+   * Has all nodes load exclusions, which do nothing until a route has them. A switch to `block` takes effect at once,
+   * so engines without them would refuse the requests that they allow. @returns the nodes that did not finish in time
+   */
+  async preload(preload: Preload): Promise<string[]> {
+    const deadlineMs = performance.now() + preloadWaitMs
+    this.#startPreload(preload)
+    await this.#context.peers.query('waf-preload', preload, 2000)
+    for (; ; await sleep(250)) {
+      const { items } = await this.status()
+      const loading = items.filter(({ name, state }) => state === 'loading' && preload.ruleSets.includes(name))
+      if (loading.length === 0 || performance.now() > deadlineMs) return loading.map(({ node }) => node)
+    }
+  }
+
+  #startPreload(preload: Preload): null {
+    this.#preloads.set(preload, this.#seconds + lingerSeconds)
+    this.#configurePools()
+    return null
+  }
+
   metrics(page: Page): void {
     const pools = this.#poolsInUse()
     const samples = (value: (pool: EnginePool) => number) =>
@@ -179,7 +233,9 @@ export class WafService implements Service {
 
   #configurePools(): void {
     if (this.#isStopped || this.#channel.workers === 0) return
-    for (const [name, exclusions] of this.#used) {
+    for (const [name, used] of this.#used) {
+      const coming = [...this.#preloads.keys()].flatMap((one) => (one.ruleSets.includes(name) ? one.exclusions : []))
+      const exclusions = new Set([...used, ...coming.flatMap(actionListsOf)])
       const pool = this.#pools.get(name) ?? new EnginePool(name, this.#context.log, () => this.#publish())
       this.#pools.set(name, pool)
       pool.configure(

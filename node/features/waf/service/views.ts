@@ -23,6 +23,11 @@ export const WafEvent = Type.Object({
       exclusion: Nullable(WafExclusion),
     }),
   ),
+  exclusion: Type.Optional(
+    Type.Union([WafExclusion, Type.Null()], {
+      description: 'For `body-too-large`: the one that would allow the body.',
+    }),
+  ),
 })
 export type WafEvent = Shape<typeof WafEvent>
 

@@ -13,6 +13,7 @@ import { missingProfile } from '../rules/rule-set-profiles.ts'
 import type { RuleFiles } from '../rules/source.ts'
 import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
 import { loadModSecurity, type ModSecurity, type Transaction } from '../library/library.ts'
+import { matchedFields } from './fields.ts'
 import { Screening } from './screening.ts'
 import { transactionOf, type PreparedPolicy } from './transaction.ts'
 
@@ -118,8 +119,8 @@ export class Inspector {
   #finding(logLines: readonly string[], path: string): Finding {
     let score = 0
     const matches = new Map<string, MatchedRule>()
-    for (const line of logLines) {
-      const { id, values } = readReport(this.#marker, line) ?? { id: 0, values: [] }
+    const reports = logLines.flatMap((line) => readReport(this.#marker, line) ?? [])
+    for (const { id, values } of reports) {
       const info = this.#info.get(id)
       if (info === undefined) continue
       if (info.isScore) score = Number(values[0]) || 0
@@ -129,6 +130,7 @@ export class Inspector {
           matches.set(`${id} ${target}`, { id, message: info.message, target, exclusion })
         }
     }
-    return { score, rules: [...matches.values()].slice(0, maxMatches) }
+    const fields = matchedFields(reports.filter(({ id }) => this.#info.get(id)?.isScore === false))
+    return { score, rules: [...matches.values()].slice(0, maxMatches), fields }
   }
 }

@@ -1,0 +1,37 @@
+/** What `detect` mode tells the review about a request that `block` mode would refuse. It has no values. */
+import { fieldPatternOf, pathPatternOf } from '../generalize.ts'
+import { decodeRequest, type Finding, type RequestShape } from './protocol.ts'
+
+export interface BodyFacts {
+  readonly hasBody: boolean
+  readonly isOversized: boolean
+}
+
+export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyFacts): RequestShape {
+  const { method, target, host, headers } = decodeRequest(frame)
+  const header = (name: string): string => headers.find((one) => one[0] === name)?.[1] ?? ''
+  const path = target.split('?', 1)[0]!
+  const query = new Set(
+    new URLSearchParams(target.slice(path.length)).keys().map((key) => fieldPatternOf(`arg:${key}`)),
+  )
+  const pattern = pathPatternOf(path, method)
+  const isS3 = header('authorization').startsWith('AWS')
+  return {
+    method: method.slice(0, 20),
+    path: pattern ?? path.slice(0, 128),
+    isPathUsable: pattern !== undefined,
+    contentType: header('content-type').split(';', 1)[0]!.trim().toLowerCase().slice(0, 80),
+    body: body.isOversized ? 'oversized' : body.hasBody ? 'inspected' : 'none',
+    hasCredentials: ['cookie', 'authorization', 'x-api-key'].some((name) => header(name) !== ''),
+    isS3,
+    origin: originOf(header('sec-fetch-site'), header('origin') || header('referer'), host),
+    fields: (finding?.fields ?? []).map((field) => ({ ...field, isInQuery: query.has(field.target) })),
+  }
+}
+
+function originOf(fetchSite: string, page: string, host: string): RequestShape['origin'] {
+  if (fetchSite.startsWith('same-')) return 'site'
+  if (fetchSite === 'cross-site') return 'other'
+  const from = URL.parse(page)?.hostname
+  return from === undefined ? 'unknown' : from === URL.parse(`http://${host}`)?.hostname ? 'site' : 'other'
+}

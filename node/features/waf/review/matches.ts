@@ -1,0 +1,58 @@
+/** Sorts the matches of a request by what they say: about its format, or about its text. Ids are the Core Rule Set's. */
+import type { RequestShape } from '../filter/protocol.ts'
+
+export type Field = RequestShape['fields'][number]
+
+/** The type of the body is not allowed, or the body cannot be parsed. */
+const unreadableBody = [920_420, 200_002]
+const bodyFormat = new Set([...unreadableBody, 920_240, 920_340, 920_341, 920_450, 920_480, 200_003, 200_004, 200_007])
+const bodyPart = /^(?:arg|ARGS|REQUEST_BODY|XML|FILES|MULTIPART)/
+
+export const isRead = ({ method }: RequestShape): boolean => method === 'GET' || method === 'HEAD'
+
+export const familyOf = (rule: number): number => Math.floor(rule / 1000)
+
+/** It looks for injected text or for a sensitive file. Uploaded rules count too. */
+const isAttackRule = (rule: number): boolean =>
+  ![200, 911, 920, 922].includes(familyOf(rule)) || [920_270, 920_440, 920_500].includes(rule)
+
+/** A browser sends it with every request, whatever the path. */
+export const isAmbient = ({ target }: Field): boolean => target.startsWith('cookie:') || target === 'header:referer'
+
+/** Whether the rules cannot read the body, so that their matches in it mean nothing. */
+function isFile({ body, contentType, method, isS3, fields }: RequestShape): boolean {
+  if (body !== 'inspected') return body === 'oversized'
+  if (contentType === '' && (isS3 || method === 'PUT' || method === 'PATCH')) return true
+  if (isS3 && method === 'PUT') return true
+  return fields.some(({ rules }) => rules.some((rule) => unreadableBody.includes(rule)))
+}
+
+/** Without the matches in a file, whose "field names" are parts of its content. */
+export function withoutFileMatches(shape: RequestShape): RequestShape {
+  if (!isFile(shape)) return shape
+  const isFileName = (rule: number): boolean => shape.method === 'PUT' && (rule === 920_440 || rule === 920_500)
+  const fields = shape.fields
+    .filter(({ target, isInQuery }) => isInQuery || !bodyPart.test(target))
+    .map((field) => ({ ...field, rules: field.rules.filter((rule) => !bodyFormat.has(rule) && !isFileName(rule)) }))
+    .filter(({ rules }) => rules.length > 0)
+  return { ...shape, body: shape.body === 'oversized' ? 'oversized' : 'unreadable', fields }
+}
+
+export const hasFile = ({ body }: RequestShape): boolean => body === 'oversized' || body === 'unreadable'
+
+/** The matches without those in the raw copies of a matching argument. */
+export function originalFields({ fields }: RequestShape): Field[] {
+  const named = fields.filter(({ target }) => target.startsWith('arg:'))
+  const isCopy = (target: string, rule: number): boolean => {
+    if (target === 'REQUEST_BODY') return named.some(({ isInQuery }) => !isInQuery)
+    if (/^(?:REQUEST_URI|REQUEST_LINE|QUERY_STRING)/.test(target)) return named.some(({ isInQuery }) => isInQuery)
+    // A chain reports the variable of its last condition.
+    return /^(?:TX|MATCHED_VAR)/.test(target) && familyOf(rule) > 930 && named.length > 0
+  }
+  return fields
+    .map((field) => ({ ...field, rules: field.rules.filter((rule) => !isCopy(field.target, rule)) }))
+    .filter(({ rules }) => rules.length > 0)
+}
+
+export const attackedFields = (shape: RequestShape): Field[] =>
+  originalFields(shape).filter(({ rules }) => rules.some(isAttackRule))

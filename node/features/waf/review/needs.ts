@@ -1,0 +1,52 @@
+/** The exclusions that one kind of request needs in order to pass. */
+import type { RequestShape } from '../filter/protocol.ts'
+import { scopeOf } from '../generalize.ts'
+import type { WafExclusion } from '../schema.ts'
+import { hasFile, isAmbient, isRead, originalFields, type Field } from './matches.ts'
+
+/** Warnings and notices: one of them stays below the default threshold. */
+const minorRules = new Set(
+  [100, 180, 190, 210, 220, 230, 240, 250, 260, 280, 290, 300, 310, 311, 320, 330, 340, 350].map((n) => 920_000 + n),
+)
+/** Chains that read a header, but report another variable or cannot skip one. */
+const chains = new Set([920_170, 920_171, 920_180, 920_340, 920_420, 920_450, 920_480, 200_100, 200_101])
+/** What the profiles allow besides uploads. */
+const profileRules = {
+  git: [920_300, 930_130],
+  registry: [920_300, 920_420, 920_440],
+  s3: [920_220, 920_300, 920_420, 920_440, 920_450, 920_480, 920_500, 930_130],
+}
+
+/** The profile of the protocol that the request belongs to. */
+export function profileOf({ path, contentType, isS3 }: RequestShape): 'git' | 'registry' | 's3' | undefined {
+  if (/\/git-(?:upload|receive)-pack$/.test(path) && contentType.startsWith('application/x-git-')) return 'git'
+  if (path.includes('/info/lfs/')) return 'git'
+  if (/^\/v2\/.+\/(?:blobs\/uploads|manifests)\//.test(path)) return 'registry'
+  return isS3 ? 's3' : undefined
+}
+
+/** @returns undefined: no exclusion can be narrow enough */
+export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
+  if (!shape.isPathUsable || (hasFile(shape) && isRead(shape))) return undefined
+  const profile = profileOf(shape)
+  const matches = originalFields(shape).flatMap((field) => field.rules.map((rule) => ({ field, rule })))
+  const major = matches.filter(({ rule }) => !minorRules.has(rule))
+  const isMinorHarmless = matches.length - major.length === 1 && (major.length > 0 || hasFile(shape))
+  const needs = (isMinorHarmless ? major : matches).map(({ field, rule }) =>
+    profile !== undefined && profileRules[profile].includes(rule) ? { profile } : needOf(field, rule, shape.path),
+  )
+  if (hasFile(shape)) needs.push(profile === undefined ? { files: true, ...scopeOf(shape.path) } : { profile })
+  return needs.length === 0 || needs.some(isTooBroad) ? undefined : needs
+}
+
+function needOf(field: Field, rule: number, path: string): WafExclusion {
+  const { target } = field
+  if (isAmbient(field)) return { freeText: target }
+  if (target.startsWith('arg:')) return { freeText: target, ...scopeOf(path) }
+  const canSkip = /^(?:arg|header|cookie)[^*]*$/.test(target) && !chains.has(rule)
+  return { rule, ...(canSkip && { target }), ...scopeOf(path) }
+}
+
+/** The path `/` covers the whole site. */
+const isTooBroad = ({ path, files, rule = 0, target = '' }: WafExclusion): boolean =>
+  path === '/' && (files === true || (rule > 921_000 && !target.includes(':')))

@@ -1,0 +1,140 @@
+/** From recorded requests to proposals: users, scanners, floods and several nodes. */
+import test from 'ava'
+import { atOnce } from '../../../base/slices/steps.ts'
+import { EvidenceBatch } from '../filter/evidence-batch.ts'
+import { fieldPatternOf, pathPatternOf } from '../generalize.ts'
+import { matchedFields } from '../service/engine/fields.ts'
+import { EvidenceStore } from './evidence.ts'
+import { review } from './review.ts'
+
+const [xss, sqli, traversal] = [941_100, 942_100, 930_100]
+const place = { listener: 'web', route: 'blog' }
+
+function request(line: string, matches: Record<string, number> = {}, { status = 200, ...more } = {}) {
+  const [method, path] = line.split(' ')
+  const isInQuery = method === 'GET'
+  const fields = Object.entries(matches).map(([name, id]) => ({ target: fieldPatternOf(name), rules: [id], isInQuery }))
+  const usual = { isPathUsable: true, contentType: 'application/json', hasCredentials: true, origin: 'site' }
+  const body = isInQuery ? 'none' : 'inspected'
+  return { status, shape: { method, path: pathPatternOf(path, method), body, fields, ...usual, ...more } }
+}
+
+function visit(observations, { client = 'user', passed = 50, store = new EvidenceStore() } = {}): EvidenceStore {
+  store.add({ ...place, client, passed, unrecorded: 0, observations }, 0)
+  return store
+}
+
+const reviewOf = (store, existing = [], trusted = []) =>
+  atOnce(
+    review(
+      [store].flat().map((one) => one.evidenceOf(['web/blog'])),
+      existing,
+      trusted,
+    ),
+  )
+const proposed = (...args) => reviewOf(...args).proposals.map(({ exclusion }) => exclusion)
+const save = request('POST /posts/12', { 'arg:content': xss, REQUEST_BODY: 921_110 })
+const content = { freeText: 'arg:content', pathPattern: '/posts/*' }
+
+test('ids, UUIDs, digests and written file names become wildcards; versions and scripts do not', (t) => {
+  for (const [path, pattern] of Object.entries({
+    '/wp/v2/posts/12': '/wp/v2/posts/*',
+    '/up/123e4567-e89b-12d3-a456-426614174000/x': '/up/*/x',
+    [`/blobs/sha256:${'a1'.repeat(32)}`]: '/blobs/*',
+    '/api/contents/plan.ipynb': '/api/contents/*',
+    '/v10beta1/oauth2/edit2000.php': '/v10beta1/oauth2/edit2000.php',
+    '/12/13': '/12/*',
+    '/a/../b': undefined,
+    '/a/*': undefined,
+  }))
+    t.is(pathPatternOf(path, 'PUT'), pattern)
+})
+
+test('a hundred matches in an array do not hide another field', (t) => {
+  const cells = Array.from({ length: 100 }, (_, i) => `ARGS:json.cells.array_${i}.source`)
+  const fields = matchedFields([{ id: xss, values: [...cells, 'MATCHED_VARS:ARGS:title'] }])
+  t.like(fields, [{ target: 'arg:json.cells.*.source' }, { target: 'arg:title' }])
+})
+
+test('the requests of one user give the fewest proposals, without those that the site has', (t) => {
+  const store = visit([
+    save,
+    request('POST /posts/13/autosaves', { 'arg:content': sqli }),
+    ...['shop', 'docs'].map((name) => request(`POST /team/${name}/issues`, { 'arg:text': xss })),
+    request('PUT /files/a.bin', { 'arg:secret': sqli }, { contentType: '' }),
+    request('POST /files/7', {}, { body: 'oversized' }),
+    request('POST /a.git/git-receive-pack', { TX: 920_420 }, { contentType: 'application/x-git-receive-pack-request' }),
+    request('PROPFIND /dav', { REQUEST_METHOD: 911_100, 'header:host': 920_350 }),
+  ])
+  const others = [
+    { freeText: 'arg:text', pathPattern: '/team/*/issues' },
+    { files: true, pathPattern: '/files/*' },
+    { rule: 911_100, path: '/dav' },
+    { profile: 'git' },
+  ]
+  t.deepEqual(proposed(store), [content, ...others])
+  t.like(reviewOf(store).proposals[0], { clients: 1, requests: 2, successes: 2 })
+  t.deepEqual(proposed(store, [{ freeText: 'arg:content' }]), others)
+  t.notRegex(JSON.stringify(store.evidenceOf(['web/blog'])), /secret/)
+})
+
+const probe = (more?: object) => request('POST /search', { 'arg:q': sqli }, more)
+const eachKind = (line: string) => [xss, sqli, traversal].map((rule) => request(line, { 'arg:q': rule }))
+for (const [title, reason, requests, passed] of [
+  ['has no credentials', 'anonymous', [probe({ hasCredentials: false })]],
+  ['uploads without credentials', 'anonymous', [request('PUT /a', {}, { body: 'oversized', hasCredentials: false })]],
+  ['only attacks', 'no-ordinary-use', [probe()], 0],
+  ['asks for a secret file', 'probing', [probe(), request('GET /.env', { REQUEST_FILENAME: 930_130 })]],
+  ['tries each kind of attack in a query', 'scanning', eachKind('GET /')],
+  ['tries each kind of attack in two forms', 'scanning', ['POST /a', 'POST /b'].flatMap(eachKind)],
+  ['tries field after field', 'scanning', [1, 2, 3, 4, 5, 6].map((i) => request('POST /a', { [`arg:f${i}`]: xss }))],
+  ['follows a link of another site', 'cross-site', [probe({ origin: 'other' })]],
+  ['gets an error', 'failed', [probe({ status: 500 })]],
+  ['posts a file to the root', 'too-broad', [request('POST /', {}, { body: 'oversized' })]],
+])
+  test(`a client that ${title} is set aside`, (t) => {
+    const store = visit(requests, { client: 'other', passed, store: visit([save]) })
+    t.deepEqual(proposed(store), [content])
+    t.like(reviewOf(store).setAside, [{ reason, addresses: ['other'], requests: requests.length }])
+  })
+
+test("an anonymous scanner behind the user's address neither adds nor removes a proposal", (t) => {
+  const scan = request('GET /.env', { REQUEST_FILENAME: 930_130 }, { hasCredentials: false })
+  t.deepEqual(proposed(visit([scan, save, probe({ hasCredentials: false })])), [content])
+})
+
+test('a public form needs three ordinary visitors, or one that is trusted', (t) => {
+  const store = new EvidenceStore()
+  for (const client of ['a', 'b']) visit([probe({ hasCredentials: false })], { client, store })
+  t.deepEqual([proposed(store).length, proposed(store, [], ['a']).length], [0, 1])
+  t.is(proposed(visit([probe({ hasCredentials: false })], { store })).length, 1)
+})
+
+test('a scan that is spread over nodes is judged as a whole', (t) => {
+  t.deepEqual(proposed(eachKind('GET /').map((one) => visit([one]))), [])
+})
+
+test('a flood from many addresses displaces no evidence, and old evidence expires', (t) => {
+  const store = visit([save])
+  const large = request(`GET /${'x'.repeat(500)}`, { 'arg:q': xss })
+  for (let i = 0; i < 1500; i++) visit([large], { client: `${i}`, passed: 0, store })
+  const { proposals, unrecorded, setAside } = reviewOf(store)
+  t.like(proposals, [{ exclusion: content }])
+  t.is(
+    setAside.reduce((total, { requests }) => total + requests, unrecorded),
+    1500,
+  )
+  t.true(JSON.stringify(store.evidenceOf(['web/blog'])).length < 200_000)
+  store.expire(8 * 24 * 3600_000)
+  t.deepEqual(store.evidenceOf(['web/blog']), { sources: [], passed: 0, unrecorded: 0 })
+})
+
+test("a flood does not fill a worker's report", (t) => {
+  const batch = new EvidenceBatch()
+  for (let i = 0; i < 500; i++) {
+    batch.add(place, 'scanner', probe())
+    batch.add(place, `${i}`, probe({ hasCredentials: false }))
+  }
+  batch.add(place, 'user', save)
+  t.like(batch.reports.at(-1), { client: 'user', observations: [save] })
+})

@@ -1,0 +1,122 @@
+/** Groups the evidence of a site into proposals, and lists what supports none. */
+import { coded, type Message } from '../../../../messages/message.ts'
+import { mapSteps, type Steps } from '../../../base/slices/steps.ts'
+import { wafMessages } from '../messages/en.ts'
+import type { WafExclusion } from '../schema.ts'
+import { joinSources } from './evidence.ts'
+import { hasFile, originalFields } from './matches.ts'
+import { covers, fewest } from './merge.ts'
+import { needsOf } from './needs.ts'
+import { distrustOf, doubtOf } from './trust.ts'
+import type { Evidence, Group, Reason, Review, Source } from './views.ts'
+
+const minAnonymousClients = 3
+const maxExamples = 5
+/** For each reason. The other clients share one entry. */
+const maxListedClients = 10
+
+/** The reasons that most often hide a legitimate client come first. */
+const causes: Readonly<Record<Reason, () => Message>> = {
+  'too-broad': wafMessages.asideTooBroad,
+  anonymous: wafMessages.asideAnonymous,
+  failed: wafMessages.asideFailed,
+  'cross-site': wafMessages.asideCrossSite,
+  'no-ordinary-use': wafMessages.asideNoOrdinaryUse,
+  scanning: wafMessages.asideScanning,
+  probing: wafMessages.asideProbing,
+}
+
+interface Judged extends Group {
+  readonly client: string
+  readonly needs: readonly WafExclusion[]
+  readonly reason: ReturnType<typeof doubtOf>
+}
+
+/** @param existing the site's exclusions. @param trusted clients that the operator vouches for */
+export function* review(
+  nodes: readonly Evidence[],
+  existing: readonly WafExclusion[],
+  trusted: readonly string[] = [],
+): Steps<Review> {
+  const sources = joinSources(nodes.flatMap((node) => node.sources))
+  const bySource = yield* mapSteps(sources, (source) => judge(source, trusted.includes(source.client)))
+  const judged = yield* mapSteps(withAnonymousSettled(bySource.flat()), (one) => ({
+    ...one,
+    needs: one.needs.filter((need) => !existing.some((stored) => covers(stored, need))),
+  }))
+  const supporting = judged.filter(({ reason }) => reason === undefined)
+  const proposals = yield* mapSteps(yield* fewest(supporting.flatMap(({ needs }) => needs)), (exclusion) => {
+    const [summary, givesUp] = describe(exclusion)
+    const groups = supporting.filter(({ needs }) => needs.some((need) => covers(exclusion, need)))
+    return { exclusion, ...coded('summary', summary), ...coded('givesUp', givesUp), ...supportOf(groups) }
+  })
+  return {
+    passed: sum(nodes, 'passed'),
+    unrecorded: sum(nodes, 'unrecorded'),
+    proposals: proposals.sort((a, b) => a.summary.localeCompare(b.summary, 'en')),
+    setAside: (Object.keys(causes) as Reason[]).flatMap((reason) => setAside(judged, reason)),
+  }
+}
+
+function judge(source: Source, isTrusted: boolean): Judged[] {
+  const distrust = distrustOf(source)
+  return source.groups.map((group) => {
+    const needs = needsOf(group.shape)
+    const obstacle = group.successes === 0 ? 'failed' : needs === undefined ? 'too-broad' : undefined
+    const reason = isTrusted ? obstacle : (distrust ?? obstacle ?? doubtOf(group, source))
+    return { ...group, client: source.client, needs: needs ?? [], reason }
+  })
+}
+
+/** Visitors without credentials support an exclusion only together. */
+function withAnonymousSettled(judged: readonly Judged[]): Judged[] {
+  const clients = new Map<string, Set<string>>()
+  for (const { needs, client } of judged.filter(({ reason }) => reason === 'anonymous-form'))
+    for (const key of needs.map((need) => JSON.stringify(need)))
+      clients.set(key, (clients.get(key) ?? new Set<string>()).add(client))
+  const isCommon = (need: WafExclusion): boolean => clients.get(JSON.stringify(need))!.size >= minAnonymousClients
+  return judged.map((one) =>
+    one.reason === 'anonymous-form' ? { ...one, reason: one.needs.every(isCommon) ? undefined : 'anonymous' } : one,
+  )
+}
+
+function setAside(judged: readonly Judged[], reason: Reason): Review['setAside'] {
+  const groups = judged.filter((one) => one.reason === reason)
+  const byClient = [...Map.groupBy(groups, ({ client }) => client).values()]
+  return [...byClient.slice(0, maxListedClients), byClient.slice(maxListedClients).flat()]
+    .filter(({ length }) => length > 0)
+    .map((some) => ({ reason, ...coded('cause', causes[reason]()), ...supportOf(some) }))
+}
+
+const sum = <Key extends string>(items: readonly Record<Key, number>[], key: Key): number =>
+  items.reduce((total, item) => total + item[key], 0)
+
+function supportOf(groups: readonly Judged[]): Omit<Review['setAside'][number], 'reason' | 'cause' | 'causeCoded'> {
+  const addresses = [...new Set(groups.map(({ client }) => client))]
+  return {
+    requests: sum(groups, 'requests'),
+    successes: sum(groups, 'successes'),
+    clients: addresses.length,
+    addresses: addresses.slice(0, maxExamples),
+    examples: [...new Set(groups.map(exampleOf))].slice(0, maxExamples),
+    rules: [...new Set(groups.flatMap(({ shape }) => shape.fields.flatMap(({ rules }) => rules)))].sort(
+      (a, b) => a - b,
+    ),
+  }
+}
+
+function exampleOf({ shape }: Group): string {
+  const targets = originalFields(shape).map(({ target }) => target)
+  const type = hasFile(shape) ? shape.contentType : ''
+  return [shape.method, shape.path, type, ...targets.slice(0, maxExamples)].filter(Boolean).join(' ')
+}
+
+function describe(exclusion: WafExclusion): readonly [summary: Message, givesUp: Message] {
+  const { profile, freeText: field, rule, target } = exclusion
+  const path = exclusion.pathPattern ?? exclusion.path ?? '/'
+  if (profile !== undefined) return [wafMessages.proposeProfile({ profile }), wafMessages.profileGivesUp({ profile })]
+  if (field !== undefined) return [wafMessages.proposeFreeText({ field, path }), wafMessages.freeTextGivesUp()]
+  if (rule === undefined) return [wafMessages.proposeFiles({ path }), wafMessages.filesGivesUp()]
+  const givesUp = target === undefined ? wafMessages.ruleGivesUp() : wafMessages.targetGivesUp({ target })
+  return [wafMessages.proposeRule({ rule: String(rule), path }), givesUp]
+}

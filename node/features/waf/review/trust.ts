@@ -1,0 +1,73 @@
+/**
+ * Tells the requests of users from those of scanners. A status of 200, a browser's User-Agent and the number of clients
+ * prove nothing alone, so a client is judged by all that it has sent to the site.
+ */
+import type { RequestShape } from '../filter/protocol.ts'
+import { attackedFields, familyOf, isAmbient, isRead, type Field } from './matches.ts'
+import { profileOf } from './needs.ts'
+import type { Group, Reason, Source } from './views.ts'
+
+/** Traversal, cross-site scripting and SQL injection. */
+const probeFamilies = [930, 941, 942]
+const minSprayedFields = 6
+const minQueryFields = 4
+const minFailures = 3
+const cleanPerAnonymousRequest = 10
+
+const aimedFields = (shape: RequestShape): Field[] => attackedFields(shape).filter((field) => !isAmbient(field))
+const attacksOf = ({ groups }: Source): Group[] => groups.filter(({ shape }) => aimedFields(shape).length > 0)
+
+/** Why nothing that this client sent is evidence. */
+export function distrustOf(source: Source): Reason | undefined {
+  const attacks = attacksOf(source)
+  if (attacks.some(({ shape }) => isProbe(shape))) return 'probing'
+  if (source.hasOverflowed || spraysFields(attacks) || rotatesAttacks(attacks)) return 'scanning'
+  const failures = attacks.filter(({ successes }) => successes === 0).length
+  if (failures >= minFailures && failures > attacks.length / 2) return 'scanning'
+  return source.passed < Math.max(1, attacks.length) ? 'no-ordinary-use' : undefined
+}
+
+/** No application makes its users send this. */
+function isProbe(shape: RequestShape): boolean {
+  return aimedFields(shape).some(({ target, rules }) => {
+    if (target === 'header:user-agent' || rules.includes(913_110)) return true
+    if (!/^REQUEST_(?:URI|FILENAME)/.test(target)) return false
+    if (rules.includes(930_130) && /^\/(?:\.|[^/]*$)/.test(shape.path)) return true
+    return rules.some((rule) => rule === 930_100 || rule === 930_110 || familyOf(rule) === 941)
+  })
+}
+
+/** One attack in field after field, or attacks in many query parameters. */
+function spraysFields(attacks: readonly Group[]): boolean {
+  const single = attacks.flatMap(({ shape }) => {
+    const fields = aimedFields(shape)
+    return fields.length === 1 ? fields : []
+  })
+  const queried = attacks.flatMap(({ shape }) => (isRead(shape) ? aimedFields(shape) : []))
+  const names = (fields: readonly Field[]): number => new Set(fields.map(({ target }) => target)).size
+  const byAttack = Map.groupBy(single, ({ rules }) => rules.join())
+  return names(queried) >= minQueryFields || byAttack.values().some((fields) => names(fields) >= minSprayedFields)
+}
+
+/** A scanner tries each kind of attack by itself. A person's texts do so at most in the field of one editor. */
+function rotatesAttacks(attacks: readonly Group[]): boolean {
+  const tried = new Map<string, Set<number>>()
+  for (const { shape } of attacks)
+    for (const { target, rules } of aimedFields(shape)) {
+      const families = probeFamilies.filter((family) => rules.some((rule) => familyOf(rule) === family))
+      const place = isRead(shape) ? 'query' : `${shape.path} ${target}`
+      if (families.length === 1) tried.set(place, (tried.get(place) ?? new Set<number>()).add(families[0]!))
+    }
+  const places = [...tried].filter(([, families]) => families.size === probeFamilies.length)
+  return places.length > 1 || places[0]?.[0] === 'query'
+}
+
+/** Why these requests of an otherwise ordinary client are no evidence. `anonymous-form`: unless other clients agree. */
+export function doubtOf({ shape, requests, stored }: Group, source: Source): Reason | 'anonymous-form' | undefined {
+  const isAttack = attackedFields(shape).length > 0
+  if (shape.origin === 'other' && (isAttack || !isRead(shape))) return 'cross-site'
+  if (shape.hasCredentials) return undefined
+  if (!isAttack && (stored > 0 || profileOf(shape) !== undefined)) return undefined
+  const isVisitor = shape.origin === 'site' && source.passed >= cleanPerAnonymousRequest * requests
+  return isVisitor ? 'anonymous-form' : 'anonymous'
+}
