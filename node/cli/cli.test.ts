@@ -14,7 +14,7 @@ import { caFingerprint, initCluster } from '../../consensus/identity/identity.ts
 import { createAuthority } from '../../consensus/identity/certificates.ts'
 import { signatureOf, signed } from '../operations/drills/signature.ts'
 import { commandLevel } from '../state/level.ts'
-import { comparisonOf, lostGateway } from '../observe/status/testing/comparison.ts'
+import { comparisonOf, lostGateway } from '../observe/takeover/testing/comparison.ts'
 import { request } from './core/client.ts'
 import { printNames } from './completion/names.ts'
 import { wantsColour } from './core/process-terminal.ts'

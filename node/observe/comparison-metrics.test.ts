@@ -1,7 +1,7 @@
 import test from 'ava'
 import { tmpdir } from 'node:os'
 import { TestNode } from '../api/testing/node.ts'
-import { comparisonOf, lostGateway } from './status/testing/comparison.ts'
+import { comparisonOf, lostGateway } from './takeover/testing/comparison.ts'
 import { metricsText } from './metrics.ts'
 
 test('faults, states and gateways have one series each, also a gateway that is tracked', (t) => {

@@ -1,5 +1,5 @@
 /** The menu's Korean texts, for UTF-8 serial terminals. They use the terms of the web console. */
-import type { Condition } from '../../../node/operations/alarms/catalogue.ts'
+import type { Condition } from '../../../node/observe/findings/catalogue.ts'
 import type { Words } from './en.ts'
 
 export const ko: Words = {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { announcing, documentWith } from '../../observe/status/testing/announcers.ts'
+import { announcing, documentWith } from '../../observe/takeover/testing/announcers.ts'
 import { withdrawnVips } from './withdrawn-vips.ts'
 
 const drained = (...names: string[]) => documentWith({ nodes: names.map((name) => ({ name, drain: true })) })

@@ -3,7 +3,7 @@ import { reviewMessages } from '../../../messages/en/review.ts'
 import { channels } from '../../../vip/bgp/bird-config.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
-import { withdrawalWarning } from '../../observe/status/announcers.ts'
+import { withdrawalWarning } from '../../observe/takeover/announcers.ts'
 import { maxHazards, type Hazard } from './hazard.ts'
 
 type Bgp = ConfigurationDocument['bgp']

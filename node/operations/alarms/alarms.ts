@@ -14,7 +14,7 @@ import type { Sealer } from '../../traffic/certificates/seal.ts'
 import type { Log } from '../../observe/log.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
-import { atLeast, catalogue, isCondition } from './catalogue.ts'
+import { atLeast, catalogue, isCondition } from '../../observe/findings/catalogue.ts'
 import { type Answer, answerOf, failed } from './connection.ts'
 import { Destination, type DestinationPlan, destinationPlans } from './destination.ts'
 import { findingsOf } from './findings.ts'
@@ -23,7 +23,7 @@ import { HistoryFile } from './history-file.ts'
 import type { Notice } from './notices.ts'
 import { AlarmRecord, isSilenced } from './record.ts'
 import { type Alarm, AlarmTracker, keyOf } from './tracker.ts'
-import { TrafficWatch } from './traffic.ts'
+import { TrafficWatch } from '../../observe/findings/thresholds.ts'
 
 export interface AlarmsOptions {
   readonly nodeId: string

@@ -4,9 +4,9 @@ import { coded, type Message, messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { ClusterOverview, DynamicQuorumView, NodeView, PoolView } from '../../observe/schemas.ts'
 import type { NodeReport, NodeTrouble } from '../../observe/report.ts'
-import { type Condition, isCondition, type Severity } from './catalogue.ts'
+import { type Condition, isCondition, type Severity } from '../../observe/findings/catalogue.ts'
 import { measuredTroubles } from './node-faults.ts'
-import { isFenceMissing, isForeignClaim } from './vip-errors.ts'
+import { isFenceMissing, isForeignClaim } from '../../observe/vip-errors.ts'
 
 export interface Finding {
   readonly condition: Condition

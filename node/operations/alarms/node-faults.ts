@@ -4,7 +4,7 @@ import { coded, messageAt } from '../../../messages/message.ts'
 import type { Condition } from '../../observe/conditions.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
-import { deadNetworks } from '../../observe/status/networks.ts'
+import { deadNetworks } from '../../observe/takeover/networks.ts'
 
 function conditionOf({ kind, shared }: NonNullable<NodeView['faults']>[number]): Condition | undefined {
   if (kind === 'gateway' || kind === 'tracked') return 'gateway-down'

@@ -2,7 +2,7 @@
  * Computes the notifications that a destination needs: the difference between what it has received and the current
  * alarms. Nothing is queued, so after an outage it gets the current state, not what happened in between.
  */
-import { catalogue, type Condition, severities, type Severity } from './catalogue.ts'
+import { catalogue, type Condition, severities, type Severity } from '../../observe/findings/catalogue.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 
 export interface Notice {

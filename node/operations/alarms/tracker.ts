@@ -2,7 +2,7 @@
  * Turns detected problems (findings) into alarms. One that lasts is raised, and one that stays absent for long enough
  * is resolved, so a flapping condition is a single alarm. The caller passes in the time.
  */
-import { catalogue, type Condition } from './catalogue.ts'
+import { catalogue, type Condition } from '../../observe/findings/catalogue.ts'
 import { type Finding, hides } from './findings.ts'
 
 export interface Alarm extends Finding {

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { coded } from '../../../messages/message.ts'
 import { updatesMessages } from '../../../messages/en/updates.ts'
-import { drainOf, drainProgress } from '../../observe/status/draining.ts'
+import { drainOf, drainProgress } from '../../observe/takeover/draining.ts'
 import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { Log } from '../../observe/log.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'

@@ -6,7 +6,7 @@ import { commonMessages } from '../../../messages/en/common.ts'
 import { updatesMessages } from '../../../messages/en/updates.ts'
 import { messageAt, type Message } from '../../../messages/message.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
-import { stopWarnings } from '../../observe/status/stop-warnings.ts'
+import { stopWarnings } from '../../observe/takeover/stop-warnings.ts'
 import { hasTurn, isAtEnd, type UpdateJob, type UpdateMachine } from '../../state/update-job.ts'
 
 /** What keeps `id` from beginning its turn, or while it has that, from restarting; undefined: nothing does. */

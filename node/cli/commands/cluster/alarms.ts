@@ -1,6 +1,6 @@
 /** `haechi alarms …`: active alarms, acknowledgements, silences and notification destinations. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
-import { conditions } from '../../../operations/alarms/catalogue.ts'
+import { conditions } from '../../../observe/findings/catalogue.ts'
 import { maxHistory } from '../../../operations/alarms/history.ts'
 import type {
   AlarmHistoryView,

@@ -8,8 +8,8 @@ import type {
   PoolView,
   VipView,
 } from '../../../api/contract/types.ts'
-import { drainText } from '../../../observe/status/draining.ts'
-import { handOverWarnings } from '../../../observe/status/hand-over-warnings.ts'
+import { drainText } from '../../../observe/takeover/draining.ts'
+import { handOverWarnings } from '../../../observe/takeover/hand-over-warnings.ts'
 import type { CommandContext } from '../../core/context.ts'
 import {
   countStandbys,

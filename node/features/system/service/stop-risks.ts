@@ -2,7 +2,7 @@
 import { systemMessages } from '../../../../messages/en/system.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { ClusterOverview } from '../../../observe/schemas.ts'
-import { stopWarnings } from '../../../observe/status/stop-warnings.ts'
+import { stopWarnings } from '../../../observe/takeover/stop-warnings.ts'
 import { interruptionBy } from '../../../operations/updates/order.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 

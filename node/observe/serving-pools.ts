@@ -1,8 +1,8 @@
 /** A listener's pools, computed once for each listener: it may have thousands of routes. Pure. */
-import { mappedPools } from '../../config/rules/pool-maps.ts'
-import { servingPools } from '../../config/rules/route.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-import type { PoolView } from '../schemas.ts'
+import { mappedPools } from '../config/rules/pool-maps.ts'
+import { servingPools } from '../config/rules/route.ts'
+import type { ConfigurationDocument, Listener } from '../config/schema/document.ts'
+import type { PoolView } from './schemas.ts'
 
 const known = new WeakMap<Listener, readonly string[]>()
 

@@ -4,9 +4,9 @@ import { coded, messageAt } from '../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ComparedNode } from '../../base/ipc/measurements.ts'
 import type { ClusterOverview, NodeView, OverviewState, VipView } from '../schemas.ts'
-import { fullAnnouncers } from './announcers.ts'
-import { deadNetworks } from './networks.ts'
-import { isActivePair, survivorObstacle } from './pair.ts'
+import { fullAnnouncers } from '../takeover/announcers.ts'
+import { deadNetworks } from '../takeover/networks.ts'
+import { isActivePair, survivorObstacle } from '../takeover/pair.ts'
 
 type Redundancy = OverviewState['redundancy']
 

@@ -1,5 +1,5 @@
 /** The alarm conditions, with their delays and English notification texts. The console has its own texts. */
-import { type Condition, conditions, severities, type Severity } from '../../observe/conditions.ts'
+import { type Condition, conditions, severities, type Severity } from '../conditions.ts'
 
 export { type Condition, conditions, severities, type Severity }
 

@@ -5,7 +5,7 @@ import { coded } from '../../../messages/message.ts'
 import type { ComparedNode } from '../../base/ipc/measurements.ts'
 import type { ClusterOverview, OverviewState } from '../schemas.ts'
 import { vipsHeldBy } from './holder-faults.ts'
-import type { Measured } from './takeovers.ts'
+import type { Measured } from '../takeover/takeovers.ts'
 
 type Traffic = OverviewState['traffic']
 

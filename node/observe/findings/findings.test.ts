@@ -4,10 +4,10 @@ import type { ClusterOverview } from '../../api/contract/types.ts'
 import { about, clauses } from '../../../messages/en/common.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded } from '../../../messages/message.ts'
-import { diskTroubles } from './disk.ts'
-import { findingsOf, maxFindings } from './findings.ts'
-import { isFenceMissing, isForeignClaim } from './vip-errors.ts'
-import { memberOf, nodeOf, overviewOf, poolOf, reportOf } from './testing/overview.ts'
+import { diskTroubles } from '../../operations/alarms/disk.ts'
+import { findingsOf, maxFindings } from '../../operations/alarms/findings.ts'
+import { isFenceMissing, isForeignClaim } from '../vip-errors.ts'
+import { memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
 
 const found = (more: Partial<ClusterOverview>, clocks: Readonly<Record<string, number>> = {}): string[] =>
   findingsOf(overviewOf(more), new Map(Object.entries(clocks))).map(({ severity, condition, object, stage }) =>

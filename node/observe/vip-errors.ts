@@ -2,8 +2,8 @@
  * Recognizes the VIP errors that have their own alarm. Older nodes send no error codes, so their text is matched. They
  * match this release's errors in the same way, so the English texts must keep fitting these patterns.
  */
-import { nodeMessages } from '../../../messages/en/node.ts'
-import { textOf, type Parameter } from '../../../messages/message.ts'
+import { nodeMessages } from '../../messages/en/node.ts'
+import { textOf, type Parameter } from '../../messages/message.ts'
 
 const foreignClaim = {
   codes: [nodeMessages.addressConflict({ mac: '' }), nodeMessages.addressTaken({ mac: '' })].map(({ code }) => code),

@@ -1,11 +1,11 @@
 /** When error-rate and latency alarms are raised and resolved. */
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
-import type { MemberView, ServiceView } from '../../observe/schemas.ts'
-import { findingsOf } from './findings.ts'
-import { memberOf, overviewOf, poolOf } from './testing/overview.ts'
-import { AlarmTracker, keyOf } from './tracker.ts'
-import { TrafficWatch } from './traffic.ts'
+import type { MemberView, ServiceView } from '../schemas.ts'
+import { findingsOf } from '../../operations/alarms/findings.ts'
+import { memberOf, overviewOf, poolOf } from '../../operations/alarms/testing/overview.ts'
+import { AlarmTracker, keyOf } from '../../operations/alarms/tracker.ts'
+import { TrafficWatch } from './thresholds.ts'
 
 const load = (requestsPerSecond: number, errorRatio: number, p95Ms = 10): ServiceView => ({
   requestsPerSecond,

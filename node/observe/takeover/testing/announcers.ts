@@ -7,7 +7,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { buildOverview, Rates } from '../../overview.ts'
 import type { NodeReport } from '../../report.ts'
 import type { ClusterOverview, NodeView } from '../../schemas.ts'
-import { withState } from '../state.ts'
+import { withState } from '../../findings/state.ts'
 import { comparisonOf } from './comparison.ts'
 
 const address: string = '192.0.2.100'

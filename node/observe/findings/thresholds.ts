@@ -4,10 +4,10 @@ import { clauses } from '../../../messages/en/common.ts'
 import { coded } from '../../../messages/message.ts'
 import { type AlarmThresholds, thresholdDefaults } from '../../config/schema/alarm-thresholds.ts'
 import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
-import type { ClusterOverview, PoolView, ServiceView } from '../../observe/schemas.ts'
-import { allPoolsOfListener } from '../../observe/status/serving-pools.ts'
+import type { ClusterOverview, PoolView, ServiceView } from '../schemas.ts'
+import { allPoolsOfListener } from '../serving-pools.ts'
 import type { Condition } from './catalogue.ts'
-import { type Finding, isPoolEmpty } from './findings.ts'
+import { type Finding, isPoolEmpty } from '../../operations/alarms/findings.ts'
 
 const windowMs = 60_000
 /** The request and error rates in the cluster overview are averages over this period. */

@@ -12,12 +12,12 @@ import { servicesOf } from '../../child/placement/services.ts'
 import { takeoverLines } from '../../cli/commands/cluster/takeovers.ts'
 import { failedShare } from '../../cluster/failover/advantage.ts'
 import { obstacleTo } from '../../operations/updates/order.ts'
-import { handOverWarnings } from './hand-over-warnings.ts'
-import { silenceOf } from './networks.ts'
+import { handOverWarnings } from '../takeover/hand-over-warnings.ts'
+import { silenceOf } from '../takeover/networks.ts'
 import { withState } from './state.ts'
-import { stopWarnings } from './stop-warnings.ts'
-import type { Measured } from './takeovers.ts'
-import { comparisonOf, lostGateway } from './testing/comparison.ts'
+import { stopWarnings } from '../takeover/stop-warnings.ts'
+import type { Measured } from '../takeover/takeovers.ts'
+import { comparisonOf, lostGateway } from '../takeover/testing/comparison.ts'
 
 const members = ['a', 'b'].map((name, at) => ({ name, address: `192.0.2.1${at}`, port: 80 }))
 const validated = validateDocument({
