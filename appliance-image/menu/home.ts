@@ -1,5 +1,5 @@
 /** The home page: labelled rows about the machine and the cluster, then problems and what to do. Pure. */
-import { isCondition } from '../../node/observe/findings/catalogue.ts'
+import { isCondition } from '../../node/observe/conditions.ts'
 import { printable, textWidth } from '../../node/cli/core/terminal.ts'
 import { fitted, type Line, plainText, span, type Span, wrapped } from './canvas.ts'
 import type { CardFacts } from '../agent/card-facts.ts'

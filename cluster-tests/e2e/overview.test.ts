@@ -110,7 +110,7 @@ withBrowser(
 
     members.isFailing = true
     const failingMs = performance.now()
-    const notice = page.getByTestId('attention').getByText(/^Pool shop: \d+ % of requests fail/)
+    const notice = page.getByTestId('attention').getByText(/^Pool shop has a high error rate: \d+/)
     await until('the Overview names the pool', () => notice.isVisible())
     const noticedMs = Math.round(performance.now() - failingMs)
     t.log(`the Overview named the pool after ${noticedMs} ms`)
@@ -130,7 +130,11 @@ withBrowser(
     members.isFailing = false
     members.broken = 'shop-2'
     const namesCulprit = async (testId: string) => {
-      await page.getByTestId(testId).getByText('shop-2 returns 500 to all requests').waitFor({ timeout: 60_000 })
+      await page
+        .getByTestId(testId)
+        .getByText('shop-2 returns 500 to all requests')
+        .first()
+        .waitFor({ timeout: 60_000 })
       await page.getByTestId(testId).getByRole('button', { name: 'Drain shop-2' }).waitFor()
       await screenshot(page, `real-culprit-${testId}`)
     }
@@ -151,7 +155,7 @@ withBrowser(
     await namesCulprit('attention')
 
     members.broken = ''
-    await page.getByTestId('attention').getByText('shop-2 returns 500').waitFor({ state: 'detached' })
+    await page.getByTestId('attention').getByText('shop-2 returns 500').first().waitFor({ state: 'detached' })
     members.stop(members.servers.slice(0, 1))
     await page.getByTestId('chart-events').getByText('Member shop/shop-1: Down').waitFor()
     await shows(page, 'served', 'redundant')

@@ -9,6 +9,8 @@ export const alarmsMessages = defineMessages('alarms', {
   anchorMissing:
     'no leader is elected without the anchor node {{anchor}}: start it, or power it off and run haechi quorum override',
   entriesBehind: '{{count}} log entries behind',
+  atEntry: 'at log entry {{index}}',
+  onlyStandbys: 'the remaining servers are healthy, but have another role',
   noReport: 'its data plane sends no status reports',
   oldRevision: 'revision {{revision}} is applied; the newest is {{newest}}',
   clocksDiffer: 'they differ by {{seconds}} s',

@@ -261,6 +261,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'GET /api/v1/drills/:id/page viewer',
     'GET /api/v1/events viewer',
     'GET /api/v1/files viewer',
+    'GET /api/v1/findings viewer',
     'GET /api/v1/geo/lookup viewer',
     'GET /api/v1/grants administrator',
     'GET /api/v1/gslb viewer',

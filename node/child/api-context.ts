@@ -48,7 +48,10 @@ interface Options extends Pick<
     | 'peers'
     | 'peerLink'
   >
-  readonly monitoring: Pick<Monitoring, 'overview' | 'overviewInSlices' | 'history' | 'alarms' | 'state'>
+  readonly monitoring: Pick<
+    Monitoring,
+    'overview' | 'overviewInSlices' | 'assessment' | 'findings' | 'history' | 'alarms' | 'state'
+  >
   readonly recentLog: RecentLog
   readonly serveAlone: NodeContext['serveAlone']
   ownSummary(): ReportSummary
@@ -77,6 +80,7 @@ export function createContext(options: Options): NodeContext {
     readBarrier: () => proposals.readBarrier(),
     heart: () => heart.status,
     overview: (history) => monitoring.overview(history),
+    assessment: () => monitoring.assessment(),
     overviewInSlices: (history) => monitoring.overviewInSlices(history),
     history: monitoring.history,
     onChange: (listener) => reports.subscribe(listener),
@@ -129,6 +133,7 @@ export function createContext(options: Options): NodeContext {
         certificates: expiries(replica.state.certificates),
         report: { ...summary, members: eachMember(plane) },
         state: monitoring.state,
+        findings: monitoring.findings,
         poolsInMaintenance: poolsInMaintenance(replica.state.document),
         heart: heart.status,
         revision: replica.state.revision,

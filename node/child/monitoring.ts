@@ -13,13 +13,13 @@ import { buildOverview, type OverviewInput, Rates, updateViews } from '../observ
 import { ServiceReporter } from '../observe/services.ts'
 import { PoolViews } from '../observe/pool-views.ts'
 import { inSlices } from '../base/slices/slices.ts'
-import type { ServiceList } from '../base/ipc/services.ts'
 import { EventFile } from '../observe/chart-events/event-file.ts'
 import { ChartEvents } from '../observe/chart-events/events.ts'
-import { withState } from '../observe/findings/state.ts'
+import { assess, type Assessment } from '../observe/findings/assess.ts'
+import { ThresholdWatch } from '../observe/findings/thresholds.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
-import { servicesOf } from './placement/services.ts'
+import { type Service, servicesOf } from './placement/services.ts'
 import { ProbeResults } from './probe-results.ts'
 import type { Reconciler } from './reconciler.ts'
 import { reportValidMs, startupGraceMs } from './reports.ts'
@@ -31,8 +31,9 @@ interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart'
 }
 
 export class Monitoring {
-  /** The cluster's state in the latest overview, for the metrics. */
+  /** The cluster's state and findings in the latest overview, for the metrics. */
   state: ClusterOverview['state']
+  findings: Pick<ClusterOverview, 'findings' | 'findingCounts'> = {}
   readonly disk: DiskWatch
   readonly alarms: Alarms
   readonly probeResults = new ProbeResults()
@@ -41,19 +42,21 @@ export class Monitoring {
   readonly #history: History
   readonly #events = new ChartEvents()
   readonly #eventFile: EventFile
+  readonly #thresholds = new ThresholdWatch((condition, object): boolean => this.alarms.isRaised(condition, object))
   readonly #rates = new Rates()
   readonly #views = new PoolViews(this.#rates)
   /** The services of a document, numbered when the status first needs them. */
-  #services: { readonly document: OverviewInput['document']; readonly list: ServiceList } | undefined
+  #services: { readonly document: OverviewInput['document']; readonly all: readonly Service[] } | undefined
+  #clocks: ReadonlyMap<string, number> = new Map()
   /** CPU time of the process at the last sample. */
   #cpu = { microseconds: 0, atMs: 0 }
   /** When this node last knew a leader, or was deliberately alone; monotonic. */
   #connectedMs = 0
   /** Set during `record`, so that history and alarms share one overview. */
-  #recorded: ClusterOverview | undefined
+  #recorded: Assessment | undefined
   /** The overview that is being built in slices, and the one that starts after it. */
   #building: Promise<unknown> = Promise.resolve()
-  #next: Promise<ClusterOverview> | undefined
+  #next: Promise<Assessment> | undefined
 
   constructor(options: Options) {
     const { directory, identity, log, replica, reports } = options
@@ -67,8 +70,7 @@ export class Monitoring {
       log,
       sealer: sealerOf(directory),
       state: () => replica.state,
-      overview: () => this.#recorded ?? this.overview(false),
-      clocks: () => options.plane.services.get(AuthorityService).comparableClocks(reports.clockOffsets()),
+      assessment: () => this.#recorded ?? this.#build(this.#overviewInput(false)),
       told: () => void reports.publish(),
     })
   }
@@ -92,18 +94,23 @@ export class Monitoring {
 
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview {
-    return this.#build(this.#overviewInput(history))
+    return this.#build(this.#overviewInput(history)).overview
   }
 
   /** Like `overview`, in short turns. The result is no older than the call; callers that wait together share it. */
   async overviewInSlices(history: boolean): Promise<ClusterOverview> {
-    this.#next ??= this.#building.then(() => this.#buildInSlices())
-    this.#building = this.#next.catch(() => undefined)
-    const overview = await this.#next
+    const { overview } = await this.assessment()
     return history ? { ...overview, traffic: this.#rates.traffic(true) } : overview
   }
 
-  async #buildInSlices(): Promise<ClusterOverview> {
+  /** That overview with all its findings. */
+  assessment(): Promise<Assessment> {
+    this.#next ??= this.#building.then(() => this.#buildInSlices())
+    this.#building = this.#next.catch(() => undefined)
+    return this.#next
+  }
+
+  async #buildInSlices(): Promise<Assessment> {
     await nextTurn()
     this.#next = undefined
     const input = this.#overviewInput(false)
@@ -112,19 +119,28 @@ export class Monitoring {
     await inSlices(this.#views.rebuild())
     // A call of `overview` may have given the views a newer document.
     const isCurrent = input.document === this.#options.reconciler.expansion.document
-    return nextTurn(isCurrent ? this.#build(input, ranked) : this.overview(false))
+    return nextTurn(isCurrent ? this.#build(input, ranked) : this.#build(this.#overviewInput(false)))
   }
 
-  #build(input: OverviewInput, ranked?: readonly NodeReport[]): ClusterOverview {
-    const services = { list: () => this.#servicesOf(input.document), failedShare }
-    const overview = withState(buildOverview(input, this.#views, ranked), input.document, input.heart, services)
-    this.state = overview.state
-    return { ...overview, events: this.#events.live(overview.atEpochMs) }
+  #build(input: OverviewInput, ranked?: readonly NodeReport[]): Assessment {
+    const { plane } = this.#options
+    const assessment = assess({
+      overview: { ...buildOverview(input, this.#views, ranked), events: this.#events.live(input.atEpochMs) },
+      document: input.document,
+      measured: input.heart,
+      services: { all: () => this.#servicesOf(input.document), failedShare },
+      clocks: this.#clocks,
+      certificates: plane.certificates.served,
+      exceeded: this.#thresholds.exceeded,
+    })
+    this.state = assessment.overview.state
+    this.findings = assessment.overview
+    return assessment
   }
 
-  #servicesOf(document: OverviewInput['document']): ServiceList {
-    if (this.#services?.document !== document) this.#services = { document, list: servicesOf(document).list }
-    return this.#services.list
+  #servicesOf(document: OverviewInput['document']): readonly Service[] {
+    if (this.#services?.document !== document) this.#services = { document, all: servicesOf(document).all }
+    return this.#services.all
   }
 
   #overviewInput(history: boolean): OverviewInput {
@@ -156,14 +172,18 @@ export class Monitoring {
   /** Adds to the history and evaluates alarms. Call every second. Never rejects, so that clients are still served. */
   async record(own: NodeReport, useOverview: (overview: ClusterOverview) => void): Promise<void> {
     try {
-      if (!this.#options.replica.caughtUp) return
-      const overview = await this.overviewInSlices(false)
+      const { replica, plane, reports } = this.#options
+      if (!replica.caughtUp) return
+      this.#clocks = plane.services.get(AuthorityService).comparableClocks(reports.clockOffsets())
+      const assessment = await this.assessment()
+      const { overview } = assessment
       this.#sample(own, overview)
       useOverview(overview)
       await nextTurn()
-      this.#recorded = overview
+      this.#recorded = assessment
+      this.#thresholds.sample(assessment, performance.now())
       this.alarms.tick()
-      this.#options.plane.services.call('useOverview', overview, () => this.alarms.view().present)
+      plane.services.call('useOverview', overview, () => this.alarms.view().present)
     } catch (error) {
       this.#options.log('error', `history or alarms: ${(error as Error).message}`, { stack: (error as Error).stack })
     }

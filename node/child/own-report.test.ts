@@ -3,7 +3,8 @@ import test from 'ava'
 import { wafMessages } from '../features/waf/messages/en.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded } from '../../messages/message.ts'
-import { findingsOf } from '../operations/alarms/findings.ts'
+import { candidatesOf } from '../operations/alarms/candidates.ts'
+import { assessed } from '../operations/alarms/testing/overview.ts'
 import { ReportReader, ReportWriter } from '../observe/gossip/gossip.ts'
 import { buildOverview, Rates } from '../observe/overview.ts'
 import { ClusterState } from '../state/machine/state.ts'
@@ -67,7 +68,7 @@ test("a VIP's error keeps its code in the report, the overview and the alarm", (
   const document = { ...state.document, vips: [{ name: 'front', address: '192.0.2.100', mode: 'active-passive' }] }
   const overview = buildOverview({ self: 'n2', document, reports: new Map([['n1', report]]), rates: new Rates() })
   t.like(
-    findingsOf(overview, new Map()).find(({ object }) => object === 'front'),
+    candidatesOf(assessed(overview)).find(({ object }) => object === 'front'),
     {
       condition: 'foreign-claim',
       detail: `n1: ${error.text}`,

@@ -5,7 +5,7 @@ import { faultsMessages } from '../../messages/en/faults.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import { coded, messageAt, textOf } from '../../messages/message.ts'
 import { type Reason, withinLength } from '../../messages/reason.ts'
-import { isFenceMissing, isForeignClaim } from '../observe/vip-errors.ts'
+import { vipErrorKind, withErrorKind } from '../observe/vip-errors.ts'
 import type { NodeReport, NodeTrouble } from '../api/contract/types.ts'
 import { pairObstacle } from '../config/rules/pair.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
@@ -103,9 +103,13 @@ export function buildSummary(sources: ReportSources): ReportSummary {
   const catchingUp = replica.caughtUp && heart?.behindIndex === undefined ? '' : nodeMessages.catchingUp()
   const consensus = { storageError: '', identityError: '', ...heart?.consensus }
   const storageError = messageAt(consensus, 'storageError')
-  const vipProblems = vips
+  const failedVips = vips.filter(({ error }) => error !== '')
+  const vipProblems = failedVips.map((vip) => about(`VIP ${vip.name}`, messageAt(vip, 'error')))
+  // The current state, not the result of the last apply: the proxy retries, and may be listening by now.
+  const listenerProblems = listeners
     .filter(({ error }) => error !== '')
-    .map((vip) => about(`VIP ${vip.name}`, messageAt(vip, 'error')))
+    .map((listener) => nodeMessages.listenerProblem({ name: listener.name, reason: messageAt(listener, 'error') }))
+  const unreachable = [...readiness.unreachable.values()]
   const problems = [
     replica.outdatedReason,
     readiness.proxyFailure,
@@ -113,14 +117,11 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     api.failure === '' ? '' : about('API', api.failure),
     storageError,
     messageAt(consensus, 'identityError'),
-    // The current state, not the result of the last apply: the proxy retries, and may be listening by now.
-    ...listeners
-      .filter(({ error }) => error !== '')
-      .map((listener) => nodeMessages.listenerProblem({ name: listener.name, reason: messageAt(listener, 'error') })),
+    ...listenerProblems,
     ...proxy.problems(),
     ...forwarding.problems(),
     ...direct.problems(),
-    ...readiness.unreachable.values(),
+    ...unreachable,
     ...vipProblems,
     ...activeActive.problems,
     ...failoverProblems(replica.state.document, heart),
@@ -129,12 +130,13 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     catchingUp,
   ].filter((problem) => problem !== '')
   // Problems that have an alarm of their own are not repeated.
-  const alarmedVips = vipProblems.filter((problem) => isForeignClaim(problem) || isFenceMissing(problem))
+  const alarmedVips = vipProblems.filter((_, at) => vipErrorKind(failedVips[at]!) !== undefined)
   const serviceTroubles = services.call('troubles').flat()
   const alarmed = new Set(
     [workers, catchingUp, storageError, ...alarmedVips, ...serviceTroubles.map(({ detail }) => detail)].map(textOf),
   )
   const unalarmed = problems.filter((problem) => !alarmed.has(textOf(problem)))
+  const secondary = new Set<Reason>([...vipProblems, ...listenerProblems, ...unreachable])
   const shared = monitoring.alarms.shared
   return {
     id: identity.id,
@@ -142,7 +144,7 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     startedEpochMs: sources.startedEpochMs,
     revisionInForce: reconciler.appliedRevision,
     ...coded('degraded', joined(problems)),
-    troubles: [...troublesOf(sources, workers, unalarmed), ...serviceTroubles],
+    troubles: [...troublesOf(sources, workers, unalarmed, secondary), ...serviceTroubles],
     ...earlySignsOf(plane),
     ...(shared === undefined ? {} : { alarms: shared }),
     alarmHistory: monitoring.alarms.sharedHistory,
@@ -160,7 +162,8 @@ export function buildSummary(sources: ReportSources): ReportSummary {
         ...(vip.drain === undefined ? {} : { drain: vip.drain }),
         ...coded('error', messageAt(vip, 'error')),
       }))
-      .concat(activeActive.vips),
+      .concat(activeActive.vips)
+      .map(withErrorKind),
     ...(activeActive.bgp === undefined ? {} : { bgp: activeActive.bgp }),
     ...(heart?.pairForecast === undefined ? {} : { asSurvivor: coded('obstacle', heart.pairForecast) }),
     listeners,
@@ -192,7 +195,13 @@ function joined(problems: readonly Reason[]): Reason {
   return problems.length === 0 ? '' : withinLength(clauses(problems), maxCodedLength)
 }
 
-function troublesOf(sources: ReportSources, workers: Reason, others: readonly Reason[]): readonly NodeTrouble[] {
+/** `secondary`: those of `others` that have a finding of their own. */
+function troublesOf(
+  sources: ReportSources,
+  workers: Reason,
+  others: readonly Reason[],
+  secondary: ReadonlySet<Reason>,
+): readonly NodeTrouble[] {
   const { identity, monitoring, replica, heart } = sources
   const restarted = workers === '' && heart?.restartedForWorker === true ? faultsMessages.restarted() : ''
   const trouble = (severity: Severity, condition: Condition, object: string, detail: Reason): NodeTrouble[] =>
@@ -200,7 +209,9 @@ function troublesOf(sources: ReportSources, workers: Reason, others: readonly Re
   return [
     ...trouble('critical', 'workers-missing', identity.id, workers),
     ...trouble('warning', 'workers-missing', identity.id, restarted),
-    ...trouble('warning', 'node-degraded', identity.id, joined(others)),
+    ...trouble('warning', 'node-degraded', identity.id, joined(others)).map((one) =>
+      others.every((problem) => secondary.has(problem)) ? { ...one, isSecondary: true } : one,
+    ),
     ...monitoring.disk.troubles(identity.id),
     ...replica.state.schedules.flatMap((schedule) =>
       trouble('warning', 'schedule-refused', schedule.id, messageAt(schedule, 'refusal')),

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import anyTest, { type TestFn } from 'ava'
 import { releaseOf, TestAgent } from '../../appliance-image/agent/testing/agent.ts'
-import { memberOf, nodeOf, overviewOf, poolOf } from '../operations/alarms/testing/overview.ts'
+import { memberOf, nodeOf, assessed, poolOf } from '../operations/alarms/testing/overview.ts'
 import { createApi, type Api } from '../api/server.ts'
 import { passwords, storedUser, TestNode } from '../api/testing/node.ts'
 import { makeCertificate } from '../traffic/certificates/testing/chain.ts'
@@ -342,6 +342,9 @@ test('status shows the effective weights of members and open circuit breakers', 
   const { out } = await haechi('status')
   t.regex(out, /^web +a +192\.0\.2\.10:8080 +up, 25 % /m)
   t.regex(out, /^The circuit of pool web is open: its requests get 503\.$/m)
+  t.regex(out, /^critical +The circuit breaker of pool web is open$/m)
+  t.regex((await haechi('findings')).out, /Affected pools: web\n +Requests get 503/)
+  t.is((await haechi('findings --site other.test')).out, 'No findings.\n')
 })
 
 test('status shows the concurrency limit of a pool', async (t) => {
@@ -372,7 +375,10 @@ test('status says whether HTTP/3 is served, and why not; the listener stays ok',
   node.http3 = { serving: true, connectionsTotal: 2, requestsTotal: 7, quicTotal: {}, error: '' }
   t.regex((await haechi('status')).out, /^front .*\+h3 .* ok$/m)
   node.http3 = { ...node.http3, serving: false, error: 'install it' }
-  t.regex((await haechi('status')).out, /^front [^+]* ok\nListener front does not serve HTTP\/3 on n1: install it$/m)
+  t.regex(
+    (await haechi('status')).out,
+    /^warning +Listener front does not serve HTTP\/3: n1: install it$[^]*^front [^+\n]* ok$/m,
+  )
   t.like(JSON.parse((await haechi('status --json')).out), {
     listeners: [
       { problems: [], http3: { serving: false, connectionsTotal: 2, requestsTotal: 7, problems: ['n1: install it'] } },
@@ -1151,7 +1157,7 @@ test('alarms: lists, acknowledges and silences alarms, and rejects an unknown de
   let nowMs = 0
   const alarms = node.alarmsOf({
     nowMs: () => nowMs,
-    overview: () => overviewOf({ pools: [poolOf('web', memberOf('a', 'down', 'refused'))] }),
+    assessment: () => assessed({ pools: [poolOf('web', memberOf('a', 'down', 'refused'))] }),
   })
   for (; nowMs <= 20_000; nowMs += 2000) alarms.tick()
   t.regex(

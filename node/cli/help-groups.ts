@@ -7,7 +7,8 @@ const groups: Readonly<Record<string, string>> = {
   'Servers and traffic:': 'server member active-member pool listener sessions cache map files script gslb',
   'Configuration:': 'config schedule compare',
   'Certificates and protection:': 'certificate acme bans access-list waf geo sign-url',
-  'Monitoring and troubleshooting:': 'top alarms requests explain route-test logs monitor forecast support-bundle',
+  'Monitoring and troubleshooting:':
+    'findings top alarms requests explain route-test logs monitor forecast support-bundle',
   'Cluster and failover:': 'node witness vip drill quorum authority network system',
   'Releases, backup and recovery:': 'update upgrade backup backups restore recover',
   'Users and access:': 'user token grant directory audit logout',

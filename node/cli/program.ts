@@ -1,6 +1,7 @@
 /** The `haechi` command: all of its subcommands. Each command lives in the file of its topic. */
 import type { Command } from 'commander'
 import { addAccessListCommands } from './commands/config/access-lists.ts'
+import { addFindingsCommand } from './commands/cluster/findings.ts'
 import { addAlarmCommands } from './commands/cluster/alarms.ts'
 import { addAuditCommand } from './commands/cluster/audit.ts'
 import { addBackupCommands } from './commands/config/backup.ts'
@@ -51,6 +52,7 @@ const core = [
   addAuditCommand,
   addLogsCommand,
   addRequestCommands,
+  addFindingsCommand,
   addAlarmCommands,
   (program: Command, context: CommandContext): void => addConfigCommands(program, context, configFormats),
   addScheduleCommands,

@@ -1,6 +1,7 @@
 /** Metrics of what this node could serve, and of the cluster's traffic and redundancy states. Pure. */
 import type { HeartStatus } from '../base/ipc/link.ts'
 import { faultKinds } from '../base/ipc/measurements.ts'
+import type { FindingsView } from './finding-schemas.ts'
 import type { Page } from './metrics.ts'
 import type { OverviewState } from './schemas.ts'
 
@@ -23,6 +24,20 @@ export function comparisonMetrics(page: Page, self: string, { comparison, gatewa
     'haechi_gateway_loss_ratio',
     'Share of the probes of the last 10 seconds that were lost, not counting outages.',
     (one) => one.lost / Math.max(1, one.sent),
+  )
+}
+
+export function findingMetrics(page: Page, { findings = [], findingCounts }: Partial<FindingsView>): void {
+  if (findingCounts === undefined) return
+  page.gauge(
+    'haechi_findings',
+    'Number of findings of the cluster as this node sees it. One cause counts once.',
+    Object.entries(findingCounts).map(([severity, count]) => [{ severity }, count]),
+  )
+  page.gauge(
+    'haechi_finding',
+    '1 for each of the 50 most severe findings.',
+    findings.map(({ code, object, severity }) => [{ code, object, severity }, 1]),
   )
 }
 

@@ -1,9 +1,13 @@
-/** Names of the alarm conditions and severities, which nodes exchange in their status reports. */
+/** Codes and severities of findings, which nodes exchange in their status reports. */
 
 /** In ascending order. */
 export const severities = ['info', 'warning', 'critical'] as const
 export type Severity = (typeof severities)[number]
 
+export const atLeast = (severity: Severity, minimum: Severity): boolean =>
+  severities.indexOf(severity) >= severities.indexOf(minimum)
+
+/** The findings that raise an alarm when they last. */
 export const conditions = [
   'no-quorum',
   'witness-gone',
@@ -44,5 +48,60 @@ export const conditions = [
   'network-down',
   'clock-unsynchronized',
   'node-overloaded',
+  'state-differs',
+  'shared-fault',
+  'vip-error',
+  'listener-down',
+  'forwarding-failing',
+  'http3-failing',
+  'member-excluded',
+  'server-network-down',
+  'server-down',
+  'standby-lost',
+  'member-failing',
+  'member-ejected',
+  'member-slow',
+  'circuit-open',
+  'chain-incomplete',
 ] as const
 export type Condition = (typeof conditions)[number]
+
+const known: ReadonlySet<unknown> = new Set(conditions)
+
+/** Also checks a name from another node, whose version may know other conditions. */
+export const isCondition = (text: unknown): text is Condition => known.has(text)
+
+/** The findings that never raise an alarm: they are brief, intended, or follow from another one. */
+export const advisories = [
+  'outage-suspected',
+  'control-stalled',
+  'node-not-ready',
+  'takeover-impaired',
+  'not-announcing',
+  'pair-blocked',
+  'anchor-node',
+  'no-witness',
+  'single-node',
+] as const
+export type Advisory = (typeof advisories)[number]
+export type FindingCode = Condition | Advisory
+
+export const objectKinds = [
+  'node',
+  'vip',
+  'listener',
+  'network',
+  'server',
+  'member',
+  'pool',
+  'script',
+  'certificate',
+  'monitor',
+  'change',
+  'kubernetes',
+  'backup',
+  'syslog',
+  'destination',
+  'cluster',
+] as const
+export type ObjectKind = (typeof objectKinds)[number]

@@ -3,11 +3,12 @@
  * Pure: values in, text out. Format: Prometheus text exposition 0.0.4; base units (seconds, bytes) in the names.
  */
 import type { BgpReport, NodeReport } from './report.ts'
+import type { FindingsView } from './finding-schemas.ts'
 import type { DiscoveryView, OverviewState } from './schemas.ts'
 import type { HeartStatus } from '../base/ipc/link.ts'
 import type { ClusterSessionCounters } from '../state/sessions/cluster.ts'
 import { alarmMetrics, type ExportedAlarms } from './alarm-metrics.ts'
-import { comparisonMetrics, stateMetrics } from './comparison-metrics.ts'
+import { comparisonMetrics, findingMetrics, stateMetrics } from './comparison-metrics.ts'
 import {
   familyHead,
   histogramLines,
@@ -47,6 +48,7 @@ export interface MetricsInput {
   readonly heart: HeartStatus | undefined
   /** From the latest overview; left out without a cluster. */
   readonly state?: OverviewState | undefined
+  readonly findings?: Partial<FindingsView>
   /** Left out without a cluster, and while the node evaluates no alarms. */
   readonly alarms?: ExportedAlarms | undefined
   readonly poolsInMaintenance?: readonly string[]
@@ -157,6 +159,7 @@ export function metricsPage(input: MetricsInput): Page {
   if (heart !== undefined) storageMetrics(page, report.id, heart)
   if (heart !== undefined) comparisonMetrics(page, report.id, heart)
   if (input.state !== undefined) stateMetrics(page, input.state)
+  findingMetrics(page, input.findings ?? {})
   const planned = (input.poolsInMaintenance ?? []).map((pool): Sample => [{ pool }, 1])
   if (planned.length > 0)
     page.gauge('haechi_pool_maintenance', '1 while the pool, or every route that uses it, is in maintenance.', planned)

@@ -180,12 +180,18 @@ interface ReportedVips {
 function vipView(name: string, address: string, mode: string, fresh: readonly ReportedVips[]): VipView {
   let holder: { readonly id: string; readonly vip: NodeReport['vips'][number] } | undefined
   const errors: Message[] = []
+  const errorNodes: string[] = []
+  let hasConflict = false
   const holders: string[] = []
   const draining: NonNullable<VipView['draining']>[number][] = []
   for (const report of fresh) {
     const vip = report.vips.get(name)
     if (vip === undefined) continue
-    if (vip.error !== '') errors.push(about(report.id, messageAt(vip, 'error')))
+    if (vip.error !== '') {
+      errors.push(about(report.id, messageAt(vip, 'error')))
+      errorNodes.push(report.id)
+      hasConflict ||= vip.errorKind === 'foreign-claim'
+    }
     if (vip.drain !== undefined) draining.push({ node: report.id, ...vip.drain })
     if (vip.state === 'held') holders.push(report.id)
     // Reports are up to a second old: right after a hand-over two may claim it, and the later claim is the true one.
@@ -202,6 +208,7 @@ function vipView(name: string, address: string, mode: string, fresh: readonly Re
     sinceEpochMs: holder?.vip.sinceEpochMs ?? 0,
     leaseRemainingMs: holder?.vip.leaseRemainingMs ?? 0,
     ...coded('error', errors.length === 0 ? '' : withinLength(clauses(errors), maxCodedLength)),
+    ...(errors.length > 0 && { errorNodes, hasConflict }),
   }
 }
 
@@ -219,11 +226,6 @@ function listenerViews(
   )
   return listeners.map((listener) => {
     const counters = found.get(listener.name) ?? []
-    const problems = counters
-      .filter(({ item }) => item.error !== '')
-      .map(({ report, item }) => about(report.id, messageAt(item, 'error')))
-    for (const { report, item } of counters)
-      if (item.transparent?.problem) problems.push(about(report.id, messageAt(item.transparent, 'problem')))
     return {
       name: listener.name,
       address: addressOf(listener),
@@ -232,8 +234,7 @@ function listenerViews(
       protocol: listener.protocol,
       connections: counters.reduce((sum, { item }) => sum + item.connections, 0),
       ...rates.listener(listener.name),
-      problems: problems.map(textOf),
-      ...(problems.length === 0 ? {} : { problemsCoded: problems }),
+      ...listenerProblems(counters),
       ...(counters.some(({ item }) => item.http3 !== undefined) ? { http3: http3View(counters) } : {}),
       ...(listener.forward === 'direct' ? { direct: directView(counters) } : {}),
       ...totalsOf(counters, 'errorsTotal'),
@@ -241,6 +242,20 @@ function listenerViews(
       ...(counters.some(({ item }) => item.routes !== undefined) ? { routes: routeViews(listener, rates) } : {}),
     }
   })
+}
+
+function listenerProblems(
+  counters: readonly Found<ListenerCounters>[],
+): Pick<ListenerView, 'problems' | 'problemsCoded' | 'problemNodes' | 'lacksReturnPath'> {
+  const closed = counters.filter(({ item }) => item.error !== '')
+  const unrouted = counters.filter(({ item }) => item.transparent?.problem)
+  if (closed.length + unrouted.length === 0) return { problems: [] }
+  const problemsCoded = [
+    ...closed.map(({ report, item }) => about(report.id, messageAt(item, 'error'))),
+    ...unrouted.map(({ report, item }) => about(report.id, messageAt(item.transparent!, 'problem'))),
+  ]
+  const problemNodes = [...closed, ...unrouted].map(({ report }) => report.id)
+  return { problems: problemsCoded.map(textOf), problemsCoded, problemNodes, lacksReturnPath: closed.length === 0 }
 }
 
 function http3View(counters: readonly Found<ListenerCounters>[]): NonNullable<ListenerView['http3']> {

@@ -110,6 +110,10 @@ export const NodeReport = Type.Object({
         severity: AlarmSeverity,
         detail: Type.String(),
         detailCoded: CodedMessage,
+        sites: Type.Optional(List(Type.String({ description: 'An affected host name, in lower case.' }))),
+        isSecondary: Type.Optional(
+          Type.Boolean({ description: 'It only repeats problems of VIPs, listeners or pools.' }),
+        ),
       }),
     ),
   ),
@@ -152,6 +156,7 @@ export const NodeReport = Type.Object({
       drain: Type.Optional(Type.Object({ connections: Type.Integer(), remainingMs: Type.Number() })),
       error: Type.String(),
       errorCoded: CodedMessage,
+      errorKind: Type.Optional(OneOf(['foreign-claim', 'fence-missing'])),
     }),
   ),
   /** Absent without `bgp` in the configuration, and from older versions. */

@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { AnnouncerProblem, FaultView, NotChecked, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
-
+import { FindingsView } from './finding-schemas.ts'
 import { latencyFields, NodeReport } from './report.ts'
 import { CodedMessage, CodedMessages, EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from './schema-kit.ts'
 
@@ -86,6 +86,8 @@ export const VipView = Type.Object({
   leaseRemainingMs: Type.Number(),
   error: Type.String(),
   errorCoded: CodedMessage,
+  errorNodes: Type.Optional(List(Type.String({ description: 'A node that reports an error.' }))),
+  hasConflict: Type.Optional(Type.Boolean({ description: 'Another machine uses the address.' })),
 })
 export type VipView = Shape<typeof VipView>
 
@@ -151,6 +153,10 @@ export const ListenerView = Type.Object({
   /** `node: reason` for every node on which it does not listen. */
   problems: List(Type.String()),
   problemsCoded: CodedMessages,
+  problemNodes: Type.Optional(Type.Array(Type.String(), { description: 'The node of each entry of `problems`.' })),
+  lacksReturnPath: Type.Optional(
+    Type.Boolean({ description: 'Its ports are open, but transparent mode does not work.' }),
+  ),
   errorsTotal: Type.Optional(
     Type.Record(Type.String(), Type.Number(), {
       description: 'Local replies and terminated connections by error code, since the start of each node.',
@@ -311,6 +317,29 @@ export const TrafficPoint = Type.Object({
 })
 export type TrafficPoint = Shape<typeof TrafficPoint>
 
+/** The reasons of the two states, in the order in which they are listed. */
+export const trafficReasons = [
+  'holder-fault',
+  'vip-unheld',
+  'pool-down',
+  'pool-errors',
+  'listener-down',
+  'listener-errors',
+  'pool-slow',
+] as const
+export const redundancyReasons = [
+  'node-unreachable',
+  'node-not-ready',
+  'no-quorum',
+  'pair-blocked',
+  'node-fault',
+  'network-down',
+  'not-announcing',
+  'anchor-node',
+  'single-node',
+  'no-witness',
+] as const
+
 const reasons = <const Code extends string>(codes: readonly Code[]) =>
   List(
     Type.Object({
@@ -328,15 +357,7 @@ export const OverviewState = Type.Object(
         description:
           'impaired: some traffic fails, or a pool has only slow members. down: no listener can serve. unknown: this node is cut off from the others, or neither probes nor clients show that a holder is reachable. idle: there are no listeners.',
       }),
-      reasons: reasons([
-        'vip-unheld',
-        'pool-down',
-        'pool-errors',
-        'pool-slow',
-        'listener-down',
-        'listener-errors',
-        'holder-fault',
-      ]),
+      reasons: reasons(trafficReasons),
       notChecked: NotChecked,
     }),
     redundancy: Type.Object({
@@ -344,18 +365,7 @@ export const OverviewState = Type.Object(
         description:
           'reduced: a node is out, and the failure of another is still survived. lost: it is not. none: the cluster has too few nodes to fail over.',
       }),
-      reasons: reasons([
-        'node-unreachable',
-        'node-not-ready',
-        'no-quorum',
-        'anchor-node',
-        'single-node',
-        'no-witness',
-        'node-fault',
-        'network-down',
-        'not-announcing',
-        'pair-blocked',
-      ]),
+      reasons: reasons(redundancyReasons),
     }),
   },
   {
@@ -423,6 +433,9 @@ export const ClusterOverview = Type.Object({
     ),
   ),
   state: Type.Optional(OverviewState),
+  /** The first 50 of `GET /findings`. Absent from older versions. */
+  findings: Type.Optional(FindingsView.properties.findings),
+  findingCounts: Type.Optional(FindingsView.properties.findingCounts),
   takeovers: Type.Optional(
     Type.Array(Takeover, { description: 'For each VIP group, what would break if its holder failed now.' }),
   ),

@@ -1,39 +1,54 @@
-/**
- * Recognizes the VIP errors that have their own alarm. Older nodes send no error codes, so their text is matched. They
- * match this release's errors in the same way, so the English texts must keep fitting these patterns.
- */
+/** Classifies the VIP errors that have a finding of their own, where a status report is made or received. Pure. */
 import { nodeMessages } from '../../messages/en/node.ts'
-import { textOf, type Parameter } from '../../messages/message.ts'
+import type { Parameter } from '../../messages/message.ts'
+import type { NodeReport } from './report.ts'
 
-const foreignClaim = {
-  codes: [nodeMessages.addressConflict({ mac: '' }), nodeMessages.addressTaken({ mac: '' })].map(({ code }) => code),
-  wording: /another machine, [0-9a-f:]+, has this address|claims this address, too/,
+type ReportedVip = NodeReport['vips'][number]
+
+/** `wording` is for nodes that send no codes. They read this release's texts in the same way, so those must keep fitting. */
+const kinds = [
+  {
+    kind: 'foreign-claim',
+    messages: [nodeMessages.addressConflict({ mac: '' }), nodeMessages.addressTaken({ mac: '' })],
+    wording: /another machine, [0-9a-f:]+, has this address|claims this address, too/,
+  },
+  {
+    kind: 'fence-missing',
+    messages: [
+      nodeMessages.noNftables({ code: '' }),
+      nodeMessages.noNftablesPermission(),
+      nodeMessages.noNetworkPermission({ error: '' }),
+      nodeMessages.needsNetAdmin(),
+      nodeMessages.noVirtualMacHooks(),
+      nodeMessages.fenceRefused({ code: '' }),
+      nodeMessages.fenceTableInUse({ table: '' }),
+      nodeMessages.fenceNotOpened({ code: '' }),
+    ],
+    wording: /\bfence\b|\bnftables\b|nf_tables|CAP_NET_ADMIN/,
+  },
+] as const
+
+function hasCode(error: Parameter, code: string): boolean {
+  if (typeof error !== 'object') return false
+  if (!('code' in error)) return error.some((part) => hasCode(part, code))
+  return error.code === code || hasCode(Object.values(error.params).flat(), code)
 }
 
-const fenceMissing = {
-  codes: [
-    nodeMessages.noNftables({ code: '' }),
-    nodeMessages.noNftablesPermission(),
-    nodeMessages.noNetworkPermission({ error: '' }),
-    nodeMessages.needsNetAdmin(),
-    nodeMessages.noVirtualMacHooks(),
-    nodeMessages.fenceRefused({ code: '' }),
-    nodeMessages.fenceTableInUse({ table: '' }),
-    nodeMessages.fenceNotOpened({ code: '' }),
-  ].map(({ code }) => code),
-  wording: /\bfence\b|\bnftables\b|nf_tables|CAP_NET_ADMIN/,
+export function vipErrorKind({
+  error,
+  errorCoded,
+}: Pick<ReportedVip, 'error' | 'errorCoded'>): ReportedVip['errorKind'] {
+  return kinds.find(({ messages, wording }) =>
+    errorCoded === undefined ? wording.test(error) : messages.some(({ code }) => hasCode(errorCoded, code)),
+  )?.kind
 }
 
-function matches(error: Parameter, kind: typeof foreignClaim): boolean {
-  if (typeof error !== 'object') return kind.wording.test(textOf(error))
-  if (!('code' in error)) return error.some((part) => matches(part, kind))
-  // A `common.*` message only wraps others, so search its parts. Skip `subject`, which is a user-chosen name.
-  if (!error.code.startsWith('common.')) return kind.codes.includes(error.code)
-  return Object.entries(error.params).some(([name, part]) => name !== 'subject' && matches(part, kind))
+export function withErrorKind(vip: ReportedVip): ReportedVip {
+  const errorKind = vip.error === '' ? undefined : vipErrorKind(vip)
+  return errorKind === undefined ? vip : { errorKind, ...vip }
 }
 
-/** Whether `error`, or one of the errors joined in it, says that another machine has the address. */
-export const isForeignClaim = (error: Parameter): boolean => matches(error, foreignClaim)
-
-/** Whether `error`, or an error nested in it, says that the node cannot set up the nftables rules for its VIPs. */
-export const isFenceMissing = (error: Parameter): boolean => matches(error, fenceMissing)
+/** Completes the report of an older release. */
+export function withErrorKinds(report: NodeReport): NodeReport {
+  return report.vips.some(({ error }) => error !== '') ? { ...report, vips: report.vips.map(withErrorKind) } : report
+}

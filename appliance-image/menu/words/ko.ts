@@ -1,5 +1,5 @@
 /** The menu's Korean texts, for UTF-8 serial terminals. They use the terms of the web console. */
-import type { Condition } from '../../../node/observe/findings/catalogue.ts'
+import type { Condition } from '../../../node/observe/conditions.ts'
 import type { Words } from './en.ts'
 
 export const ko: Words = {
@@ -405,6 +405,60 @@ export const koreanAlarms: Readonly<Record<Condition, readonly [title: (object: 
   'schedule-refused': [
     (object) => `예약된 변경 ${object}이(가) 적용되지 않았습니다`,
     '웹 콘솔에서 변경을 다시 만든 뒤 이 예약을 삭제하십시오.',
+  ],
+  'state-differs': [
+    (object) => `${object}의 복제 상태가 다릅니다`,
+    '버그입니다. 각 노드의 지원 번들을 보관한 뒤 상태가 다른 노드를 삭제하고 다시 참여시키십시오.',
+  ],
+  'shared-fault': [
+    (object) => `노드 ${object}에 페일오버로 해결되지 않는 장애가 있습니다`,
+    '네트워크나 방화벽 규칙처럼 노드들이 공유하는 부분을 확인하십시오.',
+  ],
+  'vip-error': [(object) => `일부 노드에서 VIP ${object}에 오류가 있습니다`, '주소와 인터페이스를 확인하십시오.'],
+  'listener-down': [
+    (object) => `리스너 ${object}이(가) 수신 대기하지 못합니다`,
+    '해당 노드에서 주소와 포트를 비우거나 다른 값을 선택하십시오.',
+  ],
+  'forwarding-failing': [
+    (object) => `리스너 ${object}이(가) 트래픽을 전달하지 못합니다`,
+    '리스너 페이지에서 노드와 멤버 설정을 확인하십시오.',
+  ],
+  'http3-failing': [
+    (object) => `리스너 ${object}이(가) HTTP/3을 제공하지 못합니다`,
+    '클라이언트는 TCP를 사용합니다. 원인을 해결하거나 HTTP/3을 끄십시오.',
+  ],
+  'member-excluded': [
+    (object) => `리스너 ${object}이(가) 일부 멤버를 사용할 수 없습니다`,
+    '리스너 페이지의 멤버 설정을 확인하십시오.',
+  ],
+  'server-network-down': [
+    (object) => `네트워크 ${object}의 서버가 모두 응답하지 않습니다`,
+    '노드와 서버 사이의 스위치, VLAN, 경로, 방화벽과 서버의 전원을 확인하십시오.',
+  ],
+  'server-down': [(object) => `서버 ${object}이(가) 다운되었습니다`, '서버와 해당 서비스를 확인하십시오.'],
+  'standby-lost': [
+    (object) => `풀 ${object}에 남은 스탠바이가 없습니다`,
+    '장애가 한 번 더 발생하면 서비스가 중단됩니다. 스탠바이를 복구하고 복제 상태를 확인하십시오.',
+  ],
+  'member-failing': [
+    (object) => `멤버 ${object}에서 요청이 실패합니다`,
+    '아직 트래픽을 받고 있습니다. 드레인한 뒤 로그를 확인하십시오.',
+  ],
+  'member-ejected': [
+    (object) => `멤버 ${object}이(가) 제외되었습니다`,
+    '패시브 헬스 체크가 일시적으로 제외했습니다. 서버의 로그를 확인하십시오.',
+  ],
+  'member-slow': [
+    (object) => `멤버 ${object}의 응답이 느립니다`,
+    '부하를 확인하거나 드레인하십시오. 정상적인 지연이라면 풀의 alarms.latencyMs를 더 높게 설정하십시오.',
+  ],
+  'circuit-open': [
+    (object) => `풀 ${object}의 서킷이 열려 있습니다`,
+    '시험 요청이 성공할 때까지 503으로 응답합니다. 멤버와 로그를 확인하십시오.',
+  ],
+  'chain-incomplete': [
+    (object) => `인증서 ${object}의 체인에 발급자 인증서가 없습니다`,
+    '중간 인증서를 포함하여 다시 업로드하십시오. 발급자가 자체 루트 CA라면 인증서 저장소에 추가하십시오.',
   ],
   'release-given-up': [
     (object) => `노드 ${object}이(가) 이전 릴리스로 돌아갔습니다`,

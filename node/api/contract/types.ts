@@ -24,6 +24,7 @@ export type * from '../../operations/drills/schemas.ts'
 export type { AccessEntry, AccessSearchQuery, AccessSearchView } from '../../observe/access-search/schemas.ts'
 export type * from '../../observe/requests/schemas.ts'
 export type * from '../../observe/schemas.ts'
+export type * from '../../observe/finding-schemas.ts'
 export type * from '../../operations/updates/schemas.ts'
 export type * from '../../observe/counters.ts'
 export type {

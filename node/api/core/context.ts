@@ -1,4 +1,5 @@
 /** What the API needs from the node; `node/child/api-context.ts` implements it. */
+import type { Assessment } from '../../observe/findings/assess.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ProposeResult } from '../../../consensus/contract/consensus.ts'
 import type { NodeId } from '../../../consensus/core/types.ts'
@@ -46,6 +47,8 @@ export interface NodeContext extends Pick<AuthContext, 'accessState' | 'confirmA
   overview(history: boolean): ClusterOverview
   /** Like `overview`, without blocking the event loop. For frequent callers. */
   overviewInSlices(history: boolean): Promise<ClusterOverview>
+  /** That overview with all its findings. */
+  assessment(): Promise<Assessment>
   /** The traffic history on this node's disk. */
   readonly history: Pick<History, 'has' | 'read'>
   /** Planned switchover, of everything or of one group of VIPs. Empty `to`: the best other node. */

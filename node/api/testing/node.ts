@@ -23,7 +23,7 @@ import { ClusterRequests } from '../../observe/requests/cluster.ts'
 import { Services } from '../../services/services.ts'
 import { testOptions } from '../../services/testing/context.ts'
 import * as features from '../../features/services.ts'
-import { withState } from '../../observe/findings/state.ts'
+import { assess } from '../../observe/findings/assess.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
 import { encodeCommand } from '../../state/command.ts'
 import { commandLevel } from '../../state/level.ts'
@@ -313,7 +313,15 @@ export class TestNode implements NodeContext {
       rates: this.#rates,
       history,
     })
-    return withState(overview, effectiveDocument(this.#state.document), this.heart())
+    return this.#assess(overview).overview
+  }
+
+  async assessment() {
+    return this.#assess(this.overview(false))
+  }
+
+  #assess(overview: ReturnType<typeof buildOverview>) {
+    return assess({ overview, document: effectiveDocument(this.#state.document), measured: this.heart() })
   }
 
   /** Created on first use, so that tests can set up keys and receivers before. */
@@ -323,8 +331,7 @@ export class TestNode implements NodeContext {
       log: () => undefined,
       sealer: sealerOf(this.directory),
       state: () => this.#state,
-      overview: () => this.overview(false),
-      clocks: () => new Map(),
+      assessment: () => this.#assess(this.overview(false)),
       told: () => undefined,
       ...more,
     })

@@ -1,5 +1,5 @@
 /**
- * Configuration schema for alarm notifications. The conditions are built in (`../../operations/alarms/findings.ts`). Omitted when
+ * Configuration schema for alarm notifications. The conditions are built in (`../../observe/findings/`). Omitted when
  * unused, so that stored documents stay the same.
  */
 import Type, { type Static } from 'typebox'

@@ -1,264 +1,158 @@
-/** The alarm conditions, with their delays and English notification texts. The console has its own texts. */
-import { type Condition, conditions, severities, type Severity } from '../conditions.ts'
+/** Every kind of finding. docs/reference/findings.md is generated from this file. Pure. */
+import { about } from '../../../messages/en/common.ts'
+import { findingsMessages } from '../../../messages/en/findings.ts'
+import { remediesMessages } from '../../../messages/en/remedies.ts'
+import { type Message, textOf } from '../../../messages/message.ts'
+import type { Reason } from '../../../messages/reason.ts'
+import type { Advisory, Condition, FindingCode, ObjectKind } from '../conditions.ts'
 
-export { type Condition, conditions, severities, type Severity }
+type Title = (params: { readonly object: string }) => Message
 
 interface Entry {
-  /** How long the condition must last before the alarm is raised. */
+  readonly kind: ObjectKind
+  readonly title: Title
+  readonly remedy: () => Message
+}
+
+interface AlarmEntry extends Entry {
+  /** How long the finding must last before its alarm is raised. Short where health checks or leases have waited. */
   readonly raiseMs: number
-  /** How long the condition must be absent before the alarm is resolved, so that flapping causes only one alarm. */
+  /** How long it must be absent before the alarm is resolved, so that flapping causes only one alarm. */
   readonly clearMs: number
-  /** `object` names the affected node, pool or other object. `detail` may be empty. */
-  readonly title: (object: string, detail: string) => string
-  /** Advice to the operator on how to handle the alarm. */
-  readonly next: string
 }
 
-const because = (detail: string): string => (detail === '' ? '' : `: ${detail}`)
+const advisory = (kind: ObjectKind, title: Title, remedy: () => Message): Entry => ({ kind, title, remedy })
 
-/** The definition of each alarm. Delays are short where the source (health checks, leases) already has its own. */
-export const catalogue: Readonly<Record<Condition, Entry>> = {
-  'no-quorum': {
-    raiseMs: 15_000,
-    clearMs: 30_000,
-    title: (object, detail) => `Node ${object} has no quorum${because(detail)}`,
-    next: 'Changes are refused, and VIPs may have no holder. Bring back enough nodes for a majority, or check the network between them.',
-  },
-  'witness-gone': {
-    raiseMs: 30_000,
-    clearMs: 60_000,
-    title: (object) => `Witness ${object} is unreachable`,
-    next: 'If a node fails now, the cluster loses its quorum. Check its power, its network and the haechi service.',
-  },
-  'node-gone': {
-    raiseMs: 10_000,
-    clearMs: 60_000,
-    title: (object) => `Node ${object} is unreachable`,
-    next: 'Another node serves. Check its power, its network and the haechi service.',
-  },
-  'node-lagging': {
-    raiseMs: 60_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Node ${object} lags behind the cluster${because(detail)}`,
-    next: 'If it takes over now it serves an older configuration. Check its disk and its network, and look at its log.',
-  },
-  'node-degraded': {
-    raiseMs: 30_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Node ${object} is degraded${because(detail)}`,
-    next: 'Parts that are not affected keep working. The node recovers automatically when the cause is fixed.',
-  },
-  'gateway-down': {
-    raiseMs: 4000,
-    clearMs: 30_000,
-    title: (object, detail) => `Node ${object} does not reach a gateway or tracked address${because(detail)}`,
-    next: 'Check its cable, switch port and VLAN. If all nodes report it, check the gateway.',
-  },
-  'packet-loss': {
-    raiseMs: 2000,
-    clearMs: 30_000,
-    title: (object, detail) => `Node ${object} loses packets${because(detail)}`,
-    next: 'Check its cable and switch port. If all nodes report it, check the gateway and its rate limits.',
-  },
-  'node-fault': {
-    raiseMs: 2000,
-    clearMs: 30_000,
-    title: (object, detail) => `Node ${object} cannot serve all that another node can${because(detail)}`,
-    next: 'Fix the cause before you hand VIPs over to it.',
-  },
-  'network-down': {
-    raiseMs: 4000,
-    clearMs: 30_000,
-    title: (object, detail) => `A network of node ${object} is down${because(detail)}`,
-    next: 'Check the cables and switch ports at both ends.',
-  },
-  'workers-missing': {
-    raiseMs: 0,
-    clearMs: 60_000,
-    title: (object, detail) => `Proxy workers are missing on node ${object}${because(detail)}`,
-    next: 'Check its log for the reason. If the workers do not return, restart the node.',
-  },
-  'fence-missing': {
-    raiseMs: 10_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Node ${object} has no fence and cannot hold VIPs${because(detail)}`,
-    next: 'It cannot take over. Give the haechi service its capabilities and a kernel with nf_tables, and keep other programs away from its table.',
-  },
-  'disk-full': {
-    raiseMs: 30_000,
-    clearMs: 300_000,
-    title: (object, detail) => `The disk of node ${object} is nearly full${because(detail)}`,
-    next: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
-  },
-  'node-overloaded': {
-    raiseMs: 30_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Node ${object} is overloaded${because(detail)}`,
-    next: 'Clients wait longer. Give it more cores, workers or CPU quota, or spread the traffic over more nodes.',
-  },
-  'memory-low': {
-    raiseMs: 0,
-    clearMs: 300_000,
-    title: (object, detail) => `Node ${object} is low on memory${because(detail)}`,
-    next: 'Give it more memory, or reduce its workers, cache size or connection limits.',
-  },
-  'storage-failing': {
-    raiseMs: 3000,
-    clearMs: 60_000,
-    title: (object, detail) => `Node ${object} cannot write to its storage${because(detail)}`,
-    next: 'Traffic goes on, but changes and session replication may be frozen. Check its disk and the free space.',
-  },
-  'clock-unsynchronized': {
-    raiseMs: 120_000,
-    clearMs: 30_000,
-    title: (object, detail) => `The clock of ${object} is not synchronized${because(detail)}`,
-    next: 'Check its time servers on the System page, and that UDP port 123 is open to them.',
-  },
-  'clock-off': {
-    raiseMs: 60_000,
-    clearMs: 120_000,
-    title: (object, detail) =>
-      `The clock of ${object.includes(' ') ? 'one of the nodes ' : 'node '}${object} is off${because(detail)}`,
-    next: 'Certificates and sessions may expire at the wrong time, and log timestamps will not match. Check time synchronisation (NTP) on the nodes.',
-  },
-  'vip-unheld': {
-    raiseMs: 10_000,
-    clearMs: 30_000,
-    title: (object, detail) => `No node holds VIP ${object}${because(detail)}`,
-    next: 'Clients cannot reach it. Check that a node is ready and that its interface is up.',
-  },
-  'foreign-claim': {
-    raiseMs: 0,
-    clearMs: 300_000,
-    title: (object, detail) => `Another machine claims the address of VIP ${object}${because(detail)}`,
-    next: 'Clients may reach that machine instead. Find it by its MAC address and remove the address from it.',
-  },
-  'pool-empty': {
-    raiseMs: 3000,
-    clearMs: 30_000,
-    title: (object, detail) => `Pool ${object} has no healthy members${because(detail)}`,
-    next: 'Requests to it get a 503 response, unless slow members still serve them. Check the servers and the health check.',
-  },
-  'member-down': {
-    raiseMs: 10_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Member ${object} is down${because(detail)}`,
-    next: 'The other members take its traffic. Check the server.',
-  },
-  'pool-errors': {
-    raiseMs: 10_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Pool ${object} has a high error rate${because(detail)}`,
-    next: 'If only some members fail, drain them. Check their logs and recent deployments.',
-  },
-  'listener-errors': {
-    raiseMs: 10_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Listener ${object} has a high error rate${because(detail)}`,
-    next: 'Check its error codes, routes and pools.',
-  },
-  // The long delay ignores a single slow burst, which stays in the latency percentile for 30 s.
-  'pool-latency': {
-    raiseMs: 45_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Pool ${object} has high latency${because(detail)}`,
-    next: 'Check the load of its members and the queue of the pool.',
-  },
-  'listener-latency': {
-    raiseMs: 45_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Listener ${object} has high latency${because(detail)}`,
-    next: 'Check the latency and the queues of its pools.',
-  },
-  'discovery-failing': {
-    raiseMs: 15_000,
-    clearMs: 60_000,
-    title: (object, detail) => `Member discovery for ${object} is failing${because(detail)}`,
-    next: 'The last known addresses stay in use, unless a Consul intention denies access. Check the DNS records or the source, and that the leader reaches it.',
-  },
-  'certificate-expiring': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `Certificate ${object} expires soon${because(detail)}`,
-    next: 'Replace it with a renewed certificate; no connection is interrupted.',
-  },
-  'certificate-expired': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `Certificate ${object} has expired${because(detail)}`,
-    next: 'Clients reject it. Replace it with a new certificate.',
-  },
-  'acme-failing': {
-    raiseMs: 60_000,
-    clearMs: 10_000,
-    title: (object, detail) => `Certificate ${object} cannot be obtained by ACME${because(detail)}`,
-    next: 'The current certificate, if any, stays in use. Fix the cause, then run haechi acme renew or wait for the next attempt.',
-  },
-  'kubernetes-failing': {
-    raiseMs: 30_000,
-    clearMs: 30_000,
-    title: (object, detail) => `The Kubernetes controller of ${object} is failing${because(detail)}`,
-    next: 'The last configuration stays active. Check the API server, the credentials and their permissions.',
-  },
-  'kubernetes-refused': {
-    raiseMs: 60_000,
-    clearMs: 30_000,
-    title: (object, detail) => `Kubernetes objects of ${object} are refused${because(detail)}`,
-    next: 'See the reasons on the Kubernetes page, and correct the objects.',
-  },
-  'syslog-failing': {
-    raiseMs: 30_000,
-    clearMs: 30_000,
-    title: (object, detail) => `Syslog forwarding ${object} is failing${because(detail)}`,
-    next: 'Check the collector and the network. Audit entries are sent when it is back.',
-  },
-  'backup-failing': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `Scheduled backup ${object} has failed${because(detail)}`,
-    next: 'Fix the cause, then check with haechi backups run or wait for the next attempt.',
-  },
-  'monitor-failing': {
-    raiseMs: 5000,
-    clearMs: 10_000,
-    title: (object, detail) => `Monitor ${object} reports a problem${because(detail)}`,
-    next: 'Clients may be affected even if all members are healthy. Fix the cause, then check with haechi monitor run.',
-  },
-  'script-failed': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `Requests fail in script ${object}${because(detail)}`,
-    next: 'These requests get 500. Fix the script, or roll the change back.',
-  },
-  'destination-failing': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `Notifications to ${object} are failing${because(detail)}`,
-    next: 'The alarms that it missed are in this list. Check its address and the network, then send it a test.',
-  },
-  'schedule-refused': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `The scheduled change ${object} was not applied${because(detail)}`,
-    next: 'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with haechi schedule cancel.',
-  },
-  'change-failed': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `The change in revision ${object} failed${because(detail)}`,
-    next: 'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with haechi config dismiss.',
-  },
-  'release-given-up': {
-    raiseMs: 0,
-    clearMs: 0,
-    title: (object, detail) => `Node ${object} was rolled back to its previous release${because(detail)}`,
-    next: 'The node is serving. Check its log for the reason, then update it again. The alarm stays active until then and can be acknowledged.',
-  },
+function alarm(kind: ObjectKind, title: Title, remedy: () => Message, raiseS: number, clearS: number): AlarmEntry {
+  return { kind, title, remedy, raiseMs: raiseS * 1000, clearMs: clearS * 1000 }
 }
 
-export const atLeast = (severity: Severity, minimum: Severity): boolean =>
-  severities.indexOf(severity) >= severities.indexOf(minimum)
+const clockOff: Title = (params) =>
+  params.object.includes(' ') ? findingsMessages.eitherClockOff(params) : findingsMessages.clockOff(params)
 
-/** Checks a condition name from another node, whose version may know other conditions. */
-export const isCondition = (text: unknown): text is Condition =>
-  typeof text === 'string' && Object.hasOwn(catalogue, text)
+/** The order matters: causes come before their consequences. */
+export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory, Entry>> = {
+  // Nodes.
+  'state-differs': alarm('node', findingsMessages.stateDiffers, remediesMessages.stateDiffers, 5, 300),
+  'node-gone': alarm('node', findingsMessages.nodeGone, remediesMessages.nodeGone, 10, 60),
+  'witness-gone': alarm('node', findingsMessages.witnessGone, remediesMessages.witnessGone, 30, 60),
+  'no-quorum': alarm('node', findingsMessages.noQuorum, remediesMessages.noQuorum, 15, 30),
+  'disk-full': alarm('node', findingsMessages.diskFull, remediesMessages.diskFull, 30, 300),
+  'storage-failing': alarm('node', findingsMessages.storageFailing, remediesMessages.storageFailing, 3, 60),
+  'memory-low': alarm('node', findingsMessages.memoryLow, remediesMessages.memoryLow, 0, 300),
+  'workers-missing': alarm('node', findingsMessages.workersMissing, remediesMessages.workersMissing, 0, 60),
+  'fence-missing': alarm('node', findingsMessages.fenceMissing, remediesMessages.fenceMissing, 10, 60),
+  // What keeps clients from a node.
+  'foreign-claim': alarm('vip', findingsMessages.foreignClaim, remediesMessages.foreignClaim, 0, 300),
+  'listener-down': alarm('listener', findingsMessages.listenerDown, remediesMessages.listenerDown, 10, 30),
+  'forwarding-failing': alarm(
+    'listener',
+    findingsMessages.forwardingFailing,
+    remediesMessages.forwardingFailing,
+    10,
+    30,
+  ),
+  'gateway-down': alarm('node', findingsMessages.gatewayDown, remediesMessages.gatewayDown, 4, 30),
+  'packet-loss': alarm('node', findingsMessages.packetLoss, remediesMessages.packetLoss, 2, 30),
+  'node-fault': alarm('node', findingsMessages.nodeFault, remediesMessages.nodeFault, 2, 30),
+  'shared-fault': alarm('node', findingsMessages.sharedFault, remediesMessages.sharedFault, 10, 30),
+  'network-down': alarm('node', findingsMessages.networkDown, remediesMessages.networkDown, 4, 30),
+  'node-overloaded': alarm('node', findingsMessages.nodeOverloaded, remediesMessages.nodeOverloaded, 30, 60),
+  'vip-unheld': alarm('vip', findingsMessages.vipUnheld, remediesMessages.vipUnheld, 10, 30),
+  'vip-error': alarm('vip', findingsMessages.vipError, remediesMessages.vipError, 30, 30),
+  // Servers and pools. The 45 s ignore one burst of failed or slow requests, which stays in the figures for 30 s.
+  'server-network-down': alarm(
+    'network',
+    findingsMessages.serverNetworkDown,
+    remediesMessages.serverNetworkDown,
+    10,
+    60,
+  ),
+  'server-down': alarm('server', findingsMessages.serverDown, remediesMessages.serverDown, 10, 60),
+  'discovery-failing': alarm('member', findingsMessages.discoveryFailing, remediesMessages.discoveryFailing, 15, 60),
+  'pool-empty': alarm('pool', findingsMessages.poolEmpty, remediesMessages.poolEmpty, 3, 30),
+  'standby-lost': alarm('pool', findingsMessages.standbyLost, remediesMessages.standbyLost, 10, 60),
+  'member-down': alarm('member', findingsMessages.memberDown, remediesMessages.memberDown, 10, 60),
+  'member-failing': alarm('member', findingsMessages.memberFailing, remediesMessages.memberFailing, 45, 60),
+  'member-ejected': alarm('member', findingsMessages.memberEjected, remediesMessages.memberEjected, 45, 60),
+  'member-slow': alarm('member', findingsMessages.memberSlow, remediesMessages.memberSlow, 45, 60),
+  'circuit-open': alarm('pool', findingsMessages.circuitOpen, remediesMessages.circuitOpen, 10, 60),
+  'script-failed': alarm('script', findingsMessages.scriptFailed, remediesMessages.scriptFailed, 0, 0),
+  'pool-errors': alarm('pool', findingsMessages.poolErrors, remediesMessages.poolErrors, 10, 60),
+  'pool-latency': alarm('pool', findingsMessages.poolLatency, remediesMessages.poolLatency, 45, 60),
+  'listener-errors': alarm('listener', findingsMessages.listenerErrors, remediesMessages.listenerErrors, 10, 60),
+  'listener-latency': alarm('listener', findingsMessages.listenerLatency, remediesMessages.listenerLatency, 45, 60),
+  'member-excluded': alarm('listener', findingsMessages.memberExcluded, remediesMessages.memberExcluded, 30, 60),
+  'http3-failing': alarm('listener', findingsMessages.http3Failing, remediesMessages.http3Failing, 30, 30),
+  // Certificates and monitors.
+  'acme-failing': alarm('certificate', findingsMessages.acmeFailing, remediesMessages.acmeFailing, 60, 10),
+  'certificate-expired': alarm(
+    'certificate',
+    findingsMessages.certificateExpired,
+    remediesMessages.certificateExpired,
+    0,
+    0,
+  ),
+  'chain-incomplete': alarm('certificate', findingsMessages.chainIncomplete, remediesMessages.chainIncomplete, 0, 0),
+  'certificate-expiring': alarm(
+    'certificate',
+    findingsMessages.certificateExpiring,
+    remediesMessages.certificateExpiring,
+    0,
+    0,
+  ),
+  'monitor-failing': alarm('monitor', findingsMessages.monitorFailing, remediesMessages.monitorFailing, 5, 10),
+  // Operation.
+  'outage-suspected': advisory('node', findingsMessages.outageSuspected, remediesMessages.outageSuspected),
+  'node-lagging': alarm('node', findingsMessages.nodeLagging, remediesMessages.nodeLagging, 60, 60),
+  'node-degraded': alarm('node', findingsMessages.nodeDegraded, remediesMessages.nodeDegraded, 30, 60),
+  'clock-unsynchronized': alarm(
+    'node',
+    findingsMessages.clockUnsynchronized,
+    remediesMessages.clockUnsynchronized,
+    120,
+    30,
+  ),
+  'clock-off': alarm('node', clockOff, remediesMessages.clockOff, 60, 120),
+  'release-given-up': alarm('node', findingsMessages.releaseGivenUp, remediesMessages.releaseGivenUp, 0, 0),
+  'change-failed': alarm('change', findingsMessages.changeFailed, remediesMessages.changeFailed, 0, 0),
+  'schedule-refused': alarm('change', findingsMessages.scheduleRefused, remediesMessages.scheduleRefused, 0, 0),
+  'kubernetes-failing': alarm(
+    'kubernetes',
+    findingsMessages.kubernetesFailing,
+    remediesMessages.kubernetesFailing,
+    30,
+    30,
+  ),
+  'kubernetes-refused': alarm(
+    'kubernetes',
+    findingsMessages.kubernetesRefused,
+    remediesMessages.kubernetesRefused,
+    60,
+    30,
+  ),
+  'backup-failing': alarm('backup', findingsMessages.backupFailing, remediesMessages.backupFailing, 0, 0),
+  'syslog-failing': alarm('syslog', findingsMessages.syslogFailing, remediesMessages.syslogFailing, 30, 30),
+  'destination-failing': alarm(
+    'destination',
+    findingsMessages.destinationFailing,
+    remediesMessages.destinationFailing,
+    0,
+    0,
+  ),
+  // The next failover.
+  'node-not-ready': advisory('node', findingsMessages.nodeNotReady, remediesMessages.nodeNotReady),
+  'takeover-impaired': advisory('node', findingsMessages.takeoverImpaired, remediesMessages.takeoverImpaired),
+  'not-announcing': advisory('node', findingsMessages.notAnnouncing, remediesMessages.notAnnouncing),
+  'pair-blocked': advisory('node', findingsMessages.pairBlocked, remediesMessages.pairBlocked),
+  'anchor-node': advisory('node', findingsMessages.anchorNode, remediesMessages.anchorNode),
+  'control-stalled': advisory('node', findingsMessages.controlStalled, remediesMessages.controlStalled),
+  'no-witness': advisory('cluster', findingsMessages.noWitness, remediesMessages.noWitness),
+  'single-node': advisory('cluster', findingsMessages.singleNode, remediesMessages.singleNode),
+}
+
+/** What is wrong, as a sentence without a final full stop. */
+export function describe(code: FindingCode, object: string, detail: Reason = ''): Message {
+  const title = catalogue[code].title({ object })
+  return textOf(detail) === '' ? title : about(title, detail)
+}

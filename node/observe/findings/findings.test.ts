@@ -5,14 +5,16 @@ import { about, clauses } from '../../../messages/en/common.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import { coded } from '../../../messages/message.ts'
 import { diskTroubles } from '../../operations/alarms/disk.ts'
-import { findingsOf, maxFindings } from '../../operations/alarms/findings.ts'
-import { isFenceMissing, isForeignClaim } from '../vip-errors.ts'
-import { memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
+import { candidatesOf, maxAlarms } from '../../operations/alarms/candidates.ts'
+import { vipErrorKind, withErrorKinds } from '../vip-errors.ts'
+import { assessed, memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
 
 const found = (more: Partial<ClusterOverview>, clocks: Readonly<Record<string, number>> = {}): string[] =>
-  findingsOf(overviewOf(more), new Map(Object.entries(clocks))).map(({ severity, condition, object, stage }) =>
-    [severity, condition, object, stage].join(' ').trimEnd(),
+  candidatesOf(assessed(more, { clocks: new Map(Object.entries(clocks)) })).map(
+    ({ severity, condition, object, stage }) => [severity, condition, object, stage].join(' ').trimEnd(),
   )
+const isForeignClaim = (error) => vipErrorKind(coded('error', error)) === 'foreign-claim'
+const isFenceMissing = (error) => vipErrorKind(coded('error', error)) === 'fence-missing'
 const vip = overviewOf().vips[0]!
 
 test('a healthy cluster has no alarm', (t) => t.deepEqual(found({}, { n2: 150 }), []))
@@ -66,18 +68,20 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
     {
       nodes: [
         nodeOf('n2', {
-          report: reportOf('n2', {
-            vips: [
-              {
-                name: 'front',
-                address: '',
-                state: 'failed',
-                sinceEpochMs: 0,
-                leaseRemainingMs: 0,
-                ...coded('error', nodeMessages.noNftables({ code: 'EPROTONOSUPPORT' })),
-              },
-            ],
-          }),
+          report: withErrorKinds(
+            reportOf('n2', {
+              vips: [
+                {
+                  name: 'front',
+                  address: '',
+                  state: 'failed',
+                  sinceEpochMs: 0,
+                  leaseRemainingMs: 0,
+                  ...coded('error', nodeMessages.noNftables({ code: 'EPROTONOSUPPORT' })),
+                },
+              ],
+            }),
+          ),
         }),
       ],
     },
@@ -86,7 +90,15 @@ const cases: readonly (readonly [what: string, more: Partial<ClusterOverview>, e
   ['a VIP without a holder', { vips: [{ ...vip, holder: '' }] }, ['critical vip-unheld front']],
   [
     'a VIP that another machine claims',
-    { vips: [{ ...vip, error: 'n1: 02:00:00:00:00:09 claims this address, too, and is no node of the cluster' }] },
+    {
+      vips: [
+        {
+          ...vip,
+          hasConflict: true,
+          error: 'n1: 02:00:00:00:00:09 claims this address, too, and is no node of the cluster',
+        },
+      ],
+    },
     ['critical foreign-claim front'],
   ],
   [
@@ -154,8 +166,8 @@ test('VIP errors are recognized by their code, and by older nodes from their tex
 
 test('thousands of dead members yield a bounded list of alarms, the most severe first', (t) => {
   const members = Array.from({ length: 3000 }, (_, at) => memberOf(`m${at}`, 'down'))
-  const all = findingsOf(overviewOf({ quorum: false, pools: [poolOf('web', memberOf('up'), ...members)] }), new Map())
-  t.is(all.length, maxFindings)
+  const all = candidatesOf(assessed({ quorum: false, pools: [poolOf('web', memberOf('up'), ...members)] }))
+  t.is(all.length, maxAlarms)
   t.is(all[0]?.condition, 'no-quorum')
 })
 

@@ -5,7 +5,7 @@ import { validateDocument } from '../../config/validate.ts'
 import { buildOverview, Rates } from '../overview.ts'
 import type { ClusterOverview, MemberView, NodeView, ServiceView } from '../schemas.ts'
 import { serviceView } from '../services.ts'
-import { findingsOf } from '../../operations/alarms/findings.ts'
+import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import type { Fault } from '../../base/ipc/measurements.ts'
 import { serviceSetOf } from '../../base/ipc/services.ts'
 import { servicesOf } from '../../child/placement/services.ts'
@@ -14,7 +14,7 @@ import { failedShare } from '../../cluster/failover/advantage.ts'
 import { obstacleTo } from '../../operations/updates/order.ts'
 import { handOverWarnings } from '../takeover/hand-over-warnings.ts'
 import { silenceOf } from '../takeover/networks.ts'
-import { withState } from './state.ts'
+import { assess } from './assess.ts'
 import { stopWarnings } from '../takeover/stop-warnings.ts'
 import type { Measured } from '../takeover/takeovers.ts'
 import { comparisonOf, lostGateway } from '../takeover/testing/comparison.ts'
@@ -63,7 +63,9 @@ function nodeOf(text: string): NodeView {
   return { ...fixed, id, role, reachable, report: reachable && role === 'node' ? report : null }
 }
 
-function overviewOf(scene: Scene): ClusterOverview {
+const overviewOf = (scene: Scene): ClusterOverview => assessmentOf(scene).overview
+
+function assessmentOf(scene: Scene) {
   const { nodes = 'n1 n2 w', holder = 'n1', health = ['up', 'up'], problems = [], pool, listener } = scene
   const overview: ClusterOverview = {
     ...blank,
@@ -71,7 +73,12 @@ function overviewOf(scene: Scene): ClusterOverview {
     quorum: true,
     nodes: nodes.split(' ').map(nodeOf),
     vips: blank.vips.map((vip) => ({ ...vip, holder })),
-    listeners: blank.listeners.map((view) => ({ ...view, problems, ...(listener && { service: listener }) })),
+    listeners: blank.listeners.map((view) => ({
+      ...view,
+      problems,
+      problemNodes: problems.map((text) => text.slice(0, 2)),
+      ...(listener && { service: listener }),
+    })),
     pools: blank.pools.map((view) => {
       const states = view.name === 'web' ? health : (['down', 'down'] as const)
       const up = states.filter((state) => state === 'up').length
@@ -81,9 +88,12 @@ function overviewOf(scene: Scene): ClusterOverview {
     ...scene.more,
   }
   const failover = { ...document.failover, pair: {} } as NonNullable<typeof document.failover>
-  return withState(overview, scene.isPair === true ? { ...document, failover } : document, scene.measured, {
-    list: () => servicesOf(document).list,
-    failedShare,
+  const services = { all: () => servicesOf(document).all, failedShare }
+  return assess({
+    overview,
+    document: scene.isPair ? { ...document, failover } : document,
+    measured: scene.measured,
+    services,
   })
 }
 
@@ -165,7 +175,7 @@ test('a dead pool counts when a route reaches it through a map', (t) => {
     maps: [{ name: 'm', key: '$host', entries: [{ exact: 'a', value: 'unused' }] }],
     listeners: [{ ...document.listeners[0], routes: [{ name: 'r', poolMap: 'm' }] }],
   })
-  t.deepEqual(checked.ok && withState(overviewOf({}), checked.document).state!.traffic, {
+  t.deepEqual(checked.ok && assess({ overview: overviewOf({}), document: checked.document }).overview.state!.traffic, {
     state: 'impaired',
     reasons: [{ code: 'pool-down', object: 'unused' }],
   })
@@ -176,7 +186,7 @@ const faulty = (n1: readonly Fault[], n2: readonly Fault[] | null): Scene => ({
 })
 
 const alarmsOf = (scene: Scene): string[] =>
-  findingsOf(overviewOf(scene), new Map())
+  candidatesOf(assessmentOf(scene))
     .filter(({ object, condition }) => /^n\d/.test(object) && condition !== 'node-lagging')
     .map(({ severity, condition, object, detail }) => `${severity} ${condition}/${object}: ${detail}`)
 
@@ -323,13 +333,13 @@ test('stopped servers of a pool or site in maintenance neither impair traffic no
   const built = buildOverview({ ...input, document: closed, reports: new Map(), rates: new Rates() })
   t.like(built, { sitesInMaintenance: ['shop.test'], pools: [{ maintenance: 'routes' }, { maintenance: undefined }] })
   const outage = overviewOf({ health: ['down', 'down'] })
-  const planned = withState(
-    { ...outage, pools: outage.pools.map((pool) => ({ ...pool, maintenance: 'routes' })) },
-    closed,
-  )
-  t.deepEqual([outage.state?.traffic.state, planned.state?.traffic.state], ['down', 'served'])
+  const planned = assess({
+    overview: { ...outage, pools: outage.pools.map((pool) => ({ ...pool, maintenance: 'routes' })) },
+    document: closed,
+  })
+  t.deepEqual([outage.state?.traffic.state, planned.overview.state?.traffic.state], ['down', 'served'])
   t.deepEqual(
-    findingsOf(planned, new Map()).filter(({ object }) => object.startsWith('web')),
+    candidatesOf(planned).filter(({ object }) => object.startsWith('web')),
     [],
   )
 })
@@ -402,4 +412,25 @@ test('bug: a rolling update does not take the holder out while its successor wou
   t.is(obstacle('n1', worse, true), undefined, 'the operator allows it')
   t.is(obstacle('n1', faulty([], null)), undefined, 'an older release cannot be checked')
   t.regex(obstacle('n1', { measured: { comparison: comparisonOf('n1', { n1: [] }) } }), /no other node is ready/)
+})
+
+const causesOf = (scene: Scene): string[] => {
+  const nodes = ['n1', 'n2', 'w']
+    .map(nodeOf)
+    .map((one) => ({ ...one, report: one.report && { ...report, revisionInForce: 1 } }))
+  return overviewOf({ ...scene, more: { nodes } })
+    .findings.filter(({ object }) => object !== 'unused')
+    .map((one) => [one, ...one.consequences].map(({ code, object }) => `${code}/${object}`).join(' '))
+}
+
+test('a dead gateway, a port in use, or a holder without its server LAN is one finding', (t) => {
+  t.deepEqual(causesOf(faulty([lostGateway], [lostGateway])), ['gateway-down/n1 gateway-down/n2'])
+  t.deepEqual(causesOf({ ...faulty([], [{ kind: 'listener', reason: 'in use' }]), problems: ['n2: in use'] }), [
+    'listener-down/front node-fault/n2 node-not-ready/n2 takeover-impaired/n2',
+  ])
+  const lan = { kind: 'pool', reason: 'unreachable', services: serviceSetOf([1]) }
+  t.regex(
+    causesOf({ ...faulty([lan], []), health: ['down', 'down'] }).join(),
+    /^node-fault\/n1 [^,]*pool-empty\/web[^,]*$/,
+  )
 })

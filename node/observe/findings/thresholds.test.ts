@@ -2,10 +2,11 @@
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
 import type { MemberView, ServiceView } from '../schemas.ts'
-import { findingsOf } from '../../operations/alarms/findings.ts'
+import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import { memberOf, overviewOf, poolOf } from '../../operations/alarms/testing/overview.ts'
 import { AlarmTracker, keyOf } from '../../operations/alarms/tracker.ts'
-import { TrafficWatch } from './thresholds.ts'
+import { assess } from './assess.ts'
+import { ThresholdWatch } from './thresholds.ts'
 
 const load = (requestsPerSecond: number, errorRatio: number, p95Ms = 10): ServiceView => ({
   requestsPerSecond,
@@ -24,7 +25,8 @@ function scene(pool: object = {}, listener: object = {}, others: MemberView[] = 
   })
   if (!read.ok) throw new Error(JSON.stringify(read.problems))
   const { document } = read
-  const [watch, tracker] = [new TrafficWatch(), new AlarmTracker()]
+  const tracker = new AlarmTracker()
+  const watch = new ThresholdWatch((...alarm) => tracker.isRaised(...alarm))
   const rates = { connections: 0, requestsPerSecond: 0, bytesInPerSecond: 0, bytesOutPerSecond: 0, errorsPerSecond: 0 }
   let nowMs = 0
   function run(seconds: number, service: ServiceView, front = service, health: 'up' | 'down' = 'up'): string[] {
@@ -33,8 +35,8 @@ function scene(pool: object = {}, listener: object = {}, others: MemberView[] = 
       listeners: [{ name: 'front', address: '', port: 80, protocol: 'http', problems: [], ...rates, service: front }],
     })
     for (const endMs = nowMs + seconds * 1000; nowMs < endMs; nowMs += 2000) {
-      const found = watch.look(overview, document, nowMs, (...alarm) => tracker.isRaised(...alarm))
-      tracker.update(findingsOf(overview, new Map(), found), nowMs, nowMs)
+      watch.sample({ overview, document }, nowMs)
+      tracker.update(candidatesOf(assess({ overview, document, exceeded: watch.exceeded })), nowMs, nowMs)
     }
     return tracker.present.map(keyOf)
   }
@@ -117,5 +119,8 @@ test('the error-rate alarm of a pool names its two worst members', (t) => {
   }))
   const { run, tracker } = scene({}, {}, failing)
   run(20, load(50, 0.5))
-  t.is(tracker.present[0]!.detail, '50%; m100 fails; m50 fails; 3 members fail in total')
+  t.is(
+    tracker.present.find(({ condition }) => condition === 'pool-errors')!.detail,
+    '50%; m100 fails; m50 fails; 3 members fail in total',
+  )
 })

@@ -4,7 +4,7 @@ import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded } from '../../../messages/message.ts'
 import type { ComparedNode } from '../../base/ipc/measurements.ts'
 import type { ClusterOverview, OverviewState } from '../schemas.ts'
-import { vipsHeldBy } from './holder-faults.ts'
+import { vipsHeldBy } from './listeners.ts'
 import type { Measured } from '../takeover/takeovers.ts'
 
 type Traffic = OverviewState['traffic']

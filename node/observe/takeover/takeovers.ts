@@ -8,6 +8,7 @@ import type { HeartStatus } from '../../base/ipc/link.ts'
 import type { Breakage, Takeover } from '../comparison-schemas.ts'
 import type { ClusterOverview, ListenerView, NodeView } from '../schemas.ts'
 import { scopeOf } from '../../base/ipc/measurements.ts'
+import { withAnnouncerProblems } from './announcers.ts'
 import { isActivePair, survivorObstacle } from './pair.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
@@ -16,11 +17,23 @@ export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff'>
 const breakage = (kind: Breakage['kind'], reason: Reason | undefined): Breakage[] =>
   reason === undefined ? [] : [{ kind, ...coded('text', reason) }]
 
-export function takeoversOf(
+/** Adds `takeovers`, to each node its faults, and to each active-active VIP its announcers' problems. */
+export function withTakeovers(
   overview: ClusterOverview,
   document: ConfigurationDocument,
   measured: Measured,
-): Takeover[] {
+): ClusterOverview {
+  const compared = measured.comparison?.nodes ?? []
+  const nodes = overview.nodes.map((node) => {
+    const { faults } = compared.find((one) => one.id === node.id && one.measured) ?? {}
+    if (faults === undefined) return node
+    return { ...node, faults: faults.map(({ kind, reason, shared }) => ({ kind, ...coded('text', reason), shared })) }
+  })
+  const vips = withAnnouncerProblems(overview, compared)
+  return { ...overview, nodes, vips, takeovers: takeoversOf(overview, document, measured) }
+}
+
+function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument, measured: Measured): Takeover[] {
   const { groups = [], nodes = [] } = measured.comparison ?? {}
   const scopes = new Set(document.vips.map(scopeOf))
   const undecided = undecidedNetwork(measured)
@@ -60,9 +73,9 @@ export function takeoversOf(
 
 /** A listener that fails on the standby but not on the holder. The comparison has only the failures that move VIPs. */
 function listenerProblem(listeners: readonly ListenerView[], standby: string, holder: string): Message | undefined {
-  for (const { name, problems, problemsCoded } of listeners) {
-    const at = problems.findIndex((problem) => problem.startsWith(`${standby}: `))
-    if (at >= 0 && !problems.some((problem) => problem.startsWith(`${holder}: `)))
+  for (const { name, problems, problemsCoded, problemNodes = [] } of listeners) {
+    const at = problemNodes.indexOf(standby)
+    if (at >= 0 && !problemNodes.includes(holder))
       return nodeMessages.listenerProblem({ name, reason: problemsCoded?.[at] ?? problems[at]! })
   }
   return undefined

@@ -8,8 +8,8 @@ import { entryDetail } from '../../state/audit-content.ts'
 import { ClusterState } from '../../state/machine/state.ts'
 import type { AuditEntry } from '../../state/types.ts'
 import { Alarms } from './alarms.ts'
-import { silenced } from './record.ts'
-import { memberOf, overviewOf, poolOf, reportOf } from './testing/overview.ts'
+import { acknowledged, silenced } from './record.ts'
+import { assessed, memberOf, overviewOf, poolOf, reportOf } from './testing/overview.ts'
 import { httpReceiver } from './testing/receivers.ts'
 
 const epoch = 1_790_000_000_000
@@ -19,6 +19,7 @@ class Cluster {
   leader = 'n1'
   quorum = true
   isDown = false
+  pools: ClusterOverview['pools'] | undefined
   document: ConfigurationDocument
   readonly audit: AuditEntry[] = []
   readonly nodes: Record<string, Alarms> = {}
@@ -43,7 +44,6 @@ class Cluster {
       nodeId,
       log: () => undefined,
       sealer: undefined,
-      clocks: () => new Map(),
       told: () => {
         this.#deliveries--
         this.#gossip()
@@ -54,7 +54,7 @@ class Cluster {
       },
       nowMs: () => this.nowMs,
       nowEpochMs: () => epoch + this.nowMs,
-      overview: () => this.#overview(nodeId),
+      assessment: () => assessed(this.#overview(nodeId)),
       state: () => ({
         document: this.document,
         certificates: [],
@@ -72,7 +72,7 @@ class Cluster {
       self,
       leader: this.quorum ? this.leader : '',
       quorum: this.quorum,
-      pools: [poolOf('web', memberOf('a', this.isDown ? 'down' : 'up'), memberOf('b'))],
+      pools: this.pools ?? [poolOf('web', memberOf('a', this.isDown ? 'down' : 'up'), memberOf('b'))],
     })
   }
 
@@ -244,6 +244,76 @@ test('a silenced alarm is sent only if it is still active when the silence ends'
   await hears(['n1 raised member-down web/a'])
   t.true(cluster.nowMs >= 300_000)
 })
+
+/** Pools a, b and c share a server. `dead` and `empty` name the pools in which it is down, and the other member too. */
+const sharing = (dead: string, empty = '') =>
+  ['a', 'b', 'c'].map((name, at) =>
+    poolOf(
+      name,
+      { ...memberOf('shared', dead.includes(name) ? 'down' : 'up'), healthSinceEpochMs: 1 },
+      { ...memberOf('own', empty.includes(name) ? 'down' : 'up'), address: `192.0.2.${at + 1}` },
+    ),
+  )
+
+async function withPager(t: ExecutionContext) {
+  const { cluster, hook } = await setUp(t, ['n1'])
+  const webhooks = cluster.document.alarms.webhooks.map((one) => ({ ...one, format: 'slack' }))
+  cluster.document = { ...cluster.document, alarms: { ...cluster.document.alarms, webhooks } }
+  /** Returns the messages of the next 40 s. */
+  const stage = async (pools) => {
+    cluster.pools = pools
+    await cluster.pass(40)
+    return hook.got.splice(0).map(({ body }) => body)
+  }
+  const record = (action, condition, object) => {
+    const detail = entryDetail('words', { id: 's', condition, object, untilEpochMs: 2 * epoch, comment: '' })
+    cluster.audit.push({ index: 1, atEpochMs: epoch + cluster.nowMs, actor: { name: 'admin' }, action, detail })
+  }
+  return { stage, record }
+}
+
+test('a dead server in three pools is one webhook request, which still has the alarm of each member', async (t) => {
+  const { cluster, hook, told } = await setUp(t, ['n1'])
+  cluster.pools = sharing('abc')
+  await cluster.pass(40)
+  t.is(hook.got.length, 1)
+  t.regex(
+    JSON.parse(hook.got[0].body).text,
+    /^\[warning\] Server 192.0.2.10:80 is down.*a\/shared.*b\/shared.*c\/shared.*$/,
+  )
+  t.deepEqual(
+    told().slice(1),
+    ['a', 'b', 'c'].map((pool) => `n1 raised member-down ${pool}/shared`),
+  )
+})
+
+test('a chat gets one message for a dead server, and one when it has returned to its pools one by one', async (t) => {
+  const { stage } = await withPager(t)
+  t.is((await stage(sharing('abc', 'a'))).length, 1)
+  t.deepEqual(await stage(sharing('c')), [])
+  const rest = [...(await stage(sharing(''))), ...(await stage(sharing('')))]
+  t.is(rest.length, 1)
+  t.notRegex(rest[0], /Member|Pool/)
+})
+
+for (const action of [acknowledged, silenced]) {
+  test(`${action} of a dead server does not hide the later outage of a pool`, async (t) => {
+    const { stage, record } = await withPager(t)
+    await stage(sharing('abc', 'a'))
+    record(action, 'server-down', '192.0.2.10:80')
+    t.deepEqual(await stage(sharing('abc', 'a')), [])
+    t.regex((await stage(sharing('abc', 'ab'))).join(), /Pool b has no healthy members/)
+  })
+}
+
+for (const condition of ['server-down', 'member-down']) {
+  test(`a silence of ${condition} covers planned work on a server, but not a pool that it leaves empty`, async (t) => {
+    const { stage, record } = await withPager(t)
+    record(silenced, condition, '')
+    t.deepEqual(await stage(sharing('abc')), [])
+    t.regex((await stage(sharing('abc', 'a'))).join(), /Pool a has no healthy members/)
+  })
+}
 
 test('the history continues through a failover, and a node that was down catches up', async (t) => {
   const { cluster } = await setUp(t)

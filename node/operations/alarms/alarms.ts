@@ -13,17 +13,18 @@ import { type ResponderRule, responderRule } from '../../base/http-client/respon
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import type { Log } from '../../observe/log.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
-import { effectiveDocument } from '../../config/schema/effective.ts'
-import { atLeast, catalogue, isCondition } from '../../observe/findings/catalogue.ts'
+import type { Assessment } from '../../observe/findings/assess.ts'
+import { atLeast, type Condition, isCondition } from '../../observe/conditions.ts'
+import { catalogue, describe } from '../../observe/findings/catalogue.ts'
 import { type Answer, answerOf, failed } from './connection.ts'
 import { Destination, type DestinationPlan, destinationPlans } from './destination.ts'
-import { findingsOf } from './findings.ts'
+import { candidatesOf } from './candidates.ts'
+import { isCovered, isMuted } from './grouping.ts'
 import { AlarmHistory } from './history.ts'
 import { HistoryFile } from './history-file.ts'
 import type { Notice } from './notices.ts'
-import { AlarmRecord, isSilenced } from './record.ts'
+import { AlarmRecord } from './record.ts'
 import { type Alarm, AlarmTracker, keyOf } from './tracker.ts'
-import { TrafficWatch } from '../../observe/findings/thresholds.ts'
 
 export interface AlarmsOptions {
   readonly nodeId: string
@@ -35,9 +36,7 @@ export interface AlarmsOptions {
     ClusterState,
     'document' | 'certificates' | 'membership' | 'clusterId' | 'auditTotal' | 'auditSince'
   >
-  readonly overview: () => ClusterOverview
-  /** By how many milliseconds the wall clock of each other node is ahead. */
-  readonly clocks: () => ReadonlyMap<string, number>
+  readonly assessment: () => Assessment
   /** Called after each delivery attempt, so that the other nodes learn of it soon. */
   readonly told: () => void
   /** Monotonic and wall-clock milliseconds; for tests. */
@@ -48,7 +47,7 @@ export interface AlarmsOptions {
   readonly rule?: (own: readonly string[]) => Promise<ResponderRule>
 }
 
-/** How often alarms are evaluated. Checking thousands of members is expensive, and alarm delays are longer anyway. */
+/** How often alarms are evaluated. Most of their delays are longer. */
 const checkEveryMs = 2000
 const deliverWithinMs = 10_000
 /** A new leader waits this long before it sends, to learn what its predecessor has sent. */
@@ -58,6 +57,10 @@ const warmUpMs = 90_000
 /** How long this node keeps sending its alarm history after another node has reported a different one. */
 const shareHistoryMs = 5000
 
+/** The other destinations are programs, which route by condition and object and so get every alarm. */
+const isReadByPeople = ({ kind, format = 'haechi' }: DestinationPlan): boolean =>
+  kind === 'mail' || (format !== 'haechi' && format !== 'alertmanager')
+
 export class Alarms {
   readonly #options: AlarmsOptions
   readonly #nowMs: () => number
@@ -65,7 +68,6 @@ export class Alarms {
   readonly #tracker = new AlarmTracker()
   readonly #record = new AlarmRecord()
   readonly #destinations = new Map<string, Destination>()
-  readonly #traffic = new TrafficWatch()
   readonly #history = new AlarmHistory()
   readonly #historyFile: HistoryFile | undefined
   #historyDifferedMs = -Infinity
@@ -91,12 +93,10 @@ export class Alarms {
     if (nowMs - this.#checkedMs < checkEveryMs) return
     this.#checkedMs = nowMs
     this.#startedMs ??= nowMs
-    const overview = this.#options.overview()
-    const { document, clusterId } = this.#options.state()
-    const traffic = this.#traffic.look(overview, effectiveDocument(document), nowMs, (...alarm) =>
-      this.#tracker.isRaised(...alarm),
-    )
-    this.#tracker.update(findingsOf(overview, this.#options.clocks(), traffic), nowMs, this.#nowEpochMs())
+    const assessment = this.#options.assessment()
+    const { overview } = assessment
+    const { clusterId } = this.#options.state()
+    this.#tracker.update(candidatesOf(assessment), nowMs, this.#nowEpochMs())
     this.#leader = overview.leader
     // A node that serves alone sends notifications like a leader, because no other node can.
     this.#leadsSinceMs =
@@ -109,6 +109,10 @@ export class Alarms {
     for (const destination of this.#destinations.values()) this.#notify(destination)
     this.#recordHistory(overview)
     void this.#historyFile?.sync(clusterId)
+  }
+
+  isRaised(condition: Condition, object: string): boolean {
+    return this.#tracker.isRaised(condition, object)
   }
 
   #recordHistory({ nodes }: ClusterOverview): void {
@@ -169,14 +173,24 @@ export class Alarms {
     this.#record.follow(this.#options.state())
     const nowEpochMs = this.#nowEpochMs()
     const silences = this.#record.silences(nowEpochMs)
+    const isWanted = (alarm: Alarm): boolean =>
+      atLeast(alarm.severity, plan.minimumSeverity) &&
+      !(alarm.condition === 'destination-failing' && alarm.object === plan.name) &&
+      !isMuted(alarm, present, silences)
+    const byKey = new Map(present.map((alarm) => [keyOf(alarm), alarm]))
+    const covered = (alarm: Alarm): boolean => {
+      const cause = byKey.get(alarm.causedBy ?? '')
+      if (cause === undefined) return false
+      const isNotified = destination.told.has(keyOf(cause)) || (isWanted(cause) && this.#isMine(keyOf(cause), false))
+      const acknowledgedEpochMs = this.#record.acknowledgementOf(cause)?.atEpochMs
+      return isCovered(alarm, cause, { isNotified, acknowledgedEpochMs, silences })
+    }
     destination.notify(
       {
         present,
         recent,
-        wanted: (alarm) =>
-          atLeast(alarm.severity, plan.minimumSeverity) &&
-          !(alarm.condition === 'destination-failing' && alarm.object === plan.name) &&
-          !isSilenced(alarm, silences),
+        wanted: (alarm) => isWanted(alarm) && !(isReadByPeople(plan) && covered(alarm)),
+        covered,
         isAcknowledged: (alarm) => this.#record.acknowledgementOf(alarm) !== null,
         mine: (key, over) => this.#isMine(key, over),
       },
@@ -292,7 +306,7 @@ export class Alarms {
   history(): readonly AlarmHistoryItem[] {
     return this.#history.entries.map((entry) => ({
       ...entry,
-      title: catalogue[entry.condition].title(entry.object, entry.detail),
+      title: describe(entry.condition, entry.object, entry.detail).text,
     }))
   }
 
@@ -302,24 +316,28 @@ export class Alarms {
     this.#record.follow(this.#options.state())
     const silences = this.#record.silences(nowEpochMs)
     const { nodeId } = this.#options
+    const { present } = this.#tracker
     const viewOf = (alarm: Alarm): AlarmView => {
-      const { condition, object, severity, detail, sinceEpochMs, clearedEpochMs } = alarm
-      const { title, next } = catalogue[condition]
+      const { condition, object, severity, detail, sinceEpochMs, clearedEpochMs, affects, causedBy } = alarm
+      const { kind, remedy } = catalogue[condition]
       return {
         condition,
         object,
         severity,
         ...coded('detail', messageAt(alarm, 'detail')),
-        title: title(object, detail),
-        next,
+        title: describe(condition, object, detail).text,
+        next: remedy().text,
+        kind,
+        ...(affects && { affects }),
+        ...(causedBy !== undefined && { causedBy }),
         sinceEpochMs,
         clearedEpochMs,
         acknowledged: this.#record.acknowledgementOf(alarm),
-        silenced: clearedEpochMs === null && isSilenced(alarm, silences),
+        silenced: clearedEpochMs === null && isMuted(alarm, present, silences),
       }
     }
     return {
-      present: this.#tracker.present.map(viewOf),
+      present: present.map(viewOf),
       recent: this.#tracker.recent.map(viewOf),
       silences,
       destinations: [...this.#destinations.values()].map(({ plan, last }) => ({

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { coded } from '../../../messages/message.ts'
 import { isMessage } from '../../../messages/reason.ts'
 import type { AlarmHistoryEntry, AlarmHistoryPage } from '../../observe/report.ts'
-import { isCondition, severities } from '../../observe/findings/catalogue.ts'
+import { isCondition, severities } from '../../observe/conditions.ts'
 import type { Situation } from './notices.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 

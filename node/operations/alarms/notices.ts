@@ -2,7 +2,8 @@
  * Computes the notifications that a destination needs: the difference between what it has received and the current
  * alarms. Nothing is queued, so after an outage it gets the current state, not what happened in between.
  */
-import { catalogue, type Condition, severities, type Severity } from '../../observe/findings/catalogue.ts'
+import { type Condition, severities, type Severity } from '../../observe/conditions.ts'
+import { catalogue, describe } from '../../observe/findings/catalogue.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 
 export interface Notice {
@@ -20,6 +21,9 @@ export interface Notice {
   readonly sinceEpochMs: number | null
   readonly clearedEpochMs: number | null
   readonly stage: string
+  /** The key of the alarm whose notification stands for this one too. */
+  readonly causedBy?: string | undefined
+  readonly affects?: Alarm['affects']
   /** The severity last sent for this alarm. Only for destinations that track alerts (Alertmanager, PagerDuty). */
   readonly previousSeverity?: Severity
   /** Whether an operator has acknowledged the alarm. Only for destinations that support it (PagerDuty). */
@@ -40,6 +44,8 @@ export interface Situation {
   readonly wanted: (alarm: Alarm) => boolean
   /** Whether this node is responsible for reporting this alarm, or with `over` its end. */
   readonly mine: (key: string, over: boolean) => boolean
+  /** Whether the notification of its cause stands for this alarm too. */
+  readonly covered?: (alarm: Alarm) => boolean
   readonly isAcknowledged?: (alarm: Alarm) => boolean
 }
 
@@ -72,7 +78,7 @@ export function noticesOf(told: DeliveryState, situation: Situation, policy: Pol
   }
   const raised = present
     .filter((alarm) => told.get(keyOf(alarm)) !== alarm.stage && wanted(alarm) && mine(keyOf(alarm), false))
-    .map(raisedOf)
+    .map((alarm) => raisedOf(alarm, situation))
   return [...raised, ...over].slice(0, batch)
 }
 
@@ -80,18 +86,22 @@ const severityIn = (stage: string | undefined): Severity | undefined =>
   severities.find((severity) => stage?.startsWith(severity))
 
 /** The open alerts that Alertmanager or PagerDuty should have. `stage` records their state for the next leader. */
-function activeStates(
-  told: DeliveryState,
-  { present, wanted, mine, isAcknowledged }: Situation,
-  acknowledges: boolean,
-): Notice[] {
+function activeStates(told: DeliveryState, situation: Situation, acknowledges: boolean): Notice[] {
+  const { present, wanted, mine, isAcknowledged } = situation
   return present.flatMap((alarm) => {
     const key = keyOf(alarm)
     // An alarm that was silenced after it was sent stays open at the destination, and does not escalate.
     const severity = wanted(alarm) ? alarm.severity : severityIn(told.get(key))
     if (severity === undefined || !mine(key, false)) return []
     const acknowledged = acknowledges && isAcknowledged?.(alarm) === true
-    return [{ ...raisedOf(alarm), severity, acknowledged, stage: acknowledged ? `${severity}/acknowledged` : severity }]
+    return [
+      {
+        ...raisedOf(alarm, situation),
+        severity,
+        acknowledged,
+        stage: acknowledged ? `${severity}/acknowledged` : severity,
+      },
+    ]
   })
 }
 
@@ -105,17 +115,33 @@ export function afterDelivery(told: DeliveryState, notices: readonly Notice[]): 
   return after
 }
 
-function raisedOf(alarm: Alarm): Notice {
-  const { condition, object, severity, detail, sinceEpochMs, stage } = alarm
-  const { title, next } = catalogue[condition]
+const maxNamed = 5
+const maxImpactLength = 800
+
+/** The consequences of an alarm and what it affects, as sentences that follow its remedy. */
+function impactOf({ affects, ...alarm }: Alarm, present: readonly Alarm[]): string {
+  const key = keyOf(alarm)
+  const results = present.filter(({ causedBy }) => causedBy === key)
+  const list = (label: string, names: readonly string[] = []): string =>
+    names.length === 0
+      ? ''
+      : ` ${label}: ${names.slice(0, maxNamed).join(', ')}${names.length > maxNamed ? ' and more' : ''}.`
+  const titles = results.map(({ condition, object }) => describe(condition, object).text)
+  return (list('Affected sites', affects?.sites) + list('Consequences', titles)).slice(0, maxImpactLength)
+}
+
+function raisedOf(alarm: Alarm, { present, covered }: Situation): Notice {
+  const { condition, object, severity, detail, sinceEpochMs, stage, causedBy, affects } = alarm
   return {
     status: 'raised',
     key: keyOf(alarm),
     condition,
     object,
     severity,
-    title: title(object, detail),
-    next,
+    title: describe(condition, object, detail).text,
+    next: catalogue[condition].remedy().text + impactOf(alarm, present),
+    ...(covered?.(alarm) && { causedBy }),
+    ...(affects && { affects }),
     sinceEpochMs,
     clearedEpochMs: null,
     stage,
@@ -133,7 +159,7 @@ function clearedOf(key: string, recent: readonly Alarm[]): Notice {
     condition,
     object,
     severity: known?.severity ?? 'warning',
-    title: catalogue[condition].title(object, ''),
+    title: describe(condition, object).text,
     next: '',
     sinceEpochMs: known?.sinceEpochMs ?? null,
     clearedEpochMs: known?.clearedEpochMs ?? null,

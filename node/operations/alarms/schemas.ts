@@ -1,5 +1,7 @@
 /** Schemas of alarms and silences as the API reports them. */
 import { Type } from 'typebox'
+import { objectKinds } from '../../observe/conditions.ts'
+import { Affected } from '../../observe/finding-schemas.ts'
 import { AlarmAnswer, AlarmCondition, AlarmHistoryEntry, AlarmSeverity } from '../../observe/report.ts'
 import { CodedMessage, EpochMs, List, Nullable, OneOf, type Shape } from '../../observe/schema-kit.ts'
 
@@ -25,6 +27,9 @@ export const AlarmView = Type.Object({
   /** A one-line summary of the alarm, always in English. */
   title: Type.String(),
   next: Type.String({ description: 'What to do next.' }),
+  kind: Type.Optional(OneOf(objectKinds, { description: 'What `object` names.' })),
+  affects: Type.Optional(Affected),
+  causedBy: Type.Optional(Type.String({ description: 'The alarm for its cause, as `condition/object`.' })),
   sinceEpochMs: EpochMs,
   /** Null while the alarm is active. */
   clearedEpochMs: Nullable(EpochMs),

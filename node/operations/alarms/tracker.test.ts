@@ -1,9 +1,9 @@
 /** From findings to alarms: delays, flaps, and what other nodes know. */
 import test from 'ava'
-import type { Finding } from './findings.ts'
+import type { Candidate } from './candidates.ts'
 import { AlarmTracker } from './tracker.ts'
 
-const down: Finding = { condition: 'member-down', object: 'web/a', severity: 'warning', detail: 'refused', stage: '' }
+const down: Candidate = { condition: 'member-down', object: 'web/a', severity: 'warning', detail: 'refused', stage: '' }
 const epoch = 1_790_000_000_000
 
 /** Updates the tracker every second. `isDown` gives the member's state in each second. */
@@ -50,7 +50,7 @@ test('a node that has just started takes the age of an alarm from the others', (
 test('bug: an alarm is not resolved while a dead pool or node masks it', (t) => {
   const tracker = new AlarmTracker()
   watch(tracker, 0, 60, () => true)
-  const empty: Finding = { condition: 'pool-empty', object: 'web', severity: 'critical', detail: '', stage: '' }
+  const empty: Candidate = { condition: 'pool-empty', object: 'web', severity: 'critical', detail: '', stage: '' }
   for (let second = 60; second < 400; second++) tracker.update([empty], second * 1000, epoch + second * 1000)
   t.deepEqual(
     [tracker.present.map(({ condition }) => condition), tracker.recent.length],

@@ -2,10 +2,13 @@
  * Turns detected problems (findings) into alarms. One that lasts is raised, and one that stays absent for long enough
  * is resolved, so a flapping condition is a single alarm. The caller passes in the time.
  */
-import { catalogue, type Condition } from '../../observe/findings/catalogue.ts'
-import { type Finding, hides } from './findings.ts'
+import { type Condition } from '../../observe/conditions.ts'
+import { catalogue } from '../../observe/findings/catalogue.ts'
+import { type Candidate, hides } from './candidates.ts'
 
-export interface Alarm extends Finding {
+export interface Alarm extends Candidate {
+  /** When its severity last rose. */
+  readonly worsenedEpochMs?: number
   /** When the condition was first detected. */
   readonly sinceEpochMs: number
   /** Null while the alarm is active. */
@@ -34,35 +37,47 @@ export class AlarmTracker {
   #recent: readonly Alarm[] = []
 
   /** Raises and resolves alarms according to the current findings. `nowMs` is monotonic. */
-  update(findings: readonly Finding[], nowMs: number, nowEpochMs: number): void {
-    const found = new Set<string>()
-    for (const finding of findings) {
-      const key = keyOf(finding)
-      found.add(key)
-      const known = this.#watched.get(key)
-      const watched = known ?? {
-        alarm: { ...finding, sinceEpochMs: nowEpochMs, clearedEpochMs: null },
-        firstMs: nowMs,
-        lastMs: nowMs,
-        lastEpochMs: nowEpochMs,
-        raised: false,
-      }
-      // An alarm keeps its worst severity, so that flapping between two stages is notified only once.
-      const { severity, stage } = rank[finding.severity] > rank[watched.alarm.severity] ? watched.alarm : finding
-      watched.alarm = { ...finding, severity, stage, sinceEpochMs: watched.alarm.sinceEpochMs, clearedEpochMs: null }
-      watched.lastMs = nowMs
-      watched.lastEpochMs = nowEpochMs
-      watched.raised ||= nowMs - watched.firstMs >= catalogue[finding.condition].raiseMs
-      if (known === undefined) this.#watched.set(key, watched)
+  update(candidates: readonly Candidate[], nowMs: number, nowEpochMs: number): void {
+    const found = new Set(candidates.map(keyOf))
+    const current = candidates.map((candidate) => this.#watch(candidate, found, nowMs, nowEpochMs))
+    // A cause and its consequences are raised together, so that they make one notification.
+    for (const [key, group] of Map.groupBy(current, ({ alarm }) => alarm.causedBy ?? keyOf(alarm))) {
+      const due = group.filter(({ alarm, firstMs }) => nowMs - firstMs >= catalogue[alarm.condition].raiseMs)
+      const isNew = this.#watched.get(key)?.raised === false && due.some(({ raised }) => !raised)
+      for (const watched of isNew ? group : due) watched.raised = true
     }
-    const isHidden = hides(findings)
-    for (const [key, watched] of this.#watched) {
-      if (!found.has(key) && isHidden(watched.alarm)) Object.assign(watched, { lastMs: nowMs, lastEpochMs: nowEpochMs })
-      const { alarm, lastMs, lastEpochMs, raised } = watched
-      if (found.has(key) || nowMs - lastMs < catalogue[alarm.condition].clearMs) continue
-      this.#watched.delete(key)
-      if (raised) this.#recent = [{ ...alarm, clearedEpochMs: lastEpochMs }, ...this.#recent].slice(0, maxRecent)
+    const isHidden = hides(candidates)
+    const absent = [...this.#watched].filter(([key]) => !found.has(key))
+    for (const [key, watched] of absent) {
+      if (isHidden(watched.alarm)) Object.assign(watched, { lastMs: nowMs, lastEpochMs: nowEpochMs })
+      if (nowMs - watched.lastMs >= catalogue[watched.alarm.condition].clearMs) this.#resolve(key)
     }
+    // A consequence that has ended must not outlast its cause, or it would be notified as a new problem.
+    for (const [key, { alarm }] of absent)
+      if (alarm.causedBy !== undefined && !this.#watched.has(alarm.causedBy) && !isHidden(alarm)) this.#resolve(key)
+  }
+
+  #watch(candidate: Candidate, found: ReadonlySet<string>, nowMs: number, nowEpochMs: number): Watched {
+    const known = this.#watched.get(keyOf(candidate))
+    const before: Omit<Alarm, 'clearedEpochMs'> = known?.alarm ?? { ...candidate, sinceEpochMs: nowEpochMs }
+    const { sinceEpochMs, causedBy = '' } = before
+    // An alarm keeps its worst severity, so that flapping between two stages is notified only once.
+    const { severity, stage } = rank[candidate.severity] > rank[before.severity] ? before : candidate
+    const worsenedEpochMs = severity === before.severity ? before.worsenedEpochMs : nowEpochMs
+    // Members recover one after the other. The last ones keep their cause until its alarm is resolved.
+    const isRecovering = !found.has(causedBy) && this.#watched.get(causedBy)?.raised === true
+    const kept = { ...(isRecovering && { causedBy }), ...(worsenedEpochMs !== undefined && { worsenedEpochMs }) }
+    const alarm = { ...candidate, ...kept, severity, stage, sinceEpochMs, clearedEpochMs: null }
+    const watched = { firstMs: nowMs, raised: false, ...known, alarm, lastMs: nowMs, lastEpochMs: nowEpochMs }
+    this.#watched.set(keyOf(candidate), watched)
+    return watched
+  }
+
+  #resolve(key: string): void {
+    const watched = this.#watched.get(key)
+    this.#watched.delete(key)
+    if (watched?.raised === true)
+      this.#recent = [{ ...watched.alarm, clearedEpochMs: watched.lastEpochMs }, ...this.#recent].slice(0, maxRecent)
   }
 
   /** Adopts the leader's active alarms: any that this node also detects is raised at once, with the earlier start. */
@@ -79,14 +94,17 @@ export class AlarmTracker {
     return this.#watched.get(keyOf({ condition, object }))?.raised === true
   }
 
-  /** The active alarms, by severity and then newest first. */
+  /** The active alarms, by severity, then causes before consequences, then newest first. */
   get present(): readonly Alarm[] {
     return [...this.#watched.values()]
       .filter(({ raised }) => raised)
       .map(({ alarm }) => alarm)
       .toSorted(
         (a, b) =>
-          rank[a.severity] - rank[b.severity] || b.sinceEpochMs - a.sinceEpochMs || (keyOf(a) < keyOf(b) ? -1 : 1),
+          rank[a.severity] - rank[b.severity] ||
+          Number('causedBy' in a) - Number('causedBy' in b) ||
+          b.sinceEpochMs - a.sinceEpochMs ||
+          (keyOf(a) < keyOf(b) ? -1 : 1),
       )
   }
 

@@ -22,6 +22,7 @@ export function bodyOf(notices: readonly Notice[], { clusterId, nodeId, nowEpoch
     node: nodeId,
     at: instant(nowEpochMs),
     text: notices
+      .filter(({ causedBy }) => !notices.some(({ key }) => key === causedBy))
       .map(
         (notice) =>
           `[${notice.status === 'raised' ? notice.severity : 'over'}] ${notice.title}${notice.next === '' ? '' : `. ${notice.next}`}`,
@@ -40,6 +41,8 @@ export function bodyOf(notices: readonly Notice[], { clusterId, nodeId, nowEpoch
         severity: notice.severity,
         summary: inOneLine(notice),
         next: notice.next,
+        causedBy: notice.causedBy && `${clusterId}/${notice.causedBy}`,
+        affects: notice.affects,
         since: instant(notice.sinceEpochMs),
         cleared: instant(notice.clearedEpochMs),
       })),

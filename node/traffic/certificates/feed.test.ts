@@ -7,6 +7,7 @@ import type { StoredCertificate, StoredTicketKeys } from '../../state/types.ts'
 import { isExpiryKnown } from './describe.ts'
 import { CertificateFeed, type CertificateState } from './feed.ts'
 import { Sealer } from './seal.ts'
+import { servedCertificates } from './served.ts'
 import { dayMs, makeCertificate } from './testing/chain.ts'
 import { rotateEveryMs } from './ticket-keys.ts'
 import { until } from '../../../testing/until.ts'
@@ -201,7 +202,7 @@ test('bug: an expired key pair is reported only while the configuration uses or 
   }
   t.deepEqual(reported({}), ['ca'])
   for (const document of [tls, { console: { certificate: 'web' } }, { acme: { certificates: [{ name: 'web' }] } }])
-    t.deepEqual(reported({ document: document as never }), ['ca', 'web'])
+    t.deepEqual(reported({ document: { listeners: [], ...document } as never }), ['ca', 'web'])
 })
 
 test('bug: the main thread parses at most 100 certificates at a time', (t) => {
@@ -272,4 +273,14 @@ test('changes that arrive together are delivered once, and unchanged entries sta
   t.is(after.keyPairs[1].name, 'c')
   t.is(after.keyPairs[0], before.keyPairs[0])
   t.is(after.authorities[0], before.authorities[0])
+})
+
+test('a served certificate lacks its issuer unless it has a chain, is self-signed, or its root CA is in the store', async (t) => {
+  const issuer = await makeCertificate('ca', { ca: true })
+  const { pem } = await makeCertificate('web', { names: ['web'], issuer })
+  const missing = (...all) => [...servedCertificates(all, tls).missingIssuers]
+  t.deepEqual(missing(stored('web', { chain: pem }), stored('unused', { chain: pem })), [['web', 'CN=ca']])
+  t.deepEqual(missing(stored('web', { chain: pem + issuer.pem })), [])
+  t.deepEqual(missing(stored('web')), [])
+  t.deepEqual(missing(stored('web', { chain: pem }), { ...authority, certificates: issuer.pem }), [])
 })

@@ -19,6 +19,7 @@ import { ocspFactsOf } from './ocsp.ts'
 import { describeSome, expiring, expiringText, isExpiryKnown, type Expiring } from './describe.ts'
 import { OcspAsker } from './ocsp-fetch.ts'
 import type { Sealer } from './seal.ts'
+import { type ServedCertificates, servedCertificates } from './served.ts'
 import { ticketKeyBytes, ticketKeysDue } from './ticket-keys.ts'
 
 /** The part of the replicated state that the feed reads. */
@@ -62,6 +63,9 @@ interface OpenedPair {
 }
 
 export class CertificateFeed {
+  /** As of the last time that all certificates were parsed. */
+  served: ServedCertificates = { hosts: new Map(), missingIssuers: new Map() }
+  #servedOf: Pick<CertificateState, 'certificates' | 'document'> | undefined
   readonly #options: FeedOptions
   readonly #nowEpochMs: () => number
   readonly #nowMs: () => number
@@ -140,9 +144,17 @@ export class CertificateFeed {
     this.#lookAtExpiry(state)
     if (this.#described !== state.certificates && describeSome(state.certificates, describedPerTick))
       this.#described = state.certificates
+    if (this.#described === state.certificates) this.#updateServed(state)
     if (!leader || state.level < certificateLevel || this.#fed === undefined) return
     void this.#rotate(state)
     if (this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
+  }
+
+  #updateServed({ certificates, document }: CertificateState): void {
+    if (this.#servedOf?.certificates === certificates && this.#servedOf.document.listeners === document.listeners)
+      return
+    this.#servedOf = { certificates, document }
+    this.served = servedCertificates(certificates, document)
   }
 
   // — TLS material for the proxy —

@@ -1,6 +1,7 @@
 /** From discovery results to members: names, SRV weights, loops, limits, and the overlap of old and new members. */
 import test from 'ava'
-import { findingsOf } from '../../operations/alarms/findings.ts'
+import { candidatesOf } from '../../operations/alarms/candidates.ts'
+import { assessed } from '../../operations/alarms/testing/overview.ts'
 import type { ClusterOverview } from '../../api/contract/types.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
@@ -156,8 +157,8 @@ test('a failing name raises an alarm, which is critical without members', (t) =>
   ] as const) {
     const discovery = [sourceOf(expandDocument(documentOf([app]), results(endpoints, 'app.internal', 'why'), []))]
     const overview = { self: 'a', quorum: true, nodes: [], vips: [], pools: [{ name: 'web', members: [], discovery }] }
-    t.deepEqual(findingsOf(overview as unknown as ClusterOverview, new Map()), [
-      { condition: 'discovery-failing', object: 'web/app', severity, detail: 'why', stage: severity },
-    ])
+    const found = candidatesOf(assessed(overview as unknown as ClusterOverview))
+    t.is(found.length, 1)
+    t.like(found, [{ condition: 'discovery-failing', object: 'web/app', severity, detail: 'why', stage: severity }])
   }
 })

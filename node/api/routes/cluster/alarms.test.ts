@@ -2,7 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { memberOf, overviewOf, poolOf } from '../../../operations/alarms/testing/overview.ts'
+import { assessed, memberOf, poolOf } from '../../../operations/alarms/testing/overview.ts'
 import { httpReceiver } from '../../../operations/alarms/testing/receivers.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { call, problemOf, putConfig, test } from '../../testing/api.ts'
@@ -23,7 +23,7 @@ test('an operator acknowledges and silences an alarm, and a viewer sees who did'
   let nowMs = 0
   const alarms = node.alarmsOf({
     nowMs: () => nowMs,
-    overview: () => overviewOf({ pools: [poolOf('web', memberOf('a', 'down', 'refused'), memberOf('b'))] }),
+    assessment: () => assessed({ pools: [poolOf('web', memberOf('a', 'down', 'refused'), memberOf('b'))] }),
   })
   for (; nowMs <= 20_000; nowMs += 2000) alarms.tick()
   const [viewer, operator] = [await t.context.token('viewer'), await t.context.token('operator')]

@@ -7,6 +7,8 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { allOf } from '../../../../messages/en/common.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { encodeJoinToken } from '../../../../consensus/identity/token.ts'
+import { FindingsQuery, FindingsView, maxFindings } from '../../../observe/finding-schemas.ts'
+import { findingsView } from '../../../observe/findings/views.ts'
 import { metricsContentType } from '../../../observe/metrics.ts'
 import { withoutCounters } from '../../../observe/overview.ts'
 import { jsonBody } from '../../../base/slices/json.ts'
@@ -39,6 +41,20 @@ export function clusterRoutes(app: FastifyInstance, options: RouteOptions): void
     async (_request, reply) => {
       const overview = await context.overviewInSlices(true)
       return reply.type(jsonType).send(jsonBody(withoutCounters(overview)))
+    },
+  )
+
+  routes.get(
+    '/findings',
+    {
+      access: 'viewer',
+      summary: 'What is wrong now: each cause, what it affects, and the remedy',
+      querystring: FindingsQuery,
+      response: { 200: FindingsView },
+    },
+    async ({ query }, reply) => {
+      const view = findingsView(await context.assessment(), { limit: maxFindings, ...query })
+      return reply.type(jsonType).send(jsonBody(view))
     },
   )
 

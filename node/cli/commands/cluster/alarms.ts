@@ -1,6 +1,6 @@
 /** `haechi alarms …`: active alarms, acknowledgements, silences and notification destinations. */
 import { Argument, type Command, InvalidArgumentError } from 'commander'
-import { conditions } from '../../../observe/findings/catalogue.ts'
+import { conditions } from '../../../observe/conditions.ts'
 import { maxHistory } from '../../../operations/alarms/history.ts'
 import type {
   AlarmHistoryView,
@@ -10,17 +10,8 @@ import type {
   AlarmView,
 } from '../../../api/contract/types.ts'
 import type { CommandContext } from '../../core/context.ts'
-import {
-  type Colour,
-  duration,
-  exit,
-  Failure,
-  localTime,
-  paint,
-  printable,
-  table,
-  type Terminal,
-} from '../../core/terminal.ts'
+import { duration, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
+import { severityColours } from './findings.ts'
 
 export function addAlarmCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
@@ -147,8 +138,6 @@ function parseMinutes(text: string): number {
   return minutes
 }
 
-const colours: Readonly<Record<AlarmView['severity'], Colour>> = { critical: 'red', warning: 'yellow', info: 'cyan' }
-
 function historyText(terminal: Terminal, { entries }: AlarmHistoryView): string {
   if (entries.length === 0) return 'No alarms were recorded.\n'
   return table(
@@ -157,7 +146,7 @@ function historyText(terminal: Terminal, { entries }: AlarmHistoryView): string 
     entries.map(({ sinceEpochMs, clearedEpochMs, severity, condition, title }) => [
       localTime(sinceEpochMs),
       clearedEpochMs === null ? 'active' : duration(clearedEpochMs - sinceEpochMs),
-      paint(terminal, colours[severity], severity),
+      paint(terminal, severityColours[severity], severity),
       condition,
       printable(title),
     ]),
@@ -179,7 +168,7 @@ function listText(
           terminal,
           ['SEVERITY', 'SINCE', 'CONDITION', 'OBJECT', 'ALARM', 'STATE'],
           present.map((alarm) => [
-            paint(terminal, colours[alarm.severity], alarm.severity),
+            paint(terminal, severityColours[alarm.severity], alarm.severity),
             duration(Date.now() - alarm.sinceEpochMs),
             alarm.condition,
             printable(alarm.object),

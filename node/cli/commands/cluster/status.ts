@@ -23,6 +23,7 @@ import {
   standbyText,
   stateText,
 } from '../../core/state-text.ts'
+import { findingsText } from './findings.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { quorumLines } from './quorum.ts'
@@ -208,15 +209,12 @@ function statusText(terminal: Terminal, overview: ClusterOverview, pager: Pager)
         `${bytes(newest.bytesOutPerSecond)}/s out, ${newest.connections} connections`,
     )
   }
-  let text = `${lines.join('\n')}\n\n${nodeTable(terminal, overview)}`
+  let text = `${lines.join('\n')}\n\n${findingsText(terminal, overview)}${nodeTable(terminal, overview)}`
   if (overview.vips.length > 0)
     text += `\n${vipTable(terminal, overview.vips, overview.atEpochMs)}${drainLines(overview.vips)}`
   const { listeners, busyPools, poolMembers, sources, limitedPools } = selectRows(overview, pager)
   if (listeners.length > 0) text += `\n${listenerTable(terminal, listeners)}`
   text += disabledListenerLine(overview)
-  for (const { name, http3 } of overview.listeners)
-    for (const problem of http3?.problems ?? [])
-      text += `${paint(terminal, 'yellow', printable(`Listener ${name} does not serve HTTP/3 on ${problem}`))}\n`
   text += serviceTable(terminal, listeners, busyPools)
   text += directTables(terminal, listeners)
   const calls = listeners.flatMap(({ name, grpcResponsesTotal = {} }) =>

@@ -55,7 +55,7 @@ function troubleOf(plan: Plan, records: AcmeRecords, nowEpochMs: number): NodeTr
   if (error === undefined) return undefined
   const expiry = standing.validity === undefined ? 'expired' : expiryOf(standing.validity, nowEpochMs)
   const severity = expiry === 'urgent' || expiry === 'expired' ? 'critical' : 'warning'
-  return { condition: 'acme-failing', object: plan.name, severity, ...coded('detail', error) }
+  return { condition: 'acme-failing', object: plan.name, severity, sites: plan.hosts, ...coded('detail', error) }
 }
 
 /** The failing certificates, for the node's report. */

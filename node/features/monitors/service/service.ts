@@ -147,8 +147,16 @@ export class MonitorService implements Service {
     return [...this.#current().values()].flatMap(({ monitor, last, failures }): NodeTrouble[] => {
       if (last === null || (failures < monitor.fall && last.state !== 'warning')) return []
       const severity = last.state === 'warning' ? 'warning' : 'critical'
+      const host = URL.parse(monitor.url)?.hostname
+      const sites = host ? [host] : []
       return [
-        { condition: 'monitor-failing', object: monitor.name, severity, ...coded('detail', messageAt(last, 'detail')) },
+        {
+          condition: 'monitor-failing',
+          object: monitor.name,
+          severity,
+          sites,
+          ...coded('detail', messageAt(last, 'detail')),
+        },
       ]
     })
   }

@@ -61,6 +61,18 @@ export const cluster: Group<{ readonly view: ClusterOverview; readonly alarmCoun
       ({ view }) => view.state?.redundancy.state,
     ],
     ['Alarms', 'Gauge32', 'The number of active alarms.', ({ alarmCount }) => alarmCount],
+    [
+      'Findings',
+      'Gauge32',
+      'The number of findings. One cause counts once.',
+      ({ view }) => Object.values(view.findingCounts ?? {}).reduce((sum, count) => sum + count, 0),
+    ],
+    [
+      'FirstFinding',
+      text,
+      'The most severe finding; empty if there is none.',
+      ({ view }) => view.findings?.[0]?.cause ?? '',
+    ],
   ],
 }
 

@@ -1,5 +1,5 @@
 /** Turns changes of alarms and VIP holders into notifications. It compares states, so nothing queues while snmpd is down. */
-import { atLeast } from '../../../observe/findings/catalogue.ts'
+import { atLeast } from '../../../observe/conditions.ts'
 import type { AlarmView } from '../../../operations/alarms/schemas.ts'
 import type { ClusterOverview } from '../../../observe/schemas.ts'
 import { holdersOf, notifications, rootOid } from '../mib/objects.ts'

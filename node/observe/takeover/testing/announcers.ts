@@ -7,7 +7,7 @@ import { validateDocument } from '../../../config/validate.ts'
 import { buildOverview, Rates } from '../../overview.ts'
 import type { NodeReport } from '../../report.ts'
 import type { ClusterOverview, NodeView } from '../../schemas.ts'
-import { withState } from '../../findings/state.ts'
+import { assess } from '../../findings/assess.ts'
 import { comparisonOf } from './comparison.ts'
 
 const address: string = '192.0.2.100'
@@ -77,5 +77,9 @@ export function announcing(...kinds: readonly Announcer[]): ClusterOverview {
   ])
   const pools = built.pools.map((pool) => ({ ...pool, up: 1 }))
   const comparison = comparisonOf('n1', Object.fromEntries(faults))
-  return withState({ ...built, leader: 'n1', quorum: true, nodes, pools }, document, { comparison })
+  return assess({
+    overview: { ...built, leader: 'n1', quorum: true, nodes, pools },
+    document,
+    measured: { comparison },
+  }).overview
 }

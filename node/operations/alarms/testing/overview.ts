@@ -1,6 +1,9 @@
 /** The overview of a healthy cluster, for tests: two nodes, a witness, a VIP, and a pool with two members. */
 import type { ClusterOverview, MemberView, NodeView, PoolView } from '../../../observe/schemas.ts'
 import type { NodeReport } from '../../../observe/report.ts'
+import { assess, type Assessment } from '../../../observe/findings/assess.ts'
+import type { Evidence } from '../../../observe/findings/finding.ts'
+import { ClusterState } from '../../../state/machine/state.ts'
 
 export function reportOf(id: string, more: Partial<NodeReport> = {}): NodeReport {
   return {
@@ -58,7 +61,7 @@ export const poolOf = (name: string, ...members: MemberView[]): PoolView => ({
   balance: 'round-robin',
   requestsPerSecond: 0,
   active: 0,
-  up: 0,
+  up: members.filter(({ health }) => health === 'up').length,
   circuit: 'none',
   latency: null,
   members,
@@ -90,4 +93,11 @@ export function overviewOf(more: Partial<ClusterOverview> = {}): ClusterOverview
     traffic: [],
     ...more,
   }
+}
+
+const { document } = ClusterState.empty()
+
+/** The findings of that cluster with these changes. By default its configuration is empty. */
+export function assessed(more: Partial<ClusterOverview>, evidence: Partial<Evidence> = {}): Assessment {
+  return assess({ overview: overviewOf(more), document, ...evidence })
 }

@@ -20,6 +20,8 @@ import { EmptyState, PageHead, Panel, QueryFallback } from '../../display/Panel.
 import { Status, type StatusKind } from '../../display/Status.tsx'
 import { Instant, Since } from '../../display/Values.tsx'
 import { Slot } from '../../features/Slot.tsx'
+import { AffectedSites, ObjectLink } from '../../findings/links.tsx'
+import { remedyOf, titleOf } from '../../findings/texts.ts'
 import { DrainFailingMembers } from '../../members/FailingMembers.tsx'
 import { AlarmDestinations } from './AlarmDestinations.tsx'
 import { AlarmThresholds } from './AlarmThresholds.tsx'
@@ -68,21 +70,29 @@ export function Alarms() {
 }
 
 function Summary({ alarm: { condition, object, detail, detailCoded } }: { readonly alarm: AlarmHistoryItem }) {
-  const { t } = useTranslation()
   return (
     <>
-      <strong>{t(`alarm.what.${condition}`, { object })}</strong>
+      <strong>{titleOf(condition, object)}</strong>
       {detail !== '' && <span className="h-dim"> {localize(detail, detailCoded)}</span>}
     </>
   )
 }
 
-function What({ alarm }: { readonly alarm: AlarmView }) {
+function What({ alarm, among }: { readonly alarm: AlarmView; readonly among: readonly AlarmView[] }) {
   const { t } = useTranslation()
+  const cause = among.find(({ condition, object }) => `${condition}/${object}` === alarm.causedBy)
   return (
     <div>
       <Summary alarm={alarm} />
-      <div className="h-dim">{t(`alarm.next.${alarm.condition}`)}</div>
+      <div className="h-dim">
+        {cause ? t('attention.causedBy', { title: titleOf(cause.condition, cause.object) }) : remedyOf(alarm.condition)}
+      </div>
+      {alarm.affects && <AffectedSites affects={alarm.affects} />}
+      {alarm.kind && (
+        <div>
+          <ObjectLink kind={alarm.kind} object={alarm.object} />
+        </div>
+      )}
       {alarm.condition === 'pool-errors' && <DrainFailingMembers pool={alarm.object} />}
     </div>
   )
@@ -102,7 +112,7 @@ function Present({
       width: 110,
       cell: ({ severity }) => <Status kind={kinds[severity]}>{t(`alarm.severities.${severity}`)}</Status>,
     },
-    { title: t('alarm.one'), cell: (alarm) => <What alarm={alarm} /> },
+    { title: t('alarm.one'), cell: (alarm) => <What alarm={alarm} among={alarms} /> },
     { title: t('alarm.since'), width: 120, cell: ({ sinceEpochMs }) => <Since at={sinceEpochMs} /> },
     {
       title: t('column.state'),
@@ -120,7 +130,7 @@ function Present({
       ),
     },
     actionsColumn(210, (alarm) => {
-      const name = t(`alarm.what.${alarm.condition}`, { object: alarm.object })
+      const name = titleOf(alarm.condition, alarm.object)
       return (
         <Group gap={6} wrap="nowrap" justify="flex-end">
           <RowAction
@@ -148,7 +158,7 @@ function Present({
       rows={alarms}
       searchText={
         alarms.length > defaultPageSize
-          ? ({ condition, object }) => `${t(`alarm.what.${condition}`, { object })} ${condition}`
+          ? ({ condition, object }) => `${titleOf(condition, object)} ${condition}`
           : undefined
       }
       rowKey={keyOf}
@@ -196,7 +206,7 @@ function History() {
           rows={data.entries}
           rowKey={keyOf}
           searchText={({ condition, object, severity }) =>
-            `${t(`alarm.what.${condition}`, { object })} ${condition} ${t(`alarm.severities.${severity}`)}`
+            `${titleOf(condition, object)} ${condition} ${t(`alarm.severities.${severity}`)}`
           }
           top
           pageSize={10}
@@ -211,8 +221,7 @@ function History() {
 function Silences({ silences }: { readonly silences: AlarmsView['silences'] }) {
   const { t } = useTranslation()
   const [ending, setEnding] = useState<AlarmSilence>()
-  const nameOf = ({ condition, object }: AlarmSilence) =>
-    t(`alarm.what.${condition}`, { object: object === '' ? '*' : object })
+  const nameOf = ({ condition, object }: AlarmSilence) => titleOf(condition, object === '' ? '*' : object)
   const columns: Column<AlarmSilence>[] = [
     { title: t('alarm.one'), cell: nameOf },
     { title: t('alarm.until'), width: 170, cell: ({ untilEpochMs }) => <Instant at={untilEpochMs} /> },
@@ -290,7 +299,7 @@ function Acknowledge({ alarm: { condition, object }, close }: AskProps) {
         await renewed()
       }}
     >
-      <Text fw={600}>{t(`alarm.what.${condition}`, { object })}</Text>
+      <Text fw={600}>{titleOf(condition, object)}</Text>
       <Text c="dimmed">{t('alarm.acknowledgeText')}</Text>
       <Comment value={comment} onChange={setComment} />
     </Confirm>
@@ -316,7 +325,7 @@ function Silence({ alarm: { condition, object }, close }: AskProps) {
         await renewed()
       }}
     >
-      <Text fw={600}>{t(`alarm.what.${condition}`, { object: every ? '*' : object })}</Text>
+      <Text fw={600}>{titleOf(condition, every ? '*' : object)}</Text>
       <Text c="dimmed">{t('alarm.silenceText')}</Text>
       <Select
         label={t('alarm.for')}

@@ -16,6 +16,8 @@ export const alarms: Translation<typeof alarmsMessages> = {
   someRequests: '요청의 {{percent}}%',
   moreMembersFail: '오류가 발생하는 멤버는 모두 {{count}}개입니다.',
   entriesBehind: '로그 {{count}}건 뒤처짐',
+  atEntry: '로그 항목 {{index}}',
+  onlyStandbys: '남은 서버는 정상이지만 역할이 다릅니다.',
   noReport: '데이터 플레인이 상태를 알리지 않습니다.',
   oldRevision: '리비전 {{revision}} 적용 중(최신 {{newest}})',
   clocksDiffer: '시각 차이 {{seconds}}초',

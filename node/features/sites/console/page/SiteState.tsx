@@ -3,9 +3,7 @@ import { useTranslation } from 'react-i18next'
 import { useOverviewPart } from '../../../../../webui/src/api/queries.ts'
 import { Callout } from '../../../../../webui/src/display/Status.tsx'
 import { PageLink } from '../../../../../webui/src/display/Text.tsx'
-import { useEditing } from '../../../../../webui/src/draft/document.tsx'
-import type { Attention } from '../../../../../webui/src/overview/attention.ts'
-import { AttentionList } from '../../../../../webui/src/overview/AttentionList.tsx'
+import { FindingList, useFindings } from '../../../../../webui/src/findings/FindingList.tsx'
 import { usePolled } from '../../../../../webui/src/pages/edge/parts.tsx'
 import type { SiteCertificate } from '../../api-schemas.ts'
 import type { SiteProps } from '../edit/change.tsx'
@@ -17,23 +15,13 @@ const maxDisabledShown = 5
 export function SiteState({ host, settings, routes }: SiteProps & { readonly routes: readonly SiteRoute[] }) {
   const { t } = useTranslation('sites', { keyPrefix: 'edit' })
   const overview = useOverviewPart((whole) => whole)
-  const { monitors = [], acme } = useEditing().current?.document ?? {}
+  // A failing member has its own note above its pool.
+  const findings = useFindings({ site: host })?.filter(({ code }) => code !== 'member-failing') ?? []
   const { data: served = [] } = usePolled<readonly SiteCertificate[]>(`${sitePath(host)}/certificates`)
   if (overview === undefined) return null
-  const { hosts, maintenance, tls } = settings
+  const { maintenance, tls } = settings
   const names = new Set(routes.flatMap(({ route }) => (route.pools ?? [route]).map(({ pool }) => pool)))
   const pools = overview.pools.filter(({ name }) => names.has(name))
-  const isOwn = ({ code, href, values: { name, condition, object } }: Attention): boolean => {
-    if (condition === 'monitor-failing')
-      return monitors.some((one) => one.name === object && hosts.includes(URL.parse(one.url)?.hostname ?? ''))
-    if (condition === 'acme-failing')
-      return acme?.certificates.some((one) => one.name === object && one.hosts.includes(host)) === true
-    if (href === '/certificates') return served.some(({ certificate }) => certificate?.name === name)
-    if (code.startsWith('vip')) return routes.some(({ listener }) => listener.vip === name)
-    // A failing member has its own note above its pool.
-    if (href.startsWith('/pools/')) return code !== 'memberFailing' && names.has(href.slice('/pools/'.length))
-    return routes.some(({ listener }) => href === `/listeners/${listener.name}`)
-  }
   const disabled = routes.filter(({ listener, route }) => listener.enabled === false || route.enabled === false)
   return (
     <>
@@ -65,7 +53,7 @@ export function SiteState({ host, settings, routes }: SiteProps & { readonly rou
           {t('noCertificate', { host })}
         </Callout>
       )}
-      <AttentionList overview={{ ...overview, pools }} only={isOwn} />
+      <FindingList findings={findings} />
     </>
   )
 }

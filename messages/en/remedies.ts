@@ -1,0 +1,88 @@
+/** What to do, for each kind of finding. */
+import { defineMessages } from '../message.ts'
+
+export const remediesMessages = defineMessages('remedies', {
+  stateDiffers:
+    'This indicates a bug. Save a support bundle of each node, then remove a differing node and join it again.',
+  nodeGone: 'Check its power, its network and the haechi service.',
+  witnessGone:
+    'If a node fails now, the cluster loses its quorum. Check its power, its network and the haechi service.',
+  noQuorum:
+    'Changes are refused, and VIPs may have no holder. Bring back enough nodes for a majority, or check the network between them. If a node of a pair serves alone while the other still runs, both may hold the VIPs.',
+  diskFull: 'Without space the node cannot take part in changes. Free some in the file system of its data directory.',
+  storageFailing:
+    'Traffic goes on, but changes and session replication may be frozen. Check its disk and the free space.',
+  memoryLow: 'Give it more memory, or reduce its workers, cache size or connection limits.',
+  workersMissing: 'Check its log for the reason. If the workers do not return, restart the node.',
+  fenceMissing:
+    'It cannot take over. Give the haechi service its capabilities and a kernel with nf_tables, and keep other programs away from its table.',
+  foreignClaim: 'Clients may reach that machine instead. Find it by its MAC address and remove the address from it.',
+  listenerDown: 'Free the address and port on that node, or choose another.',
+  forwardingFailing: 'Check the set-up of the nodes and members that the listener’s page describes.',
+  gatewayDown: 'Check its cable, switch port and VLAN. If all nodes report it, check the gateway.',
+  packetLoss: 'Check its cable and switch port. If all nodes report it, check the gateway and its rate limits.',
+  nodeFault: 'Fix the cause before you hand VIPs over to it.',
+  sharedFault:
+    'No other node is known to work better. Check what the nodes share, such as their network and firewall rules.',
+  networkDown: 'Check the cables and switch ports at both ends.',
+  nodeOverloaded:
+    'Clients wait longer. Give it more cores, workers or CPU quota, or spread the traffic over more nodes.',
+  vipUnheld: 'Clients cannot reach it. Check that a node is ready and that its interface is up.',
+  vipError: 'That node may be unable to take it over. Check the address and the interface.',
+  serverNetworkDown:
+    'Check the switch, VLAN, routes and firewall between the nodes and these servers, and the servers’ power.',
+  serverDown: 'Check the machine and its services.',
+  discoveryFailing:
+    'The last known addresses stay in use, unless a Consul intention denies access. Check the DNS records or the source, and that the leader reaches it.',
+  poolEmpty:
+    'Requests to it get a 503 response, unless slow members still serve them. Check the servers and the health check.',
+  standbyLost: 'The next failure stops the service. Repair the standby and check its replication.',
+  memberDown: 'The other members take its traffic. Check the server.',
+  memberFailing: 'It passes its health check and still gets traffic. Drain it and check its log.',
+  memberEjected: 'Passive health checks have taken it out for a while. Check its log.',
+  memberSlow: 'Check its load, or drain it. If this latency is normal, set the pool’s alarms.latencyMs above it.',
+  circuitOpen: 'Requests get 503 until trial requests succeed. Check the members and their logs.',
+  scriptFailed: 'These requests get 500. Fix the script, or roll the change back.',
+  poolErrors: 'If only some members fail, drain them. Check their logs and recent deployments.',
+  poolLatency: 'Check the load of its members and the queue of the pool.',
+  listenerErrors: 'Check its error codes, routes and pools.',
+  listenerLatency: 'Check the latency and the queues of its pools.',
+  memberExcluded: 'Set the member up as the listener’s page describes.',
+  http3Failing: 'Clients use TCP meanwhile. Fix the cause, or turn HTTP/3 off.',
+  acmeFailing:
+    'The current certificate, if any, stays in use. Fix the cause, then run haechi acme renew or wait for the next attempt.',
+  certificateExpired: 'Clients reject it. Replace it with a new certificate.',
+  chainIncomplete:
+    'Clients that lack it refuse the connection. Upload the certificate again with its intermediate. If the issuer is your own root CA, add that to the certificate store.',
+  certificateExpiring: 'Replace it with a renewed certificate; no connection is interrupted.',
+  monitorFailing:
+    'Clients may be affected even if all members are healthy. Fix the cause, then check with haechi monitor run.',
+  outageSuspected: 'If this lasts, another finding names the cause within seconds.',
+  nodeLagging:
+    'If it takes over now it serves an older configuration. Check its disk and its network, and look at its log.',
+  nodeDegraded: 'Parts that are not affected keep working. The node recovers automatically when the cause is fixed.',
+  clockUnsynchronized: 'Check its time servers on the System page, and that UDP port 123 is open to them.',
+  clockOff:
+    'Certificates and sessions may expire at the wrong time, and log timestamps will not match. Check time synchronisation (NTP) on the nodes.',
+  releaseGivenUp:
+    'The node is serving. Check its log for the reason, then update it again. The alarm stays active until then and can be acknowledged.',
+  changeFailed:
+    'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with haechi config dismiss.',
+  scheduleRefused:
+    'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with haechi schedule cancel.',
+  kubernetesFailing:
+    'The last configuration stays active. Check the API server, the credentials and their permissions.',
+  kubernetesRefused: 'See the reasons on the Kubernetes page, and correct the objects.',
+  backupFailing: 'Fix the cause, then check with haechi backups run or wait for the next attempt.',
+  syslogFailing: 'Check the collector and the network. Audit entries are sent when it is back.',
+  destinationFailing:
+    'The alarms that it missed are in this list. Check its address and the network, then send it a test.',
+  nodeNotReady: 'If it has not just started, check its log.',
+  takeoverImpaired: 'Fix the cause before you hand VIPs over to it.',
+  notAnnouncing: 'The routers send it no clients of those VIPs. Unless it is drained, check its BGP sessions.',
+  pairBlocked: 'Until this is fixed, a failure of the other node stops all traffic.',
+  anchorNode: 'Bring back the missing node or witness.',
+  controlStalled: 'Lease renewals were late. Check for CPU steal, swapping or a stalled disk.',
+  noWitness: 'Add a witness.',
+  singleNode: 'There is no failover. Add a second node and a witness.',
+})

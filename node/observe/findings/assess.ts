@@ -1,0 +1,48 @@
+/** Judges the health of the cluster: runs all checks on an overview, and adds the results to it. Pure. */
+import type { ClusterOverview } from '../schemas.ts'
+import { withTakeovers } from '../takeover/takeovers.ts'
+import { incidentsOf } from './causes.ts'
+import { checkCertificates } from './certificates.ts'
+import { checkEarlySigns, checkFaults } from './faults.ts'
+import type { Evidence, Incident } from './finding.ts'
+import { checkListeners, checkVips } from './listeners.ts'
+import { checkNodes } from './nodes.ts'
+import { checkPools } from './pools.ts'
+import { checkRedundancy } from './redundancy.ts'
+import { stateOf } from './state.ts'
+import { findingsView } from './views.ts'
+
+const maxInOverview = 50
+
+export interface Assessment extends Pick<Evidence, 'document'> {
+  readonly overview: ClusterOverview
+  /** The most severe first. */
+  readonly incidents: readonly Incident[]
+}
+
+export function assess(input: Evidence): Assessment {
+  const { document, measured = {}, exceeded = [] } = input
+  const overview = withTakeovers(input.overview, document, measured)
+  const evidence = { ...input, overview }
+  const pools = checkPools(evidence)
+  const redundancy = checkRedundancy(evidence)
+  const findings = [
+    ...exceeded,
+    ...checkNodes(evidence),
+    ...checkFaults(evidence),
+    ...checkVips(evidence),
+    ...checkListeners(evidence, pools.byListener),
+    ...checkCertificates(evidence),
+    ...pools.findings,
+    ...redundancy.findings,
+  ]
+  if (findings.every(({ traffic = [] }) => traffic.length === 0)) findings.push(...checkEarlySigns(evidence))
+  const incidents = incidentsOf(findings)
+  const state = stateOf(findings, evidence, pools.byListener, redundancy.survivesFailure)
+  const listeners = overview.listeners.map((view) => ({
+    ...view,
+    members: pools.byListener.get(view.name)?.members ?? { up: 0, total: 0 },
+  }))
+  const shown = findingsView({ incidents, document }, { limit: maxInOverview })
+  return { overview: { ...overview, listeners, state, ...shown }, document, incidents }
+}

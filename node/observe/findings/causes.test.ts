@@ -1,0 +1,151 @@
+/** Each situation gives one finding for each cause, which lists what it affects. */
+import test from 'ava'
+import { healthMessages } from '../../../messages/en/health.ts'
+import { coded } from '../../../messages/message.ts'
+import { validateDocument } from '../../config/validate.ts'
+import { assessed, memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
+import { catalogue } from './catalogue.ts'
+import { findingsView } from './views.ts'
+
+const names = Array.from({ length: 12 }, (_, at) => `p${at}`)
+const routes = names.map((name) => ({ name, hosts: [`${name}.test`], pool: name }))
+const { document } = validateDocument({
+  haechi: 1,
+  pools: [
+    ...names.map((name) => ({ name })),
+    { name: 'db', healthCheck: { type: 'redis', role: 'primary' } },
+    { name: 'reports', alarms: { latencyMs: 9000 } },
+  ],
+  listeners: [{ name: 'front', address: '127.0.0.1', port: 80, routes }],
+})
+
+const up = (host, more = {}) => ({ ...memberOf(`m${host}`), address: `10.0.${host}`, ...more })
+const down = (host, more = {}) =>
+  up(host, { health: 'down', ...coded('lastProbe', healthMessages.connectionRefused()), ...more })
+const silent = (host) => down(host, coded('lastProbe', healthMessages.hostUnreachable()))
+const standby = (host) => down(host, { standby: true })
+const pools = (...lists) => ({ pools: lists.map((members, at) => poolOf(names[at], ...members)) })
+const database = (...members) => ({ pools: [poolOf('db', ...members)] })
+const timed = (...times) => times.map((latencyMs, at) => up(`1.${at}`, { latencyMs }))
+const reports = (...list) => ({
+  nodes: list.map((more, at) => nodeOf(`n${at + 1}`, { report: reportOf(`n${at + 1}`, more) })),
+})
+const listener = (more) => ({ listeners: [{ name: 'front', problems: [], ...more }] })
+const failure = { percent: 100, text: 'fails' }
+const monitor = { condition: 'monitor-failing', object: 'home', severity: 'critical', detail: '', sites: ['p0.test'] }
+
+/** `+2`: the number of consequences. */
+const cases = {
+  'replicas, maintenance and an unused pool': [
+    {
+      pools: [
+        poolOf('db', up('1.1'), standby('1.2')),
+        { ...poolOf('p0', down('1.3')), maintenance: 'pool' },
+        poolOf('reports'),
+      ],
+    },
+    '',
+  ],
+  'a dead server in three pools': [
+    pools([down('1.1'), up('1.2')], [down('1.1'), up('1.2')], [down('1.1')]),
+    'critical server-down 10.0.1.1:80 +3',
+  ],
+  'a dead machine with two ports': [
+    pools([down('1.1')], [down('1.1', { port: 81 })]),
+    'critical server-down 10.0.1.1 +2',
+  ],
+  'two failed sites of a running server': [
+    pools([down('1.1')], [down('1.1')], [up('1.1')]),
+    'critical pool-empty p0, critical pool-empty p1',
+  ],
+  'a lost server LAN': [
+    pools([silent('1.1'), silent('1.2')], [silent('1.1'), up('2.1')]),
+    'critical server-network-down 10.0.1.0/24 +3',
+  ],
+  'a lost IPv6 LAN': [
+    pools([1, 2].map((at) => ({ ...silent(at), address: `2001:db8::${at}` }))),
+    'critical server-network-down 2001:db8::/64 +1',
+  ],
+  'silent servers beside a running one': [pools([silent('1.1'), silent('1.2')], [up('1.3')]), 'critical pool-empty p0'],
+  'servers that refuse connections': [pools([down('1.1'), down('1.2')]), 'critical pool-empty p0'],
+  'a dead node': [
+    {
+      nodes: overviewOf().nodes.with(1, nodeOf('n2', { reachable: false, report: null })),
+      dynamicQuorum: { state: 'anchored', anchor: 'n1' },
+    },
+    'critical node-gone n2 +1',
+  ],
+  'one of two standbys dead': [database(up('1.1'), standby('1.2'), down('1.3')), 'warning member-down db/m1.3'],
+  'the last standby dead': [database(up('1.1'), down('1.2')), 'warning standby-lost db +1'],
+  'only standbys': [database(standby('1.1'), standby('1.2')), 'critical pool-empty db'],
+  'a member much slower than its peer': [pools(timed(20, 400), timed(20, 400)), 'warning member-slow p0/m1.1 +1'],
+  'a single member that takes seconds': [pools(timed(4000)), 'warning member-slow p0/m1.0'],
+  'members that all take seconds': [pools(timed(4000, 3000)), 'warning pool-latency p0'],
+  'ordinary differences in latency': [pools(timed(1, 100), timed(300, 900)), ''],
+  'latency below the threshold of its pool': [{ pools: [poolOf('reports', ...timed(10, 4000))] }, ''],
+  'a member that fails requests': [
+    {
+      pools: [
+        { ...poolOf('p0', up('1.1', { failure }), up('1.2')), service: { errorRatio: 0.5, serverErrorsPerSecond: 9 } },
+      ],
+    },
+    'warning member-failing p0/m1.1 +1',
+  ],
+  'an ejected member': [pools([up('1.1', { health: 'ejected' }), up('1.2')]), 'warning member-ejected p0/m1.1'],
+  'a replica whose state differs': [
+    reports({ stateHash: 'a' }, { stateHash: 'b' }, { stateHash: 'a' }),
+    'critical state-differs n2',
+  ],
+  'replicas at different log entries': [reports({ stateHash: 'a' }, { stateHash: 'b', appliedIndex: 9 }, {}), ''],
+  'a stalled control process': [reports({ heartLoopGapMs: 150 }, {}, {}), 'warning control-stalled n1'],
+  'a monitor of a site without servers': [
+    { ...reports({ troubles: [monitor] }, {}, {}), ...pools([down('1.1')]) },
+    'critical pool-empty p0 +1',
+  ],
+  'a missing return path': [
+    listener({ problems: ['x'], problemNodes: ['n1'], lacksReturnPath: true }),
+    'critical forwarding-failing front +1',
+  ],
+  'an excluded member': [
+    listener({ direct: { members: [{ member: 'm', problems: ['x'] }] } }),
+    'warning member-excluded front',
+  ],
+  'HTTP/3 without its library': [listener({ http3: { problems: ['x'] } }), 'warning http3-failing front'],
+}
+for (const [situation, [more, expected]] of Object.entries(cases)) {
+  test(`${situation}: ${expected || 'no finding'}`, (t) => {
+    const lines = assessed(more, { document }).overview.findings.map(
+      ({ severity, code, object, consequenceCount: count }) =>
+        `${severity} ${code} ${object}${count ? ` +${count}` : ''}`,
+    )
+    t.is(lines.join(', '), expected)
+  })
+}
+
+test('the lists of affected objects are bounded, and filters see beyond the bound', (t) => {
+  const certificates = { hosts: new Map([['web', ['*.shop.test']]]), missingIssuers: new Map([['web', 'CN=CA']]) }
+  const assessment = assessed(pools(...names.map(() => [down('1.1')])), { document, certificates })
+  const { affects } = assessment.overview.findings[0]
+  t.deepEqual(
+    [affects.sites.length, affects.listeners, affects.truncated],
+    [10, ['front'], ['sites', 'pools', 'members']],
+  )
+  const codes = (query) => String(findingsView(assessment, query).findings.map(({ code }) => code))
+  for (const query of [{ site: 'P11.test' }, { server: '10.0.1.1' }, { server: '10.0.1.1:80' }])
+    t.is(codes(query), 'server-down')
+  for (const query of [{ site: 'www.shop.test' }, { certificate: 'web' }]) t.is(codes(query), 'chain-incomplete')
+  for (const query of [{ site: 'other.test' }, { server: '10.0.1.1:8' }, { certificate: 'p0' }]) t.is(codes(query), '')
+})
+
+test('a pool whose view has not changed is not checked again', (t) => {
+  const same = poolOf('p0', down('1.1'))
+  const causeBeside = (other) => assessed({ pools: [same, other] }, { document }).incidents[0].cause
+  t.is(causeBeside(poolOf('p1', up('1.2'))), causeBeside(poolOf('p1', up('1.3'))))
+})
+
+test('messages are named after their code, by which the console finds them', (t) => {
+  for (const [code, { title, remedy }] of Object.entries(catalogue)) {
+    const name = code.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase())
+    t.deepEqual([title({ object: '' }).code, remedy().code], [`findings.${name}`, `remedies.${name}`])
+  }
+})

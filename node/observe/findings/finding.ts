@@ -1,0 +1,66 @@
+/** A finding, and the evidence from which the checks derive findings. Pure. */
+import type { Reason } from '../../../messages/reason.ts'
+import type { FaultKind } from '../../base/ipc/measurements.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { FindingCode, Severity } from '../conditions.ts'
+import type { ClusterOverview, OverviewState } from '../schemas.ts'
+import type { Measured } from '../takeover/takeovers.ts'
+
+/** Objects by name. A member is `pool/member`, and a server `address:port`. */
+export type Scope = {
+  readonly [Kind in 'sites' | 'listeners' | 'pools' | 'members' | 'servers']?: readonly string[] | undefined
+}
+
+export interface Finding extends Scope {
+  readonly code: FindingCode
+  /** Named identically on every node. */
+  readonly object: string
+  readonly severity: Severity
+  readonly detail?: Reason | undefined
+  /** How far the problem has progressed. Each stage is notified. */
+  readonly stage?: string
+  /** It is shown, but raises no alarm. */
+  readonly isQuiet?: boolean
+  /** What it adds to the reasons of the two states. */
+  readonly traffic?: OverviewState['traffic']['reasons']
+  readonly redundancy?: OverviewState['redundancy']['reasons']
+  /** The keys of its possible consequences, or topics such as `node/n1` that they name in `dueTo`. */
+  readonly explains?: readonly string[]
+  /** The keys of its possible causes, or topics that they name in `explains`. */
+  readonly dueTo?: readonly string[]
+}
+
+/** A cause and all its consequences. The cause has the highest severity among them. */
+export interface Incident {
+  readonly cause: Finding
+  readonly consequences: readonly Finding[]
+}
+
+export interface Evidence {
+  readonly overview: ClusterOverview
+  /** Without disabled objects, and with discovered members. */
+  readonly document: ConfigurationDocument
+  readonly measured?: Measured | undefined
+  /** The terms in which placement compares the nodes. */
+  readonly services?: {
+    /** By number. It is called only while a node has a fault. */
+    readonly all: () => readonly { readonly listener: string; readonly pool: string }[]
+    /** The share of a service's clients that a fault fails. */
+    readonly failedShare: Readonly<Record<FaultKind, number>>
+  }
+  /** By how many milliseconds the clock of each other node is ahead. */
+  readonly clocks?: ReadonlyMap<string, number>
+  /** The certificates of listeners. `missingIssuers` has those with an incomplete chain. */
+  readonly certificates?: {
+    readonly hosts: ReadonlyMap<string, readonly string[]>
+    readonly missingIssuers: ReadonlyMap<string, string>
+  }
+  /** The latest result of `ThresholdWatch`. */
+  readonly exceeded?: readonly Finding[]
+}
+
+export function finding(severity: Severity, code: FindingCode, object: string, more?: Partial<Finding>): Finding {
+  return { code, object, severity, ...more }
+}
+
+export const keyOf = ({ code, object }: Pick<Finding, 'code' | 'object'>): string => `${code}/${object}`

@@ -1,0 +1,118 @@
+/** Checks the quorum, the nodes, and what they and their features report. Pure. */
+import { alarmsMessages } from '../../../messages/en/alarms.ts'
+import { coded, messageAt } from '../../../messages/message.ts'
+import type { Reason } from '../../../messages/reason.ts'
+import { isCondition } from '../conditions.ts'
+import type { NodeReport } from '../report.ts'
+import type { ClusterOverview, NodeView } from '../schemas.ts'
+import { deadNetworks } from '../takeover/networks.ts'
+import { usageOf } from '../usage.ts'
+import { type Evidence, type Finding, finding } from './finding.ts'
+
+const maxEntriesBehind = 10_000
+/** It exceeds the network delay of the reports that measure it. */
+const maxClockOffsetMs = 2000
+/** A control process that stalled for this long came close to losing its lease. */
+const maxStallMs = 100
+const storageDetails = { stalled: alarmsMessages.storageStalled(), failing: alarmsMessages.storageFailing() }
+
+export function* checkNodes(evidence: Evidence): Generator<Finding> {
+  const { overview, clocks = new Map() } = evidence
+  yield* checkQuorum(overview)
+  for (const node of overview.nodes) yield* checkNode(node, evidence)
+  yield* checkReplicas(overview.nodes.flatMap(({ report }) => (report?.stateHash ? report : [])))
+  yield* checkClocks([...clocks, [overview.self, 0]])
+}
+
+function checkQuorum({ self, quorum, pair, serveAlone, dynamicQuorum }: ClusterOverview): Finding[] {
+  const redundancy = quorum ? [] : ([{ code: 'no-quorum', object: '' }] as const)
+  const lost = (detail: Reason | undefined, stage = ''): Finding[] => [
+    finding('critical', 'no-quorum', self, { detail, stage, redundancy, explains: ['voters'] }),
+  ]
+  if (pair?.state === 'alone') return lost(alarmsMessages.servingAlone())
+  if (serveAlone?.state === 'serving') return lost(alarmsMessages.servingByOverride(), 'serve-alone')
+  if (dynamicQuorum?.state === 'alone') return lost(alarmsMessages.servingAsAnchor(), 'alone')
+  if (dynamicQuorum?.state === 'blocked')
+    return lost(alarmsMessages.anchorMissing({ anchor: dynamicQuorum.anchor }), 'blocked')
+  return quorum ? [] : lost(pair && messageAt(pair, 'obstacle'))
+}
+
+function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
+  const { id, role, voter, report, storage } = node
+  if (!node.reachable && !node.self) {
+    const more = voter
+      ? ({ redundancy: [{ code: 'node-unreachable', object: id }], explains: ['voters'] } as const)
+      : {}
+    yield role === 'witness' ? finding('warning', 'witness-gone', id, more) : finding('critical', 'node-gone', id, more)
+    return
+  }
+  const explains = [`node/${id}`]
+  if (storage) yield finding('critical', 'storage-failing', id, { detail: storageDetails[storage.state], explains })
+  const lag = lagOf(node, evidence.overview)
+  if (lag) yield finding('warning', 'node-lagging', id, { detail: lag, explains, dueTo: [`storage-failing/${id}`] })
+  const detail = deadNetworks(node, evidence.overview.nodes)
+  if (detail !== undefined) {
+    const redundancy = voter ? ([{ code: 'network-down', object: id, ...coded('detail', detail) }] as const) : []
+    const dueTo = [`gateway-down/${id}`, `node-fault/${id}`]
+    yield finding('warning', 'network-down', id, { detail, stage: 'warning', redundancy, explains, dueTo })
+  }
+  if (report !== null) yield* checkReport(id, report, evidence)
+}
+
+function lagOf(node: NodeView, { self, leader, nodes, revision: newest }: ClusterOverview): Reason | undefined {
+  const lastIndex = nodes.find(({ id }) => id === leader)?.matchIndex ?? 0
+  const count = lastIndex - (node.matchIndex ?? lastIndex)
+  // Only the leader knows the followers' match indexes.
+  if (leader === self && count > maxEntriesBehind) return alarmsMessages.entriesBehind({ count })
+  if (node.report === null) return node.role === 'witness' ? undefined : alarmsMessages.noReport()
+  const revision = node.report.revisionInForce
+  return revision < newest ? alarmsMessages.oldRevision({ revision, newest }) : undefined
+}
+
+function* checkReport(id: string, report: NodeReport, { document }: Evidence): Generator<Finding> {
+  const { troubles, appliance, heartLoopGapMs } = report
+  // The first release reports no `troubles`, and a later one may have conditions that this one does not know.
+  if (troubles === undefined && report.degraded !== '')
+    yield finding('warning', 'node-degraded', id, { detail: messageAt(report, 'degraded'), stage: 'warning' })
+  for (const trouble of troubles?.filter(({ condition }) => isCondition(condition)) ?? []) {
+    const { severity, condition, object, sites, isSecondary } = trouble
+    // A monitor fails while its site is out of service.
+    const monitored = condition === 'monitor-failing' ? (sites ?? []) : []
+    const outages = monitored
+      .flatMap((site) => usageOf(document).of('site', site))
+      .flatMap(({ listener, pool }) => [`outage/${listener}`, `pool-empty/${pool}`])
+    const dueTo = isSecondary === true ? [`node/${id}`] : outages
+    const explains = condition === 'workers-missing' || condition === 'node-degraded' ? [`node/${id}`] : []
+    const detail = messageAt(trouble, 'detail')
+    yield finding(severity, condition, object, { detail, stage: severity, sites, dueTo, explains })
+  }
+  if (appliance?.failure) yield finding('warning', 'release-given-up', id, { detail: messageAt(appliance, 'failure') })
+  const vip = report.vips.find(({ errorKind }) => errorKind === 'fence-missing')
+  const explains = [`node/${id}`, `vips/${id}`, `vip-fault/${id}`]
+  if (vip !== undefined) yield finding('critical', 'fence-missing', id, { detail: messageAt(vip, 'error'), explains })
+  if (heartLoopGapMs >= maxStallMs)
+    yield finding('warning', 'control-stalled', id, { detail: `${Math.round(heartLoopGapMs)} ms` })
+}
+
+/** The same log entries must give the same state. Names the nodes outside the majority, or all if there is none. */
+function* checkReplicas(reports: readonly NodeReport[]): Generator<Finding> {
+  for (const [index, peers] of Map.groupBy(reports, ({ appliedIndex }) => appliedIndex)) {
+    const states = [...Map.groupBy(peers, ({ stateHash }) => stateHash).values()]
+    const ids = states.flatMap((same) => (same.length > peers.length / 2 ? [] : same.map(({ id }) => id)))
+    if (ids.length > 0)
+      yield finding('critical', 'state-differs', ids.sort().join(' '), { detail: alarmsMessages.atEntry({ index }) })
+  }
+}
+
+/** Names the nodes whose clock is far from the median. Of only two nodes either may be wrong, so it names both. */
+function* checkClocks(offsets: [id: string, aheadMs: number][]): Generator<Finding> {
+  const [, median] = offsets.sort(([, a], [, b]) => a - b)[Math.floor(offsets.length / 2)]!
+  const both = offsets.length === 2 ? offsets.map(([id]) => id).sort() : undefined
+  for (const [id, aheadMs] of offsets) {
+    const offMs = Math.abs(aheadMs - median)
+    if (offMs <= maxClockOffsetMs) continue
+    const direction = aheadMs > median ? alarmsMessages.clockAhead : alarmsMessages.clockBehind
+    const detail = (both ? alarmsMessages.clocksDiffer : direction)({ seconds: (offMs / 1000).toFixed(1) })
+    yield finding('warning', 'clock-off', both?.join(' ') ?? id, { detail })
+  }
+}

@@ -1,0 +1,186 @@
+/** Checks pools and their members. A pool is checked again only when its view or the configuration has changed. Pure. */
+import { alarmsMessages } from '../../../messages/en/alarms.ts'
+import { about, clauses } from '../../../messages/en/common.ts'
+import { messageAt } from '../../../messages/message.ts'
+import type { Reason } from '../../../messages/reason.ts'
+import type { Pool } from '../../config/schema/document.ts'
+import type { ListenerView, MemberView, PoolView, ServiceView } from '../schemas.ts'
+import { viewsByListener } from '../serving-pools.ts'
+import { type Usage, usageOf } from '../usage.ts'
+import { type Evidence, type Finding, finding } from './finding.ts'
+import { checkServers, hasSameHealth, isBroken, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
+
+/** A service is failing from this share of errors on, unless they are as rare as one or two in five seconds. */
+const failing = { ratio: 0.05, errorsPerSecond: 0.5 }
+/** A member is slow from `ms` on, or from `outlierMs` on if it takes `factor` times as long as the median member. */
+const slow = { ms: 2000, outlierMs: 250, factor: 5 }
+const maxNamedMembers = 2
+
+/** The pools of one listener, taken together. */
+export interface ListenerPools {
+  readonly members: NonNullable<ListenerView['members']>
+  readonly hasErrors: boolean
+  readonly areAllDown: boolean
+}
+
+interface CheckedPools {
+  readonly views: readonly PoolView[]
+  readonly byPosition: readonly (readonly Finding[])[]
+  readonly servers: readonly Finding[]
+  readonly findings: readonly Finding[]
+  readonly byListener: ReadonlyMap<string, ListenerPools>
+}
+
+const latest = new WeakMap<Evidence['document'], CheckedPools>()
+
+export function checkPools({ overview: { pools: views }, document }: Evidence): CheckedPools {
+  const before = latest.get(document)
+  if (before?.views === views) return before
+  const usage = usageOf(document)
+  const byPosition = views.map((view, at) =>
+    before?.views[at] === view ? before.byPosition[at]! : [...checkPool(view, usage)],
+  )
+  const faulty = views.filter((_, at) => byPosition[at]!.length > 0)
+  const isUnchanged =
+    before?.views.length === views.length && views.every((one, at) => hasSameHealth(one, before.views[at]!))
+  const servers = isUnchanged ? before.servers : [...checkServers(faulty, views)]
+  const findings = [...servers, ...byPosition.flat()]
+  const byListener = new Map([...viewsByListener(document, views)].map(([name, pools]) => [name, summarize(pools)]))
+  return latest.set(document, { views, byPosition, servers, findings, byListener }).get(document)!
+}
+
+function summarize(pools: readonly PoolView[]): ListenerPools {
+  const members: { up: number; total: number; failing?: number; slow?: number; standby?: number } = { up: 0, total: 0 }
+  for (const pool of pools) {
+    members.up += pool.up
+    members.total += pool.members.length
+    for (const member of pool.members) {
+      if (member.failure !== undefined) members.failing = (members.failing ?? 0) + 1
+      if (member.slow === true) members.slow = (members.slow ?? 0) + 1
+      if (member.standby === true) members.standby = (members.standby ?? 0) + 1
+    }
+  }
+  const hasErrors = pools.some((pool) => isDown(pool) || isFailing(pool.service))
+  return { members, hasErrors, areAllDown: pools.length > 0 && pools.every(isDown) }
+}
+
+function* checkPool(pool: PoolView, usage: Usage): Generator<Finding> {
+  const { name, members, service } = pool
+  const pools = [name]
+  for (const source of pool.discovery?.filter(({ state }) => state === 'failing') ?? []) {
+    const severity = source.members === 0 ? 'critical' : 'warning'
+    const explains = members.length === 0 ? [`pool-empty/${name}`] : []
+    const more = { detail: messageAt(source, 'error'), stage: severity, pools, explains }
+    yield finding(severity, 'discovery-failing', `${name}/${source.member}`, more)
+  }
+  if (pool.maintenance !== undefined) return
+  const impact = (code: 'pool-down' | 'pool-errors' | 'pool-slow', applies: boolean): Partial<Finding> => ({
+    pools,
+    traffic: applies && usage.of('pool', name).length > 0 ? [{ code, object: name }] : [],
+  })
+  const [down, hasErrors] = [isDown(pool), isFailing(service)]
+  const late = members.find((member) => member.slow)
+  if (pool.circuit === 'open') yield finding('critical', 'circuit-open', name, impact('pool-down', down))
+  if (isPoolEmpty(pool) || (down && pool.up === 0 && usage.of('pool', name).length > 0))
+    yield { ...emptyPool(pool), ...impact('pool-down', down && pool.circuit !== 'open') }
+  else if (late !== undefined) {
+    const detail = alarmsMessages.slowMembers({ result: messageAt(late, 'lastProbe') })
+    yield finding('critical', 'pool-empty', name, { detail, ...impact('pool-slow', !hasErrors) })
+  }
+  if (!down && (hasErrors || members.some(({ failure }) => failure))) {
+    const detail = withFailingMembers(errorRateOf(service), pool)
+    if (hasErrors || !members.some(isWorking))
+      yield finding('warning', 'pool-errors', name, { detail, isQuiet: true, ...impact('pool-errors', hasErrors) })
+  }
+  if (members.some(isSuspect) && !isPoolEmpty(pool)) yield* checkMembers(pool, usage.pools.get(name))
+}
+
+function emptyPool({ name, members }: PoolView): Finding {
+  const broken = members.filter(isBroken)
+  const standbys = members.some(({ standby }) => standby) ? alarmsMessages.onlyStandbys() : ''
+  const probe = broken[0] && messageAt(broken[0], 'lastProbe')
+  // An operator or an autoscaler may have taken all members out on purpose.
+  const isQuiet = !members.some(({ health }) => health === 'down' || health === 'ejected')
+  return finding(isQuiet ? 'warning' : 'critical', 'pool-empty', name, {
+    detail: standbys === '' ? probe : clauses([probe ?? '', standbys]),
+    isQuiet,
+    members: broken.map((member) => `${name}/${member.name}`),
+    servers: broken.map(serverOf),
+    dueTo: [`unreachable/${name}`],
+    explains: [`circuit-open/${name}`, `pool-errors/${name}`],
+  })
+}
+
+function* checkMembers({ name, members, up }: PoolView, settings: Pool | undefined): Generator<Finding> {
+  const { errorRatePercent = 1, latencyMs: toleratedMs = 0 } = settings?.alarms ?? {}
+  const times = members.flatMap((one) => (one.health === 'up' ? (one.latencyMs ?? []) : [])).sort((a, b) => a - b)
+  const medianMs = times[(times.length - 1) >> 1] ?? 0
+  const slowMs = Math.max(toleratedMs, Math.min(slow.ms, Math.max(slow.outlierMs, medianMs * slow.factor)))
+  const areAllSlow = times.length > 1 && times[0]! >= slowMs
+  if (areAllSlow)
+    yield finding('warning', 'pool-latency', name, {
+      detail: `${Math.round(medianMs)} ms`,
+      isQuiet: true,
+      pools: [name],
+    })
+  const hasWorkingMember = members.some(isWorking)
+  for (const member of members.filter(isSuspect)) {
+    const { health, failure, latencyMs = 0 } = member
+    const object = `${name}/${member.name}`
+    const scope = { pools: [name], members: [object], servers: [serverOf(member)] }
+    // A server with the same symptom in several pools is one cause.
+    const linked = (symptom: 'errors' | 'latency'): Partial<Finding> => {
+      const topic = `${symptom}/${serverOf(member)}`
+      return { ...scope, dueTo: [topic], explains: [topic, `pool-${symptom}/${name}`] }
+    }
+    if (isBroken(member)) {
+      const dueTo = [`down/${object}`]
+      yield finding('warning', 'member-down', object, { ...scope, detail: messageAt(member, 'lastProbe'), dueTo })
+    } else if (health === 'ejected') yield finding('warning', 'member-ejected', object, linked('errors'))
+    else if (failure !== undefined && hasWorkingMember) {
+      const isQuiet = errorRatePercent === 0 || failure.percent < errorRatePercent
+      yield finding('warning', 'member-failing', object, {
+        ...linked('errors'),
+        detail: messageAt(failure, 'text'),
+        isQuiet,
+      })
+    } else if (health === 'up' && latencyMs >= slowMs && !areAllSlow) {
+      // An idle member keeps its latency for minutes, and one slow response must not raise an alarm.
+      const more = { detail: `${Math.round(latencyMs)} ms`, isQuiet: member.requestsPerSecond + member.active === 0 }
+      yield finding('warning', 'member-slow', object, { ...linked('latency'), ...more })
+    }
+  }
+  const lost = lastToFail(members)
+  const hasOneWriter = settings?.balance === 'single-active' || settings?.healthCheck.role === 'primary'
+  if (lost !== undefined && hasOneWriter && up === 1 && !members.some(({ standby }) => standby))
+    yield finding('warning', 'standby-lost', name, {
+      detail: about(lost.name, messageAt(lost, 'lastProbe')),
+      pools: [name],
+      explains: [`down/${name}/${lost.name}`],
+    })
+}
+
+const isWorking = ({ health, failure }: MemberView): boolean => health === 'up' && failure === undefined
+
+const isSuspect = (member: MemberView): boolean => !isWorking(member) || (member.latencyMs ?? 0) >= slow.outlierMs
+
+function isDown({ up, members, circuit, service, maintenance }: PoolView): boolean {
+  if ((up > 0 && circuit !== 'open') || maintenance !== undefined) return false
+  // Real traffic outweighs the health checks: a pool may be configured to use members that fail them.
+  if (service !== undefined && service.requestsPerSecond > 0 && service.errorRatio === 0) return false
+  return circuit === 'open' || !members.some(({ health }) => health === 'up' || health === 'checking')
+}
+
+export const isFailing = (view: ServiceView | undefined): boolean =>
+  view !== undefined && view.errorRatio >= failing.ratio && view.serverErrorsPerSecond >= failing.errorsPerSecond
+
+export const errorRateOf = (view?: ServiceView): string =>
+  view?.errorRatio ? `${Math.round(view.errorRatio * 100)}%` : ''
+
+/** A pool's error rate, followed by the members with the highest share of failures. */
+export function withFailingMembers(rate: Reason, { members }: PoolView): Reason {
+  const failures = members.flatMap(({ failure }) => failure ?? []).sort((a, b) => b.percent - a.percent)
+  const named = failures.slice(0, maxNamedMembers).map((failure) => messageAt(failure, 'text'))
+  const more = failures.length > maxNamedMembers ? alarmsMessages.moreMembersFail({ count: failures.length }) : ''
+  return failures.length === 0 ? rate : clauses([rate, ...named, more])
+}

@@ -1,0 +1,108 @@
+/** Finds the common cause of members that are down: a network, a machine, or one port of it. Pure. */
+import ipaddr from 'ipaddr.js'
+import { healthMessages } from '../../../messages/en/health.ts'
+import { messageAt } from '../../../messages/message.ts'
+import { joinHostPort } from '../../config/values/address.ts'
+import { isUnixAddress } from '../../config/values/unix-address.ts'
+import type { MemberView, PoolView } from '../schemas.ts'
+import { type Finding, finding } from './finding.ts'
+
+/** Results of a check to which no machine has replied. */
+const silence = [
+  healthMessages.hostUnreachable(),
+  healthMessages.networkUnreachable(),
+  healthMessages.connectionTimedOut(),
+  healthMessages.connectTimeout({ ms: 0 }),
+].map(({ code }) => code)
+
+interface Failure {
+  readonly pool: PoolView
+  readonly member: MemberView
+  /** It went down last in its pool, so it is the one that left the pool empty or without a standby. */
+  readonly isLast: boolean
+  readonly isEmpty: boolean
+}
+
+/** A healthy database standby is `down` too, because it gets no traffic. */
+export const isBroken = ({ health, standby }: MemberView): boolean => health === 'down' && standby !== true
+
+export const lastToFail = (members: readonly MemberView[]): MemberView | undefined =>
+  members.filter(isBroken).sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)[0]
+
+/** Whether every member that should take traffic is down. */
+export const isPoolEmpty = ({ members }: PoolView): boolean =>
+  members.every(({ health }) => health === 'down' || health === 'disabled' || health === 'draining') &&
+  members.some(({ health }) => health === 'down')
+
+export const serverOf = ({ address, port }: MemberView): string =>
+  port === 0 || isUnixAddress(address) ? address : joinHostPort(address, port)
+
+/** The servers' real prefix length is unknown, so this assumes the usual one. */
+function networkOf(address: string): string {
+  if (isUnixAddress(address)) return address
+  if (!address.includes(':')) return `${address.slice(0, address.lastIndexOf('.'))}.0/24`
+  return `${ipaddr.IPv6.networkAddressFromCIDR(`${address}/64`).toString()}/64`
+}
+
+/** Whether two views of a pool give the same findings here. Most changes are only those of traffic. */
+export function hasSameHealth(a: PoolView, b: PoolView): boolean {
+  const isSame = (one: MemberView, at: number): boolean => {
+    const { health, standby, address, port, lastProbeCoded } = b.members[at]!
+    const isSameResult =
+      health !== 'down' || (one.standby === standby && one.lastProbeCoded?.code === lastProbeCoded?.code)
+    return one.health === health && one.address === address && one.port === port && isSameResult
+  }
+  return a === b || (a.name === b.name && a.members.length === b.members.length && a.members.every(isSame))
+}
+
+export function* checkServers(faulty: readonly PoolView[], all: readonly PoolView[]): Generator<Finding> {
+  const byAddress = Map.groupBy(faulty.flatMap(failuresIn), ({ member }) => member.address)
+  const machines = [...byAddress].filter(([, failures]) => failures.length > 1)
+  const networks = [...Map.groupBy(byAddress, ([address]) => networkOf(address))]
+    .filter(([, servers]) => servers.length > 1)
+    .map(([network, servers]) => ({ network, failures: servers.flatMap(([, failures]) => failures) }))
+    .filter(({ failures }) => areSilent(failures))
+  if (machines.length + networks.length === 0) return
+  const alive = all.flatMap(({ members }) => members.filter(({ health, standby }) => health === 'up' || standby))
+  const aliveAt = Map.groupBy(alive, ({ address }) => address)
+  const reached = new Set(networks.length === 0 ? [] : [...aliveAt.keys()].map(networkOf))
+  for (const { network, failures } of networks)
+    if (!reached.has(network)) yield commonCause('server-network-down', network, failures)
+  for (const [address, failures] of machines) {
+    const openPorts = new Set(aliveAt.get(address)?.map(({ port }) => port))
+    const byPort = [...Map.groupBy(failures, ({ member }) => member.port)]
+    if (openPorts.size === 0 && byPort.length > 1 && spansPools(failures))
+      yield commonCause('server-down', address, failures)
+    else
+      for (const [port, same] of byPort)
+        if (spansPools(same) && !openPorts.has(port)) yield commonCause('server-down', serverOf(same[0]!.member), same)
+  }
+}
+
+const spansPools = (failures: readonly Failure[]): boolean => failures.some(({ pool }) => pool !== failures[0]!.pool)
+
+function failuresIn(pool: PoolView): Failure[] {
+  const broken = pool.maintenance === undefined ? pool.members.filter(isBroken) : []
+  const [last, isEmpty] = [lastToFail(broken), isPoolEmpty(pool)]
+  return broken.map((member) => ({ pool, member, isLast: member === last, isEmpty }))
+}
+
+/** A report has the codes of its first results only. */
+function areSilent(failures: readonly Failure[]): boolean {
+  const codes = failures.flatMap(({ member }) => member.lastProbeCoded?.code ?? [])
+  return codes.length > 0 && codes.every((code) => silence.includes(code))
+}
+
+function commonCause(code: 'server-down' | 'server-network-down', object: string, failures: Failure[]): Finding {
+  const { pool, member, isEmpty } = failures[0]!
+  const network = `server-network-down/${networkOf(member.address)}`
+  const explains: string[] = []
+  for (const { pool, member, isLast, isEmpty } of failures) {
+    if (!isEmpty) explains.push(`down/${pool.name}/${member.name}`)
+    if (isLast) explains.push(`${isEmpty ? 'pool-empty' : 'standby-lost'}/${pool.name}`)
+  }
+  // If another node reaches the pool, the fault is that of the node that checks it.
+  const dueTo = isEmpty ? [network, `unreachable/${pool.name}`] : [network]
+  const scope = { pools: failures.map((one) => one.pool.name), servers: failures.map((one) => serverOf(one.member)) }
+  return finding('warning', code, object, { detail: messageAt(member, 'lastProbe'), explains, dueTo, ...scope })
+}
