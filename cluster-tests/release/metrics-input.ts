@@ -43,6 +43,7 @@ const report = {
     {
       pool: name,
       member: name,
+      health: 'up',
       active: 1,
       requestsTotal: 1,
       connectFailuresTotal: 1,
