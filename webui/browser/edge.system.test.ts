@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core'
 import { asnDatabase, countryDatabase } from '../../node/traffic/proxy/testing/mmdb.ts'
 import { opened, overflow, screenshot, seriousFaults, settled, wholePage, withBrowser } from '../fixture/browser.ts'
 import { markupPath } from '../fixture/edge.ts'
-import { BanService } from '../../node/features/services.ts'
+import { BanService, WafService } from '../../node/features/services.ts'
 import { demand } from '../../testing/demands.ts'
 
 demand('whole-core')
@@ -73,6 +73,35 @@ withBrowser('one click applies an exclusion, and an open draft neither goes with
     await page.getByTestId('apply').and(page.locator(':enabled')).click()
     await page.getByTestId('applied').waitFor()
     t.deepEqual(applied(), { ...exclusions, port: 8081 })
+    t.deepEqual(errors, [])
+  })
+})
+
+withBrowser('a WAF review applies only the accepted proposal, with the switch to blocking', async (t) => {
+  await opened({ scene: 'edge', user: 'kim' }, async ({ page, fixture, errors }) => {
+    const source = (client: string, hasCredentials: boolean, path: string, target: string) => {
+      const shape = { method: 'POST', path, isPathUsable: true, hasCredentials, fields: [{ target, rules: [941_100] }] }
+      return { client, hasCredentials, passed: 40, groups: [{ shape, requests: 4, successes: 3, stored: 0 }] }
+    }
+    const sources = [
+      source('192.0.2.44', true, '/posts/*', 'arg:content'),
+      source('192.0.2.45', true, '/search', 'arg:q'),
+      source('198.51.100.66', false, markupPath, 'arg:x'),
+    ]
+    const waf = fixture.services.get(WafService)
+    waf.evidence = async () => ({ items: [{ sources, passed: 120, unrecorded: 0 }], missing: [] })
+    waf.preload = async () => []
+    await page.goto('/sites/api.example.com')
+    await page.getByTestId('waf-review').click()
+    await page.getByTestId('waf-set-aside').getByText(markupPath).waitFor()
+    await page.getByLabel('arg:content is free text').check()
+    await settled(page)
+    await screenshot(page, 'waf-review')
+    await page.getByTestId('waf-review-apply').click()
+    await page.getByTestId('waf-review').waitFor({ state: 'detached' })
+    const route = fixture.current.document.listeners[0]!.routes[0]!
+    t.is(route.waf?.mode, 'block')
+    t.deepEqual(route.wafExclusions, [{ freeText: 'arg:content', pathPattern: '/posts/*' }])
     t.deepEqual(errors, [])
   })
 })

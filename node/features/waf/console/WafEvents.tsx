@@ -1,6 +1,6 @@
 /** The WAF's events with their matched rules. Clients control most of these values, so they are only ever text. */
 import { useTranslation } from 'react-i18next'
-import { Button, Select, Text } from '@mantine/core'
+import { Button, Select } from '@mantine/core'
 import type { WafEventsView } from '../api-schemas.ts'
 import { useMay } from '../../../../webui/src/api/session.ts'
 import { useGet } from '../../../../webui/src/api/queries.ts'
@@ -109,15 +109,12 @@ function searchText(row: Row): string {
 
 function MatchedRules({ event }: { readonly event: Row }) {
   const { t } = useTranslation('waf')
-  if (event.reason === 'body-too-large')
-    return (
-      <Text c="dimmed" className="h-edge-details">
-        {t('tooLarge')}
-      </Text>
-    )
+  // The status stands where the id of a rule would.
+  const tooLarge = { id: 413, message: t('tooLarge'), target: '', exclusion: event.exclusion ?? null }
+  const rules = event.reason === 'body-too-large' ? [tooLarge] : event.rules
   return (
     <ul className="h-edge-details h-edge-rules">
-      {event.rules.map((rule, at) => (
+      {rules.map((rule, at) => (
         <WafRule key={at} event={event} rule={rule} />
       ))}
     </ul>

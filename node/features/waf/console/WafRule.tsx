@@ -17,8 +17,16 @@ type Exclusion = NonNullable<WafEvent['rules'][number]['exclusion']>
 
 /** Whether `stored` is the offered exclusion, or is the same for every host. */
 const covers = (stored: Exclusion, offered: Exclusion): boolean =>
-  (['rule', 'tag', 'path', 'target'] as const).every((field) => stored[field] === offered[field]) &&
+  (['rule', 'tag', 'freeText', 'files', 'path', 'pathPattern', 'target'] as const).every(
+    (field) => stored[field] === offered[field],
+  ) &&
   (stored.host === undefined || stored.host.toLowerCase() === offered.host)
+
+function scopeKey(exclusion: Exclusion | null): `scope${'Files' | 'FreeText' | 'Rule' | 'Target'}` {
+  if (exclusion?.files === true) return 'scopeFiles'
+  if (exclusion?.freeText !== undefined) return 'scopeFreeText'
+  return exclusion?.target === undefined ? 'scopeRule' : 'scopeTarget'
+}
 
 export function WafRule({ event, rule }: { readonly event: WafEvent; readonly rule: WafEvent['rules'][number] }) {
   const { t } = useTranslation(['console', 'waf'])
@@ -34,20 +42,20 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   const isExcluded =
     exclusion !== null && [...(waf?.exclusions ?? []), ...(own ?? [])].some((one) => covers(one, exclusion))
   const isOffered = mayEdit && exclusion !== null && waf !== undefined && waf.enabled !== false && !isExcluded
-  const path = `${exclusion?.host ?? ''}${exclusion?.path ?? '/'}`
-  const scope =
-    exclusion?.target === undefined
-      ? t('waf:scopeRule', { path })
-      : t('waf:scopeTarget', { path, target: exclusion.target })
+  const path = `${exclusion?.host ?? ''}${exclusion?.pathPattern ?? exclusion?.path ?? '/'}`
+  const scope = t(`waf:${scopeKey(exclusion)}`, { path, target: exclusion?.freeText ?? exclusion?.target ?? '' })
+  const isOfRule = exclusion?.rule !== undefined
 
   const exclude = async (): Promise<void> => {
     if (current === undefined) return
-    const comment = encodeURIComponent(t('waf:comment', { rule: id, listener: placeOf(event) }))
+    const comment = encodeURIComponent(
+      t(isOfRule ? 'waf:comment' : 'waf:addComment', { rule: id, listener: placeOf(event) }),
+    )
     const { revision } = await call<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
       body: { listener: event.listener, route: event.route, exclusion },
       baseRevision: current.revision,
     })
-    notify(t('waf:done', { rule: id, revision }))
+    notify(t(isOfRule ? 'waf:done' : 'waf:review.done', { rule: id, revision }))
     await rebaseDraft()
   }
   return (
@@ -69,7 +77,7 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
           <RowAction
             loading={busy}
             blocked={listener?.managedBy && t('object.managed', { owner: listener.managedBy })}
-            label={t('waf:excludeOf', { rule: id, scope })}
+            label={isOfRule ? t('waf:excludeOf', { rule: id, scope }) : `${t('waf:exclude')}. ${scope}`}
             onClick={() => void run(exclude)}
           >
             {t('waf:exclude')}

@@ -18,6 +18,7 @@ export const waf: ConsoleFeature = {
   },
   slots: {
     'edge:waf': async () => (await import('./Waf.tsx')).Waf,
+    site: async () => (await import('./WafReview.tsx')).WafReview,
     afterFilters: async () => (await import('./SiteExclusions.tsx')).SiteExclusions,
     fileKind: () => Promise.resolve({ name: 'waf-rules', administratorOnly: true }),
     forms: async () => (await import('./forms.tsx')).forms,

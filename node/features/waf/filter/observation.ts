@@ -12,7 +12,7 @@ export function shapeOf(frame: Buffer, finding: Finding | undefined, body: BodyF
   const header = (name: string): string => headers.find((one) => one[0] === name)?.[1] ?? ''
   const path = target.split('?', 1)[0]!
   const query = new Set(
-    new URLSearchParams(target.slice(path.length)).keys().map((key) => fieldPatternOf(`arg:${key}`)),
+    [...new URLSearchParams(target.slice(path.length)).keys()].map((key) => fieldPatternOf(`arg:${key}`)),
   )
   const pattern = pathPatternOf(path, method)
   const isS3 = header('authorization').startsWith('AWS')

@@ -69,7 +69,7 @@ export const wafMessages = defineMessages('waf', {
   noSite: 'no route lists the host {{host}}; for a default pool, review its listener',
   sharedRoute: 'the route {{route}} also serves the site {{host}}; give each site its own route first',
   notAnAddress: '"{{text}}" is not an IP address',
-  notPreloaded: 'Nothing was changed: the exclusions are still loading on {{nodes}}. Try again.',
+  notPreloaded: 'Nothing was changed: the rules have not loaded on {{nodes}}. Check the WAF status, and try again.',
   proposeProfile: 'Use the {{profile}} profile',
   proposeFreeText: '{{field}} is free text under {{path}}',
   proposeFiles: 'Bodies under {{path}} are files',

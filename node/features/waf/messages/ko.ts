@@ -71,7 +71,8 @@ export const waf: Translation<typeof wafMessages> = {
   noSite: '호스트가 {{host}}인 라우트가 없습니다. 기본 풀은 리스너를 지정해 검토하십시오',
   sharedRoute: '{{route}} 라우트는 {{host}} 사이트도 처리합니다. 먼저 사이트별로 라우트를 나누십시오',
   notAnAddress: '"{{text}}"은(는) IP 주소가 아닙니다',
-  notPreloaded: '변경하지 않았습니다. {{nodes}}에서 예외를 아직 로드하고 있습니다. 다시 시도하십시오.',
+  notPreloaded:
+    '변경하지 않았습니다. {{nodes}}에서 규칙이 로드되지 않았습니다. WAF 상태를 확인한 뒤 다시 시도하십시오.',
   proposeProfile: '{{profile}} 프로필 사용',
   proposeFreeText: '{{path}} 아래의 {{field}} 필드를 자유 텍스트로 처리',
   proposeFiles: '{{path}} 아래의 본문을 파일로 처리',

@@ -102,7 +102,7 @@ export class EvidenceStore {
     this.#visitors.set(visitor, passed)
     if (this.#visitors.size <= limits.visitors) return
     // Many at once, because finding the first key of a map gets slower with every deletion.
-    for (const oldest of this.#visitors.keys().take(limits.visitors / 10)) this.#visitors.delete(oldest)
+    for (const oldest of [...this.#visitors.keys()].slice(0, limits.visitors / 10)) this.#visitors.delete(oldest)
   }
 
   #update(key: string, entry: Entry, observations: readonly Observation[], nowMs: number): void {
@@ -164,7 +164,8 @@ function looksLikeUser(entry: Entry): boolean {
   return source.groups.some(isEvidence) && distrustOf(source) === undefined
 }
 
-const requestsOf = ({ groups }: Entry): number => groups.values().reduce((total, { requests }) => total + requests, 0)
+const requestsOf = ({ groups }: Entry): number =>
+  [...groups.values()].reduce((total, { requests }) => total + requests, 0)
 
 const sourceKey = ({ client, hasCredentials }: Source | Entry): string => `${client} ${hasCredentials}`
 

@@ -46,7 +46,7 @@ function spraysFields(attacks: readonly Group[]): boolean {
   const queried = attacks.flatMap(({ shape }) => (isRead(shape) ? aimedFields(shape) : []))
   const names = (fields: readonly Field[]): number => new Set(fields.map(({ target }) => target)).size
   const byAttack = Map.groupBy(single, ({ rules }) => rules.join())
-  return names(queried) >= minQueryFields || byAttack.values().some((fields) => names(fields) >= minSprayedFields)
+  return names(queried) >= minQueryFields || [...byAttack.values()].some((fields) => names(fields) >= minSprayedFields)
 }
 
 /** A scanner tries each kind of attack by itself. A person's texts do so at most in the field of one editor. */

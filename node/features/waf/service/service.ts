@@ -176,7 +176,7 @@ export class WafService implements Service {
 
   /**
    * Has all nodes load exclusions, which do nothing until a route has them. A switch to `block` takes effect at once,
-   * so engines without them would refuse the requests that they allow. @returns the nodes that did not finish in time
+   * so engines without them would refuse the requests that they allow. @returns the nodes that have not loaded them
    */
   async preload(preload: Preload): Promise<string[]> {
     const deadlineMs = performance.now() + preloadWaitMs
@@ -184,8 +184,9 @@ export class WafService implements Service {
     await this.#context.peers.query('waf-preload', preload, 2000)
     for (; ; await sleep(250)) {
       const { items } = await this.status()
-      const loading = items.filter(({ name, state }) => state === 'loading' && preload.ruleSets.includes(name))
-      if (loading.length === 0 || performance.now() > deadlineMs) return loading.map(({ node }) => node)
+      const lacking = items.filter(({ name, state }) => state !== 'ready' && preload.ruleSets.includes(name))
+      if (lacking.every(({ state }) => state === 'failed') || performance.now() > deadlineMs)
+        return lacking.map(({ node }) => node)
     }
   }
 
