@@ -34,7 +34,7 @@ export async function importFile(argv: readonly string[], input = ''): Promise<I
     askText: nobody,
     askConfirm: nobody,
   }
-  return { code: await runCli(['import', ...argv], terminal), out, err }
+  return { code: await runCli(['import', '--verbose', ...argv], terminal), out, err }
 }
 
 /** Converts a file of this folder and starts the result. */

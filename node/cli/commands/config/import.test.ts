@@ -41,7 +41,16 @@ test('the document goes to standard output, the notes to standard error', async 
   t.is(code, 0)
   t.true(parseYaml(out).ok)
   t.regex(err, /^a\.cfg:4: not imported: source 192\.0\.2\.9:999: .+\n/m)
-  t.regex(err, /^1 not imported, 0 with different behavior, 0 not needed\.$/m)
+  t.regex(err, /^1 to review\b/m)
+})
+
+test('minor notes are counted, and listed only with --verbose', async (t) => {
+  const files = { 'a.cfg': `${haproxy}  option tcplog\n` }
+  const { err } = await run(t, ['a.cfg'], files)
+  t.regex(err, /^a\.cfg:4: .*\n1 to review, 1 minor \(--verbose lists them\)\.\n$/)
+  const verbose = await run(t, ['a.cfg', '--verbose'], files)
+  t.regex(verbose.err, /^a\.cfg:5: behaves differently: option tcplog: /m)
+  t.regex(verbose.err, /^1 not imported, 1 with different behavior, 0 not needed\.$/m)
 })
 
 test('--output overwrites an existing file only with --force', async (t) => {
@@ -119,7 +128,7 @@ test('blocking notes come first in the report, the YAML and JSON, and name the i
   }
   const { code, out, err } = await run(t, ['k.conf'], files)
   t.is(code, 0, err)
-  t.regex(err, /^BLOCKED: .*\ndb\.conf:3: not imported: misc_path /)
+  t.regex(err, /^BLOCKED: .*\ndb\.conf:3: refuses traffic: misc_path /)
   t.regex(out, /^# BLOCKED: .*\n# +db\.conf:3: misc_path /)
   t.true(parseYaml(out).ok)
   t.like(JSON.parse((await run(t, ['k.conf', '--json'], files)).out), {

@@ -5,20 +5,14 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { type Command, InvalidArgumentError } from 'commander'
-import type { CertificateNeed, Note, NoteKind } from '../../../changes/import/draft/draft.ts'
-import {
-  blockedComment,
-  blockedHeading,
-  convert,
-  problemsOf,
-  type Conversion,
-  type Format,
-} from '../../../changes/import/import.ts'
+import type { CertificateNeed } from '../../../changes/import/draft/draft.ts'
+import { blockedComment, convert, problemsOf, type Conversion, type Format } from '../../../changes/import/import.ts'
 import { certificateOffer, uploadCertificates, virtualServerReport } from './import-f5.ts'
 import { inputOf, type Input } from './import-input.ts'
+import { noteLines } from './import-report.ts'
 import { namedClusterLevel } from '../../core/cluster-level.ts'
 import type { CommandContext } from '../../core/context.ts'
-import { exit, Failure, paint, printable, type Colour, type Terminal } from '../../core/terminal.ts'
+import { exit, Failure, paint, printable, type Terminal } from '../../core/terminal.ts'
 
 interface Options {
   readonly format?: Format
@@ -28,6 +22,7 @@ interface Options {
   readonly uploadCertificates?: boolean
   readonly output?: string
   readonly force?: boolean
+  readonly verbose?: boolean
   readonly json?: boolean
 }
 
@@ -35,7 +30,7 @@ export function addImportCommand(program: Command, context: CommandContext): voi
   program
     .command('import')
     .description(
-      'convert a haproxy.cfg, nginx.conf, keepalived.conf or bigip.conf and report each line that could not be converted; applies nothing',
+      'convert a haproxy.cfg, nginx.conf, keepalived.conf or bigip.conf and report what will behave differently; applies nothing',
     )
     .argument(
       '<file>',
@@ -59,6 +54,7 @@ export function addImportCommand(program: Command, context: CommandContext): voi
     )
     .option('--upload-certificates', "F5: add the needed certificates and keys of a UCS archive to the cluster's store")
     .option('--output <file>', 'write the document to a file (default: standard output)')
+    .option('--verbose', 'also list every note with its line, including minor differences')
     .option('--force', 'overwrite the output file')
     .action((file: string, second: string | undefined, options: Options, command: Command) =>
       run(file, second, options, command, context),
@@ -137,7 +133,7 @@ async function run(
       },
       () => '',
     )
-  } else terminal.err(report(input, made, terminal))
+  } else terminal.err(report(input, made, options.verbose === true, terminal))
   if (problems.length > 0) {
     const lines = problems.map(({ field, message }) => printable(`${field === '' ? '' : `${field}: `}${message}`))
     throw new Failure(
@@ -158,27 +154,11 @@ async function run(
   if (made.unusable !== undefined) throw new Failure(json ? '' : printable(made.unusable))
 }
 
-const kinds: Readonly<Record<NoteKind, readonly [text: string, colour: Colour]>> = {
-  skipped: ['not imported', 'red'],
-  differs: ['behaves differently', 'yellow'],
-  needless: ['not needed', 'dim'],
-}
-
-function report({ name: given, archive }: Input, made: Conversion, terminal: Terminal): string {
+function report({ name: given, archive }: Input, made: Conversion, isVerbose: boolean, terminal: Terminal): string {
   const { notes, certificates } = made
   const file = archive === undefined ? given : 'config/bigip.conf'
-  const lineOf = ({ kind, line, text, why, file: own = file }: Note): string => {
-    const label = paint(terminal, kinds[kind][1], kinds[kind][0])
-    return `${printable(own)}:${line}: ${label}: ${printable(text)}: ${printable(why)}`
-  }
   const blocking = notes.filter(({ blocks }) => blocks)
-  const head = blocking.length === 0 ? [] : [paint(terminal, 'red', `${blockedHeading}:`), ...blocking.map(lineOf), '']
-  const lines = [...head, ...notes.filter(({ blocks }) => !blocks).map(lineOf)]
-  const count = (kind: NoteKind): number => notes.filter((note) => note.kind === kind).length
-  lines.push(
-    `${count('skipped')} not imported, ${count('differs')} with different behavior, ${count('needless')} not needed.`,
-    ...virtualServerReport(file, made, terminal),
-  )
+  const lines = [...noteLines(notes, file, isVerbose, terminal), ...virtualServerReport(file, made, terminal)]
   if (certificates.length > 0)
     lines.push(
       'Upload these certificates before you apply the configuration:',

@@ -1,40 +1,68 @@
-/** The lines of an imported file that were not translated exactly. */
+/** The lines of an imported file that were not translated exactly, by consequence. Minor ones are folded. */
 import { useTranslation } from 'react-i18next'
+import { reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
 import type { ImportView } from '../../../../node/api/contract/types.ts'
 import { DataTable, type Column } from '../../display/DataTable.tsx'
 import { Status, type StatusKind } from '../../display/Status.tsx'
 import { localize } from '../../words/localize.ts'
 
-type Note = ImportView['notes'][number]
+const kinds: Readonly<Record<ReportEntry['consequence'], StatusKind>> = {
+  refuses: 'bad',
+  protection: 'bad',
+  failure: 'warn',
+  other: 'warn',
+  minor: 'off',
+}
 
-const kinds: Readonly<Record<Note['kind'], StatusKind>> = { skipped: 'bad', differs: 'warn', needless: 'off' }
-
-export function ImportNotes({ notes }: { readonly notes: readonly Note[] }) {
+export function ImportNotes({ notes }: { readonly notes: ImportView['notes'] }) {
   const { t } = useTranslation()
-  const columns: Column<Note>[] = [
-    { title: t('import.line'), width: 64, numeric: true, cell: ({ line }) => line },
+  const entries = reportOf(notes)
+  const major = entries.filter(({ consequence }) => consequence !== 'minor')
+  const minor = entries.slice(major.length)
+  const minorTitle = t('import.minor', { count: minor.reduce((sum, { count }) => sum + count, 0) })
+  return (
+    <>
+      {major.length > 0 && <Entries caption={t('import.title')} entries={major} />}
+      {minor.length > 0 && (
+        <details>
+          <summary>{minorTitle}</summary>
+          <Entries caption={minorTitle} entries={minor} />
+        </details>
+      )}
+    </>
+  )
+}
+
+function Entries({ caption, entries }: { readonly caption: string; readonly entries: readonly ReportEntry[] }) {
+  const { t } = useTranslation()
+  const columns: Column<ReportEntry>[] = [
     {
       title: t('import.kind'),
-      width: 150,
-      cell: ({ kind, blocks }) => <Status kind={kinds[kind]}>{t(`import.${blocks ? 'blocks' : kind}`)}</Status>,
+      width: 180,
+      cell: ({ consequence, note }) => {
+        const label = consequence === 'other' || consequence === 'minor' ? note.kind : consequence
+        return <Status kind={kinds[consequence]}>{t(`import.${note.blocks ? 'blocks' : label}`)}</Status>
+      },
     },
     {
       title: t('import.text'),
-      cell: (note) => (
+      cell: ({ note, places, directives }) => (
         <>
-          {note.file !== undefined && <div className="h-dim">{note.file}</div>}
-          <code>{note.text}</code>
-          <div className="h-dim">{localize(note.why, note.whyCoded)}</div>
+          <code>{directives}</code>
+          <div>{localize(note.why, note.whyCoded)}</div>
+          <div className="h-dim">
+            {t('import.line')} {places.replaceAll(',', ', ')}
+          </div>
         </>
       ),
     },
   ]
   return (
     <DataTable
-      caption={t('import.title')}
+      caption={caption}
       columns={columns}
-      rows={notes}
-      rowKey={({ file, line, why }) => `${file} ${line} ${why}`}
+      rows={entries}
+      rowKey={({ places, note }) => `${places} ${note.why}`}
       top
     />
   )

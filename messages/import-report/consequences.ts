@@ -1,0 +1,82 @@
+/** What each note of an import means for traffic, by message code. A code that is not listed here is always shown. */
+import type { Message } from '../message.ts'
+
+/**
+ * In the order of the report. `refuses`: traffic that the original serves is refused. `protection`: a protection is
+ * lost or weaker. `failure`: differs when a member or node fails. `other`: not classified. `minor`: shown on request.
+ */
+export const consequences = ['refuses', 'protection', 'failure', 'other', 'minor'] as const
+export type Consequence = (typeof consequences)[number]
+
+/** Message names by area and consequence. */
+const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
+  imports: {
+    refuses: `listenerAddress certificateMissing userLeftOut passwordLooksUnintended rangeShortened jwtNeedsExpiry
+      jwtProvider`,
+    protection: 'insecureTls secureLink redirectBeforeAuth',
+    minor: `syslogFormat tlsVersions forwardedHeadersAdded forwardedForReplaced credentialsCopied authStatuses
+      signInRedirect geoResponds403 cacheOnDisk cacheRules defaultMediaTypes sharedMediaTypes forwardedByKernel`,
+  },
+  haproxy: {
+    refuses: `noBind unknownBackend memberAddress passthroughOnlyTls serverNameNeeded certificateDirectory
+      invalidAddressRefused`,
+    protection: 'everySourceTrusted forwardedKept checkPasswordVisible',
+    failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
+      checkProxyHeader fastInterval observe agentLimits settingsOfFirstServer logForwarded`,
+    minor: `globalMaxconn maxconnRefuses ciphers dnsTiming acceptsHttp1 prefersHttp2 statsReplaced requestIdFormat
+      accessLogJson keepAlive abortOnCloseTcp halfClosedTimeout longestTimeout backendUnused sectionDisabled
+      hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated forwardedRemoved
+      untrustedHeaderRemoved compressionVary smtpHello wordsAfterPattern dnsMembers dnsTemplateMembers weightAdded
+      consistentHash retryOtherMember reuseAlways cookieLearned cookieValue`,
+  },
+  keepalived: {
+    refuses: `notAnAddress linkLocalVip tooManyListeners badListener unsupportedProtocol allPorts notAVip noDirectReturn
+      badRealServer memberIsListener`,
+    protection: 'acceptsPackets directThreshold',
+    failure: `noTracking noNotifyScripts unknownNodeName unknownPreferredNode preferredNode ignoredWithMaster
+      sharedChecker initialState retryInterval noDigest anyDnsResponse directPersistence`,
+    minor: 'httpVersion weightRounded lowerThreshold onePacket',
+  },
+  nginx: {
+    refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
+      denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited`,
+    protection: 'serverAssumed unsupportedConnectionKey revocationLists chainDepth',
+    failure: 'retries optionOfFirstServer queueNeedsLimit',
+    minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog noExpiresHeader
+      redirectIgnoresBody varyAutomatic dryRun burstNotDelayed hostUnchanged combinedAccessLog jsonAccessLog
+      http2ForAll http3ForAll streamLimitOfDefaultServer oldTlsOff randomTwo wholeAddressHashed weightsScaled
+      alwaysConsistent keysRemapped cookieReissued unusedUpstream separatePool splitBySource`,
+  },
+  bigip: {
+    refuses: 'anyProtocol noPool sourceTaken requestRate optionalCertificate',
+    protection: 'vlansAsNetworks onlyRouteDomain baseFileMissing perNode',
+    minor: 'tuning forwardedFor',
+  },
+  ltmPools: {
+    refuses: 'memberAddress',
+    failure: 'portCheck oneMonitor noCheckPort inband',
+    minor: 'ratios cookie fqdn',
+  },
+}
+
+export const consequenceByCode: ReadonlyMap<string, Consequence> = new Map(
+  Object.entries(names).flatMap(([area, lists]) =>
+    consequences.flatMap((consequence) =>
+      (lists[consequence]?.split(/\s+/) ?? []).map((name) => [`${area}.${name}`, consequence] as const),
+    ),
+  ),
+)
+
+/** For `imports.setByHand`, by the setting that replaces the directive. */
+const consequenceByField: ReadonlyMap<unknown, Consequence> = new Map([
+  ['pools[].healthCheck', 'failure'],
+  ['routes[].retries', 'failure'],
+  ['authProviders', 'protection'],
+  ['listeners[].rateLimit', 'protection'],
+  ['pools[].tls', 'protection'],
+])
+
+export function consequenceOfMessage(message: Message | undefined): Consequence {
+  if (message?.code === 'imports.setByHand') return consequenceByField.get(message.params['field']) ?? 'other'
+  return consequenceByCode.get(message?.code ?? '') ?? 'other'
+}

@@ -1,0 +1,39 @@
+/** The notes of `haechi import` as lines of text. */
+import { reportOf, type ReportEntry } from '../../../../messages/import-report/report.ts'
+import type { Note } from '../../../changes/import/draft/draft.ts'
+import { blockedHeading } from '../../../changes/import/import.ts'
+import { paint, printable, type Terminal } from '../../core/terminal.ts'
+
+const labels = {
+  refuses: ['refuses traffic', 'red'],
+  protection: ['loses a protection', 'red'],
+  failure: ['differs on failure', 'yellow'],
+  skipped: ['not imported', 'yellow'],
+  differs: ['behaves differently', 'yellow'],
+  needless: ['not needed', 'dim'],
+} as const
+
+/** One line for each cause that matters, and the totals. `isVerbose` adds one line for each note. */
+export function noteLines(notes: readonly Note[], file: string, isVerbose: boolean, terminal: Terminal): string[] {
+  const line = (places: string, label: keyof typeof labels, text: string, why: string): string =>
+    `${printable(places)}: ${paint(terminal, labels[label][1], labels[label][0])}: ${printable(text)}: ${printable(why)}`
+  const entryLine = ({ consequence, note, places, directives }: ReportEntry): string =>
+    line(places, consequence === 'other' || consequence === 'minor' ? note.kind : consequence, directives, note.why)
+  const shown = reportOf(notes, file).filter(({ consequence }) => consequence !== 'minor')
+  const blocking = shown.filter(({ note }) => note.blocks).map(entryLine)
+  const lines = [
+    ...(blocking.length === 0 ? [] : [paint(terminal, 'red', `${blockedHeading}:`), ...blocking, '']),
+    ...shown.slice(blocking.length).map(entryLine),
+  ]
+  if (!isVerbose) {
+    const minor = notes.length - shown.reduce((sum, { count }) => sum + count, 0)
+    return [...lines, `${shown.length} to review${minor === 0 ? '' : `, ${minor} minor (--verbose lists them)`}.`]
+  }
+  const total = (kind: Note['kind']): number => notes.filter((note) => note.kind === kind).length
+  return [
+    ...lines,
+    'All notes:',
+    ...notes.map((note) => line(`${note.file ?? file}:${note.line}`, note.kind, note.text, note.why)),
+    `${total('skipped')} not imported, ${total('differs')} with different behavior, ${total('needless')} not needed.`,
+  ]
+}
