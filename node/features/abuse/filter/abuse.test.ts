@@ -290,6 +290,9 @@ for (const [title, counts, method, fields, response] of [
   ['a challenge to a WebDAV body', false, 'PROPFIND', typed('text/xml'), basic],
   ['the second NTLM leg', false, 'GET', signed('NTLM TlRMTVNTUAAB'), asks('NTLM TlRMTVNTUAACAAAA')],
   ['a further Negotiate leg', false, 'GET', signed('Negotiate YA=='), asks('Negotiate oYIBCzCCAQegAwoBAaEM')],
+  ['a Negotiate request for a MIC', false, 'GET', signed('Negotiate YA=='), asks('Negotiate oRUwE6ADCgEDoQwG')],
+  ['a challenge to an LFS batch', false, 'POST', typed('application/vnd.git-lfs+json; charset=utf-8'), basic],
+  ['a challenge to a manifest', false, 'PUT', typed('application/vnd.oci.image.manifest.v1+json'), basic],
   ['a stale Digest nonce', false, 'GET', signed('Digest a=b'), asks('Digest realm="a", stale=true')],
   ['a token for another scope', false, 'GET', signed('Bearer a'), asks('Bearer error="insufficient_scope"')],
   ["a registry's 404 for a new layer", false, 'HEAD', '', unknownBlob],
@@ -302,6 +305,7 @@ for (const [title, counts, method, fields, response] of [
   ['a wrong token in a cookie', true, 'GET', 'Cookie: t=a\r\n', asks('Bearer error="invalid_token"')],
   ['a failed form login', true, 'POST', typed('application/x-www-form-urlencoded'), basic],
   ['a failed JSON login', true, 'POST', typed('application/json'), basic],
+  ['a failed JSON:API login', true, 'POST', typed('application/vnd.api+json'), basic],
   ['a failed login with another body type', true, 'POST', typed('text/xml'), asks('Bearer')],
 ] as const)
   test(`${title} ${counts ? 'counts' : 'does not count'} towards a ban`, (t) => {

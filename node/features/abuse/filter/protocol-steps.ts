@@ -15,7 +15,9 @@ const contentType = ascii('content-type')
 const wwwAuthenticate = ascii('www-authenticate')
 const registryVersion = ascii('docker-distribution-api-version')
 
-const formType = /urlencoded|form-data|\/json/i
+const formType = /urlencoded|form-data|[/+]json/i
+/** JSON that git and registry clients send before their credentials. */
+const transferType = /^application\/vnd\.(?:git-lfs|(?:docker|oci)\.[\w.]+)\+json(?:; ?charset=utf-8)?$/i
 /** Clients of these schemes often send credentials only after a challenge. */
 const reactiveScheme = /(?:^|,)\s*(?:basic|digest|ntlm|negotiate)\b/i
 /** RFC 6750 §3.1. The token may have come in a cookie or in the query. */
@@ -24,8 +26,8 @@ const rejectedToken = /[ ,]error="?invalid_/i
 const renewal = /[ ,](?:stale="?true|error="?insufficient_scope)/i
 const handshakeToken = /(?:^|,)\s*(?:ntlm|negotiate) +([a-z\d+/]{12,24})/i
 const ntlmChallenge = Buffer.from('NTLMSSP\0\x02', 'latin1')
-/** The `negState` accept-incomplete in DER (RFC 4178 §4.2.2). A rejection can have a token too. */
-const spnegoIncomplete = Buffer.from([0xa0, 0x03, 0x0a, 0x01, 0x01])
+/** The `negState` accept-incomplete or request-mic in DER (RFC 4178 §4.2.2). A rejection can have a token too. */
+const spnegoIncomplete = [1, 3].map((state) => Buffer.from([0xa0, 0x03, 0x0a, 0x01, state]))
 
 /** Call for each request of a filter that has `protocolStepHooks`. */
 export function noteCredentials(exchange: FilterExchange, head: Head): void {
@@ -56,7 +58,8 @@ function credentialsOf(head: Head, hasBody: boolean): Credentials {
   const isPost = head.method === Method.post
   const field = head.find(contentType)
   if (field < 0) return isPost ? 'form' : 'none'
-  if (formType.test(head.valueAt(field)) || head.find(contentType, field + 1) >= 0) return 'form'
+  const type = head.valueAt(field)
+  if ((formType.test(type) && !transferType.test(type)) || head.find(contentType, field + 1) >= 0) return 'form'
   return isPost ? 'other-post' : 'none'
 }
 
@@ -76,5 +79,5 @@ function isExpected(challenges: string, sent: Credentials | undefined): boolean 
 
 function continuesHandshake(challenges: string): boolean {
   const start = Buffer.from(handshakeToken.exec(challenges)?.[1] ?? '', 'base64')
-  return start.includes(ntlmChallenge) || start.includes(spnegoIncomplete)
+  return start.includes(ntlmChallenge) || spnegoIncomplete.some((state) => start.includes(state))
 }
