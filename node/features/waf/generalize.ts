@@ -42,8 +42,9 @@ export const scopeOf = (pattern: string): Pick<WafExclusion, 'path' | 'pathPatte
 /** Whether everything at and below the pattern `inner` is at or below `outer`. */
 export function patternCovers(outer: string, inner: string): boolean {
   const [wanted, given] = [outer.split('/'), inner.split('/')]
+  const isAny = (i: number): boolean => given[i] !== '' && (i === wanted.length - 1 || !isScript(given[i]!))
   return (
     wanted.length <= given.length &&
-    wanted.every((segment, i) => segment === given[i] || segment === '' || (segment === '*' && given[i] !== ''))
+    wanted.every((segment, i) => segment === given[i] || segment === '' || (segment === '*' && isAny(i)))
   )
 }

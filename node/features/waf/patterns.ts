@@ -7,6 +7,8 @@ export const dotSegment = /(?:\.|%2e){2}|%25/i
 
 /** One segment for every member: not `.`, and without anything that some take as a separator or as the path's end. */
 const anySegment = String.raw`(?!\.(?:/|$))(?:(?!%(?:2[Ff3]|5[Cc]|3[BbFf]|00))[^/\\;#])+`
+/** A script gets the rest of the path as PATH_INFO, so a later segment would limit nothing. */
+const notScript = String.raw`(?![^/]*\.(?:[Pp][Hh][Pp]\d?|[Jj][Ss][Pp]|[Aa][Ss][PpHhMm][Xx]?|[Cc][Gg][Ii])/)`
 /** An array index, a number, or at least 8 characters that are hexadecimal or include a digit. */
 const idSyntax = /^(?:(?:array_|-)?\d{1,20}|[\da-f-]{8,64}|(?=\D*\d)[\w-]{8,64})$/i
 const nameSeparator = /([.[\]])/
@@ -18,7 +20,10 @@ export function pathMatcher(scope: Pick<WafExclusion, 'path' | 'pathPattern'>): 
   const prefix = scope.pathPattern ?? scope.path
   if (prefix === undefined) return () => true
   const base = canonicalPath(prefix)
-  const segments = base.split('/').map((one) => (one === '*' && scope.path === undefined ? anySegment : literal(one)))
+  const segments = base.split('/').map((one, i, all) => {
+    if (one !== '*' || scope.path !== undefined) return literal(one)
+    return i < all.length - 1 ? notScript + anySegment : anySegment
+  })
   const pattern = new RegExp(`^${segments.join('/')}${base.endsWith('/') ? '' : '(?:/|$)'}`)
   return (path) => {
     const canonical = canonicalPath(path)

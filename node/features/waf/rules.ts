@@ -7,6 +7,7 @@ import type { FeatureRules, MemoryNeed } from '../../config/rules/feature.ts'
 import { coded } from '../../../messages/message.ts'
 import { exclusionLists } from './exclusion-lists.ts'
 import { mayServe } from './exclusion-host.ts'
+import { dotSegment } from './patterns.ts'
 import { standardProfiles } from './profiles.ts'
 import type { WafExclusion } from './schema.ts'
 import { wafEngineDefaults, wafExclusionKinds } from './values.ts'
@@ -43,6 +44,9 @@ function checkExclusion(exclusion: WafExclusion, field: string, out: ProblemList
     out.add(`${field}/target`, wafMessages.targetNeedsRule())
   for (const key of ['path', 'pathPattern'] as const)
     if (/[?#]/.test(exclusion[key] ?? '')) out.add(`${field}/${key}`, wafMessages.pathOnly())
+  if (dotSegment.test(pathPattern ?? '')) out.add(`${field}/pathPattern`, wafMessages.neverMatches())
+  // Stored documents can have such a path with a rule or a tag.
+  if ((rule ?? tag) === undefined && dotSegment.test(path ?? '')) out.add(`${field}/path`, wafMessages.neverMatches())
   if (path !== undefined && pathPattern !== undefined) out.add(`${field}/pathPattern`, wafMessages.pathOrPattern())
   if (/[^/]\*|\*[^/]/.test(pathPattern ?? '')) out.add(`${field}/pathPattern`, wafMessages.wholeSegment())
   if (/\*[^.[\]]*\*/.test(freeText)) out.add(`${field}/freeText`, wafMessages.oneWildcard())

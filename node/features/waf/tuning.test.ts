@@ -3,6 +3,7 @@ import test from 'ava'
 import { submissionErrors } from '../../config/submission/submission.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { fieldMatcher, pathMatcher } from './patterns.ts'
+import { covers } from './review/merge.ts'
 import { withoutFreeText } from './service/engine/free-text.ts'
 import { compileRules } from './service/rules/compile.ts'
 import { missingProfile, profileAction } from './service/rules/rule-set-profiles.ts'
@@ -22,6 +23,17 @@ test('* in a path pattern is one segment for every member', (t) => {
   for (const segment of ['', '.', '%2e', '..', '1/2', '1%2f2', '1%5c2', '1;', '1%3b', '1%3f', '1#', '1%00', '%252f'])
     t.false(matches(`/a/${segment}/b`), segment)
   t.false(matches('/a/1/bc') || pathMatcher({ path: '/a/*' })('/a/1'))
+})
+
+test('bug: * does not match a script that would get the rest of the pattern as PATH_INFO', (t) => {
+  const scope = { pathPattern: '/*/upload/*' }
+  for (const script of ['login.php', 'login.ph%70', 'Login.ASPX']) t.false(pathMatcher(scope)(`/${script}/upload/1`))
+  t.true(pathMatcher(scope)('/chart.js/upload/a.php'))
+  t.false(covers(scope, { path: '/login.php/upload/1' }))
+})
+
+test('bug: a stored path with a literal * hides no proposal', (t) => {
+  t.false(covers({ rule: 1, path: '/a/*' }, { rule: 1, pathPattern: '/a/*' }))
 })
 
 test('* in a field name is one index or id', (t) => {
@@ -63,6 +75,8 @@ test('an exclusion that could not work is refused with its field', (t) => {
     [{ freeText: 'header:Content-Type' }, '0/freeText'],
     [{ freeText: 'arg:*-*' }, '0/freeText'],
     [{ files: true, pathPattern: '/*.zip' }, '0/pathPattern'],
+    [{ files: true, path: '/100%25' }, '0/path'],
+    [{ rule: 1, pathPattern: '/*/a..b' }, '0/pathPattern'],
     [{ files: true, path: '/a', pathPattern: '/*' }, '0/pathPattern'],
   ] as const) {
     const routes = [{ name: 'all', respond: { status: 204 } }]

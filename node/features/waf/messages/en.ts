@@ -14,6 +14,7 @@ export const wafMessages = defineMessages('waf', {
   targetNeedsRule: 'applies only with rule or tag',
   pathOrPattern: 'cannot be combined with path',
   wholeSegment: '"*" must be a whole segment, as in /posts/*/comments',
+  neverMatches: 'would have no effect: a request with ".." or "%25" in its path gets no exclusion that has a path',
   oneWildcard: 'can have only one "*" between dots or brackets',
   notFreeText: 'this header decides how the request is read, so it cannot be free text',
   profileMissing: 'the rule set has no profile "{{name}}"; available: {{available}}',

@@ -15,6 +15,7 @@ export const waf: Translation<typeof wafMessages> = {
   targetNeedsRule: 'rule 또는 tag와 함께만 사용할 수 있습니다',
   pathOrPattern: 'path와 함께 사용할 수 없습니다',
   wholeSegment: '"*"는 /posts/*/comments처럼 세그먼트 전체여야 합니다',
+  neverMatches: '효과가 없습니다. 경로에 ".." 또는 "%25"가 있는 요청에는 경로를 지정한 예외가 적용되지 않습니다',
   oneWildcard: '점이나 대괄호 사이에는 "*"를 하나만 쓸 수 있습니다',
   notFreeText: '요청을 해석하는 방법을 정하는 헤더이므로 자유 텍스트로 지정할 수 없습니다',
   profileMissing: '규칙 세트에 "{{name}}" 프로필이 없습니다. 사용 가능: {{available}}',

@@ -8,8 +8,11 @@ const patternOf = ({ path, pathPattern }: WafExclusion): string => pathPattern ?
 const purposeOf = ({ rule, tag, target, profile, freeText, files }: WafExclusion): string =>
   [rule, tag, target, profile, freeText, files].join(' ')
 
+/** A stored `path` can have `*`, which is no wildcard there. */
 export const covers = (outer: WafExclusion, inner: WafExclusion): boolean =>
-  purposeOf(outer) === purposeOf(inner) && patternCovers(patternOf(outer), patternOf(inner))
+  purposeOf(outer) === purposeOf(inner) &&
+  !outer.path?.includes('*') &&
+  patternCovers(patternOf(outer), patternOf(inner))
 
 export function* fewest(needs: readonly WafExclusion[]): Steps<WafExclusion[]> {
   const merged: WafExclusion[] = []
