@@ -5,6 +5,7 @@ import { validateDocument } from '../../config/validate.ts'
 import { fieldMatcher, pathMatcher } from './patterns.ts'
 import { covers } from './review/merge.ts'
 import { withoutFreeText } from './service/engine/free-text.ts'
+import { refererMask } from './service/engine/referer.ts'
 import { compileRules } from './service/rules/compile.ts'
 import { missingProfile, profileAction } from './service/rules/rule-set-profiles.ts'
 
@@ -49,6 +50,15 @@ test('free text in forms and headers is replaced, but not what could be another 
   for (const type of ['text/plain', 'application/json']) t.is(maskedBody(type, 'a=1'), 'a=1')
   t.is(masked('cookie', 'c=1; a=2; a=3, c=4').header, 'c=1; a=x; a=x, c=4')
   t.is(masked('x-note', '1').header, 'x')
+})
+
+test("bug: free text in a page's query is also replaced in Referer, but nothing else there", (t) => {
+  const mask = refererMask([{ freeText: 'arg:q', path: '/find' }])
+  const seen = (url: string): string => mask([['referer', `https://${url}`]], 'a.test:81')[0]![1].slice(8)
+  t.is(seen('a.test:81/find?q=%3Cb%3E+1&r=%3C'), 'a.test:81/find?q=x&r=%3C')
+  t.is(seen('b.test/find?q=1'), 'b.test/find?q=1')
+  for (const rest of ['other?q=1', 'find?q=<b>', "find?q=1'", 'find?q={a}', 'find?r=?q=1'])
+    t.is(seen(`a.test:81/${rest}`), `a.test:81/${rest}`)
 })
 
 test('free text in JSON is replaced only in strings with the name, also if the body is cut off', (t) => {

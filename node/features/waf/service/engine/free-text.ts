@@ -9,7 +9,7 @@ import type { Transaction } from '../library/library.ts'
 type IsFreeText = (target: string) => boolean
 
 /** Not empty, because some rules look for empty values. */
-const placeholder = 'x'
+export const placeholder = 'x'
 const maxNameLength = 512
 /** The library refuses a deeper document. */
 const maxJsonDepth = 512
@@ -49,7 +49,7 @@ function maskBody(body: string, type: string, isFree: IsFreeText): string {
   return boundary === undefined ? body : maskMultipart(body, `--${boundary}`, isFree)
 }
 
-const percentDecoded = (text: string): string =>
+export const percentDecoded = (text: string): string =>
   text.replace(/%([\da-f]{2})/gi, (_, digits: string) => String.fromCharCode(Number.parseInt(digits, 16)))
 
 const maskForm = (text: string, isFree: IsFreeText): string =>

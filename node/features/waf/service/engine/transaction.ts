@@ -7,6 +7,7 @@ import { allowancesOf, exclusionKey } from '../rules/exclusions.ts'
 import { transactionId, type Flag } from '../rules/own-rules.ts'
 import { withoutFreeText } from './free-text.ts'
 import { closedBody, withBlankFiles, withPlainBoundary } from './multipart.ts'
+import { refererMask, type RefererMask } from './referer.ts'
 
 interface PreparedAllowance {
   readonly matches: RequestMatcher
@@ -16,6 +17,7 @@ interface PreparedAllowance {
 
 export interface PreparedPolicy extends Policy {
   readonly allowances: readonly PreparedAllowance[]
+  readonly maskReferer: RefererMask
 }
 
 export function preparePolicy(policy: Policy): PreparedPolicy {
@@ -26,7 +28,7 @@ export function preparePolicy(policy: Policy): PreparedPolicy {
       freeText: (allowance.freeText ?? []).map(fieldMatcher),
     })),
   )
-  return { ...policy, allowances }
+  return { ...policy, allowances, maskReferer: refererMask(policy.exclusions) }
 }
 
 /** @param path the request's target without the query */
@@ -40,7 +42,7 @@ export function transactionOf(request: EngineRequest, policy: PreparedPolicy, pa
   const id = transactionId(policy, [...flags, ...allowances.flatMap(({ key }) => key ?? [])])
   const headers = withPlainBoundary(request.headers)
   const body = withBlankFiles(headers, request.isPartial ? closedBody(headers, request.body) : request.body)
-  const transaction = { id, client, method, target, version, headers, body }
+  const transaction = { id, client, method, target, version, headers: policy.maskReferer(headers, request.host), body }
   const fields = allowances.flatMap(({ freeText }) => freeText)
   if (fields.length === 0) return transaction
   return withoutFreeText(transaction, (field) => fields.some((matches) => matches(field)))
