@@ -33,6 +33,8 @@ export interface MatchedField {
   /** With `*` for array indexes and ids. */
   readonly target: string
   readonly rules: readonly number[]
+  /** Those of `rules` that matched its name. */
+  readonly nameRules?: readonly number[]
 }
 
 export interface Finding {

@@ -77,6 +77,7 @@ export const wafMessages = defineMessages('waf', {
   proposeRule: 'Exclude rule {{rule}} under {{path}}',
   profileGivesUp:
     'Uploads of the {{profile}} protocol are not inspected, and its content types and headers are allowed.',
+  restGivesUp: 'PUT, PATCH, DELETE and more content types for JSON and XML are allowed. Bodies are still inspected.',
   freeTextGivesUp: 'Attacks in this field are not blocked there. Other fields are still inspected.',
   filesGivesUp: 'No body is inspected there, not even a form. The path, query and headers are still inspected.',
   ruleGivesUp: 'This rule is off there. All other rules still apply.',

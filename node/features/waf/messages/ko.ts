@@ -79,6 +79,7 @@ export const waf: Translation<typeof wafMessages> = {
   proposeFiles: '{{path}} 아래의 본문을 파일로 처리',
   proposeRule: '{{path}} 아래에서 규칙 {{rule}} 제외',
   profileGivesUp: '{{profile}} 프로토콜의 업로드를 검사하지 않고, 해당 콘텐츠 유형과 헤더를 허용합니다.',
+  restGivesUp: 'PUT, PATCH, DELETE와 JSON 및 XML의 추가 콘텐츠 유형을 허용합니다. 본문은 계속 검사합니다.',
   freeTextGivesUp: '해당 경로에서 이 필드의 공격을 차단하지 않습니다. 다른 필드는 계속 검사합니다.',
   filesGivesUp: '해당 경로에서는 폼을 포함한 모든 본문을 검사하지 않습니다. 경로, 쿼리, 헤더는 계속 검사합니다.',
   ruleGivesUp: '해당 경로에서 이 규칙을 끕니다. 다른 규칙은 계속 적용됩니다.',

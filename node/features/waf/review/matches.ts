@@ -6,6 +6,8 @@ export type Field = RequestShape['fields'][number]
 /** The type of the body is not allowed, or the body cannot be parsed. */
 const unreadableBody = [920_420, 200_002]
 const bodyFormat = new Set([...unreadableBody, 920_240, 920_340, 920_341, 920_450, 920_480, 200_003, 200_004, 200_007])
+/** The engine parses it, and the `rest` profile allows it. git and registries have their own profiles. */
+const apiType = /^application\/(?!x-www|json|xml|vnd\.(?:git-lfs|docker|oci))[a-z\d.-]+\+(?:json|xml)$/
 const bodyPart = /^(?:arg|ARGS|REQUEST_BODY|XML|FILES|MULTIPART)/
 
 export const isRead = ({ method }: RequestShape): boolean => method === 'GET' || method === 'HEAD'
@@ -24,7 +26,8 @@ function isFile({ body, contentType, method, isS3, fields }: RequestShape): bool
   if (body !== 'inspected') return body === 'oversized'
   if (contentType === '' && (isS3 || method === 'PUT' || method === 'PATCH')) return true
   if (isS3 && method === 'PUT') return true
-  return fields.some(({ rules }) => rules.some((rule) => unreadableBody.includes(rule)))
+  const causes = apiType.test(contentType) ? [200_002] : unreadableBody
+  return fields.some(({ rules }) => rules.some((rule) => causes.includes(rule)))
 }
 
 /** Without the matches in a file, whose "field names" are parts of its content. */

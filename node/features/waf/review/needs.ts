@@ -32,9 +32,12 @@ export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
   const matches = originalFields(shape).flatMap((field) => field.rules.map((rule) => ({ field, rule })))
   const major = matches.filter(({ rule }) => !minorRules.has(rule))
   const isMinorHarmless = matches.length - major.length === 1 && (major.length > 0 || hasFile(shape))
-  const needs = (isMinorHarmless ? major : matches).map(({ field, rule }) =>
-    profile !== undefined && profileRules[profile].includes(rule) ? { profile } : needOf(field, rule, shape.path),
-  )
+  const needs = (isMinorHarmless ? major : matches).map(({ field, rule }): WafExclusion => {
+    if (profile !== undefined && profileRules[profile].includes(rule)) return { profile }
+    // Any other body of a type that is not allowed counts as a file.
+    if (rule === 920_420 && shape.body === 'inspected') return { profile: 'rest' }
+    return (field.nameRules?.includes(rule) ? needOfName : needOf)(field, rule, shape.path)
+  })
   if (hasFile(shape)) needs.push(profile === undefined ? { files: true, ...scopeOf(shape.path) } : { profile })
   return needs.length === 0 || needs.some(isTooBroad) ? undefined : needs
 }
@@ -47,6 +50,15 @@ function needOf(field: Field, rule: number, path: string): WafExclusion {
   return { rule, ...(canSkip && { target }), ...scopeOf(path) }
 }
 
+/** `freeText` hides only a value, and `target` takes no `*`. */
+function needOfName(field: Field, rule: number, path: string): WafExclusion {
+  const target = field.target.includes('*') ? field.target.split(':', 1)[0]! : field.target
+  return { rule, target, ...(!isAmbient(field) && scopeOf(path)) }
+}
+
+/** Without one of these, a client can send a body that the rules do not read. */
+const parserRules = new Set([920_420, 200_002, 200_003, 200_004, 200_100, 200_101, 200_102])
+
 /** The path `/` covers the whole site. */
 const isTooBroad = ({ path, files, rule = 0, target = '' }: WafExclusion): boolean =>
-  path === '/' && (files === true || (rule > 921_000 && !target.includes(':')))
+  path === '/' && (files === true || parserRules.has(rule) || (rule > 921_000 && !target.includes(':')))

@@ -90,6 +90,7 @@ for (const [title, reason, requests, passed] of [
   ['tries field after field', 'scanning', [1, 2, 3, 4, 5, 6].map((i) => request('POST /a', { [`arg:f${i}`]: xss }))],
   ['follows a link of another site', 'cross-site', [probe({ origin: 'other' })]],
   ['gets an error', 'failed', [probe({ status: 500 })]],
+  ['sends two content types to the root', 'too-broad', [request('POST /', { header: 200_101 })]],
   ['posts a file to the root', 'too-broad', [request('POST /', {}, { body: 'oversized' })]],
 ])
   test(`a client that ${title} is set aside`, (t) => {
@@ -137,4 +138,15 @@ test("a flood does not fill a worker's report", (t) => {
   }
   batch.add(place, 'user', save)
   t.like(batch.reports.at(-1), { client: 'user', observations: [save] })
+})
+
+test("bug: a match in a field's name gets a rule exclusion, because free text would not allow it", (t) => {
+  const fields = matchedFields([{ id: 930_120, values: ['ARGS_NAMES:json.profile'] }])
+  const store = visit([request('POST /users', {}, { fields })])
+  t.deepEqual(proposed(store), [{ rule: 930_120, target: 'arg:json.profile', path: '/users' }])
+})
+
+test('bug: JSON of a vendor type gets the rest profile, and stays inspected', (t) => {
+  const store = visit([request('POST /api', { TX: 920_420 }, { contentType: 'application/vnd.shop+json' })])
+  t.deepEqual(proposed(store), [{ profile: 'rest' }])
 })

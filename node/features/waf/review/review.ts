@@ -114,6 +114,7 @@ function exampleOf({ shape }: Group): string {
 function describe(exclusion: WafExclusion): readonly [summary: Message, givesUp: Message] {
   const { profile, freeText: field, rule, target } = exclusion
   const path = exclusion.pathPattern ?? exclusion.path ?? '/'
+  if (profile === 'rest') return [wafMessages.proposeProfile({ profile }), wafMessages.restGivesUp()]
   if (profile !== undefined) return [wafMessages.proposeProfile({ profile }), wafMessages.profileGivesUp({ profile })]
   if (field !== undefined) return [wafMessages.proposeFreeText({ field, path }), wafMessages.freeTextGivesUp()]
   if (rule === undefined) return [wafMessages.proposeFiles({ path }), wafMessages.filesGivesUp()]
