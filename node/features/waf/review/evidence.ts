@@ -37,6 +37,18 @@ export class EvidenceStore {
   /** Clean requests by client and route. */
   readonly #visitors = new Map<string, number>()
   readonly #totals = new Map<string, { passed: number; unrecorded: number; seenMs: number }>()
+  #hosts: ReadonlyMap<string, readonly string[]> = new Map()
+
+  /** Forgets the routes that are gone or serve another site now. @param hosts by `routeKey` */
+  useRoutes(hosts: ReadonlyMap<string, readonly string[]>): void {
+    const gone = new Set([...this.#totals.keys()].filter((key) => !isSameSite(this.#hosts.get(key), hosts.get(key))))
+    this.#hosts = hosts
+    if (gone.size === 0) return
+    for (const route of gone) this.#totals.delete(route)
+    for (const key of this.#visitors.keys()) if (gone.has(key.slice(key.indexOf(' ') + 1))) this.#visitors.delete(key)
+    for (const space of [this.#users, this.#suspects])
+      for (const [key, { route }] of space.entries) if (gone.has(route)) remove(space, key)
+  }
 
   add({ listener, route: name, client, passed, unrecorded, observations }: ClientReport, nowMs: number): void {
     const route = routeKey(listener, name)
@@ -127,6 +139,11 @@ export class EvidenceStore {
     const totals = this.#totals.get(route)
     if (totals !== undefined) totals.unrecorded += requests
   }
+}
+
+function isSameSite(before: readonly string[] | undefined, after: readonly string[] | undefined): boolean {
+  if (before === undefined || after === undefined) return false
+  return before.length + after.length === 0 || before.some((host) => after.includes(host))
 }
 
 function remove(space: Space, key: string): void {

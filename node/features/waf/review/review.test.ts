@@ -150,3 +150,16 @@ test('bug: JSON of a vendor type gets the rest profile, and stays inspected', (t
   const store = visit([request('POST /api', { TX: 920_420 }, { contentType: 'application/vnd.shop+json' })])
   t.deepEqual(proposed(store), [{ profile: 'rest' }])
 })
+
+test("bug: a site does not inherit the evidence of another one that had its route's name", (t) => {
+  const proposalsAfter = (...changes: string[][]): number => {
+    const store = new EvidenceStore()
+    store.useRoutes(new Map([['web/blog', ['a.test']]]))
+    visit([save], { store })
+    for (const hosts of changes) store.useRoutes(new Map(hosts.length === 0 ? [] : [['web/blog', hosts]]))
+    return proposed(store).length
+  }
+  t.is(proposalsAfter(['b.test', 'a.test']), 1)
+  t.is(proposalsAfter(['b.test']), 0)
+  t.is(proposalsAfter([], ['a.test']), 0)
+})

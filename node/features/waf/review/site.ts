@@ -4,6 +4,7 @@ import type { ConfigurationDocument, Listener, Problem, Route } from '../../../c
 import { isEnabled } from '../../../config/values/guards.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
+import { routeKey } from './evidence.ts'
 import { covers } from './merge.ts'
 
 type Settings = NonNullable<Listener['waf']>
@@ -24,6 +25,16 @@ export interface Site {
 
 const problemAt = (field: string, message: Message): Problem => ({ field, ...coded('message', message) })
 const hostsOf = (route: Route | undefined): string[] => route?.hosts.map((host) => host.toLowerCase()) ?? []
+
+/** The hosts of each route and default pool, by `routeKey`. */
+export function hostsByRoute(listeners: Iterable<Listener>): Map<string, readonly string[]> {
+  const hosts = new Map<string, readonly string[]>()
+  for (const { name, routes } of listeners) {
+    hosts.set(routeKey(name, ''), [])
+    for (const route of routes) hosts.set(routeKey(name, route.name), route.hosts)
+  }
+  return hosts
+}
 
 /** The routes that list `host`; or the default pool of `listener`, with its routes that list no host. */
 export function findSite(

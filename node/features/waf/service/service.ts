@@ -15,6 +15,7 @@ import type { WafChannel } from '../filter/protocol.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 import { FileService } from '../../../services/file-service.ts'
 import { EvidenceStore } from '../review/evidence.ts'
+import { hostsByRoute } from '../review/site.ts'
 import type { Evidence } from '../review/views.ts'
 import type { WafExclusion } from '../schema.ts'
 import { Activity } from './activity.ts'
@@ -103,6 +104,7 @@ export class WafService implements Service {
       for (const actions of exclusions.flatMap(actionListsOf)) used?.add(actions)
     }
     this.#activity.useListeners(uses.map(({ listener }) => listener.name))
+    this.#evidence.useRoutes(hostsByRoute(new Set(uses.map(({ listener }) => listener))))
     this.#warnOfWildcards(document)
     this.#configurePools()
     this.#initial ??= new Set(this.#pools.values())
