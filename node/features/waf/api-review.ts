@@ -6,6 +6,7 @@ import { identityOfRequest } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { applyDocument, changeRoutesOf, invalid } from '../../api/routes/config/config.ts'
+import { decideChange } from '../../api/routes/config/submission-policy.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { Problem } from '../../config/schema/document.ts'
@@ -71,6 +72,10 @@ export function addAcceptRoute(app: FastifyInstance, options: RouteOptions): voi
       const checked = await inSlices(checkSteps(document, active))
       if (!checked.ok) return invalid(reply, checked.problems)
       if (block && (request.query as { dryRun?: boolean }).dryRun !== true) {
+        // A change that will be refused must not replace engines.
+        const decision = decideChange(checked.document, identityOfRequest(request), true, context)
+        if ('forbidden' in decision) return problem(reply, 'forbidden', decision.forbidden)
+        if ('problems' in decision) return invalid(reply, decision.problems)
         const ruleSets = [...new Set(site.parts.map(({ waf }) => waf.ruleSet ?? ''))]
         const nodes = await context.services.get(WafService).preload({ ruleSets, exclusions })
         if (nodes.length > 0)

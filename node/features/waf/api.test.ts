@@ -131,3 +131,15 @@ test('offers have no ids, except in a cluster with older nodes, and a 413 offers
   })
   t.like(withOffers(event, 7), { exclusion: null, rules })
 })
+
+test('bug: a review that older nodes cannot apply is refused before any engine is replaced', async (t) => {
+  const { api, node } = t.context
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 7, support })
+  await putConfig(t.context, { ...document, listeners: [{ ...listener, waf: { mode: 'detect' } }] }, '"1"')
+  node.services.get(WafService).preload = async () => ['n2']
+  const body = { listener: listener.name, exclusions: [{ profile: 'git' }], block: true }
+  const token = await t.context.token('operator')
+  const response = await call(api, 'POST', '/waf/review', { token, body, headers: { 'if-match': '"2"' } })
+  t.regex(response.text, /invalid-document.*defaultPoolWafExclusions/)
+})

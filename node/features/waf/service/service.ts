@@ -183,16 +183,23 @@ export class WafService implements Service {
   async preload(preload: Preload): Promise<string[]> {
     const deadlineMs = performance.now() + preloadWaitMs
     this.#startPreload(preload)
-    await this.#context.peers.query('waf-preload', preload, 2000)
+    const { peers } = this.#context
+    // The message can be lost, and such a node is ready with its old rules.
+    let unaware = preload.exclusions.length === 0 ? [] : peers.otherNodes
     for (; ; await sleep(250)) {
+      unaware = (await peers.query('waf-preload', preload, 2000, unaware)).missing
       const { items } = await this.status()
-      const lacking = items.filter(({ name, state }) => state !== 'ready' && preload.ruleSets.includes(name))
+      const lacking = items.filter(
+        ({ node, name, state }) => (state !== 'ready' || unaware.includes(node)) && preload.ruleSets.includes(name),
+      )
       if (lacking.every(({ state }) => state === 'failed') || performance.now() > deadlineMs)
-        return lacking.map(({ node }) => node)
+        return [...new Set(lacking.map(({ node }) => node))]
     }
   }
 
   #startPreload(preload: Preload): null {
+    // This throws for an entry of another version, which would otherwise fail every later `configure`.
+    for (const exclusion of preload.exclusions) actionListsOf(exclusion)
     this.#preloads.set(preload, this.#seconds + lingerSeconds)
     this.#configurePools()
     return null
