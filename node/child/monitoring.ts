@@ -13,9 +13,11 @@ import { buildOverview, type OverviewInput, Rates, updateViews } from '../observ
 import { ServiceReporter } from '../observe/services.ts'
 import { PoolViews } from '../observe/pool-views.ts'
 import { inSlices } from '../base/slices/slices.ts'
+import { atOnce, type Steps } from '../base/slices/steps.ts'
 import { EventFile } from '../observe/chart-events/event-file.ts'
 import { ChartEvents } from '../observe/chart-events/events.ts'
-import { assess, type Assessment } from '../observe/findings/assess.ts'
+import { type Assessment, assessSteps } from '../observe/findings/assess.ts'
+import type { Evidence } from '../observe/findings/finding.ts'
 import { ThresholdWatch } from '../observe/findings/thresholds.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
@@ -70,7 +72,7 @@ export class Monitoring {
       log,
       sealer: sealerOf(directory),
       state: () => replica.state,
-      assessment: () => this.#recorded ?? this.#build(this.#overviewInput(false)),
+      assessment: () => this.#recorded ?? atOnce(this.#build(this.#overviewInput(false))),
       told: () => void reports.publish(),
     })
   }
@@ -94,7 +96,7 @@ export class Monitoring {
 
   /** `history`: with the last five minutes of traffic. */
   overview(history: boolean): ClusterOverview {
-    return this.#build(this.#overviewInput(history)).overview
+    return atOnce(this.#build(this.#overviewInput(history))).overview
   }
 
   /** Like `overview`, in short turns. The result is no older than the call; callers that wait together share it. */
@@ -119,12 +121,13 @@ export class Monitoring {
     await inSlices(this.#views.rebuild())
     // A call of `overview` may have given the views a newer document.
     const isCurrent = input.document === this.#options.reconciler.expansion.document
-    return nextTurn(isCurrent ? this.#build(input, ranked) : this.#build(this.#overviewInput(false)))
+    return nextTurn(await inSlices(isCurrent ? this.#build(input, ranked) : this.#build(this.#overviewInput(false))))
   }
 
-  #build(input: OverviewInput, ranked?: readonly NodeReport[]): Assessment {
+  /** The overview is built at once, so that the steps read nothing that changes. */
+  #build(input: OverviewInput, ranked?: readonly NodeReport[]): Steps<Assessment> {
     const { plane } = this.#options
-    const assessment = assess({
+    return this.#assess({
       overview: { ...buildOverview(input, this.#views, ranked), events: this.#events.live(input.atEpochMs) },
       document: input.document,
       measured: input.heart,
@@ -133,6 +136,10 @@ export class Monitoring {
       certificates: plane.certificates.served,
       exceeded: this.#thresholds.exceeded,
     })
+  }
+
+  *#assess(evidence: Evidence): Steps<Assessment> {
+    const assessment = yield* assessSteps(evidence)
     this.state = assessment.overview.state
     this.findings = assessment.overview
     return assessment

@@ -7,6 +7,25 @@ export type Severity = (typeof severities)[number]
 export const atLeast = (severity: Severity, minimum: Severity): boolean =>
   severities.indexOf(severity) >= severities.indexOf(minimum)
 
+/** They raise alarms from command level 8 on: an older leader could not resolve them at their destinations. */
+export const level8Conditions = [
+  'state-differs',
+  'shared-fault',
+  'vip-error',
+  'listener-down',
+  'forwarding-failing',
+  'http3-failing',
+  'member-excluded',
+  'server-network-down',
+  'server-down',
+  'standby-lost',
+  'member-failing',
+  'member-ejected',
+  'member-slow',
+  'circuit-open',
+  'chain-incomplete',
+] as const
+
 /** The findings that raise an alarm when they last. */
 export const conditions = [
   'no-quorum',
@@ -48,21 +67,7 @@ export const conditions = [
   'network-down',
   'clock-unsynchronized',
   'node-overloaded',
-  'state-differs',
-  'shared-fault',
-  'vip-error',
-  'listener-down',
-  'forwarding-failing',
-  'http3-failing',
-  'member-excluded',
-  'server-network-down',
-  'server-down',
-  'standby-lost',
-  'member-failing',
-  'member-ejected',
-  'member-slow',
-  'circuit-open',
-  'chain-incomplete',
+  ...level8Conditions,
 ] as const
 export type Condition = (typeof conditions)[number]
 

@@ -20,6 +20,10 @@ export const Affected = Type.Object(
 )
 export type Affected = Shape<typeof Affected>
 
+export const RowSeverity = Type.Optional(
+  OneOf(severities, { description: 'Of its worst finding, if that is at least a warning.' }),
+)
+
 const summary = {
   code: OneOf([...conditions, ...advisories]),
   object: Type.String({ description: '`pool/member` for a member; empty for the whole cluster.' }),

@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { AnnouncerProblem, FaultView, NotChecked, Takeover } from './comparison-schemas.ts'
 import { circuitStates, concurrencyFields, MemberHealth } from './counters.ts'
-import { FindingsView } from './finding-schemas.ts'
+import { FindingsView, RowSeverity } from './finding-schemas.ts'
 import { latencyFields, NodeReport } from './report.ts'
 import { CodedMessage, CodedMessages, EpochMs, List, NodeRole, Nullable, OneOf, type Shape } from './schema-kit.ts'
 
@@ -123,6 +123,7 @@ export type ServiceView = Shape<typeof ServiceView>
 
 export const ListenerView = Type.Object({
   name: Type.String(),
+  severity: RowSeverity,
   address: Type.String(),
   port: Type.Integer(),
   portEnd: Type.Optional(Type.Integer({ description: 'Last port of a range.' })),
@@ -281,6 +282,7 @@ export type DiscoveryView = Shape<typeof DiscoveryView>
 
 export const PoolView = Type.Object({
   name: Type.String(),
+  severity: RowSeverity,
   balance: Type.String(),
   requestsPerSecond: Type.Number(),
   active: Type.Number(),

@@ -1,4 +1,5 @@
 /** Judges the health of the cluster: runs all checks on an overview, and adds the results to it. Pure. */
+import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import type { ClusterOverview } from '../schemas.ts'
 import { withTakeovers } from '../takeover/takeovers.ts'
 import { incidentsOf } from './causes.ts'
@@ -10,7 +11,7 @@ import { checkNodes } from './nodes.ts'
 import { checkPools } from './pools.ts'
 import { checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
-import { findingsView } from './views.ts'
+import { findingsView, withSeverities } from './views.ts'
 
 const maxInOverview = 50
 
@@ -20,11 +21,14 @@ export interface Assessment extends Pick<Evidence, 'document'> {
   readonly incidents: readonly Incident[]
 }
 
-export function assess(input: Evidence): Assessment {
+export const assess = (input: Evidence): Assessment => atOnce(assessSteps(input))
+
+export function* assessSteps(input: Evidence): Steps<Assessment> {
   const { document, measured = {}, exceeded = [] } = input
   const overview = withTakeovers(input.overview, document, measured)
   const evidence = { ...input, overview }
-  const pools = checkPools(evidence)
+  const pools = yield* checkPools(overview.pools, document)
+  yield
   const redundancy = checkRedundancy(evidence)
   const findings = [
     ...exceeded,
@@ -37,12 +41,19 @@ export function assess(input: Evidence): Assessment {
     ...redundancy.findings,
   ]
   if (findings.every(({ traffic = [] }) => traffic.length === 0)) findings.push(...checkEarlySigns(evidence))
+  yield
   const incidents = incidentsOf(findings)
+  yield
   const state = stateOf(findings, evidence, pools.byListener, redundancy.survivesFailure)
   const listeners = overview.listeners.map((view) => ({
     ...view,
     members: pools.byListener.get(view.name)?.members ?? { up: 0, total: 0 },
   }))
   const shown = findingsView({ incidents, document }, { limit: maxInOverview })
-  return { overview: { ...overview, listeners, state, ...shown }, document, incidents }
+  yield
+  const rows = {
+    listeners: withSeverities(listeners, 'listeners', findings),
+    pools: withSeverities(overview.pools, 'pools', findings),
+  }
+  return { overview: { ...overview, ...rows, state, ...shown }, document, incidents }
 }

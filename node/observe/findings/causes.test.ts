@@ -3,6 +3,7 @@ import test from 'ava'
 import { healthMessages } from '../../../messages/en/health.ts'
 import { coded } from '../../../messages/message.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import { assessed, memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
 import { catalogue } from './catalogue.ts'
 import { findingsView } from './views.ts'
@@ -24,6 +25,8 @@ const down = (host, more = {}) =>
   up(host, { health: 'down', ...coded('lastProbe', healthMessages.connectionRefused()), ...more })
 const silent = (host) => down(host, coded('lastProbe', healthMessages.hostUnreachable()))
 const standby = (host) => down(host, { standby: true })
+const orphan = (host) => down(host, coded('lastProbe', healthMessages.replicationStopped()))
+const witness = (more) => ({ nodes: overviewOf().nodes.with(2, nodeOf('w', { role: 'witness', ...more })) })
 const pools = (...lists) => ({ pools: lists.map((members, at) => poolOf(names[at], ...members)) })
 const database = (...members) => ({ pools: [poolOf('db', ...members)] })
 const timed = (...times) => times.map((latencyMs, at) => up(`1.${at}`, { latencyMs }))
@@ -77,10 +80,20 @@ const cases = {
   ],
   'one of two standbys dead': [database(up('1.1'), standby('1.2'), down('1.3')), 'warning member-down db/m1.3'],
   'the last standby dead': [database(up('1.1'), down('1.2')), 'warning standby-lost db +1'],
+  'a dead primary whose replicas stop replicating': [
+    pools([orphan('1.2'), down('1.1')], [orphan('1.2'), down('1.1')]),
+    'critical server-down 10.0.1.1:80 +2',
+  ],
+  'a witness, which applies no revision': [witness({ report: reportOf('w', { revisionInForce: 0 }) }), ''],
+  'an unheld VIP beside a lost witness': [
+    { ...witness({ reachable: false, report: null }), vips: [{ name: 'v', holder: '', error: '' }] },
+    'critical vip-unheld v, warning witness-gone w',
+  ],
   'only standbys': [database(standby('1.1'), standby('1.2')), 'critical pool-empty db'],
   'a member much slower than its peer': [pools(timed(20, 400), timed(20, 400)), 'warning member-slow p0/m1.1 +1'],
-  'a single member that takes seconds': [pools(timed(4000)), 'warning member-slow p0/m1.0'],
-  'members that all take seconds': [pools(timed(4000, 3000)), 'warning pool-latency p0'],
+  'a single member that takes seconds': [pools(timed(4000)), 'info member-slow p0/m1.0'],
+  'long polling on all members': [pools(timed(1500, 2500)), 'info member-slow p0/m1.1'],
+  'members that all take seconds': [pools(timed(4000, 3000)), 'info pool-latency p0'],
   'ordinary differences in latency': [pools(timed(1, 100), timed(300, 900)), ''],
   'latency below the threshold of its pool': [{ pools: [poolOf('reports', ...timed(10, 4000))] }, ''],
   'a member that fails requests': [
@@ -148,4 +161,31 @@ test('messages are named after their code, by which the console finds them', (t)
     const name = code.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase())
     t.deepEqual([title({ object: '' }).code, remedy().code], [`findings.${name}`, `remedies.${name}`])
   }
+})
+
+const alarmsOf = (assessment, level) => candidatesOf(assessment, level).map(({ condition }) => condition)
+
+test('long polling and a certificate from a private root raise no alarm, but a missing intermediate does', (t) => {
+  const certificates = { hosts: new Map(), missingIssuers: new Map([['web', 'CN=CA']]), intermediates: new Set() }
+  const polling = pools([up('1.1', { latencyMs: 30_000, active: 50 })])
+  t.deepEqual(alarmsOf(assessed(polling, { document, certificates })), [])
+  certificates.intermediates.add('CN=CA')
+  t.deepEqual(alarmsOf(assessed(polling, { document, certificates })), ['chain-incomplete'])
+})
+
+test('during an upgrade, a dead server raises only the alarms that an older leader can resolve', (t) => {
+  const assessment = assessed(pools([down('1.1')], [down('1.1'), up('1.2')]), { document })
+  t.deepEqual(alarmsOf(assessment, 8), ['server-down', 'pool-empty', 'member-down'])
+  t.deepEqual(alarmsOf(assessment, 7), ['pool-empty', 'member-down'])
+  t.false(candidatesOf(assessment, 7).some(({ causedBy }) => causedBy))
+})
+
+test('a pool has the severity of its worst finding, and stays the same object while it is unchanged', (t) => {
+  const more = pools([down('1.1')], [down('1.1'), up('1.2')], [up('1.2')])
+  const rows = () => assessed(more, { document }).overview.pools
+  t.deepEqual(
+    rows().map(({ severity }) => severity),
+    ['critical', 'warning', undefined],
+  )
+  t.is(rows()[0], rows()[0])
 })

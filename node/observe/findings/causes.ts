@@ -7,28 +7,31 @@ const bySeverity = (a: Finding, b: Finding): number => severities.indexOf(b.seve
 
 /** A finding can only be caused by one that precedes it in the catalogue, so one pass is enough. */
 export function incidentsOf(findings: readonly Finding[]): Incident[] {
-  const byCode = Map.groupBy(merged(findings), ({ code }): string => code)
+  const byCode = Map.groupBy(findings, ({ code }): string => code)
   const incidents: { cause: Finding; consequences: Finding[] }[] = []
   const byTopic = new Map<string, (typeof incidents)[number]>()
-  for (const one of Object.keys(catalogue).flatMap((code) => byCode.get(code)?.sort(bySeverity) ?? [])) {
-    const { severity, dueTo = [], explains = [] } = one
+  const add = (one: Finding): void => {
+    const { severity, dueTo, explains = [] } = one
     const key = keyOf(one)
-    let incident = byTopic.get(dueTo.find((topic) => byTopic.has(topic)) ?? key)
+    const explained = byTopic.get(key)
+    let incident = byTopic.get(dueTo?.find((topic) => byTopic.has(topic)) ?? '') ?? explained
     if (incident === undefined) incidents.push((incident = { cause: one, consequences: [] }))
     else incident.consequences.push(one)
     if (!atLeast(incident.cause.severity, severity)) incident.cause = { ...incident.cause, severity, stage: severity }
-    for (const topic of [key, ...explains]) if (!byTopic.has(topic)) byTopic.set(topic, incident)
+    if (explained === undefined) byTopic.set(key, incident)
+    for (const topic of explains) if (!byTopic.has(topic)) byTopic.set(topic, incident)
   }
+  for (const code of Object.keys(catalogue)) for (const one of merged(byCode.get(code)).sort(bySeverity)) add(one)
   for (const { consequences } of incidents) consequences.sort(bySeverity)
   return incidents.sort((a, b) => bySeverity(a.cause, b.cause))
 }
 
 /** Several nodes or checks may report the same finding. The first one counts, and later ones add their other fields. */
-function merged(findings: readonly Finding[]): Iterable<Finding> {
-  const byKey = new Map<string, Finding>()
-  for (const one of findings) {
-    const first = byKey.get(keyOf(one))
-    byKey.set(keyOf(one), first === undefined ? one : { ...one, isQuiet: false, ...first })
+function merged(ofOneCode: readonly Finding[] = []): Finding[] {
+  const byObject = new Map<string, Finding>()
+  for (const one of ofOneCode) {
+    const first = byObject.get(one.object)
+    byObject.set(one.object, first === undefined ? one : { ...one, isQuiet: false, ...first })
   }
-  return byKey.values()
+  return [...byObject.values()]
 }

@@ -20,6 +20,9 @@ export function* checkCertificates({ overview, certificates }: Evidence): Genera
   for (const [name, issuer] of certificates?.missingIssuers ?? []) {
     const topic = [`issuer/${issuer}`]
     const sites = certificates?.hosts.get(name)
-    yield finding('warning', 'chain-incomplete', name, { detail: issuer, sites, explains: topic, dueTo: topic })
+    // Any other issuer may be a private root, which clients have.
+    const isQuiet = certificates?.intermediates?.has(issuer) !== true
+    const more = { detail: issuer, sites, isQuiet, explains: topic, dueTo: topic }
+    yield finding(isQuiet ? 'info' : 'warning', 'chain-incomplete', name, more)
   }
 }

@@ -54,6 +54,8 @@ export interface Evidence {
   readonly certificates?: {
     readonly hosts: ReadonlyMap<string, readonly string[]>
     readonly missingIssuers: ReadonlyMap<string, string>
+    /** The issuers that are known not to be root CAs. */
+    readonly intermediates?: ReadonlySet<string>
   }
   /** The latest result of `ThresholdWatch`. */
   readonly exceeded?: readonly Finding[]

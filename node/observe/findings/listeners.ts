@@ -21,6 +21,8 @@ export function listenersOn(node: string, { overview, document }: Evidence): Lis
 export function* checkVips({ overview, document }: Evidence): Generator<Finding> {
   const faulty = overview.vips.filter(({ holder, error }) => holder === '' || error !== '')
   const byVip = Map.groupBy(faulty.length === 0 ? [] : document.listeners, ({ vip }) => vip)
+  // While there is a quorum, a lost witness takes no VIP away.
+  const losses = overview.quorum ? overview.nodes.map(({ id }) => `node-gone/${id}`) : ['voters']
   for (const vip of faulty) {
     const { name, holder, errorNodes = [] } = vip
     const listeners = byVip.get(name)?.map((listener) => listener.name) ?? []
@@ -28,7 +30,7 @@ export function* checkVips({ overview, document }: Evidence): Generator<Finding>
     const traffic = stopped.length > 0 ? ([{ code: 'vip-unheld', object: name }] as const) : []
     const explains = errorNodes.flatMap((id) => [`node/${id}`, `vip-fault/${id}`])
     explains.push(...stopped.map((listener) => `outage/${listener}`))
-    const dueTo = vip.error === '' ? ['voters'] : errorNodes.map((id) => `vips/${id}`)
+    const dueTo = vip.error === '' ? losses : errorNodes.map((id) => `vips/${id}`)
     const more = { detail: messageAt(vip, 'error'), listeners, traffic, explains }
     if (vip.hasConflict === true) yield finding('critical', 'foreign-claim', name, more)
     else if (holder === '') yield finding('critical', 'vip-unheld', name, { ...more, dueTo })

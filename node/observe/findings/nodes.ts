@@ -64,7 +64,8 @@ function lagOf(node: NodeView, { self, leader, nodes, revision: newest }: Cluste
   const count = lastIndex - (node.matchIndex ?? lastIndex)
   // Only the leader knows the followers' match indexes.
   if (leader === self && count > maxEntriesBehind) return alarmsMessages.entriesBehind({ count })
-  if (node.report === null) return node.role === 'witness' ? undefined : alarmsMessages.noReport()
+  if (node.role === 'witness') return undefined
+  if (node.report === null) return alarmsMessages.noReport()
   const revision = node.report.revisionInForce
   return revision < newest ? alarmsMessages.oldRevision({ revision, newest }) : undefined
 }

@@ -3,12 +3,13 @@ import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { about, clauses } from '../../../messages/en/common.ts'
 import { messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
+import type { Steps } from '../../base/slices/steps.ts'
 import type { Pool } from '../../config/schema/document.ts'
 import type { ListenerView, MemberView, PoolView, ServiceView } from '../schemas.ts'
 import { viewsByListener } from '../serving-pools.ts'
 import { type Usage, usageOf } from '../usage.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
-import { checkServers, hasSameHealth, isBroken, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
+import { checkServers, failedMembers, hasSameHealth, isBroken, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
 
 /** A service is failing from this share of errors on, unless they are as rare as one or two in five seconds. */
 const failing = { ratio: 0.05, errorsPerSecond: 0.5 }
@@ -33,18 +34,22 @@ interface CheckedPools {
 
 const latest = new WeakMap<Evidence['document'], CheckedPools>()
 
-export function checkPools({ overview: { pools: views }, document }: Evidence): CheckedPools {
+export function* checkPools(views: readonly PoolView[], document: Evidence['document']): Steps<CheckedPools> {
   const before = latest.get(document)
   if (before?.views === views) return before
   const usage = usageOf(document)
-  const byPosition = views.map((view, at) =>
-    before?.views[at] === view ? before.byPosition[at]! : [...checkPool(view, usage)],
-  )
+  const byPosition = before?.byPosition.slice(0, views.length) ?? []
+  for (let at = 0; at < views.length; at++) {
+    if (before?.views[at] === views[at]) continue
+    byPosition[at] = [...checkPool(views[at]!, usage)]
+    yield
+  }
   const faulty = views.filter((_, at) => byPosition[at]!.length > 0)
   const isUnchanged =
     before?.views.length === views.length && views.every((one, at) => hasSameHealth(one, before.views[at]!))
-  const servers = isUnchanged ? before.servers : [...checkServers(faulty, views)]
-  const findings = [...servers, ...byPosition.flat()]
+  const servers = isUnchanged ? before.servers : yield* checkServers(faulty, views)
+  const findings = [...servers]
+  for (const found of byPosition) for (const one of found) findings.push(one)
   const byListener = new Map([...viewsByListener(document, views)].map(([name, pools]) => [name, summarize(pools)]))
   return latest.set(document, { views, byPosition, servers, findings, byListener }).get(document)!
 }
@@ -80,25 +85,36 @@ function* checkPool(pool: PoolView, usage: Usage): Generator<Finding> {
   })
   const [down, hasErrors] = [isDown(pool), isFailing(service)]
   const late = members.find((member) => member.slow)
-  if (pool.circuit === 'open') yield finding('critical', 'circuit-open', name, impact('pool-down', down))
+  if (pool.circuit === 'open')
+    yield finding('critical', 'circuit-open', name, { ...impact('pool-down', down), dueTo: [`pool-empty/${name}`] })
   if (isPoolEmpty(pool) || (down && pool.up === 0 && usage.of('pool', name).length > 0))
-    yield { ...emptyPool(pool), ...impact('pool-down', down && pool.circuit !== 'open') }
+    yield Object.assign(emptyPool(pool), impact('pool-down', down && pool.circuit !== 'open'))
   else if (late !== undefined) {
     const detail = alarmsMessages.slowMembers({ result: messageAt(late, 'lastProbe') })
-    yield finding('critical', 'pool-empty', name, { detail, ...impact('pool-slow', !hasErrors) })
+    const servers = members.filter((member) => member.slow).map(serverOf)
+    yield finding('critical', 'pool-empty', name, { detail, servers, ...impact('pool-slow', !hasErrors) })
   }
   if (!down && (hasErrors || members.some(({ failure }) => failure))) {
     const detail = withFailingMembers(errorRateOf(service), pool)
+    const servers = members.filter(({ failure }) => failure).map(serverOf)
     if (hasErrors || !members.some(isWorking))
-      yield finding('warning', 'pool-errors', name, { detail, isQuiet: true, ...impact('pool-errors', hasErrors) })
+      yield finding('warning', 'pool-errors', name, {
+        detail,
+        servers,
+        isQuiet: true,
+        dueTo: [`pool-empty/${name}`],
+        ...impact('pool-errors', hasErrors),
+      })
   }
   if (members.some(isSuspect) && !isPoolEmpty(pool)) yield* checkMembers(pool, usage.pools.get(name))
 }
 
-function emptyPool({ name, members }: PoolView): Finding {
+function emptyPool(pool: PoolView): Finding {
+  const { name, members } = pool
+  const [first] = failedMembers(pool)
   const broken = members.filter(isBroken)
   const standbys = members.some(({ standby }) => standby) ? alarmsMessages.onlyStandbys() : ''
-  const probe = broken[0] && messageAt(broken[0], 'lastProbe')
+  const probe = first && messageAt(first, 'lastProbe')
   // An operator or an autoscaler may have taken all members out on purpose.
   const isQuiet = !members.some(({ health }) => health === 'down' || health === 'ejected')
   return finding(isQuiet ? 'warning' : 'critical', 'pool-empty', name, {
@@ -107,7 +123,6 @@ function emptyPool({ name, members }: PoolView): Finding {
     members: broken.map((member) => `${name}/${member.name}`),
     servers: broken.map(serverOf),
     dueTo: [`unreachable/${name}`],
-    explains: [`circuit-open/${name}`, `pool-errors/${name}`],
   })
 }
 
@@ -118,11 +133,7 @@ function* checkMembers({ name, members, up }: PoolView, settings: Pool | undefin
   const slowMs = Math.max(toleratedMs, Math.min(slow.ms, Math.max(slow.outlierMs, medianMs * slow.factor)))
   const areAllSlow = times.length > 1 && times[0]! >= slowMs
   if (areAllSlow)
-    yield finding('warning', 'pool-latency', name, {
-      detail: `${Math.round(medianMs)} ms`,
-      isQuiet: true,
-      pools: [name],
-    })
+    yield finding('info', 'pool-latency', name, { detail: `${Math.round(medianMs)} ms`, isQuiet: true, pools: [name] })
   const hasWorkingMember = members.some(isWorking)
   for (const member of members.filter(isSuspect)) {
     const { health, failure, latencyMs = 0 } = member
@@ -145,9 +156,12 @@ function* checkMembers({ name, members, up }: PoolView, settings: Pool | undefin
         isQuiet,
       })
     } else if (health === 'up' && latencyMs >= slowMs && !areAllSlow) {
+      // Without a much faster peer, this may be how the application works, as with long polling.
+      const isOutlier = latencyMs >= times[0]! * slow.factor
       // An idle member keeps its latency for minutes, and one slow response must not raise an alarm.
-      const more = { detail: `${Math.round(latencyMs)} ms`, isQuiet: member.requestsPerSecond + member.active === 0 }
-      yield finding('warning', 'member-slow', object, { ...linked('latency'), ...more })
+      const isQuiet = !isOutlier || member.requestsPerSecond + member.active === 0
+      const more = { ...linked('latency'), detail: `${Math.round(latencyMs)} ms`, isQuiet }
+      yield finding(isOutlier ? 'warning' : 'info', 'member-slow', object, more)
     }
   }
   const lost = lastToFail(members)

@@ -2,6 +2,7 @@
 import ipaddr from 'ipaddr.js'
 import { healthMessages } from '../../../messages/en/health.ts'
 import { messageAt } from '../../../messages/message.ts'
+import type { Steps } from '../../base/slices/steps.ts'
 import { joinHostPort } from '../../config/values/address.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import type { MemberView, PoolView } from '../schemas.ts'
@@ -15,6 +16,9 @@ const silence = [
   healthMessages.connectTimeout({ ms: 0 }),
 ].map(({ code }) => code)
 
+/** Results of a replica whose primary has died. */
+const lostPrimary = [healthMessages.replicationStopped().code, healthMessages.patroniNoLeader().code]
+
 interface Failure {
   readonly pool: PoolView
   readonly member: MemberView
@@ -26,8 +30,18 @@ interface Failure {
 /** A healthy database standby is `down` too, because it gets no traffic. */
 export const isBroken = ({ health, standby }: MemberView): boolean => health === 'down' && standby !== true
 
-export const lastToFail = (members: readonly MemberView[]): MemberView | undefined =>
-  members.filter(isBroken).sort((a, b) => b.healthSinceEpochMs - a.healthSinceEpochMs)[0]
+/** The broken members, without the replicas that have only lost their broken primary. */
+export function failedMembers({ members, up }: PoolView): MemberView[] {
+  const broken = members.filter(isBroken)
+  const causes = up > 0 ? [] : broken.filter(({ lastProbeCoded }) => !lostPrimary.includes(lastProbeCoded?.code ?? ''))
+  return causes.length > 0 ? causes : broken
+}
+
+export function lastToFail(members: readonly MemberView[]): MemberView | undefined {
+  let last: MemberView | undefined
+  for (const one of members) if (isBroken(one) && one.healthSinceEpochMs > (last?.healthSinceEpochMs ?? -1)) last = one
+  return last
+}
 
 /** Whether every member that should take traffic is down. */
 export const isPoolEmpty = ({ members }: PoolView): boolean =>
@@ -55,42 +69,50 @@ export function hasSameHealth(a: PoolView, b: PoolView): boolean {
   return a === b || (a.name === b.name && a.members.length === b.members.length && a.members.every(isSame))
 }
 
-export function* checkServers(faulty: readonly PoolView[], all: readonly PoolView[]): Generator<Finding> {
-  const byAddress = Map.groupBy(faulty.flatMap(failuresIn), ({ member }) => member.address)
-  const machines = [...byAddress].filter(([, failures]) => failures.length > 1)
-  const networks = [...Map.groupBy(byAddress, ([address]) => networkOf(address))]
-    .filter(([, servers]) => servers.length > 1)
-    .map(([network, servers]) => ({ network, failures: servers.flatMap(([, failures]) => failures) }))
-    .filter(({ failures }) => areSilent(failures))
-  if (machines.length + networks.length === 0) return
-  const alive = all.flatMap(({ members }) => members.filter(({ health, standby }) => health === 'up' || standby))
+export function* checkServers(faulty: readonly PoolView[], all: readonly PoolView[]): Steps<Finding[]> {
+  const failed: Failure[] = []
+  for (const pool of faulty) yield void failed.push(...failuresIn(pool))
+  const findings: Finding[] = []
+  if (failed.length < 2) return findings
+  const byAddress = Map.groupBy(failed, ({ member }) => member.address)
+  yield
+  const alive: MemberView[] = []
+  for (const { members } of all) for (const one of members) if (one.health === 'up' || one.standby) alive.push(one)
   const aliveAt = Map.groupBy(alive, ({ address }) => address)
-  const reached = new Set(networks.length === 0 ? [] : [...aliveAt.keys()].map(networkOf))
-  for (const { network, failures } of networks)
-    if (!reached.has(network)) yield commonCause('server-network-down', network, failures)
-  for (const [address, failures] of machines) {
-    const openPorts = new Set(aliveAt.get(address)?.map(({ port }) => port))
-    const byPort = [...Map.groupBy(failures, ({ member }) => member.port)]
-    if (openPorts.size === 0 && byPort.length > 1 && spansPools(failures))
-      yield commonCause('server-down', address, failures)
-    else
-      for (const [port, same] of byPort)
-        if (spansPools(same) && !openPorts.has(port)) yield commonCause('server-down', serverOf(same[0]!.member), same)
+  let reached: ReadonlySet<string> | undefined
+  for (const [network, servers] of Map.groupBy(byAddress, ([address]) => networkOf(address))) {
+    yield
+    const failures = servers.flatMap(([, list]) => list)
+    if (servers.length < 2 || !areSilent(failures)) continue
+    reached ??= new Set(aliveAt.keys().map(networkOf))
+    if (!reached.has(network)) findings.push(commonCause('server-network-down', network, failures))
   }
+  for (const [address, failures] of byAddress)
+    if (spansPools(failures)) yield void findings.push(...checkMachine(address, failures, aliveAt.get(address)))
+  return findings
+}
+
+function checkMachine(address: string, failures: Failure[], alive: readonly MemberView[] = []): Finding[] {
+  const byPort = [...Map.groupBy(failures, ({ member }) => member.port)]
+  if (alive.length === 0 && byPort.length > 1) return [commonCause('server-down', address, failures)]
+  const openPorts = new Set(alive.map(({ port }) => port))
+  return byPort
+    .filter(([port, same]) => spansPools(same) && !openPorts.has(port))
+    .map(([, same]) => commonCause('server-down', serverOf(same[0]!.member), same))
 }
 
 const spansPools = (failures: readonly Failure[]): boolean => failures.some(({ pool }) => pool !== failures[0]!.pool)
 
 function failuresIn(pool: PoolView): Failure[] {
-  const broken = pool.maintenance === undefined ? pool.members.filter(isBroken) : []
+  const broken = pool.maintenance === undefined ? failedMembers(pool) : []
   const [last, isEmpty] = [lastToFail(broken), isPoolEmpty(pool)]
   return broken.map((member) => ({ pool, member, isLast: member === last, isEmpty }))
 }
 
 /** A report has the codes of its first results only. */
 function areSilent(failures: readonly Failure[]): boolean {
-  const codes = failures.flatMap(({ member }) => member.lastProbeCoded?.code ?? [])
-  return codes.length > 0 && codes.every((code) => silence.includes(code))
+  const known = failures.filter(({ member }) => member.lastProbeCoded !== undefined)
+  return known.length > 0 && known.every(({ member }) => silence.includes(member.lastProbeCoded!.code))
 }
 
 function commonCause(code: 'server-down' | 'server-network-down', object: string, failures: Failure[]): Finding {

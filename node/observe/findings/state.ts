@@ -15,7 +15,7 @@ const maxReasons = 20
 
 export function stateOf(findings: Finding[], evidence: Evidence, pools: Pools, survives: boolean): OverviewState {
   const traffic = withUnchecked(trafficOf(findings, evidence, pools), evidence.overview, evidence.measured ?? {})
-  const all = findings.flatMap(({ redundancy = [] }) => redundancy)
+  const all = findings.filter(({ redundancy }) => redundancy).flatMap(({ redundancy }) => redundancy!)
   const tooSmall = all.filter(({ code }) => code === 'single-node' || code === 'no-witness')
   if (tooSmall.length > 0) return { traffic, redundancy: { state: 'none', reasons: tooSmall } }
   const reasons = redundancyReasons.flatMap((wanted) => all.filter(({ code }) => code === wanted))
@@ -24,14 +24,17 @@ export function stateOf(findings: Finding[], evidence: Evidence, pools: Pools, s
 
 function trafficOf(findings: readonly Finding[], evidence: Evidence, pools: Pools): OverviewState['traffic'] {
   const { overview, document } = evidence
-  const all = findings.flatMap(({ traffic = [] }) => traffic)
+  const all: OverviewState['traffic']['reasons'][number][] = []
+  for (const { traffic } of findings) if (traffic !== undefined) all.push(...traffic)
   if (all.length === 0) return { state: document.listeners.length === 0 ? 'idle' : 'served', reasons: [] }
   const nodes = overview.nodes.filter(({ role }) => role === 'node')
   const reporting = nodes.filter(({ report }) => report !== null)
   // A node that is cut off cannot know whether the others hold the VIPs.
   if (overview.leader === '' && reporting.length < nodes.length && all.some(({ code }) => code === 'vip-unheld'))
     return { state: 'unknown', reasons: [] }
-  const reasons = trafficReasons.flatMap((wanted) => all.filter(({ code }) => code === wanted)).slice(0, maxReasons)
+  const reasons = trafficReasons
+    .flatMap((wanted) => all.filter(({ code }) => code === wanted).slice(0, maxReasons))
+    .slice(0, maxReasons)
   return { state: reporting.some(({ id }) => servesAnything(id, evidence, pools)) ? 'impaired' : 'down', reasons }
 }
 

@@ -51,7 +51,10 @@ export class ThresholdWatch {
         hasErrors && (isPoolEmpty(pool) || pool.maintenance === 'routes' || maintenance?.enabled === true)
       const { errors, latency } = this.#measure('pool', { name, thresholds, view, isOutage })
       if (hasErrors || errors || latency) faulty.set(name, { name, thresholds, view, isOutage, errors, latency })
-      found.push(errors && { ...errors, detail: withFailingMembers(errors.detail!, pool) }, latency)
+      found.push(
+        errors && { ...errors, detail: withFailingMembers(errors.detail!, pool), dueTo: [`pool-empty/${name}`] },
+        latency,
+      )
     }
     const views = new Map(overview.listeners.map(({ name, service }) => [name, service]))
     for (const listener of document.listeners) {

@@ -1,6 +1,7 @@
 /** Findings as the API shows them: with their texts, and with what they affect. Pure. */
 import { coded } from '../../../messages/message.ts'
 import { wildcardOf } from '../../config/values/host-patterns.ts'
+import type { Severity } from '../conditions.ts'
 import {
   type Affected,
   type FindingsQuery,
@@ -68,7 +69,7 @@ export function affectedBy(scopes: readonly Scope[], usage: Usage): Affected {
   const truncated: (keyof Scope)[] = []
   const first = (kind: keyof Scope): string[] => {
     const names = new Set<string>()
-    for (const name of namesIn(scopes, kind, usage)) if (name !== '' && names.add(name).size > maxListed) break
+    someName(scopes, kind, usage, (name) => name !== '' && names.add(name).size > maxListed)
     if (names.size > maxListed) truncated.push(kind)
     return [...names].slice(0, maxListed)
   }
@@ -77,13 +78,42 @@ export function affectedBy(scopes: readonly Scope[], usage: Usage): Affected {
 }
 
 /** A pool affects its listeners and sites, and a listener its sites. */
-function* namesIn(scopes: readonly Scope[], kind: keyof Scope, usage: Usage): Generator<string> {
-  for (const scope of scopes) {
-    yield* scope[kind] ?? []
-    if (kind !== 'sites' && kind !== 'listeners') continue
-    for (const pool of scope.pools ?? [])
-      for (const { site, listener } of usage.of('pool', pool)) yield kind === 'sites' ? site : listener
-    if (kind === 'sites')
-      for (const name of scope.listeners ?? []) for (const { site } of usage.of('listener', name)) yield site
+function someName(scopes: readonly Scope[], kind: keyof Scope, usage: Usage, test: (name: string) => boolean): boolean {
+  const through = (from: 'pool' | 'listener', to: 'site' | 'listener', names: readonly string[] = []): boolean =>
+    names.some((name) => usage.of(from, name).some((use) => test(use[to])))
+  return scopes.some(
+    (scope) =>
+      scope[kind]?.some(test) ||
+      (kind === 'listeners' && through('pool', 'listener', scope.pools)) ||
+      (kind === 'sites' && (through('pool', 'site', scope.pools) || through('listener', 'site', scope.listeners))),
+  )
+}
+
+interface Row {
+  readonly name: string
+  readonly severity?: Severity
+}
+
+/** The live stream compares rows by identity, so an unchanged row keeps its copy. */
+const marked = new WeakMap<Row, Row>()
+
+/** Gives each pool or listener the severity of its worst warning or critical finding. */
+export function withSeverities<View extends Row>(
+  views: readonly View[],
+  kind: 'pools' | 'listeners',
+  findings: readonly Finding[],
+): readonly View[] {
+  const worst = new Map<string, Severity>()
+  for (const { [kind]: names, severity, code } of findings) {
+    // The pools of a dead server have findings of their own.
+    if (names === undefined || severity === 'info' || code.startsWith('server-')) continue
+    for (const name of names) if (severity === 'critical' || !worst.has(name)) worst.set(name, severity)
   }
+  if (worst.size === 0) return views
+  return views.map((view) => {
+    const severity = worst.get(view.name)
+    if (severity === undefined) return view
+    if (marked.get(view)?.severity !== severity) marked.set(view, { ...view, severity })
+    return marked.get(view) as View
+  })
 }

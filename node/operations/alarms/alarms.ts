@@ -34,7 +34,7 @@ export interface AlarmsOptions {
   readonly sealer: Sealer | undefined
   readonly state: () => Pick<
     ClusterState,
-    'document' | 'certificates' | 'membership' | 'clusterId' | 'auditTotal' | 'auditSince'
+    'document' | 'certificates' | 'membership' | 'clusterId' | 'level' | 'auditTotal' | 'auditSince'
   >
   readonly assessment: () => Assessment
   /** Called after each delivery attempt, so that the other nodes learn of it soon. */
@@ -95,8 +95,8 @@ export class Alarms {
     this.#startedMs ??= nowMs
     const assessment = this.#options.assessment()
     const { overview } = assessment
-    const { clusterId } = this.#options.state()
-    this.#tracker.update(candidatesOf(assessment), nowMs, this.#nowEpochMs())
+    const { clusterId, level } = this.#options.state()
+    this.#tracker.update(candidatesOf(assessment, level), nowMs, this.#nowEpochMs())
     this.#leader = overview.leader
     // A node that serves alone sends notifications like a leader, because no other node can.
     this.#leadsSinceMs =

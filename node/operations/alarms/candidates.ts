@@ -1,9 +1,9 @@
 /** Selects the findings that can become alarms. Each object keeps an alarm of its own, which names its cause. Pure. */
 import { coded, type Message } from '../../../messages/message.ts'
-import { type Condition, isCondition, severities, type Severity } from '../../observe/conditions.ts'
+import { type Condition, isCondition, level8Conditions, severities, type Severity } from '../../observe/conditions.ts'
 import type { Affected } from '../../observe/finding-schemas.ts'
 import type { Assessment } from '../../observe/findings/assess.ts'
-import { type Finding, keyOf } from '../../observe/findings/finding.ts'
+import { type Finding, type Incident, keyOf } from '../../observe/findings/finding.ts'
 import { affectedBy } from '../../observe/findings/views.ts'
 import { usageOf } from '../../observe/usage.ts'
 
@@ -23,26 +23,24 @@ export interface Candidate {
   readonly affects?: Affected
 }
 
-const raisesAlarm = (one: Finding): one is Finding & { readonly code: Condition } =>
-  isCondition(one.code) && !one.isQuiet
-
-/** The most severe first, and within a severity the causes. */
-export function candidatesOf({ incidents, document }: Assessment): Candidate[] {
-  const causes = incidents.flatMap(({ cause, consequences }) =>
-    raisesAlarm(cause) ? { one: cause, consequences, link: {} } : [],
-  )
-  const others = incidents.flatMap(({ cause, consequences }) => {
-    const link = raisesAlarm(cause) ? { causedBy: keyOf(cause) } : {}
-    return consequences.filter(raisesAlarm).map((one) => ({ one, consequences: [], link }))
-  })
-  return [...causes, ...others]
-    .sort((a, b) => severities.indexOf(b.one.severity) - severities.indexOf(a.one.severity))
-    .slice(0, maxAlarms)
-    .map(({ one, consequences, link }) => {
-      const { code: condition, object, severity, detail, stage = '' } = one
-      const affects = affectedBy([one, ...consequences], usageOf(document))
-      return { condition, object, severity, ...coded('detail', detail), stage, affects, ...link }
-    })
+/** The most severe first, and within a severity the causes. `level` is the cluster's command level. */
+export function candidatesOf({ incidents, document }: Assessment, level: number = Infinity): Candidate[] {
+  const withheld = new Set<string>(level < 8 ? level8Conditions : [])
+  const raisesAlarm = (one: Finding): one is Finding & { readonly code: Condition } =>
+    isCondition(one.code) && !one.isQuiet && !withheld.has(one.code)
+  const candidates: Candidate[] = []
+  for (const severity of severities.toReversed()) {
+    const add = (one: Finding, { cause, consequences }: Incident): void => {
+      if (candidates.length === maxAlarms || one.severity !== severity || !raisesAlarm(one)) return
+      const { code: condition, object, detail, stage = '' } = one
+      const affects = affectedBy(one === cause ? [one, ...consequences] : [one], usageOf(document))
+      const link = one !== cause && raisesAlarm(cause) && { causedBy: keyOf(cause) }
+      candidates.push({ condition, object, severity, ...coded('detail', detail), stage, affects, ...link })
+    }
+    for (const incident of incidents) add(incident.cause, incident)
+    for (const incident of incidents) for (const one of incident.consequences) add(one, incident)
+  }
+  return candidates
 }
 
 /** Returns a test for whether an alarm is missing only because a worse problem masks it or the list is full. */

@@ -31,7 +31,10 @@ export function isCovered(alarm: Alarm, cause: Alarm, state: CauseState): boolea
   if (isAboutServer(cause) && (alarm.condition === 'member-down' || isAboutServer(alarm)))
     return isNotified || silences.length > 0
   const handledEpochMs = Math.min(acknowledgedEpochMs, ...silences.map(({ atEpochMs }) => atEpochMs))
-  const beganTogether = alarm.sinceEpochMs <= Math.min(cause.sinceEpochMs + sameEventMs, handledEpochMs)
-  const hasWorsened = (alarm.worsenedEpochMs ?? 0) > Math.min(cause.sinceEpochMs + sameEventMs, handledEpochMs)
+  // A lost node normally costs no traffic, so its notification covers only the unheld VIPs that it has named.
+  const windowMs = alarm.condition === 'vip-unheld' ? catalogue[cause.condition].raiseMs : sameEventMs
+  const untilEpochMs = Math.min(cause.sinceEpochMs + windowMs, handledEpochMs)
+  const beganTogether = alarm.sinceEpochMs <= untilEpochMs
+  const hasWorsened = (alarm.worsenedEpochMs ?? 0) > untilEpochMs
   return isNotified && beganTogether && !hasWorsened && atLeast(cause.severity, alarm.severity)
 }

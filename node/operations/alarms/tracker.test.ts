@@ -1,6 +1,7 @@
 /** From findings to alarms: delays, flaps, and what other nodes know. */
 import test from 'ava'
 import type { Candidate } from './candidates.ts'
+import { isCovered } from './grouping.ts'
 import { AlarmTracker } from './tracker.ts'
 
 const down: Candidate = { condition: 'member-down', object: 'web/a', severity: 'warning', detail: 'refused', stage: '' }
@@ -81,4 +82,10 @@ test('an updated alarm detail without a message code clears the previous code', 
   tracker.update([{ ...base, detail: 'first', detailCoded: { code: 'test.first', params: {}, text: 'first' } }], 0, 0)
   tracker.update([{ ...base, detail: 'second' }], 1000, 1000)
   t.deepEqual(tracker.present, [{ ...base, detail: 'second', sinceEpochMs: 0, clearedEpochMs: null }])
+})
+
+test('bug: a VIP that loses its holder after a lost node was notified gets its own notification', (t) => {
+  const at = (condition, second) => ({ condition, severity: 'critical', sinceEpochMs: epoch + second * 1000 })
+  const covers = (second) => isCovered(at('vip-unheld', second), at('node-gone', 0), { isNotified: true, silences: [] })
+  t.deepEqual([covers(2), covers(20)], [true, false])
 })

@@ -62,9 +62,11 @@ export function describeSome(stored: readonly StoredCertificate[], limit: number
 const intermediates = new Map<string, CertificateFacts[]>()
 const maxIntermediates = 64
 
-function factsOfChain(chain: string): CertificateFacts[] {
+/** The certificates from position `from` on. */
+export function factsOfChain(chain: string, from: number = 0): CertificateFacts[] {
   if (intermediates.size >= maxIntermediates) intermediates.clear()
   return pemBlocks(chain).flatMap(({ text }, at) => {
+    if (at < from) return []
     const facts = intermediates.get(text) ?? certificatesOf(text).map(factsOf)
     if (at > 0) intermediates.set(text, facts)
     return facts

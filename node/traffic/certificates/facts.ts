@@ -56,6 +56,12 @@ export function certificatesOf(pem: string): X509Certificate[] {
     .map(({ text }) => new X509Certificate(text))
 }
 
+/** The DER of the OID of embedded Certificate Transparency timestamps (RFC 6962 §3.3), which public CAs add. */
+const timestampsOid = Buffer.from('060a2b06010401d679020402', 'hex')
+
+export const isFromPublicCa = (chain: string): boolean =>
+  Buffer.from(derOf(pemBlocks(chain)[0]!.text)).includes(timestampsOid)
+
 export function factsOf(certificate: X509Certificate): CertificateFacts {
   return {
     subject: nameText(certificate.subject || readSvid(certificate.raw).id),

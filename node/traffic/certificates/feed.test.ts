@@ -1,5 +1,7 @@
 /** Delivery of certificates to the proxy, rotation of session ticket keys, and logging of expiry. */
 import { generateKeyPairSync } from 'node:crypto'
+import 'reflect-metadata'
+import { Extension } from '@peculiar/x509'
 import test from 'ava'
 import type { Submission, SubmitResult } from '../../api/core/context.ts'
 import type { TlsMaterial } from '../proxy/tls/material.ts'
@@ -283,4 +285,20 @@ test('a served certificate lacks its issuer unless it has a chain, is self-signe
   t.deepEqual(missing(stored('web', { chain: pem + issuer.pem })), [])
   t.deepEqual(missing(stored('web')), [])
   t.deepEqual(missing(stored('web', { chain: pem }), { ...authority, certificates: issuer.pem }), [])
+})
+
+test('an issuer is known as an intermediate if it is a public CA, or if the store has it', async (t) => {
+  const issuer = await makeCertificate('ca', { ca: true, issuer: await makeCertificate('root', { ca: true }) })
+  const known = async (extensions, ...more) => {
+    const { pem } = await makeCertificate('web', { issuer, extensions })
+    return [...servedCertificates([stored('web', { chain: pem }), ...more], tls).intermediates]
+  }
+  t.deepEqual(await known([]), [])
+  const { pem: leaf } = await makeCertificate('web', { issuer })
+  const renewed = servedCertificates([stored('web', { chain: leaf })], tls, () =>
+    stored('web', { chain: leaf + issuer.pem }),
+  )
+  t.deepEqual([...renewed.intermediates], ['CN=ca'])
+  t.deepEqual(await known([new Extension('1.3.6.1.4.1.11129.2.4.2', false, Uint8Array.of(4, 2, 0, 0))]), ['CN=ca'])
+  t.deepEqual(await known([], { ...authority, certificates: issuer.pem }), ['CN=ca'])
 })

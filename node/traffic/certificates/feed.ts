@@ -29,6 +29,7 @@ export interface CertificateState {
   readonly ticketKeys: StoredTicketKeys | undefined
   readonly document: ConfigurationDocument
   readonly membership: Membership
+  replacedCertificate?(name: string): StoredCertificate | undefined
 }
 
 export interface FeedOptions {
@@ -150,11 +151,12 @@ export class CertificateFeed {
     if (this.#nowMs() - this.#asked >= ocspEveryMs) this.#askForOcsp(state)
   }
 
-  #updateServed({ certificates, document }: CertificateState): void {
+  #updateServed(state: CertificateState): void {
+    const { certificates, document } = state
     if (this.#servedOf?.certificates === certificates && this.#servedOf.document.listeners === document.listeners)
       return
     this.#servedOf = { certificates, document }
-    this.served = servedCertificates(certificates, document)
+    this.served = servedCertificates(certificates, document, (name) => state.replacedCertificate?.(name))
   }
 
   // — TLS material for the proxy —

@@ -5,12 +5,9 @@ import { mapSteps } from '../../../base/slices/steps.ts'
 import { wildcardOf } from '../../../config/values/host-patterns.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import { describe } from '../../../traffic/certificates/describe.ts'
-import { certificatesOf } from '../../../traffic/certificates/facts.ts'
+import { certificatesOf, isFromPublicCa } from '../../../traffic/certificates/facts.ts'
 import type { Monitor } from '../schema.ts'
 import { hostOf, portOf } from '../values.ts'
-
-/** The DER of the OID of embedded Certificate Transparency timestamps (RFC 6962 §3.3), which public CAs add. */
-const timestampsOid = Buffer.from('060a2b06010401d679020402', 'hex')
 
 /** The trust anchors for `url`, which need not be roots. Undefined: the monitor's settings decide alone. */
 export async function privateAnchors(
@@ -43,6 +40,6 @@ export async function privateAnchors(
 /** A self-signed certificate has none, and neither has a public one, so that a missing intermediate is still reported. */
 function anchorOf(chain: string): string | undefined {
   const certificates = certificatesOf(chain)
-  const { raw, issuer, subject } = certificates[0]!
-  return issuer === subject || raw.includes(timestampsOid) ? undefined : certificates.at(-1)!.toString()
+  const { issuer, subject } = certificates[0]!
+  return issuer === subject || isFromPublicCa(chain) ? undefined : certificates.at(-1)!.toString()
 }

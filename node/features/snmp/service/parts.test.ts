@@ -1,7 +1,8 @@
 /** Cases that a small real cluster does not reach. */
 import test from 'ava'
 import type { AlarmView } from '../../../operations/alarms/schemas.ts'
-import { alarms, columnOid } from '../mib/objects.ts'
+import { assessed, memberOf, poolOf } from '../../../operations/alarms/testing/overview.ts'
+import { alarms, cluster, columnOid } from '../mib/objects.ts'
 import { textWords, valueTypes, varbindWords } from './agentx.ts'
 import { Notifier } from './notifier.ts'
 import { alarmIndex, indexOf, Snapshot } from './snapshot.ts'
@@ -53,4 +54,18 @@ test('a missing snmpd, an unusable secret and an address that the filter cannot 
     t.throws(() => snmpdConfig(plan, 1, () => clear), { message: /enter it again/ })
   for (const address of ['0.0.0.0', '::', 'host.test'])
     t.throws(() => sourceFilter('t', { ...plan, address }), { message: /snmp\.listen/ })
+})
+
+test('the scalars count each cause once, and name the most severe', (t) => {
+  const read = (...names: string[]) => {
+    const snapshot = new Snapshot()
+    const { overview } = assessed({ pools: names.map((name) => poolOf(name, memberOf('a', 'down'))) })
+    snapshot.set(cluster, [{ index: '\0', row: { view: overview, alarmCount: 0 } }])
+    const positions = ['Findings', 'FirstFinding'].map((wanted) =>
+      cluster.columns.findIndex(([name]) => name === wanted),
+    )
+    return positions.map((at) => snapshot.get([...columnOid(cluster, at), 0]).value)
+  }
+  t.deepEqual(read(), [0, ''])
+  t.regex(read('shop', 'blog').join(), /^1,Server 192.0.2.10:80 is down/)
 })
