@@ -558,6 +558,16 @@ test('pool list and listener list: one row each, and the failing member is named
   t.regex((await haechi('status')).out, /Pool web: b returns 500 to all requests\./)
 })
 
+test('server show begins with the findings of that server', async (t) => {
+  const { haechi, file, node } = t.context
+  await haechi(`config apply -f ${file('c.yaml', good)} --yes`)
+  const { name, address } = node.state().document.pools[0].members[0]
+  t.true((await haechi(`server show ${address}`)).out.startsWith(`${address}: enabled`))
+  const pools = [poolOf('web', { ...memberOf(name, 'down'), address })]
+  node.overview = () => overviewOf({ pools })
+  t.regex((await haechi(`server show ${address}`)).out, /^critical +Pool web has no healthy members.*: enabled/s)
+})
+
 test('--json: an error is JSON on standard output, and text on standard error', async (t) => {
   const { haechi, file } = t.context
   await haechi(`config apply -f ${file('c.yaml', good)} --yes`)

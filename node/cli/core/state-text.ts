@@ -1,5 +1,5 @@
 /** The traffic and redundancy states and the figures of a service, as `haechi status` and `haechi top` print them. */
-import type { MemberView, OverviewState, ServiceView } from '../../api/contract/types.ts'
+import type { ListenerView, MemberView, OverviewState, PoolView, ServiceView } from '../../api/contract/types.ts'
 import { healthColours, paint, printable, type Terminal } from './terminal.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 
@@ -55,7 +55,7 @@ export function errorsOf(row: { readonly errorsPerSecond: number; readonly serve
   return row.serverErrorsPerSecond ?? row.errorsPerSecond
 }
 
-export const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
+const hasHighErrorRate = (service: ServiceView | undefined): boolean => (service?.errorRatio ?? 0) >= 0.01
 
 type MemberState = Pick<MemberView, 'health' | 'slow' | 'standby' | 'failure'>
 
@@ -84,6 +84,13 @@ export const standbyText = (terminal: Terminal, count: number = 0): string =>
 export const isFailing = ({ health, slow, standby, failure }: MemberState): boolean =>
   (health === 'down' && standby !== true) || health === 'ejected' || slow === true || failure !== undefined
 
+/** How urgent a row is: 0 is no problem. Older nodes report no `severity`, so their figures decide. */
+export function urgencyOf(row: PoolView | ListenerView): number {
+  if (row.severity !== undefined) return row.severity === 'critical' ? 2 : 1
+  if ('problems' in row) return row.problems.length > 0 ? 2 : Number(hasHighErrorRate(row.service))
+  return row.maintenance !== undefined || problemOf(row) === '' ? 0 : row.up === 0 ? 2 : 1
+}
+
 export function hostPort(address: string, port: number): string {
   if (port === 0) return address
   if (isUnixAddress(address)) return address
@@ -99,3 +106,18 @@ export function errorRateText(terminal: Terminal, service: ServiceView | undefin
 /** A missing or negative value is unknown. */
 export const latencyText = (ms: number = -1): string =>
   ms < 0 ? '-' : `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`
+
+/** The pool's most serious problem; empty if it has none. */
+export function problemOf({ circuit, members, up, service, discovery, severity }: PoolView): string {
+  if (circuit === 'open') return 'circuit open'
+  if (up === 0) return 'no member is up'
+  const [first, ...others] = members.filter(isFailing)
+  if (first !== undefined)
+    return (
+      (first.failure?.text ?? `${first.name} is ${first.slow ? 'slow' : first.health}`) +
+      (others.length === 0 ? '' : `, and ${others.length} more`)
+    )
+  if (discovery?.some(({ state }) => state === 'failing') === true) return 'discovery fails'
+  if (hasHighErrorRate(service)) return 'high error rate'
+  return severity === undefined ? '' : `${severity}: see haechi findings`
+}

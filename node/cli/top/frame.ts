@@ -5,13 +5,13 @@ import {
   countStandbys,
   errorRateText,
   errorsOf,
-  hasHighErrorRate,
   healthText,
   impairedText,
   isFailing,
   latencyText,
   standbyText,
   stateText,
+  urgencyOf,
 } from '../core/state-text.ts'
 import { searchRows } from '../core/paging.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
@@ -333,13 +333,10 @@ const firstShown = ({ skipped }: View, count: number, room: number): number =>
 export const matching = {
   listeners: ({ listeners }: ClusterOverview, { search, problemsOnly }: View): readonly ListenerView[] =>
     searchRows(listeners, search, ({ name, address, port }) => `${name} ${place(address, port)}`).filter(
-      ({ problems, service }) => !problemsOnly || problems.length > 0 || hasHighErrorRate(service),
+      (row) => !problemsOnly || urgencyOf(row) > 0,
     ),
   pools: ({ pools }: ClusterOverview, { search, problemsOnly }: View): readonly PoolView[] =>
-    searchRows(pools, search, ({ name }) => `${name}/`).filter(
-      ({ members, circuit, service }) =>
-        !problemsOnly || members.some(isFailing) || circuit === 'open' || hasHighErrorRate(service),
-    ),
+    searchRows(pools, search, ({ name }) => `${name}/`).filter((row) => !problemsOnly || urgencyOf(row) > 0),
   members: ({ pools }: ClusterOverview, { search, problemsOnly }: View): readonly MemberRow[] =>
     searchRows(
       membersOf(pools),

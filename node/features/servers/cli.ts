@@ -1,6 +1,7 @@
 /** `haechi server …`: lists machines by address, and takes one out of all its pools. */
 import type { Command } from 'commander'
 import type { ApplyResult, ClusterOverview } from '../../api/contract/types.ts'
+import { ownFindingsText } from '../../cli/core/findings-text.ts'
 import { waitUntilDrained, withWaitOptions } from '../../cli/commands/config/member-wait.ts'
 import { basedOn } from '../../cli/core/base-revision.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
@@ -48,8 +49,11 @@ export function addServerCommands(program: Command, context: CommandContext): vo
     .description('show the members that a server is in each pool')
     .argument('<address>', addressHelp)
     .action(async (address: string, _options: unknown, command: Command) => {
-      const view = await context.call<ServerView>(command, 'GET', pathOf(address))
-      context.print(command, view, () => `${view.address}: ${view.state}\n\n${memberTable(terminal, view)}`)
+      const api = await context.connect(command)
+      const view = await api.call<ServerView>('GET', pathOf(address))
+      const addresses = [...new Set(view.members.map((member) => member.address))]
+      const findings = await ownFindingsText(api, terminal, ...addresses.map((one) => ({ server: one })))
+      context.print(command, view, () => `${findings}${view.address}: ${view.state}\n\n${memberTable(terminal, view)}`)
     })
   for (const change of changes) addChange(server, change, context)
 }

@@ -1,6 +1,7 @@
 /** `haechi site show HOST`: the figures, routes, certificates and members of a site. */
 import { Option, type Command } from 'commander'
 import type { ClusterOverview, PoolView } from '../../api/contract/types.ts'
+import { ownFindingsText } from '../../cli/core/findings-text.ts'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { healthText, latencyText } from '../../cli/core/state-text.ts'
 import { bytes, Failure, localTime, printable, table, type Terminal } from '../../cli/core/terminal.ts'
@@ -29,9 +30,10 @@ export function addShowCommand(parent: Command, context: CommandContext): void {
       ])
       const pools = overview.pools.filter(({ name }) => site.pools.includes(name))
       const { terminal } = context
+      const findings = await ownFindingsText(api, terminal, { site: site.host })
       context.print(command, { site, traffic, certificates, pools, settings }, () =>
         [
-          site.disabled ? `${site.url} (disabled)` : site.url,
+          findings + (site.disabled ? `${site.url} (disabled)` : site.url),
           ...(site.poolsInMaintenance ?? []).map((name) => `Pool ${name} is in maintenance.`),
           ...(settings === undefined ? [] : settingsLines(terminal, settings, pools)),
           trafficText(traffic),

@@ -16,13 +16,25 @@ const consequencesShown = 3
 const pageSize = 25
 
 const keyOf = ({ code, object }: Pick<FindingView, 'code' | 'object'>): string => `${code}/${object}`
-const causeOf = ({ cause, causeCoded }: FindingView['consequences'][number]): string => localize(cause, causeCoded)
+export const causeOf = ({ cause, causeCoded }: FindingView['consequences'][number]): string =>
+  localize(cause, causeCoded)
 const wordsOf = (finding: FindingView): string => [causeOf(finding), ...Object.values(finding.affects)].join(' ')
 
 /** The findings of a site, server or certificate; undefined until they are loaded. */
 export function useFindings(filter: Omit<FindingsQuery, 'limit'>, enabled = true): readonly FindingView[] | undefined {
   const path = `/findings?${new URLSearchParams(filter)}`
   return useGet<FindingsView>(['findings', path], path, { refetchInterval: 3000, enabled }).data?.findings
+}
+
+/** The overview has only the first findings, so a longer list is fetched. */
+export function useAllFindings({ findings = [], findingCounts }: Partial<FindingsView> = {}): {
+  findings: readonly FindingView[]
+  total: number
+} {
+  const total = Object.values(findingCounts ?? {}).reduce((sum, count) => sum + count, 0)
+  const isPartial = total > findings.length
+  const all = useFindings({}, isPartial)
+  return { findings: (isPartial && all) || findings, total }
 }
 
 /** `total`: the number of findings, if the list has only the first ones. */
@@ -63,7 +75,7 @@ export function FindingList({
 }
 
 /** As in the header, failing traffic is red and lost redundancy is not. */
-function iconOf({ severity, impact }: FindingView): StatusKind {
+export function iconOf({ severity, impact }: FindingView): StatusKind {
   if (impact === 'traffic' || (severity === 'critical' && impact === undefined)) return 'bad'
   return severity === 'info' ? 'info' : 'warn'
 }

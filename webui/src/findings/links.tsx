@@ -1,6 +1,7 @@
 /** Links from a finding or alarm to its object and to the sites that it affects. */
 import { Fragment } from 'react'
 import { useTranslation } from 'react-i18next'
+import { useLocation } from 'wouter'
 import type { Affected, FindingView } from '../../../node/api/contract/types.ts'
 import { PageLink } from '../display/Text.tsx'
 
@@ -27,6 +28,8 @@ const pages: Readonly<Record<FindingView['kind'], string>> = {
 export function ObjectLink({ kind, object }: Pick<FindingView, 'kind' | 'object'>) {
   const { t } = useTranslation()
   const page = pages[kind]
+  const [location] = useLocation()
+  if (location === page) return null
   return (
     <PageLink href={page.endsWith('/') ? page + encodeURIComponent(object.split('/')[0]!) : page} size="sm">
       {t('attention.open')}

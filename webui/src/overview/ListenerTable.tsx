@@ -11,7 +11,7 @@ import { PageLink } from '../display/Text.tsx'
 import { localizeAll } from '../words/localize.ts'
 import { ImpairedMembers, PoolState } from './health.tsx'
 import { useServiceColumns } from './service-columns.tsx'
-import { listenerSeverity } from './severity.ts'
+import { severityOf } from './severity.ts'
 
 export function ListenerTable({
   listeners,
@@ -63,7 +63,7 @@ export function ListenerTable({
           rows={listeners}
           rowKey={byName}
           searchText={(listener) => `${listener.name} ${listener.address} ${listener.port} ${listener.protocol}`}
-          severity={listenerSeverity}
+          severity={severityOf}
           pageSize={10}
           below={({ problems, problemsCoded }) =>
             problems.length > 0 && <Status kind="bad">{localizeAll(problems, problemsCoded).join(' · ')}</Status>

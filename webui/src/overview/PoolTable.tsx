@@ -11,7 +11,7 @@ import { PageLink } from '../display/Text.tsx'
 import { LivePoolState } from './health.tsx'
 import { Members } from './Members.tsx'
 import { useServiceColumns } from './service-columns.tsx'
-import { poolSeverity } from './severity.ts'
+import { severityOf } from './severity.ts'
 
 export function PoolTable({ pools }: { readonly pools: readonly PoolView[] }) {
   const { t } = useTranslation()
@@ -57,7 +57,7 @@ export function PoolTable({ pools }: { readonly pools: readonly PoolView[] }) {
           searchText={(pool) =>
             `${pool.name} ${pool.members.map((member) => `${member.name} ${member.address}`).join(' ')}`
           }
-          severity={poolSeverity}
+          severity={severityOf}
           pageSize={20}
           below={(pool) => opened(pool) && <Members pool={pool} />}
         />

@@ -11,7 +11,7 @@ import type {
 } from '../../../api/contract/types.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table, type Terminal } from '../../core/terminal.ts'
-import { severityColours } from './findings.ts'
+import { severityColours } from '../../core/findings-text.ts'
 
 export function addAlarmCommands(program: Command, context: CommandContext): void {
   const { terminal } = context

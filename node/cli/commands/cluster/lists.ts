@@ -8,10 +8,10 @@ import {
   countStandbys,
   errorRateText,
   errorsOf,
-  hasHighErrorRate,
   hostPort,
-  isFailing,
+  problemOf,
   standbyText,
+  urgencyOf,
 } from '../../core/state-text.ts'
 import { paint, printable, rate, table, type Terminal } from '../../core/terminal.ts'
 
@@ -48,7 +48,7 @@ export function selectListeners(listeners: readonly ListenerView[], pager: Pager
     noun: 'listeners',
     rows: listeners,
     searchText: ({ name, address, port, protocol }) => `${name} ${hostPort(address, port)} ${protocol}`,
-    severity: ({ problems, service }) => (problems.length > 0 ? 2 : Number(hasHighErrorRate(service))),
+    severity: urgencyOf,
   })
 }
 
@@ -78,7 +78,7 @@ function selectPools(pools: readonly PoolView[], pager: Pager): readonly PoolVie
     rows: pools,
     searchText: ({ name, members }) =>
       `${name} ${members.map((one) => `${one.name} ${hostPort(one.address, one.port)}`).join(' ')}`,
-    severity: (pool) => (pool.maintenance !== undefined || problemOf(pool) === '' ? 0 : pool.up === 0 ? 2 : 1),
+    severity: urgencyOf,
   })
 }
 
@@ -98,18 +98,4 @@ function poolTable(terminal: Terminal, pools: readonly PoolView[]): string {
         : paint(terminal, 'yellow', 'maintenance'),
     ]),
   )
-}
-
-/** The pool's most serious problem; empty if it has none. */
-function problemOf({ circuit, members, up, service, discovery }: PoolView): string {
-  if (circuit === 'open') return 'circuit open'
-  if (up === 0) return 'no member is up'
-  const [first, ...others] = members.filter(isFailing)
-  if (first !== undefined)
-    return (
-      (first.failure?.text ?? `${first.name} is ${first.slow ? 'slow' : first.health}`) +
-      (others.length === 0 ? '' : `, and ${others.length} more`)
-    )
-  if (discovery?.some(({ state }) => state === 'failing') === true) return 'discovery fails'
-  return hasHighErrorRate(service) ? 'high error rate' : ''
 }

@@ -15,15 +15,15 @@ import {
   countStandbys,
   errorRateText,
   errorsOf,
-  hasHighErrorRate,
   healthText,
   hostPort,
   isFailing,
   latencyText,
   standbyText,
   stateText,
+  urgencyOf,
 } from '../../core/state-text.ts'
-import { findingsText } from './findings.ts'
+import { findingsText } from '../../core/findings-text.ts'
 import { disabledListenerLine, listenerTable, selectListeners } from './lists.ts'
 import { confirmWarnings, takeoverLines } from './takeovers.ts'
 import { quorumLines } from './quorum.ts'
@@ -145,7 +145,7 @@ function selectRows({ listeners, pools }: ClusterOverview, pager: Pager) {
       noun: 'pools with traffic',
       rows: pools.filter(({ service }) => service !== undefined),
       searchText: ({ name }) => `${name}/`,
-      severity: ({ service, members }) => (hasHighErrorRate(service) ? 2 : Number(members.some(isFailing))),
+      severity: urgencyOf,
     }),
     poolMembers: pager.select({
       noun: 'members',

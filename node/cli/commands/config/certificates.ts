@@ -17,6 +17,7 @@ import {
   type Terminal,
 } from '../../core/terminal.ts'
 import { Pager, withPagingOptions } from '../../core/paging.ts'
+import { ownFindingsText } from '../../core/findings-text.ts'
 import { addSigningRequestCommands } from './certificate-requests.ts'
 import { resultText } from './certificate-result.ts'
 import { addSyncCommand } from './certificate-sync.ts'
@@ -59,9 +60,11 @@ export function addCertificateCommands(program: Command, context: CommandContext
     .argument('<name>')
     .option('--pem', 'print the chain or the CA certificates as PEM')
     .action(async (name: string, { pem }: { pem?: boolean }, command: Command) => {
-      const detail = await context.call<CertificateDetail>(command, 'GET', `/certificates/${encodeURIComponent(name)}`)
+      const api = await context.connect(command)
+      const detail = await api.call<CertificateDetail>('GET', `/certificates/${encodeURIComponent(name)}`)
+      const findings = pem === true ? '' : await ownFindingsText(api, terminal, { certificate: name })
       context.print(command, detail, () =>
-        pem === true ? detail.pem + detail.revocations : detailText(terminal, detail),
+        pem === true ? detail.pem + detail.revocations : findings + detailText(terminal, detail),
       )
     })
 

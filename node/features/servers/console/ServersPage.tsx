@@ -12,9 +12,11 @@ import { Hint, PageLink } from '../../../../webui/src/display/Text.tsx'
 import { useUrlFilter } from '../../../../webui/src/display/url-filter.ts'
 import { MemberLatency } from '../../../../webui/src/display/Values.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
+import { FindingList } from '../../../../webui/src/findings/FindingList.tsx'
+import { FindingMark, useFindingsOf } from '../../../../webui/src/findings/rows.tsx'
 import { stateAfter, type MemberAction } from '../../../../webui/src/members/actions.ts'
 import { Health, ImpairedMembers, StandbyCount } from '../../../../webui/src/overview/health.tsx'
-import { countImpaired, memberSeverity } from '../../../../webui/src/overview/severity.ts'
+import { countImpaired, memberSeverity, severityOf } from '../../../../webui/src/overview/severity.ts'
 import { activeOf, serversOf, type Server } from './model.ts'
 import { ServerDialog } from './ServerDialog.tsx'
 
@@ -33,6 +35,7 @@ export function ServersPage() {
   const [{ search }] = useUrlFilter(['search'])
   const pools = useOverviewPart((overview) => overview.pools)
   const servers = useMemo(() => serversOf(pools ?? [], current?.document.servers), [pools, current])
+  const { findings, worst } = useFindingsOf('servers')
   const [asked, setAsked] = useState<{ readonly server: Server; readonly action: MemberAction }>()
   const buttons = (server: Server) => (
     <Group gap={6} wrap="nowrap">
@@ -56,6 +59,7 @@ export function ServersPage() {
       cell: ({ address, hostNames }) => (
         <>
           <span className="h-mono">{address}</span>
+          <FindingMark finding={worst.get(address)} />
           {hostNames.length > 0 && <Hint>{hostNames.slice(0, maxLinks).join(', ')}</Hint>}
         </>
       ),
@@ -75,6 +79,7 @@ export function ServersPage() {
   return (
     <>
       <PageHead title={t('title')} note={t('note')} />
+      <FindingList findings={findings} />
       <Panel flush>
         {pools === undefined || current === undefined ? (
           <Waiting />
@@ -88,7 +93,9 @@ export function ServersPage() {
             rowKey={({ address }) => address}
             search={search}
             searchText={searchText}
-            severity={(server) => (server.state === 'enabled' ? Number(isFailing(server)) : 2)}
+            severity={(server) =>
+              server.state === 'enabled' ? severityOf(worst.get(server.address)) || Number(isFailing(server)) : 2
+            }
             stacked
             testId="server-list"
           />

@@ -6,18 +6,21 @@ import { place } from '../../../../webui/src/display/format.ts'
 import { EmptyState, FailureNote, Waiting } from '../../../../webui/src/display/Panel.tsx'
 import { Status } from '../../../../webui/src/display/Status.tsx'
 import { PageLink } from '../../../../webui/src/display/Text.tsx'
+import { FindingMark, useFindingsOf } from '../../../../webui/src/findings/rows.tsx'
 import { ImpairedMembers, StandbyCount } from '../../../../webui/src/overview/health.tsx'
-import { countImpaired, poolSeverity } from '../../../../webui/src/overview/severity.ts'
+import { countImpaired, severityOf } from '../../../../webui/src/overview/severity.ts'
 import type { PoolView } from '../../../api/contract/types.ts'
 import type { Site } from '../api-schemas.ts'
 import { sitePath, useSites } from './data/queries.ts'
 
-const severityOf = (pools: readonly PoolView[]): number => Math.max(0, ...pools.map(poolSeverity))
+const worstOf = (pools: readonly PoolView[]): number => Math.max(0, ...pools.map(severityOf))
 
 export function SiteList() {
   const { t } = useTranslation('sites')
   const { data: sites, error, refetch } = useSites()
   const live = new Map(useOverviewPart((overview) => overview.pools)?.map((pool) => [pool.name, pool]))
+  const { worst } = useFindingsOf('sites')
+  const findingOf = (host: string) => worst.get(host) ?? worst.get(host.replace(/^[^.]+/, '*'))
   if (error !== null) return <FailureNote error={error} retry={() => void refetch()} />
   if (sites === undefined) return <Waiting />
   if (sites.length === 0) return <EmptyState title={t('list.none')} next={t('list.noneNext')} />
@@ -27,9 +30,12 @@ export function SiteList() {
     {
       title: t('list.host'),
       cell: ({ host }) => (
-        <PageLink href={sitePath(host)} fw={600}>
-          {host}
-        </PageLink>
+        <>
+          <PageLink href={sitePath(host)} fw={600}>
+            {host}
+          </PageLink>
+          <FindingMark finding={findingOf(host)} />
+        </>
       ),
     },
     {
@@ -62,7 +68,7 @@ export function SiteList() {
       rows={sites}
       rowKey={({ host }) => host}
       searchText={({ host, pools }) => `${host} ${pools.join(' ')}`}
-      severity={(site) => severityOf(poolsOf(site))}
+      severity={(site) => Math.max(worstOf(poolsOf(site)), severityOf(findingOf(site.host)))}
       testId="site-list"
     />
   )
@@ -76,7 +82,7 @@ function Servers({ pools }: { readonly pools: readonly PoolView[] }) {
   const { failing, slow } = countImpaired(pools.flatMap(({ members }) => members))
   if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={all} />
   return (
-    <Status kind={up === 0 ? 'bad' : severityOf(pools) > 0 ? 'warn' : 'ok'}>
+    <Status kind={up === 0 ? 'bad' : worstOf(pools) > 0 ? 'warn' : 'ok'}>
       {t('list.up', { up, all })}
       <StandbyCount count={pools.flatMap(({ members }) => members).filter(({ standby }) => standby).length} />
     </Status>

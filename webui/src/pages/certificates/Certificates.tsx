@@ -17,11 +17,13 @@ import { useEditing } from '../../draft/document.tsx'
 import { placeOf } from '../../draft/model/places.ts'
 import { localizeAll } from '../../words/localize.ts'
 import { Slot } from '../../features/Slot.tsx'
+import { FindingList } from '../../findings/FindingList.tsx'
+import { FindingMark, useFindingsOf } from '../../findings/rows.tsx'
 import { Names } from './Names.tsx'
 import { CertificateRollBack, namesOf } from './CertificateChange.tsx'
 import { SigningRequests } from './SigningRequests.tsx'
 import { TimeLeft } from './TimeLeft.tsx'
-import { certificateSeverity } from '../../overview/severity.ts'
+import { certificateSeverity, severityOf } from '../../overview/severity.ts'
 import { useUrlFilter } from '../../display/url-filter.ts'
 import { Fact, PageLink } from '../../display/Text.tsx'
 import { PutForm, refresh } from './PutForm.tsx'
@@ -34,6 +36,7 @@ export function Certificates() {
   const { t } = useTranslation()
   const format = useFormat()
   const certificates = useCertificates()
+  const { findings, worst } = useFindingsOf('certificates')
   const [{ search }] = useUrlFilter(['search'])
   const [dialog, setDialog] = useState<OpenDialog>()
   /** Names of the certificates whose chain is expanded. */
@@ -51,6 +54,7 @@ export function Certificates() {
             onClick={() => setOpened(new Set(opened).symmetricDifference(new Set([name])))}
           />
           <strong>{name}</strong>
+          <FindingMark finding={worst.get(name)} />
           {kind === 'authority' && <span className="h-tag">{t('certificate.authority')}</span>}
         </span>
       ),
@@ -97,6 +101,7 @@ export function Certificates() {
           {t('certificate.add')}
         </AddButton>
       </PageHead>
+      <FindingList findings={findings} />
       <Panel flush>
         {certificates.error !== null || certificates.isPending ? (
           <QueryFallback query={certificates} />
@@ -110,7 +115,9 @@ export function Certificates() {
             rowKey={byName}
             searchText={(one) => `${one.name} ${namesOf(one.kind, one).join(' ')} ${one.certificates[0]?.issuer ?? ''}`}
             search={search}
-            severity={(one) => certificateSeverity(one, certificates.dataUpdatedAt)}
+            severity={(one) =>
+              Math.max(certificateSeverity(one, certificates.dataUpdatedAt), severityOf(worst.get(one.name)))
+            }
             minWidth={820}
             below={(one) =>
               opened.has(one.name) && (

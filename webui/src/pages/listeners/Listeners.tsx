@@ -21,7 +21,7 @@ import { Slot } from '../../features/Slot.tsx'
 import { AccessLists } from './AccessLists.tsx'
 import { SharedFilterSettings } from './filters/SharedSettings.tsx'
 import { localizeAll } from '../../words/localize.ts'
-import { listenerSeverity } from '../../overview/severity.ts'
+import { severityOf } from '../../overview/severity.ts'
 import { ManagerMark } from '../../draft/ManagerMark.tsx'
 
 /** A new listener is on the first VIP and a free port. It has no pool: a guess could publish the wrong service. */
@@ -152,7 +152,7 @@ export function Listeners() {
                   searchText={(listener) =>
                     `${listener.name} ${listener.vip ?? ''} ${listener.address ?? ''} ${listener.port} ${listener.pool ?? ''} ${listener.description ?? ''}`
                   }
-                  severity={({ name }) => listenerSeverity(live.get(name))}
+                  severity={({ name }) => severityOf(live.get(name))}
                   minWidth={800}
                   testId="listener-list"
                 />

@@ -21,7 +21,7 @@ import { chosenOf, graphOf, type Graph, type Part } from '../../topology/graph.t
 import { livePartsOf, rateOf, type LiveParts } from '../../topology/live.ts'
 import { waysOf, type Way } from '../../topology/rows.ts'
 import { urgentOf } from '../../topology/urgent.ts'
-import { poolSeverity } from '../../overview/severity.ts'
+import { severityOf } from '../../overview/severity.ts'
 
 /** A larger diagram is unreadable and slow to render. */
 const partsDrawn = 150
@@ -197,7 +197,7 @@ function Ways({ graph, live }: { readonly graph: Graph; readonly live: LiveParts
         columns={columns}
         rows={ways}
         rowKey={({ id }) => id}
-        severity={({ pool }) => poolSeverity(pool && live.pools.get(pool.name))}
+        severity={({ pool }) => severityOf(pool && live.pools.get(pool.name))}
         pageSize={25}
         minWidth={760}
         testId="topology-ways"

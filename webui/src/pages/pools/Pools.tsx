@@ -22,7 +22,7 @@ import { LivePoolState } from '../../overview/health.tsx'
 import { DiscoveryConnections } from './DiscoveryConnections.tsx'
 import { DnsSettings } from './Dns.tsx'
 import { MemberSteps } from './MemberSteps.tsx'
-import { poolSeverity } from '../../overview/severity.ts'
+import { severityOf } from '../../overview/severity.ts'
 import { ManagerMark } from '../../draft/ManagerMark.tsx'
 
 export function Pools() {
@@ -149,7 +149,7 @@ export function Pools() {
                   searchText={(pool) =>
                     `${pool.name} ${[...pool.members, ...(live.get(pool.name)?.members ?? [])].map((member) => `${member.name} ${member.address}`).join(' ')}`
                   }
-                  severity={({ name }) => poolSeverity(live.get(name))}
+                  severity={({ name }) => severityOf(live.get(name))}
                   minWidth={760}
                   pageSize={25}
                   below={({ name }) => {

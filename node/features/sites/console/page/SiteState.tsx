@@ -15,8 +15,7 @@ const maxDisabledShown = 5
 export function SiteState({ host, settings, routes }: SiteProps & { readonly routes: readonly SiteRoute[] }) {
   const { t } = useTranslation('sites', { keyPrefix: 'edit' })
   const overview = useOverviewPart((whole) => whole)
-  // A failing member has its own note above its pool.
-  const findings = useFindings({ site: host })?.filter(({ code }) => code !== 'member-failing') ?? []
+  const findings = useFindings({ site: host }) ?? []
   const { data: served = [] } = usePolled<readonly SiteCertificate[]>(`${sitePath(host)}/certificates`)
   if (overview === undefined) return null
   const { maintenance, tls } = settings
@@ -25,6 +24,7 @@ export function SiteState({ host, settings, routes }: SiteProps & { readonly rou
   const disabled = routes.filter(({ listener, route }) => listener.enabled === false || route.enabled === false)
   return (
     <>
+      <FindingList findings={findings} />
       {disabled.length > 0 && (
         <Callout kind="info" mb="sm">
           {disabled.slice(0, maxDisabledShown).map(({ id, listener, route }) => (
@@ -53,7 +53,6 @@ export function SiteState({ host, settings, routes }: SiteProps & { readonly rou
           {t('noCertificate', { host })}
         </Callout>
       )}
-      <FindingList findings={findings} />
     </>
   )
 }
