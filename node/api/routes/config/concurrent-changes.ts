@@ -10,9 +10,9 @@ import { checkDocument, type ValidationResult } from '../../../config/validate.t
 import { problem } from '../../contract/problems.ts'
 import { baseOf } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
-import { pathList } from './manager-effects.ts'
-import { submissionProblems } from './submission-policy.ts'
-import { hardEffectsOf } from './review.ts'
+import { pathList } from '../../../changes/effects/managed-objects.ts'
+import { submissionProblems } from '../../../changes/validation.ts'
+import { hardEffectsOf } from '../../../changes/all-effects.ts'
 import { managerOf } from '../../core/writer.ts'
 
 interface Merged {

@@ -49,7 +49,7 @@ import type {
   Effect,
   RevisionSummary as RevisionSummaryType,
 } from '../../contract/types.ts'
-import { decideChange, decideRollback, type Decision, emptyDocument } from './submission-policy.ts'
+import { decideChange, decideRollback, type Decision, emptyDocument } from '../../../changes/validation.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 import { checkEffects } from './change-effects.ts'
 import { mergeWithActive, objectConflict, overwrittenObjects, rebaseRulesOf } from './concurrent-changes.ts'

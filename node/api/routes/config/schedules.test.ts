@@ -1,5 +1,5 @@
 import { commandLevel } from '../../../state/level.ts'
-import { Scheduler } from './scheduler.ts'
+import { Scheduler } from '../../../changes/scheduler.ts'
 import { call, document, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
 import type { AuditView, ConfigView, ScheduleDetail, ScheduleView } from '../../contract/types.ts'
 

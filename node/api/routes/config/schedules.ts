@@ -15,7 +15,7 @@ import { inTurn, prepareChecks, readDocument } from '../../core/document.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
-import { currentOf, refusalOf } from './scheduler.ts'
+import { currentOf, refusalOf } from '../../../changes/scheduler.ts'
 import {
   documentInput,
   ScheduleDetail,
@@ -24,7 +24,7 @@ import {
   ScheduleView,
 } from '../../contract/schemas/config.ts'
 import type { ScheduleDetail as Detail, ScheduleView as View } from '../../contract/types.ts'
-import { sealedForPreview, submissionProblems } from './submission-policy.ts'
+import { sealedForPreview, submissionProblems } from '../../../changes/validation.ts'
 import { authorize } from '../../../changes/authorization/authorize.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 import { mergeWithActive, objectConflict, rebaseRulesOf } from './concurrent-changes.ts'

@@ -14,8 +14,8 @@ import { inTurn, prepareChecks, readDocument, withLines } from '../../core/docum
 import { renderPlan } from '../../core/rendering.ts'
 import { managerOf } from '../../core/writer.ts'
 import { mergeWithActive } from './concurrent-changes.ts'
-import { reviewOf } from './review.ts'
-import { sealedForPreview, submissionProblems } from './submission-policy.ts'
+import { reviewOf } from '../../../changes/all-effects.ts'
+import { sealedForPreview, submissionProblems } from '../../../changes/validation.ts'
 import { draftWarnings } from './warnings.ts'
 
 const maxConflicts = 100

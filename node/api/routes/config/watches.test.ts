@@ -7,7 +7,7 @@ import type { UserRole } from '../../../state/types.ts'
 import { watchLevel, watchLimits } from '../../../state/watches.ts'
 import { WatchService } from '../../../changes/guarded-apply/service.ts'
 import { call, document, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
-import { WatchRunner } from './watch-runner.ts'
+import { WatchRunner } from '../../../changes/watch-runner.ts'
 
 type Edit = (document: ConfigurationDocument) => unknown
 const actor = { name: 'system', from: '', node: 'n1' }

@@ -6,7 +6,7 @@ import { watchLevel, watchLimits } from '../../../state/watches.ts'
 import { pool, problemOf, test } from '../../testing/api.ts'
 import { passwords } from '../../testing/node.ts'
 import { type Edit, poolIn, prepareTeam, raiseWeight, routeIn, shiftCanary } from '../../testing/team.ts'
-import { WatchRunner } from '../config/watch-runner.ts'
+import { WatchRunner } from '../../../changes/watch-runner.ts'
 import { RequestSamples } from '../../../changes/review/sample/service.ts'
 import { recorded } from '../../../changes/review/testing/requests.ts'
 

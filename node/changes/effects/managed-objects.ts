@@ -1,10 +1,10 @@
 /** What a change does to the objects of other writers. Pure. */
-import { writersMessages } from '../../../../messages/en/writers.ts'
-import { coded, type Message } from '../../../../messages/message.ts'
-import { connectionOfOwner, controllersOf, managedObjects } from '../../../config/change/managed.ts'
-import { userChanges } from '../../../config/change/rebase.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Effect } from '../../contract/types.ts'
+import { writersMessages } from '../../../messages/en/writers.ts'
+import { coded, type Message } from '../../../messages/message.ts'
+import { connectionOfOwner, controllersOf, managedObjects } from '../../config/change/managed.ts'
+import { userChanges } from '../../config/change/rebase.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { Effect } from '../../api/contract/types.ts'
 
 const maxPaths = 8
 

@@ -2,19 +2,19 @@
  * A configuration change's effect on current traffic: which connections end, and what is left without a server.
  * Computed from two documents and the live counters. Pure.
  */
-import { apiMessages } from '../../../../messages/en/api.ts'
-import { coded, type Message } from '../../../../messages/message.ts'
-import { durationMs } from '../../../config/values/duration.ts'
-import { sourceTitle } from '../../../config/rules/discovery.ts'
-import { configuredNameOf } from '../../../config/values/host-name.ts'
-import { defaultListenerDrain } from '../../../config/schema/layer4.ts'
-import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
-import { addressOf, byName } from '../../../changes/review/coverage.ts'
-import type { ClusterOverview, Effect } from '../../contract/types.ts'
-import { atOnce } from '../../../base/slices/steps.ts'
-import { canServe } from '../../../changes/effects/pool-availability.ts'
-import { poolUsers } from '../../../changes/effects/traffic-shifts.ts'
-import { same } from '../../../config/values/same.ts'
+import { apiMessages } from '../../../messages/en/api.ts'
+import { coded, type Message } from '../../../messages/message.ts'
+import { durationMs } from '../../config/values/duration.ts'
+import { sourceTitle } from '../../config/rules/discovery.ts'
+import { configuredNameOf } from '../../config/values/host-name.ts'
+import { defaultListenerDrain } from '../../config/schema/layer4.ts'
+import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
+import { addressOf, byName } from './coverage.ts'
+import type { ClusterOverview, Effect } from '../../api/contract/types.ts'
+import { atOnce } from '../../base/slices/steps.ts'
+import { canServe } from '../effects/pool-availability.ts'
+import { poolUsers } from '../effects/traffic-shifts.ts'
+import { same } from '../../config/values/same.ts'
 
 /** A longer list would hide the important effects. The most severe come first. */
 export const maxEffects = 100

@@ -1,15 +1,15 @@
 /** Ends watches on the leader, as `node/changes/guarded-apply` decides. The log orders a rollback and a confirmation that race. */
-import { clauses } from '../../../../messages/en/common.ts'
-import { watchMessages } from '../../../../messages/en/watch.ts'
-import { coded, messageAt, type Message } from '../../../../messages/message.ts'
-import type { Log } from '../../../observe/log.ts'
-import type { Actor } from '../../../state/types.ts'
-import { watchLevel, type Watch } from '../../../state/watches.ts'
-import { WatchService } from '../../../changes/guarded-apply/service.ts'
-import { problemText } from '../../contract/coded.ts'
-import type { NodeContext } from '../../core/context.ts'
-import { decideRevert, type RevertDecision } from './revert-policy.ts'
-import { submitChange } from '../../../changes/submit.ts'
+import { clauses } from '../../messages/en/common.ts'
+import { watchMessages } from '../../messages/en/watch.ts'
+import { coded, messageAt, type Message } from '../../messages/message.ts'
+import type { Log } from '../observe/log.ts'
+import type { Actor } from '../state/types.ts'
+import { watchLevel, type Watch } from '../state/watches.ts'
+import { WatchService } from './guarded-apply/service.ts'
+import { problemText } from '../api/contract/coded.ts'
+import type { NodeContext } from '../api/core/context.ts'
+import { decideRevert, type RevertDecision } from './revert.ts'
+import { submitChange } from './submit.ts'
 
 /** How often the elapsed time is replicated. A restart of all nodes loses at most this much of it. */
 const progressEveryMs = 5000

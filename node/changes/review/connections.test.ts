@@ -1,8 +1,8 @@
 import test from 'ava'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { validateDocument } from '../../../config/validate.ts'
-import { effectsOf } from './effects.ts'
-import type { ClusterOverview } from '../../contract/types.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { validateDocument } from '../../config/validate.ts'
+import { effectsOf } from './connections.ts'
+import type { ClusterOverview } from '../../api/contract/types.ts'
 
 function document(change: (raw: Raw) => void = () => undefined): ConfigurationDocument {
   const raw: Raw = {
