@@ -6,6 +6,7 @@ import { keyFormOf } from '../../config/values/map-keys.ts'
 import { identityOf, keyOf, kindOf, type EntryKind } from './entries.ts'
 import { checkKey } from './rules.ts'
 import type { MapEntry } from './schema.ts'
+import { isComment, rowsByHeader, twoColumns, type Columns, type SplitRow } from './map-csv.ts'
 
 interface FileOptions {
   /** Undefined: as the entries in `present` match. */
@@ -20,8 +21,7 @@ interface FileOptions {
   readonly header?: boolean | undefined
 }
 
-/** The columns of a line; undefined: it is malformed. */
-type Splitter = (line: string) => readonly string[] | undefined
+type Splitter = (line: string) => Columns
 
 const nginxWord = String.raw`("[^"]*"|'[^']*'|[^\s"']\S*?)`
 const nginxLine = new RegExp(String.raw`^${nginxWord}(?:\s+${nginxWord})?\s*;\s*(?:#.*)?$`)
@@ -34,16 +34,6 @@ const splitNginx: Splitter = (line) =>
     .map((word) => (/^["']/.test(word) ? word.slice(1, -1) : word))
 const splitAtSpace: Splitter = (line) => /^(\S+)\s+(.*)$/.exec(line)?.slice(1)
 
-function csvSplitter(separator: string): Splitter {
-  const cell = ` *("(?:[^"]|"")*"|[^"${separator}]*) *`
-  const row = new RegExp(`^${cell}${separator}${cell}${separator}*$`)
-  return (line) =>
-    row
-      .exec(line)
-      ?.slice(1)
-      .map((text) => (text.startsWith('"') ? text.slice(1, -1).replaceAll('""', '"') : text.trim()))
-}
-
 function splitterOf(lines: readonly string[], isCsv: boolean): Splitter {
   const first = (lines[0] ?? '').replaceAll(/"[^"]*"/g, 'x')
   if (!isCsv && nginxLine.test(lines[0] ?? '')) return splitNginx
@@ -53,7 +43,35 @@ function splitterOf(lines: readonly string[], isCsv: boolean): Splitter {
     lines[0]?.startsWith('"') === true ||
     lines.some((line) => /^\S+[,;]\S+$/.test(line))
   const separator = hasCells ? /[,;\t|]/.exec(first)?.[0] : undefined
-  return separator === undefined ? splitAtSpace : csvSplitter(separator.replace('|', '\\|'))
+  return separator === undefined ? splitAtSpace : (line) => twoColumns(line, separator)
+}
+
+/** The rows that should be entries. */
+function splitRows(
+  text: string,
+  { isCsv = false, header = false }: FileOptions,
+): { rows: SplitRow[]; isNginx: boolean } {
+  const all = text
+    .split('\n')
+    .map((content, index) => ({ content, line: index + 1 }))
+    .filter(({ content }) => !/^[,;]*$|^sep=.?$/.test(content.trim()))
+  const named = rowsByHeader(all, isCsv)
+  if (named !== undefined) return { rows: named, isNginx: false }
+  const data = all.filter((row) => !isComment(row))
+  const lines = data.map(({ content }) => content.trim())
+  if ((isCsv || header) && startsWithTitle(lines, header)) {
+    const columns = 'has one column, like a title; remove it, or name the columns "key" and "value" in a header row'
+    return { rows: [{ line: data[0]!.line, columns }], isNginx: false }
+  }
+  const split = splitterOf(lines, isCsv)
+  const rows = data.map(({ line }, index) => ({ line, columns: split(lines[index]!) }))
+  const hasTitles = header || String(rows[0]?.columns).toLowerCase() === 'key,value'
+  return { rows: rows.slice(hasTitles ? 1 : 0), isNginx: split === splitNginx }
+}
+
+/** Whether one cell stands above rows of CSV. Spreadsheets pad it, which only `header` tells from an empty value. */
+function startsWithTitle([first = '', second = '']: readonly string[], header: boolean): boolean {
+  return !/[,;\t|]/.test(header ? first.replace(/[,;|]+$/, '') : first) && /^\S+[,;|]./.test(second)
 }
 
 /** How a key of the file matches; undefined: the map has several candidates. */
@@ -73,13 +91,14 @@ function kindChooser({ match, present = [] }: FileOptions, isNginx: boolean): Ki
 }
 
 /** @returns a text: why the columns are no entry */
-function entryOf(columns: readonly string[] | undefined, isNginx: boolean, choose: KindChooser): MapEntry | string {
+function entryOf(columns: Columns, isNginx: boolean, choose: KindChooser): MapEntry | string {
+  if (typeof columns === 'string') return columns
   const [key = '', value] = columns ?? []
   if (isNginx && /^(default|hostnames|include|volatile|ranges)$|^\*\.|\.\*$/.test(key) && !key.startsWith('~'))
     return 'this nginx syntax is not a plain entry; use haechi import, or --default for the default'
   if (value === undefined) return 'expected a key and a value, separated as in the first line'
   if (/^(key value|value key)$/i.test(`${key} ${value}`))
-    return 'column titles must be in the first row, with the key first'
+    return 'has column titles; only one header is allowed, above all entries, and only CSV may have the value first'
   if (/[\p{Cc}\p{Cf}]/u.test(key) || /\p{Cc}/u.test(value))
     return 'has a tab or an invisible character in the key or the value'
   if (isNginx && key.startsWith('~')) return { regex: key.slice(1).replace(/^\*/, '(?i)'), value }
@@ -90,28 +109,14 @@ function entryOf(columns: readonly string[] | undefined, isNginx: boolean, choos
 
 /** `text` has LF line ends. With any problem, `entries` is incomplete. */
 export function readMapFile(text: string, options: FileOptions): { entries: MapEntry[]; problems: Problem[] } {
-  const rows = text
-    .split('\n')
-    .map((content, index) => ({ content: content.trim(), line: index + 1 }))
-    .filter(({ content }) => !/^#|^[,;]*$|^sep=.?$/.test(content))
-  const split = splitterOf(
-    rows.map(({ content }) => content),
-    options.isCsv === true,
-  )
-  if (
-    options.header === true ||
-    split(rows[0]?.content ?? '')
-      ?.join()
-      .toLowerCase() === 'key,value'
-  )
-    rows.shift()
-  const choose = kindChooser(options, split === splitNginx)
+  const { rows, isNginx } = splitRows(text, options)
+  const choose = kindChooser(options, isNginx)
   const form = keyFormOf(options.key)
   const found = new Map<string, { entry: MapEntry; line: number }>()
   const out = new ProblemList()
   const problems: Problem[] = []
-  for (const { content, line } of rows) {
-    const entry = entryOf(split(content), split === splitNginx, choose)
+  for (const { columns, line } of rows) {
+    const entry = entryOf(columns, isNginx, choose)
     if (typeof entry === 'string') out.add('', verbatim(entry))
     else {
       checkKey(entry, '', out)
