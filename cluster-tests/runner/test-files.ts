@@ -22,6 +22,7 @@ const systemFiles: readonly string[] = [
  */
 export const integrationFiles: readonly string[] = [
   'node/cli/{cli,run}.test.ts',
+  'node/changes/every-writer.test.ts',
   'node/config/skipped-parts.test.ts',
   'node/features/buffering/filter/spooled-body.test.ts',
   'node/features/kubernetes/service/ingress/migration.test.ts',

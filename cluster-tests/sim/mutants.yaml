@@ -335,11 +335,11 @@
   find: "rights.includes(right))\n  const sites"
   replace: "rights.length > 0)\n  const sites"
   tests: [node/changes/authorization/grants.test.ts]
-- name: a refused change is remembered as allowed
-  file: node/changes/authorization/authorize.ts
-  find: "if (denial === undefined) allowedAfter.set"
-  replace: "allowedAfter.set"
-  tests: [node/changes/authorization/authorize.test.ts]
+- name: a right that is revoked after the plan is not noticed
+  file: node/changes/submit.ts
+  find: "same(rights, rightsOf(principal))"
+  replace: "true"
+  tests: [node/changes/submit.test.ts]
 - name: disabling an object is not checked like removing it
   file: node/changes/authorization/authorize.ts
   find: "(was === before && now === after ? undefined : protectedChange(was, now))"

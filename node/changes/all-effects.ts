@@ -1,29 +1,40 @@
-/** The effects of a draft as the API returns them: its hazards, and those on open connections and on the sample of recent requests. */
+/** All effects of a draft: its hazards, and those on open connections and on the sample of recent requests. */
 import { reviewMessages } from '../../messages/en/review.ts'
 import { coded } from '../../messages/message.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { same } from '../config/values/same.ts'
 import type { Finding } from './review/findings.ts'
 import { gap, reviewDraft, type Review } from './review/review.ts'
-import type { Effect, ValidateResult } from '../api/contract/types.ts'
-import type { NodeContext } from '../api/core/context.ts'
-import { inTurn } from '../api/core/document.ts'
 import { withServerOverrides } from './effects/server-overrides.ts'
 import { effectiveDocument } from '../config/schema/effective.ts'
 import { effectsOf, maxEffects } from './review/connections.ts'
 import { hasRole, type UserPrincipal } from './authorization/principal.ts'
-import { inSlices } from '../base/slices/slices.ts'
+import { inSlices, inTurn } from '../base/slices/slices.ts'
 import { hazardsOf } from './effects/hazards.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
 import { withdrawnVips } from './effects/withdrawn-vips.ts'
 import { managerEffects } from './effects/managed-objects.ts'
+import type { ChangeContext } from './context.ts'
+import type { Effect } from './effects/schemas.ts'
+import type { Stores } from './validation.ts'
 
-interface Caller {
-  readonly principal: UserPrincipal
-  readonly wantsReplay: boolean
+export interface EffectOptions {
+  /** Whether recent requests are replayed. */
+  readonly wantsReplay?: boolean
   /** The tool that makes the change. */
   readonly manager?: string | undefined
+  /** For a change that brings certificates or files with it. Default: the cluster's. */
+  readonly stores?: Stores
+}
+
+interface Caller extends EffectOptions {
+  readonly principal: UserPrincipal
+}
+
+interface DraftReview {
+  readonly effects?: readonly Effect[]
+  readonly replay?: NonNullable<Review['replay']> & { readonly refusals?: boolean; readonly text: string }
 }
 
 /** Each has a compiled copy of the routes. */
@@ -35,11 +46,11 @@ export async function reviewOf(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   caller: Caller,
-  context: NodeContext,
-): Promise<Pick<ValidateResult, 'effects' | 'replay'>> {
+  context: ChangeContext,
+): Promise<DraftReview> {
   if (same(active, draft)) return {}
   const review = await assess(active, draft, caller, context)
-  const effects = await allEffects(active, draft, review, context, caller.manager)
+  const effects = await allEffects(active, draft, review, context, caller)
   const { replay } = review
   if (replay === undefined) return effects.length === 0 ? {} : { effects }
   const text = reviewMessages.replayed({ samples: replay.samples, requests: replay.requests, count: replay.minutes })
@@ -50,16 +61,15 @@ export async function reviewOf(
   }
 }
 
-/** The hard effects of a change that an operator submits. Its replay waits for its turn, and is never skipped. */
+/** The hard effects of a change. Its replay waits for its turn, and is never skipped. */
 export async function hardEffectsOf(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
-  wantsReplay: boolean,
-  context: NodeContext,
-  manager?: string,
+  options: EffectOptions,
+  context: ChangeContext,
 ): Promise<{ readonly effects: Effect[]; readonly outlook: Review['outlook'] }> {
-  const review: Review = wantsReplay ? await replayInTurn(active, draft, context.services) : { findings: [] }
-  const effects = await allEffects(active, draft, review, context, manager)
+  const review: Review = options.wantsReplay ? await replayInTurn(active, draft, context.services) : { findings: [] }
+  const effects = await allEffects(active, draft, review, context, options)
   return { effects: effects.filter(({ isHard }) => isHard), outlook: review.outlook }
 }
 
@@ -67,8 +77,8 @@ async function allEffects(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   { findings, outlook }: Review,
-  context: NodeContext,
-  manager: string | undefined,
+  context: ChangeContext,
+  { manager, stores }: EffectOptions,
 ): Promise<Effect[]> {
   const overview = await context.overviewInSlices(false)
   const { discovery } = context.state()
@@ -76,7 +86,7 @@ async function allEffects(
   const after = await inTurn(() => withServerOverrides(draft, discovery, overview.pools))
   const facts = {
     pools: overview.pools,
-    validNames: validNamesIn(context.state(), Date.now()),
+    validNames: validNamesIn(stores ?? context.state(), Date.now()),
     shifts: outlook?.shifts ?? [],
   }
   const hazards = [
@@ -101,7 +111,7 @@ async function assess(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   { principal, wantsReplay }: Caller,
-  { services }: NodeContext,
+  { services }: ChangeContext,
 ): Promise<Review> {
   if (!wantsReplay) return { findings: [gap(reviewMessages.notRequested())] }
   // Viewers may not see requests, and even a share would tell them whether a path or a client is in the sample.

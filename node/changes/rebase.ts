@@ -1,45 +1,105 @@
-/** Moves a change that other writers have overtaken onto the active document. */
-import { keepManaged } from '../config/change/managed.ts'
-import { carriedOver, hasSameUserObjects } from '../config/change/rebase.ts'
+/** The first step of a change: finds the objects that it changes, and lays them over the active document. */
+import { keepManaged, managedProblems, protectManaged } from '../config/change/managed.ts'
+import { pointerIn } from '../config/change/objects.ts'
+import { conflictsOf, hasSameUserObjects, mergeDocuments, userChanges } from '../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { checkDocument } from '../config/validate.ts'
+import { checkDocument, type ValidationResult } from '../config/validate.ts'
+import { controllerActorName } from '../state/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 
-export interface RebaseRules {
+/** The revision that a writer has read. */
+export interface Base {
+  readonly revision: number
   /** The change replaces all objects of users, so only a controller's revisions may come between. */
-  readonly isWhole?: boolean
-  /** See `keepManaged`. */
-  readonly adopt?: boolean
-  /** The writer's own checks, for a document that was merged with another user's change. */
-  readonly accepts?: (document: ConfigurationDocument) => boolean
-  /** For a strict change: whether it has a hard effect on the revision that overtook it, which makes it a conflict. */
-  readonly harms?: (active: ConfigurationDocument, next: ConfigurationDocument) => Promise<boolean>
+  readonly isWhole: boolean
+  readonly document: ConfigurationDocument
+  /** False: the managed objects of `document` are older than those that the writer has read. */
+  readonly isExact: boolean
+}
+
+/** A valid document that a writer wants to apply. */
+export interface Draft {
+  readonly document: ConfigurationDocument
+  /** `written`: a user's input. `stored`: made of what the cluster has accepted before. See README.md. */
+  readonly source: 'written' | 'stored' | 'backup' | 'controller'
+  /** The revision that `document` was made from. */
+  readonly revision: number
+  /** With it, later revisions conflict only if they touch the same objects. Without it, each one does. */
+  readonly base?: Base | undefined
+}
+
+interface Rebased {
+  /** The successor of the active document. */
+  readonly result: ValidationResult
+  /** Undefined if there is no conflict. Otherwise the objects in conflict, as far as they can be named. */
+  readonly conflicts?: readonly string[]
+  /** Makes the fields of problems and effects refer to the draft. */
+  readonly locate: <Item extends { readonly field?: string }>(items: readonly Item[]) => readonly Item[]
 }
 
 /** Undefined if the revision is not kept. */
-export function documentAt(
-  state: Pick<ClusterState, 'document' | 'revision' | 'findRevision'>,
-  revision: number,
-): ConfigurationDocument | undefined {
+export function documentAt(state: ClusterState, revision: number): ConfigurationDocument | undefined {
   return revision === state.revision ? state.document : state.findRevision(revision)?.document
 }
 
-/** The validated successor of `current` that has the change from `base` to `target`; undefined if they conflict. */
-export function rebased(
-  base: ConfigurationDocument,
-  target: ConfigurationDocument,
-  current: ConfigurationDocument,
-  { isWhole = false, adopt = false, accepts = () => true }: RebaseRules,
-): ConfigurationDocument | undefined {
-  if (hasSameUserObjects(base, current)) {
-    const next = keepManaged(target, current, adopt)
-    return next.ok ? next.document : undefined
+/** Undefined if the users' objects of that revision are not known. */
+export function baseAt(state: ClusterState, revision: number, isWhole: boolean): Base | undefined {
+  const document = documentAt(state, revision)
+  if (document !== undefined) return { revision, isWhole, document, isExact: true }
+  // A controller's revisions are dropped early. A gap that follows a user's revision holds no other kind.
+  const [earlier] = revision < state.revision ? state.revisions(revision, 1) : []
+  if (earlier === undefined || earlier.author === controllerActorName) return undefined
+  return { revision, isWhole, document: earlier.document, isExact: false }
+}
+
+/** The fields of a draft that is made from this revision, and may be rebased. */
+export function madeFrom(
+  { revision, document }: Pick<Base, 'revision' | 'document'>,
+  isWhole: boolean = false,
+): Pick<Draft, 'revision' | 'base'> {
+  return { revision, base: { revision, document, isWhole, isExact: true } }
+}
+
+/** Combines a draft with the later changes of other users, and with the objects of controllers. */
+export function rebase(draft: Draft, state: ClusterState): Rebased {
+  const { source, base } = draft
+  const active = state.document
+  let merged = mergeUserObjects(draft, state)
+  if (base?.isWhole === true && !hasSameUserObjects(base.document, active))
+    merged = { ...merged, conflicts: userChanges(base.document, active).map(({ path }) => path) }
+  if (!merged.result.ok || source === 'controller') return merged
+  const { document } = merged.result
+  const result =
+    source === 'written' ? protectManaged(document, active) : keepManaged(document, active, source === 'backup')
+  return { ...merged, result }
+}
+
+function mergeUserObjects({ document: draft, source, revision, base }: Draft, state: ClusterState): Rebased {
+  const unmerged: Rebased = { result: { ok: true, document: draft }, locate: (items) => items }
+  if (base === undefined || revision === state.revision) return unmerged
+  const origin = (revision === base.revision ? undefined : documentAt(state, revision)) ?? base.document
+  if (source !== 'written' && hasSameUserObjects(origin, state.document)) return unmerged
+  // The merge drops managed objects, so a user's edits to them are found first.
+  const isComparable = source === 'written' && (base.isExact || revision !== base.revision)
+  const problems = isComparable ? managedProblems(draft, origin) : []
+  if (problems.length > 0) return { ...unmerged, result: { ok: false, problems } }
+  const { document, conflicts } = mergeDocuments(origin, draft, state.document)
+  return {
+    result: checkDocument(document, state.document),
+    ...(conflicts.length > 0 && { conflicts }),
+    locate: (items) =>
+      items.map((item) =>
+        item.field === undefined ? item : { ...item, field: pointerIn(draft, document, item.field) },
+      ),
   }
-  if (isWhole) return undefined
-  const carried = carriedOver(base, target, current)
-  const kept = carried.ok ? keepManaged(carried.document, current) : carried
-  if (!carried.ok || !kept.ok) return undefined
-  // `keepManaged` validates only what it changes.
-  const next = kept.document === carried.document ? checkDocument(kept.document, current) : kept
-  return next.ok && accepts(next.document) ? next.document : undefined
+}
+
+/** The objects that have changed since the writer read them, and that `next` would change again. */
+export function overwrittenObjects(
+  { base }: Draft,
+  active: ConfigurationDocument,
+  next: ConfigurationDocument,
+): string[] {
+  const theirs = base === undefined ? [] : userChanges(base.document, active)
+  return theirs.length === 0 ? [] : conflictsOf(userChanges(active, next), theirs)
 }

@@ -1,31 +1,33 @@
-/** Decides whether one revision can be reverted, for a person and for an automatic rollback alike. */
+/** Builds the draft that reverts one revision, for a person and for an automatic rollback alike. */
 import { apiMessages } from '../../messages/en/api.ts'
 import { watchMessages } from '../../messages/en/watch.ts'
 import type { Message } from '../../messages/message.ts'
 import { revertSteps } from '../config/change/revert.ts'
 import type { Overlap } from '../config/change/three-way.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
-import { inSlices } from '../base/slices/slices.ts'
-import { fieldProblem } from '../api/contract/coded.ts'
-import type { NodeContext } from '../api/core/context.ts'
-import { inTurn } from '../api/core/document.ts'
-import { decideRollback, emptyDocument, type Decision } from './validation.ts'
-import type { UserPrincipal } from './authorization/principal.ts'
+import { inSlices, inTurn } from '../base/slices/slices.ts'
+import { emptyDocument } from './validation.ts'
 import { atOnce } from '../base/slices/steps.ts'
-import { documentAt } from './rebase.ts'
+import { documentAt, madeFrom, type Draft } from './rebase.ts'
 import { hasSameUserObjects } from '../config/change/rebase.ts'
 import { controllerActorName } from '../state/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import type { Revision } from '../state/types.ts'
+import type { ClusterContext } from './context.ts'
+import { fieldProblem } from '../config/problem-text.ts'
 
-export type RevertDecision = Decision | { readonly missing: Message } | { readonly conflicts: readonly Problem[] }
+/** Why there is no draft. `overlaps`: the settings that later revisions have changed too. */
+export type RevertObstacle =
+  | { readonly missing: Message }
+  | { readonly overlaps: readonly Problem[] }
+  | { readonly problems: readonly Problem[] }
 
 const maxConflicts = 100
 
 /** The documents before and after a revision, if both are still kept. */
 export async function documentsAround(
   revision: number,
-  context: NodeContext,
+  context: ClusterContext,
 ): Promise<{ before: ConfigurationDocument; after: ConfigurationDocument } | { missing: Message }> {
   const read = (number: number): Promise<ConfigurationDocument | undefined> =>
     inTurn(() => documentAt(context.state(), number))
@@ -35,24 +37,19 @@ export async function documentsAround(
   return before === undefined ? { missing: apiMessages.noRevision({ revision: revision - 1 }) } : { before, after }
 }
 
-/** `basedOn` is the revision that was active when the decision was made. */
-export async function decideRevert(
-  revision: number,
-  principal: UserPrincipal,
-  context: NodeContext,
-): Promise<{ readonly decision: RevertDecision; readonly basedOn: number }> {
+/** The active document without the changes of `revision`. */
+export async function revertDraft(revision: number, context: ClusterContext): Promise<Draft | RevertObstacle> {
   const documents = await documentsAround(revision, context)
-  if ('missing' in documents) return { decision: documents, basedOn: context.state().revision }
+  if ('missing' in documents) return documents
   const earlier = context.state().document
   const prepared = await inSlices(revertSteps(documents.before, documents.after, earlier))
-  return inTurn(() => {
-    const { document, revision: basedOn } = context.state()
+  return inTurn((): Draft | RevertObstacle => {
+    const { document } = context.state()
     const reverted = hasSameUserObjects(earlier, document)
       ? prepared
       : atOnce(revertSteps(documents.before, documents.after, document))
-    if ('conflicts' in reverted)
-      return { decision: { conflicts: reverted.conflicts.slice(0, maxConflicts).map(conflictOf) }, basedOn }
-    return { decision: reverted.ok ? decideRollback(reverted.document, principal, context) : reverted, basedOn }
+    if ('conflicts' in reverted) return { overlaps: reverted.conflicts.slice(0, maxConflicts).map(conflictOf) }
+    return reverted.ok ? { source: 'stored', document: reverted.document, ...madeFrom(context.state()) } : reverted
   })
 }
 

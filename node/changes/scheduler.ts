@@ -3,35 +3,34 @@
  * meanwhile are kept. If both touch the same object, the scheduled change is refused and kept with the reason.
  */
 import { apiMessages } from '../../messages/en/api.ts'
-import { type Message, coded, messageAt } from '../../messages/message.ts'
-import { problemText } from '../api/contract/coded.ts'
+import { type Message, coded, messageAt, textOf } from '../../messages/message.ts'
 import { parseSharing } from '../config/parts.ts'
 import { atOnce } from '../base/slices/steps.ts'
-import { keepManaged } from '../config/change/managed.ts'
-import { carriedOver } from '../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { Log } from '../observe/log.ts'
 import { scheduleLevel } from '../state/schedules.ts'
 import type { Schedule } from '../state/types.ts'
 import { administratorSections } from './authorization/administrator-sections.ts'
-import { unfitHere } from './validation.ts'
-import type { NodeContext, Submission } from '../api/core/context.ts'
-import { authorize } from './authorization/authorize.ts'
-import { hasRole, principalOfAuthor } from './authorization/principal.ts'
-import { submitChange, type ChangeResult } from './submit.ts'
-import { hardEffectsOf } from './all-effects.ts'
+import { hasRole, principalOfAuthor, type UserPrincipal } from './authorization/principal.ts'
+import { submitChange } from './submit.ts'
+import type { ChangeContext } from './context.ts'
+import { problemText } from '../config/problem-text.ts'
+import { planChange, type ChangePlan, type Refusal } from './plan.ts'
+import { documentAt, madeFrom, rebase, type Draft } from './rebase.ts'
 
 /** A change that is later than this is not applied. */
 const maxLateMs = 15 * 60_000
 
-type End = { readonly document: ConfigurationDocument } | { readonly reason: Message }
+interface Obstacle {
+  readonly reason: Message
+}
 
 export class Scheduler {
-  readonly #context: NodeContext
+  readonly #context: ChangeContext
   readonly #log: Log
   #isBusy = false
 
-  constructor(context: NodeContext, log: Log) {
+  constructor(context: ChangeContext, log: Log) {
     this.#context = context
     this.#log = log
   }
@@ -57,67 +56,60 @@ export class Scheduler {
       actor: { name: 'system', from: '', node: context.selfId },
       scheduleId: schedule.id,
     } as const
-    const refuse = (reason: Message | string): Submission => ({
-      ...base,
-      kind: 'schedule-refuse',
-      ...coded('reason', reason),
-    })
-    const end = endOf(schedule, context, nowEpochMs)
-    const { document, revision: expectRevision } = context.state()
+    const subject = `the scheduled change ${schedule.id}`
+    const refuse = async (reason: Message | string): Promise<void> => {
+      const result = await context.submit({ ...base, kind: 'schedule-refuse', ...coded('reason', reason) })
+      if (!result.ok) this.#log('warn', `${subject} is still due: ${result.refusal.detail}`)
+      else if (result.outcome.code === 'ok') this.#log('warn', `${subject} was refused: ${textOf(reason)}`)
+    }
+    const plan = await planOf(schedule, context, nowEpochMs)
+    if ('reason' in plan) return refuse(plan.reason)
+    const result = await submitChange(context, plan, { kind: 'schedule-apply', ...base })
+    if ('denial' in result) return refuse(result.denial.skipped)
+    if (!result.ok) return this.#log('warn', `${subject} is still due: ${result.refusal.detail}`)
+    if (result.outcome.code === 'invalid') return refuse(messageAt(result.outcome, 'detail'))
+    if (result.outcome.code !== 'ok') return
     // Members and certificates may have changed since the author saw the review.
-    const effects = 'reason' in end ? [] : (await hardEffectsOf(document, end.document, false, context)).effects
-    const result: ChangeResult =
-      'reason' in end
-        ? await context.submit(refuse(end.reason))
-        : await submitChange(context, principalOfAuthor(schedule.actor, context.state()), {
-            kind: 'schedule-apply',
-            ...base,
-            expectRevision,
-            document: end.document,
-          })
-    if ('denial' in result) return void (await context.submit(refuse(result.denial.skipped)))
-    if (!result.ok)
-      return this.#log('warn', `the scheduled change ${schedule.id} is still due: ${result.refusal.detail}`)
-    const { code, revision } = result.outcome
-    if (code === 'ok') for (const { text } of effects) this.#log('warn', `the scheduled change ${schedule.id}: ${text}`)
-    if (code === 'invalid') await context.submit(refuse(messageAt(result.outcome, 'detail')))
-    else if (code === 'ok')
-      this.#log(
-        'reason' in end ? 'warn' : 'info',
-        `the scheduled change ${schedule.id} ${'reason' in end ? `was refused: ${end.reason.text}` : `is in revision ${revision}`}`,
-      )
+    for (const { text } of plan.effects) this.#log('warn', `${subject}: ${text}`)
+    this.#log('info', `${subject} is in revision ${result.outcome.revision}`)
   }
 }
 
-/** The document that the schedule would apply now, or why it would be refused. */
-export function endOf(schedule: Schedule, context: NodeContext, nowEpochMs: number): End {
-  const state = context.state()
+async function planOf(schedule: Schedule, context: ChangeContext, nowEpochMs: number): Promise<ChangePlan | Obstacle> {
   if (nowEpochMs - schedule.dueEpochMs > maxLateMs) return { reason: apiMessages.scheduleMissed() }
-  const { actor } = schedule
-  const principal = principalOfAuthor(actor, state)
-  if (!hasRole(principal, 'operator')) return { reason: apiMessages.scheduleNotAllowed({ name: actor.name }) }
-  const carried = currentOf(schedule, context)
-  if ('reason' in carried) return carried
-  const denial = authorize(principal, state.document, carried.document)
-  if (denial !== undefined) return { reason: denial.skipped }
-  const [unfit] = unfitHere(carried.document, context)
-  return unfit === undefined ? carried : { reason: problemText(unfit, '') }
+  // The author must keep the role until the commit.
+  const principal: UserPrincipal = {
+    get role() {
+      return principalOfAuthor(schedule.actor, context.state()).role
+    },
+  }
+  if (!hasRole(principal, 'operator')) return { reason: apiMessages.scheduleNotAllowed({ name: schedule.actor.name }) }
+  const draft = draftOf(schedule, context)
+  if ('reason' in draft) return draft
+  const plan = await planChange(context, { ...draft, principal })
+  return 'document' in plan ? plan : obstacleOf(schedule, plan)
 }
 
 /** The schedule's document, rebased on the changes made since it was scheduled. */
-export function currentOf(schedule: Schedule, context: NodeContext): End {
-  const state = context.state()
-  const document = atOnce(parseSharing(schedule.text, state.document)) as ConfigurationDocument
-  if (state.revision === schedule.baseRevision) return { document }
-  const base = state.findRevision(schedule.baseRevision)?.document
-  if (base === undefined) return { reason: apiMessages.scheduleBaseGone({ revision: schedule.baseRevision }) }
-  const carried = carriedOver(base, document, state.document)
-  if (!carried.ok) {
-    const paths = carried.touched.slice(0, 10)
-    return { reason: apiMessages.scheduleConflict({ revision: schedule.baseRevision, paths }) }
-  }
-  const whole = keepManaged(carried.document, state.document)
-  return whole.ok ? whole : { reason: problemText(whole.problems[0]!, '') }
+export function currentOf(schedule: Schedule, context: ChangeContext): Pick<Draft, 'document'> | Obstacle {
+  const draft = draftOf(schedule, context)
+  if ('reason' in draft) return draft
+  const { result, conflicts } = rebase(draft, context.state())
+  if (conflicts !== undefined) return obstacleOf(schedule, { conflicts })
+  return result.ok ? result : obstacleOf(schedule, result)
+}
+
+function draftOf({ text, baseRevision: revision }: Schedule, context: ChangeContext): Draft | Obstacle {
+  const base = documentAt(context.state(), revision)
+  if (base === undefined) return { reason: apiMessages.scheduleBaseGone({ revision }) }
+  const document = atOnce(parseSharing(text, context.state().document)) as ConfigurationDocument
+  return { source: 'stored', document, ...madeFrom({ revision, document: base }) }
+}
+
+function obstacleOf({ baseRevision: revision }: Schedule, refusal: Refusal): Obstacle {
+  if ('denial' in refusal) return { reason: refusal.denial.skipped }
+  if ('problems' in refusal) return { reason: problemText(refusal.problems[0]!, '') }
+  return { reason: apiMessages.scheduleConflict({ revision, paths: refusal.conflicts.slice(0, 10) }) }
 }
 
 /** The message of a stored refusal. Below level 5 only the text is stored; it is matched to this file's reasons. */

@@ -1,91 +1,26 @@
-/** Decides whether a valid document may become the next revision. The routes turn the decision into a response. */
+/** Checks a valid document against this cluster: its certificates, files, versions and sockets. */
 import { apiMessages } from '../../messages/en/api.ts'
-import type { Message } from '../../messages/message.ts'
-import { withSealedPasswords } from '../traffic/certificates/passwords.ts'
-import { diffDocuments, type Change } from '../config/change/diff.ts'
-import { keepManaged, protectManaged } from '../config/change/managed.ts'
 import { pairProblems } from '../config/rules/pair.ts'
 import type { ConfigurationDocument, Pool, Problem } from '../config/schema/document.ts'
 import { submissionErrors } from '../config/submission/submission.ts'
 import { unknownFiles } from '../services/files/references.ts'
-import { fieldProblem } from '../api/contract/coded.ts'
-import type { NodeContext } from '../api/core/context.ts'
-import { newerThanCluster } from '../api/routes/cluster/upgrade.ts'
-import { unknownCertificates } from '../api/routes/config/certificates.ts'
 import { isUnixAddress } from '../config/values/unix-address.ts'
 import { addressMessages } from '../../messages/en/address.ts'
 import { isManagementSocket } from '../traffic/health/probe/unix-socket.ts'
-import { authorize } from './authorization/authorize.ts'
-import { hasRole, type UserPrincipal } from './authorization/principal.ts'
+import { isUserWithRole, type Principal } from './authorization/principal.ts'
 import { entriesWhere, perPart } from '../config/values/per-part.ts'
+import type { ClusterContext } from './context.ts'
+import { fieldProblem } from '../config/problem-text.ts'
+import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
+import { certificateNamesOf, issuedKeyPairsOf } from '../config/schema/certificate-names.ts'
+import type { ClusterState } from '../state/machine/state.ts'
 
 /** Bounds the time that `managementSockets` takes on the main thread. */
 const maxCheckedSockets = 500
 
-/** The document to store, with its secrets sealed, or why it is refused. */
-export type Decision =
-  | {
-      readonly document: ConfigurationDocument
-      readonly changes: readonly Change[]
-      readonly requested?: ConfigurationDocument
-    }
-  | { readonly forbidden: Message }
-  /** `inBody`: the fields are those of the submitted document, so their lines can be found. */
-  | { readonly problems: readonly Problem[]; readonly inBody?: boolean }
-
-/** For a document that a user has written. */
-export function decideChange(
-  written: ConfigurationDocument,
-  principal: UserPrincipal,
-  dryRun: boolean,
-  context: NodeContext,
-): Decision {
-  const current = context.state().document
-  const isAdministrator = hasRole(principal, 'administrator')
-  // Sealing reuses the stored form of an unchanged secret. Other roles are checked first, so they cannot test guesses.
-  let denial = isAdministrator ? undefined : authorize(principal, current, written)
-  if (denial !== undefined) return { forbidden: denial.forbidden }
-  const whole = protectManaged(written, current)
-  if (!whole.ok) return whole
-  const document = dryRun
-    ? sealedForPreview(whole.document, principal, context)
-    : withSealedPasswords(whole.document, current, context.directory)
-  const changes = diffDocuments(current, document)
-  const problems = changes.length === 0 ? [] : submissionProblems(whole.document, context)
-  if (isAdministrator && changes.length > 0) problems.push(...managementSockets(document))
-  if (problems.length > 0) return { problems, inBody: true }
-  if (!isAdministrator) return { document, changes, requested: written }
-  denial = authorize(principal, current, document)
-  return denial === undefined ? { document, changes } : { forbidden: denial.forbidden }
-}
-
-/** For the document of an earlier revision. */
-export function decideRollback(
-  target: ConfigurationDocument,
-  principal: UserPrincipal,
-  context: NodeContext,
-): Decision {
-  const current = context.state().document
-  const next = keepManaged(target, current)
-  if (!next.ok) return next
-  const denial = authorize(principal, current, next.document)
-  if (denial !== undefined) return { forbidden: apiMessages.unchanged({ cause: denial.skipped }) }
-  const changes = diffDocuments(current, next.document)
-  const problems = changes.length === 0 ? [] : unfitHere(next.document, context)
-  return problems.length > 0 ? { problems } : { document: next.document, changes }
-}
-
-/**
- * Seals a document that is not applied now. Below the administrator role every clear secret counts as a new one,
- * because “nothing would change” would confirm a guess without leaving a trace.
- */
-export function sealedForPreview(
-  document: ConfigurationDocument,
-  principal: UserPrincipal,
-  context: NodeContext,
-): ConfigurationDocument {
-  const known = hasRole(principal, 'administrator') ? context.state().document : emptyDocument
-  return withSealedPasswords(document, known, context.directory)
+/** What a document can refer to. */
+export interface Stores extends Pick<ClusterState, 'certificate'> {
+  readonly files: { readonly list: Parameters<typeof unknownFiles>[1] }
 }
 
 export const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], listeners: [] }
@@ -93,23 +28,77 @@ export const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools
 /** What this cluster lacks for a valid document: certificates, files, a command level or a suitable membership. */
 export function unfitHere(
   document: ConfigurationDocument,
-  context: NodeContext,
-  store: Parameters<typeof unknownCertificates>[1] = context.state(),
-  files: Parameters<typeof unknownFiles>[1] = context.state().files.list,
+  context: ClusterContext,
+  stores: Stores = context.state(),
 ): Problem[] {
-  const membership = context.heart()?.consensus.membership ?? context.state().membership
   return [
-    ...unknownCertificates(document, store),
-    ...unknownFiles(document, files),
+    ...unknownCertificates(document, stores),
+    ...unknownFiles(document, stores.files.list),
     ...unreadableUrls(document),
     ...newerThanCluster(document, context),
-    ...pairProblems(document, membership),
+    ...pairProblems(document, membershipOf(context)),
   ]
 }
 
 /** Why a newly written document, not yet sealed, is refused. A stored one needs `unfitHere` only. */
-export function submissionProblems(document: ConfigurationDocument, context: NodeContext): Problem[] {
-  return [...unfitHere(document, context), ...submissionErrors(document, context.state().document)]
+export function submissionProblems(
+  document: ConfigurationDocument,
+  context: ClusterContext,
+  principal?: Principal,
+): Problem[] {
+  // Other roles cannot add sockets, and must not learn which files exist.
+  const sockets =
+    principal !== undefined && isUserWithRole(principal, 'administrator') ? managementSockets(document) : []
+  return [...unfitHere(document, context), ...submissionErrors(document, context.state().document), ...sockets]
+}
+
+const membershipOf = (context: ClusterContext): ClusterState['membership'] =>
+  context.heart?.()?.consensus.membership ?? context.state().membership
+
+/** A document's references to certificates that are missing or of the wrong kind. */
+function unknownCertificates(document: ConfigurationDocument, state: Pick<ClusterState, 'certificate'>): Problem[] {
+  const managed = issuedKeyPairsOf(document)
+  const clashes = managed.flatMap(({ text: name, field }) =>
+    state.certificate(name)?.kind === 'authority' ? [fieldProblem(field, apiMessages.nameOfAuthority({ name }))] : [],
+  )
+  const managedNames = new Set(managed.map(({ text }) => text))
+  const unknown = certificateNamesOf(document).flatMap(({ field, name, kind }): Problem[] => {
+    const stored = state.certificate(name)
+    // Listeners and the console start before their managed certificate is issued.
+    const mayWait = kind === 'key-pair' && managedNames.has(name) && /^\/(listeners|console)\//.test(field)
+    if (stored === undefined && mayWait) return []
+    if (stored === undefined) return [fieldProblem(field, apiMessages.unknownCertificate({ name }))]
+    if (stored.kind === kind) return []
+    return [
+      fieldProblem(
+        field,
+        kind === 'key-pair' ? apiMessages.expectedKeyPair({ name }) : apiMessages.expectedAuthority({ name }),
+      ),
+    ]
+  })
+  return [...clashes, ...unknown]
+}
+
+/** Fields of a valid document that the cluster cannot accept until an upgrade is finished, each with its remedy. */
+export function newerThanCluster(
+  document: ConfigurationDocument,
+  context: ClusterContext,
+  levels: readonly FieldLevel[] = fieldLevels,
+): Problem[] {
+  const newer = newerFields(document, context.state().level, levels)
+  if (newer.length === 0) return []
+  const consensus = context.heart?.()?.consensus
+  const { voters, learners } = membershipOf(context)
+  const ids = [...voters, ...learners].map(({ id }) => id).toSorted()
+  const nodes = ids.map((id) => {
+    const status = id === context.selfId ? consensus : consensus?.peers.find(({ peer }) => peer.id === id)
+    return { id, version: status?.versions?.product ?? '', commandLevel: status?.versions?.commandLevel ?? 0 }
+  })
+  return newer.map(({ field, level }) => {
+    const older = nodes.filter((node) => node.commandLevel < level)
+    const names = older.map(({ id, version }) => (version === '' ? id : apiMessages.nodeVersion({ id, version })))
+    return fieldProblem(field, names.length === 0 ? apiMessages.needsFinish() : apiMessages.needsUpgrade({ names }))
+  })
 }
 
 /** Not a rule of the document: versions of Node may parse URLs differently, and replicas must agree. */

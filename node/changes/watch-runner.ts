@@ -1,4 +1,4 @@
-/** Ends watches on the leader, as `node/changes/guarded-apply` decides. The log orders a rollback and a confirmation that race. */
+/** Ends watches on the leader, as `guarded-apply/` decides. The log orders a rollback and a confirmation that race. */
 import { clauses } from '../../messages/en/common.ts'
 import { watchMessages } from '../../messages/en/watch.ts'
 import { coded, messageAt, type Message } from '../../messages/message.ts'
@@ -6,23 +6,24 @@ import type { Log } from '../observe/log.ts'
 import type { Actor } from '../state/types.ts'
 import { watchLevel, type Watch } from '../state/watches.ts'
 import { WatchService } from './guarded-apply/service.ts'
-import { problemText } from '../api/contract/coded.ts'
-import type { NodeContext } from '../api/core/context.ts'
-import { decideRevert, type RevertDecision } from './revert.ts'
+import { revertDraft } from './revert.ts'
 import { submitChange } from './submit.ts'
+import type { ChangeContext } from './context.ts'
+import { problemText } from '../config/problem-text.ts'
+import { checkChange, planChange } from './plan.ts'
 
 /** How often the elapsed time is replicated. A restart of all nodes loses at most this much of it. */
 const progressEveryMs = 5000
 
 export class WatchRunner {
-  readonly #context: NodeContext
+  readonly #context: ChangeContext
   readonly #log: Log
   readonly #base: { readonly level: number; readonly actor: Actor }
   #isBusy = false
   /** The last revision that was checked for having undone a watched one. */
   #checkedRevision = 0
 
-  constructor(context: NodeContext, log: Log) {
+  constructor(context: ChangeContext, log: Log) {
     this.#context = context
     this.#log = log
     this.#base = { level: watchLevel, actor: { name: 'system', from: '', node: context.selfId } }
@@ -52,49 +53,50 @@ export class WatchRunner {
     const { revision } = watch
     const current = context.state().revision
     const decision = service.decide(watch)
-    if (decision?.outcome === 'roll-back' || current > Math.max(revision, this.#checkedRevision)) {
-      const { decision: revert, basedOn } = await decideRevert(revision, { role: watch.role }, context)
-      if ('changes' in revert && revert.changes.length === 0)
-        return this.#end(revision, 'undone', watchMessages.undone())
-      if (decision?.outcome === 'roll-back') return this.#rollBack(watch, basedOn, revert, decision.reason)
-    }
+    if (decision?.outcome === 'roll-back') return this.#rollBack(watch, decision.reason)
+    if (current > Math.max(revision, this.#checkedRevision) && (await this.#isUndone(watch)))
+      return this.#end(revision, 'undone', watchMessages.undone())
     if (decision !== undefined) return this.#end(revision, decision.outcome, decision.reason)
     const elapsedMs = service.elapsedMs(watch)
     if (elapsedMs - watch.elapsedMs >= progressEveryMs)
       await context.submit({ ...this.#base, kind: 'watch-progress', revision, elapsedMs })
   }
 
-  async #rollBack(
-    { revision, role }: Watch,
-    expectRevision: number,
-    revert: RevertDecision,
-    cause: Message,
-  ): Promise<void> {
+  async #isUndone({ revision, role }: Watch): Promise<boolean> {
+    const draft = await revertDraft(revision, this.#context)
+    const checked = 'document' in draft ? checkChange(this.#context, { ...draft, principal: { role } }) : draft
+    return 'changes' in checked && checked.changes.length === 0
+  }
+
+  async #rollBack({ revision, role }: Watch, cause: Message): Promise<void> {
     const block = (obstacle: Message | string): Promise<void> =>
       this.#end(revision, 'blocked', watchMessages.blocked({ revision, cause, obstacle }))
-    if ('missing' in revert) return block(revert.missing)
-    if ('forbidden' in revert) return block(revert.forbidden)
-    if (!('document' in revert)) {
-      const problems = 'conflicts' in revert ? revert.conflicts : revert.problems
+    const draft = await revertDraft(revision, this.#context)
+    const plan = 'document' in draft ? await planChange(this.#context, { ...draft, principal: { role } }) : draft
+    // Another change came first. The next tick makes a new draft.
+    if ('conflicts' in plan) return
+    if ('missing' in plan) return block(plan.missing)
+    if ('denial' in plan) return block(plan.denial.forbidden)
+    if (!('document' in plan)) {
+      const problems = 'overlaps' in plan ? plan.overlaps : plan.problems
       return block(clauses(problems.slice(0, 3).map((one) => problemText(one, ''))))
     }
+    if (plan.changes.length === 0) return this.#end(revision, 'undone', watchMessages.undone())
     const reason = watchMessages.rolledBack({ revision, cause })
-    const author = { role }
-    const result = await submitChange(this.#context, author, {
+    const result = await submitChange(this.#context, plan, {
       kind: 'config-apply',
       ...this.#base,
-      expectRevision,
-      document: revert.document,
       comment: reason.text,
       endsWatch: revision,
-      rebase: {},
       ...coded('reason', reason),
     })
     if ('denial' in result) await block(result.denial.forbidden)
     else if (!result.ok)
       this.#log('warn', `the rollback of revision ${revision} is still due: ${result.refusal.detail}`)
-    else if (result.outcome.code === 'ok') this.#log('warn', reason.text)
-    else if (result.outcome.code === 'invalid') await block(messageAt(result.outcome, 'detail'))
+    else if (result.outcome.code === 'ok') {
+      this.#log('warn', reason.text)
+      for (const { text } of plan.effects) this.#log('warn', `the rollback of revision ${revision}: ${text}`)
+    } else if (result.outcome.code === 'invalid') await block(messageAt(result.outcome, 'detail'))
   }
 
   async #end(revision: number, outcome: Exclude<Watch['state'], 'watching'>, reason: Message): Promise<void> {

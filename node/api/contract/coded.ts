@@ -1,22 +1,12 @@
 /** Puts messages into the shapes of API responses: problems with a field, and lists of texts. */
-import { apiMessages } from '../../../messages/en/api.ts'
 import { verbatim } from '../../../messages/en/common.ts'
-import { coded, type Message, messageAt, textOf } from '../../../messages/message.ts'
-import type { Problem } from '../../config/schema/document.ts'
+import { type Message, textOf } from '../../../messages/message.ts'
+
+export { fieldProblem, problemText } from '../../config/problem-text.ts'
 
 /** A list of English texts, and their messages in the same order as `<field>Coded`. */
 export type CodedList<Field extends string> = { readonly [Name in Field]: readonly string[] } & {
   readonly [Name in `${Field}Coded`]?: readonly Message[]
-}
-
-/** An entry of `problems`. `field` is a JSON pointer. */
-export function fieldProblem(field: string, message: Message | string): Problem {
-  return { field, ...coded('message', message) }
-}
-
-/** A problem as one clause. `whole` is the subject when the problem is not about one field. */
-export function problemText(problem: Problem, whole: Message | string): Message {
-  return apiMessages.fieldProblem({ field: problem.field || whole, message: messageAt(problem, 'message') })
 }
 
 /** The two fields of `CodedList`. An empty list has no `<field>Coded`. */

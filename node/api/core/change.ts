@@ -3,6 +3,7 @@
  * it is atomic.
  */
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import type { Static } from 'typebox'
 import { verbatim } from '../../../messages/en/common.ts'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { messageAt } from '../../../messages/message.ts'
@@ -13,11 +14,12 @@ import { problem } from '../contract/problems.ts'
 import { refused } from '../contract/refusal.ts'
 import { actorOf, identityOfRequest } from '../auth/guard.ts'
 import { submitChange, type ChangeResult, type ChangeCommand } from '../../changes/submit.ts'
-import type { RebaseRules } from '../../changes/rebase.ts'
-import { hasSameUserObjects } from '../../config/change/rebase.ts'
-import { inTurn } from './document.ts'
-import { baseAt, readWriter, type Base } from './writer.ts'
+import { baseAt, type Base } from '../../changes/rebase.ts'
+import { readWriter, managerOf } from './writer.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
+import { inTurn } from '../../base/slices/slices.ts'
+import type { ChangeRequest, CheckedChange } from '../../changes/plan.ts'
+import type { ChangeQuery } from '../contract/schemas/config.ts'
 
 /** How long a node that is behind waits for the revision that a client has seen elsewhere. Milliseconds. */
 const catchUpMs = 2000
@@ -105,10 +107,8 @@ export async function refreshGrants(reply: FastifyReply, context: NodeContext): 
   return barrier.ok
 }
 
-/** Any command. One that is based on a revision changes the configuration, and goes through `submitChange`. */
-type Command =
-  | Exclude<Submission, { expectRevision: number }>
-  | (ChangeCommand & { readonly rebase?: RebaseRules | undefined })
+/** Any command that does not change the configuration. */
+type Command = Exclude<Submission, { expectRevision: number }>
 type WithoutActor<Each> = Each extends unknown ? Omit<Each, 'actor'> : never
 
 /** `submit` in the name of the request's user. */
@@ -120,29 +120,61 @@ export function submitAsCaller(
   return submit(context, { ...change, actor: actorOf(reply.request, context) }, reply)
 }
 
-/**
- * Submits a command, rate-limited if it changes the user's own access. Returns the outcome for code `ok` or
- * `duplicate`; undefined if an error response was sent.
- */
-export async function submit(
-  context: NodeContext,
-  submission: Command,
+/** Returns the outcome for code `ok` or `duplicate`; undefined if an error response was sent. */
+export function submit(context: NodeContext, submission: Command, reply: FastifyReply): Promise<Outcome | undefined> {
+  return outcomeOf(reply, context, submission, (id) => context.submit(submission, id))
+}
+
+/** What a request's user, headers and query contribute to `planChange`. */
+export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document' | 'source' | 'revision'> {
+  const { dryRun = false, strict = false, guard } = request.query as Static<typeof ChangeQuery>
+  const wantsReplay = dryRun || strict || guard !== undefined
+  return {
+    principal: identityOfRequest(request),
+    base: baseOf(request),
+    manager: managerOf(request),
+    dryRun,
+    strict,
+    wantsReplay,
+  }
+}
+
+/** As `callerOf`, for a change that replaces all objects of users. */
+export function replacingCallerOf(request: FastifyRequest): ReturnType<typeof callerOf> {
+  const { base, ...caller } = callerOf(request)
+  return { ...caller, base: base && { ...base, isWhole: true } }
+}
+
+/** Commits a plan in the name of the request's user. Returns as `submit` does. */
+export function commitAsCaller(
   reply: FastifyReply,
+  context: NodeContext,
+  plan: CheckedChange,
+  command: WithoutActor<ChangeCommand>,
+): Promise<Outcome | undefined> {
+  const actor = actorOf(reply.request, context)
+  return outcomeOf(reply, context, { kind: command.kind, expectRevision: plan.revision }, (id) =>
+    submitChange(context, plan, { ...command, actor }, id),
+  )
+}
+
+/** What an error response needs to know about a command. */
+interface Proposed {
+  readonly kind: Submission['kind']
+  readonly expectRevision?: number
+}
+
+/** Proposes once for each Idempotency-Key, rate-limited if the command changes the user's own access. */
+async function outcomeOf(
+  reply: FastifyReply,
+  context: NodeContext,
+  submission: Proposed,
+  propose: (id?: string) => Promise<ChangeResult>,
 ): Promise<Outcome | undefined> {
   const { commandId, takeTurn } = reply.request
   const retryAfterMs = takeTurn?.() ?? 0
   if (retryAfterMs > 0)
     return void problem(reply, 'too-many-requests', apiMessages.tooManyAccountChanges(), { retryAfterMs })
-  const base = baseOf(reply.request)
-  if (base !== undefined && (submission.kind === 'config-rollback' || submission.kind === 'restore')) {
-    const { document, revision } = context.state()
-    if (!hasSameUserObjects(base.document, document)) return void conflict(reply, base.revision, revision)
-    submission = { ...submission, rebase: { isWhole: true, adopt: submission.kind === 'restore' } }
-  }
-  const propose = (id?: string): Promise<ChangeResult> =>
-    'expectRevision' in submission
-      ? submitChange(context, identityOfRequest(reply.request), submission, id)
-      : context.submit(submission, id)
   const result = await (commandId === null ? propose() : once(context, commandId, () => propose(commandId)))
   if ('denial' in result) problem(reply, 'forbidden', result.denial.forbidden)
   else if (!result.ok) refused(reply, result.refusal)
@@ -154,15 +186,11 @@ export async function submit(
 }
 
 /** Responds to a command that the state machine has rejected. */
-function rejected(reply: FastifyReply, submission: Command, outcome: Outcome): FastifyReply {
+function rejected(reply: FastifyReply, submission: Proposed, outcome: Outcome): FastifyReply {
   const cause = verbatim(messageAt(outcome, 'detail'))
   switch (outcome.code) {
     case 'revision-conflict':
-      return conflict(
-        reply,
-        baseOf(reply.request)?.revision ?? ('expectRevision' in submission ? submission.expectRevision : 0),
-        outcome.revision,
-      )
+      return conflict(reply, baseOf(reply.request)?.revision ?? submission.expectRevision ?? 0, outcome.revision)
     case 'not-found':
     case 'last-administrator':
       return problem(reply, outcome.code, cause)

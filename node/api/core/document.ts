@@ -2,7 +2,6 @@
  * Request bodies that are a whole configuration document, in JSON or YAML. Large YAML is parsed in its own thread: it
  * takes a second or more per megabyte, and the main thread must keep sending heartbeats and serving requests.
  */
-import { setImmediate as turn } from 'node:timers/promises'
 import { Thread } from '../../base/threads/thread.ts'
 import { apiMessages } from '../../../messages/en/api.ts'
 import { causeOf, type Message, messageAt, MessageError } from '../../../messages/message.ts'
@@ -14,7 +13,7 @@ import { parseSharing } from '../../config/parts.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import { frozen } from '../../config/values/frozen.ts'
 import { submissionSteps } from '../../config/submission/submission.ts'
-import { inSlices } from '../../base/slices/slices.ts'
+import { inSlices, inTurn } from '../../base/slices/slices.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ValidationResult } from '../../config/validate.ts'
 import { parsePart, validatePart } from '../../config/change/merge.ts'
@@ -54,15 +53,6 @@ export type DocumentWork =
     }
 
 export type DocumentReading = { readonly ok: true; readonly text: string } | Extract<ValidationResult, { ok: false }>
-
-let lastTurn: Promise<unknown> = Promise.resolve()
-
-/** Runs slow jobs one at a time, and yields between them so that heartbeats reach the heart. */
-export function inTurn<T>(work: () => T | Promise<T>): Promise<T> {
-  const result = lastTurn.then(() => turn()).then(work)
-  lastTurn = result.catch(() => undefined)
-  return result
-}
 
 let reading = 0
 let last: Promise<unknown> = Promise.resolve()

@@ -4,7 +4,8 @@ import { planOf, type Plan } from '../../config/change/plan.ts'
 import { canonicalText } from '../../config/schema/canonical.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { toYaml } from '../../config/yaml/yaml.ts'
-import { documentWorker, inTurn, readApart, type DocumentWork } from './document.ts'
+import { documentWorker, readApart, type DocumentWork } from './document.ts'
+import { inTurn } from '../../base/slices/slices.ts'
 
 /** Characters of canonical text up to which the main thread does the work. */
 const inlineLength = 256 * 1024

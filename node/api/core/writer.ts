@@ -2,10 +2,7 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { writersMessages } from '../../../messages/en/writers.ts'
 import type { Message } from '../../../messages/message.ts'
-import { documentAt } from '../../changes/rebase.ts'
-import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { controllerActorName } from '../../state/controller-changes.ts'
-import type { ClusterState } from '../../state/machine/state.ts'
+import type { Base } from '../../changes/rebase.ts'
 import { invalidField } from '../contract/problems.ts'
 
 /** For the OpenAPI document. `readWriter` checks them. */
@@ -22,15 +19,6 @@ export const writerHeaders = {
   },
 } as const
 
-/** What a client has read. */
-export interface Base {
-  readonly revision: number
-  readonly isWhole: boolean
-  readonly document: ConfigurationDocument
-  /** False: the managed objects of `document` are older than those that the client has read. */
-  readonly isExact: boolean
-}
-
 export const isManagerName = (name: string): boolean => /^[a-z0-9-]{1,63}$/.test(name) && name !== 'kubernetes'
 export const managerOf = ({ headers }: FastifyRequest): string | undefined => headers['haechi-manager']?.toString()
 
@@ -46,14 +34,4 @@ export function readWriter(reply: FastifyReply): Partial<Pick<Base, 'revision' |
   const match = /^("?)(\d{1,15})\1(\s*;\s*whole)?$/.exec(String(base))
   if (match === null || ifMatch !== undefined) return refuse('haechi-base-revision', writersMessages.baseInvalid())
   return { revision: Number(match[2]), isWhole: match[3] !== undefined }
-}
-
-/** Undefined if the users' objects of that revision are not known. */
-export function baseAt(state: ClusterState, revision: number, isWhole: boolean): Base | undefined {
-  const document = documentAt(state, revision)
-  if (document !== undefined) return { revision, isWhole, document, isExact: true }
-  // A controller's revisions are dropped early. A gap that follows a user's revision holds no other kind.
-  const [earlier] = revision < state.revision ? state.revisions(revision, 1) : []
-  if (earlier === undefined || earlier.author === controllerActorName) return undefined
-  return { revision, isWhole, document: earlier.document, isExact: false }
 }

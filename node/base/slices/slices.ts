@@ -15,3 +15,12 @@ export async function inSlices<Result>(steps: Steps<Result>): Promise<Result> {
     untilMs = performance.now() + sliceMs
   }
 }
+
+let lastTurn: Promise<unknown> = Promise.resolve()
+
+/** Runs slow jobs one at a time, and yields between them so that heartbeats reach the heart. */
+export function inTurn<T>(work: () => T | Promise<T>): Promise<T> {
+  const result = lastTurn.then(() => nextTurn()).then(work)
+  lastTurn = result.catch(() => undefined)
+  return result
+}

@@ -18,10 +18,9 @@ import { ungrantedChange } from './granted-changes.ts'
 /** Why a change is refused, as a response (`forbidden`) and as a clause for other messages (`skipped`). */
 export type Denial = Pick<AdministratorOnly, 'forbidden' | 'skipped'>
 
-const denialOf = (cause: Message): Denial => ({ forbidden: apiMessages.unchanged({ cause }), skipped: cause })
+/** A denial that gives only its cause, without advice on what to send. */
+export const denialOf = (cause: Message): Denial => ({ forbidden: apiMessages.unchanged({ cause }), skipped: cause })
 const signInSections = administratorSections.filter(({ grantsAccess }) => grantsAccess === true)
-/** The last change that an operator was allowed. Writers check before `submitChange` does, and the check is slow. */
-const allowedAfter = new WeakMap<ConfigurationDocument, WeakRef<ConfigurationDocument>>()
 
 /** Why `principal` may not replace `before` with `after`; undefined if it may. */
 export function authorize(
@@ -60,13 +59,9 @@ export function authorizePurge(
 
 /** Refuses changes to administrator-only settings, and to the objects that they depend on. */
 function authorizeOperator(before: ConfigurationDocument, after: ConfigurationDocument): Denial | undefined {
-  if (allowedAfter.get(before)?.deref() === after) return undefined
   // Disabling an object acts like removing it, and a disabled object must be safe to enable, so both forms count.
   const [was, now] = [effectiveDocument(before), effectiveDocument(after)]
-  const denial =
-    protectedChange(before, after) ?? (was === before && now === after ? undefined : protectedChange(was, now))
-  if (denial === undefined) allowedAfter.set(before, new WeakRef(after))
-  return denial
+  return protectedChange(before, after) ?? (was === before && now === after ? undefined : protectedChange(was, now))
 }
 
 function protectedChange(before: ConfigurationDocument, after: ConfigurationDocument): Denial | undefined {

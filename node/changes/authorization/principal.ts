@@ -18,6 +18,16 @@ export type Principal = UserPrincipal | { readonly controller: string }
 /** Whether the user has this role or a higher one. */
 export const hasRole = ({ role }: UserPrincipal, least: UserRole): boolean => roleRanks[role] >= roleRanks[least]
 
+/** As `hasRole`. A controller has no role. */
+export const isUserWithRole = (principal: Principal, least: UserRole): boolean =>
+  'role' in principal && hasRole(principal, least)
+
+/** The rights that can be revoked while a change is under way, as a value to compare. */
+export function rightsOf(principal: Principal): unknown {
+  if ('controller' in principal) return principal.controller
+  return hasRole(principal, 'operator') ? principal.role : [...(principal.grants?.() ?? [])]
+}
+
 /** The current rights of an earlier command's author. A deleted user or revoked token can change nothing, like a viewer. */
 export function principalOfAuthor({ name }: Actor, state: Pick<ClusterState, 'user' | 'apiTokens'>): UserPrincipal {
   // `local` is the Unix socket's administrator, not a stored user. An API token's name is `owner/token`.

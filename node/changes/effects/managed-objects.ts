@@ -4,7 +4,7 @@ import { coded, type Message } from '../../../messages/message.ts'
 import { connectionOfOwner, controllersOf, managedObjects } from '../../config/change/managed.ts'
 import { userChanges } from '../../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Effect } from '../../api/contract/types.ts'
+import type { Effect } from './schemas.ts'
 
 const maxPaths = 8
 

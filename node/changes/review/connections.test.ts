@@ -2,7 +2,7 @@ import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { effectsOf } from './connections.ts'
-import type { ClusterOverview } from '../../api/contract/types.ts'
+import type { ClusterOverview } from '../../observe/schemas.ts'
 
 function document(change: (raw: Raw) => void = () => undefined): ConfigurationDocument {
   const raw: Raw = {

@@ -10,11 +10,12 @@ import { configuredNameOf } from '../../config/values/host-name.ts'
 import { defaultListenerDrain } from '../../config/schema/layer4.ts'
 import type { ConfigurationDocument, Pool } from '../../config/schema/document.ts'
 import { addressOf, byName } from './coverage.ts'
-import type { ClusterOverview, Effect } from '../../api/contract/types.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import { canServe } from '../effects/pool-availability.ts'
 import { poolUsers } from '../effects/traffic-shifts.ts'
 import { same } from '../../config/values/same.ts'
+import type { Effect } from '../effects/schemas.ts'
+import type { ClusterOverview } from '../../observe/schemas.ts'
 
 /** A longer list would hide the important effects. The most severe come first. */
 export const maxEffects = 100

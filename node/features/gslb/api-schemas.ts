@@ -10,6 +10,7 @@ import {
   OneOf,
   type Shape,
 } from '../../observe/schema-kit.ts'
+import { HardEffects } from '../../changes/effects/schemas.ts'
 
 export const GslbSiteView = Type.Object({
   name: Type.String(),
@@ -96,5 +97,6 @@ export const GslbSiteChangeView = Type.Object({
   drainedBy: Type.Array(Type.String(), {
     description: 'The sites whose configuration now drains the site. After a resume, it must be resumed there too.',
   }),
+  effects: HardEffects,
 })
 export type GslbSiteChangeView = Shape<typeof GslbSiteChangeView>

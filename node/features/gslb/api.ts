@@ -10,12 +10,15 @@ import { readNetwork } from '../../config/values/cidr.ts'
 import { canonicalName, maxNameLength } from '../../config/values/zone-name.ts'
 import { invalidField, problem } from '../../api/contract/problems.ts'
 import { GslbResolveQuery, GslbResolveView, GslbSiteChangeView, GslbSiteParams, GslbView } from './api-schemas.ts'
-import { submitAsCaller } from '../../api/core/change.ts'
+import { commitAsCaller } from '../../api/core/change.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { gslbView, resolveView } from './api-views.ts'
 import { GslbService } from './service/service.ts'
-import { refusedRead } from '../../api/routes/config/config.ts'
+import { refusedRead, refuseChange } from '../../api/routes/config/config.ts'
+import { identityOfRequest } from '../../api/auth/guard.ts'
+import { madeFrom } from '../../changes/rebase.ts'
+import { planChange } from '../../changes/plan.ts'
 
 export function gslbRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
@@ -100,12 +103,15 @@ async function changeSite(
   const drainedBy = [...(action === 'drain' ? [gslb.site!] : []), ...known.filter((name) => name !== gslb.site)]
   if (found.state === state) return { site, revision, drainedBy }
   const sites = gslb.sites.map((one) => (one === found ? ({ ...one, state } as const) : one))
-  const outcome = await submitAsCaller(reply, context, {
-    kind: 'config-apply',
-    expectRevision: revision,
-    rebase: {},
+  const plan = await planChange(context, {
+    principal: identityOfRequest(reply.request),
+    source: 'stored',
     document: { ...document, gslb: { ...gslb, sites } },
-    comment: `${action} site ${site}`,
+    ...madeFrom({ document, revision }),
   })
-  return outcome === undefined ? reply : { site, revision: outcome.revision, drainedBy }
+  if (!('document' in plan)) return refuseChange(reply, context, revision, plan)
+  const comment = `${action} site ${site}`
+  const outcome = await commitAsCaller(reply, context, plan, { kind: 'config-apply', comment })
+  if (outcome === undefined) return reply
+  return { site, revision: outcome.revision, drainedBy, ...(plan.effects.length > 0 && { effects: plan.effects }) }
 }

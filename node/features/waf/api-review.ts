@@ -5,8 +5,7 @@ import { coded } from '../../../messages/message.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
-import { applyDocument, changeRoutesOf, invalid } from '../../api/routes/config/config.ts'
-import { decideChange } from '../../api/routes/config/submission-policy.ts'
+import { applyDocument, changeRoutesOf, invalid, refuseChange } from '../../api/routes/config/config.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { Problem } from '../../config/schema/document.ts'
@@ -18,6 +17,8 @@ import { routeKey } from './review/evidence.ts'
 import { review } from './review/review.ts'
 import { exclusionsOf, findSite, tuned } from './review/site.ts'
 import { WafService } from './service/service.ts'
+import { checkChange } from '../../changes/plan.ts'
+import { callerOf } from '../../api/core/change.ts'
 
 const refuse = (reply: FastifyReply, fault: Problem): FastifyReply =>
   problem(reply, 'invalid-request', fault.messageCoded!, { problems: [fault] })
@@ -73,9 +74,9 @@ export function addAcceptRoute(app: FastifyInstance, options: RouteOptions): voi
       if (!checked.ok) return invalid(reply, checked.problems)
       if (block && (request.query as { dryRun?: boolean }).dryRun !== true) {
         // A change that will be refused must not replace engines.
-        const decision = decideChange(checked.document, identityOfRequest(request), true, context)
-        if ('forbidden' in decision) return problem(reply, 'forbidden', decision.forbidden)
-        if ('problems' in decision) return invalid(reply, decision.problems)
+        const draft = { source: 'written', document: checked.document, revision: expected } as const
+        const change = checkChange(context, { ...draft, ...callerOf(request), dryRun: true })
+        if (!('document' in change)) return refuseChange(reply, context, expected, change)
         const ruleSets = [...new Set(site.parts.map(({ waf }) => waf.ruleSet ?? ''))]
         const nodes = await context.services.get(WafService).preload({ ruleSets, exclusions })
         if (nodes.length > 0)

@@ -2,6 +2,8 @@
 import { Type } from 'typebox'
 import { ClosedObject, EpochMs, List, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
 import { Change, UserRole } from './common.ts'
+import { HardEffects } from '../../../changes/effects/schemas.ts'
+import { Strict } from './config.ts'
 
 const Passphrase = Type.String({ minLength: 1, maxLength: 1024 })
 export const BackupBody = ClosedObject({
@@ -9,6 +11,7 @@ export const BackupBody = ClosedObject({
 })
 export const RestoreQuery = ClosedObject({
   dryRun: Type.Optional(Type.Boolean({ description: 'Report what would change, without changing anything.' })),
+  strict: Strict,
 })
 export const RestoreBody = ClosedObject({
   backup: Type.String({ minLength: 1, description: 'The file, base64.' }),
@@ -34,6 +37,7 @@ export const RestoreView = Type.Object({
   }),
   /** Configuration changes, relative to the revision that was active before. */
   changes: List(Change),
+  effects: HardEffects,
   /** `kept`: the existing certificate differs from the backup's and stays. */
   certificates: List(
     Type.Object({

@@ -12,6 +12,7 @@ import {
   type Shape,
 } from '../../../observe/schema-kit.ts'
 import { Change, ProblemSchema } from './common.ts'
+import { Effect, HardEffects } from '../../../changes/effects/schemas.ts'
 
 /** Parts of the document in responses, where all defaults are filled in. */
 export const partReference = {
@@ -49,7 +50,7 @@ const DryRun = Type.Optional(
       'Changes nothing and responds with the plan. If-Match may be left out then: the plan is against the active configuration.',
   }),
 )
-const Strict = Type.Optional(
+export const Strict = Type.Optional(
   Type.Boolean({ description: 'Refuses a change that has a hard effect, with `hard-effects`. Also in a dry run.' }),
 )
 const changeFields = {
@@ -104,6 +105,7 @@ export const ScheduleQuery = ClosedObject({
     description: 'When, milliseconds since the epoch; at most a year ahead.',
   }),
   comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
+  strict: Strict,
 })
 export const ScheduleParameter = ClosedObject({ id: Type.String({ minLength: 1, maxLength: 64 }) })
 /** The document keeps its own type, which is not read-only. */
@@ -157,7 +159,11 @@ const scheduleFields = {
   refusalCoded: CodedMessage,
 }
 /** A scheduled change that is waiting, or was refused when it was due. */
-export const ScheduleView = Type.Object(scheduleFields)
+export const ScheduleView = Type.Object({
+  ...scheduleFields,
+  /** Only in the response that creates it. */
+  effects: HardEffects,
+})
 export type ScheduleView = Shape<typeof ScheduleView>
 
 export const ScheduleDetail = Type.Object({ ...scheduleFields, document: ConfigurationDocument })
@@ -171,51 +177,6 @@ export const DiffView = Type.Object({
   unified: Type.String(),
 })
 export type DiffView = Shape<typeof DiffView>
-
-/** How a change would affect current traffic. */
-export const Effect = Type.Object({
-  /** `address-gone`: a VIP is no longer served. `pool-empty`: no eligible member is left. */
-  kind: OneOf([
-    'address-gone',
-    'listener-closed',
-    'listener-moved',
-    'listener-full',
-    'member-drains',
-    'member-moves',
-    'pool-empty',
-    'pool-down',
-    'route-shadowed',
-    'guard-disabled',
-    'host-without-certificate',
-    'vip-without-interface',
-    'vip-withdrawn',
-    'managed-removed',
-    'managed-changed',
-    'requests-refused',
-    'requests-redirected',
-    'requests-responded',
-    'requests-moved',
-    'requests-admitted',
-    'not-assessed',
-  ]),
-  /** Name of the object; `pool/member` for a member. Empty if the effect is about the whole change. */
-  object: Type.String(),
-  field: Type.Optional(Type.String({ description: 'The JSON pointer of the setting at fault, if it is known.' })),
-  isHard: Type.Boolean({ description: 'Clients are refused or disconnected, or a guard does not protect.' }),
-  connections: Type.Integer({ description: 'Open connections; for a member, requests in progress.' }),
-  withinMs: Nullable(
-    Type.Integer({ description: 'The time after which remaining connections are closed; null: no limit.' }),
-  ),
-  percent: Type.Optional(Type.Number({ description: "The share of the listener's recent requests." })),
-  requests: Type.Optional(Type.Integer({ description: 'The estimated number of those requests.' })),
-  examples: Type.Optional(
-    List(Type.Object({ method: Type.String(), host: Type.String(), path: Type.String(), client: Type.String() })),
-  ),
-  /** In English. */
-  text: Type.String(),
-  textCoded: CodedMessage,
-})
-export type Effect = Shape<typeof Effect>
 
 export const Plan = Type.Object(
   {
@@ -318,12 +279,7 @@ export const ApplyResult = Type.Object({
   revision: Type.Integer(),
   changed: Type.Boolean({ description: 'A revision was made.' }),
   changes: List(Change),
-  effects: Type.Optional(
-    Type.Array(Effect, {
-      description:
-        'The hard effects; absent if there are none. Recent requests are replayed only with `dryRun`, `strict` or `guard`.',
-    }),
-  ),
+  effects: HardEffects,
   /** Present in a dry run. */
   plan: Type.Optional(Plan),
 })

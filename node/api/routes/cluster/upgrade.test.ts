@@ -1,6 +1,6 @@
 import { call, problemOf, test } from '../../testing/api.ts'
 import type { UpgradeView } from '../../contract/types.ts'
-import { newerThanCluster } from './upgrade.ts'
+import { newerThanCluster } from '../../../changes/validation.ts'
 
 const v = (commandLevel: number, product: string) => ({
   protocol: { min: 1, max: commandLevel },

@@ -3,12 +3,10 @@ import type { FastifyInstance } from 'fastify'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { clauses } from '../../../../messages/en/common.ts'
-import { codedList, fieldProblem, messagesAt } from '../../contract/coded.ts'
+import { codedList, messagesAt } from '../../contract/coded.ts'
 import type { PeerStatus } from '../../../../consensus/contract/consensus.ts'
 import type { NodeId, Peer } from '../../../../consensus/core/types.ts'
 import type { Versions } from '../../../../consensus/contract/versions.ts'
-import { fieldLevels, newerFields, type FieldLevel } from '../../../config/levels.ts'
-import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
 import { lacking, type Support } from '../../../state/level.ts'
 import { submit } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
@@ -93,22 +91,6 @@ export function upgradeView(context: Pick<NodeContext, 'selfId' | 'state' | 'hea
     ...codedList('blockers', blockers),
     nodes,
   }
-}
-
-/** Fields of a valid document that the cluster cannot accept until an upgrade is finished, each with its remedy. */
-export function newerThanCluster(
-  document: ConfigurationDocument,
-  context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>,
-  levels: readonly FieldLevel[] = fieldLevels,
-): Problem[] {
-  const newer = newerFields(document, context.state().level, levels)
-  if (newer.length === 0) return []
-  const { nodes } = upgradeView(context)
-  return newer.map(({ field, level }) => {
-    const older = nodes.filter((node) => (node.commandLevel ?? 0) < level)
-    const names = older.map(({ id, version }) => (version === '' ? id : apiMessages.nodeVersion({ id, version })))
-    return fieldProblem(field, names.length === 0 ? apiMessages.needsFinish() : apiMessages.needsUpgrade({ names }))
-  })
 }
 
 function supportOf({ id, commandLevel, version }: UpgradeNode): Support[] {

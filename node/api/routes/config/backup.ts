@@ -14,20 +14,16 @@ import { planActiveMembers } from '../../../operations/backup/active-members.ts'
 import { batchesOf, capacityRefusal } from '../../../operations/backup/batches.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
-import { withSealedPasswords } from '../../../traffic/certificates/passwords.ts'
 import { type Sealer, sealerOf } from '../../../traffic/certificates/seal.ts'
-import { diffDocuments } from '../../../config/change/diff.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { keepManaged } from '../../../config/change/managed.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { checkSteps } from '../../../config/validate.ts'
 import { certificateLevel } from '../../../state/certificates.ts'
 import { levelOfFile } from '../../../state/files.ts'
 import { FormatError } from '../../../state/codec/msgpack.ts'
-import { precondition, submitAsCaller } from '../../core/change.ts'
+import { precondition, commitAsCaller, replacingCallerOf } from '../../core/change.ts'
 import { withUploads } from '../../core/uploads.ts'
-import { changeHeaders, invalid } from './config.ts'
-import { unfitHere } from '../../../changes/validation.ts'
+import { changeHeaders, invalid, refuseChange } from './config.ts'
+import type { Stores } from '../../../changes/validation.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
@@ -36,6 +32,7 @@ import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
 import { acceptedSecrets, sealRestoredSecrets } from '../../../operations/backup/cookie-secrets.ts'
 import { persistenceRecordsLevel } from '../../../state/records.ts'
 import { managersLevel } from '../../../state/managers.ts'
+import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
 
 /** Room for the largest document, all compressed certificates and all uploaded files, in base64. */
 const maxRestoreBytes = 96 * 1024 * 1024
@@ -139,9 +136,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   if (read === undefined) return reply
   const { header, content } = read
   const stored = await inSlices(checkSteps(content.document, state.document))
-  const result = stored.ok ? keepManaged(stored.document, state.document, true) : stored
-  if (!result.ok) return invalid(reply, result.problems)
-  const document = withSealedPasswords(result.document, state.document, context.directory)
+  if (!stored.ok) return invalid(reply, stored.problems)
   const plan = planRestore(content.certificates, users ? content.users : [], state, replaceCertificates)
   const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
   const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
@@ -150,19 +145,17 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const certificates = brought.map(({ certificate, expect }) => ({ ...certificate, expect }))
   const overflow = capacityRefusal(state.certificates, certificates, state.level)
   if (overflow !== undefined) return problem(reply, 'invalid-document', apiMessages.unchanged({ cause: overflow }))
-  const broughtByName = new Map(brought.map((one) => [one.certificate.name, one]))
-  const unfit = unfitHere(
-    document,
-    context,
-    {
-      certificate: (name) => {
-        const found = broughtByName.get(name)
-        return found === undefined ? state.certificate(name) : { ...found.certificate, index: 0, atEpochMs: 0 }
-      },
-    },
-    [...state.files.list, ...newFiles],
+  const broughtByName = new Map(
+    brought.map(({ certificate }) => [certificate.name, { ...certificate, index: 0, atEpochMs: 0 }]),
   )
-  if (unfit.length > 0) return invalid(reply, unfit)
+  const stores: Stores = {
+    certificate: (name) => broughtByName.get(name) ?? state.certificate(name),
+    files: { list: [...state.files.list, ...newFiles] },
+  }
+  const caller = { ...replacingCallerOf(request), revision: expected }
+  const change = await planChange(context, { ...caller, source: 'backup', document: stored.document, stores })
+  if (!('document' in change)) return refuseChange(reply, context, expected, change)
+  const { document } = change
   const provider =
     !users || content.provider === null
       ? null
@@ -182,7 +175,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const choices = planActiveMembers(content.activeMembers, document.pools, state)
   const activeMembers = choices.filter(({ action }) => action === 'added').map(({ write }) => write)
   const view = {
-    ...(await viewOf(header, document, state.document, plan)),
+    ...(await viewOf(header, change, plan)),
     ...(files.length > 0 && { files }),
     ...(requests.length > 0 && {
       signingRequests: requests.map(({ request: { name }, action }) => ({ name, action })),
@@ -216,29 +209,23 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     revision: header.revision,
     time: new Date(header.atEpochMs).toISOString(),
   })
-  const common = {
-    level: Math.max(state.level, certificateLevel),
-    expectRevision: expected,
-    comment,
-    ...coded('summary', summary),
-  } as const
+  const common = { level: Math.max(state.level, certificateLevel), comment, ...coded('summary', summary) } as const
   const batches = batchesOf(
     certificates,
     Buffer.byteLength(JSON.stringify([document, managers, signingRequests, activeMembers, newGrants])),
   )
-  const unchanged = { document: context.state().document, users: [], secondFactors: [], provider: null }
-  for (const batch of batches)
-    if (
-      (await submitAsCaller(reply, context, { kind: 'restore', ...common, ...unchanged, certificates: batch })) ===
-      undefined
-    )
-      return reply
+  for (const batch of batches) {
+    const unchanged = checkChange(context, { ...caller, source: 'stored', document: change.active })
+    if (!('document' in unchanged)) return refuseChange(reply, context, expected, unchanged)
+    const only = { certificates: batch, users: [], secondFactors: [], provider: null }
+    const added = await commitAsCaller(reply, context, unchanged, { kind: 'restore', ...common, ...only })
+    if (added === undefined) return reply
+  }
   const outcome = await withUploads(reply, context, newFiles, (uploads) =>
-    submitAsCaller(reply, context, {
+    commitAsCaller(reply, context, change, {
       kind: 'restore',
       ...common,
       ...(uploads.length === 0 ? {} : { level: Math.max(common.level, ...newFiles.map(levelOfFile)), files: uploads }),
-      document,
       certificates: batches.length === 0 ? certificates : [],
       users: newUsers.map(({ user }) => user),
       secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
@@ -291,14 +278,14 @@ async function readBackup(
 
 async function viewOf(
   header: BackupHeader,
-  document: ConfigurationDocument,
-  before: ConfigurationDocument,
+  { changes, effects }: ChangePlan,
   plan: RestorePlan,
 ): Promise<Omit<RestoreViewType, 'provider' | 'revision' | 'applied'>> {
   const { madeBy, clusterId, revision, atEpochMs } = header
   return {
     backup: { madeBy, clusterId, revision, atEpochMs },
-    changes: diffDocuments(before, document),
+    changes,
+    ...(effects.length > 0 && { effects }),
     certificates: await inSlices(
       mapSteps(plan.certificates, ({ certificate, action }) => ({
         name: certificate.name,

@@ -24,8 +24,7 @@ import { pendingRequest, requestRemoval } from '../../../traffic/certificates/si
 import { certificatesMessages } from '../../../../messages/en/certificates.ts'
 import { writeSigningRequest } from './signing-request-writer.ts'
 import { isManagedCertificate } from '../../../config/change/managed.ts'
-import { certificateNamesOf, issuedKeyPairsOf } from '../../../config/schema/certificate-names.ts'
-import type { ConfigurationDocument, Problem } from '../../../config/schema/document.ts'
+import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import { jsonBody } from '../../../base/slices/json.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
@@ -585,31 +584,4 @@ export function viewOf(stored: StoredCertificate, users: ReadonlyMap<string, rea
         : { thisUpdateEpochMs: ocsp.thisUpdateEpochMs, nextUpdateEpochMs: ocsp.nextUpdateEpochMs ?? null },
     usedBy: users.get(stored.name) ?? [],
   }
-}
-
-/** A document's references to certificates that are missing or of the wrong kind. */
-export function unknownCertificates(
-  document: ConfigurationDocument,
-  state: Pick<ClusterState, 'certificate'>,
-): Problem[] {
-  const managed = issuedKeyPairsOf(document)
-  const clashes = managed.flatMap(({ text: name, field }) =>
-    state.certificate(name)?.kind === 'authority' ? [fieldProblem(field, apiMessages.nameOfAuthority({ name }))] : [],
-  )
-  const managedNames = new Set(managed.map(({ text }) => text))
-  const unknown = certificateNamesOf(document).flatMap(({ field, name, kind }): Problem[] => {
-    const stored = state.certificate(name)
-    // Listeners and the console start before their managed certificate is issued.
-    const mayWait = kind === 'key-pair' && managedNames.has(name) && /^\/(listeners|console)\//.test(field)
-    if (stored === undefined && mayWait) return []
-    if (stored === undefined) return [fieldProblem(field, apiMessages.unknownCertificate({ name }))]
-    if (stored.kind === kind) return []
-    return [
-      fieldProblem(
-        field,
-        kind === 'key-pair' ? apiMessages.expectedKeyPair({ name }) : apiMessages.expectedAuthority({ name }),
-      ),
-    ]
-  })
-  return [...clashes, ...unknown]
 }

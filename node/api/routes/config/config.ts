@@ -6,7 +6,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { messageAt } from '../../../../messages/message.ts'
-import { problemText } from '../../contract/coded.ts'
+import { problemText, fieldProblem } from '../../contract/coded.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
 import { canonicalText } from '../../../config/schema/canonical.ts'
 import { documentLimits, type ConfigurationDocument, type Problem } from '../../../config/schema/document.ts'
@@ -14,9 +14,18 @@ import { watchOfRequest } from './watch-request.ts'
 import { storedWarnings } from './warnings.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Revision } from '../../../state/types.ts'
-import { baseOf, conflict, loadBase, precondition, refreshGrants, submitAsCaller } from '../../core/change.ts'
+import {
+  conflict,
+  loadBase,
+  precondition,
+  refreshGrants,
+  baseOf,
+  callerOf,
+  commitAsCaller,
+  replacingCallerOf,
+} from '../../core/change.ts'
 import type { NodeContext, ReadBarrier } from '../../core/context.ts'
-import { inTurn, prepareChecks, readDocument, readPart, withLines, YamlText, yamlTypes } from '../../core/document.ts'
+import { prepareChecks, readDocument, readPart, withLines, YamlText, yamlTypes } from '../../core/document.ts'
 import { renderPlan, renderYaml } from '../../core/rendering.ts'
 import { validateDraft } from './validate.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
@@ -49,14 +58,17 @@ import type {
   Effect,
   RevisionSummary as RevisionSummaryType,
 } from '../../contract/types.ts'
-import { decideChange, decideRollback, type Decision, emptyDocument } from '../../../changes/validation.ts'
+import { emptyDocument } from '../../../changes/validation.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
-import { checkEffects } from './change-effects.ts'
-import { mergeWithActive, objectConflict, overwrittenObjects, rebaseRulesOf } from './concurrent-changes.ts'
 import { managerOf, writerHeaders } from '../../core/writer.ts'
 import { managersLevel } from '../../../state/managers.ts'
 import { changeRights } from '../../../changes/authorization/grant-scope.ts'
 import { grantMessages } from '../../../../messages/en/grants.ts'
+import { inTurn } from '../../../base/slices/slices.ts'
+import { reviewMessages } from '../../../../messages/en/review.ts'
+import { writersMessages } from '../../../../messages/en/writers.ts'
+import { pathList } from '../../../changes/effects/managed-objects.ts'
+import { planChange, type ChangePlan, type Harmful, type Refusal } from '../../../changes/plan.ts'
 
 /** The size limit of a document in a request. */
 export const maxDocumentBytes = documentLimits.bytes
@@ -217,27 +229,16 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
     '/config/rollback',
     { summary: 'Make an earlier revision the newest one', querystring: DryRunQuery, body: RollbackBody },
     async (request, reply, expected) => {
-      const { toRevision, comment } = request.body
+      const { toRevision, comment = '' } = request.body
       const target = state().findRevision(toRevision)
       if (target === undefined) return noRevision(reply, toRevision)
-      const decision = decideRollback(target.document, identityOfRequest(request), context)
-      if ('forbidden' in decision) return problem(reply, 'forbidden', decision.forbidden)
-      if ('problems' in decision) return invalid(reply, decision.problems)
-      const { document, changes } = decision
-      const active = context.state().document
-      const checked = await checkEffects(reply, context, document)
-      if (checked === undefined) return reply
-      if (request.query.dryRun === true) return planned(reply, expected, active, document, checked.effects)
-      if (changes.length === 0) return unchanged(reply, expected)
-      const outcome = await submitAsCaller(reply, context, {
-        kind: 'config-rollback',
-        requested: document,
-        expectRevision: expected,
-        toRevision,
-        comment: comment ?? '',
-      })
-      if (outcome === undefined) return reply
-      return applied(reply, outcome.revision, changes, checked.effects)
+      const draft = { source: 'stored', document: target.document, revision: expected } as const
+      const plan = await planChange(context, { ...draft, ...replacingCallerOf(request) })
+      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      if (request.query.dryRun === true) return planned(reply, plan)
+      if (plan.changes.length === 0) return unchanged(reply, plan.revision)
+      const outcome = await commitAsCaller(reply, context, plan, { kind: 'config-rollback', toRevision, comment })
+      return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, plan.effects)
     },
   )
 }
@@ -294,56 +295,53 @@ export async function applyDocument(
   isBody: boolean = false,
 ): Promise<FastifyReply> {
   const { context } = options
-  const { comment = '', dryRun = false } = request.query as Static<typeof ChangeQuery>
-  if (hasRole(identityOfRequest(request), 'administrator')) await prepareChecks(written)
-  // Another change may have been applied while this one was validated.
-  const { revision } = context.state()
-  if (!dryRun && baseOf(request) === undefined && expected !== revision) return conflict(reply, expected, revision)
-  const { result, conflicts, locate } = mergeWithActive(request, context, written, isBody ? undefined : expected)
-  if (conflicts.length > 0) return objectConflict(reply, context, conflicts)
-  if (!result.ok) return invalid(reply, locate(result.problems))
-  const decision = decideChange(result.document, identityOfRequest(request), dryRun, context)
-  if ('forbidden' in decision) return problem(reply, 'forbidden', decision.forbidden)
-  if ('problems' in decision) {
-    // The fields of a PATCH are those of the merged document, not of its body.
-    const hasLines = decision.inBody === true && request.method === 'PUT'
-    const problems = locate(decision.problems)
-    return invalid(reply, hasLines ? withLines(request.body, problems) : problems)
-  }
-  return commitDocument(request, reply, context, revision, decision, comment)
+  const { comment = '' } = request.query as Static<typeof ChangeQuery>
+  const revision = isBody ? (baseOf(request)?.revision ?? expected) : expected
+  const plan = await planChange(context, { source: 'written', document: written, revision, ...callerOf(request) })
+  if ('document' in plan) return applyPlan(reply, context, plan, comment)
+  if ('problems' in plan && isBody) return invalid(reply, withLines(request.body, plan.problems))
+  return refuseChange(reply, context, expected, plan)
 }
 
-/** Commits a document that the submission policy has accepted, with the watch that `ChangeQuery` asks for. */
-export async function commitDocument(
-  request: FastifyRequest,
+/** Commits a plan, with the watch that `ChangeQuery` asks for. A dry run returns the plan. */
+export async function applyPlan(
   reply: FastifyReply,
   context: NodeContext,
-  expected: number,
-  { document, changes, requested = document }: Extract<Decision, { document: unknown }>,
+  plan: ChangePlan,
   comment: string,
 ): Promise<FastifyReply> {
-  const active = context.state().document
-  const overwritten = overwrittenObjects(request, active, document)
-  if (overwritten.length > 0) return objectConflict(reply, context, overwritten)
-  const manager = context.state().level < managersLevel ? undefined : managerOf(request)
-  const checked = await checkEffects(reply, context, document)
-  if (checked === undefined) return reply
-  const watched = await watchOfRequest(request, reply, context, active, document, checked.outlook)
+  const watched = await watchOfRequest(reply.request, reply, context, plan)
   if (watched === undefined) return reply
-  if ((request.query as Static<typeof ChangeQuery>).dryRun === true)
-    return planned(reply, expected, active, document, checked.effects)
-  if (changes.length === 0) return unchanged(reply, expected)
-  const outcome = await submitAsCaller(reply, context, {
+  if (plan.request.dryRun === true) return planned(reply, plan)
+  if (plan.changes.length === 0) return unchanged(reply, plan.revision)
+  const manager = context.state().level < managersLevel ? undefined : plan.request.manager
+  const outcome = await commitAsCaller(reply, context, plan, {
     kind: 'config-apply',
-    expectRevision: expected,
-    document,
     comment,
-    requested,
-    rebase: rebaseRulesOf(request, context),
     ...watched,
     ...(manager !== undefined && { manager, level: managersLevel }),
   })
-  return outcome === undefined ? reply : applied(reply, outcome.revision, changes, checked.effects)
+  return outcome === undefined ? reply : applied(reply, outcome.revision, plan.changes, plan.effects)
+}
+
+/** Responds to a change of revision `expected` that `planChange` has refused. */
+export function refuseChange(
+  reply: FastifyReply,
+  context: NodeContext,
+  expected: number,
+  refusal: Refusal | Harmful,
+): FastifyReply {
+  if ('denial' in refusal) return problem(reply, 'forbidden', refusal.denial.forbidden)
+  if ('problems' in refusal) return invalid(reply, refusal.problems)
+  if ('hardEffects' in refusal) {
+    const problems = refusal.hardEffects.map((effect) => fieldProblem(effect.field ?? '', messageAt(effect, 'text')))
+    return problem(reply, 'hard-effects', reviewMessages.strict(), { problems })
+  }
+  const read = baseOf(reply.request)?.revision ?? expected
+  const { revision } = context.state()
+  if (refusal.conflicts.length === 0) return conflict(reply, read, revision)
+  const detail = writersMessages.conflict({ revision: read, paths: pathList(refusal.conflicts) })
+  return problem(reply, 'revision-conflict', detail, { revision })
 }
 
 function applied(
@@ -359,19 +357,10 @@ function applied(
 /** Responds to a dry run. */
 async function planned(
   reply: FastifyReply,
-  revision: number,
-  document: ConfigurationDocument,
-  next: ConfigurationDocument,
-  effects: Effect[],
+  { revision, active, document, changes, effects }: ChangePlan,
 ): Promise<FastifyReply> {
-  const plan = await renderPlan(document, next, `revision ${revision}`, 'new')
-  const result: ApplyResultType = {
-    revision,
-    changed: false,
-    changes: diffDocuments(document, next),
-    plan,
-    ...(effects.length > 0 && { effects }),
-  }
+  const plan = await renderPlan(active, document, `revision ${revision}`, 'new')
+  const result: ApplyResultType = { revision, changed: false, changes, plan, ...(effects.length > 0 && { effects }) }
   return reply.header('etag', `"${revision}"`).send(result)
 }
 

@@ -9,9 +9,9 @@ import { managersLevel } from '../../../state/managers.ts'
 import { invalidField } from '../../contract/problems.ts'
 import { ManagersBody, ManagerView } from '../../contract/schemas/managers.ts'
 import { submitAsCaller } from '../../core/change.ts'
-import { inTurn } from '../../core/document.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { isManagerName } from '../../core/writer.ts'
+import { inTurn } from '../../../base/slices/slices.ts'
 
 export function managerRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')

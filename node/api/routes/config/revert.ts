@@ -6,15 +6,16 @@ import { actorOf, identityOfRequest } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
 import { ChangeQuery, RevisionParameter } from '../../contract/schemas/config.ts'
 import { RevertPreview } from '../../contract/schemas/watches.ts'
-import { baseOf, conflict } from '../../core/change.ts'
+import { conflict, baseOf, callerOf } from '../../core/change.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
-import { commitDocument, changeRoutesOf } from './config.ts'
-import { decideRevert, undoTarget, type RevertDecision } from '../../../changes/revert.ts'
+import { changeRoutesOf, applyPlan, refuseChange } from './config.ts'
+import { undoTarget, revertDraft, type RevertObstacle } from '../../../changes/revert.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { controllerActorName } from '../../../state/controller-changes.ts'
 import { UndoTarget } from '../../contract/schemas/managers.ts'
 import { managerOf, readWriter, writerHeaders } from '../../core/writer.ts'
 import { changeRights } from '../../../changes/authorization/grant-scope.ts'
+import { checkChange, planChange } from '../../../changes/plan.ts'
 
 const path = '/config/revisions/:revision/revert'
 
@@ -56,16 +57,16 @@ export function revertRoutes(app: FastifyInstance, { context }: RouteOptions): v
     async (request, reply) => {
       if (isControllers(request.params.revision))
         return problem(reply, 'revert-conflict', writersMessages.controllerRevision(request.params))
-      const { decision, basedOn: revision } = await decideRevert(
-        request.params.revision,
-        identityOfRequest(request),
-        context,
-      )
-      if (!('document' in decision)) return refuse(reply, request.params.revision, decision)
+      const draft = await revertDraft(request.params.revision, context)
+      if (!('document' in draft)) return refuse(reply, request.params.revision, draft)
+      const checked = checkChange(context, { ...draft, principal: identityOfRequest(request) })
+      if ('problems' in checked) return refuse(reply, request.params.revision, checked)
+      if (!('document' in checked)) return refuseChange(reply, context, draft.revision, checked)
+      const { revision, document, changes } = checked
       return reply
         .type('application/json; charset=utf-8')
         .serializer(JSON.stringify)
-        .send({ revision, ...decision })
+        .send({ revision, document, changes })
     },
   )
 
@@ -82,25 +83,24 @@ export function revertRoutes(app: FastifyInstance, { context }: RouteOptions): v
       const { revision } = request.params
       if (isControllers(revision))
         return problem(reply, 'revert-conflict', writersMessages.controllerRevision({ revision }))
-      const { decision, basedOn } = await decideRevert(revision, identityOfRequest(request), context)
-      if (baseOf(request) === undefined && expected !== basedOn) return conflict(reply, expected, basedOn)
-      if (!('document' in decision)) return refuse(reply, revision, decision)
+      const draft = await revertDraft(revision, context)
+      const current = context.state().revision
+      if (baseOf(request) === undefined && expected !== current) return conflict(reply, expected, current)
+      if (!('document' in draft)) return refuse(reply, revision, draft)
+      const plan = await planChange(context, { ...draft, ...callerOf(request) })
+      if ('problems' in plan) return refuse(reply, revision, plan)
+      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       const comment = sentences([watchMessages.reverts({ revision }), request.query.comment ?? '']).text
-      return commitDocument(request, reply, context, basedOn, decision, comment)
+      return applyPlan(reply, context, plan, comment)
     },
   )
 }
 
-function refuse(
-  reply: FastifyReply,
-  revision: number,
-  decision: Exclude<RevertDecision, { document: unknown }>,
-): FastifyReply {
-  if ('missing' in decision) return problem(reply, 'not-found', decision.missing)
-  if ('forbidden' in decision) return problem(reply, 'forbidden', decision.forbidden)
-  if ('conflicts' in decision)
-    return problem(reply, 'revert-conflict', watchMessages.conflict({ revision }), { problems: decision.conflicts })
+function refuse(reply: FastifyReply, revision: number, obstacle: RevertObstacle): FastifyReply {
+  if ('missing' in obstacle) return problem(reply, 'not-found', obstacle.missing)
+  if ('overlaps' in obstacle)
+    return problem(reply, 'revert-conflict', watchMessages.conflict({ revision }), { problems: obstacle.overlaps })
   return problem(reply, 'revert-conflict', watchMessages.invalidResult({ revision }), {
-    problems: decision.problems.slice(0, 100),
+    problems: obstacle.problems.slice(0, 100),
   })
 }

@@ -5,14 +5,12 @@ import { Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { coded } from '../../../../messages/message.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
-import { protectManaged } from '../../../config/change/managed.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { scheduleLevel } from '../../../state/schedules.ts'
 import type { Schedule } from '../../../state/types.ts'
-import { precondition, submitAsCaller } from '../../core/change.ts'
-import { changeHeaders, invalid, maxDocumentBytes } from './config.ts'
-import { inTurn, prepareChecks, readDocument } from '../../core/document.ts'
-import { identityOfRequest } from '../../auth/guard.ts'
+import { precondition, submitAsCaller, baseOf, callerOf, commitAsCaller } from '../../core/change.ts'
+import { changeHeaders, invalid, maxDocumentBytes, refuseChange } from './config.ts'
+import { readDocument } from '../../core/document.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { currentOf, refusalOf } from '../../../changes/scheduler.ts'
@@ -24,10 +22,8 @@ import {
   ScheduleView,
 } from '../../contract/schemas/config.ts'
 import type { ScheduleDetail as Detail, ScheduleView as View } from '../../contract/types.ts'
-import { sealedForPreview, submissionProblems } from '../../../changes/validation.ts'
-import { authorize } from '../../../changes/authorization/authorize.ts'
-import { hasRole } from '../../../changes/authorization/principal.ts'
-import { mergeWithActive, objectConflict, rebaseRulesOf } from './concurrent-changes.ts'
+import { inTurn } from '../../../base/slices/slices.ts'
+import { planChange } from '../../../changes/plan.ts'
 
 const longestMs = 366 * 24 * 3600_000
 const maxChanges = 200
@@ -121,35 +117,24 @@ export function scheduleRoutes(app: FastifyInstance, options: RouteOptions): voi
       const expected = await precondition(request, reply, context)
       if (expected === undefined) return reply
       const written = await readDocument(request.body, state().document)
-      if (written.ok && hasRole(identityOfRequest(request), 'administrator')) await prepareChecks(written.document)
       if (!written.ok) return invalid(reply, written.problems)
-      const { result, conflicts, locate } = mergeWithActive(request, context, written.document)
-      if (conflicts.length > 0) return objectConflict(reply, context, conflicts)
-      const rebase = rebaseRulesOf(request, context)
-      const read = result.ok ? protectManaged(result.document, state().document) : result
-      if (!read.ok) return invalid(reply, locate(read.problems))
-      const denial = authorize(identityOfRequest(request), state().document, read.document)
-      if (denial !== undefined) return problem(reply, 'forbidden', denial.forbidden)
-      const document = sealedForPreview(read.document, identityOfRequest(request), context)
-      const unfit = submissionProblems(read.document, context)
-      if (unfit.length > 0) return invalid(reply, locate(unfit))
+      const revision = baseOf(request)?.revision ?? expected
+      const draft = { source: 'written', document: written.document, revision } as const
+      const plan = await planChange(context, { ...draft, ...callerOf(request), isScheduled: true })
+      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
       const scheduleId = randomBytes(4).toString('hex')
-      const made = await submitAsCaller(reply, context, {
+      const made = await commitAsCaller(reply, context, plan, {
         kind: 'schedule-put',
-        requested: read.document,
         level: scheduleLevel,
         scheduleId,
         dueEpochMs,
-        expectRevision: rebase === undefined ? expected : state().revision,
-        rebase,
-        document,
         comment,
       })
       if (made === undefined) return reply
       const schedule = state().schedule(scheduleId)
       return schedule === undefined
         ? problem(reply, 'not-found', apiMessages.scheduleEnded())
-        : reply.code(201).send(viewOf(schedule))
+        : reply.code(201).send({ ...viewOf(schedule), ...(plan.effects.length > 0 && { effects: plan.effects }) })
     },
   )
 

@@ -2,7 +2,7 @@
 import type { FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { diffDocuments } from '../../../config/change/diff.ts'
-import { keepManaged, protectManaged } from '../../../config/change/managed.ts'
+import { keepManaged } from '../../../config/change/managed.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { frozen } from '../../../config/values/frozen.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
@@ -10,13 +10,15 @@ import type { ValidateQuery } from '../../contract/schemas/config.ts'
 import type { ValidateResult } from '../../contract/types.ts'
 import { baseOf } from '../../core/change.ts'
 import type { NodeContext } from '../../core/context.ts'
-import { inTurn, prepareChecks, readDocument, withLines } from '../../core/document.ts'
+import { prepareChecks, readDocument, withLines } from '../../core/document.ts'
 import { renderPlan } from '../../core/rendering.ts'
 import { managerOf } from '../../core/writer.ts'
-import { mergeWithActive } from './concurrent-changes.ts'
 import { reviewOf } from '../../../changes/all-effects.ts'
-import { sealedForPreview, submissionProblems } from '../../../changes/validation.ts'
+import { submissionProblems } from '../../../changes/validation.ts'
 import { draftWarnings } from './warnings.ts'
+import { inTurn } from '../../../base/slices/slices.ts'
+import { rebase } from '../../../changes/rebase.ts'
+import { sealSecrets } from '../../../changes/plan.ts'
 
 const maxConflicts = 100
 
@@ -29,14 +31,14 @@ export async function validateDraft(
   if (!written.ok) return { valid: false, problems: written.problems, changes: [] }
   await prepareChecks(written.document)
   const { document, revision } = context.state()
-  const { result, conflicts, locate } = mergeWithActive(request, context, written.document)
+  const [principal, base] = [identityOfRequest(request), baseOf(request)]
+  const draft = { source: 'written', document: written.document, revision: base?.revision ?? revision, base } as const
+  const { result: read, conflicts = [], locate } = rebase(draft, context.state())
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
-  const read = result.ok ? protectManaged(result.document, document) : result
   if (!read.ok) return { valid: false, problems: locate(read.problems), ...common }
-  const unfit = locate(submissionProblems(read.document, context))
+  const unfit = locate(submissionProblems(read.document, context, principal))
   if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), ...common }
-  const principal = identityOfRequest(request)
-  const sealed = sealedForPreview(read.document, principal, context)
+  const sealed = sealSecrets(read.document, { ...draft, principal, dryRun: true }, context)
   const plan = query.plan === true ? { plan: await renderPlan(document, sealed, `revision ${revision}`, 'new') } : {}
   const caller = { principal, manager: managerOf(request), wantsReplay: query.replay !== false }
   const review = await reviewOf(document, sealed, caller, context)

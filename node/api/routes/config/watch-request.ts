@@ -5,7 +5,6 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import { clusterMessages } from '../../../../messages/en/cluster.ts'
 import { watchMessages } from '../../../../messages/en/watch.ts'
 import type { Message } from '../../../../messages/message.ts'
-import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { formatDuration, parseDuration } from '../../../config/values/duration.ts'
 import { isOpen, watchLevel, watchLimits, type WatchStart } from '../../../state/watches.ts'
 import { WatchService } from '../../../changes/guarded-apply/service.ts'
@@ -15,17 +14,15 @@ import { problem } from '../../contract/problems.ts'
 import type { ChangeQuery } from '../../contract/schemas/config.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
-import type { Outlook } from '../../../changes/review/outlook.ts'
 import { grantMessages } from '../../../../messages/en/grants.ts'
+import type { ChangePlan } from '../../../changes/plan.ts'
 
 /** The fields to add to the command that applies `document`; undefined if the request has been refused. */
 export async function watchOfRequest(
   request: FastifyRequest,
   reply: FastifyReply,
   context: NodeContext,
-  current: ConfigurationDocument,
-  document: ConfigurationDocument,
-  outlook: Outlook | undefined,
+  { active, document, outlook }: ChangePlan,
 ): Promise<{ readonly level?: number; readonly watch?: WatchStart } | undefined> {
   const { guard, confirmWithin, acceptRefusals } = request.query as Static<typeof ChangeQuery>
   const refuse = (field: string, cause: Message): undefined =>
@@ -56,6 +53,6 @@ export async function watchOfRequest(
   // A team's change is rolled back as an operator's, so that the guard outlasts a revoked grant.
   const role = hasRole(identityOfRequest(request), 'administrator') ? 'administrator' : 'operator'
   const expectations = outlook && { outlook, acceptance: acceptRefusals ?? 'none' }
-  const plan = guardMs === 0 ? '' : await context.services.get(WatchService).plan(current, document, expectations)
+  const plan = guardMs === 0 ? '' : await context.services.get(WatchService).plan(active, document, expectations)
   return { level: watchLevel, watch: { guardMs, confirmWithinMs, role, plan } }
 }

@@ -9,6 +9,7 @@ import type { CommandContext, GlobalOptions } from '../../core/context.ts'
 import { bytes, confirmationRequired, exit, Failure, localTime, printable, type Terminal } from '../../core/terminal.ts'
 import { positiveInteger } from '../../core/arguments.ts'
 import { basedOn } from '../../core/base-revision.ts'
+import { effectLines } from './effects.ts'
 
 interface PassphraseOptions {
   readonly passphraseFile?: string
@@ -124,7 +125,7 @@ async function restore(
       ...plan.users,
       ...(plan.grants ?? []),
     ].every(({ action }) => action === 'same' || action === 'kept')
-  if (!isJson) terminal.out(planText(terminal, plan))
+  if (!isJson) terminal.out(planText(terminal, plan) + effectLines(terminal, plan.effects))
   if (options.dryRun === true || isNothing) {
     if (isJson) print(command, plan, () => '')
     else if (isNothing) terminal.out(`Nothing to change: revision ${plan.revision} already matches the backup.\n`)

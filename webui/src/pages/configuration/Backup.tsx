@@ -17,6 +17,7 @@ import { useAction } from '../../display/use-action.ts'
 import { FileChooser } from '../../display/FileChooser.tsx'
 import { Slot } from '../../features/Slot.tsx'
 import { Hint, PageLink } from '../../display/Text.tsx'
+import { EffectList } from '../../display/Effects.tsx'
 
 const leastPassphrase = 12
 /** Long enough for a large cluster or a slow connection. */
@@ -283,6 +284,7 @@ function Plan({
             <ChangeList changes={changes} />
           </div>
         )}
+        {!applied && plan.effects !== undefined && <EffectList effects={plan.effects} />}
         <Items
           title={t('backup.comes')}
           items={brought.map(

@@ -12,7 +12,7 @@ import { inSlices } from '../../../../base/slices/slices.ts'
 import { certificateLevel, sizeProblem } from '../../../../state/certificates.ts'
 import { controllerActorName } from '../../../../state/controller-changes.ts'
 import type { ClusterState } from '../../../../state/machine/state.ts'
-import type { Actor, Outcome as CommandOutcome, Submission, SubmitResult } from '../../../../state/types.ts'
+import type { Actor, Outcome as CommandOutcome, Submission } from '../../../../state/types.ts'
 import type { KubernetesClient } from '../client/types.ts'
 import { gatewaySecretKeys } from '../gateway/certificates.ts'
 import { gatewayPorts } from '../gateway/gateways.ts'
@@ -30,12 +30,11 @@ import { stagePools } from '../plan/staging.ts'
 import { Watches } from '../watches/watches.ts'
 import { submitChange, type ChangeResult } from '../../../../changes/submit.ts'
 import { rebasePlan } from './rebase.ts'
+import { checkChange } from '../../../../changes/plan.ts'
+import type { ClusterContext } from '../../../../changes/context.ts'
 
 /** What controllers need from the node. */
-export interface Host {
-  readonly selfId: string
-  state(): ClusterState
-  submit(submission: Submission): Promise<SubmitResult>
+export interface Host extends ClusterContext {
   logEffects(connection: string, before: ConfigurationDocument, after: ConfigurationDocument): Promise<void>
 }
 
@@ -175,17 +174,18 @@ export class Controller {
 
   /** `planned` is `base` with the controller's objects replaced. */
   async #apply(base: ConfigurationDocument, planned: ConfigurationDocument): Promise<boolean> {
-    const { document: current, revision: expectRevision } = this.#host.state()
+    const { document: current, revision } = this.#host.state()
     const document = same(current, base)
       ? planned
       : await inSlices(rebasePlan(this.#connection, base, planned, current))
     if (this.#isStopped || document === undefined) return false
     const principal = { controller: this.#connection }
-    const result = await submitChange(this.#host, principal, {
+    const checked = checkChange(this.#host, { principal, source: 'controller', document, revision })
+    if ('denial' in checked) throw new MessageError(kubernetesMessages.notApplied({ cause: checked.denial.skipped }))
+    if (!('document' in checked)) return false
+    const result = await submitChange(this.#host, checked, {
       kind: 'config-apply',
       actor: controllerActor(this.#host),
-      expectRevision,
-      document,
       comment: `Kubernetes connection ${this.#connection}`,
     })
     const outcome = outcomeOf(result)

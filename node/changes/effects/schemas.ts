@@ -1,0 +1,55 @@
+/** The schema of an effect, as every writer gets it. */
+import { Type } from 'typebox'
+import { CodedMessage, List, Nullable, OneOf, type Shape } from '../../observe/schema-kit.ts'
+
+/** How a change would affect current traffic. */
+export const Effect = Type.Object({
+  /** `address-gone`: a VIP is no longer served. `pool-empty`: no eligible member is left. */
+  kind: OneOf([
+    'address-gone',
+    'listener-closed',
+    'listener-moved',
+    'listener-full',
+    'member-drains',
+    'member-moves',
+    'pool-empty',
+    'pool-down',
+    'route-shadowed',
+    'guard-disabled',
+    'host-without-certificate',
+    'vip-without-interface',
+    'vip-withdrawn',
+    'managed-removed',
+    'managed-changed',
+    'requests-refused',
+    'requests-redirected',
+    'requests-responded',
+    'requests-moved',
+    'requests-admitted',
+    'not-assessed',
+  ]),
+  /** Name of the object; `pool/member` for a member. Empty if the effect is about the whole change. */
+  object: Type.String(),
+  field: Type.Optional(Type.String({ description: 'The JSON pointer of the setting at fault, if it is known.' })),
+  isHard: Type.Boolean({ description: 'Clients are refused or disconnected, or a guard does not protect.' }),
+  connections: Type.Integer({ description: 'Open connections; for a member, requests in progress.' }),
+  withinMs: Nullable(
+    Type.Integer({ description: 'The time after which remaining connections are closed; null: no limit.' }),
+  ),
+  percent: Type.Optional(Type.Number({ description: "The share of the listener's recent requests." })),
+  requests: Type.Optional(Type.Integer({ description: 'The estimated number of those requests.' })),
+  examples: Type.Optional(
+    List(Type.Object({ method: Type.String(), host: Type.String(), path: Type.String(), client: Type.String() })),
+  ),
+  /** In English. */
+  text: Type.String(),
+  textCoded: CodedMessage,
+})
+export type Effect = Shape<typeof Effect>
+
+export const HardEffects = Type.Optional(
+  Type.Array(Effect, {
+    description:
+      'The hard effects; absent if there are none. Recent requests are replayed only with `dryRun`, `strict` or `guard`.',
+  }),
+)

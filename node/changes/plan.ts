@@ -1,0 +1,143 @@
+/** The path of every configuration change up to its commit: rebase, authorize, validate, find the effects. */
+import { inSlices } from '../base/slices/slices.ts'
+import { diffDocuments, type Change } from '../config/change/diff.ts'
+import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
+import { submissionSteps } from '../config/submission/submission.ts'
+import { withSealedPasswords } from '../traffic/certificates/passwords.ts'
+import { hardEffectsOf, type EffectOptions } from './all-effects.ts'
+import { authorize, type Denial, denialOf } from './authorization/authorize.ts'
+import { isUserWithRole, rightsOf, type Principal } from './authorization/principal.ts'
+import type { ChangeContext, ClusterContext } from './context.ts'
+import type { Effect } from './effects/schemas.ts'
+import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
+import type { Outlook } from './review/outlook.ts'
+import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
+
+export interface ChangeRequest extends Draft, EffectOptions {
+  readonly principal: Principal
+  /** The plan is only shown. */
+  readonly dryRun?: boolean
+  /** The document is stored to be applied later. */
+  readonly isScheduled?: boolean
+  /** A hard effect refuses the change. */
+  readonly strict?: boolean
+}
+
+/** `conflicts` names the objects that others have changed too. It is empty if the revision as a whole is outdated. */
+export type Refusal =
+  | { readonly conflicts: readonly string[] }
+  | { readonly denial: Denial }
+  | { readonly problems: readonly Problem[] }
+
+/** An authorized and valid successor of `revision`, whose document is `active`. */
+export interface CheckedChange {
+  readonly request: ChangeRequest
+  readonly revision: number
+  readonly active: ConfigurationDocument
+  /** With its secrets sealed. */
+  readonly document: ConfigurationDocument
+  readonly changes: readonly Change[]
+  /** What the principal's rights were when the change was authorized. */
+  readonly rights: unknown
+  /** Checks the change again, after another writer has overtaken it. */
+  recheck(): Promise<CheckedChange | Refusal | Harmful>
+}
+
+export interface ChangePlan extends CheckedChange {
+  /** The hard effects. */
+  readonly effects: Effect[]
+  readonly outlook: Outlook | undefined
+}
+
+/** The refusal of a strict change. */
+export interface Harmful {
+  readonly hardEffects: readonly Effect[]
+}
+
+/** Decides whether a change may be made, and what it would do to traffic. `submitChange` commits the plan. */
+export function planChange(
+  context: ChangeContext,
+  request: ChangeRequest & { readonly strict?: false },
+): Promise<ChangePlan | Refusal>
+export function planChange(context: ChangeContext, request: ChangeRequest): Promise<ChangePlan | Refusal | Harmful>
+export async function planChange(
+  context: ChangeContext,
+  request: ChangeRequest,
+): Promise<ChangePlan | Refusal | Harmful> {
+  const { principal, source, strict = false } = request
+  // This is slow and precedes authorization, so only administrators can cause it.
+  if (source === 'written' && isUserWithRole(principal, 'administrator'))
+    await inSlices(submissionSteps(request.document))
+  const checked = checkChange(context, request)
+  if (!('document' in checked)) return checked
+
+  const { effects, outlook } = await hardEffectsOf(checked.active, checked.document, request, context)
+  // A grant does not include reading requests.
+  const shown = isUserWithRole(principal, 'operator')
+    ? effects
+    : effects.map(({ examples: _examples, ...effect }) => effect)
+  if (strict && shown.length > 0) return { hardEffects: shown }
+  return {
+    ...checked,
+    effects: shown,
+    outlook,
+    ...(strict && { recheck: () => planChange(context, repeated(checked)) }),
+  }
+}
+
+/** The steps of `planChange` before the effects. They are synchronous, so they all see the same revision. */
+export function checkChange(context: ClusterContext, request: ChangeRequest): CheckedChange | Refusal {
+  const { principal, base, dryRun = false } = request
+  const { document: active, revision } = context.state()
+  if (base === undefined && request.revision !== revision && !dryRun) return { conflicts: [] }
+  const { result, conflicts, locate } = rebase(request, context.state())
+  if (conflicts !== undefined) return { conflicts }
+  if (!result.ok) return { problems: locate(result.problems) }
+
+  // Sealing reuses the stored form of an unchanged secret. Other roles are authorized first, so they cannot test guesses.
+  const sealedFirst = isUserWithRole(principal, 'administrator')
+    ? sealSecrets(result.document, request, context)
+    : undefined
+  const denial = authorize(principal, active, sealedFirst ?? result.document)
+  if (denial !== undefined) return { denial: request.source === 'written' ? denial : denialOf(denial.skipped) }
+  const document = sealedFirst ?? sealSecrets(result.document, request, context)
+
+  const changes = diffDocuments(active, document)
+  const problems =
+    changes.length === 0 && request.stores === undefined ? [] : validate(result.document, request, context)
+  if (problems.length > 0) return { problems: locate(problems) }
+  const overwritten = overwrittenObjects(request, active, document)
+  if (overwritten.length > 0) return { conflicts: overwritten }
+
+  const checked = { request, revision, active, document, changes, rights: rightsOf(principal) }
+  return { ...checked, recheck: async () => checkChange(context, repeated(checked)) }
+}
+
+/**
+ * If the document is not applied now, every clear secret counts as a new one below the administrator role, because
+ * “nothing would change” would confirm a guess without leaving a trace.
+ */
+export function sealSecrets(
+  document: ConfigurationDocument,
+  { source, principal, dryRun = false, isScheduled = false }: ChangeRequest,
+  context: ClusterContext,
+): ConfigurationDocument {
+  if (source === 'stored' || source === 'controller') return document
+  const mayCompare = !(dryRun || isScheduled) || isUserWithRole(principal, 'administrator')
+  return withSealedPasswords(document, mayCompare ? context.state().document : emptyDocument, context.directory)
+}
+
+function validate(
+  document: ConfigurationDocument,
+  { source, principal, stores }: ChangeRequest,
+  context: ClusterContext,
+): Problem[] {
+  // A controller validates object by object, so that one fault does not hold back all other objects.
+  if (source === 'controller') return []
+  return source === 'written' ? submissionProblems(document, context, principal) : unfitHere(document, context, stores)
+}
+
+/** The request that makes the checked change on a later revision. */
+function repeated({ request, revision, active, document }: Omit<CheckedChange, 'recheck'>): ChangeRequest {
+  return { ...request, document, ...madeFrom({ revision, document: active }, request.base?.isWhole) }
+}
