@@ -11,6 +11,8 @@ export interface Allowance {
   readonly needsEmptyBody?: true
   /** The body is not inspected. */
   readonly isFile?: true
+  /** A body that starts like a JSON object or array is inspected as JSON, whatever its type. */
+  readonly readsJson?: true
   /** For the library, in SecLang. */
   readonly actions?: readonly string[]
   readonly freeText?: readonly string[]
@@ -108,7 +110,20 @@ const rest: Allowance[] = [
   restMethods,
   // The engine parses these. A type that starts like another one could be read in two ways.
   { type: /^application\/(?!x-www|json|xml)[a-z\d.-]+\+(?:json|xml)(?:;|$)/i, actions: without('contentType') },
+  // Browsers give this type to a string that a script sends without one.
+  { type: /^text\/plain(?:; ?charset=utf-8)?$/i, readsJson: true },
 ]
+
+/**
+ * For every profile of the rule set. Those exempt fields, but some rules would find the same text in the raw body.
+ * These rules also read each name and value of a parsed body, so the other fields keep them.
+ */
+export const rawCopyAllowance: Allowance = {
+  type: /^application\/(?:x-www-form-urlencoded|json)(?:; ?charset=utf-8)?$/i,
+  actions: [921_110, ...[100, 110, 120, 130, 200, 210, 240, 250, 300].map((id) => 944_000 + id)].map(
+    (id) => `ctl:ruleRemoveTargetById=${id};REQUEST_BODY`,
+  ),
+}
 
 export const builtInProfiles: ReadonlyMap<string, readonly Allowance[]> = new Map(
   Object.entries({ git, registry, s3, rest }),

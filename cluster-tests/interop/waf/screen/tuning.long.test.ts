@@ -125,6 +125,29 @@ for (const [entry, passed, blocked] of cases)
     }
   })
 
+wafTest("bug: a field that a rule set's profile exempts is not matched in the raw body", async (t) => {
+  const pair = await sharedPair()
+  const rulesOf = (parts: Parts): number[] =>
+    pair.matchedRules(tuned(requestOf({ ...parts, target: '/wp-json/wp/v2/posts/12' }), { profile: 'wordpress' }))
+  for (const send of [
+    (name: string) => json(JSON.stringify({ [name]: text })),
+    (name: string) => form(`${name}=${encoded}`),
+  ]) {
+    t.deepEqual(rulesOf(send('content')), [])
+    for (const rule of [921_110, 944_100, 944_130]) t.true(rulesOf(send('slug')).includes(rule), String(rule))
+  }
+})
+
+wafTest('the profile rest inspects JSON that is sent as text/plain, and allows no other text', async (t) => {
+  const pair = await sharedPair()
+  const rulesOf = (body: string): number[] =>
+    pair.matchedRules(tuned(requestOf(call('POST /a', 'text/plain;charset=UTF-8', body)), { profile: 'rest' }))
+  t.deepEqual(rulesOf('{"a":1}'), [])
+  t.true(rulesOf(JSON.stringify({ text })).includes(941_100))
+  t.true(rulesOf('{"a":1}&b=2').includes(200_002))
+  t.true(rulesOf('a=1').includes(920_420))
+})
+
 const paths =
   '/ /wp-login.php /wp-admin/post.php /wp-json/wp/v2/posts/1 /doku.php /remote.php/dav/files/a /v2/a/blobs/uploads/1 /a.git/info/refs'.split(
     ' ',

@@ -18,8 +18,12 @@ export const familyOf = (rule: number): number => Math.floor(rule / 1000)
 const isAttackRule = (rule: number): boolean =>
   ![200, 911, 920, 922].includes(familyOf(rule)) || [920_270, 920_440, 920_500].includes(rule)
 
+/** They match a session id in a parameter if the Referer is foreign or absent. Its text is not the cause. */
+export const sessionRules: readonly number[] = [943_110, 943_120]
+
 /** A browser sends it with every request, whatever the path. */
-export const isAmbient = ({ target }: Field): boolean => target.startsWith('cookie:') || target === 'header:referer'
+export const isAmbient = ({ target, rules }: Field): boolean =>
+  target.startsWith('cookie:') || (target === 'header:referer' && !rules.some((rule) => sessionRules.includes(rule)))
 
 /** Whether the rules cannot read the body, so that their matches in it mean nothing. */
 function isFile({ body, contentType, method, isS3, fields }: RequestShape): boolean {
@@ -50,7 +54,9 @@ export function originalFields({ fields }: RequestShape): Field[] {
     if (target === 'REQUEST_BODY') return named.some(({ isInQuery }) => !isInQuery)
     if (/^(?:REQUEST_URI|REQUEST_LINE|QUERY_STRING)/.test(target)) return named.some(({ isInQuery }) => isInQuery)
     // A chain reports the variable of its last condition.
-    return /^(?:TX|MATCHED_VAR)/.test(target) && familyOf(rule) > 930 && named.length > 0
+    return (
+      /^(?:TX|MATCHED_VAR)/.test(target) && familyOf(rule) > 930 && !sessionRules.includes(rule) && named.length > 0
+    )
   }
   return fields
     .map((field) => ({ ...field, rules: field.rules.filter((rule) => !isCopy(field.target, rule)) }))

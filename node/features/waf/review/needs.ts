@@ -2,7 +2,7 @@
 import type { RequestShape } from '../filter/protocol.ts'
 import { scopeOf } from '../generalize.ts'
 import type { WafExclusion } from '../schema.ts'
-import { hasFile, isAmbient, isRead, originalFields, type Field } from './matches.ts'
+import { hasFile, isAmbient, isRead, originalFields, sessionRules, type Field } from './matches.ts'
 
 /** Warnings and notices: one of them stays below the default threshold. */
 const minorRules = new Set(
@@ -44,6 +44,7 @@ export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
 
 function needOf(field: Field, rule: number, path: string): WafExclusion {
   const { target } = field
+  if (sessionRules.includes(rule)) return { rule, ...scopeOf(path) }
   if (isAmbient(field)) return { freeText: target }
   if (target.startsWith('arg:')) return { freeText: target, ...scopeOf(path) }
   const canSkip = /^(?:arg|header|cookie)[^*]*$/.test(target) && !chains.has(rule)

@@ -78,6 +78,11 @@ test('the requests of one user give the fewest proposals, without those that the
   t.notRegex(JSON.stringify(store.evidenceOf(['web/blog'])), /secret/)
 })
 
+test('bug: a WebSocket with a session id and no Referer gets its rule excluded, not the absent header', (t) => {
+  const store = visit([request('GET /kernels/7/channels', { 'header:referer': 943_120 }, { status: 101 })])
+  t.deepEqual(proposed(store), [{ rule: 943_120, pathPattern: '/kernels/*/channels' }])
+})
+
 const probe = (more?: object) => request('POST /search', { 'arg:q': sqli }, more)
 const eachKind = (line: string) => [xss, sqli, traversal].map((rule) => request(line, { 'arg:q': rule }))
 for (const [title, reason, requests, passed] of [

@@ -12,6 +12,7 @@ import { refererMask, type RefererMask } from './referer.ts'
 interface PreparedAllowance {
   readonly matches: RequestMatcher
   readonly key: string | undefined
+  readonly readsJson: boolean
   readonly freeText: readonly ((target: string) => boolean)[]
 }
 
@@ -25,6 +26,7 @@ export function preparePolicy(policy: Policy): PreparedPolicy {
     allowancesOf(exclusion).map((allowance) => ({
       matches: requestMatcher(exclusion, allowance),
       key: allowance.actions && exclusionKey(allowance.actions.join(',')),
+      readsJson: allowance.readsJson === true,
       freeText: (allowance.freeText ?? []).map(fieldMatcher),
     })),
   )
@@ -40,12 +42,19 @@ export function transactionOf(request: EngineRequest, policy: PreparedPolicy, pa
   if (request.isGrpc) flags.push('grpc')
   const allowances = allowancesFor(request, policy, path)
   const id = transactionId(policy, [...flags, ...allowances.flatMap(({ key }) => key ?? [])])
-  const headers = withPlainBoundary(request.headers)
+  const headers = allowances.some(({ readsJson }) => readsJson)
+    ? withJsonType(request)
+    : withPlainBoundary(request.headers)
   const body = withBlankFiles(headers, request.isPartial ? closedBody(headers, request.body) : request.body)
   const transaction = { id, client, method, target, version, headers: policy.maskReferer(headers, request.host), body }
   const fields = allowances.flatMap(({ freeText }) => freeText)
   if (fields.length === 0) return transaction
   return withoutFreeText(transaction, (field) => fields.some((matches) => matches(field)))
+}
+
+function withJsonType({ headers, body }: EngineRequest): Transaction['headers'] {
+  if (!/^[[{]/.test(body.toString('latin1', 0, 1))) return headers
+  return headers.map(([name, value]) => [name, name === 'content-type' ? 'application/json' : value])
 }
 
 function allowancesFor(request: EngineRequest, policy: PreparedPolicy, path: string): readonly PreparedAllowance[] {

@@ -4,7 +4,7 @@ import type { WafExclusion } from '../../schema.ts'
 import { canonicalPath } from '../../../../config/values/path.ts'
 import { builtInAllowances } from '../../allowances.ts'
 import { dotSegment } from '../../patterns.ts'
-import type { Allowance } from '../../profiles.ts'
+import { rawCopyAllowance, type Allowance } from '../../profiles.ts'
 import { wafTagPattern, wafTargetPattern } from '../../values.ts'
 import { profileAction } from './rule-set-profiles.ts'
 
@@ -42,7 +42,8 @@ export function exclusionKey(actions: string): string {
 }
 
 export function allowancesOf(exclusion: WafExclusion): readonly Allowance[] {
-  return builtInAllowances(exclusion) ?? [{ actions: [exclusionActions(exclusion)] }]
+  const rawCopy = exclusion.profile === undefined ? [] : [rawCopyAllowance]
+  return builtInAllowances(exclusion) ?? [{ actions: [exclusionActions(exclusion)] }, ...rawCopy]
 }
 
 /** What an engine has to load for an exclusion: each list of actions that a request can select by its key. */
