@@ -21,8 +21,8 @@ test('every test file is run by the gate or by exactly one shard', (t) => {
     cwd: root,
     exclude: (path) => /(^|\/)(node_modules|dist)$/.test(path),
   })
-  // The shard with a fresh seed only repeats files of the fast tier, with more inputs.
-  const run = [...gate, ...shards].filter((shard) => !shard.usesFreshSeed).flatMap(filesRunBy)
+  // The shard `randomized` only repeats files of the fast tier, with more inputs.
+  const run = [...gate, ...shards].filter((shard) => shard.name !== 'randomized').flatMap(filesRunBy)
   t.deepEqual(run.sort(), onDisk.sort())
 })
 

@@ -87,6 +87,7 @@ export const shards: readonly Shard[] = [
   { name: 'changes', files: named('automation,guarded-apply,review,terraform,writers') },
   { name: 'cache', files: named('cache,files,static') },
   { name: 'applications', files: named('applications') },
+  { name: 'daily-jobs', files: named('daily-jobs'), usesFreshSeed: true },
   { name: 'protocols', files: ['{node/traffic/proxy,cluster-tests/interop}/**', ...named('http3')] },
   { name: 'releases', files: ['{cluster-tests/{release,package,pairs},node/operations/updates}/**'] },
   { name: 'operations', files: ['{node,cluster-tests/{e2e,examples}}/**'] },
