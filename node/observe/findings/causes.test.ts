@@ -115,6 +115,14 @@ const cases = {
     { ...reports({ troubles: [monitor] }, {}, {}), ...pools([down('1.1')]) },
     'critical pool-empty p0 +1',
   ],
+  'a syslog collector that two nodes cannot reach': [
+    reports(
+      ...['n1/siem', 'n2/siem', 'n3/other'].map((object) => ({
+        troubles: [{ condition: 'syslog-failing', object, severity: 'warning', detail: '' }],
+      })),
+    ),
+    'warning syslog-failing n1/siem +1, warning syslog-failing n3/other',
+  ],
   'a missing return path': [
     listener({ problems: ['x'], problemNodes: ['n1'], lacksReturnPath: true }),
     'critical forwarding-failing front +1',

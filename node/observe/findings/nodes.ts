@@ -84,6 +84,9 @@ function* checkReport(id: string, report: NodeReport, { document }: Evidence): G
       .flatMap(({ listener, pool }) => [`outage/${listener}`, `pool-empty/${pool}`])
     const dueTo = isSecondary === true ? [`node/${id}`] : outages
     const explains = condition === 'workers-missing' || condition === 'node-degraded' ? [`node/${id}`] : []
+    // A collector that several nodes cannot reach is one cause.
+    if (condition === 'syslog-failing')
+      for (const topics of [dueTo, explains]) topics.push(`collector/${object.slice(id.length + 1)}`)
     const detail = messageAt(trouble, 'detail')
     yield finding(severity, condition, object, { detail, stage: severity, sites, dueTo, explains })
   }
