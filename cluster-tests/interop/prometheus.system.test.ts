@@ -20,6 +20,9 @@ const alarm = (condition: string, object: string, severity = 'critical', silence
   [`haechi_alarm{condition="${condition}",object="${object}",severity="${severity}",silenced="${silenced}"}`]: 1,
 })
 const during = (values: string, series: Series): Series => ({ [Object.keys(series)[0]!]: values })
+const dueTo = (cause: string, series: Series): Series => ({
+  [Object.keys(series)[0]!.replace('}', `,caused_by="${cause}"}`)]: 1,
+})
 const leader = { up: 1, haechi_alarm_notifier: 1, haechi_consensus_quorum: 1 }
 const follower = { ...leader, haechi_alarm_notifier: 0 }
 const cutOff = (self: string, peer: string): Series => ({
@@ -51,6 +54,27 @@ const scenarios: Record<string, [Series[], ...string[]]> = {
     both(down, alarm('pool-empty', 'p'), alarm('pool-errors', 'p', 'warning')),
     'page PoolEmpty pool="p"',
   ],
+  'a dead server whose alarm outlasts that of its pool': [
+    both(
+      during('1+0x10 stale', alarm('server-down', 's')),
+      during('1+0x8 stale', dueTo('server-down/s', alarm('pool-empty', 'p'))),
+    ),
+    'page PoolEmpty pool="p"',
+    'ticket WarningAlarm',
+  ],
+  'a closed port that fails a monitor': [
+    both(alarm('listener-down', 'l'), dueTo('listener-down/l', alarm('monitor-failing', 'm'))),
+    'page CriticalAlarm',
+    'ticket WarningAlarm',
+  ],
+  'a consequence of a silenced cause': [
+    both(alarm('listener-down', 'l', 'critical', true), dueTo('listener-down/l', alarm('monitor-failing', 'm'))),
+    'page CriticalAlarm',
+  ],
+  'a cause with a silenced consequence': [
+    both(alarm('node-fault', 'n1'), dueTo('node-fault/n1', alarm('pool-empty', 'p', 'critical', true))),
+    'page CriticalAlarm',
+  ],
   maintenance: [both(down, alarm('pool-empty', 'p'), { 'haechi_pool_maintenance{pool="p"}': 1 })],
   errors: [both(alarm('pool-errors', 'p', 'warning')), 'page Errors pool="p"'],
   'a member down': [both(alarm('member-down', 'p/a', 'warning')), memberDown],
@@ -73,6 +97,12 @@ const scenarios: Record<string, [Series[], ...string[]]> = {
     gone('n2'),
   ],
   'no quorum': [[cutOff('n1', 'n2'), cutOff('n2', 'n1')], 'page NoQuorum', gone('n1'), gone('n2')],
+  'a quorum that is lost with the leader': [
+    [{ up: '1 0+0x23', haechi_alarm_notifier: '1 stale', haechi_consensus_quorum: '1 stale' }, cutOff('n2', 'n1')],
+    'page NoQuorum',
+    gone('n1'),
+    silent('n1'),
+  ],
   'a lost anchor': [
     [
       { ...cutOff('n1', 'n3'), ...blocked },

@@ -58,6 +58,20 @@ groups:
           (haechi_pair_alone == 1 or haechi_serve_alone == 1 or haechi_dynamic_quorum{state=~"alone|blocked"} == 1)
           unless on (job, instance) haechi_alarm{condition="no-quorum",silenced="true"}
 
+      # The alarms that have another alarm as their cause.
+      - record: haechi:consequence
+        expr: |
+          max by (job, condition, object, caused_by) (
+            haechi_alarm{caused_by!=""} and on (job, instance) (haechi:rank == on (job) group_left () max by (job) (haechi:rank))
+          ) and on (job, condition, object) haechi:alarm
+      # Alarms for which another alert pages: that of a consequence with an alert name of its own, or of the cause.
+      - record: haechi:covered
+        expr: |
+          label_join(haechi:alarm{severity="critical"}, "caused_by", "/", "condition", "object")
+            and on (job, caused_by) max_over_time(haechi:consequence{condition=~"vip-unheld|pool-empty"}[1m])
+          or haechi:consequence
+            and on (job, caused_by) label_join(haechi:alarm{severity="critical"}, "caused_by", "/", "condition", "object")
+
       # Pages. Alarms resolve up to a minute after their cause, so a cause hides its effects for that much longer.
       - alert: HaechiAllNodesSilent
         expr: haechi:up == 0 or absent(haechi:up)
@@ -67,6 +81,7 @@ groups:
       - alert: HaechiCriticalAlarm
         expr: |
           haechi:alarm{severity="critical",condition!~"no-quorum|vip-unheld|pool-empty"}
+          unless on (job, condition, object) haechi:covered
           unless (haechi:alarm{condition="node-gone"} and on (job) (max_over_time(haechi:alarm{condition="no-quorum"}[1m]) or haechi:without_majority))
         for: 10s
         labels: { severity: page }
@@ -99,7 +114,7 @@ groups:
           label_join(haechi:alarm{condition="vip-unheld"}, "vip", "", "object")
           unless on (job) (
             (max_over_time(haechi:alarm{condition="no-quorum"}[1m]) or haechi:without_majority)
-            unless on (job) min_over_time(haechi_alarm_notifier[1m]) == 1)
+            unless on (job) (min_over_time(haechi_alarm_notifier[1m]) == 1 and haechi_alarm_notifier))
         for: 10s
         labels: { severity: page }
         annotations: { summary: 'No node holds VIP {{ $labels.vip }}.' }
@@ -126,7 +141,10 @@ groups:
 
       # Tickets for alarms.
       - alert: HaechiWarningAlarm
-        expr: haechi:alarm{severity="warning",condition!~"no-quorum|vip-unheld|pool-empty|pool-errors|member-down|witness-gone|node-degraded|certificate-expiring"}
+        expr: |
+          haechi:alarm{severity="critical",condition!~"no-quorum|vip-unheld|pool-empty"} and on (job, condition, object) haechi:covered
+          or on (job, condition, object)
+          haechi:alarm{severity="warning",condition!~"no-quorum|vip-unheld|pool-empty|pool-errors|member-down|witness-gone|node-degraded|certificate-expiring"}
         for: 1m
         labels: { severity: ticket }
         annotations: { summary: 'Alarm {{ $labels.condition }} for {{ $labels.object }}. Run haechi alarms for the cause and remedy.' }

@@ -8,6 +8,7 @@ export interface ExportedAlarms {
     readonly object: string
     readonly severity: string
     readonly silenced: boolean
+    readonly causedBy?: string
   }[]
   readonly node: string
   /** The node that sends notifications. */
@@ -23,8 +24,8 @@ export function alarmMetrics(page: Page, { present, node, teller }: ExportedAlar
   page.gauge(
     'haechi_alarm',
     '1 for each active alarm of the cluster, as this node sees it.',
-    present.map(({ condition, object, severity, silenced }) => [
-      { condition, object, severity, silenced: String(silenced) },
+    present.map(({ condition, object, severity, silenced, causedBy }) => [
+      { condition, object, severity, silenced: String(silenced), ...(causedBy && { caused_by: causedBy }) },
       1,
     ]),
   )

@@ -90,7 +90,9 @@ function page(): string {
     alarms: {
       node: 'n1',
       teller: 'n1',
-      present: [{ condition: 'pool-empty', object: 'web', severity: 'critical', silenced: true }],
+      present: [
+        { condition: 'pool-empty', object: 'web', severity: 'critical', silenced: true, causedBy: 'server-down/a' },
+      ],
     },
     revision: 1,
     sessions: 1,
