@@ -1,9 +1,8 @@
 /** A real Redis server on loopback, with a password, and redis-cli. */
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
-import type { ExecutionContext } from 'ava'
 import { freePort } from '../../testing/ports.ts'
-import { accepts, scratchDirectory, startProgram } from './programs.ts'
+import { accepts, type Owner, scratchDirectory, startProgram } from './programs.ts'
 
 export const password = 'redis-password'
 export const login = (port: number): string[] => ['-p', String(port), '-a', password, '--no-auth-warning']
@@ -12,7 +11,7 @@ export async function redis(port: number, ...command: string[]): Promise<string>
   return (await promisify(execFile)('redis-cli', [...login(port), ...command])).stdout.trim()
 }
 
-export async function startRedis(t: ExecutionContext, ...args: string[]): Promise<number> {
+export async function startRedis(t: Owner, ...args: string[]): Promise<number> {
   const port = await freePort()
   const server = startProgram(t, 'redis-server', [
     '--bind',

@@ -79,6 +79,7 @@ export const shards: readonly Shard[] = [
       ),
     ],
   },
+  { name: 'incidents', files: named('incidents') },
   { name: 'membership', files: named('addresses,cluster,restore,serve-alone') },
   { name: 'kubernetes', files: named('kubernetes,gateway-api,ingress') },
   { name: 'discovery', files: named('consul,discovery,dns,gslb,spiffe,xds') },
