@@ -24,7 +24,8 @@ const healthy: Expectation = { findings: [] }
 const teardowns: (() => unknown)[] = []
 let site: Site, prometheus, page
 
-const nameOf = ({ severity, code, condition, object }): string => `${severity} ${code ?? condition}/${object}`
+const keyOf = ({ code, condition, object }): string => `${code ?? condition}/${object}`
+const nameOf = (one): string => `${one.severity} ${keyOf(one)}`
 const namesOf = (list): string[] => list.map(nameOf).sort()
 const overviewUrl = (): string => `http://${site.cluster.apiAddress('node2')}/`
 
@@ -46,7 +47,8 @@ async function compareNode(id: string, expected: Expectation): Promise<string> {
   if (sites) same(`${id}: affected sites`, findings[0].affects.sites.toSorted(), sites)
 
   const all = findings.flatMap((one) => [one, ...one.consequences]).filter(({ code }) => isCondition(code))
-  same(`${id}: alarms`, namesOf(present), namesOf(all))
+  // An alarm keeps its worst severity, which a consequence may have had before its cause was known.
+  same(`${id}: alarms`, present.map(keyOf).sort(), all.map(keyOf).sort())
   same(`${id}: alarms for causes`, namesOf(present.filter(({ causedBy }) => !causedBy)), namesOf(findings))
 
   const instance = `{instance="${site.cluster.apiAddress(id)}"}`

@@ -1,6 +1,7 @@
 /** The incidents: how each is staged, and what operators must be told. */
-import { execFileSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import type { RequestListener } from 'node:http'
+import { promisify } from 'node:util'
 import { findProgram } from '../../../testing/find-program.ts'
 import { freePort } from '../../../testing/ports.ts'
 import { redis } from '../../interop/redis.ts'
@@ -31,6 +32,8 @@ interface Incident extends Expectation {
   readonly visited?: string
   readonly isInBrowser?: boolean
 }
+
+const nft = (command: string): Promise<unknown> => promisify(execFile)(findProgram('nft')!, [command])
 
 const reply =
   (status: number, body = ''): RequestListener =>
@@ -73,10 +76,10 @@ export const incidents: Readonly<Record<string, Incident>> = {
     isInBrowser: true,
   },
   'a lost server LAN': {
-    stage: (_site, onRepair) => {
+    stage: async (_site, onRepair) => {
       const chain = 'chain input { type filter hook input priority 0; ip daddr 127.82.2.0/24 drop; }'
-      execFileSync(findProgram('nft')!, [`table ip incidents { ${chain}; }`])
-      onRepair(() => execFileSync(findProgram('nft')!, ['delete table ip incidents']))
+      await nft(`table ip incidents { ${chain}; }`)
+      onRepair(() => nft('delete table ip incidents'))
     },
     visited: 'erp',
     findings: ['critical server-network-down/127.82.2.0/24'],
