@@ -202,6 +202,15 @@ test('a critical alarm of any condition pages once', async (t) => {
   )
 })
 
+test('earlier errors do not become an alarm when all nodes fall silent', async (t) => {
+  const node = {
+    up: '1 1 1 0 0',
+    haechi_alarm_notifier: '1 1 1 stale',
+    'haechi_pool_responses_total{pool="p",class="5xx"}': '0 9 18 stale',
+  }
+  promtool(t, [expectation('silent', [node], 'haechi:alarm', [], '1m')])
+})
+
 test('no figure of the dashboard is 0 while all nodes are silent, and a standby is not down', async (t) => {
   t.timeout(120_000)
   const { panels } = JSON.parse(

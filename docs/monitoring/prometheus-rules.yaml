@@ -44,7 +44,7 @@ groups:
         expr: |
           label_join(
             sgn(sum by (job, pool) (rate(haechi_pool_responses_total{class="5xx"}[5m])) > 0.05 * sum by (job, pool) (rate(haechi_pool_responses_total[5m])))
-            unless on (job, pool) haechi_pool_maintenance unless on (job) haechi:rank, "object", "", "pool")
+            unless on (job, pool) haechi_pool_maintenance unless on (job) last_over_time(haechi:rank[5m]), "object", "", "pool")
       - record: haechi:alarm
         labels: { condition: certificate-expiring, severity: warning }
         expr: |
