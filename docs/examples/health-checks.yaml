@@ -26,6 +26,8 @@ pools:
       timeout: 3s
       interval: 500ms
       downInterval: 1s
+      fastInterval: 400ms
+      connectTimeout: 2s
       rise: 1
       fall: 2
   # An HTTPS check on another port, matched against a pattern. `verify: true` would also verify the certificate.

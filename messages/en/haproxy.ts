@@ -104,7 +104,7 @@ export const haproxyMessages = defineMessages('haproxy', {
   forwardedKept:
     'the listener gets `forwardedHeaders: append`, so members receive the forwarding headers that any client sends',
   forwardedRemoved:
-    'a client’s own Forwarded, X-Real-IP and X-Forwarded-Host, -Port and -Proto do not reach members; see `forwardedHeaders`',
+    'a client’s own Forwarded, X-Real-IP and X-Forwarded-For, -Host, -Port and -Proto do not reach members; behind another proxy, set `forwardedHeaders: append`',
   compressionVary: 'a compressible response gets `Vary: Accept-Encoding` even when it is sent uncompressed',
   replyTooLarge: 'a fixed response is text of at most 16 KiB',
 
@@ -122,7 +122,6 @@ export const haproxyMessages = defineMessages('haproxy', {
   allChecked: 'all members of the pool are checked, not only {{count}} of {{total}}',
   checkNeedsPort: 'a server without a port needs a `port` for its check',
   checkProxyHeader: 'only a check of the traffic port sends the PROXY header of the pool',
-  fastInterval: 'a member that is changing state is checked at the normal interval',
   oneCheckAddress: 'all members of a pool have one check address',
 
   // Servers.
@@ -151,4 +150,9 @@ export const haproxyMessages = defineMessages('haproxy', {
   cookieValue: 'Haechi generates its own authenticated cookie values, so clients get a new cookie',
   stickCondition: 'persistence cannot have a condition',
   stickKey: 'persistence needs the source address, a header or a cookie as its key',
+  localSyslog:
+    'Haechi writes its own log files; if each node runs a syslog daemon on this port, add it to `syslog.collectors`',
+  sshAssumed: 'every connection that does not begin with TLS counts as SSH',
+  forwardedFromProxy:
+    'only {{network}} may name the client in X-Forwarded-For (`clientAddress`); to keep its other forwarding headers, set `forwardedHeaders: append`',
 })

@@ -97,4 +97,6 @@ export const importsMessages = defineMessages('imports', {
     'authenticated requests bypass the cache, the key always has the host and query, X-Accel-Expires is ignored, and responses get Age and Cache-Status',
   defaultMediaTypes: 'the default list of `compression.types` is used',
   sharedMediaTypes: 'all encodings share one list of types and one minimum size',
+  checkNeedsUpgrade:
+    'a dead member may be noticed later: `healthCheck.{{field}}` needs command level 8, so finish the upgrade of the cluster first',
 })

@@ -69,7 +69,6 @@ export const keepalivedMessages = defineMessages('keepalived', {
   tooManyChecks: 'a pool has at most {{max}} health checks, so its members are disabled',
   sharedChecker: 'a pool has one health check; this server uses the check in line {{line}}',
   initialState: 'keepalived keeps members down until a probe succeeds; Haechi may use them earlier',
-  retryInterval: 'a failed probe is retried after `interval`',
   httpVersion: 'health checks use HTTP/1.1',
   scriptCheck:
     'the members are disabled because the program may select them by role (such as primary or replica); install it as {{script}} in the checks directory, then enable them',
@@ -78,4 +77,6 @@ export const keepalivedMessages = defineMessages('keepalived', {
   noDigest: 'the body is not compared with a digest; set `expectBody`',
   anyDnsResponse: 'any response to the query counts as healthy, whatever its response code',
   expectedHex: 'expected hexadecimal bytes without wildcards',
+  udpTimeout:
+    'an idle UDP session ends after 30 s, not after the 300 s of IPVS; if you raise `udpTimeout`, raise `maxConnections` too',
 })

@@ -148,8 +148,10 @@ export const nginxMessages = defineMessages('nginx', {
   noCertificate: 'no certificate was found for this listener; store yours under the name {{name}}',
 
   // Streams.
+  oneTlsTarget: 'clients with versions before TLS 1.2 go to the same pool as the other TLS clients',
+  alpnOffered: 'the entry matches every client that offers exactly {{protocol}}, also among other protocols',
   noProxyPass: 'the server has no proxy_pass',
-  onlySniRouting: 'only TCP connections can be routed, by TLS server name, client address or server port',
+  onlySniRouting: 'only TCP connections can be routed, by the ClientHello, client address or server port',
   datagramGroups: 'each sender stays on one member; `udpBalance: datagram` selects a member for every datagram',
   variableTarget: 'the proxy_pass target cannot depend on a variable',
   noUsableTarget: 'the listener has no target that could be imported',

@@ -302,7 +302,7 @@ export const rulesMessages = defineMessages('rules', {
     'can serve a file that "{{route}}" guards with `{{guard}}`; unless that is intended, name another file or guard this route too',
   passthroughBypasses: 'would bypass `{{guard}}` of the listener, which needs TLS termination',
   passthroughRouteField:
-    'has no meaning on a listener of protocol tls-passthrough, which routes only by server name (SNI)',
+    'has no meaning on a listener of protocol tls-passthrough, which routes only by server name (SNI), `match.alpn` and `match.notTls`',
   authorityUnused: 'has no effect with `verify: false`',
   poolAlpn:
     'expected nothing but "http/1.1" in a pool of the {{protocol}} listener {{name}}: for HTTP/2 leave `alpn` out and set `protocol` of the pool to "http2" or "auto"; other protocols need a tcp listener',
@@ -366,4 +366,7 @@ export const rulesMessages = defineMessages('rules', {
   costlyHash: 'would take too long to check: the highest cost for {{method}} is {{max}}',
   hashAsPassword: 'is a password hash, which would become the password itself; put it in `passwordHash`',
   unexpandedVariable: 'has a variable that Haechi does not expand; replace it with its value',
+  checkHasNoConnection: 'a check of type {{type}} opens no TCP connection',
+  alpnNotOffered:
+    'a tcp listener negotiates only the protocols in `tls.alpn`; add them there, or use `protocol: tls-passthrough`',
 })

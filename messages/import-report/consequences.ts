@@ -14,6 +14,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     refuses: `listenerAddress certificateMissing userLeftOut passwordLooksUnintended rangeShortened jwtNeedsExpiry
       jwtProvider`,
     protection: 'insecureTls secureLink redirectBeforeAuth',
+    failure: 'checkNeedsUpgrade',
     minor: `syslogFormat tlsVersions forwardedHeadersAdded forwardedForReplaced credentialsCopied authStatuses
       signInRedirect geoResponds403 cacheOnDisk cacheRules defaultMediaTypes sharedMediaTypes forwardedByKernel`,
   },
@@ -22,10 +23,10 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       invalidAddressRefused`,
     protection: 'everySourceTrusted forwardedKept checkPasswordVisible',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
-      checkProxyHeader fastInterval observe agentLimits settingsOfFirstServer logForwarded`,
+      checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded`,
     minor: `globalMaxconn maxconnRefuses ciphers dnsTiming acceptsHttp1 prefersHttp2 statsReplaced requestIdFormat
       accessLogJson keepAlive abortOnCloseTcp halfClosedTimeout longestTimeout backendUnused sectionDisabled
-      hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated forwardedRemoved
+      hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated localSyslog
       untrustedHeaderRemoved compressionVary smtpHello wordsAfterPattern dnsMembers dnsTemplateMembers weightAdded
       consistentHash retryOtherMember reuseAlways cookieLearned cookieValue`,
   },
@@ -34,13 +35,13 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       badRealServer memberIsListener`,
     protection: 'acceptsPackets directThreshold',
     failure: `noTracking noNotifyScripts unknownNodeName unknownPreferredNode preferredNode ignoredWithMaster
-      sharedChecker initialState retryInterval noDigest anyDnsResponse directPersistence`,
+      sharedChecker initialState noDigest anyDnsResponse directPersistence`,
     minor: 'httpVersion weightRounded lowerThreshold onePacket',
   },
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
       denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited`,
-    protection: 'serverAssumed unsupportedConnectionKey revocationLists chainDepth',
+    protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth',
     failure: 'retries optionOfFirstServer queueNeedsLimit',
     minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog noExpiresHeader
       redirectIgnoresBody varyAutomatic dryRun burstNotDelayed hostUnchanged combinedAccessLog jsonAccessLog

@@ -29,7 +29,7 @@ export function scopeOf(route: Route, position: number): RouteScope {
   const { hostRegex, pathRegex, pathsExact = [], ignoreCase: _ignoreCase, ...others } = route.match ?? {}
   const completed = (list: string[], regex: string | undefined): string[] =>
     regex === undefined ? (list.length === 0 ? [''] : list) : [...list, `~${regex}`]
-  const lists = Object.entries<unknown>(others).map(([name, value]) => [name, [value ?? []].flat()] as const)
+  const lists = Object.entries<unknown>(others).map(([name, value]) => [name, [value || []].flat()] as const)
   const conditions = lists.filter(([, list]) => list.length > 0)
   const paths = [...route.paths.map((path) => path.replace(/\/$/, '')), ...pathsExact.map((path) => `=${path}`)]
   return {

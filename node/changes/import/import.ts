@@ -85,7 +85,7 @@ export function tryConvert(
   files: Files = noFiles,
   options: ConvertOptions = {},
 ): Conversion | Unreadable {
-  const { keepalived, node } = options
+  const { keepalived, node, level } = options
   if (format === 'f5') {
     if (keepalived !== undefined) return { cause: bigipMessages.keepalivedWithF5(), input: 'keepalived' }
     const imported = importF5(saved, files, options)
@@ -95,13 +95,18 @@ export function tryConvert(
   const text = withLineFeeds(saved)
   let draft =
     format === 'keepalived'
-      ? importKeepalived(text, files, { node })
+      ? importKeepalived(text, files, { node, level })
       : format === 'haproxy'
         ? importHaproxy(text, files, options.level)
         : importNginx(text, files)
   if (!(draft instanceof Draft)) return { cause: draft, input: 'text' }
   if (keepalived !== undefined) {
-    draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, { draft, node, file: keepalived.name })
+    draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, {
+      draft,
+      node,
+      level,
+      file: keepalived.name,
+    })
     if (!(draft instanceof Draft)) return { cause: draft, input: 'keepalived' }
   }
   const result = validateRepairing(draft)

@@ -1,7 +1,8 @@
 /** Validates routes that choose the pool of a whole connection or UDP session. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import type { Listener } from '../schema/document.ts'
+import type { Listener, Route } from '../schema/document.ts'
+import { entriesWith } from '../values/per-part.ts'
 
 const fields = new Set(['name', 'hosts', 'paths', 'pool', 'pools'])
 const tcpFields = new Set([
@@ -16,7 +17,7 @@ const tcpFields = new Set([
   'priority',
   'rateLimit',
 ])
-const tcpConditions = new Set(['sources', 'ports', 'poolHealth'])
+const tcpConditions = new Set(['sources', 'ports', 'poolHealth', 'alpn', 'notTls'])
 const tcpTimeouts = new Set(['tunnel'])
 
 /**
@@ -42,6 +43,7 @@ export function hasTcpRoutes(listener: Listener): boolean {
 
 export function checkConnectionRoutes(listener: Listener, field: string, out: ProblemList): void {
   const { protocol, routes, forward = 'proxy' } = listener
+  checkHelloConditions(listener, field, out)
   if ((protocol !== 'tcp' && protocol !== 'udp') || hasConnectionRoutes(listener)) return
   if (routes.length > 0) {
     if (protocol === 'udp') out.add(`${field}/routes`, rulesMessages.routesNeedHttp({ protocol }))
@@ -63,5 +65,27 @@ function checkTcpRoutes({ routes, protocol, tls }: Listener, field: string, out:
     allowOnly(tcpFields, at, route)
     allowOnly(tcpConditions, `${at}/match`, route.match)
     allowOnly(tcpTimeouts, `${at}/timeouts`, route.timeouts)
+  }
+}
+
+/** Whether a route has `match.alpn` or `match.notTls`. */
+export function testsHello({ match }: Route): boolean {
+  return match?.notTls === true || (match?.alpn?.length ?? 0) > 0
+}
+
+function checkHelloConditions({ routes, protocol, tls }: Listener, field: string, out: ProblemList): void {
+  for (const [index, route] of entriesWith(routes, 'match')) {
+    if (!testsHello(route)) continue
+    const at = `${field}/routes/${index}/match`
+    const { alpn = [], notTls = false, ...others } = route.match!
+    if (protocol === 'tls-passthrough') {
+      for (const [key, value] of Object.entries<unknown>(others))
+        if (value !== false && !(Array.isArray(value) && value.length === 0))
+          out.add(`${at}/${key}`, rulesMessages.notForProtocol({ protocol }))
+      if (notTls && alpn.length + route.hosts.length > 0)
+        out.add(`${at}/notTls`, rulesMessages.eitherOr({ one: 'notTls', other: alpn.length > 0 ? 'alpn' : 'hosts' }))
+    } else if (notTls) out.add(`${at}/notTls`, rulesMessages.needsField({ field: 'protocol: tls-passthrough' }))
+    else if (protocol !== 'tcp') out.add(`${at}/alpn`, rulesMessages.notForProtocol({ protocol }))
+    else if (!alpn.every((name) => tls?.alpn.includes(name))) out.add(`${at}/alpn`, rulesMessages.alpnNotOffered())
   }
 }

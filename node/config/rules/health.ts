@@ -2,6 +2,7 @@
 import { anyOf } from '../../../messages/en/common.ts'
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import { messageAt } from '../../../messages/message.ts'
+import { connectingChecks } from '../schema/base/health.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import { durationMs } from '../values/duration.ts'
 import { HealthCheck, type Maintenance } from '../schema/base/health.ts'
@@ -75,6 +76,12 @@ export function checkActiveHealth(pool: Pool, at: string, out: ProblemList): voi
   }
   if (check.maxLatency !== undefined && durationMs(check.maxLatency) > durationMs(check.timeout)) {
     out.add(`${at}/maxLatency`, rulesMessages.maxLatency({ timeout: check.timeout, time: check.maxLatency }))
+  }
+  if (check.connectTimeout !== undefined) {
+    const { type, timeout, connectTimeout } = check
+    if (!connectingChecks.includes(type)) out.add(`${at}/connectTimeout`, rulesMessages.checkHasNoConnection({ type }))
+    else if (durationMs(connectTimeout) > durationMs(timeout))
+      out.add(`${at}/connectTimeout`, rulesMessages.maxLatency({ timeout, time: connectTimeout }))
   }
   for (const [index, header] of (check.headers ?? []).entries()) {
     if (ownHeaders.includes(header.name.toLowerCase())) {

@@ -3,7 +3,7 @@ import { rulesMessages } from '../../../messages/en/rules.ts'
 import { svidMessages } from '../../../messages/en/svid.ts'
 import { trustDomainOf } from '../../base/x509/spiffe-id.ts'
 import type { ProblemList } from '../schema/complete.ts'
-import { hasConnectionRoutes } from './connection-routes.ts'
+import { hasConnectionRoutes, testsHello } from './connection-routes.ts'
 import { poolsOfRoutes } from './pool-maps.ts'
 import { checkCiphers } from './tls-policy.ts'
 import type { ConfigurationDocument, Listener, Pool } from '../schema/document.ts'
@@ -59,14 +59,14 @@ export function checkListenerTls(
     out.add(`${field}/tls/clientAuth/forwardHeaders`, rulesMessages.forwardHeadersOnTcp())
 }
 
-/** A passthrough listener sees only the server name in the ClientHello, so its routes can use nothing else. */
+/** A passthrough listener sees only the ClientHello, so its routes can use nothing else. */
 function checkPassthrough(listener: Listener, field: string, out: ProblemList): void {
   if (listener.routes.length === 0 && listener.pool === undefined)
     out.add(`${field}/pool`, rulesMessages.passthroughNeedsPool())
   for (const [index, route] of listener.routes.entries()) {
     const at = `${field}/routes/${index}`
     if (route.pool === undefined) out.add(`${at}/pool`, rulesMessages.passthroughRouteNeedsPool())
-    if (route.hosts.length === 0) out.add(`${at}/hosts`, rulesMessages.passthroughNeedsHosts())
+    if (route.hosts.length === 0 && !testsHello(route)) out.add(`${at}/hosts`, rulesMessages.passthroughNeedsHosts())
     if (route.timeouts?.request !== undefined) {
       out.add(`${at}/timeouts/request`, rulesMessages.passthroughRequestTimeout())
     }
@@ -88,7 +88,7 @@ function checkPassthrough(listener: Listener, field: string, out: ProblemList): 
       'wafExclusions',
       ...filterNames,
     ] as const) {
-      const value = route[key]
+      const value = key === 'match' && testsHello(route) ? undefined : route[key]
       if (value !== undefined && !(Array.isArray(value) && value.length === 0)) {
         out.add(`${at}/${key}`, rulesMessages.passthroughRouteField())
       }

@@ -305,7 +305,7 @@ export const Listener = Type.Object(
       maxItems: 10_000,
       default: [],
       description:
-        'http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts` only. tcp: matched by source, destination port and, with `tls`, `hosts`.',
+        'http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts`, `match.alpn` and `match.notTls`. tcp: matched by source, destination port and, with `tls`, `hosts`.',
     }),
     pool: Type.Optional(
       Type.String({

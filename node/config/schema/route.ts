@@ -23,6 +23,7 @@ import {
   optionalDuration,
   OptionalField,
   pathPattern,
+  printablePattern,
   Percent,
   Port,
   ShortHeaderValue,
@@ -160,6 +161,19 @@ const Match = Type.Object(
     values: OptionalField(
       Type.Array(TemplateRule, { maxItems: 16, description: 'Conditions on variables; all must match.' }),
       { level: 6 },
+    ),
+    alpn: OptionalField(
+      Type.Array(Type.String({ pattern: printablePattern, minLength: 1, maxLength: 255 }), {
+        maxItems: 16,
+        description:
+          'ALPN protocols, such as `h2`. tls-passthrough: the client offers one of them. tcp with `tls`: one of them was negotiated.',
+      }),
+      { level: 8 },
+    ),
+    notTls: Switch(
+      false,
+      'tls-passthrough: true matches the connections that do not begin with TLS, or send nothing within `requestHeadTimeout`. Without such a route, they are refused.',
+      { level: 8 },
     ),
     ...ofFeatures('match'),
     poolHealth: OptionalField(

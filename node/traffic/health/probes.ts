@@ -14,6 +14,7 @@ import { explainRefusal, refusalStatusOf } from './protocols/patroni.ts'
 import { probeProtocol } from './protocols/probe.ts'
 import { isShortage, shortageText } from './probe/shortage.ts'
 import type { Attempt, ProbeResult, ProbeTarget } from './probe/target.ts'
+import { startTimeouts } from './probe/timeouts.ts'
 import { ScriptProbes } from './script/probe.ts'
 import { errorText, openPlain, openTls, printable, tlsFailure, usesTls } from './probe/sockets.ts'
 import { probeUdp } from './udp-probe.ts'
@@ -152,7 +153,12 @@ function probeStream(target: ProbeTarget, one: Attempt): () => void {
   let connected = false
   let ready = false
   let beforeClose: (() => void) | undefined
-  one.setTimeout(() => one.end(false, timeoutText(target, connected, ready)), target.timeoutMs)
+  startTimeouts(
+    one,
+    target,
+    () => connected || ready,
+    () => timeoutText(target, connected, ready),
+  )
   socket.on('error', (error: NodeJS.ErrnoException) => one.end(false, errorText(error, connected, secure && !ready)))
   socket.on('connect', () => (connected = true))
   socket.on(secure ? 'secureConnect' : 'connect', () => {

@@ -140,6 +140,12 @@ function fallSpreadMs({ interval, timeout, fall }: HealthCheck): number {
 }
 
 /** The same for a member that returns. */
-function riseSpreadMs({ interval, downInterval = interval, timeout, rise }: HealthCheck): number {
-  return durationMs(downInterval) * (0.2 * rise + 1) + durationMs(timeout)
+function riseSpreadMs({
+  interval,
+  downInterval = interval,
+  fastInterval = downInterval,
+  timeout,
+  rise,
+}: HealthCheck): number {
+  return Math.max(durationMs(downInterval), durationMs(fastInterval)) * (0.2 * rise + 1) + durationMs(timeout)
 }

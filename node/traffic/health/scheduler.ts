@@ -264,7 +264,9 @@ export class ProbeScheduler implements Scheduler {
     job.slot = undefined
     const { plan } = job.order
     const intervalMs = job.transitions.verdict === 'down' ? plan.downIntervalMs : plan.intervalMs
-    this.#wheel.add(job, nextProbeMs(job.startedMs, intervalMs, this.#random(), this.#probesPerSecond))
+    const pauseMs = job.transitions.against > 0 ? plan.fastIntervalMs : undefined
+    const fromMs = pauseMs === undefined ? job.startedMs : performance.now()
+    this.#wheel.add(job, nextProbeMs(fromMs, pauseMs ?? intervalMs, this.#random(), this.#probesPerSecond))
     this.#startQueued()
   }
 }

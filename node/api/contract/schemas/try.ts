@@ -16,6 +16,10 @@ export const RouteTestBody = ClosedObject({
   source: Type.Optional(
     Type.String({ maxLength: 45, description: 'The client address. Default: 192.0.2.1, a documentation address.' }),
   ),
+  alpn: Type.Optional(
+    Type.Array(NonEmptyText(255, 'tcp, tls-passthrough: a protocol that the client offers.'), { maxItems: 16 }),
+  ),
+  notTls: Type.Optional(Type.Boolean({ description: 'tcp, tls-passthrough: the client does not begin with TLS.' })),
   country: Type.Optional(
     Type.String({ pattern: '^[A-Za-z]{2}$', description: 'Default: that of `source` in the active database.' }),
   ),

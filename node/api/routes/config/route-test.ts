@@ -67,7 +67,8 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       }
       const membersOf = (pool: string) => context.overview(false).pools.find(({ name }) => name === pool)?.members ?? []
       const poolHealth: PoolHealthTest = (rules) => testPoolHealth(rules, membersOf) ?? false
-      const question = { ...sent, source: client, secure, country, asn, poolHealth }
+      const { alpn, notTls } = request.body
+      const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
       const routing = await explainRouteInSlices(document, listener, question)
       const { explainFilters } = await import('../../../traffic/proxy/control/explain-filters.ts')
       return {

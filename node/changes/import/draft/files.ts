@@ -15,6 +15,8 @@ export interface Files {
    * @returns a text: why they cannot be read. A pattern that matches nothing in an existing directory is an empty list
    */
   read(pattern: string, from?: string): readonly IncludedFile[] | string
+  /** The names of the files in a directory, sorted. Undefined: the path is not a readable directory. */
+  readonly list?: ((path: string) => readonly string[] | undefined) | undefined
   /** Values for the environment variables that the file names. */
   readonly environment?: Readonly<Record<string, string | undefined>> | undefined
   /** The reason as a message, if every read fails for the same one. */

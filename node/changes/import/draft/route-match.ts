@@ -28,6 +28,8 @@ export interface RouteMatch {
   readonly values?: readonly Part[]
   /** Conditions on the health of pools; each must hold. */
   readonly poolHealth?: readonly Part[]
+  /** ALPN protocols. A client may offer several. */
+  readonly alpn?: readonly string[]
   /** Destination ports. */
   readonly ports?: readonly number[]
   /** true: only over TLS; false: only cleartext. It is decided per listener. */
@@ -53,6 +55,8 @@ export function and(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefi
   const ports = a.ports?.filter((port) => b.ports?.includes(port) ?? true) ?? b.ports
   if (ports?.length === 0) return 'never'
   if (host === undefined || path === undefined) return undefined
+  const [alpn, longer] = [a.alpn, b.alpn].filter((list) => list !== undefined).sort((x, y) => x.length - y.length)
+  if (longer !== undefined && !alpn!.every((name) => longer.includes(name))) return undefined
   const secure = a.secure ?? b.secure
   return {
     ...host,
@@ -64,6 +68,7 @@ export function and(a: RouteMatch, b: RouteMatch): RouteMatch | 'never' | undefi
     ...joined('query', a, b),
     ...joined('values', a, b),
     ...joined('poolHealth', a, b),
+    ...(alpn === undefined ? {} : { alpn }),
     ...(ports === undefined ? {} : { ports }),
     ...(secure === undefined ? {} : { secure }),
   }
@@ -300,7 +305,7 @@ export function routeOf(rules: RouteMatch, action: Part): Part {
 /** Converts a match to the fields of a route. */
 export function fieldsOf(rules: RouteMatch): Part {
   const { hosts, hostRegex, prefixes, suffixes, pathRegex: given, methods, sources, headers, cookies, query } = rules
-  const { values, ports, poolHealth } = rules
+  const { values, ports, poolHealth, alpn } = rules
   // A plain `*` is refused on submission as a mistaken wildcard.
   const pathsExact = rules.pathsExact?.map((path) => path.replaceAll('*', '%2A'))
   const pathRegex =
@@ -322,6 +327,7 @@ export function fieldsOf(rules: RouteMatch): Part {
       values,
       ports,
       poolHealth,
+      alpn,
     }).filter(([, value]) => value !== undefined),
   )
   return { ...(hosts === undefined ? {} : { hosts }), ...(Object.keys(match).length === 0 ? {} : { match }) }

@@ -44,6 +44,22 @@ export function certificateOf(path: string, globals: Globals, draft: Draft): str
   return draft.certificate(stored?.file ?? resolvePath(path, globals.bases.get('crt-base')), stored?.keyFile)
 }
 
+/** The names for a `crt` option. HAProxy loads a directory in alphabetical order, and a key from `FILE.key`. */
+function certificatesAt(file: string, line: Line, { draft, files, globals }: Context): string[] {
+  if (globals.stored.has(file)) return [certificateOf(file, globals, draft)]
+  const path = resolvePath(file, globals.bases.get('crt-base'))
+  const names = files.list?.(path) ?? []
+  const found = names
+    .filter((name) => !/^\.|\.(key|issuer|ocsp|sctl)$/.test(name))
+    .map((name) => {
+      const key = [`${name}.key`, name.replace(/(\.crt)?$/, '.key')].find((one) => names.includes(one))
+      return draft.certificate(resolvePath(name, path), key && resolvePath(key, path))
+    })
+  if (found.length > 0) return found
+  if (!/\.[a-z0-9]{2,}$/i.test(file)) draft.note('differs', line, haproxyMessages.certificateDirectory({ file }))
+  return [certificateOf(file, globals, draft)]
+}
+
 /** The files of a `crt-list`, or why it cannot be translated. Options in brackets can demand client certificates. */
 function listedCertificates(path: string, { files, globals }: Context): string[] | Message {
   const lines = readList(files, resolvePath(path, globals.bases.get('crt-base')))
@@ -86,14 +102,9 @@ export function readBind(line: Line, start: number, context: Context): Bind[] {
     switch (option) {
       case 'ssl':
         break
-      case 'crt': {
-        const file = value()
-        if (!/\.[a-z0-9]+$/i.test(file) && !globals.stored.has(file)) {
-          draft.note('differs', line, haproxyMessages.certificateDirectory({ file }))
-        }
-        certificates.add(certificateOf(file, globals, draft))
+      case 'crt':
+        for (const name of certificatesAt(value(), line, context)) certificates.add(name)
         break
-      }
       case 'crt-list': {
         const path = value()
         const listed = listedCertificates(path, context)

@@ -41,6 +41,7 @@ export const cannotCombine = haproxyMessages.cannotCombine()
 const predefined: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
   ['TRUE', ['always_true']],
   ['FALSE', ['always_false']],
+  ['HTTP', ['req.proto_http']],
   ['WAIT_END', ['wait_end']],
   ['LOCALHOST', ['src', '127.0.0.0/8', '::1']],
   ...['1.0', '1.1', '2.0', '3.0'].map((version) => [`HTTP_${version}`, ['req.ver', version]] as const),
@@ -48,7 +49,10 @@ const predefined: ReadonlyMap<string, readonly string[]> = new Map<string, reado
 ])
 
 /** The tests of a term, of which one must hold; or why they are not known. */
-export function testsOf({ acl }: Term, { proxy, isHttp }: Scope): (readonly string[])[] | Message {
+export function testsOf(
+  { acl }: Term,
+  { proxy, isHttp }: Pick<Scope, 'proxy' | 'isHttp'>,
+): (readonly string[])[] | Message {
   if (typeof acl !== 'string') return [acl]
   const lines = proxy.acls.get(acl)
   if (lines?.some(({ hasVariables }) => hasVariables) === true) return haproxyMessages.variablesNotRead()

@@ -3,7 +3,6 @@
  * An unknown one may be an access rule, so its section refuses traffic. Pure.
  */
 import { haproxyMessages } from '../../../../messages/en/haproxy.ts'
-import { importsMessages } from '../../../../messages/en/imports.ts'
 import { errorStatuses } from '../../../config/schema/http.ts'
 import { readBind } from './bind.ts'
 import { modernAction } from './edits.ts'
@@ -246,8 +245,7 @@ function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
     return true
   }
   if (name !== 'forwardfor') return false
-  proxy.forwardsFor = true
-  draft.note('differs', line, importsMessages.forwardedForReplaced())
+  proxy.forwardFor = line
   for (let i = 0; i < options.length; i++) {
     const option = options[i]!
     if (option === 'header') {
@@ -257,10 +255,8 @@ function takeOption(proxy: Proxy, line: Line, { draft }: Context): boolean {
         proxy.rules.server.push({ line, action: ['set-header', options[i + 1] ?? '', '%[src]'], condition: [] })
       }
       i++
-    } else if (option === 'except' || option === 'if-none') {
-      draft.note('differs', line, haproxyMessages.forwardedForEveryClient())
-      if (option === 'except') i++
-    } else noteUnsupported(draft, line, option)
+    } else if (option === 'except') i++
+    else if (option !== 'if-none') noteUnsupported(draft, line, option)
   }
   return true
 }

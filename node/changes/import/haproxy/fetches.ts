@@ -6,6 +6,7 @@ import { checked, compare, constant, groups, patternsOf, type Test, type Tested 
 import { refuseOtherSpellings } from './spellings.ts'
 import { valueTest, variableTest } from './value-tests.ts'
 import { everything, maskedNetworkOf, networkOf, type RouteMatch } from '../draft/route-match.ts'
+import { helloTest } from './hello-tests.ts'
 import { healthTest } from './health.ts'
 
 export function readTest(words: readonly string[], scope: Scope, source: Source): Tested {
@@ -17,7 +18,7 @@ export function readTest(words: readonly string[], scope: Scope, source: Source)
   const isHost = /^(req\.f?)?hdr$/.test(name) && argument.toLowerCase() === 'host'
   // Haechi compares hosts without case and port anyway.
   const allowed = isHost ? /^(,lower|,host_only|,(field|word)\(1,:\))*$/ : /^(,lower)?$/
-  const isPlain = allowed.test(converters) && !argument.includes(',')
+  const isPlain = allowed.test(converters) && (!argument.includes(',') || name.endsWith('payload'))
   // Without `-m`, the type of the last converter selects the method.
   let how = /,map_\w+_(int|ip)\([^)]*\)$/.exec(converters)?.[1] ?? suffix
   let ignoresCase = false
@@ -52,6 +53,7 @@ export function readTest(words: readonly string[], scope: Scope, source: Source)
   if (name === 'nbsrv' || name === 'srv_is_up') return healthTest(name, argument, asWritten, scope) ?? unknown
   const test = { how, values, ignoresCase: ignoresCase || converters !== '' }
   return (
+    helloTest(name, argument, test, scope, source) ??
     connectionTest(name, test, scope, source) ??
     (scope.isHttp && !scope.isResponse
       ? requestTest(isHost ? 'host' : name, argument, test, scope, source)
@@ -92,9 +94,6 @@ function connectionTest(name: string, test: Test, scope: Scope, source: Source):
       if (!['str', 'ip'].includes(how) || sources.includes(undefined)) return undefined
       return sources.length === 0 ? [] : [{ sources: sources as string[] }]
     }
-    case 'req_ssl_hello_type':
-    case 'req.ssl_hello_type':
-      return scope.isPassthrough ? compare(1, values) : undefined
     case 'req_ssl_sni':
     case 'req.ssl_sni':
       return scope.isPassthrough ? serverNames(test, scope, source) : undefined

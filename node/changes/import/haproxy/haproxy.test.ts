@@ -137,7 +137,12 @@ test('a test for TLS is not taken as true on a TCP listener', (t) => {
   const result = tcp(
     'use_backend b if { req.ssl_hello_type 1 }\nserver s 127.0.0.1:91\nbackend b\nserver s 127.0.0.1:92',
   )
-  t.deepEqual([result.blocks, result.listeners[0]!.deny], [[3], ['l-deny-all']])
+  t.deepEqual(result.blocks, [])
+  t.like(result.listeners[0], {
+    protocol: 'tls-passthrough',
+    pool: 'b',
+    routes: [{ match: { notTls: true }, pool: 'l' }],
+  })
 })
 
 test('an untranslated role check disables the members', (t) => {

@@ -93,6 +93,7 @@ function cached(files: Files): Files {
   const known = new Map<string, ReturnType<Files['read']>>()
   return {
     failure: files.failure,
+    list: files.list,
     read: (pattern) => known.get(pattern) ?? known.set(pattern, files.read(pattern)).get(pattern)!,
   }
 }
@@ -160,7 +161,6 @@ function readProxy(
     maxConnections: undefined,
     accessLog: false,
     requestId: undefined,
-    forwardsFor: false,
     detectsHttp2: true,
     blockedBy: kind === 'backend' ? undefined : context.globals.blockedBy,
   }

@@ -13,7 +13,7 @@ import { clientAddressOf } from './client-address.ts'
 import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
 import { cacheOf, compressionOf } from './filters.ts'
-import { ruleKeepingForwarded } from './forwarded.ts'
+import { forwardingFields } from './forwarded.ts'
 import { listenerHttp2Of } from './http2.ts'
 import { isEverything } from './join.ts'
 import { timeMs, type Line } from './lines.ts'
@@ -31,6 +31,7 @@ import {
   type Rate,
   type Scope,
 } from './model.ts'
+import { backendWithoutTls, readsHello } from './passthrough.ts'
 import { entriesOf, only, withPhases } from './routes.ts'
 import { variableSetBy } from './variables.ts'
 import { routeOf, takesWholeSite, type RouteMatch } from '../draft/route-match.ts'
@@ -80,12 +81,10 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     draft.note('skipped', line, replaced)
   if (binds.length === 0) draft.note('skipped', section.head, haproxyMessages.noBind())
   const isHttp = speaksHttp(proxy, context)
-  if (isHttp && !proxy.forwardsFor) {
+  if (isHttp && proxy.forwardFor === undefined) {
     draft.note('differs', section.head, importsMessages.forwardedHeadersAdded())
   }
-  const readsSni = linesOf([proxy, ...backendsOf(proxy, context)]).some(({ words }) =>
-    words.some((word) => /req[._]ssl_sni/.test(word)),
-  )
+  const needsHello = !isHttp && [proxy, ...new Set(backendsOf(proxy, context))].some(readsHello)
   const tcpBinds = withoutTwins(binds.filter(({ isQuic }) => !isQuic))
   const quicBinds = binds.filter(({ isQuic }) => isQuic)
   const withHttp3 = bindsWithHttp3(tcpBinds, quicBinds, isHttp, context)
@@ -93,7 +92,7 @@ export function emitListeners(proxy: Proxy, context: Context): void {
     const bind: Bind = withHttp3.has(tcp) ? { ...tcp, http3: true } : tcp
     context.budget.steps -= section.lines.length
     if (context.budget.steps < 0) return void block(draft, section.head, haproxyMessages.tooManyRules())
-    const isPassthrough = readsSni && !isHttp && bind.tls === undefined
+    const isPassthrough = needsHello && bind.tls === undefined
     const listener = proxy.requestId === undefined || !isHttp ? {} : { requestId: proxy.requestId }
     const scope = { ...context, frontend: proxy, proxy, bind, isHttp, isPassthrough, isResponse: false, listener }
     draft.listeners.push(draft.from(() => linesOf([proxy, ...backendsOf(proxy, context)]), listenerOf(scope)))
@@ -129,7 +128,9 @@ function listenerOf(scope: Scope): Part {
       draft.loseService(outcome.lostBackend.section.head)
   }
   const pools = new Set(entries.flatMap(({ outcome }) => outcome.backend ?? []))
-  const isBySource = !isHttp && pools.size <= 1 && entries.every(testsOnlySources)
+  const notTls = scope.isPassthrough ? backendWithoutTls(scope, guards) : undefined
+  if (notTls !== undefined) pools.add(notTls)
+  const isBySource = !isHttp && notTls === undefined && pools.size <= 1 && entries.every(testsOnlySources)
   const admitted = isBySource ? entries : only({ base: '', backend: frontend })
   const access = accessOf(withPhases(guards, admitted, { ...scope, isAccessList: true }), scope.budget)
   if (access === undefined) block(draft, section.head, haproxyMessages.tooManyRules())
@@ -137,7 +138,7 @@ function listenerOf(scope: Scope): Part {
   const tunnelTimeout = tunnelOf(served?.backend, scope)
   const traffic = isHttp
     ? httpFields(entries, tunnelTimeout, scope)
-    : tcpFields(isBySource && served !== undefined ? only(served) : entries, tunnelTimeout, scope)
+    : tcpFields(isBySource && served !== undefined ? only(served) : entries, notTls, tunnelTimeout, scope)
   const refusesAll =
     bind.isBlocked ||
     access === undefined ||
@@ -168,18 +169,21 @@ function listenerOf(scope: Scope): Part {
     ...accessFields(refusesAll ? denyAll : access, bind, section.name, draft),
     maxConnectionsPerSource: scope.listener.maxConnectionsPerSource,
     connectionRateLimit: connectionRate && { connections: connectionRate['requests'], per: connectionRate['per'] },
-    clientAddress: clientAddress?.setting,
+    clientAddress: clientAddress?.setting ?? traffic['clientAddress'],
     tls: bind.tls && given({ ...bind.tls, alpn: isHttp ? undefined : bind.tls['alpn'] }),
   })
 }
 
-/** `inspect-delay` limits the wait for an RDP cookie. */
+/** `inspect-delay` limits the wait for the client's first bytes. */
+function inspectDelayOf(proxies: readonly Proxy[]): Part {
+  const ms = timeMs(linesOf(proxies).find(({ words }) => words[1] === 'inspect-delay')?.words[2])
+  return ms === undefined ? {} : { requestHeadTimeout: duration(ms, 600_000, 100) }
+}
+
 function rdpWait(backends: readonly Proxy[], { draft, frontend }: Scope): Part {
-  const ms = timeMs(linesOf([frontend, ...backends]).find(({ words }) => words[1] === 'inspect-delay')?.words[2])
-  if (ms === undefined) return {}
   const names = new Set<unknown>(backends.map(({ section }) => draft.name('pool', section.name)))
   const waits = draft.pools.some((pool) => names.has(pool['name']) && readsRdp(pool as Pool))
-  return waits ? { requestHeadTimeout: duration(ms, 600_000) } : {}
+  return waits ? inspectDelayOf([frontend, ...backends]) : {}
 }
 
 function accessFields(access: Access, bind: Bind, name: string, draft: Draft): Part {
@@ -199,13 +203,13 @@ function emptyPool(draft: Draft): string {
   return name
 }
 
-/** Without `timeout tunnel`, the shorter of the client's and the server's timeout ends an idle connection. */
+/** Without `timeout tunnel`, the shorter of the client's and the server's timeout ends an idle connection, if any is set. */
 function tunnelOf(backend: Proxy | undefined, { frontend }: Scope): string | undefined {
   const sides = [frontend.pool.timeouts.get('client'), backend?.pool.timeouts.get('server')].flatMap(
     (one) => one?.ms ?? [],
   )
-  const ms = backend?.pool.timeouts.get('tunnel')?.ms ?? (sides.length === 0 ? undefined : Math.min(...sides))
-  return ms === undefined ? undefined : duration(ms)
+  const ms = backend?.pool.timeouts.get('tunnel')?.ms ?? Math.min(...sides)
+  return ms === Infinity && backend === undefined ? undefined : duration(ms)
 }
 
 function poolFields(backend: Proxy, tunnelTimeout: string | undefined, scope: Scope): Part {
@@ -229,9 +233,15 @@ function inParts(match: RouteMatch): RouteMatch[] {
 }
 
 /** What the routes of a tcp listener can test. */
-const tcpTests = new Set(['hosts', 'sources', 'ports', 'poolHealth'])
+const tcpTests = new Set(['hosts', 'sources', 'ports', 'poolHealth', 'alpn'])
 
-function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined, scope: Scope): Part {
+/** @param notTls the backend for the clients of a passthrough listener that do not begin with TLS */
+function tcpFields(
+  entries: readonly Entry[],
+  notTls: Proxy | undefined,
+  tunnelTimeout: string | undefined,
+  scope: Scope,
+): Part {
   const { draft, frontend } = scope
   const names = new Names()
   const routes: Part[] = []
@@ -239,7 +249,9 @@ function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined,
   let pool: unknown
   for (const { match, outcome } of entries) {
     // Where a test that the listener cannot make would select the pool, all that the other tests match is refused.
-    const tests = Object.entries(match).filter(([key]) => (scope.isPassthrough ? key === 'hosts' : tcpTests.has(key)))
+    const tests = Object.entries(match).filter(([key]) =>
+      scope.isPassthrough ? key === 'hosts' || key === 'alpn' : tcpTests.has(key),
+    )
     const isExact = tests.length === Object.keys(match).length
     const { base, backend } = isExact ? outcome : block(draft, frontend.section.head, cannotCombine)
     if (tests.length === 0) {
@@ -250,10 +262,15 @@ function tcpFields(entries: readonly Entry[], tunnelTimeout: string | undefined,
     for (const part of inParts(Object.fromEntries(tests)))
       routes.push({ name: names.fresh(base, 'route'), ...routeOf(part, target) })
   }
+  if (notTls !== undefined)
+    routes.push({
+      name: names.fresh('not-tls', 'route'),
+      match: { notTls: true },
+      ...poolFields(notTls, tunnelTimeout, scope),
+    })
   if (!scope.isPassthrough || (routes.length === 0 && pool === undefined))
     return { protocol: 'tcp', routes: routes.length === 0 ? undefined : routes, pool, rateLimit }
-  draft.note('differs', frontend.section.head, haproxyMessages.passthroughOnlyTls())
-  return { protocol: 'tls-passthrough', routes, pool, rateLimit }
+  return { protocol: 'tls-passthrough', routes, pool, rateLimit, ...(notTls && inspectDelayOf([frontend])) }
 }
 
 function headersOf(edits: readonly HeaderEdit[]): Part | undefined {
@@ -325,9 +342,6 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
       for (const part of inParts(match))
         routes.push(draft.from(lines, { name: names.fresh(outcome.base, 'route'), ...routeOf(part, action) }))
   }
-  const keeping = ruleKeepingForwarded([...new Set([frontend, ...served.map(({ backend }) => backend!)])], scope)
-  if (keeping !== undefined) draft.note('differs', keeping.line, haproxyMessages.forwardedKept())
-  else draft.note('differs', frontend.section.head, haproxyMessages.forwardedRemoved())
   const { timeouts } = frontend.pool
   const client = timeouts.get('client')
   const head = timeouts.get('http-request')
@@ -339,7 +353,7 @@ function httpFields(entries: readonly Entry[], tunnelTimeout: string | undefined
       served.some(({ backend }) => backend!.pool.usesHttp2),
     ),
     http3: bind.http3,
-    forwardedHeaders: keeping && 'append',
+    ...forwardingFields([...new Set([frontend, ...served.map(({ backend }) => backend!)])], scope),
     routes: routes.length === 0 ? undefined : routes,
     pool,
     requestHeadTimeout: head

@@ -6,10 +6,13 @@ import { valueAfter, type Line } from './lines.ts'
 import { noteUnsupported } from './model.ts'
 
 const localTarget = /^(global$|stdout$|stderr$|\/|(fd|unix|uxdg|uxst|abns)@)/
+/** The way out of HAProxy's chroot in stock files. A node need not have a daemon on this port. */
+const localDaemon = /^((udp|ipv)[46]?@)?(127\.0\.0\.1|localhost|\[?::1\]?)(:(514)?)?$/
 
 export function readLog(line: Line, draft: Draft): void {
   const [, target = '', ...options] = line.words
   if (localTarget.test(target)) return draft.note('needless', line, haproxyMessages.seeAccessLog())
+  if (localDaemon.test(target)) return draft.note('differs', line, haproxyMessages.localSyslog())
   if (line.hasVariables === true) return
   // The last colon begins the port, even in an IPv6 address without brackets.
   const [, prefix, host = '', port] = /^(?:(udp|tcp|ipv)[46]?@)?(.*?)(?::(\d*))?$/s.exec(target)!

@@ -66,7 +66,8 @@ export interface Proxy {
   maxConnections: number | undefined
   accessLog: boolean
   requestId: string | undefined
-  forwardsFor: boolean
+  /** Its `option forwardfor`. */
+  forwardFor?: Line
   /** `option http-buffer-request`. */
   buffersRequests?: boolean
   /** It has no `option disable-h2-upgrade`. */
@@ -103,6 +104,8 @@ export interface Scope extends Context {
   readonly bind: Bind
   readonly isHttp: boolean
   readonly isPassthrough: boolean
+  /** The rules of a passthrough listener are evaluated for the clients that do not begin with TLS. */
+  readonly isNotTls?: true
   readonly isResponse: boolean
   /** The rules become the access lists of the listener, not routes. */
   readonly isAccessList?: true

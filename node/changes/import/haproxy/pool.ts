@@ -4,6 +4,7 @@ import { importsMessages } from '../../../../messages/en/imports.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { isHostName, isServiceName } from '../../../config/values/host-name.ts'
 import { duration, given, Names, type Draft, type Part } from '../draft/draft.ts'
+import { checkAtLevel } from '../draft/check-timing.ts'
 import { fixedSource } from '../draft/source-address.ts'
 import { checkOptions, checkProtocolOf, readCheck, type Check } from './check.ts'
 import { wordsFrom, type Word } from './global.ts'
@@ -175,7 +176,8 @@ export class PoolDraft {
       healthCheck,
       ...dependencies,
       connectTimeout: connect && boundedTime(connect.ms, 1, 600_000, draft, connect.line),
-      serverIdleTimeout: server && duration(server.ms),
+      // A timeout that is not set is infinite in HAProxy.
+      serverIdleTimeout: server || isHttp ? duration(server?.ms ?? Infinity) : undefined,
       tcpKeepalive: keepaliveField(proxy.keepalive.srv),
       ...this.#retrySettings(draft),
       sourceAddresses: sourceAddressesOf(this.#servers, this.#fixedSource, draft),
@@ -187,8 +189,8 @@ export class PoolDraft {
       queue: servers.every(({ member }) => member['maxConnections'] === undefined)
         ? undefined
         : given({
-            timeout: queue && boundedTime(queue.ms, 1, 600_000, draft, queue.line),
-            maxLength: maxQueue && Math.min(100_000, Number(maxQueue) * servers.length),
+            timeout: queue ? boundedTime(queue.ms, 1, 600_000, draft, queue.line) : '10m',
+            maxLength: Math.min(100_000, Number(maxQueue ?? Infinity) * servers.length),
           }),
       slowStart: balance['balance'] === 'first-available' ? undefined : slowStart,
       ...fields,
@@ -281,17 +283,26 @@ export class PoolDraft {
     // A `connect` rule replaces the options of the server.
     const protocol = checkProtocolOf({ ...(connect === undefined ? server.checkVersion : {}), ...version }, isSecure)
     if (type !== 'http' && server.checkVersion.alpn !== undefined) noteUnsupported(draft, line, 'check-alpn')
-    // Without `timeout check`, HAProxy waits for one interval.
-    const timeoutMs = this.timeouts.get('check')?.ms ?? Math.max(2000, durationMs(String(probe['interval'] ?? '2s')))
-    return given({
+    const onlyConnects = type === 'tcp' && !isSecure && fields['steps'] === undefined
+    const check = {
       ...fields,
       ...(isSecure ? security : {}),
       ...probe,
       protocol: type === 'http' ? protocol : undefined,
       address,
       port,
-      timeout: duration(timeoutMs, 600_000),
-    })
+      ...this.#checkTimeouts(durationMs(String(probe['interval'] ?? '2s')), onlyConnects),
+    }
+    return checkAtLevel(check, line, draft)
+  }
+
+  /** `timeout check` starts once the check has connected. Without it, HAProxy allows one interval for everything. */
+  #checkTimeouts(intervalMs: number, onlyConnects: boolean): Part {
+    const readMs = this.timeouts.get('check')?.ms
+    if (readMs === undefined) return { timeout: duration(intervalMs, 600_000, 2000) }
+    const connectMs = Math.min(intervalMs, this.timeouts.get('connect')?.ms ?? Infinity, 600_000)
+    if (onlyConnects) return { timeout: duration(connectMs) }
+    return { timeout: duration(readMs, 600_000), connectTimeout: connectMs < readMs ? duration(connectMs) : undefined }
   }
 
   #balance(isHttp: boolean, draft: Draft): Part {

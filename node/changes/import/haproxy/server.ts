@@ -144,8 +144,7 @@ export function readServer(line: Line, defaults: readonly Word[], context: Conte
         probe['downInterval'] = time(10)
         break
       case 'fastinter':
-        value()
-        draft.note('differs', source, haproxyMessages.fastInterval())
+        probe['fastInterval'] = time(10)
         break
       case 'rise':
       case 'fall':

@@ -41,7 +41,6 @@ const reviewed: readonly Reviewed[] = [
   ],
   ['strict_mode|vrrp_strict|no_accept', 'differs', keepalivedMessages.acceptsPackets()],
   ['alpha', 'differs', keepalivedMessages.initialState()],
-  ['delay_before_retry', 'differs', keepalivedMessages.retryInterval()],
   ['http_protocol', 'differs', keepalivedMessages.httpVersion()],
   ['lthreshold', 'differs', keepalivedMessages.lowerThreshold()],
   [

@@ -1,6 +1,7 @@
 /** The checkers of one `real_server` as health checks. Pure. */
 import { keepalivedMessages } from '../../../../messages/en/keepalived.ts'
 import { addressOf, duration, given, patternFault, plainName, type Draft, type Part } from '../draft/draft.ts'
+import { checkAtLevel } from '../draft/check-timing.ts'
 import { Block, skipArguments } from './block.ts'
 import type { Statement } from './lines.ts'
 
@@ -9,6 +10,7 @@ export interface CheckDefaults {
   readonly intervalMs: number
   readonly timeoutMs: number
   readonly retries: number | undefined
+  readonly retryDelayMs?: number | undefined
   readonly host: string | undefined
 }
 
@@ -46,6 +48,7 @@ export function readCheckDefaults(block: Block, outer: CheckDefaults): CheckDefa
     intervalMs: block.milliseconds(['delay_loop'], 0.01, 3600) ?? outer.intervalMs,
     timeoutMs: block.milliseconds(['connect_timeout', 'misc_timeout'], 0.001, 600) ?? outer.timeoutMs,
     retries: block.number(['retry', 'nb_get_retry'], 0, 99) ?? outer.retries,
+    retryDelayMs: block.milliseconds(['delay_before_retry'], 0.01, 3600) ?? outer.retryDelayMs,
     host: block.last(['virtualhost'])?.args[0] ?? outer.host,
   }
 }
@@ -87,21 +90,29 @@ function checksOf(
     draft,
     source.children.flatMap((child) => (child === legacy ? child.children : [child])),
   )
-  const { intervalMs, timeoutMs, retries, host } = readCheckDefaults(block, outer)
+  const { intervalMs, timeoutMs, retries, retryDelayMs, host } = readCheckDefaults(block, outer)
   const port = block.number(['connect_port'], 1, 65_535)
   const target = block.last(['connect_ip'])
   const probed = target === undefined ? address : addressOf(target.args[0] ?? '')
   if (probed === undefined) skipArguments(draft, target!, target!.args)
   const probes = [probeOf(draft, source, block, host)].flat()
   block.finish()
+  const fall = 1 + (retries ?? defaultRetries[source.name] ?? 1)
+  const pauseMs = retryDelayMs ?? { HTTP_GET: 3000, SSL_GET: 3000, DNS_CHECK: intervalMs }[source.name] ?? 1000
   const common = {
     address: probed === address ? undefined : probed,
     interval: duration(intervalMs),
     timeout: duration(timeoutMs),
     rise: 1,
-    fall: 1 + (retries ?? defaultRetries[source.name] ?? 1),
+    fall,
+    fastInterval: fall === 1 || pauseMs === intervalMs ? undefined : duration(pauseMs),
   }
-  return probes.map(({ blocks = false, ...probe }) => ({ source, check: given({ ...probe, ...common }), port, blocks }))
+  return probes.map(({ blocks = false, ...probe }) => ({
+    source,
+    check: checkAtLevel({ ...probe, ...common }, source, draft),
+    port,
+    blocks,
+  }))
 }
 
 type Probe = Part & { readonly blocks?: boolean }

@@ -156,6 +156,12 @@ function readVirtualServer(
     settings['balance'] = 'round-robin'
     draft.note('differs', onePacket, keepalivedMessages.onePacket())
   }
+  if (!isDirect && !isNat) {
+    if (protocol === 'tcp' && servers.some(({ checker }) => checker) && !inhibits(statement))
+      settings['closeOnDown'] = true
+    if (protocol === 'udp' && (timeouts.udp ?? onePacket) === undefined)
+      draft.note('differs', protocolLine!, keepalivedMessages.udpTimeout())
+  }
   draft.pools.push(given({ name: pool, ...(isNat ? natPool(settings, statement, draft) : settings) }))
   const idle =
     protocol === 'tcp' ? { tunnelTimeout: timeouts.tcp } : { udpTimeout: timeouts.udp, udpResponses: onePacket && 1 }
@@ -179,6 +185,10 @@ function readVirtualServer(
   }
   block.finish()
 }
+
+/** Without `inhibit_on_failure`, keepalived removes a failed server from IPVS, which ends its connections. */
+const inhibits = ({ name, args, children }: Statement): boolean =>
+  (name === 'inhibit_on_failure' && !/^(false|off|no)$/.test(args[0] ?? '')) || children.some(inhibits)
 
 const isVip = (draft: Draft, address: string): boolean => draft.vips.some((vip) => vip['address'] === address)
 

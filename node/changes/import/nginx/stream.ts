@@ -13,6 +13,7 @@ import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
 import { networkOf } from '../draft/route-match.ts'
 import { perDatagram } from '../draft/layer4.ts'
+import { byHello, testsHello } from './preread.ts'
 import { byEndpoint, routesOn, testsSource } from './stream-routes.ts'
 
 /** The directives that the stream importer reads. */
@@ -126,14 +127,20 @@ function readServer(
   const { fallback, isComplete } =
     map === undefined
       ? { fallback: upstreams.use(place, target, pool), isComplete: true }
-      : (testsSource(map) || map.args[0] === '$server_port' ? byAddress : byName)(map, pool, routes, draft, upstreams)
+      : (/^\$ssl_(preread_)?server_name$/.test(map.args[0] ?? '') && !testsSource(map) ? byName : byConnection)(
+          map,
+          pool,
+          routes,
+          draft,
+          upstreams,
+        )
   if (map === undefined && upstreams.isEmpty(fallback)) draft.loseService(target)
   const isLocked = Array.isArray(connectionLimitOf(scope, { draft, zones })) || !isComplete
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
   for (const log of logs) draft.note('differs', log, nginxMessages.jsonAccessLog())
   const responses = scope.last('proxy_responses')
   for (const listen of listens) {
-    const protocol = listen.udp ? 'udp' : map?.args[0] === '$ssl_preread_server_name' ? 'tls-passthrough' : 'tcp'
+    const protocol = listen.udp ? 'udp' : map?.args[0]?.startsWith('$ssl_preread_') ? 'tls-passthrough' : 'tcp'
     const own = routesOn(listen, routes)
     if (own.length === 0 && fallback === undefined) {
       draft.note('skipped', listen.source, nginxMessages.noUsableTarget())
@@ -179,7 +186,9 @@ function canRoute(table: Directive, { udp, tls, proxyProtocol }: Listen, scope: 
   if (testsSource(table)) return addressFault(scope, proxyProtocol, 'proxy_protocol') === undefined
   if (table.args[0] === '$server_port') return !proxyProtocol
   if (table.args[0] === '$ssl_server_name') return tls
-  return table.args[0] === '$ssl_preread_server_name' && scope.value('ssl_preread') === 'on'
+  return (
+    (table.args[0] === '$ssl_preread_server_name' || (testsHello(table) && !tls)) && scope.value('ssl_preread') === 'on'
+  )
 }
 
 /** nginx selects a server again after `proxy_requests` datagrams, and after each one if it expects no response. */
@@ -197,9 +206,14 @@ function udpBalanceOf(scope: Scope, pool: string | undefined, draft: Draft): Par
   return {}
 }
 
-/** Routes by client address or server port. */
-const byAddress: typeof byName = (table, pool, routes, draft, upstreams) => {
-  const fallback = byEndpoint(table, routes, (target) => upstreams.use(target, table, pool))
+/** Routes by client address, server port, ALPN or the use of TLS. */
+const byConnection: typeof byName = (table, pool, routes, draft, upstreams) => {
+  const fallback = (testsHello(table) ? byHello : byEndpoint)(
+    table,
+    routes,
+    (target) => upstreams.use(target, table, pool),
+    draft,
+  )
   if (typeof fallback !== 'object') return { fallback, isComplete: true }
   lock(draft, table, fallback)
   return { fallback: undefined, isComplete: false }

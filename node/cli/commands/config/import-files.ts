@@ -1,5 +1,5 @@
 /** Reads an imported file, its includes and its list files from disk. */
-import { existsSync, globSync, lstatSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { existsSync, globSync, lstatSync, readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import type { Files, IncludedFile } from '../../../changes/import/draft/files.ts'
 import { decodeImported } from '../../../changes/import/draft/text.ts'
@@ -39,6 +39,7 @@ export function diskFiles(directory: string, cwd: string): Files {
     }
   }
   return {
+    list: (path) => fileNamesIn(resolve(root, inCopy(path, root) ?? path)),
     read: (pattern, from) => {
       const inside = inCopy(pattern, root)
       const starts =
@@ -53,6 +54,17 @@ export function diskFiles(directory: string, cwd: string): Files {
         return (error as Error).message
       }
     },
+  }
+}
+
+function fileNamesIn(directory: string): string[] | undefined {
+  try {
+    const names = readdirSync(directory, { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() ? [] : entry.name,
+    )
+    return names.length > maxFiles ? undefined : names.sort()
+  } catch {
+    return undefined
   }
 }
 

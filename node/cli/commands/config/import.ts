@@ -105,7 +105,7 @@ async function run(
       'Add --force to overwrite it.',
     )
   const names = keepalived === undefined ? [name] : [name, keepalived.name]
-  const level = format === 'haproxy' ? await namedClusterLevel(command, context) : undefined
+  const level = format === 'f5' ? undefined : await namedClusterLevel(command, context)
   const made = convert(
     text,
     format,

@@ -13,6 +13,8 @@ import { hasRoutes, listenerOfUrl } from './url-listener.ts'
 interface Options {
   readonly country?: string
   readonly asn?: number
+  readonly alpn?: readonly string[]
+  readonly notTls?: boolean
   readonly listener?: string
   readonly method: string
   readonly header: readonly { readonly name: string; readonly value: string }[]
@@ -61,11 +63,17 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
     .option('--from <address>', 'address of the client', parseAddress, '192.0.2.1')
     .option('--country <code>', 'country of the client (default: that of --from; with --file: unknown)', parseCountry)
     .option('--asn <number>', 'ASN of the client (default: that of --from; with --file: unknown)', parseAsn)
+    .option(
+      '--alpn <protocols>',
+      'tcp, tls-passthrough: the protocols that the client offers, such as h2,http/1.1',
+      (text: string) => text.split(','),
+    )
+    .option('--not-tls', 'tcp, tls-passthrough: the client does not begin with TLS')
     .option('-f, --file <file>', 'use this YAML or JSON file instead of a cluster; - for standard input')
     .action(async (url: string, options: Options, command: Command) => {
       const { host, target } = partsOf(url)
       let { listener } = options
-      const { method, header: headers, from: source, country, asn, file } = options
+      const { method, header: headers, from: source, country, asn, alpn, notTls, file } = options
       let view: RouteTestView
       let local: ConfigurationDocument | undefined
       if (file === undefined) {
@@ -74,7 +82,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
           listener = (await listenerOfUrl(document, url, addressesOf)).name
         }
         view = await context.call<RouteTestView>(command, 'POST', '/route-test', {
-          body: { listener, method, target, host, headers, source, country, asn },
+          body: { listener, method, target, host, headers, source, country, asn, alpn, notTls },
         })
       } else {
         const result = await readFiles(file, terminal)
@@ -109,6 +117,8 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
           secure,
           country,
           asn,
+          alpn,
+          notTls,
         })
         const { explainFilters } = await import('../../../traffic/proxy/control/explain-filters.ts')
         view = {

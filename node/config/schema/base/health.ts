@@ -51,6 +51,7 @@ export const healthPatternText: Readonly<Record<string, Message>> = {
 export const healthDurationLimits = {
   interval: { minimumMs: 10, maximumMs: 3600_000 },
   downInterval: { minimumMs: 10, maximumMs: 3600_000 },
+  fastInterval: { minimumMs: 10, maximumMs: 3600_000 },
   timeout: { minimumMs: 1, maximumMs: 600_000 },
   maxLatency: { minimumMs: 1, maximumMs: 600_000 },
   window: { minimumMs: 1000, maximumMs: 3600_000 },
@@ -63,6 +64,8 @@ export const healthDurationLimits = {
 
 const httpChecks = ['http', 'https']
 const tlsChecks = ['https', 'tls', 'grpc', ...protocolCheckTypes]
+/** The checks that open a TCP connection. */
+export const connectingChecks: readonly string[] = ['http', 'tcp', ...tlsChecks]
 const sendExpectChecks = ['tcp', 'tls', 'udp']
 
 /** A header field of a probe. */
@@ -223,6 +226,18 @@ export const HealthCheck = Type.Object(
       Port('Port that is probed, unless the member has a `checkPort`. Left out: the port of the member.'),
     ),
     downInterval: optionalDuration('Time between two probes of a member that is down. Left out: `interval`.'),
+    fastInterval: annotated(
+      optionalDuration(
+        'Pause before the next probe while a member is about to go down or come up. Left out: the normal interval applies.',
+      ),
+      { level: 8 },
+    ),
+    connectTimeout: annotated(
+      optionalDuration(
+        'The part of `timeout` within which the TCP connection must be established. Not for udp, radius and script checks. Left out: `timeout`.',
+      ),
+      { appliesTo: connectingChecks, level: 8 },
+    ),
     protocol: OptionalField(
       OneOf(['http1', 'http2', 'auto'], {
         description:

@@ -14,6 +14,7 @@ export type Trust = Pick<ProbeTarget, 'authorities' | 'keyPair' | 'fault'>
 export interface ProbePlan {
   readonly intervalMs: number
   readonly downIntervalMs: number
+  readonly fastIntervalMs?: number
   readonly rise: number
   readonly fall: number
   readonly trust: Trust | undefined

@@ -75,6 +75,7 @@ export class Planner {
     return {
       intervalMs: durationMs(check.interval),
       downIntervalMs: durationMs(check.downInterval ?? check.interval),
+      ...(check.fastInterval !== undefined && { fastIntervalMs: durationMs(check.fastInterval) }),
       rise: check.rise,
       fall: check.fall,
       trust: usesPoolTls ? this.#sharedTrust(tls, verify ?? false) : undefined,
@@ -87,6 +88,7 @@ export class Planner {
         host: check.host,
         expectStatus: check.expectStatus,
         timeoutMs: durationMs(check.timeout),
+        ...(check.connectTimeout !== undefined && { connectTimeoutMs: durationMs(check.connectTimeout) }),
         ...(maxLatency === undefined ? {} : { maxLatencyMs: durationMs(maxLatency) }),
         ...(method === undefined ? {} : { method }),
         ...(headers === undefined ? {} : { headers }),

@@ -21,6 +21,8 @@ export interface ProbeTarget<Pattern = Regex> extends ProtocolSettings<Pattern> 
   readonly expectStatus: string
   /** For the whole probe, connecting included. Milliseconds. */
   readonly timeoutMs: number
+  /** The part of `timeoutMs` for the TCP connection. */
+  readonly connectTimeoutMs?: number
   /** A success that takes longer is a failure. Milliseconds. */
   readonly maxLatencyMs?: number
   readonly method?: string

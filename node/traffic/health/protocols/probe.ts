@@ -3,6 +3,7 @@ import { healthMessages } from '../../../../messages/en/health.ts'
 import type { Message } from '../../../../messages/message.ts'
 import type { Attempt, ProbeResult, ProbeTarget } from '../probe/target.ts'
 import { printable } from '../probe/sockets.ts'
+import { startTimeouts } from '../probe/timeouts.ts'
 import { Channel, CheckFailure, type Protocol } from './channel.ts'
 import { checkLdap } from './ldap.ts'
 import { checkMysql } from './mysql.ts'
@@ -32,7 +33,12 @@ let lingering = 0
 /** Returns the function that cleans up once the attempt is settled. */
 export function probeProtocol(target: ProbeTarget, one: Attempt): () => void {
   const channel = new Channel(target)
-  one.setTimeout(() => one.end(false, timeoutText(channel, target)), target.timeoutMs)
+  startTimeouts(
+    one,
+    target,
+    () => channel.state !== 'connecting',
+    () => timeoutText(channel, target),
+  )
   let finished = false
   const outcome = converse(channel, target, one).catch((error: unknown): Outcome => ({
     success: false,

@@ -35,6 +35,10 @@ interface Connection<Subject> {
 
 type Finish<Subject> = (subject: Subject, outcome: PlainOutcome, durationMs: number) => void
 
+function timeoutOf({ phase, plan: { target } }: Connection<unknown>): number {
+  return phase === 'connecting' ? (target.connectTimeoutMs ?? target.timeoutMs) : target.timeoutMs
+}
+
 export class EpollProber<Subject> implements PlainProber<Subject> {
   resets = false
   readonly #sockets: Int32Array
@@ -89,7 +93,7 @@ export class EpollProber<Subject> implements PlainProber<Subject> {
     if (status < 0 && status !== -EINPROGRESS) return this.#failWithErrno(one, status)
     this.#send(one)
     if (one.phase === 'closed') return
-    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, startedMs + plan.target.timeoutMs)
+    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, startedMs + timeoutOf(one))
     const added = this.#epoll.add(fd, index, one.phase !== 'receiving')
     if (added < 0) this.#fail(one, healthMessages.localShortage({ code: getSystemErrorName(added) }))
   }
@@ -100,15 +104,13 @@ export class EpollProber<Subject> implements PlainProber<Subject> {
     this.#nextDeadlineMs = Infinity
     for (const one of this.#connections) {
       if (one === undefined) continue
-      const ms = one.plan.target.timeoutMs
-      if (nowMs < one.startedMs + ms) {
-        this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, one.startedMs + ms)
-        continue
-      }
-      // The response may have arrived while this thread was not running.
-      this.#advance(one)
-      if (one.phase === 'connecting') this.#fail(one, healthMessages.connectTimeout({ ms }))
-      else if (one.phase !== 'closed') this.#fail(one, healthMessages.responseTimeout({ ms }))
+      // The connection or the response may have arrived while this thread was not running.
+      if (nowMs >= one.startedMs + timeoutOf(one)) this.#advance(one)
+      if (one.phase === 'closed') continue
+      const ms = timeoutOf(one)
+      if (nowMs < one.startedMs + ms) this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, one.startedMs + ms)
+      else if (one.phase === 'connecting') this.#fail(one, healthMessages.connectTimeout({ ms }))
+      else this.#fail(one, healthMessages.responseTimeout({ ms }))
     }
   }
 

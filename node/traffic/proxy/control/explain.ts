@@ -33,7 +33,7 @@ const nothing: RouteExplanation = {
   routes: [],
 }
 
-/** `listener`: any proxied TCP listener of the document. tcp and tls-passthrough read only `host` and `source`. */
+/** `listener`: any proxied TCP listener of the document. tcp and tls-passthrough read nothing of the request but `host`. */
 export function explainRoute(
   document: ConfigurationDocument,
   listener: Listener,
@@ -50,6 +50,7 @@ export async function explainRouteInSlices(...input: Parameters<typeof explainRo
   return step.value
 }
 
+const requestRuleKinds = routeRuleKinds.filter((kind) => kind !== 'alpn' && kind !== 'notTls')
 const routesPerSlice = 200
 
 function* explainSteps(
@@ -100,7 +101,7 @@ function* explainHead(
     routes.push({
       name: plan.name,
       matches: takes(plan),
-      fails: routeRuleKinds.filter((kind) => !takes(only(plan, kind))),
+      fails: requestRuleKinds.filter((kind) => !takes(only(plan, kind))),
     })
   }
   const matcher = new Matcher(
@@ -156,15 +157,21 @@ function* explainHead(
 }
 
 /** The route of a TLS passthrough connection. */
-function explainConnection(listener: Listener, { host, source, poolHealth }: RouteQuestion): RouteExplanation {
+function explainConnection(
+  listener: Listener,
+  { host, source, poolHealth, alpn = [], notTls }: RouteQuestion,
+): RouteExplanation {
   const unanswered = { ...nothing, status: 0 }
   const name = serverNameOf(host)
   if (name === undefined) return unanswered
   const plans = listener.routes.map((route) => routePlanOf(route, 0, new Map()))
   const { endpoints } = assumedClient(listener, source, host).connection
-  const connection = { remoteAddress: source, endpoints, tls: { serverName: name } }
+  const negotiated = listener.tls?.alpn.find((protocol) => alpn.includes(protocol))
+  const offers = (protocol: string): boolean => (listener.tls ? protocol === negotiated : alpn.includes(protocol))
+  const connection = { remoteAddress: source, endpoints, tls: notTls ? undefined : { serverName: name, offers } }
   const failsOf = (plan: RoutePlan): RouteRuleKind[] => {
-    if (listener.protocol !== 'tcp') return new ServerNames([plan]).find(name) === noRoute ? ['hosts'] : []
+    if (listener.protocol !== 'tcp' && (plan.alpn ?? plan.notTls) === undefined)
+      return new ServerNames([plan]).find(notTls ? '' : name) === noRoute ? ['hosts'] : []
     return routeRuleKinds.filter(
       (kind) => new ConnectionMatcher([only(plan, kind)]).find(connection, poolHealth) === noRoute,
     )
@@ -176,7 +183,8 @@ function explainConnection(listener: Listener, { host, source, poolHealth }: Rou
   const index = routes.findIndex(({ matches }) => matches)
   const pool = index === noRoute ? listener.pool : listener.routes[index]!.pool
   const pools = pool === undefined ? listener.routes[index]?.pools : [{ pool, weight: 1 }]
-  if (pools === undefined) return { ...unanswered, outcome: 'none', routes }
+  const needsTls = listener.tls !== undefined || (listener.protocol === 'tls-passthrough' && index === noRoute)
+  if (pools === undefined || (notTls && needsTls)) return { ...unanswered, outcome: 'none', routes }
   return {
     ...unanswered,
     outcome: index === noRoute ? 'default' : 'route',
@@ -216,6 +224,8 @@ function only(plan: RoutePlan, kind: RouteRuleKind): RoutePlan {
     ports: [],
     values: [],
     poolHealth: undefined,
+    alpn: undefined,
+    notTls: undefined,
   }
   if (kind === 'hosts')
     return { ...none, exactHosts: plan.exactHosts, hostSuffixes: plan.hostSuffixes, hostRegex: plan.hostRegex }

@@ -15,6 +15,10 @@ export interface RouteQuestion {
   /** The client's country; omitted if unknown. */
   readonly country?: string | undefined
   readonly asn?: number | undefined
+  /** The protocols that the client offers by ALPN. */
+  readonly alpn?: readonly string[] | undefined
+  /** The client does not begin with TLS. */
+  readonly notTls?: boolean | undefined
   /** Left out: pools count as healthy. */
   readonly poolHealth?: PoolHealthTest
 }
@@ -32,6 +36,8 @@ export const routeRuleKinds = [
   'ports',
   'values',
   'poolHealth',
+  'alpn',
+  'notTls',
 ] as const
 /** A kind of rule that a request does not fulfil. */
 export type RouteRuleKind = (typeof routeRuleKinds)[number]

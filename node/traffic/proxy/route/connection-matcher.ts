@@ -1,14 +1,17 @@
-/** Finds the first route of a tcp listener that matches a connection. Pure. */
+/** Finds the first route of a tcp or tls-passthrough listener that matches a connection. Pure. */
 import { addressBytes, contains } from '../../../config/values/cidr.ts'
 import { noRoute } from './matcher.ts'
 import type { RoutePlan } from './plan.ts'
 import { ServerNames } from './server-names.ts'
 import { assumeHealthy } from './pool-health.ts'
 
-interface RoutedConnection {
+/** A finished handshake with its negotiated protocol, or a ClientHello with those that it offers. */
+type RoutedTls = { readonly serverName: string } & ({ readonly alpn: string } | { offers(protocol: string): boolean })
+
+export interface RoutedConnection {
   readonly remoteAddress: string
   readonly endpoints: { readonly destinationPort: number }
-  readonly tls?: { readonly serverName: string } | undefined
+  readonly tls?: RoutedTls | undefined
 }
 
 /** The route depends on members that have no verdict yet, so the connection is refused. */
@@ -17,7 +20,13 @@ export const undecided = -2
 const noHosts = { exactHosts: [], hostSuffixes: [] }
 const hasHosts = ({ exactHosts, hostSuffixes }: RoutePlan): boolean => exactHosts.length + hostSuffixes.length > 0
 const hasOnlyHosts = (route: RoutePlan): boolean =>
-  hasHosts(route) && route.sources.length + route.ports.length === 0 && route.poolHealth === undefined
+  hasHosts(route) && route.sources.length + route.ports.length === 0 && (route.poolHealth ?? route.alpn) === undefined
+
+function matchesTls({ alpn, notTls }: RoutePlan, tls: RoutedTls | undefined): boolean {
+  if (tls === undefined) return alpn === undefined
+  if (alpn === undefined) return notTls !== true
+  return 'offers' in tls ? alpn.some((protocol) => tls.offers(protocol)) : alpn.includes(tls.alpn)
+}
 
 export class ConnectionMatcher {
   /** The routes that test nothing but the server name, of which there may be thousands. */
@@ -38,7 +47,7 @@ export class ConnectionMatcher {
     let source: readonly number[] | undefined
     for (const { index, route, names } of this.#others) {
       if (named !== noRoute && index > named) break
-      if (names?.find(name) === noRoute) continue
+      if (names?.find(name) === noRoute || !matchesTls(route, connection.tls)) continue
       if (route.ports.length > 0 && !route.ports.includes(connection.endpoints.destinationPort)) continue
       if (route.sources.length > 0) {
         const address = (source ??= addressBytes(connection.remoteAddress) ?? [])

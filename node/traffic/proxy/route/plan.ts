@@ -42,6 +42,8 @@ export interface RoutePlan {
   readonly countries: readonly string[]
   readonly asns: readonly number[]
   readonly poolHealth?: readonly PoolHealthRule[] | undefined
+  readonly alpn?: readonly string[] | undefined
+  readonly notTls?: true | undefined
   /** The pool's slot; -1: the route sends a local reply, or has `pools`. */
   readonly pool: number
   /** The map that names the pool. */
@@ -174,6 +176,8 @@ export function routePlanOf(route: Route, slot: number, poolSlots: ReadonlyMap<s
     countries: compact(match?.countries?.map((code) => code.toUpperCase())),
     asns: compact(match?.asns),
     ...(match?.poolHealth?.length ? { poolHealth: match.poolHealth } : {}),
+    ...(match?.alpn?.length ? { alpn: match.alpn } : {}),
+    ...(match?.notTls === true && { notTls: true }),
     sources: compact(
       match?.sources?.flatMap((source) => {
         const read = readNetwork(source)

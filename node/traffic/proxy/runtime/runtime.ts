@@ -30,7 +30,7 @@ import type { PoolSet } from '../pool/pool-set.ts'
 import { Queues } from '../pool/queue.ts'
 import { LinkedList } from '../shared/linked-list.ts'
 import { Matcher, noRoute, RuleCache } from '../route/matcher.ts'
-import { ConnectionMatcher, undecided } from '../route/connection-matcher.ts'
+import { ConnectionMatcher, undecided, type RoutedConnection } from '../route/connection-matcher.ts'
 import { ServerNames } from '../route/server-names.ts'
 import { ConnectionSplit } from './connection-split.ts'
 import type { ListenerPlan, MemberPlan } from '../route/table.ts'
@@ -64,7 +64,7 @@ export class ListenerRuntime {
   /** The revision of the table that `plan` came with. */
   revision: number
   matcher: Matcher
-  /** For a tls-passthrough listener, in place of `matcher`, and for an https listener with passthrough routes. */
+  /** For passthrough routes that test nothing but the server name. */
   serverNames: ServerNames | undefined
   pools: PoolSet
   /** Access lists and limits, and what is counted and logged; they follow the table too. */
@@ -121,7 +121,7 @@ export class ListenerRuntime {
   }
 
   /** The route of a tcp connection. Without a client: of a udp listener, which has at most one. */
-  connectionRoute(client?: Connection): number {
+  connectionRoute(client?: RoutedConnection): number {
     const { routes } = this.plan
     if (routes.length === 0) return noRoute
     return client === undefined
@@ -153,6 +153,7 @@ export class ListenerRuntime {
 }
 
 function serverNamesOf({ protocol, routes }: ListenerPlan): ServerNames | undefined {
+  if (routes.some(({ alpn, notTls }) => (alpn ?? notTls) !== undefined)) return undefined
   return protocol === 'tls-passthrough' || routes.some((route) => route.passthrough)
     ? new ServerNames(routes)
     : undefined

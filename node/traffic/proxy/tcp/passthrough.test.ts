@@ -11,17 +11,20 @@ import { Passthrough } from './passthrough.ts'
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 /** A ClientHello that asks for this name; empty: for none. */
-function hello(name: string): Buffer {
+function hello(name: string, ...alpn: string[]): Buffer {
   const u16 = (value: number): Buffer => Buffer.from([value >> 8, value & 255])
   const entry = Buffer.concat([Buffer.from([0]), u16(name.length), Buffer.from(name, 'latin1')])
   const extension =
     name === '' ? Buffer.alloc(0) : Buffer.concat([u16(0), u16(entry.length + 2), u16(entry.length), entry])
+  const list = Buffer.from(alpn.map((protocol) => String.fromCharCode(protocol.length) + protocol).join(''))
+  const protocols = Buffer.concat(alpn.length === 0 ? [] : [u16(16), u16(list.length + 2), u16(list.length), list])
   const body = Buffer.concat([
     Buffer.from([3, 3]),
     Buffer.alloc(32, 7),
     Buffer.from([0, 0, 2, 0x13, 1, 1, 0]),
-    u16(extension.length),
+    u16(extension.length + protocols.length),
     extension,
+    protocols,
   ])
   const message = Buffer.concat([Buffer.from([1, 0]), u16(body.length), body])
   return Buffer.concat([Buffer.from([22, 3, 1]), u16(message.length), message])
@@ -252,4 +255,29 @@ test('a member that closes or stays silent after the ClientHello counts as faile
   t.is(await after((_, connection) => connection.peerEnds()), 2, 'the client has left: nothing is known')
   t.deepEqual(proxy.errors(), { 'member-closed': 1, 'member-timeout': 1 })
   t.is(await after((member) => member.receives('hello')), 0)
+})
+
+test('routes match an offered ALPN protocol, other protocols and silence, but no malformed ClientHello', (t) => {
+  const isServed = (route: object, bytes: Buffer | string): boolean => {
+    const { proxy } = passing([route], {}, { pool: undefined })
+    const connection = new FakeConnection()
+    proxy.shared.openConnection(0, 1000)
+    const reader = new Passthrough(proxy.runtime, proxy.listener, connection, 443, () => undefined)
+    if (bytes.length > 0) connection.receives(bytes.toString('latin1'))
+    if (proxy.connections.length === 0) reader.sweep(Infinity)
+    return proxy.connections.length === 1
+  }
+  const clients = [
+    hello('a.test', 'x', 'h2'),
+    hello('', 'h2'),
+    hello('a.test', 'h2c'),
+    'SSH-2.0',
+    '',
+    hello('a b'),
+    '\x16',
+  ]
+  const served = (route: object): number[] => clients.flatMap((bytes, index) => (isServed(route, bytes) ? index : []))
+  t.deepEqual(served({ match: { alpn: ['h2'] } }), [0, 1])
+  t.deepEqual(served({ hosts: ['a.test'], match: { alpn: ['h2'] } }), [0])
+  t.deepEqual(served({ match: { notTls: true } }), [3, 4])
 })

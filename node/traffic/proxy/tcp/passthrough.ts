@@ -7,7 +7,7 @@ import type { ListenerRuntime, Runtime, Timed } from '../runtime/runtime.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { TcpSession } from './session.ts'
 import type { Connection, ConnectionOwner } from '../transport/transport.ts'
-import { HelloReader, maxHelloBytes } from '../tls/client-hello.ts'
+import { beginsLikeTls, HelloReader, maxHelloBytes } from '../tls/client-hello.ts'
 
 const nothing = Buffer.alloc(0)
 
@@ -22,7 +22,7 @@ export class Passthrough implements ConnectionOwner, Timed {
   readonly #arrivedMs = performance.now()
   /** Copied, because a closed connection no longer reports it. */
   readonly #address: string
-  #reader = new HelloReader()
+  #reader: HelloReader | undefined = new HelloReader()
   #kept: Buffer = nothing
   #length = 0
   #session: TcpSession | undefined
@@ -51,7 +51,7 @@ export class Passthrough implements ConnectionOwner, Timed {
   }
 
   received(_connection: Connection, buffer: Buffer, start: number, end: number): void {
-    if (this.#over) return
+    if (this.#over || this.#reader === undefined) return
     if (this.#kept.length < this.#length + end - start) {
       const grown = Buffer.allocUnsafe(Math.max(2048, 2 * (this.#length + end - start)))
       this.#kept.copy(grown, 0, 0, this.#length)
@@ -61,18 +61,40 @@ export class Passthrough implements ConnectionOwner, Timed {
     this.#length += end - start
     const result = this.#reader.read(this.#kept, 0, this.#length)
     if (result === 'more' && this.#length < maxHelloBytes) return
-    if (result !== 'done') return this.#fail('tls-hello-invalid')
-    this.#go(this.#reader.serverName)
+    if (result === 'done') this.#go(this.#routeOf(this.#reader), this.#reader.serverName)
+    // A malformed ClientHello must not get past the route of its server name.
+    else if (beginsLikeTls(this.#kept, this.#length)) this.#fail('tls-hello-invalid')
+    else this.#goWithoutTls('tls-hello-invalid')
   }
 
-  #go(serverName: string): void {
-    const { pools, serverNames, admission } = this.#listener
-    const route = serverNames?.find(serverName) ?? noRoute
+  #routeOf(tls: HelloReader | undefined): number {
+    return (
+      this.#listener.serverNames?.find(tls?.serverName ?? '') ??
+      (this.#listener.plan.protocol === 'tls-passthrough'
+        ? this.#listener.connectionRoute({
+            remoteAddress: this.#address,
+            endpoints: { destinationPort: this.#port },
+            tls,
+          })
+        : noRoute)
+    )
+  }
+
+  /** Only a route with `match.notTls` takes such a connection; the listener's pool does not. */
+  #goWithoutTls(refusal: ErrorCode): void {
+    const route = this.#routeOf(undefined)
+    if (route === noRoute) this.#fail(refusal)
+    else this.#go(route, '')
+  }
+
+  #go(route: number, serverName: string): void {
+    const { pools, admission } = this.#listener
     const pool = pools.get(this.#listener.choosePool(route))
     if (pool === undefined) return this.#fail('tls-name-refused', serverName)
     if (admission.refusesConnection(route, this.#address)) return this.#fail('rate-limited', serverName, route)
     const kept = this.#kept
     this.#kept = nothing
+    this.#reader = undefined
     this.#timed.remove()
     const session: TcpSession = new TcpSession(
       this.#runtime,
@@ -84,7 +106,7 @@ export class Passthrough implements ConnectionOwner, Timed {
     )
     this.#session = session
     // The session may have been refused already, and then needs no ClientHello.
-    if (!this.#over) session.received(this.#client, kept, 0, this.#length)
+    if (!this.#over && this.#length > 0) session.received(this.#client, kept, 0, this.#length)
   }
 
   ended(): void {
@@ -102,7 +124,9 @@ export class Passthrough implements ConnectionOwner, Timed {
   }
 
   sweep(nowMs: number): void {
-    if (nowMs >= this.#deadlineMs) this.#fail('tls-handshake-timeout')
+    if (nowMs < this.#deadlineMs) return
+    if (this.#length === 0) this.#goWithoutTls('tls-handshake-timeout')
+    else this.#fail('tls-handshake-timeout')
   }
 
   #fail(code: ErrorCode, serverName = '', route = noRoute): void {

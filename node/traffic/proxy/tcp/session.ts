@@ -81,7 +81,7 @@ export class TcpSession implements ConnectionOwner, Timed, QueueOwner {
     this.#priority = route?.priority
     this.#tunnelMs = route === undefined || route.tunnelMs === 0 ? listener.plan.tunnelMs : route.tunnelMs
     this.#responseMs =
-      named === undefined
+      named === undefined || route?.notTls === true
         ? 0
         : route === undefined || route.serverIdleMs === 0
           ? named.pool.plan.serverIdleMs

@@ -19,6 +19,11 @@ const alpnExtension = 16
 /** RFC 8446 §5.1: a record has at most 2^14 bytes. */
 const maxRecordBytes = 1 << 14
 
+/** Whether these first bytes of a connection, at least one, can be the start of a TLS handshake. */
+export function beginsLikeTls(buffer: Buffer, length: number): boolean {
+  return buffer[0] === handshakeRecord && (length < 2 || buffer[1] === 3)
+}
+
 /**
  * `more`: valid so far, but incomplete. Each call gets the whole buffer again, with the new bytes appended. The reader
  * remembers its position, so that each record is gathered once.
@@ -37,6 +42,20 @@ export class HelloReader {
   /** The message in one piece, when it comes in several records. */
   #message: Buffer | undefined
   #started = false
+  /** The buffer that has the ALPN protocol list, and where. */
+  #alpn: Buffer | undefined
+  #alpnStart = 0
+  #alpnEnd = 0
+
+  /** After `done`, while the buffer is unchanged: whether the client offers this protocol by ALPN. */
+  offers(protocol: string): boolean {
+    const list = this.#alpn
+    if (list === undefined) return false
+    for (let at = this.#alpnStart; at + protocol.length < this.#alpnEnd; at += 1 + list[at]!)
+      if (list[at] === protocol.length && list.toString('latin1', at + 1, at + 1 + protocol.length) === protocol)
+        return true
+    return false
+  }
 
   read(buffer: Buffer, start: number, end: number): 'more' | 'done' | 'bad' {
     for (;;) {
@@ -115,8 +134,13 @@ export class HelloReader {
       if (type === serverNameExtension) {
         if (named || !this.#names(buffer, at + 4, next)) return 'bad'
         named = true
-      } else if (type === alpnExtension)
+      } else if (type === alpnExtension) {
+        if (this.#alpn !== undefined) return 'bad'
+        this.#alpn = buffer
+        this.#alpnStart = at + 6
+        this.#alpnEnd = next
         this.offersOnlyAcme = next - at - 4 === onlyAcme.length && onlyAcme.compare(buffer, at + 4, next) === 0
+      }
       at = next
     }
     return 'done'

@@ -48,7 +48,7 @@ const bySource = (limit: RateLimit): RateLimit => ({
 
 /** TLS passthrough sees only the server name, so a route with other conditions would match more than before. */
 function routesFor(routes: readonly Route[], protocol: Protocol): Route[] {
-  if (http.includes(protocol)) return [...routes]
+  if (http.includes(protocol)) return routes.filter(({ match }) => (match?.alpn ?? match?.notTls) === undefined)
   if (protocol !== 'tls-passthrough') return []
   return routes
     .filter(

@@ -92,13 +92,12 @@ export function RouteDetails({ protocol, ...props }: Part & Pick<Listener, 'prot
   )
 }
 
-/** TLS passthrough matches only the SNI. */
 function OfConnections({ isTcp, ...props }: Part & { readonly isTcp: boolean }) {
   const { t } = useTranslation()
   const { route, pointer, onChange } = props
   return (
     <>
-      {isTcp && <MatchFields {...props} requests={false} />}
+      <MatchFields {...props} subject={isTcp ? 'connection' : 'hello'} />
       {isTcp && route.pools !== undefined && <Weights {...props} />}
       <RouteLimits requests={false} route={route} pointer={pointer} onChange={onChange} />
       <Heading>{t('route.timeouts')}</Heading>
@@ -148,7 +147,7 @@ function OfRequests(props: Part) {
   const edits = (headers: Edits | undefined) => onChange('headers', withOptional(route, 'headers', headers))
   return (
     <>
-      <MatchFields {...props} requests />
+      <MatchFields {...props} subject="request" />
       <Heading>{t('route.becomes')}</Heading>
       <FieldGrid columns={4}>
         <ChoiceField
@@ -264,7 +263,12 @@ function Heading({ children }: { readonly children: ReactNode }) {
   )
 }
 
-function MatchFields({ route, pointer, onChange, requests }: Part & { readonly requests: boolean }) {
+function MatchFields({
+  route,
+  pointer,
+  onChange,
+  subject,
+}: Part & { readonly subject: 'request' | 'connection' | 'hello' }) {
   const { t } = useTranslation()
   const match: Match = { ...noMatch, ...route.match }
   const at = `${pointer}/match`
@@ -295,10 +299,19 @@ function MatchFields({ route, pointer, onChange, requests }: Part & { readonly r
       <PoolHealthRules {...bind.field('poolHealth')} />
     </>
   )
-  if (!requests)
+  if (subject !== 'request')
     return (
       <Box mb="sm">
-        <FieldGrid columns={4}>{ofConnection}</FieldGrid>
+        <FieldGrid columns={4}>
+          <ListField
+            pointer={`${at}/alpn`}
+            textKey="route.alpn"
+            placeholder="h2"
+            values={match.alpn ?? []}
+            onChange={(names) => put('alpn', names.length === 0 ? undefined : [...names])}
+          />
+          {subject === 'hello' ? <SchemaField {...bind.field('notTls')} textKey="route.notTls" /> : ofConnection}
+        </FieldGrid>
       </Box>
     )
   return (

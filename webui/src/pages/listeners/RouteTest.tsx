@@ -27,6 +27,8 @@ interface Question {
   readonly source: string
   /** One header per line. */
   readonly headers: string
+  /** Separated by commas. */
+  readonly alpn?: string
 }
 type Tried = RouteTestView['routes'][number]
 
@@ -46,11 +48,12 @@ function proposedUrl({ protocol, routes }: Listener): string {
   return protocol.startsWith('http') ? `${protocol}://${host}/` : host
 }
 
-const requestOf = ({ name }: Listener, { method, url, source, headers }: Question): object => ({
+const requestOf = ({ name }: Listener, { method, url, source, headers, alpn }: Question): object => ({
   listener: name,
   method,
   ...partsOf(url),
   headers: fieldsOf(headers),
+  ...(alpn && { alpn: alpn.match(/[^,\s]+/g) ?? [] }),
   ...(source === '' ? {} : { source }),
 })
 
@@ -113,6 +116,15 @@ export function RouteTest({ listener }: { readonly listener: Listener }) {
             value={typed.source}
             onChange={(value) => put({ source: value.trim() })}
             data-testid="route-test-source"
+          />
+        )}
+        {listener.routes.some(({ match }) => match?.alpn !== undefined) && (
+          <LiteralInput
+            mono
+            label={t('route.alpn')}
+            placeholder="h2,http/1.1"
+            value={typed.alpn ?? ''}
+            onChange={(alpn) => put({ alpn })}
           />
         )}
         {requests && (

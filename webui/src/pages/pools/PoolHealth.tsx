@@ -174,6 +174,8 @@ export function HealthCheckPanel({
             'expectBody',
             'expectBodyPattern',
             'downInterval',
+            'fastInterval',
+            'connectTimeout',
             'maxLatency',
             'address',
             'port',
@@ -185,6 +187,8 @@ export function HealthCheckPanel({
             probe.expectBody !== undefined && t('probe.body'),
             probe.expectBodyPattern !== undefined && t('probe.bodyPattern'),
             probe.downInterval !== undefined && t('probe.downInterval'),
+            probe.fastInterval !== undefined && t('probe.fastInterval'),
+            probe.connectTimeout !== undefined && t('probe.connectTimeout'),
             probe.maxLatency !== undefined && t('probe.latency'),
             probe.address !== undefined && t('probe.address'),
             probe.port !== undefined && t('probe.port'),
@@ -220,6 +224,10 @@ export function HealthCheckPanel({
               </>
             )}
             <DurationField {...bind.optional('downInterval')} textKey="probe.downInterval" />
+            <DurationField {...bind.optional('fastInterval')} textKey="probe.fastInterval" />
+            {!['udp', 'radius', 'script'].includes(probe.type) && (
+              <DurationField {...bind.optional('connectTimeout')} textKey="probe.connectTimeout" />
+            )}
             <DurationField {...bind.optional('maxLatency')} textKey="probe.latency" />
             <TextField mono {...bind.optionalTrimmed('address')} {...labelled('address')} />
             <TextField

@@ -669,6 +669,8 @@ export const en = {
       sources: 'client address',
       countries: 'country',
       poolHealth: 'pool health',
+      alpn: 'ALPN',
+      notTls: 'without TLS',
       asns: 'ASN',
       ports: 'port',
       values: 'variables',

@@ -652,6 +652,8 @@ export const ko: Translation = {
       headers: '헤더 필드',
       countries: '국가',
       poolHealth: '풀 상태',
+      alpn: 'ALPN',
+      notTls: 'TLS 아님',
       asns: 'ASN',
       ports: '포트',
       values: '변수',

@@ -99,7 +99,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   serverWithoutFallback: '이 서버가 다운된 동안에는 클라이언트를 다른 서버로 보내지 않고 거부합니다.',
   forwardedKept: '리스너에 `forwardedHeaders: append`가 설정되어 모든 클라이언트의 전달 헤더가 멤버에 전달됩니다.',
   forwardedRemoved:
-    '클라이언트가 보낸 Forwarded, X-Real-IP, X-Forwarded-Host, -Port, -Proto 헤더는 멤버에 전달되지 않습니다. `forwardedHeaders`를 참고하세요.',
+    '클라이언트가 보낸 Forwarded, X-Real-IP, X-Forwarded-For, -Host, -Port, -Proto는 멤버에 전달되지 않습니다. 다른 프록시 뒤에 있다면 `forwardedHeaders: append`를 설정하십시오.',
   compressionVary: '압축 가능한 응답에는 압축하지 않을 때도 `Vary: Accept-Encoding`이 붙습니다.',
   replyTooLarge: '고정 응답은 16 KiB 이하의 텍스트여야 합니다.',
 
@@ -117,7 +117,6 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   allChecked: '{{total}}개 중 {{count}}개만이 아니라 풀의 모든 멤버를 점검합니다.',
   checkNeedsPort: '포트가 없는 서버를 검사하려면 `port`가 필요합니다.',
   checkProxyHeader: '트래픽 포트를 검사할 때만 풀의 PROXY 헤더를 보냅니다.',
-  fastInterval: '상태가 바뀌는 중인 멤버도 일반 간격으로 검사합니다.',
   oneCheckAddress: '풀의 모든 멤버는 같은 검사 주소를 사용합니다.',
 
   // Servers.
@@ -146,4 +145,9 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   cookieValue: '쿠키 값은 인증되며 멤버를 직접 가리킵니다. 클라이언트는 새 쿠키를 받습니다.',
   stickCondition: '세션 지속성에는 조건을 둘 수 없습니다.',
   stickKey: '출발지 주소, 헤더 필드, 쿠키 기준으로 유지할 수 있습니다.',
+  localSyslog:
+    'Haechi는 자체 로그 파일을 씁니다. 각 노드의 이 포트에 syslog 데몬이 있다면 `syslog.collectors`에 추가하십시오.',
+  sshAssumed: 'TLS로 시작하지 않는 연결은 모두 SSH로 간주합니다.',
+  forwardedFromProxy:
+    '{{network}}만 X-Forwarded-For로 클라이언트를 지정할 수 있습니다(`clientAddress`). 다른 전달 헤더도 유지하려면 `forwardedHeaders: append`를 설정하십시오.',
 }

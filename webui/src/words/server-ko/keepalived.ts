@@ -65,7 +65,6 @@ export const keepalived: Translation<typeof keepalivedMessages> = {
   tooManyChecks: '풀의 상태 검사는 최대 {{max}}개이므로 멤버를 비활성화합니다.',
   sharedChecker: '풀의 상태 검사는 하나이므로 이 서버에도 {{line}}행의 검사를 적용합니다.',
   initialState: 'keepalived는 검사에 성공할 때까지 멤버를 사용하지 않지만 Haechi는 그 전에 사용할 수 있습니다.',
-  retryInterval: '실패한 검사는 `interval` 뒤에 다시 시도합니다.',
   httpVersion: '상태 검사는 HTTP/1.1을 사용합니다.',
   scriptCheck:
     '이 프로그램이 역할에 따라 멤버를 고를 수 있으므로 멤버를 비활성화했습니다. 검사 디렉터리에 {{script}} 이름으로 설치한 뒤 활성화하십시오.',
@@ -74,4 +73,6 @@ export const keepalived: Translation<typeof keepalivedMessages> = {
   noDigest: '본문을 다이제스트와 비교하지 않습니다. `expectBody`를 설정하십시오.',
   anyDnsResponse: '응답 코드와 관계없이 질의에 응답하면 정상으로 봅니다.',
   expectedHex: '와일드카드가 없는 16진수 바이트가 필요합니다.',
+  udpTimeout:
+    '유휴 UDP 세션은 IPVS의 300초가 아니라 30초 뒤에 끝납니다. `udpTimeout`을 늘리면 `maxConnections`도 늘리십시오.',
 }

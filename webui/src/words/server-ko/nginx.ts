@@ -134,6 +134,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   oneClientCa: '리스너에는 클라이언트 인증서용 인증 기관을 하나만 둘 수 있습니다.',
   noCertificate: '이 리스너의 인증서를 찾지 못했습니다. 인증서를 {{name}} 이름으로 저장하세요.',
 
+  oneTlsTarget: 'TLS 1.2 이전 버전의 클라이언트도 다른 TLS 클라이언트와 같은 풀로 갑니다.',
+  alpnOffered: '이 항목은 제시한 프로토콜 중에 정확히 {{protocol}}이(가) 있는 모든 클라이언트와 일치합니다.',
   noProxyPass: 'proxy_pass가 없습니다.',
   onlySniRouting: 'TCP 연결만 TLS 서버 이름, 클라이언트 주소, 서버 포트로 라우팅할 수 있습니다.',
   datagramGroups: '각 송신자는 한 멤버에 머뭅니다. `udpBalance: datagram`은 데이터그램마다 멤버를 선택합니다.',

@@ -282,7 +282,8 @@ export const rules: Translation<typeof rulesMessages> = {
   fileReachesGuard:
     '"{{route}}"에서 `{{guard}}` 설정으로 보호하는 파일을 제공할 수 있습니다. 의도한 것이 아니면 다른 파일을 지정하거나 이 라우트도 보호하십시오.',
   passthroughBypasses: 'TLS 종료가 필요한 리스너의 `{{guard}}` 설정을 우회하게 됩니다.',
-  passthroughRouteField: 'tls-passthrough 리스너는 클라이언트가 요청한 이름만 보므로 의미가 없습니다.',
+  passthroughRouteField:
+    'tls-passthrough 리스너는 클라이언트가 요청한 이름과 `match.alpn`, `match.notTls`만 보므로 의미가 없습니다.',
   authorityUnused: '`verify: false`에서는 효과가 없습니다.',
   poolAlpn:
     '{{protocol}} 리스너 {{name}}의 풀에서는 "http/1.1"만 사용할 수 있습니다. HTTP/2를 사용하려면 `alpn`을 생략하고 풀의 `protocol`을 "http2" 또는 "auto"로 설정하십시오. 다른 프로토콜에는 tcp 리스너가 필요합니다.',
@@ -342,4 +343,7 @@ export const rules: Translation<typeof rulesMessages> = {
   costlyHash: '확인하는 데 너무 오래 걸립니다. {{method}}의 최대 비용은 {{max}}입니다.',
   hashAsPassword: '비밀번호 해시가 그대로 비밀번호가 됩니다. `passwordHash`에 입력하십시오.',
   unexpandedVariable: 'Haechi는 변수를 치환하지 않습니다. 실제 값을 입력하십시오.',
+  checkHasNoConnection: '{{type}} 유형의 검사는 TCP 연결을 열지 않습니다.',
+  alpnNotOffered:
+    'tcp 리스너는 `tls.alpn`에 있는 프로토콜만 협상합니다. 그곳에 추가하거나 `protocol: tls-passthrough`를 사용하십시오.',
 }

@@ -1,0 +1,48 @@
+/** `connectTimeout` and `fastInterval` of a health check. */
+import test from 'ava'
+import { healthMessages } from '../../../messages/en/health.ts'
+import { textOf } from '../../../messages/message.ts'
+import { endpointOf, Planner } from './probe/plan.ts'
+import { startTimeouts } from './probe/timeouts.ts'
+import { ProbeScheduler } from './scheduler.ts'
+import { poolOf } from './testing/pools.ts'
+
+const pool = poolOf(1, { interval: '1h', fastInterval: '10ms', fall: 3, timeout: '10s', connectTimeout: '2s' })
+const plan = new Planner({ authorities: [], keyPairs: [] }, undefined).planOf(pool, pool.members[0]!)
+
+test('connectTimeout ends only a probe that has no connection', (t) => {
+  const ends: unknown[] = []
+  for (const isConnected of [false, true]) {
+    let nowMs = 0
+    const attempt: Parameters<typeof startTimeouts>[0] = {
+      setTimeout(expire, ms) {
+        nowMs += ms
+        expire()
+      },
+      end: (_, detail) => void ends.push(nowMs, textOf(detail)),
+    }
+    startTimeouts(attempt, plan.target, () => isConnected, healthMessages.cancelled)
+  }
+  t.deepEqual(ends, [2000, 'no connection within 2000 ms', 10_000, healthMessages.cancelled().text])
+})
+
+test('after a failed probe, the next ones follow at fastInterval', async (t) => {
+  let probes = 0
+  await new Promise<void>((resolve) => {
+    const scheduler = new ProbeScheduler(
+      {
+        durationsMs: new Int32Array(1),
+        followUp: async (_, result) => result,
+        report: ({ verdict }) => void (verdict === 'down' && resolve()),
+      },
+      { random: () => 0, probe: async () => ({ success: false, detail: `probe ${++probes}`, durationMs: 1 }) },
+    )
+    t.teardown(() => scheduler.stop())
+    const endpoint = endpointOf(pool, pool.members[0]!)
+    scheduler.update(
+      [{ ...endpoint, id: 0, serial: 1, pool: pool.name, plan, verdict: 'up', turns: 0, hasFollowUp: false }],
+      [],
+    )
+  })
+  t.is(probes, 3)
+})
