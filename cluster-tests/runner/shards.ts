@@ -66,6 +66,7 @@ const named = (prefixes: string): string[] => [
 export const shards: readonly Shard[] = [
   { name: 'integration', files: integrationFiles },
   { name: 'console', files: ['webui/**/*.system.test.ts'] },
+  { name: 'other-browsers', files: ['webui/browser/other-browsers.long.test.ts'] },
   { name: 'console-features', files: ['webui/**', ...named('browser,overview,pages,together')] },
   { name: 'large-site', files: ['cluster-tests/load/**', 'cluster-tests/**/*-{large-site,scale}.*'] },
   { name: 'forwarding', files: ['node/traffic/{forward,health/vip}/**', ...named('direct-,transparent')] },

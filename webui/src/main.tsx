@@ -11,6 +11,7 @@ import { App } from './App.tsx'
 import { beginLive } from './api/live.ts'
 import { askOverview, queries } from './api/queries.ts'
 import { isSignedIn, openSession } from './api/session.ts'
+import { repairBrowserLocale } from './display/browser-locale.ts'
 import { installFeatures } from './features/installed.ts'
 import { theme, variables } from './theme.ts'
 import { startWords } from './words/words.ts'
@@ -26,6 +27,7 @@ const opened = openSession().then(async () => {
   beginLive()
   await askOverview()
 })
+repairBrowserLocale()
 installFeatures(features)
 await startWords()
 await Promise.race([opened, new Promise((resolve) => setTimeout(resolve, patienceMs))])
