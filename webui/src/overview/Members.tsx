@@ -25,24 +25,24 @@ export function Members({ pool }: { readonly pool: PoolView }) {
     title: t('column.address'),
     wide: true,
     cell: (member) => <span className="h-mono">{place(member.address, member.port)}</span>,
-    width: '14%',
+    width: 150,
   }
   const columns: Column<MemberView>[] = [
-    { title: t('word.member'), cell: (member) => member.name, width: namesShowAddress ? '24%' : '13%' },
+    { title: t('word.member'), cell: (member) => member.name, width: namesShowAddress ? 250 : 120 },
     ...(namesShowAddress ? [] : [addressColumn]),
     {
       title: t('pool.health'),
       cell: (member) => (
         <Health health={member.health} slow={member.slow} standby={member.standby} failure={member.failure} />
       ),
-      width: '11%',
+      width: 105,
     },
     {
       title: t('member.since'),
       numeric: true,
       wide: true,
       cell: (member) => <Since at={member.healthSinceEpochMs} />,
-      width: '9%',
+      width: 85,
     },
     {
       title: t('member.lastProbe'),
@@ -53,23 +53,23 @@ export function Members({ pool }: { readonly pool: PoolView }) {
       ),
       wide: true,
     },
-    { title: t('member.weight'), numeric: true, cell: (member) => member.weight, width: '7%', wide: true },
+    { title: t('member.weight'), numeric: true, cell: (member) => member.weight, width: 60, wide: true },
     {
       title: t('column.active'),
       numeric: true,
       wide: true,
       cell: (member) => format.count(member.active),
-      width: '7%',
+      width: 60,
     },
     {
       title: t('column.requests'),
       numeric: true,
       wide: true,
       cell: (member) => <Rate value={member.requestsPerSecond} />,
-      width: '9%',
+      width: 85,
     },
-    { title: t('column.errors'), numeric: true, cell: (member) => <ServerErrors of={member} />, width: '9%' },
-    { title: t('column.latency'), numeric: true, cell: (member) => <MemberLatency of={[member]} />, width: '8%' },
+    { title: t('column.errors'), numeric: true, cell: (member) => <ServerErrors of={member} />, width: 85 },
+    { title: t('column.latency'), numeric: true, cell: (member) => <MemberLatency of={[member]} />, width: 80 },
     actionsColumn(36, (member) => <Actions menu pool={pool.name} member={member.name} />),
   ]
   return (
