@@ -84,7 +84,7 @@ export function* checkServers(faulty: readonly PoolView[], all: readonly PoolVie
     yield
     const failures = servers.flatMap(([, list]) => list)
     if (servers.length < 2 || !areSilent(failures)) continue
-    reached ??= new Set(aliveAt.keys().map(networkOf))
+    reached ??= new Set(Array.from(aliveAt.keys(), networkOf))
     if (!reached.has(network)) findings.push(commonCause('server-network-down', network, failures))
   }
   for (const [address, failures] of byAddress)
