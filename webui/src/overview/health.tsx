@@ -89,13 +89,16 @@ export function PoolState({
   up,
   standby = 0,
   members,
+  hasFinding = false,
 }: {
   readonly up: number
   readonly standby?: number | undefined
   readonly members: number
+  readonly hasFinding?: boolean
 }) {
   const { t } = useTranslation()
-  const kind: StatusKind = members === 0 ? 'off' : up === 0 ? 'bad' : up + standby < members ? 'warn' : 'ok'
+  const kind: StatusKind =
+    members === 0 ? 'off' : up === 0 ? 'bad' : up + standby < members || hasFinding ? 'warn' : 'ok'
   return (
     <Status kind={kind}>
       <span className="h-nowrap">{members === 0 ? t('pool.empty') : t('pool.up', { up, all: members })}</span>
@@ -125,7 +128,13 @@ export function ImpairedMembers({
 }
 
 /** `PoolState` of these members. */
-export function MembersState({ members }: { readonly members: readonly MemberView[] }) {
+export function MembersState({
+  members,
+  severity,
+}: {
+  readonly members: readonly MemberView[]
+  readonly severity?: PoolView['severity']
+}) {
   const { failing, slow } = countImpaired(members)
   if (failing + slow > 0) return <ImpairedMembers failing={failing} slow={slow} all={members.length} />
   return (
@@ -133,6 +142,7 @@ export function MembersState({ members }: { readonly members: readonly MemberVie
       up={members.filter(({ health }) => health === 'up').length}
       standby={members.filter(({ standby }) => standby).length}
       members={members.length}
+      hasFinding={severity !== undefined}
     />
   )
 }
@@ -140,6 +150,6 @@ export function MembersState({ members }: { readonly members: readonly MemberVie
 /** `PoolState` of a whole pool, which may be in maintenance. */
 export function LivePoolState({ pool }: { readonly pool: PoolView }) {
   const { t } = useTranslation()
-  if (pool.maintenance === undefined) return <MembersState members={pool.members} />
+  if (pool.maintenance === undefined) return <MembersState members={pool.members} severity={pool.severity} />
   return <Status kind="info">{t('pool.inMaintenance')}</Status>
 }

@@ -47,14 +47,16 @@ export function Sidebar({ onNavigate }: { readonly onNavigate: () => void }) {
   )
 }
 
-/** The number of alarms that are neither acknowledged nor silenced. */
+/** The number of alarms that are neither acknowledged nor silenced. A cause and its consequences count once. */
 function AlarmBadge() {
   const { t } = useTranslation()
-  const open = (useAlarms().data?.present ?? []).filter(
+  const unhandled = (useAlarms().data?.present ?? []).filter(
     ({ acknowledged, silenced }) => acknowledged === null && !silenced,
   )
+  const keys = new Set(unhandled.map(({ condition, object }) => `${condition}/${object}`))
+  const open = unhandled.filter(({ causedBy = '' }) => !keys.has(causedBy))
   if (open.length === 0) return null
-  const isBad = open.some(({ severity }) => severity === 'critical')
+  const isBad = unhandled.some(({ severity }) => severity === 'critical')
   return (
     <span
       className={isBad ? 'h-tag h-tag-bad' : 'h-tag h-tag-draft'}
