@@ -43,6 +43,8 @@ listeners:
           cookieSecure: true
           cookieHttpOnly: true
           cookieSameSite: lax
+          # The page's scripts must read this cookie.
+          cookieFlags: [{name: csrf, secure: true, httpOnly: false, sameSite: strict}]
       - {name: uploads, paths: [/uploads], pool: shop, maxRequestBodyBytes: 0}
       - {name: events, paths: [/events], pool: shop, timeouts: {serverIdle: 1h}}
       - {name: legacy, paths: [/legacy], pool: same-port}

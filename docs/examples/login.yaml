@@ -31,6 +31,7 @@ authProviders:
       host: oauth2-proxy.internal
       authTimeout: 10s
       identityHeaders: [X-Auth-Request-User, X-Auth-Request-Groups]
+      renamedHeaders: [{from: X-Auth-Request-Email, to: Remote-Email}]
       originalHeaders: true
       signInUrl: /oauth2/start
       returnParameter: rd

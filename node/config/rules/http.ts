@@ -6,6 +6,7 @@ import type { Listener, Route } from '../schema/document.ts'
 import { parseTemplate } from '../values/variables.ts'
 import { lastPortOf } from './layer4.ts'
 import { checkTemplate, ownTemplates } from './templates.ts'
+import { claimName } from './unique-names.ts'
 import { routesToCheck } from './changed-routes.ts'
 
 export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
@@ -40,6 +41,9 @@ function checkRewrites(
     }
   }
   if (rewriteResponse === undefined) return
+  const cookies = new Map<string, string>()
+  for (const [index, { name }] of rewriteResponse.cookieFlags?.entries() ?? [])
+    claimName(cookies, name.toLowerCase(), `${field}/rewriteResponse/cookieFlags/${index}`, out)
   for (const side of ['from', 'to'] as const) {
     for (const [index, rule] of rewriteResponse.location.entries())
       checkLocation(rule[side], `${field}/rewriteResponse/location/${index}/${side}`)

@@ -1,5 +1,6 @@
 /** Configuration schema for HTTP messages: Via, body limits, error pages, response rewrites, connection reuse. */
 import Type, { type Static } from 'typebox'
+import { FieldName } from './base/headers.ts'
 import { bodyPattern } from './base/health.ts'
 import {
   annotated,
@@ -30,6 +31,21 @@ const replacements = (description: string) =>
     { maxItems: 16, default: [], description: `${description} The first entry that matches is used.` },
   )
 
+const cookieFlag = (flag: string) =>
+  Type.Optional(Type.Boolean({ description: `Adds (true) or removes (false) the ${flag} flag. Left out: unchanged.` }))
+
+const CookieFlags = Type.Object(
+  {
+    name: FieldName('Name of the cookie, case-insensitive.'),
+    secure: cookieFlag('Secure'),
+    httpOnly: cookieFlag('HttpOnly'),
+    sameSite: Type.Optional(
+      OneOf(['strict', 'lax', 'none'], { description: 'Sets the SameSite attribute. Left out: unchanged.' }),
+    ),
+  },
+  { ...closed, description: 'The flags of one cookie.' },
+)
+
 const RewriteResponse = Type.Object(
   {
     location: replacements(
@@ -51,6 +67,14 @@ const RewriteResponse = Type.Object(
       OneOf(['strict', 'lax', 'none'], {
         description: 'Sets the SameSite attribute of every Set-Cookie. Left out: unchanged.',
       }),
+    ),
+    cookieFlags: OptionalField(
+      Type.Array(CookieFlags, {
+        maxItems: 16,
+        description:
+          'Flags of named cookies. `cookieSecure`, `cookieHttpOnly` and `cookieSameSite` do not apply to these cookies.',
+      }),
+      { level: 8 },
     ),
   },
   {

@@ -28,7 +28,10 @@ export function identityHeadersOf({ provider, field }: ProviderEntry): { name: s
       field: `${field}/claimHeaders/${at}/header`,
     }))
   if ('identityHeaders' in provider)
-    return provider.identityHeaders.map((name, at) => ({ name, field: `${field}/identityHeaders/${at}` }))
+    return [
+      ...provider.identityHeaders.map((name, at) => ({ name, field: `${field}/identityHeaders/${at}` })),
+      ...(provider.renamedHeaders ?? []).map(({ to }, at) => ({ name: to, field: `${field}/renamedHeaders/${at}/to` })),
+    ]
   return []
 }
 

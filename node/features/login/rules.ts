@@ -23,6 +23,12 @@ function checkLogin(document: ConfigurationDocument, out: ProblemList): void {
     ...forward.flatMap(({ identityHeaders }, at) =>
       identityHeaders.map((name, index) => ({ name, field: `/authProviders/forward/${at}/identityHeaders/${index}` })),
     ),
+    ...forward.flatMap(({ renamedHeaders = [] }, at) =>
+      renamedHeaders.map(({ to }, index) => ({
+        name: to,
+        field: `/authProviders/forward/${at}/renamedHeaders/${index}/to`,
+      })),
+    ),
     ...oidc.flatMap(({ claimHeaders }, at) =>
       claimHeaders.map(({ header: name }, index) => ({
         name,

@@ -50,6 +50,20 @@ const ForwardProvider = Type.Object(
       description:
         'Headers of a 2xx response that members get as request headers. Headers of these names from clients are removed.',
     }),
+    renamedHeaders: OptionalField(
+      Type.Array(
+        Type.Object(
+          { from: HeaderName('Header of the service’s response.'), to: HeaderName('Request header that members get.') },
+          { ...closed, description: 'An identity header with another name.' },
+        ),
+        {
+          maxItems: 16,
+          description:
+            'Like `identityHeaders`, for headers that members expect under another name. Headers from clients with a name in `to` are removed.',
+        },
+      ),
+      { level: 8 },
+    ),
     originalHeaders: Switch(
       false,
       'true: the subrequest also has X-Original-URI, X-Original-URL and X-Original-Method, as services written for nginx expect.',

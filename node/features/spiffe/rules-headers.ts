@@ -72,7 +72,8 @@ function* headersIn(template: string, field: string): Generator<HeaderUse> {
 function providerHeadersOf({ authProviders }: ConfigurationDocument): Map<string | undefined, readonly string[]> {
   const headers = new Map<string | undefined, readonly string[]>()
   for (const provider of authProviders === undefined ? [] : Object.values(authProviders).flat()) {
-    if ('identityHeaders' in provider) headers.set(provider.name, provider.identityHeaders)
+    if ('identityHeaders' in provider)
+      headers.set(provider.name, [...provider.identityHeaders, ...(provider.renamedHeaders ?? []).map(({ to }) => to)])
     if ('claimHeaders' in provider)
       headers.set(
         provider.name,

@@ -91,6 +91,7 @@ export const en = {
       realm: ['Realm', 'Empty: the name of the provider.'],
       claimHeaders: ['Claim headers', 'Passes sub or groups to members. The same headers from clients are removed.'],
     },
+    renamedHeaders: { from: ['Header of the service'], to: ['Request header'] },
     publicKeys: { id: ['Key ID (optional)'], pem: ['PEM'] },
     users: { name: ['User name'], password: ['Password'], passwordHash: ['Password hash'], groups: ['Groups'] },
     signedUrl: {
@@ -106,6 +107,7 @@ export const en = {
       host: ['Host header', 'Empty: that of the request.'],
       authTimeout: ['Timeout', 'After it, the request gets 503.'],
       identityHeaders: ['Identity headers', 'Passed from the service to members.'],
+      renamedHeaders: ['Renamed identity headers', 'Passed to members under another name.'],
       signInUrl: ['Sign-in URL', 'Browsers go here instead of getting 401.'],
       originalHeaders: ['Send X-Original headers', 'URI, URL and method, for services written for nginx.'],
       returnParameter: ['Return parameter', 'Passes the requested URL. Empty: none.'],

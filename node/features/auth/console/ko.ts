@@ -96,6 +96,7 @@ export const ko: typeof en = {
         'sub나 groups를 멤버에 전달합니다. 클라이언트가 보낸 같은 이름의 헤더는 제거합니다.',
       ],
     },
+    renamedHeaders: { from: ['인증 서비스의 헤더'], to: ['요청 헤더'] },
     publicKeys: { id: ['키 ID(선택)'], pem: ['PEM'] },
     users: { name: ['사용자 이름'], password: ['비밀번호'], passwordHash: ['비밀번호 해시'], groups: ['그룹'] },
     signedUrl: {
@@ -108,6 +109,7 @@ export const ko: typeof en = {
       host: ['Host 헤더', '비우면 요청의 값을 사용합니다.'],
       authTimeout: ['타임아웃', '초과하면 503으로 응답합니다.'],
       identityHeaders: ['신원 헤더', '인증 서비스의 응답에서 멤버로 전달합니다.'],
+      renamedHeaders: ['이름을 바꿀 신원 헤더', '다른 이름으로 멤버에 전달합니다.'],
       signInUrl: ['로그인 URL', '브라우저를 401 대신 이곳으로 보냅니다.'],
       originalHeaders: ['X-Original 헤더 전송', 'nginx용 서비스에 URI, URL, 메서드를 전달합니다.'],
       returnParameter: ['복귀 매개변수', '요청한 URL을 전달합니다. 비우면 생략합니다.'],

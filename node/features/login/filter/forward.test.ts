@@ -95,6 +95,20 @@ test('behind a trusted proxy its protocol and addresses count, and the service s
   ])
 })
 
+test('a renamed header reaches the member under its new name, which clients cannot send', (t) => {
+  const proxy = proxyWith({
+    renamedHeaders: [
+      { from: 'X-Login', to: 'Remote-User' },
+      { from: 'X-Absent', to: 'X-Role' },
+    ],
+  })
+  const { service } = ask(proxy, request('GET /', 'Remote_User: forged\r\nX-Role: forged\r\n'))
+  service.receives(response('200 OK', 'x-login: kim\r\n', 'yes'))
+  proxy.last.connects()
+  t.regex(proxy.last.sent, /\r\nRemote-User: kim\r\n/)
+  t.notRegex(proxy.last.sent, /forged|x-login|x-role/i)
+})
+
 test('2xx passes the request on with its body and the chosen headers, and gives the client the cookies', (t) => {
   const proxy = proxyWith({ identityHeaders: ['X-User', 'X-Group', 'Authorization'] })
   const more = 'Authorization: Bearer outer\r\nX-Group: forged\r\nExpect: 100-continue\r\nContent-Length: 2\r\n'
@@ -238,6 +252,8 @@ test('settings that cannot work are refused', (t) => {
     return checked.ok ? [] : checked.problems.map(({ field }) => field.replace('/authProviders/forward/0/', ''))
   }
   t.deepEqual(fieldsOf({ pool: 'none', host: 'a:99999' }), ['pool', 'host'])
+  for (const to of ['Host', 'Cookie', 'x_user'])
+    t.deepEqual(fieldsOf({ renamedHeaders: [{ from: 'A', to }] }), ['renamedHeaders/0/to'])
   t.deepEqual(fieldsOf({ identityHeaders: ['Content-Length', 'Cookie'] }), ['identityHeaders/0', 'identityHeaders/1'])
   for (const signInUrl of ['//other', '/\\other', 'ftp://a', 'https://a/#b', 'https://a:99999/'])
     t.deepEqual(fieldsOf({ signInUrl }), ['signInUrl'])

@@ -49,6 +49,8 @@ interface Guard {
   readonly gate: Gate
   readonly provider: ForwardProvider
   readonly identityNames: readonly Uint8Array[]
+  /** `from` is in lower case, and `lead` is the new name with its colon. */
+  readonly renamed: readonly { readonly from: Uint8Array; readonly lead: Uint8Array }[]
   readonly load: { checks: number }
 }
 
@@ -58,7 +60,11 @@ export const forwardGuard: GuardFactory = (context, gate) => {
   const pool = provider === undefined ? undefined : listener.pools.named(provider.pool)
   if (provider === undefined || pool === undefined) return unavailableGuard(gate)
   const identityNames = provider.identityHeaders.map((name) => ascii(name.toLowerCase()))
-  const guard: Guard = { context, gate, provider, identityNames, load: loadOf(runtime, provider.name) }
+  const renamed = (provider.renamedHeaders ?? []).map(({ from, to }) => ({
+    from: ascii(from.toLowerCase()),
+    lead: ascii(`${to}: `),
+  }))
+  const guard: Guard = { context, gate, provider, identityNames, renamed, load: loadOf(runtime, provider.name) }
   const start = startOf(provider)
   const timeoutMs = durationMs(provider.authTimeout)
   const addCookies = (exchange: FilterExchange, head: Head): void =>
@@ -118,6 +124,22 @@ function linesOf(head: Head, names: readonly Uint8Array[]): Buffer {
   return at === 0 ? nothing : lines.subarray(0, at)
 }
 
+/** The lines that members get from a 2xx response. */
+function identityLines(head: Head, { identityNames, renamed }: Guard): Buffer {
+  const lines = linesOf(head, identityNames)
+  if (renamed.length === 0) return lines
+  const { buffer, fields } = head
+  const parts: Uint8Array[] = [lines]
+  for (let i = 0; i < head.count; i++) {
+    const at = i * fieldStride
+    for (const { from, lead } of renamed) {
+      if (equalsIgnoreCase(buffer, fields[at]!, fields[at + 1]!, from))
+        parts.push(lead, buffer.subarray(fields[at + 2], head.valueEnd(i)), crlf)
+    }
+  }
+  return Buffer.concat(parts)
+}
+
 /** One subrequest, and what its response means for the paused request. */
 class Check implements SubrequestHandler {
   readonly subrequest: Subrequest
@@ -144,7 +166,7 @@ class Check implements SubrequestHandler {
   onHead(head: Head): void {
     const { status } = head
     this.#status = status
-    if (status < 300) this.#lines = linesOf(head, this.#guard.identityNames)
+    if (status < 300) this.#lines = identityLines(head, this.#guard)
     else if (relayedStatuses.has(status)) {
       this.#lines = linesOf(head, relayedNames)
       this.#bodyFields = linesOf(head, bodyNames)

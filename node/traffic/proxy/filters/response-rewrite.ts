@@ -35,6 +35,28 @@ interface Replacement<T> {
   readonly to: T
 }
 
+/** The attributes that are removed from a cookie, and those that are then appended. */
+interface FlagEdit {
+  readonly removed: readonly Buffer[]
+  readonly appended: Buffer
+}
+
+function flagEditOf(secure?: boolean, httpOnly?: boolean, sameSite?: keyof typeof sameSiteValues): FlagEdit {
+  const flags = [
+    [secure, names.secure],
+    [httpOnly, names.httpOnly],
+    [sameSite, names.sameSite],
+  ] as const
+  return {
+    removed: flags.filter(([setting]) => setting !== undefined).map(([, name]) => name),
+    appended: ascii(
+      (secure === true ? '; Secure' : '') +
+        (httpOnly === true ? '; HttpOnly' : '') +
+        (sameSite === undefined ? '' : `; SameSite=${sameSiteValues[sameSite]}`),
+    ),
+  }
+}
+
 /** The rewritten lines of one response. A worker rewrites one response at a time, so all routes share it. */
 let lines = Buffer.allocUnsafeSlow(4096)
 let length = 0
@@ -64,16 +86,24 @@ class ResponseRewriting {
   readonly #locations: readonly Replacement<ByteTemplate>[]
   readonly #domains: readonly Replacement<Buffer>[]
   readonly #paths: readonly Replacement<Buffer>[]
-  /** Attributes that are removed from every cookie, and those that are then appended. */
-  readonly #removed: readonly Buffer[]
-  readonly #appended: Buffer
+  readonly #namedFlags: readonly (FlagEdit & { readonly name: Buffer })[]
+  /** For all other cookies. */
+  readonly #flags: FlagEdit
   readonly #changesCookies: boolean
   readonly #changesUrls: boolean
   /** The pools whose members' URLs are rewritten; undefined without `rewriteRedirects`. */
   readonly #pools: readonly PoolRuntime[] | undefined
 
   constructor(
-    { location, cookieDomain, cookiePath, cookieSecure, cookieHttpOnly, cookieSameSite }: RewriteResponse,
+    {
+      location,
+      cookieDomain,
+      cookiePath,
+      cookieSecure,
+      cookieHttpOnly,
+      cookieSameSite,
+      cookieFlags = [],
+    }: RewriteResponse,
     pools: readonly PoolRuntime[] | undefined,
   ) {
     this.#pools = pools
@@ -84,18 +114,12 @@ class ResponseRewriting {
       to: ascii(to),
     }))
     this.#paths = cookiePath.map(({ from, to }) => ({ from: ascii(from), to: ascii(to) }))
-    const flags = [
-      [cookieSecure, names.secure],
-      [cookieHttpOnly, names.httpOnly],
-      [cookieSameSite, names.sameSite],
-    ] as const
-    this.#removed = flags.filter(([setting]) => setting !== undefined).map(([, name]) => name)
-    this.#appended = ascii(
-      (cookieSecure === true ? '; Secure' : '') +
-        (cookieHttpOnly === true ? '; HttpOnly' : '') +
-        (cookieSameSite === undefined ? '' : `; SameSite=${sameSiteValues[cookieSameSite]}`),
-    )
-    this.#changesCookies = cookieDomain.length + cookiePath.length + this.#removed.length > 0
+    this.#flags = flagEditOf(cookieSecure, cookieHttpOnly, cookieSameSite)
+    this.#namedFlags = cookieFlags.map(({ name, secure, httpOnly, sameSite }) => ({
+      ...flagEditOf(secure, httpOnly, sameSite),
+      name: ascii(name.toLowerCase()),
+    }))
+    this.#changesCookies = cookieDomain.length + cookiePath.length + cookieFlags.length + this.#flags.removed.length > 0
   }
 
   rewrite(head: Head, exchange: FilterExchange): void {
@@ -155,22 +179,31 @@ class ResponseRewriting {
   /** The name and value stay as they are; each attribute follows a semicolon (RFC 6265 §5.2). */
   #cookie(buffer: Buffer, start: number, end: number): void {
     let at = endOf(buffer, SEMICOLON, start, end)
+    const flags = this.#flagsFor(buffer, start, at)
     addRange(buffer, start, at)
     while (at < end) {
       const next = endOf(buffer, SEMICOLON, at + 1, end)
-      this.#attribute(buffer, at, next)
+      this.#attribute(buffer, at, next, flags)
       at = next
     }
-    add(this.#appended)
+    add(flags.appended)
+  }
+
+  /** `[start, end)` is the cookie's name and value. */
+  #flagsFor(buffer: Buffer, start: number, end: number): FlagEdit {
+    if (this.#namedFlags.length === 0) return this.#flags
+    const nameEnd = trimEnd(buffer, start, endOf(buffer, EQUALS, start, end))
+    for (const flags of this.#namedFlags) if (equalsIgnoreCase(buffer, start, nameEnd, flags.name)) return flags
+    return this.#flags
   }
 
   /** `[start, end)` begins with its semicolon. */
-  #attribute(buffer: Buffer, start: number, end: number): void {
+  #attribute(buffer: Buffer, start: number, end: number, flags: FlagEdit): void {
     const equals = endOf(buffer, EQUALS, start, end)
     const name = skipSpace(buffer, start + 1, equals)
     const nameEnd = trimEnd(buffer, name, equals)
     if (name === end) return
-    for (const removed of this.#removed) if (equalsIgnoreCase(buffer, name, nameEnd, removed)) return
+    for (const removed of flags.removed) if (equalsIgnoreCase(buffer, name, nameEnd, removed)) return
     const value = skipSpace(buffer, Math.min(equals + 1, end), end)
     const valueEnd = trimEnd(buffer, value, end)
     if (equalsIgnoreCase(buffer, name, nameEnd, names.domain)) {

@@ -118,6 +118,9 @@ for (const [rewriteResponse, sent, expected] of [
     'domain=internal; Domain=app.internal',
   ],
   [{ cookiePath: [{ from: '/', to: '/shop/' }] }, 'path=/; Path=/cart', 'path=/; Path=/shop/cart'],
+  [{ cookieFlags: [{ name: 'My_Id', secure: true, httpOnly: false }] }, 'my_ID =1; HttpOnly', 'my_ID =1; Secure'],
+  [{ cookieHttpOnly: true, cookieFlags: [{ name: 'csrf', sameSite: 'lax' }] }, 'csrf=1', 'csrf=1; SameSite=Lax'],
+  [{ cookieHttpOnly: true, cookieFlags: [{ name: 'csrf', sameSite: 'lax' }] }, 'csrf2=1', 'csrf2=1; HttpOnly'],
   [{ cookiePath: [{ from: '/app', to: '/' }] }, 'a=1;path=/app/x', 'a=1;path=/x'],
   [
     { cookieSecure: true, cookieSameSite: 'strict' },

@@ -15,6 +15,14 @@ import { PanelButton } from '../../display/Allowed.tsx'
 type Rewrite = NonNullable<Listener['rewriteResponse']>
 type ErrorPage = NonNullable<Listener['errorPages']>[number]
 
+/** Each flag's field for a named cookie, and for all others. */
+const cookieFlags = [
+  ['secure', 'cookieSecure'],
+  ['httpOnly', 'cookieHttpOnly'],
+  ['sameSite', 'cookieSameSite'],
+] as const
+type Flag = (typeof cookieFlags)[number][1]
+
 interface Editor<T> {
   readonly pointer: string
   /** Undefined: the field is left out. */
@@ -47,38 +55,99 @@ export function ResponseRewriteFields({ pointer, value, onChange }: Editor<Rewri
     const changed = withOptional(rewrite, field, next)
     onChange(Object.values(changed).every((one) => Array.isArray(one) && one.length === 0) ? undefined : changed)
   }
-  const unchanged = { value: '', label: t('http.unchanged') }
   return (
-    <FieldGrid columns={3}>
-      {(['location', 'cookieDomain', 'cookiePath'] as const).map((field) => (
-        <Lines
-          key={field}
-          pointer={`${pointer}/${field}`}
-          textKey={`http.${field}`}
-          values={rewrite[field]}
-          write={replacementLines}
-          read={replacementsOf}
-          onChange={(next) => put(field, next)}
-        />
-      ))}
-      {(['cookieSecure', 'cookieHttpOnly'] as const).map((field) => (
-        <ChoiceField
-          key={field}
-          pointer={`${pointer}/${field}`}
-          label={t(`http.${field}`)}
-          value={String(rewrite[field] ?? '')}
-          choices={[unchanged, { value: 'true', label: t('http.add') }, { value: 'false', label: t('http.remove') }]}
-          onChange={(next) => put(field, next === '' ? undefined : next === 'true')}
-        />
-      ))}
-      <ChoiceField
-        pointer={`${pointer}/cookieSameSite`}
-        label={t('http.cookieSameSite')}
-        value={rewrite.cookieSameSite ?? ''}
-        choices={[unchanged, ...['Strict', 'Lax', 'None'].map((label) => ({ value: label.toLowerCase(), label }))]}
-        onChange={(next) => put('cookieSameSite', next === '' ? undefined : (next as Rewrite['cookieSameSite']))}
+    <>
+      <FieldGrid columns={3}>
+        {(['location', 'cookieDomain', 'cookiePath'] as const).map((field) => (
+          <Lines
+            key={field}
+            pointer={`${pointer}/${field}`}
+            textKey={`http.${field}`}
+            values={rewrite[field]}
+            write={replacementLines}
+            read={replacementsOf}
+            onChange={(next) => put(field, next)}
+          />
+        ))}
+        {cookieFlags.map(([, field]) => (
+          <FlagField
+            key={field}
+            flag={field}
+            pointer={`${pointer}/${field}`}
+            value={rewrite[field]}
+            onChange={(next) => put(field, next)}
+          />
+        ))}
+      </FieldGrid>
+      <NamedCookieFields
+        pointer={`${pointer}/cookieFlags`}
+        value={rewrite.cookieFlags}
+        onChange={(next) => put('cookieFlags', next)}
       />
-    </FieldGrid>
+    </>
+  )
+}
+
+function FlagField({ flag, pointer, value, onChange }: Editor<Rewrite[Flag]> & { readonly flag: Flag }) {
+  const { t } = useTranslation()
+  const isSameSite = flag === 'cookieSameSite'
+  const choices = isSameSite
+    ? ['Strict', 'Lax', 'None'].map((label) => ({ value: label.toLowerCase(), label }))
+    : [
+        { value: 'true', label: t('http.add') },
+        { value: 'false', label: t('http.remove') },
+      ]
+  return (
+    <ChoiceField
+      pointer={pointer}
+      label={t(`http.${flag}`)}
+      value={String(value ?? '')}
+      choices={[{ value: '', label: t('http.unchanged') }, ...choices]}
+      onChange={(next) => onChange(next === '' ? undefined : isSameSite ? (next as Rewrite[Flag]) : next === 'true')}
+    />
+  )
+}
+
+function NamedCookieFields({ pointer, value: cookies = [], onChange }: Editor<Rewrite['cookieFlags']>) {
+  const { t } = useTranslation()
+  const { mayEdit } = useEditing()
+  return (
+    <>
+      {cookies.map((cookie, at) => (
+        <Group key={at} align="flex-end" gap="sm" mt="sm">
+          <TextField
+            mono
+            pointer={`${pointer}/${at}/name`}
+            label={t('http.flaggedCookie')}
+            value={cookie.name}
+            onChange={(name) => onChange(cookies.with(at, { ...cookie, name }))}
+          />
+          {cookieFlags.map(([field, flag]) => (
+            <FlagField
+              key={field}
+              flag={flag}
+              pointer={`${pointer}/${at}/${field}`}
+              value={cookie[field]}
+              onChange={(next) => onChange(cookies.with(at, withOptional(cookie, field, next)))}
+            />
+          ))}
+          <RemoveButton
+            label={t('http.removeFlaggedCookie', { n: at + 1 })}
+            onClick={() => onChange(cookies.length === 1 ? undefined : cookies.toSpliced(at, 1))}
+          />
+        </Group>
+      ))}
+      {mayEdit && (
+        <Group mt="sm">
+          <PanelButton
+            leftSection={<IconPlus size={14} aria-hidden />}
+            onClick={() => onChange([...cookies, { name: '' }])}
+          >
+            {t('http.addFlaggedCookie')}
+          </PanelButton>
+        </Group>
+      )}
+    </>
   )
 }
 
