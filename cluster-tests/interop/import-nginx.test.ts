@@ -31,7 +31,14 @@ const forwarded = ['host', 'x-real-ip', 'x-forwarded-host', 'x-site', 'x-secret'
 /** A member that describes the request. It redirects to its own Host and sets a cookie, so that rewrites show. */
 async function startMember(t: ExecutionContext, name: string): Promise<string> {
   const server = createServer((incoming, response) => {
-    if (incoming.url === '/verdict') return void response.writeHead(Number(incoming.headers['x-verdict'] ?? 401)).end()
+    if (incoming.url === '/verdict')
+      return void response.writeHead(Number(incoming.headers['x-verdict'] ?? 401), { 'x-login': 'user-1' }).end()
+    if (name === 'a' && incoming.url === '/reset') return void incoming.socket.destroy()
+    if (name === 'a' && incoming.url === '/busy') return void response.writeHead(503).end()
+    if (incoming.url === '/front') {
+      const seen = ['x-forwarded-for', 'x-forwarded-proto', ...forwarded].map((header) => incoming.headers[header])
+      return void response.writeHead(200, { 'x-seen': seen.join('|') }).end()
+    }
     if (incoming.url === '/cached/page') {
       return void response
         .writeHead(200, { 'content-type': 'text/html', 'x-seen': incoming.headers['x-visit'] })
@@ -231,7 +238,7 @@ testOnTransports(
 
 testOnTransports(
   ['nginx'],
-  'imported limits and a server-level rewrite admit no more than nginx',
+  'imported limits and a server-level rewrite admit no more than nginx, and retries and forwarding headers agree',
   async (t, transport) => {
     const { ports } = await startBoth(t, transport, 'nginx-compared-guards.conf', ['rewrite ^/(.*)$ /public/$1 break;'])
     for (const port of ports) {
@@ -244,12 +251,33 @@ testOnTransports(
       }
       t.is(await statuses('/limited'), '200,200,200,429,429')
       t.is(await statuses('/trial'), '200,200,200,200,200')
+      const socket = connect(port, '127.0.0.1')
+      socket.write('GET /ping HTTP/1.0\r\n\r\n')
+      t.regex(await text(socket), /^HTTP\S+ 204/, 'a request without Host reaches the default server')
     }
     const [ofNginx, ofHaechi] = await Promise.all(
       ports.map((port) => send(port, { path: '/secret', host: 'confined.test' })),
     )
     t.regex(ofNginx!, /^200 \["a","GET","\/public\/secret"/)
     t.regex(ofHaechi!, /^403 /)
+    const headers = {
+      'x-forwarded-for': '192.0.2.1',
+      'x-forwarded-proto': 'https',
+      'x-real-ip': 'forged',
+      'x-forwarded-host': 'forged',
+    }
+    for (const probe of [
+      { path: '/front' },
+      { path: '/front', headers },
+      { path: '/reset' },
+      { path: '/reset', method: 'PUT', bodyBytes: 9 },
+      { path: '/reset', method: 'POST' },
+      { path: '/busy' },
+    ]) {
+      const [expected, actual] = await Promise.all(ports.map((port) => send(port, { ...probe, host: 'other.test' })))
+      t.is(actual, expected, JSON.stringify(probe))
+      t.regex(expected!, probe.method === 'POST' ? /^502/ : /^200/)
+    }
   },
 )
 

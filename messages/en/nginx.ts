@@ -86,7 +86,8 @@ export const nginxMessages = defineMessages('nginx', {
   unsupportedVariableInTarget: 'the target uses a variable that Haechi does not support; the route responds with 502',
   upstreamAsDnsName: 'there is no upstream {{name}}, so it is treated as a DNS name',
   queryInTarget: 'the target cannot have a query string of its own',
-  retries: 'requests are retried only after connection failures; for other cases, set `retries` on the routes',
+  retryConditionsLost: 'requests are not retried for {{conditions}}',
+  retriesLimited: 'a request is retried on at most {{limit}} other members',
   variableServerName: 'the TLS server name cannot depend on the request',
   statusOutOfRange: 'the response status must be from 200 to 599',
   respondsWith403: 'Haechi responds with 403 instead',
@@ -118,6 +119,12 @@ export const nginxMessages = defineMessages('nginx', {
   hostUnchanged: 'members get the Host header as the client sent it, with its port',
   forwardedFor: 'Haechi sets X-Forwarded-For to the client address',
   forwardedProto: 'Haechi sets X-Forwarded-Proto to the protocol of the client connection',
+  cookieFlagsLost: 'these cookie flags are not set; name each cookie in `rewriteResponse.cookieFlags`',
+  authorizationRemoved:
+    'Authorization headers from clients reach no member of this listener, also on routes without authentication',
+  forwardedForAppended:
+    'the address of the proxy in front is appended to X-Forwarded-For; set `clientAddress` and `forwardedHeaders: replace` to send only the client address',
+  forwardedProtoFromProxy: 'members get `X-Forwarded-Proto: https` only if the proxy in front sends it',
   upgradesRefused:
     'upgrade requests (WebSocket) get 403 if this value is empty or unsupported; nginx forwards them as ordinary requests',
   upgradesAutomatic: 'upgrades (WebSocket) and keep-alive connections need no configuration',
@@ -164,6 +171,11 @@ export const nginxMessages = defineMessages('nginx', {
   unsupportedServerOption: 'the server option {{option}} is not supported',
   membersDisabled: '{{name}} is not translated and may control access, so the members that it applies to are disabled',
   ntlmAutomatic: 'not needed: connections that use NTLM stay bound to their client automatically',
+  checkLost:
+    'the health check is left out: it needs a `proxy_pass` to a named upstream, which can have 8 checks; set `pools[].healthCheck` instead',
+  checkTestLost: 'the health check runs without this test, so a member that fails only this test stays up',
+  checkTimeout:
+    'the health check also waits {{timeout}} for a connection; lower `healthCheck.timeout` to notice a dead member sooner',
   randomTwo: 'two members are picked at random, and the less busy one is used',
   wholeAddressHashed: 'the whole client address is hashed, not only its first three octets',
   stateShared: 'not needed: all workers and nodes share state',

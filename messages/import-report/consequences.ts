@@ -40,9 +40,9 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   },
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
-      denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited`,
-    protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth',
-    failure: 'retries optionOfFirstServer queueNeedsLimit',
+      denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved`,
+    protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
+    failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
     minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog noExpiresHeader
       redirectIgnoresBody varyAutomatic dryRun burstNotDelayed hostUnchanged combinedAccessLog jsonAccessLog
       http2ForAll http3ForAll streamLimitOfDefaultServer oldTlsOff randomTwo wholeAddressHashed weightsScaled

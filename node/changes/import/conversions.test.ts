@@ -216,7 +216,7 @@ test('nginx: a listener-wide setting inside a location gets a note and changes n
   const draft = nginx('location / { keepalive_timeout 7s; proxy_pass http://a; }')
   t.is(notesOf(draft).filter((note) => note === '3 skipped').length, 1)
   const [listener] = documentOf(draft).listeners
-  t.is(listener!.clientKeepAlive, '60s')
+  t.is(listener!.clientKeepAlive, '75s')
   t.is(listener!.maxConnectionsPerSource, undefined)
 })
 

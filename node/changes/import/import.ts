@@ -11,6 +11,7 @@ import { noFiles, type Files } from './draft/files.ts'
 import { importF5, type F5Options, type VirtualServerResult } from './f5/f5.ts'
 import { importHaproxy } from './haproxy/haproxy.ts'
 import { importKeepalived } from './keepalived/keepalived.ts'
+import { compactYaml } from './nginx/compact-yaml.ts'
 import { importNginx } from './nginx/nginx.ts'
 import { validateRepairing } from './draft/repair.ts'
 import { whyNothingIsServed, whyUnusable } from './draft/serving.ts'
@@ -123,7 +124,7 @@ function conversionOf(format: Format, draft: Draft, result: ValidationResult): C
   const isVipsOnly = format === 'keepalived' && document.vips.length > 0 && document.listeners.length === 0
   const nothingToServe = isVipsOnly ? undefined : whyNothingIsServed(document)
   const unusable = format === 'keepalived' ? undefined : whyUnusable(document, draft)
-  const yaml = toYaml(document, { omitDefaults: true })
+  const yaml = format === 'nginx' ? compactYaml(document) : toYaml(document, { omitDefaults: true })
   return {
     ...common,
     problems: [],

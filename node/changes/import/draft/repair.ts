@@ -96,13 +96,14 @@ function lineWith(value: unknown, lines: readonly Source[]): Source | undefined 
 
 /** A faulty condition is left out, so that the lock covers more. */
 function lockRoute(route: Part, { line }: Source, [key, condition = '']: readonly string[] = []): void {
-  const { name, hosts, match } = route
+  const { name, hosts, paths, match } = route
   for (const field of Object.keys(route)) delete route[field]
   Object.assign(
     route,
     given({
       name: String(name).startsWith('locked-') ? name : `locked-${line}-${String(name).slice(-44)}`,
       hosts: key === 'hosts' ? undefined : hosts,
+      paths: key === 'paths' || (key === 'match' && condition.startsWith('path')) ? undefined : paths,
       match: key === 'match' ? given({ ...(match as Part), [condition]: undefined }) : match,
       respond: { status: 403 },
     }),

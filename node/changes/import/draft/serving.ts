@@ -26,10 +26,11 @@ export function whyNothingIsServed({ listeners, pools }: ConfigurationDocument):
 
 const siteOf = ({ hosts, match }: Route): string => `${hosts.join()} ${match?.hostRegex ?? ''}`
 
-function locksWholeSite({ name, match }: Route): boolean {
+function locksWholeSite({ name, paths, match }: Route): boolean {
   const { hostRegex: _hostRegex, ...conditions } = match ?? {}
   return (
     /^(locked|blocked-line)\b/.test(name) &&
+    paths.length === 0 &&
     Object.values(conditions).every((value) => Array.isArray(value) && value.length === 0)
   )
 }

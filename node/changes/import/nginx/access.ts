@@ -6,7 +6,8 @@ import { given, type Part } from '../draft/draft.ts'
 import { providerFor } from './auth.ts'
 import { clientAddressOf } from './client-address.ts'
 import { always, notCombinable, reachable, within, type Context } from './context.ts'
-import { identityHeaders, withResponseHeaders } from './headers.ts'
+import { withResponseHeaders } from './headers.ts'
+import { identityHeaders } from './identity.ts'
 import { withLimits } from './limits.ts'
 import type { Directive } from './lines.ts'
 import { addressFault, forbidden, lock, lockGuards, type Scope } from './scope.ts'
@@ -66,10 +67,10 @@ export function withInspection(scope: Scope, entries: readonly Entry[], context:
 }
 
 /** The provider removes the client's own identity headers, and the route must not remove those of the provider. */
-function keepingIdentity(entry: Entry, scope: Scope): Entry {
+function keepingIdentity(entry: Entry, scope: Scope, context: Context): Entry {
   const headers = entry.action['headers'] as { removeRequest?: string[] } | undefined
   if (headers === undefined) return entry
-  const names = new Set(identityHeaders(scope).values())
+  const names = identityHeaders(scope, context)
   const removeRequest = headers.removeRequest?.filter((name) => !names.has(name))
   return { ...entry, action: { ...entry.action, headers: given({ ...headers, removeRequest }) } }
 }
@@ -87,7 +88,7 @@ function withAuthentication(scope: Scope, content: readonly Entry[], context: Co
   if (content.some(({ action }) => 'redirect' in action))
     draft.note('differs', guard, importsMessages.redirectBeforeAuth())
   const entries = withFilter(content, 'auth', { provider }, guard, context)
-  return guard.name === 'auth_request' ? entries.map((entry) => keepingIdentity(entry, scope)) : entries
+  return guard.name === 'auth_request' ? entries.map((entry) => keepingIdentity(entry, scope, context)) : entries
 }
 
 /** `content` for the clients that the scope lets in, and 403 for the others. */

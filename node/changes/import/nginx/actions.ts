@@ -19,7 +19,8 @@ import { tlsPolicyOf } from './tls.ts'
 import { requestBufferingOf } from './limits.ts'
 import type { Directive } from './lines.ts'
 import { encodedPath } from './patterns.ts'
-import { countOf, lock, type Scope } from './scope.ts'
+import { failureStatuses, retryLimit, routeRetries } from './retries.ts'
+import { lock, type Scope } from './scope.ts'
 import { replaceOf } from './sub-filter.ts'
 import { templateOf, urlTemplateOf } from './variables.ts'
 import { literal, type Entry } from '../draft/route-match.ts'
@@ -163,6 +164,7 @@ function proxyAction(
     headers: proxyHeaders(scope, context),
     rewriteResponse: responseRewrites(scope, hasVariables || isGrpc ? undefined : implied, context),
     timeouts: orNothing(timeouts),
+    retries: routeRetries(scope, upstreams.serverCount(pool), draft),
     replace: replaceOf(scope, context),
     cache: cacheOf(scope, context),
     requestBuffering: isGrpc ? undefined : requestBufferingOf(scope, draft),
@@ -194,21 +196,16 @@ function variablePath(path: string, { rewrite }: Arrival, context: Context): Par
 
 /** The pool fields that `proxy_*` directives set. @param tlsTarget the target, if members are reached with TLS */
 export function poolSettings(scope: Scope, tlsTarget: string | undefined, draft: Draft): Part {
-  const connectMs = scope.time('proxy_connect_timeout', 600_000)
-  const next = scope.last('proxy_next_upstream')
-  if (next?.args.some((arg) => !['off', 'on', 'error', 'timeout'].includes(arg)) === true) {
-    draft.note('differs', next, nginxMessages.retries())
-  }
-  const triesLine = scope.last('proxy_next_upstream_tries')
-  const tries = next?.args[0] === 'off' ? 1 : triesLine && countOf(triesLine.args[0], triesLine, draft, 0, 11)
+  const statuses = failureStatuses(scope)
   const bind = scope.last('proxy_bind')
   const source = bind && fixedSource(bind.args)
   if (source !== undefined) noteSource(bind!, draft)
   return given({
     sourceAddresses: source && [source],
-    connectTimeout: connectMs && duration(connectMs),
+    connectTimeout: duration(scope.time('proxy_connect_timeout', 600_000) ?? 60_000),
     tcpKeepalive: scope.value('proxy_socket_keepalive') === 'off' ? { enabled: false } : undefined,
-    retries: tries === undefined || tries === 0 ? undefined : tries - 1,
+    retries: retryLimit(scope, draft),
+    passiveHealth: statuses.length === 0 ? undefined : { statuses: statuses.join(',') },
     tls: tlsTarget === undefined ? undefined : memberTls(scope, tlsTarget, draft),
   })
 }

@@ -4,13 +4,14 @@ import { importsMessages } from '../../../../messages/en/imports.ts'
 import { nginxMessages } from '../../../../messages/en/nginx.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { withLineFeeds } from '../../../config/values/text.ts'
-import { duration, given, headerFault, type Part } from '../draft/draft.ts'
+import { duration, given, type Part } from '../draft/draft.ts'
 import { notTranslated } from '../draft/counterparts.ts'
 import { cannotRead, type IncludedFile } from '../draft/files.ts'
 import { basicProvider, usersOf, type User } from '../draft/filters.ts'
 import { poolSettings } from './actions.ts'
 import type { Context } from './context.ts'
-import { hostOf, identityHeaders } from './headers.ts'
+import { hostOf } from './headers.ts'
+import { identityHeaders, serviceHeaderIn } from './identity.ts'
 import { passOf, type Directive } from './lines.ts'
 import { matches, portable } from './patterns.ts'
 import type { Scope } from './scope.ts'
@@ -125,6 +126,24 @@ const originalHeader =
   /^x-original-(uri \$request_uri|method \$request_method|url \$scheme:\/\/\$(http_)?host\$request_uri)$/i
 const isOriginal = ({ args }: Directive): boolean => originalHeader.test(args.join(' '))
 
+function identityFields(scope: Scope, context: Context): Part {
+  const { draft } = context
+  for (const line of scope.all('auth_request_set')) {
+    const [variable, value = ''] = line.args
+    if (serviceHeaderIn(variable, scope) === undefined && value !== '$upstream_http_set_cookie')
+      draft.note('skipped', line, notTranslated(value))
+  }
+  const kept: string[] = []
+  const renamed: Part[] = []
+  for (const [name, { from, to, line }] of identityHeaders(scope, context)) {
+    if (line.name === 'auth_request_set') draft.note('differs', line, importsMessages.identityHeader({ name }))
+    if (name === 'authorization') draft.note('differs', line, nginxMessages.authorizationRemoved())
+    if (name === from) kept.push(name)
+    else renamed.push({ from, to })
+  }
+  return { identityHeaders: kept, renamedHeaders: renamed.length === 0 ? undefined : renamed }
+}
+
 function forward(guard: Directive, outer: Scope, context: Context): Result {
   const { draft, upstreams } = context
   const found = subrequestTo(guard.args[0] ?? '', context)
@@ -146,13 +165,9 @@ function forward(guard: Directive, outer: Scope, context: Context): Result {
   // The service would see other credentials than in nginx.
   const guarded = scope.guards.find(({ name }) => name === 'proxy_pass_request_headers')
   if (guarded !== undefined) return notTranslated(guarded.name)
-  const headers = identityHeaders(outer)
-  for (const line of outer.all('auth_request_set')) {
-    const name = headers.get(line.args[0] ?? '')
-    if (name !== undefined) draft.note('differs', line, importsMessages.identityHeader({ name }))
-    else if (line.args[1] !== '$upstream_http_set_cookie')
-      draft.note('skipped', line, notTranslated(line.args[1] ?? ''))
-  }
+  // The service trusts what nginx sets, so it must not get the client's values.
+  for (const line of scope.all('proxy_set_header'))
+    if (/^x-(forwarded-|real-ip$)/i.test(line.args[0] ?? '')) context.forwarding.push([line, 'replaced'])
   draft.note('differs', guard, importsMessages.subrequestHeaders())
   const host = hostOf(scope, place, context)
   // A provider's host has neither variables nor underscores.
@@ -163,7 +178,8 @@ function forward(guard: Directive, outer: Scope, context: Context): Result {
     path,
     host: keepsHost ? undefined : host,
     originalHeaders: scope.all('proxy_set_header').some(isOriginal) || undefined,
-    identityHeaders: [...new Set(headers.values())].filter((name) => !headerFault(name, undefined, 'request')),
+    authTimeout: duration(scope.time('proxy_read_timeout', 60_000, 100) ?? 60_000),
+    ...identityFields(outer, context),
     ...signInOf(outer, context),
   })
   return draft.provider('forward', pool, provider) ?? tooMany

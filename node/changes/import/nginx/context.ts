@@ -10,6 +10,13 @@ import { lock, type Scope } from './scope.ts'
 import type { Upstreams } from './upstreams.ts'
 import type { Entry, RouteMatch } from '../draft/route-match.ts'
 
+/** What a line does to a forwarding header. `replaced`: it sends what `forwardedHeaders: replace` sends. */
+export type Forwarding =
+  | 'replaced'
+  | 'appended-address'
+  | 'fixed-https'
+  | `${'incoming' | 'other'}-${'address' | 'scheme'}`
+
 /** One server on one listener. */
 export interface Context {
   readonly draft: Draft
@@ -26,6 +33,8 @@ export interface Context {
   readonly testedVariables: ReadonlySet<string>
   /** Collects the variables that the `match.values` of this server read. */
   readonly testedValues: Set<string>
+  /** Collects the lines that set forwarding headers on this listener. */
+  readonly forwarding: [line: Directive, use: Forwarding][]
   readonly captures: Capture[]
   readonly maps: Map<Directive, Translations>
   /** A rewrite has changed nginx's `$uri` and `$args`, but not their counterparts. */

@@ -80,6 +80,9 @@ export const neutralValues = new Map([
   ['absolute_redirect', 'on'],
 ])
 
+/** What Haechi's compression and cache always do. */
+const automatic = new Set(['gzip_proxied any', 'proxy_cache_revalidate on'])
+
 const handlers = anyOf(
   '(fastcgi|uwsgi|scgi|memcached)_pass|passenger_enabled|content_by_lua\\w*|js_content|echo(_\\w+)?|empty_gif|hls',
   'stub_status|check_status|\\w+_status_display|ssi|image_filter|subs_filter|disable_symlinks|secure_link\\w*',
@@ -109,7 +112,7 @@ export function report(directive: Directive, draft: Draft): void {
   // An include that is still here has been reported with its cause, and so has a syslog server.
   if (name === 'include' || logsToSyslog(directive)) return
   const neutral = neutralValues.get(name) ?? 'off'
-  if (withoutEffect.test(name) || first === neutral) {
+  if (withoutEffect.test(name) || first === neutral || automatic.has(`${name} ${first}`)) {
     draft.note('needless', directive, nginxMessages.notNeeded())
   } else if (/^ssl_stapling(_verify)?$/.test(name)) draft.note('needless', directive, nginxMessages.staplingAutomatic())
   else if (name.startsWith('ssl_stapling')) draft.note('differs', directive, nginxMessages.staplingAutomatic())

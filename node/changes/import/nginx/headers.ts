@@ -9,6 +9,8 @@ import { given, headerFault, type Part } from '../draft/draft.ts'
 import { isHarmlessHeader } from '../draft/lost-headers.ts'
 import type { Entry } from '../draft/route-match.ts'
 import { expand, type Context } from './context.ts'
+import { forwardingOf } from './forwarding.ts'
+import { identityHeaders, serviceHeaderIn } from './identity.ts'
 import { nginxMs, type Directive } from './lines.ts'
 import { templateOf, testedTemplateOf } from './variables.ts'
 import { forbidden, lock, type Scope } from './scope.ts'
@@ -133,21 +135,15 @@ export function refusedUpgrades(scope: Scope, context: Context): Entry[] {
 }
 
 /** Handles the headers that Haechi writes itself. @returns false for any other */
-function isOwnHeader(directive: Directive, value: string, { draft, secure }: Context): boolean {
-  switch (directive.args[0]?.toLowerCase()) {
+function isOwnHeader(directive: Directive, value: string, context: Context): boolean {
+  const { draft, forwarding } = context
+  const name = directive.args[0]?.toLowerCase()
+  switch (name) {
     case 'host':
       return true
     case 'x-forwarded-for':
-      if (value === '${proxy_add_x_forwarded_for}') {
-        draft.note('differs', directive, importsMessages.forwardedForReplaced())
-      } else if (value !== '${remote_addr}') {
-        draft.note('skipped', directive, nginxMessages.forwardedFor())
-      }
-      return true
     case 'x-forwarded-proto':
-      if (value !== (secure ? 'https' : 'http')) {
-        draft.note('skipped', directive, nginxMessages.forwardedProto())
-      }
+      forwarding.push([directive, forwardingOf(name, value, context)])
       return true
     case 'upgrade':
       if (passesUpgrades(value)) draft.note('needless', directive, nginxMessages.upgradesAutomatic())
@@ -158,16 +154,6 @@ function isOwnHeader(directive: Directive, value: string, { draft, secure }: Con
     default:
       return false
   }
-}
-
-/** The variables of `auth_request_set` that hold a response header of the service, with the header's name. */
-export function identityHeaders(scope: Scope): Map<string, string> {
-  return new Map(
-    scope.all('auth_request_set').flatMap(({ args: [variable = '', value = ''] }) => {
-      const name = /^\$upstream_http_(\w+)$/.exec(value)?.[1]?.toLowerCase().replaceAll('_', '-')
-      return name === undefined || name === 'set-cookie' ? [] : [[variable, name] as const]
-    }),
-  )
 }
 
 /** Whether a `proxy_set_header` value is the client's own header. */
@@ -193,7 +179,7 @@ export function headerLock(scope: Scope, context: Context): Entry[] | undefined 
     if (addHeader(set, name, text, context) === undefined) continue
     const isHarmless =
       isHarmlessHeader(lower) ||
-      identityHeaders(scope).has(text) ||
+      serviceHeaderIn(text, scope) !== undefined ||
       (variables.length > 0 && variables.every((variable) => descriptiveVariable.test(variable)))
     if (!isHarmless || context.testedHeaders.has(lower)) {
       return lock(context.draft, directive, importsMessages.headerMayBeMark({ name }))
@@ -207,6 +193,7 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
   const { draft } = context
   const set = new Map<string, Part>()
   const removed = new Set<string>()
+  const identity = identityHeaders(scope, context)
   for (const directive of scope.all('proxy_set_header')) {
     const [name = '', text = ''] = directive.args
     const lower = name.toLowerCase()
@@ -216,7 +203,8 @@ export function proxyHeaders(scope: Scope, context: Context): Part | undefined {
     const fault = lower.startsWith('x-client-cert-')
       ? importsMessages.headerReserved({ name })
       : addHeader(set, name, text, context)
-    const isIdentity = identityHeaders(scope).get(text) === lower
+    if (lower.startsWith('x-client-cert-')) context.forwarding.push([directive, 'replaced'])
+    const isIdentity = identity.get(lower)?.line === directive
     if (fault !== undefined && !isIdentity) draft.note('skipped', directive, fault)
     // Members trust a header that nginx sets, so the client's own must not reach them.
     if (
@@ -256,6 +244,23 @@ function setCookieFlags(words: readonly string[], result: Part): boolean {
     else result[flag === 'secure' ? 'cookieSecure' : 'cookieHttpOnly'] = no === undefined
   }
   return true
+}
+
+/** Adds `proxy_cookie_flags` to a `rewriteResponse`. The first line that matches a cookie applies. */
+function addCookieFlags(scope: Scope, result: Part, { draft }: Context): void {
+  const named = new Map<string, Part>()
+  for (const directive of scope.all('proxy_cookie_flags')) {
+    const [cookie = '', ...words] = directive.args
+    if (cookie === 'off' || (/^~\^?(\.[*+]\$?|\.)?$/.test(cookie) && setCookieFlags(words, result))) break
+    const name = cookie.replace(/^~\^([\w-]+)\$$/, '$1')
+    if (named.has(name.toLowerCase())) continue
+    const flags = { ...result }
+    if (/^[\w.-]{1,128}$/.test(name) && named.size < 16 && setCookieFlags(words, flags)) {
+      const { cookieSecure: secure, cookieHttpOnly: httpOnly, cookieSameSite: sameSite } = flags
+      named.set(name.toLowerCase(), given({ name, secure, httpOnly, sameSite }))
+    } else draft.note('skipped', directive, nginxMessages.cookieFlagsLost())
+  }
+  result['cookieFlags'] = [...named.values()]
 }
 
 /** The `rewriteResponse` of a route. @param implied what `proxy_redirect default` replaces, if anything */
@@ -305,9 +310,6 @@ export function responseRewrites(
         skip(directive)
     }
   }
-  for (const directive of scope.all('proxy_cookie_flags')) {
-    const [cookies = '', ...flags] = directive.args
-    if (cookies !== 'off' && !(/^~(\.[*+]?)?$/.test(cookies) && setCookieFlags(flags, result))) skip(directive)
-  }
+  addCookieFlags(scope, result, context)
   return withoutEmptyLists(result)
 }

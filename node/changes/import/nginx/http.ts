@@ -16,12 +16,15 @@ import { headersOf, testedVariablesOf } from './conditions.ts'
 import { always, within, type Context } from './context.ts'
 import { countryVariables } from './countries.ts'
 import { errorPagesOf } from './error-pages.ts'
+import { forwardedHeadersOf } from './forwarding.ts'
+import { healthCheckDirectives, readHealthChecks } from './health-checks.ts'
 import { http2Of, pairListens, servesHttp3, type ListenPair } from './http-versions.ts'
 import { limitDirectives, listenerConnectionLimit, noteUnlimitedRedirects, zonesOf } from './limits.ts'
 import { descendants, type Directive } from './lines.ts'
 import { readListens } from './listen.ts'
 import { serverEntries } from './locations.ts'
 import { portable, widened } from './patterns.ts'
+import { withDefaultNames, withoutRepeats, withPlainPrefixes } from './routes.ts'
 import { forbidden, lock, lockedName, proxyProtocolOf, Scope, transparentFor } from './scope.ts'
 import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
@@ -96,6 +99,7 @@ const translated = new Set([
   'http2_max_concurrent_streams',
   'http3',
   ...passSettings.flatMap((name) => [`proxy_${name}`, `grpc_${name}`]),
+  ...healthCheckDirectives,
   ...limitDirectives,
   ...tlsDirectives,
   ...cacheDirectives,
@@ -105,7 +109,7 @@ const translated = new Set([
   'geoip2',
 ])
 
-type Shared = Omit<Context, 'secure' | 'http3' | 'port' | 'proxyProtocol' | 'variables' | 'testedValues'>
+type Shared = Omit<Context, 'secure' | 'http3' | 'port' | 'proxyProtocol' | 'variables' | 'testedValues' | 'forwarding'>
 
 /** A server on one of its addresses. */
 interface Site extends ListenPair {
@@ -150,6 +154,7 @@ export function readHttp(block: readonly Directive[], files: Files, draft: Draft
     upstreams.read(upstream, (key) => templateOf(key, { ...shared, variables: new Map() }))
   }
   const scope = new Scope(draft, translated, block)
+  readHealthChecks(block, scope, upstreams, draft)
   const sites = block
     .filter(({ name }) => name === 'server')
     .flatMap((server) => sitesOf(server, scope.inner(server.block), draft))
@@ -216,11 +221,14 @@ interface HostRule {
   readonly entries: readonly Entry[]
 }
 
+const isName = (name: string): boolean => /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)
+const namesOf = ({ names }: Site): string[] =>
+  names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
+
 /** The rules for the names of a server. */
 function hostRules(site: Site, entries: readonly Entry[], draft: Draft): HostRule[] {
-  const isName = (name: string): boolean => /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/.test(name)
   const source = site.scope.last('server_name') ?? site.server
-  const names = site.names.flatMap((name) => (name.startsWith('.') ? [name.slice(1), `*${name}`] : [name]))
+  const names = namesOf(site)
   const exact = names.filter(isName)
   const others = names
     .filter((name) => !isName(name) && name !== '_')
@@ -254,8 +262,8 @@ function settingsOf({ server, scope }: Site, { draft }: Shared, files: Files): P
   const logs = scope.all('access_log').filter(({ args }) => args[0] !== 'off')
   for (const log of logs) draft.note('differs', log, nginxMessages.combinedAccessLog())
   return given({
-    clientKeepAlive: time('keepalive_timeout'),
-    requestHeadTimeout: time('client_header_timeout', 600_000),
+    clientKeepAlive: time('keepalive_timeout') ?? '75s',
+    requestHeadTimeout: time('client_header_timeout', 600_000) ?? '1m',
     clientIdleTimeout: time('client_body_timeout'),
     accessLog: logs.length === 0 ? undefined : { format: 'combined' },
     ...errorPagesOf(server, scope, files, draft),
@@ -330,7 +338,7 @@ function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
   const rules = servers
     .flatMap((one) => hostRules(one.site, one.entries, context.draft).map((rule) => ({ ...one, ...rule })))
     .toSorted((a, b) => a.order - b.order)
-  // The names of the default server need routes only if a later rule could take them.
+  // The names of the default server need routes of their own only if a later rule could take them.
   const ownNames = new Set(rules.filter(({ isDefault }) => isDefault).flatMap(({ match }) => match.hosts ?? []))
   const isContested = rules.some(
     ({ isDefault, order, match }) =>
@@ -342,6 +350,20 @@ function groupEntries({ sites }: Group, main: Site, context: Context): Entry[] {
       .flatMap(({ site, match, entries }) => within(match, entries, site.server, context)),
     ...servers.find(({ isDefault }) => isDefault)!.entries,
   ]
+}
+
+/** The entries of all groups in their final form. The last group takes the clients that the other leaves. */
+function listenerEntries(groups: readonly Group[], main: Site, context: Context): Entry[] {
+  const lists = groups.map((group) => groupEntries(group, main, context))
+  return groups.flatMap(({ sites, sources }, at) => {
+    const entries =
+      sources === undefined
+        ? lists[at]!
+        : within({ sources }, withoutRepeats(lists[at]!, lists.at(-1)!, context), main.server, context)
+    const names = sites.length === 0 ? [] : namesOf(defaultOf(sites))
+    const hosts = names.filter((name) => isName(name.replace(/^\*\./, '')))
+    return withPlainPrefixes(withDefaultNames(entries, hosts))
+  })
 }
 
 /** `$request_id` needs `requestId` on the listener, whose own header no route may edit. */
@@ -368,17 +390,13 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     clientAddress,
     variables: new Map(),
     testedValues: new Set(),
+    forwarding: [],
   }
   const names = new Names()
   const lines = (): Directive[] => [main.server, ...sites.flatMap(({ server }) => descendants(server.block))]
-  const routes = groups
-    .flatMap((group) => {
-      const entries = groupEntries(group, main, context)
-      return group.sources === undefined ? entries : within({ sources: group.sources }, entries, main.server, context)
-    })
-    .map(({ match, action, base, origin = lines }) =>
-      draft.from(origin, { name: names.fresh(base, 'all'), ...resolveCaptures(routeOf(match, action), context) }),
-    )
+  const routes = listenerEntries(groups, main, context).map(({ match, action, base, origin = lines }) =>
+    draft.from(origin, { name: names.fresh(base, 'all'), ...resolveCaptures(routeOf(match, action), context) }),
+  )
   // nginx refuses TRACE before it selects a location.
   if (
     routes.some(
@@ -411,6 +429,7 @@ function listenerOf(address: string, groups: readonly Group[], shared: Shared, f
     ...given({ http2: http2Of(sites, main, context.secure, draft), http3: http3 || undefined }),
     routes,
     ...settings,
+    ...forwardedHeadersOf(context),
     ...given({ maxConnectionsPerSource: listenerConnectionLimit(scopes, shared) }),
     ...given({ tcpKeepalive: sites.find(({ listen }) => listen.tcpKeepalive)?.listen.tcpKeepalive }),
     ...requestIdFor(routes),

@@ -9,7 +9,7 @@ import { always, notCombinable, reachable, within, type Context } from './contex
 import { reportBlock } from './directives.ts'
 import { doubledSlash } from './file-tests.ts'
 import { withResponseHeaders } from './headers.ts'
-import { descendants, headOf, passOf, type Directive } from './lines.ts'
+import { descendants, headOf, nginxMs, passOf, type Directive } from './lines.ts'
 import { encodedPath, intersect, matches, pathPattern, widened } from './patterns.ts'
 import { lock, lockedName, type Scope } from './scope.ts'
 import { runScript, type State } from './script.ts'
@@ -192,6 +192,11 @@ function readRegex(head: Pick<Location, 'directive' | 'modifier' | 'path' | 'sco
   ]
 }
 
+/** Whether a client timeout repeats the value that its server has, or nginx's default. */
+function hasServerValue({ name, args }: Directive, { state }: Server): boolean {
+  return nginxMs(args[0]) === nginxMs(state.scope.value(name) ?? (name === 'keepalive_timeout' ? '75s' : '60s'))
+}
+
 /** What one location does with the requests that reach it. @param redirects the number of internal redirects so far */
 function handle(location: Directive, scope: Scope, arrival: Arrival, server: Server, redirects: number): Entry[] {
   const { context } = server.state
@@ -201,7 +206,7 @@ function handle(location: Directive, scope: Scope, arrival: Arrival, server: Ser
   if (context.budget.left < 0) return lock(draft, location, tooLarge)
   const pass = passOf(block)
   for (const directive of block) {
-    if (listenerSettings.test(directive.name)) {
+    if (listenerSettings.test(directive.name) && !hasServerValue(directive, server)) {
       draft.note('skipped', directive, nginxMessages.listenerSetting())
     }
     if (directive.name === 'access_log') {

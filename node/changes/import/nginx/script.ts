@@ -14,6 +14,7 @@ import { isGuard, isHandler, reportBlock } from './directives.ts'
 import { fileTestOf, joinOutcomes, type FileTest } from './file-tests.ts'
 import { passOf, type Directive } from './lines.ts'
 import { encodedPath, intersect, matches, pathPattern, portable, widened } from './patterns.ts'
+import { withoutRepeats } from './routes.ts'
 import { lock, type Scope } from './scope.ts'
 import { ignoringCase, inFront, type Branch, type Entry } from '../draft/route-match.ts'
 
@@ -94,10 +95,12 @@ function branch(
   const rules = branches.flatMap(({ match, except }) => [match, ...except])
   const fault = rules.some(({ sources }) => sources !== undefined) ? sourceFault(scope, context) : undefined
   if (fault !== undefined) return lock(context.draft, source, fault)
+  // An exception gets a copy of the later entries in any case.
+  const own = branches.some(({ except }) => except.length > 0) ? then : withoutRepeats(then, otherwise, context)
   let entries: Entry[] | undefined = otherwise
   for (const one of branches.toReversed()) {
     context.budget.left -= (one.except.length + 1) * entries.length
-    entries = context.budget.left < 0 ? undefined : inFront([one], then, entries, context.secure)
+    entries = context.budget.left < 0 ? undefined : inFront([one], own, entries, context.secure)
     if (entries !== undefined) entries = reachable(entries)
     if (entries === undefined || entries.length > maxEntries) return lock(context.draft, source, notCombinable)
   }

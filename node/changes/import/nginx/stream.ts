@@ -5,6 +5,7 @@ import { isWildcard } from '../../../config/values/address.ts'
 import { duration, given, type Draft, type Part } from '../draft/draft.ts'
 import { poolSettings } from './actions.ts'
 import { reportBlock } from './directives.ts'
+import { healthCheckDirectives, readHealthChecks } from './health-checks.ts'
 import { connectionLimitOf, listenerConnectionLimit, zonesOf } from './limits.ts'
 import type { Directive } from './lines.ts'
 import { readListens, type Listen } from './listen.ts'
@@ -52,6 +53,7 @@ const translated = new Set([
   'proxy_ssl_protocols',
   'proxy_ssl_ciphers',
   ...tlsDirectives,
+  ...healthCheckDirectives,
 ])
 
 interface Stream {
@@ -68,6 +70,7 @@ export function readStream(block: readonly Directive[], draft: Draft): void {
     block.filter(({ name }) => name === 'map' || name === 'geo').map((map) => [map.args.at(-1), map]),
   )
   const outer = new Scope(draft, translated, block)
+  readHealthChecks(block, outer, upstreams, draft)
   const servers = block
     .filter(({ name }) => name === 'server')
     .map((server) => {

@@ -10,6 +10,10 @@ import { portOf } from './listen.ts'
 import { countOf, timeOf } from './scope.ts'
 
 const maxWeight = 256
+const maxChecks = 8
+const maxRetries = 10
+/** The addresses that are tried for a DNS name, as with a pool's default `retries`. */
+const addressesPerName = 3
 const notAMember = nginxMessages.badMember()
 
 /** Balancing, health checks and discovery: without them, requests still go only to the listed servers. */
@@ -26,6 +30,7 @@ type TemplateOf = (text: string) => string | undefined
 interface Upstream {
   readonly pool: Part
   readonly directive: Directive
+  readonly checks: Part[]
   /** Lines that are not understood, and may keep requests from a server. */
   readonly guards: readonly (readonly [line: Directive, name: string])[]
 }
@@ -45,6 +50,19 @@ function memberOf(place: string, names: Names): Part | undefined {
   }
 }
 
+/** A single DNS name may stand for several servers. */
+function serverCountOf(members: readonly Part[]): number {
+  const isName = ({ address, port }: Part): boolean => port !== undefined && addressOf(String(address)) === undefined
+  return Math.max(members.length, members.some(isName) ? addressesPerName : 0)
+}
+
+function checkFields(checks: readonly Part[], usesTls: boolean): Part {
+  const [healthCheck = { type: 'none' }, ...additionalChecks] = checks.map((check) =>
+    usesTls && check['type'] === 'http' && check['port'] === undefined ? { ...check, type: 'https' } : check,
+  )
+  return additionalChecks.length === 0 ? { healthCheck } : { healthCheck, additionalChecks }
+}
+
 export class Upstreams {
   readonly #draft: Draft
   readonly #known = new Map<string, Upstream>()
@@ -54,7 +72,7 @@ export class Upstreams {
    * several pools.
    */
   readonly #made = new Map<string, string>()
-  readonly #empty = new Set<unknown>()
+  readonly #serverCounts = new Map<unknown, number>()
   readonly #bases = new Set<string>()
 
   constructor(draft: Draft) {
@@ -141,6 +159,7 @@ export class Upstreams {
           break
         case 'keepalive':
           pool['maxIdleConnections'] = countOf(first, directive, this.#draft, 0, 10_000) ?? 128
+          pool['keepAlive'] ??= '1m'
           break
         case 'keepalive_timeout':
           pool['keepAlive'] = duration(timeOf(first, directive, this.#draft) ?? 60_000)
@@ -174,7 +193,7 @@ export class Upstreams {
         maxEjectionTime: ejection,
         maxEjected: 100,
       }
-    this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream, guards })
+    this.#known.set(upstream.args[0] ?? '', { pool, directive: upstream, guards, checks: [] })
   }
 
   /** Keeps the ratios when a weight is above Haechi's maximum. */
@@ -234,7 +253,20 @@ export class Upstreams {
 
   /** Whether a pool that `use` returned has no members. */
   isEmpty(pool: unknown): boolean {
-    return this.#empty.has(pool)
+    return this.#serverCounts.get(pool) === 0
+  }
+
+  /** The number of servers that a request can try in a pool that `use` returned. */
+  serverCount(pool: string): number {
+    return this.#serverCounts.get(pool) ?? 0
+  }
+
+  /** Adds an active check, before the first `use`. @returns false: there is no such upstream, or it has too many */
+  addCheck(name: string, check: Part): boolean {
+    const checks = this.#known.get(name)?.checks
+    if (checks === undefined) return false
+    if (checks.some((other) => JSON.stringify(other) === JSON.stringify(check))) return true
+    return checks.length < maxChecks && checks.push(check) > 0
   }
 
   /** Whether a name is that of an upstream. */
@@ -246,7 +278,9 @@ export class Upstreams {
    * The pool for `NAME` or `HOST:PORT`, with the caller's connection settings. @returns its name, or undefined after a
    * note
    */
-  use(place: string, source: Directive, settings: Part): string | undefined {
+  use(place: string, source: Directive, { passiveHealth, ...settings }: Part): string | undefined {
+    const passive = this.#known.get(place)?.pool['passiveHealth'] as Part | undefined
+    if (passive !== undefined) settings['passiveHealth'] = { ...passive, ...(passiveHealth as Part | undefined) }
     const key = `${place} ${JSON.stringify(settings)}`
     const made = this.#made.get(key)
     if (made !== undefined) return made
@@ -267,19 +301,21 @@ export class Upstreams {
     const name = this.#draft.fresh('pool', base)
     if (this.#bases.has(place)) this.#draft.note('differs', source, nginxMessages.separatePool({ name }))
     this.#bases.add(place)
-    const { directive: upstream, guards = [] } = this.#known.get(place) ?? {}
+    const { directive: upstream, guards = [], checks = [] } = this.#known.get(place) ?? {}
     for (const [line, unknown] of guards) {
       this.#draft.block(line, importsMessages.ruleBlocked({ why: nginxMessages.membersDisabled({ name: unknown }) }))
     }
     const lines = (): Directive[] => [upstream ?? source, ...(upstream?.block ?? []), source]
-    const part: Part = { name, healthCheck: { type: 'none' }, ...pool, ...settings }
+    const servers = serverCountOf(pool['members'] as Part[])
+    const retries = Math.min(maxRetries, Math.max(addressesPerName, servers) - 1)
+    const part: Part = { name, ...checkFields(checks, 'tls' in settings), retries, ...pool, ...settings }
     const [bound] = (settings['sourceAddresses'] ?? []) as string[]
     if (bound !== undefined && !(pool['members'] as Part[]).every((member) => appliesTo(bound, member))) {
       this.#draft.note('skipped', source, importsMessages.unsupported({ what: `proxy_bind ${bound}` }))
       delete part['sourceAddresses']
     }
     this.#draft.pools.push(this.#draft.from(lines, part))
-    if ((pool['members'] as Part[]).length === 0) this.#empty.add(name)
+    this.#serverCounts.set(name, servers)
     this.#made.set(key, name)
     return name
   }

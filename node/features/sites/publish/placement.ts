@@ -58,7 +58,8 @@ export const serves = ({ redirect, respond }: Route): boolean => redirect === un
 function denies(route: Route, hasAllowRoute: boolean): boolean {
   if (poolsOf(route).length > 0) return false
   const status = route.respond?.status ?? 0
-  const isForEveryHost = route.hosts.length === 0 && route.match?.hostRegex === undefined
+  const pattern = route.match?.hostRegex
+  const isForEveryHost = pattern === '.*' || (route.hosts.length === 0 && pattern === undefined)
   return hasAllowRoute || (status >= 400 && !(isForEveryHost && unknownHostStatuses.includes(status)))
 }
 

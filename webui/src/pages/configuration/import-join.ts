@@ -5,7 +5,8 @@ import { reuseVips } from './import-vips.ts'
 
 /** Keeps every existing object and the leading comment. Duplicate names appear later as validation errors. */
 export function joined(document: ConfigurationDocument, yaml: string): string {
-  const made = parse(yaml) as Partial<ConfigurationDocument>
+  // The copy expands aliases, so that an edit changes only one place.
+  const made = JSON.parse(JSON.stringify(parse(yaml, { maxAliasCount: -1 }))) as Partial<ConfigurationDocument>
   const { vips, listeners, reused } = reuseVips(document, made)
   const accessLists = [...(document.accessLists ?? []), ...(made.accessLists ?? [])]
   const groups = [...(document.failover?.groups ?? []), ...(made.failover?.groups ?? [])]

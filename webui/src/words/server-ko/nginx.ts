@@ -78,7 +78,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   unsupportedVariableInTarget: '대상에 Haechi에 없는 변수가 있어 라우트가 502로 응답합니다.',
   upstreamAsDnsName: '업스트림 {{name}}이(가) 없어 DNS 이름으로 간주합니다.',
   queryInTarget: '대상에 자체 쿼리 문자열을 지정할 수 없습니다.',
-  retries: '연결에 실패한 요청만 재시도합니다. 더 필요하면 라우트의 `retries`를 설정하십시오.',
+  retryConditionsLost: '{{conditions}} 조건에서는 요청을 재시도하지 않습니다.',
+  retriesLimited: '요청은 최대 {{limit}}개의 다른 멤버에서 재시도합니다.',
   variableServerName: '서버 이름은 요청에 따라 달라질 수 없습니다.',
   statusOutOfRange: '응답 상태 코드는 200~599입니다.',
   respondsWith403: '403으로 응답합니다.',
@@ -108,6 +109,12 @@ export const nginx: Translation<typeof nginxMessages> = {
   hostUnchanged: '멤버는 클라이언트가 보낸 Host 헤더를 포트와 함께 그대로 받습니다.',
   forwardedFor: 'X-Forwarded-For에는 클라이언트의 주소가 있습니다.',
   forwardedProto: 'X-Forwarded-Proto로 TLS 접속 여부를 알립니다.',
+  cookieFlagsLost: '이 쿠키 플래그는 설정되지 않습니다. `rewriteResponse.cookieFlags`에 쿠키 이름을 각각 지정하십시오.',
+  authorizationRemoved:
+    '클라이언트의 Authorization 헤더는 인증이 없는 라우트에서도 이 리스너의 멤버에 전달되지 않습니다.',
+  forwardedForAppended:
+    '앞단 프록시의 주소가 X-Forwarded-For에 추가됩니다. 클라이언트 주소만 보내려면 `clientAddress`와 `forwardedHeaders: replace`를 설정하십시오.',
+  forwardedProtoFromProxy: '앞단 프록시가 보낸 경우에만 멤버가 `X-Forwarded-Proto: https`를 받습니다.',
   upgradesRefused:
     '이 값이 비어 있거나 지원되지 않으면 업그레이드(WebSocket) 요청에 403으로 응답합니다. nginx는 일반 요청으로 전달합니다.',
   upgradesAutomatic: '업그레이드(WebSocket)와 연결 유지에는 규칙이 필요하지 않습니다.',
@@ -149,6 +156,11 @@ export const nginx: Translation<typeof nginxMessages> = {
   unsupportedServerOption: 'server의 {{option}} 옵션에 해당하는 기능이 없습니다.',
   membersDisabled: '{{name}}은(는) 변환되지 않으며 접근을 제어할 수 있으므로 해당 멤버를 비활성화합니다.',
   ntlmAutomatic: '이 설정 없이도 NTLM을 사용하는 연결은 해당 클라이언트에 고정됩니다.',
+  checkLost:
+    '헬스 체크를 제외합니다. 이름이 있는 upstream으로 가는 `proxy_pass`가 필요하며, upstream마다 8개까지 가능합니다. 대신 `pools[].healthCheck`를 설정하십시오.',
+  checkTestLost: '헬스 체크가 이 조건 없이 실행되므로, 이 조건만 실패하는 멤버는 정상으로 남습니다.',
+  checkTimeout:
+    '헬스 체크는 연결도 {{timeout}} 동안 기다립니다. 장애를 더 빨리 감지하려면 `healthCheck.timeout`을 줄이십시오.',
   randomTwo: '둘을 뽑아 더 한가한 멤버로 보냅니다.',
   wholeAddressHashed: '주소의 앞 세 숫자가 아니라 전체를 봅니다.',
   stateShared: '이 설정 없이도 모든 워커와 노드가 상태를 공유합니다.',
