@@ -49,7 +49,6 @@ export function BodyLimitField({ pointer, value, onChange, hint }: Editor<number
 }
 
 export function ResponseRewriteFields({ pointer, value, onChange }: Editor<Rewrite>) {
-  const { t } = useTranslation()
   const rewrite: Rewrite = { ...noRewrite, ...value }
   const put = <K extends keyof Rewrite>(field: K, next: Rewrite[K] | undefined) => {
     const changed = withOptional(rewrite, field, next)
