@@ -4,8 +4,9 @@ import { importsMessages } from '../../../../messages/en/imports.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { constantOf, escapeDollars } from '../draft/templates.ts'
 import { dropsAltSvc } from '../draft/alt-svc.ts'
-import { given, groupsOf, headerFault, patternFault, type Part } from '../draft/draft.ts'
+import { groupsOf, headerFault, patternFault, type Part } from '../draft/draft.ts'
 import { isHarmlessHeader } from '../draft/lost-headers.ts'
+import { cookieFlagsOf } from './cookie-flags.ts'
 import { readFormat } from './expressions.ts'
 import { includesHeader, removedPattern } from './header-patterns.ts'
 import { conditional, type Line } from './lines.ts'
@@ -162,7 +163,10 @@ function hostEffect({ value: host, variables }: Pick<HeaderEdit, 'value' | 'vari
 }
 
 /** The usual forms of `http-response replace-header`: a new prefix of Location, and flags for cookies. */
-export function responseRewrite([, name = '', from = '', to = '']: readonly string[]): Change | undefined {
+export function responseRewrite(
+  [, name = '', from = '', to = '']: readonly string[],
+  level: number | undefined,
+): Change | undefined {
   const change = (make: (old: Outcome['rewriteResponse']) => Part): Change => ({
     kind: 'change',
     apply: (outcome) => ({
@@ -178,16 +182,8 @@ export function responseRewrite([, name = '', from = '', to = '']: readonly stri
       location: [...(old?.location ?? []), { from: oldPrefix.replaceAll('\\', ''), to: newPrefix }],
     }))
   }
-  const addsFlags =
-    /^\^?\(\.[*+]\)\$?$/.test(from) && /^\\1(; ?(secure|httponly|samesite=(lax|strict|none)))+$/i.test(to)
-  if (name.toLowerCase() !== 'set-cookie' || !addsFlags) return undefined
-  return change(() =>
-    given({
-      cookieSecure: /secure/i.test(to) || undefined,
-      cookieHttpOnly: /httponly/i.test(to) || undefined,
-      cookieSameSite: /samesite=(\w+)/i.exec(to)?.[1]!.toLowerCase(),
-    }),
-  )
+  const flags = name.toLowerCase() === 'set-cookie' ? cookieFlagsOf(from, to, level) : undefined
+  return flags && change(flags)
 }
 
 const asReplacement = (text: string): string => escapeDollars(text).replace(/\\(\d)/g, '$$$1')

@@ -46,7 +46,7 @@ export function effectOf(rule: Rule, scope: Scope): Effect {
     return { kind: 'none' }
   }
   const isLostEdit = kind === 'replace-header' || kind === 'replace-value'
-  const rewrite = isResponse && isLostEdit ? responseRewrite(action) : undefined
+  const rewrite = isResponse && isLostEdit ? responseRewrite(action, draft.level) : undefined
   if (rewrite !== undefined) return rewrite
   if (neverDeny.has(kind) || (isResponse && (isLostEdit || kind === 'set-status' || kind === 'allow'))) {
     noteUnsupported(draft, line, kind)
