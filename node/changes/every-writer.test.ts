@@ -157,3 +157,20 @@ test('an operator drains a GSLB site, also when another change overtakes the pla
   t.like((await send('POST', '/gslb/sites/east/drain')).body, { revision: 6 })
   t.like(node.state().document, { gslb: { sites: [{ state: 'drain' }] }, pools: [{ name: 'web' }, undefined] })
 })
+
+test('bug: an automatic rollback is made although its effects cannot be assessed', async (t) => {
+  const { others } = await writersOf(t.context, { ...safe, pools: [pool] })
+  t.context.node.overviewInSlices = () => Promise.reject(new Error('no overview'))
+  t.regex(await outputOf(others.automaticRollback), /effects of a rollback are not known/)
+  t.is(t.context.node.state().document.pools.length, 1)
+})
+
+test('bug: an outdated base refuses a rollback only if that would overwrite something', async (t) => {
+  await writersOf(t.context, { ...safe, pools: [pool] })
+  const options = { token: await t.context.token('operator'), headers: { 'haechi-base-revision': '2' } }
+  const rollBack = (toRevision: number, query = '') =>
+    call(t.context.api, 'POST', `/config/rollback${query}`, { ...options, body: { toRevision } })
+  t.like((await rollBack(3)).body, { changed: false, revision: 3 })
+  t.like((await rollBack(2, '?dryRun=true')).body, { changed: false, revision: 3 })
+  problemOf(t, await rollBack(2), 412, 'revision-conflict')
+})

@@ -65,7 +65,9 @@ export function rebase(draft: Draft, state: ClusterState): Rebased {
   const { source, base } = draft
   const active = state.document
   let merged = mergeUserObjects(draft, state)
-  if (base?.isWhole === true && !hasSameUserObjects(base.document, active))
+  // A repeated rollback or restore overwrites nothing.
+  const isRepeated = (): boolean => source !== 'written' && hasSameUserObjects(draft.document, active)
+  if (base?.isWhole === true && !hasSameUserObjects(base.document, active) && !isRepeated())
     merged = { ...merged, conflicts: userChanges(base.document, active).map(({ path }) => path) }
   if (!merged.result.ok || source === 'controller') return merged
   const { document } = merged.result

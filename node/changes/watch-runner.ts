@@ -10,7 +10,7 @@ import { revertDraft } from './revert.ts'
 import { submitChange } from './submit.ts'
 import type { ChangeContext } from './context.ts'
 import { problemText } from '../config/problem-text.ts'
-import { checkChange, planChange } from './plan.ts'
+import { checkChange, planChange, type ChangePlan, type ChangeRequest, type Refusal } from './plan.ts'
 
 /** How often the elapsed time is replicated. A restart of all nodes loses at most this much of it. */
 const progressEveryMs = 5000
@@ -72,7 +72,7 @@ export class WatchRunner {
     const block = (obstacle: Message | string): Promise<void> =>
       this.#end(revision, 'blocked', watchMessages.blocked({ revision, cause, obstacle }))
     const draft = await revertDraft(revision, this.#context)
-    const plan = 'document' in draft ? await planChange(this.#context, { ...draft, principal: { role } }) : draft
+    const plan = 'document' in draft ? await this.#plan({ ...draft, principal: { role } }) : draft
     // Another change came first. The next tick makes a new draft.
     if ('conflicts' in plan) return
     if ('missing' in plan) return block(plan.missing)
@@ -97,6 +97,17 @@ export class WatchRunner {
       this.#log('warn', reason.text)
       for (const { text } of plan.effects) this.#log('warn', `the rollback of revision ${revision}: ${text}`)
     } else if (result.outcome.code === 'invalid') await block(messageAt(result.outcome, 'detail'))
+  }
+
+  /** The effects are only logged. The faulty revision may break their assessment, and must be undone even then. */
+  async #plan(request: Omit<ChangeRequest, 'strict'>): Promise<ChangePlan | Refusal> {
+    try {
+      return await planChange(this.#context, request)
+    } catch (error) {
+      const checked = checkChange(this.#context, request)
+      this.#log('warn', `the effects of a rollback are not known: ${String(error)}`)
+      return 'document' in checked ? { ...checked, effects: [], outlook: undefined } : checked
+    }
   }
 
   async #end(revision: number, outcome: Exclude<Watch['state'], 'watching'>, reason: Message): Promise<void> {

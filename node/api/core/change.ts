@@ -139,10 +139,10 @@ export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document
   }
 }
 
-/** As `callerOf`, for a change that replaces all objects of users. */
+/** As `callerOf`, for a change that replaces all objects of users. Its dry run is against the active revision. */
 export function replacingCallerOf(request: FastifyRequest): ReturnType<typeof callerOf> {
   const { base, ...caller } = callerOf(request)
-  return { ...caller, base: base && { ...base, isWhole: true } }
+  return base === undefined || caller.dryRun === true ? caller : { ...caller, base: { ...base, isWhole: true } }
 }
 
 /** Commits a plan in the name of the request's user. Returns as `submit` does. */
