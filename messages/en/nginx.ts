@@ -174,8 +174,6 @@ export const nginxMessages = defineMessages('nginx', {
   checkLost:
     'the health check is left out: it needs a `proxy_pass` to a named upstream, which can have 8 checks; set `pools[].healthCheck` instead',
   checkTestLost: 'the health check runs without this test, so a member that fails only this test stays up',
-  checkTimeout:
-    'the health check also waits {{timeout}} for a connection; lower `healthCheck.timeout` to notice a dead member sooner',
   randomTwo: 'two members are picked at random, and the less busy one is used',
   wholeAddressHashed: 'the whole client address is hashed, not only its first three octets',
   stateShared: 'not needed: all workers and nodes share state',

@@ -40,7 +40,8 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   },
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
-      denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved`,
+      denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved
+      onlySniRouting variableTarget largeBodiesRefused`,
     protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
     minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog noExpiresHeader

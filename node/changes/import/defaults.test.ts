@@ -2,6 +2,7 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { newerFields } from '../../config/levels.ts'
 import { explainRoute } from '../../traffic/proxy/control/explain.ts'
 import { noFiles } from './draft/files.ts'
 import { convert, formatOf } from './import.ts'
@@ -111,4 +112,30 @@ test('`match.alpn` and `match.notTls` are refused where they cannot work', (t) =
       problems: [{ field: `/listeners/0/routes/0/match/${field}` }],
     })
   }
+})
+
+const streamBy = (variable: string, key: string): string => `stream {
+  upstream a { server 192.0.2.1:1; } upstream b { server 192.0.2.2:1; }
+  map $ssl_preread_${variable} $to { default a; ${key} b; } server { listen 443; ssl_preread on; proxy_pass $to; } }`
+
+test('bug: a client without TLS gets the default of an nginx map by server name', (t) => {
+  t.is(destinations(streamBy('server_name', 'a.test')), 'b b a')
+})
+
+test('bug: an nginx import for a cluster below level 8 has no newer field, and reports each loss', (t) => {
+  const location = (lines: string): string => `upstream a { server 192.0.2.1; }
+    server { location / { proxy_pass http://a; ${lines} } location = /auth { internal; proxy_pass http://a; } }`
+  const auth = 'auth_request /auth; auth_request_set $u $upstream_http_x_user; proxy_set_header X-Login $u;'
+  for (const [text, code] of [
+    [location('proxy_connect_timeout 2s; health_check;'), 'imports.checkNeedsUpgrade'],
+    [location('proxy_cookie_flags id secure;'), 'nginx.cookieFlagsLost'],
+    [location(auth), 'imports.identityHeader'],
+    [streamBy('server_name', 'a.test'), 'haproxy.passthroughOnlyTls'],
+    [streamBy('protocol', '""'), 'imports.ruleBlocked'],
+  ] as const) {
+    const { document, codes } = imported(text, 7)
+    t.deepEqual(newerFields(document, 7), [], code)
+    t.true(codes.includes(code), code)
+  }
+  t.deepEqual(imported(location(auth), 7).listener.routes.at(-1)!.headers?.removeRequest, ['x-login'])
 })

@@ -99,7 +99,7 @@ export function tryConvert(
       ? importKeepalived(text, files, { node, level })
       : format === 'haproxy'
         ? importHaproxy(text, files, options.level)
-        : importNginx(text, files)
+        : importNginx(text, files, level)
   if (!(draft instanceof Draft)) return { cause: draft, input: 'text' }
   if (keepalived !== undefined) {
     draft = importKeepalived(withLineFeeds(keepalived.text), keepalived.files, {

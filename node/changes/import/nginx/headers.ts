@@ -249,13 +249,14 @@ function setCookieFlags(words: readonly string[], result: Part): boolean {
 /** Adds `proxy_cookie_flags` to a `rewriteResponse`. The first line that matches a cookie applies. */
 function addCookieFlags(scope: Scope, result: Part, { draft }: Context): void {
   const named = new Map<string, Part>()
+  const maxNamed = (draft.level ?? 8) >= 8 ? 16 : 0
   for (const directive of scope.all('proxy_cookie_flags')) {
     const [cookie = '', ...words] = directive.args
     if (cookie === 'off' || (/^~\^?(\.[*+]\$?|\.)?$/.test(cookie) && setCookieFlags(words, result))) break
     const name = cookie.replace(/^~\^([\w-]+)\$$/, '$1')
     if (named.has(name.toLowerCase())) continue
     const flags = { ...result }
-    if (/^[\w.-]{1,128}$/.test(name) && named.size < 16 && setCookieFlags(words, flags)) {
+    if (/^[\w.-]{1,128}$/.test(name) && named.size < maxNamed && setCookieFlags(words, flags)) {
       const { cookieSecure: secure, cookieHttpOnly: httpOnly, cookieSameSite: sameSite } = flags
       named.set(name.toLowerCase(), given({ name, secure, httpOnly, sameSite }))
     } else draft.note('skipped', directive, nginxMessages.cookieFlagsLost())

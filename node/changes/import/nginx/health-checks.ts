@@ -1,5 +1,6 @@
 /** `health_check` and `match` of NGINX Plus. A check applies to its upstream, wherever that is used. Pure. */
 import { nginxMessages } from '../../../../messages/en/nginx.ts'
+import { checkAtLevel } from '../draft/check-timing.ts'
 import { duration, given, headerFault, patternFault, type Draft, type Part } from '../draft/draft.ts'
 import { ignoringCase } from '../draft/route-match.ts'
 import { expand } from './context.ts'
@@ -116,14 +117,15 @@ function httpProbe(check: Check, upstream: string, scheme = 'grpc'): Part {
   const { line, options, tests, scope, draft } = check
   const readMs = Math.min(scope.time('proxy_read_timeout') ?? 60_000, maxTimeoutMs)
   const timeout = duration(readMs)
-  if ((scope.time('proxy_connect_timeout', maxTimeoutMs) ?? 60_000) < readMs)
-    draft.note('differs', line, nginxMessages.checkTimeout({ timeout }))
+  const connectMs = scope.time('proxy_connect_timeout', maxTimeoutMs) ?? 60_000
+  const connectTimeout = connectMs < readMs ? duration(connectMs) : undefined
+  const timing = checkAtLevel({ timeout, connectTimeout }, line, draft)
   // `grpc_status` is for servers without the health service, which would fail a gRPC check.
   if (options.has('grpc_status')) {
     draft.note('skipped', line, nginxMessages.checkTestLost())
-    return { type: 'tcp', timeout }
+    return { type: 'tcp', ...timing }
   }
-  const common = { timeout, ...probeHeaders(check, upstream) }
+  const common = { ...timing, ...probeHeaders(check, upstream) }
   if (options.get('type') === 'grpc') return { ...common, type: 'grpc', service: options.get('grpc_service') }
   const fields = testFields(check, httpTest)
   // A `match` replaces the test for 2xx or 3xx. That test stays in place of one that is lost.

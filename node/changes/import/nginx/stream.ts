@@ -14,7 +14,7 @@ import { certificatesOf, tlsDirectives, tlsOf } from './tls.ts'
 import { Upstreams } from './upstreams.ts'
 import { networkOf } from '../draft/route-match.ts'
 import { perDatagram } from '../draft/layer4.ts'
-import { byHello, testsHello } from './preread.ts'
+import { byHello, routesWithoutTls, testsHello } from './preread.ts'
 import { byEndpoint, routesOn, testsSource } from './stream-routes.ts'
 
 /** The directives that the stream importer reads. */
@@ -273,6 +273,7 @@ function byName(
   }
   for (const [index, { hosts, pool: to }] of found.toSorted((a, b) => a.order - b.order).entries())
     routes.push({ name: `name-${index + 1}`, hosts, pool: to })
+  routes.push(...routesWithoutTls(map, fallback, draft))
   return { fallback, isComplete }
 }
 

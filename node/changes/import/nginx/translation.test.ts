@@ -37,12 +37,12 @@ test('proxy_next_upstream sets the retried statuses, which also count as failure
 
 test('health checks apply to their upstream, also from a named location, and a lost test is reported', (t) => {
   const { pool, codes } = imported(
-    `location / { ${pass} health_check; }
+    `location / { ${pass} proxy_connect_timeout 2s; health_check; }
     location @check { ${pass} proxy_set_header Host a.test; health_check uri=/up?a=1 fails=3 port=81 match=up; }`,
     'match up { status ! 500 301-303; body ~ "^ok"; header X-Up; }',
   )
   t.like(pool, {
-    healthCheck: { type: 'http', host: 'a', interval: '5s', timeout: '1m', rise: 1, fall: 1 },
+    healthCheck: { type: 'http', host: 'a', interval: '5s', timeout: '1m', connectTimeout: '2s', rise: 1, fall: 1 },
     additionalChecks: [
       {
         path: '/up?a=1',

@@ -159,8 +159,6 @@ export const nginx: Translation<typeof nginxMessages> = {
   checkLost:
     '헬스 체크를 제외합니다. 이름이 있는 upstream으로 가는 `proxy_pass`가 필요하며, upstream마다 8개까지 가능합니다. 대신 `pools[].healthCheck`를 설정하십시오.',
   checkTestLost: '헬스 체크가 이 조건 없이 실행되므로, 이 조건만 실패하는 멤버는 정상으로 남습니다.',
-  checkTimeout:
-    '헬스 체크는 연결도 {{timeout}} 동안 기다립니다. 장애를 더 빨리 감지하려면 `healthCheck.timeout`을 줄이십시오.',
   randomTwo: '둘을 뽑아 더 한가한 멤버로 보냅니다.',
   wholeAddressHashed: '주소의 앞 세 숫자가 아니라 전체를 봅니다.',
   stateShared: '이 설정 없이도 모든 워커와 노드가 상태를 공유합니다.',
