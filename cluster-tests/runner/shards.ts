@@ -86,7 +86,7 @@ export const shards: readonly Shard[] = [
   { name: 'discovery', files: named('consul,discovery,dns,gslb,spiffe,xds') },
   { name: 'guards', files: named('abuse,active-directory,auth,ldap,login,maps,paths,radius,scripts,waf') },
   { name: 'import', files: ['{node/changes,cluster-tests}/import/**', ...named('import,haproxy-import,compare')] },
-  { name: 'changes', files: named('automation,guarded-apply,review,terraform,writers') },
+  { name: 'changes', files: named('automation,guarded-apply,review,sites,terraform,writers') },
   { name: 'cache', files: named('cache,files,static') },
   { name: 'applications', files: named('applications') },
   { name: 'daily-jobs', files: named('daily-jobs'), usesFreshSeed: true },

@@ -20,7 +20,7 @@ const pure = [
   'node/child/placement/*.ts',
   'node/cluster/failover/{advantage,compare,damping,evidence,networks,own-measurement,pair,*-faults}.ts',
   'node/cluster/client-resets/{packets,peer-connections}.ts',
-  'node/config/{schema,rules}/**/*.ts',
+  'node/config/{schema,rules,sites}/**/*.ts',
   'node/config/{validate,values/{duration,host-name,sha256},change/{diff,unified}}.ts',
   'node/state/{,!(sessions|disk-stalls|uploads)/**/}*.ts',
   'node/{changes/guarded-apply/{scope,counts,plan,judge,expectations,shortfall,monitors},config/change/{revert,three-way}}.ts',

@@ -24,6 +24,8 @@ listeners:
     tls:
       # The certificate is selected by SNI, including wildcards. If none matches, the first is used.
       certificates: [shop, api]
+      # Needed only where several certificates cover a host.
+      certificateByHost: [{host: shop.example.com, certificate: shop}]
       profile: compatible
     headers:
       setResponse:

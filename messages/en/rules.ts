@@ -306,6 +306,8 @@ export const rulesMessages = defineMessages('rules', {
   authorityUnused: 'has no effect with `verify: false`',
   poolAlpn:
     'expected nothing but "http/1.1" in a pool of the {{protocol}} listener {{name}}: for HTTP/2 leave `alpn` out and set `protocol` of the pool to "http2" or "auto"; other protocols need a tcp listener',
+  certificateNotListed: 'certificate {{name}} is not among the certificates of the listener',
+  hostAssignedTwice: '{{host}} already has a certificate in this list',
   certificateTwice: 'certificate {{name}} is in this list already',
 
   // URLs.

@@ -26,8 +26,13 @@ for (const { name, size, ...options } of [
       await page.getByTestId('site-add-rule').click()
       await page.getByPlaceholder('/api').fill('/api/*')
       await page.getByPlaceholder('10.0.0.31:8080').fill('192.0.2.31:8080')
+      await page.getByTestId('site-rule-prefix').fill('/')
+      await page.getByTestId('site-preview').getByText('/api/page').waitFor()
       await apply('edit')
-      t.like(routes(), [{ paths: ['/api'], pool: 'site-1-example-test-api' }, { pool: 'pool-1' }])
+      t.like(routes(), [
+        { paths: ['/api'], pool: 'site-1-example-test-api', rewrite: { prefix: '/' } },
+        { pool: 'pool-1' },
+      ])
 
       await page.getByTestId('site-canary').click()
       await page.getByTestId('canary-pool').click()
@@ -36,6 +41,12 @@ for (const { name, size, ...options } of [
       await apply('canary')
       t.like(routes()[1]!.pools, [{ weight: 95 }, { pool: 'pool-2', weight: 5 }])
       t.like(await (await page.request.get('/api/v1/config/watches')).json(), [{ state: 'watching' }])
+
+      await page.getByTestId('site-shares').getByTestId('site-canary').click()
+      await page.getByTestId('canary-0').click()
+      await page.getByTestId('canary-finish').check()
+      await apply('finish')
+      t.like(routes()[1], { pool: 'pool-1', pools: undefined })
 
       await page.getByTestId('site-maintenance').click()
       await page.getByTestId('site-allow').fill('203.0.113.0/24')

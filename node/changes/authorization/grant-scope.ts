@@ -3,6 +3,7 @@ import { mappedPools } from '../../config/rules/pool-maps.ts'
 import { poolsOfRoute } from '../../config/rules/route.ts'
 import { poolReferencesOf } from '../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { aliasesOf } from '../../config/sites/reach.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
 
@@ -64,11 +65,11 @@ export function usageOf(document: ConfigurationDocument): Usage {
   return usage
 }
 
-/** Where the holder of `grants` has a right: the named objects, and the pools that only the named sites use. */
+/** Where the holder of `grants` has a right: the named objects with their aliases, and the pools that only the named sites use. */
 export function scopeOf(grants: readonly GrantContent[], right: Right, document: ConfigurationDocument): Scope {
   const usage = usageOf(document)
   const held = grants.filter(({ rights }) => rights.includes(right))
-  const sites = new Set(held.flatMap((grant) => grant.sites).filter((site) => usage.sites.has(site)))
+  const sites = new Set(held.flatMap((grant) => grant.sites).flatMap((site) => aliasesOf(document, site)))
   if (!poolRights.includes(right)) return { sites, pools: new Set() }
   const own = poolsOfSites([...sites], document).filter((pool) => usage.pools.get(pool)!.isSubsetOf(sites))
   return { sites, pools: new Set([...held.flatMap((grant) => grant.pools), ...own]) }

@@ -2,11 +2,13 @@
 import { grantMessages } from '../../../messages/en/grants.ts'
 import type { Message } from '../../../messages/message.ts'
 import { withoutManaged } from '../../config/change/managed.ts'
-import type { ConfigurationDocument, Listener, Pool } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
+import { listenersOf } from '../../config/sites/reach.ts'
 import type { Fields } from '../../config/values/fields.ts'
 import { same } from '../../config/values/same.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
-import { anyHost, hostsOfRoute, scopeOf, type Scope } from './grant-scope.ts'
+import { anyHost, hostsOfRoute, type Scope, scopeOf } from './grant-scope.ts'
+import { pairedRoutes, routesWithout, splitHosts } from './split-routes.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -14,6 +16,9 @@ type Need = { readonly path: string } & (
   | { readonly right: Right; readonly pool: string }
   | { readonly right: Right; readonly hosts: readonly string[] }
 )
+
+/** The most names that one site can have. */
+const maxSplitHosts = 256
 
 const memberFields: ReadonlySet<string> = new Set(['state', 'weight', 'overrides'])
 
@@ -43,7 +48,10 @@ export function ungrantedChange(
 function documentNeeds(before: ConfigurationDocument, after: ConfigurationDocument): Need[] {
   return changedKeys(before, after).flatMap((key) => {
     if (key === 'pools') return listNeeds(key, before.pools, after.pools, poolNeeds)
-    return key === 'listeners' ? listNeeds(key, before.listeners, after.listeners, listenerNeeds) : [{ path: key }]
+    if (key !== 'listeners') return [{ path: key }]
+    return listNeeds(key, before.listeners, after.listeners, (path, field, old, next) =>
+      field === 'routes' ? routeNeeds(path, before, old, next) : [{ path }],
+    )
   })
 }
 
@@ -56,10 +64,25 @@ function poolNeeds(path: string, key: string, before: Pool, after: Pool): Need[]
   ])
 }
 
-function listenerNeeds(path: string, key: string, before: Listener, after: Listener): Need[] {
-  if (key !== 'routes') return [{ path }]
-  return listNeeds(path, before.routes, after.routes, (inner, field, old, next) => {
-    const need = { path: inner, hosts: hostsOfRoute(before, old) }
+/** A site may get its own copies of shared routes, so that a change applies to it alone. */
+function routeNeeds(path: string, document: ConfigurationDocument, before: Listener, after: Listener): Need[] {
+  const hosts = splitHosts(before, after)
+  if (hosts.length > maxSplitHosts) return [{ path }]
+  const ofSplit = hosts.flatMap((host): Need[] => {
+    const isServedHere = listenersOf(document, host).some(({ name }) => name === before.name)
+    const pairs = isServedHere ? pairedRoutes(before, after, host, hosts) : undefined
+    if (pairs === undefined) return [{ path }]
+    const differs = (field: keyof Route): boolean => pairs.some(([old, next]) => !same(old[field], next[field]))
+    const rights: Right[] = differs('pools') ? ['canary'] : []
+    if (differs('maintenance') || rights.length === 0) rights.push('maintenance')
+    return rights.map((right) => ({ path, right, hosts: [host] }))
+  })
+  return [...ofSplit, ...fieldNeedsOfRoutes(path, before, routesWithout(before, hosts), routesWithout(after, hosts))]
+}
+
+function fieldNeedsOfRoutes(path: string, listener: Listener, before: Route[], after: Route[]): Need[] {
+  return listNeeds(path, before, after, (inner, field, old, next) => {
+    const need = { path: inner, hosts: hostsOfRoute(listener, old) }
     if (field === 'maintenance') return [{ ...need, right: 'maintenance' }]
     const [from, to] = [old, next].map(({ pools }) => pools?.map((share) => ({ ...share, weight: 0 })))
     return [field === 'pools' && same(from, to) ? { ...need, right: 'canary' } : { path: inner }]

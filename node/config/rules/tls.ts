@@ -46,6 +46,7 @@ export function checkListenerTls(
   checkCiphers(tls, field, out)
   if (tls.certificates.length === 0) out.add(`${field}/tls/certificates`, rulesMessages.noCertificates())
   checkDuplicates(tls.certificates, `${field}/tls/certificates`, out)
+  if (tls.certificateByHost !== undefined) checkAssignments(tls, `${field}/tls/certificateByHost`, out)
   if (protocol === 'https' && tls.alpn.some((name) => name !== 'http/1.1'))
     out.add(`${field}/tls/alpn`, rulesMessages.listenerAlpn())
   const alpnBytes = tls.alpn.reduce((sum, name) => sum + name.length + 1, 0)
@@ -57,6 +58,19 @@ export function checkListenerTls(
     out.add(`${field}/tls/clientAuth/mode`, rulesMessages.clientAuthMode())
   if (forwardHeaders && protocol !== 'https')
     out.add(`${field}/tls/clientAuth/forwardHeaders`, rulesMessages.forwardHeadersOnTcp())
+}
+
+function checkAssignments(
+  { certificates, certificateByHost = [] }: NonNullable<Listener['tls']>,
+  field: string,
+  out: ProblemList,
+): void {
+  const [listed, hosts] = [new Set(certificates), new Set<string>()]
+  for (const [index, { host, certificate: name }] of certificateByHost.entries()) {
+    if (!listed.has(name)) out.add(`${field}/${index}/certificate`, rulesMessages.certificateNotListed({ name }))
+    if (hosts.has(host.toLowerCase())) out.add(`${field}/${index}/host`, rulesMessages.hostAssignedTwice({ host }))
+    hosts.add(host.toLowerCase())
+  }
 }
 
 /** A passthrough listener sees only the ClientHello, so its routes can use nothing else. */

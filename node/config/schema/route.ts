@@ -26,12 +26,12 @@ import {
   printablePattern,
   Percent,
   Port,
+  routeHostPattern,
   ShortHeaderValue,
   Switch,
   TextLine,
 } from './base/parts.ts'
 
-export const hostPattern = '^((\\*\\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
 const oneHostPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?(:[1-9][0-9]{0,4})?$'
 const cidrPattern = '^[0-9A-Fa-f:.]{2,45}(/[0-9]{1,3})?$'
 export const cleanPathPattern = '^/[!-"$->@-~]*$'
@@ -41,7 +41,7 @@ const targetPattern = '^[/$][!-"$-~]*$'
 const locationPattern = '^([/$?]|[a-z][a-z0-9+.-]*://)[!-~]*$'
 
 export const routePatternText: Readonly<Record<string, Message>> = {
-  [hostPattern]: configMessages.routeHost(),
+  [routeHostPattern]: configMessages.routeHost(),
   [oneHostPattern]: configMessages.hostWithPort(),
   [hostTemplatePattern]: configMessages.hostWithPort(),
   [targetPattern]: configMessages.targetTemplate(),
@@ -377,7 +377,7 @@ export const Route = Type.Object(
     name: Name,
     description: Description,
     enabled: Switch(true, 'false: the route matches nothing, so later routes get its requests.', { level: 7 }),
-    hosts: Type.Array(Type.String({ pattern: hostPattern, maxLength: 253 }), {
+    hosts: Type.Array(Type.String({ pattern: routeHostPattern, maxLength: 253 }), {
       maxItems: 256,
       default: [],
       description: 'Host names (without port): exact, or `*.` and a suffix. Empty: every host.',

@@ -1,5 +1,6 @@
 /** Changes and removes a site. Each request is one change of the document, with the checks of every other change. */
-import type { FastifyInstance, FastifyReply } from 'fastify'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import type { Message } from '../../../messages/message.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { codedList } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
@@ -7,7 +8,6 @@ import { ChangeQuery } from '../../api/contract/schemas/config.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { readDocument } from '../../api/core/document.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
-import { hostsOf } from '../../api/routes/config/certificates.ts'
 import { applyDocument, changeRoutesOf, invalid } from '../../api/routes/config/config.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
@@ -18,12 +18,13 @@ import {
   EditBody,
   EditPreview,
   MaintenanceBody,
+  HostParameter as params,
   RemovalPreview,
   RemovalQuery,
   SiteSettings,
-  HostParameter as params,
 } from './api-schemas.ts'
 import { setCanary } from './edit/canary.ts'
+import { checkResult } from './edit/check.ts'
 import { SiteDraft } from './edit/draft.ts'
 import { editSite } from './edit/edit.ts'
 import { setMaintenance } from './edit/maintenance.ts'
@@ -31,6 +32,7 @@ import { originOf } from './edit/origin.ts'
 import { removeSite } from './edit/removal.ts'
 import { settingsOf } from './edit/settings.ts'
 import { siteMessages } from './messages/en.ts'
+import { storeOf } from './served-certificate.ts'
 
 type Change<Result> = (draft: SiteDraft) => Result | Promise<Result>
 
@@ -38,8 +40,15 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
   const { context } = options
   const routes = routesOf(app, 'configuration')
   const changeRoutes = changeRoutesOf(app, context)
+  const results = new WeakMap<FastifyRequest, readonly Message[]>()
+  app.addHook('preSerialization', async (request, reply, payload: object) =>
+    reply.statusCode === 200 && results.has(request)
+      ? { ...payload, ...codedList('results', results.get(request)!) }
+      : payload,
+  )
   const apply = async (reply: FastifyReply, expected: number, host: string, change: Change<unknown>) => {
     const next = await prepare(reply, context, host, change)
+    if (next !== undefined) results.set(reply.request, next.results)
     return next === undefined ? reply : applyDocument(reply.request, reply, options, expected, next.document)
   }
   const removal = (reply: FastifyReply, query: RemovalQuery) => async (draft: SiteDraft) => {
@@ -136,28 +145,17 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
 /** Undefined: the error response has been sent. */
 function draftOf(reply: FastifyReply, context: NodeContext, host: string): SiteDraft | undefined {
   const state = context.state()
-  const draft = SiteDraft.of(
-    state.document,
-    host,
-    {
-      certificates: state.certificates,
-      hostsOf(name) {
-        const stored = state.certificate(name)
-        return stored && hostsOf(stored)
-      },
-    },
-    state.level,
-  )
+  const draft = SiteDraft.of(state.document, host, storeOf(state.certificates), state.level)
   return draft ?? void problem(reply, 'not-found', siteMessages.noSite({ host }))
 }
 
-/** Makes a change and validates its result. Undefined: the error response has been sent. */
+/** Makes a change, validates it, and checks its result. Undefined: the error response has been sent. */
 async function prepare<Result>(
   reply: FastifyReply,
   context: NodeContext,
   host: string,
   change: Change<Result>,
-): Promise<{ document: ConfigurationDocument; preview: EditPreview; result: Result } | undefined> {
+): Promise<{ document: ConfigurationDocument; preview: EditPreview; results: Message[]; result: Result } | undefined> {
   const { document, revision } = context.state()
   const draft = draftOf(reply, context, host)
   if (draft === undefined) return undefined
@@ -170,6 +168,8 @@ async function prepare<Result>(
       reply,
       read.problems.map((one) => out.inRequest(one)),
     )
+  const results = await inSlices(checkResult(draft, read.document))
+  if (out.problems.length > 0) return void invalid(reply, out.problems)
   const texts = { ...codedList('steps', out.steps), ...codedList('warnings', out.warnings) }
-  return { document: read.document, preview: { revision, host: draft.host, ...texts }, result }
+  return { document: read.document, preview: { revision, host: draft.host, ...texts }, results, result }
 }

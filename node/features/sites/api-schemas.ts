@@ -18,6 +18,7 @@ export type { SiteCertificate, SiteTraffic } from './api-status-schemas.ts'
 
 export const Site = Type.Object({
   host: Type.String({ description: 'In lower case. It may start with `*.`.' }),
+  aliasOf: Type.Optional(Type.String({ description: 'The first name of the site, if this is a further one.' })),
   url: Type.String({ description: 'The URL on the first listener.' }),
   /** Listeners that forward to a pool come first, and among them HTTPS. */
   listeners: List(SiteListener),
@@ -145,6 +146,9 @@ const PathRule = Type.Object(
     path: Path,
     pool: Type.Optional(Text('Forwards to this pool.', 63)),
     servers: Type.Optional(servers),
+    replacePrefix: Type.Optional(
+      Text('What the servers get in place of `path`; `/` strips it. Left out: as before.', 2048),
+    ),
     redirect: Type.Optional(Text('Redirects with 302 to this URL or path.', 2048)),
     status: Type.Optional(Type.Integer({ minimum: 400, maximum: 599, description: 'Refuses with this status.' })),
   },
@@ -180,18 +184,34 @@ export type MaintenanceBody = Shape<typeof MaintenanceBody>
 export const CanaryBody = ClosedObject({
   pool: Text('Name of the canary pool.', 63),
   percent: Type.Number({ minimum: 0, maximum: 100, description: 'Its share of the requests, in steps of 0.1.' }),
+  finish: Type.Optional(
+    Type.Boolean({ description: 'true ends the split: with 100 the pool replaces the others, and with 0 it leaves.' }),
+  ),
 })
 export type CanaryBody = Shape<typeof CanaryBody>
 
 export const SiteSettings = Type.Object({
   revision: Type.Integer(),
-  hosts: List(Type.String({ description: 'A name of the site’s main route.' })),
-  sharedWith: List(Type.String({ description: 'Another host that maintenance affects, because it shares a route.' })),
+  hosts: List(Type.String({ description: 'A name of the site.' })),
+  sharedWith: List(Type.String({ description: 'Always empty: a change splits shared routes.' })),
+  inherited: Type.Optional(
+    List(
+      Type.Object(
+        { listener: Type.String(), route: Nullable(Type.String()) },
+        { description: 'A route that gets requests of the site without listing it. Null: the default pool.' },
+      ),
+    ),
+  ),
   tls: Type.Boolean(),
   pool: Nullable(Type.String({ description: 'The pool of the main route, if it has exactly one.' })),
   servers: List(Type.String()),
   rules: List(Type.Omit(PathRule, ['servers'])),
-  maintenance: Type.Object({ enabled: Type.Boolean(), allow: List(Type.String()), body: Type.String() }),
+  maintenance: Type.Object({
+    enabled: Type.Boolean(),
+    isPartial: Type.Optional(Type.Boolean({ description: 'true: some requests still reach the servers.' })),
+    allow: List(Type.String()),
+    body: Type.String(),
+  }),
   shares: List(Type.Object({ pool: Type.String(), percent: Type.Number() })),
 })
 export type SiteSettings = Shape<typeof SiteSettings>

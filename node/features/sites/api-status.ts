@@ -9,7 +9,7 @@ import { ClosedObject } from '../../config/schema/base/parts.ts'
 import { HostParameter } from './api-schemas.ts'
 import { SiteCertificate, SiteTraffic, TrafficRange } from './api-status-schemas.ts'
 import { siteMessages } from './messages/en.ts'
-import { servedCertificate } from './served-certificate.ts'
+import { selectionOf, storeOf } from './served-certificate.ts'
 import { SiteTrafficService } from './service/traffic.ts'
 import { siteOf } from './site.ts'
 
@@ -47,11 +47,12 @@ export function siteStatusRoutes(app: FastifyInstance, { context }: RouteOptions
       const state = context.state()
       const site = siteOf(state.document, host)
       if (site === undefined) return problem(reply, 'not-found', siteMessages.noSite({ host }))
+      const store = storeOf(state.certificates)
       const found: SiteCertificate[] = []
       for (const { name, tls } of state.document.listeners) {
         if (tls === undefined || !site.listeners.some((listener) => listener.name === name)) continue
-        const candidates = tls.certificates.flatMap((one) => state.certificate(one) ?? [])
-        const stored = await inSlices(servedCertificate(candidates, site.host))
+        const select = await inSlices(selectionOf(tls, store))
+        const stored = state.certificate(select(site.host) ?? '')
         if (stored === undefined) found.push({ listener: name, certificate: null })
         else {
           const { usedBy: _, ...certificate } = viewOf(stored, new Map())

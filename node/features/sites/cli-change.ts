@@ -74,10 +74,17 @@ export async function applyChange(
   if (options.dryRun === true) {
     const result = await api.call<ApplyResult>(method, `${url}&dryRun=true`, request)
     failIfStrict(command, result.effects)
-    const effects = planText({ steps: [], warnings: (result.effects ?? []).map(({ text }) => text) })
+    const effects = planText({ steps: result.results ?? [], warnings: (result.effects ?? []).map(({ text }) => text) })
     return context.print(command, { ...preview, ...result }, () => `${plan}${effects}Dry run: nothing was changed.\n`)
   }
   const result = await checkedChange({ api, command, terminal: context.terminal }, method, url, request)
   const outcome = result.changed ? `Applied as revision ${result.revision}.\n` : 'Nothing to change.\n'
-  await reportChange(api, { ...preview, ...result }, plan + outcome, options, command, context)
+  await reportChange(
+    api,
+    { ...preview, ...result },
+    plan + planText({ steps: result.results ?? [], warnings: [] }) + outcome,
+    options,
+    command,
+    context,
+  )
 }

@@ -1,5 +1,5 @@
 /** `haechi site edit`, `rule` and `remove`. */
-import type { Command } from 'commander'
+import { type Command, Option } from 'commander'
 import type { CommandContext } from '../../cli/core/context.ts'
 import { confirm, exit, Failure, printable } from '../../cli/core/terminal.ts'
 import type { EditPreview, RemovalPreview } from './api-schemas.ts'
@@ -21,7 +21,7 @@ type EditOptions = ChangeOptions &
   Texts<'certificate' | 'acmeAccount' | 'dnsProvider'> & { readonly acme?: true }
 type RuleOptions = ChangeOptions &
   Lists<'to' | 'bypass'> &
-  Texts<'pool' | 'redirect' | 'status'> & { readonly remove?: true }
+  Texts<'pool' | 'redirect' | 'status' | 'replacePrefix'> & { readonly remove?: true; readonly stripPrefix?: true }
 
 const bypassHelp = 'routes that restrict these requests now, and no longer should'
 
@@ -56,6 +56,10 @@ export function addEditCommands(parent: Command, context: CommandContext): void 
     .argument('<path>', 'path prefix, such as /api')
     .option('--pool <name>', 'forward to this pool')
     .option('--to <server...>', 'forward to a new pool of these servers')
+    .addOption(new Option('--strip-prefix', 'forward /api/page as /page').conflicts(['replacePrefix', 'remove']))
+    .addOption(
+      new Option('--replace-prefix <path>', 'forward with this prefix in place of the path').conflicts('remove'),
+    )
     .option('--redirect <url>', 'redirect to this URL or path')
     .option('--status <code>', 'refuse with this status, such as 403')
     .option('--remove', 'remove the rule')
@@ -66,7 +70,8 @@ export function addEditCommands(parent: Command, context: CommandContext): void 
         throw new Failure('choose one of --pool, --to, --redirect, --status and --remove', exit.usage)
       if (status !== undefined && !/^[45]\d\d$/.test(status))
         throw new Failure('--status must be from 400 to 599', exit.usage)
-      const rule = { path, pool, servers: to && wordsOf(to), redirect, status: status && Number(status) }
+      const replacePrefix = options.stripPrefix ? '/' : options.replacePrefix
+      const rule = { path, replacePrefix, pool, servers: to && wordsOf(to), redirect, status: status && Number(status) }
       await edit(await openSite(context, command, host), options, {
         ...(remove ? { removeRules: [path] } : { rules: [rule] }),
         bypass,

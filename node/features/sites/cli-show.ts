@@ -50,14 +50,15 @@ function unlessOlderNode(error: unknown): undefined {
 
 function settingsLines(terminal: Terminal, settings: SiteSettings, pools: readonly PoolView[]): string[] {
   const { hosts, maintenance, rules } = settings
-  const rows = rules.map(({ path, pool, redirect, status }) => [
+  const rows = rules.map(({ path, pool, replacePrefix, redirect, status }) => [
     path,
     pool === undefined
       ? printable(redirect === undefined ? `status ${status}` : `redirect to ${redirect}`)
-      : `pool ${pool}`,
+      : `pool ${pool}${replacePrefix === undefined ? '' : `, as ${printable(replacePrefix)}`}`,
   ])
   return [
     maintenance.enabled ? `In maintenance. Clients that pass: ${maintenance.allow.join(', ') || 'none'}.` : '',
+    maintenance.isPartial ? 'Some requests still reach the servers. Turn maintenance on again to cover them.' : '',
     hosts.length > 1 ? `Names: ${hosts.join(', ')}` : '',
     shareTable(terminal, settings, pools),
     rows.length > 0 ? table(terminal, ['PATH', 'RULE'], rows) : '',

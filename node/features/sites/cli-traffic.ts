@@ -39,22 +39,23 @@ export function addTrafficCommands(parent: Command, context: CommandContext): vo
   changeCommand(parent, 'canary', 'give a pool a share of the requests of a site, by default under a guard of 2m')
     .argument('<pool>')
     .argument('<percent>', 'from 0 to 100; a step to 0 has no guard by default', parsePercent)
+    .option('--finish', 'end the split: with 100 the pool replaces the others, and with 0 it leaves')
     .option('--no-guard', 'do not watch the change')
     .action(
       async (
         host: string,
         pool: string,
         percent: number,
-        given: Omit<ChangeOptions, 'guard'> & { guard?: string | false },
+        given: Omit<ChangeOptions, 'guard'> & { guard?: string | false; finish?: true },
         command: Command,
       ) => {
         const site = await openSite(context, command, host)
-        const { guard = percent > 0 && '2m', ...options } = given
+        const { guard = percent > 0 && '2m', finish, ...options } = given
         const { pools } = await site.api.call<ClusterOverview>('GET', '/status')
         await applyChange(site, guard === false ? options : { ...options, guard }, {
           method: 'PUT',
           suffix: '/canary',
-          body: { pool, percent },
+          body: { pool, percent, finish },
           comment: `${percent}% of ${site.host} to ${pool}`,
           plan: `${shareTable(context.terminal, site.settings, pools)}Send ${percent}% of the requests to pool ${printable(pool)}.\n`,
         })

@@ -29,13 +29,20 @@ export function addSiteCommands(program: Command, context: CommandContext): void
 
 function listText(terminal: Terminal, all: readonly Site[], pager: Pager): string {
   if (all.length === 0) return 'There are no sites. Add one with haechi site publish.\n'
-  const rows = all.map(({ url, listeners, pools, disabled, maintenance, poolsInMaintenance }) => [
-    url,
-    listeners[0]!.address,
-    listeners.map(({ name }) => name).join(', '),
-    pools.join(', ') || '-',
-    disabled ? 'disabled' : (maintenance ?? poolsInMaintenance) ? 'maintenance' : 'active',
-  ])
+  const aliases = Map.groupBy(all, ({ aliasOf }) => aliasOf)
+  const rows = aliases
+    .get(undefined)!
+    .map(({ host, url, listeners, pools, disabled, maintenance, poolsInMaintenance }) => [
+      url,
+      listeners[0]!.address,
+      listeners.map(({ name }) => name).join(', '),
+      pools.join(', ') || '-',
+      disabled ? 'disabled' : (maintenance ?? poolsInMaintenance) ? 'maintenance' : 'active',
+      aliases
+        .get(host)
+        ?.map((alias) => alias.host)
+        .join(', ') ?? '-',
+    ])
   const shown = pager.select({ noun: 'sites', rows, searchText: (row) => row.join(' '), severity: () => 0 })
-  return table(terminal, ['SITE', 'ADDRESS', 'LISTENERS', 'POOLS', 'STATE'], shown)
+  return table(terminal, ['SITE', 'ADDRESS', 'LISTENERS', 'POOLS', 'STATE', 'ALIASES'], shown)
 }

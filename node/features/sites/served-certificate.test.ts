@@ -2,7 +2,7 @@ import test from 'ava'
 import { makeCertificate } from '../../traffic/certificates/testing/chain.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import type { StoredCertificate } from '../../state/types.ts'
-import { servedCertificate } from './served-certificate.ts'
+import { selectionOf, storeOf } from './served-certificate.ts'
 
 test('an exact name wins over an earlier wildcard, which covers one label only', async (t) => {
   const stored: StoredCertificate[] = []
@@ -10,8 +10,7 @@ test('an exact name wins over an earlier wildcard, which covers one label only',
     const { pem } = await makeCertificate(name, { names: [name] })
     stored.push({ name, kind: 'key-pair', chain: pem, ocspResponse: new Uint8Array() } as StoredCertificate)
   }
-  const served = ['www.shop.test', 'a.shop.test', 'a.b.shop.test'].map(
-    (host) => atOnce(servedCertificate(stored, host))?.name,
-  )
+  const select = atOnce(selectionOf({ certificates: stored.map(({ name }) => name) }, storeOf(stored)))
+  const served = ['www.shop.test', 'a.shop.test', 'a.b.shop.test'].map(select)
   t.deepEqual(served, ['www.shop.test', '*.shop.test', undefined])
 })

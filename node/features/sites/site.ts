@@ -1,19 +1,22 @@
-/** Derives the sites from a document. A site is a host name and the HTTP routes that list it. Pure. */
-import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+/** Derives the sites from a document. A site is a host name that a route lists, with all routes that get its requests. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import type { Site, SiteListener } from './api-schemas.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
 import { isInMaintenance, isServing } from '../../config/schema/maintenance.ts'
+import {
+  aliasesOf,
+  coveringRoutes,
+  type HttpListener,
+  listenersOf,
+  reachedRoutes,
+  siteNames,
+} from '../../config/sites/reach.ts'
+import { listsAny, poolsOf } from '../../config/sites/route-hosts.ts'
+import type { Site, SiteListener } from './api-schemas.ts'
 
-export type HttpListener = Listener & { readonly protocol: 'http' | 'https' }
 type RoutesByListener = Map<HttpListener, Route[]>
 
 export const defaultPorts = { http: 80, https: 443 } as const
-
-export const isHttp = (listener: Listener): listener is HttpListener => listener.protocol in defaultPorts
-
-export const poolsOf = (route: Route): string[] =>
-  route.pool === undefined ? (route.pools ?? []).map(({ pool }) => pool) : [route.pool]
 
 /** The address of a listener, or of its VIP. */
 export const addressOf = (document: ConfigurationDocument, place: Pick<Listener, 'vip' | 'address'>): string =>
@@ -24,33 +27,26 @@ export const urlOf = (host: string, { protocol, port }: Pick<SiteListener, 'prot
 
 /** All sites, ordered by host name. */
 export function* sitesOf(document: ConfigurationDocument): Steps<Site[]> {
-  const byHost = routesByHost(document)
   const closed = closedPools(document)
-  return yield* mapSteps([...byHost.keys()].sort(), (host) => describe(document, host, byHost.get(host)!, closed))
+  return yield* mapSteps(siteNames(document).sort(), (host) =>
+    describe(document, host, routesOf(document, host), closed),
+  )
 }
 
 /** The site of a host name in any letter case. A wildcard site is found by its own name, such as `*.example.com`. */
 export function siteOf(document: ConfigurationDocument, name: string): Site | undefined {
   const host = name.toLowerCase()
-  const routes = routesByHost(document, host).get(host)
-  return routes && describe(document, host, routes, closedPools(document))
+  const routes = routesOf(document, host)
+  return routes.size === 0 ? undefined : describe(document, host, routes, closedPools(document))
 }
 
-function routesByHost(document: ConfigurationDocument, only?: string): Map<string, RoutesByListener> {
-  const byHost = new Map<string, RoutesByListener>()
-  for (const listener of document.listeners.filter(isHttp)) {
-    for (const route of listener.routes) {
-      for (const name of route.hosts) {
-        const host = name.toLowerCase()
-        if (only !== undefined && host !== only) continue
-        const listeners: RoutesByListener = byHost.get(host) ?? new Map()
-        const routes = listeners.get(listener) ?? []
-        if (routes.at(-1) !== route) routes.push(route)
-        byHost.set(host, listeners.set(listener, routes))
-      }
-    }
-  }
-  return byHost
+function routesOf(document: ConfigurationDocument, host: string): RoutesByListener {
+  return new Map(
+    listenersOf(document, host).map((listener) => {
+      const reached = new Set(reachedRoutes(listener, host))
+      return [listener, coveringRoutes(listener, host).filter((route) => reached.has(route) || listsAny(route, [host]))]
+    }),
+  )
 }
 
 const enabledRoutes = ([listener, routes]: [HttpListener, Route[]]): Route[] =>
@@ -74,24 +70,30 @@ function describe(
   byListener: RoutesByListener,
   closed: ReadonlySet<string>,
 ): Site {
+  const isListed = (route: Route): boolean => listsAny(route, [host])
+  const [first = host] = aliasesOf(document, host)
   const ranked = [...byListener].sort((a, b) => rank(a) - rank(b))
   const listeners = ranked.map(([listener, routes]) => ({
     name: listener.name,
     protocol: listener.protocol,
     address: addressOf(document, listener),
     port: listener.port,
-    routes: routes.map(({ name }) => name),
+    routes: routes.filter(isListed).map(({ name }) => name),
   }))
   const pools = new Set(ranked.flatMap(([, routes]) => routes.flatMap(poolsOf)))
   const maintenance = ranked.some(([listener, routes]) =>
     enabledRoutes([listener, routes]).some((route) => isServing(route) && isInMaintenance(listener, route)),
   )
   // A redirect to HTTPS that is still enabled does not keep a site in service.
-  const hasContent = ranked.some(([, routes]) => routes.some(isServing))
-  const disabled = !ranked.flatMap(enabledRoutes).some((route) => !hasContent || isServing(route))
+  const listed = ranked.flatMap(([, routes]) => routes.filter(isListed))
+  const hasContent = listed.some(isServing)
+  const disabled =
+    listed.length > 0 &&
+    !ranked.flatMap(enabledRoutes).some((route) => isListed(route) && (!hasContent || isServing(route)))
   const poolsInMaintenance = [...pools].filter((name) => closed.has(name))
   return {
     host,
+    ...(first !== host && { aliasOf: first }),
     url: urlOf(host, listeners[0]!),
     listeners,
     pools: [...pools],

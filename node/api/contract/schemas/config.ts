@@ -280,6 +280,10 @@ export const ApplyResult = Type.Object({
   changed: Type.Boolean({ description: 'A revision was made.' }),
   changes: List(Change),
   effects: HardEffects,
+  results: Type.Optional(
+    List(Type.String({ description: 'For a change of a site: what its clients get afterwards.' })),
+  ),
+  resultsCoded: Type.Optional(List(CodedMessage)),
   /** Present in a dry run. */
   plan: Type.Optional(Plan),
 })

@@ -3,6 +3,7 @@ import { grantMessages } from '../../../../messages/en/grants.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { poolRights, poolsOfSites, scopeOf, usageOf } from '../../../changes/authorization/grant-scope.ts'
 import type { Problem } from '../../../config/schema/document.ts'
+import { aliasesOf } from '../../../config/sites/reach.ts'
 import { tokenNameOf } from '../../../state/grants.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Grant, GrantContent } from '../../../state/types.ts'
@@ -73,13 +74,14 @@ function holderWarnings(grant: Grant, state: ClusterState): Problem[] {
 function objectWarnings(grant: Grant, { document }: ClusterState): Problem[] {
   const { sites, rights, removedPools } = grant
   const covered = scopeOf([grant], 'members', document).pools
+  const names = new Set(sites.flatMap((site) => aliasesOf(document, site)))
   const shared = rights.includes('members') ? poolsOfSites(sites, document).filter((pool) => !covered.has(pool)) : []
   return [
     ...removedPools.map((pool) => fieldProblem('/pools', grantMessages.removedPool({ pool }))),
     ...eachOf(grant, 'sites', (site) => {
       const routes = usageOf(document).sites.get(site)
       if (routes === undefined) return grantMessages.unknownSite({ name: site })
-      const others = [...new Set(routes.flatMap(({ hosts }) => hosts))].filter((host) => !sites.includes(host))
+      const others = [...new Set(routes.flatMap(({ hosts }) => hosts))].filter((host) => !names.has(host))
       const isAffected = others.length > 0 && rights.some((right) => right !== 'purge')
       return isAffected && grantMessages.sharedRoute({ site, others: others.slice(0, 5) })
     }),

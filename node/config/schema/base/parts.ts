@@ -20,6 +20,8 @@ export const NonEmptyText = (maxLength: number, description: string) =>
 
 export const namePattern = '^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$'
 export const durationPattern = '^(0|[1-9][0-9]{0,8})(ms|s|m|h)$'
+export const routeHostPattern =
+  '^((\\*\\.)?[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?|\\[[0-9a-f]*:[0-9a-f:]+\\])$'
 export const pathPattern = '^/[!-~]*$'
 export const printablePattern = '^[!-~]*$'
 export const linePattern = '^[ -~]*$'

@@ -8,7 +8,7 @@ import { svidMessages } from '../../../../messages/en/svid.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { tlsProfiles } from '../../values/tls-policy.ts'
 import { maxSpiffeIdLength, spiffePatternSyntax } from '../../../base/x509/spiffe-id.ts'
-import { annotated, closed, Duration, Name, NameOf, OneOf, OptionalField, Switch } from './parts.ts'
+import { annotated, closed, Duration, Name, NameOf, OneOf, OptionalField, Switch, routeHostPattern } from './parts.ts'
 
 const alpnPattern = '^[!-~]+$'
 const serverNamePattern = '^([A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?)?$'
@@ -86,6 +86,27 @@ export const ListenerTls = Type.Object(
       description:
         'Names of certificates. The certificate is selected by server name (SNI): an exact match first, then a wildcard, otherwise the first in the list.',
     }),
+    certificateByHost: OptionalField(
+      Type.Array(
+        Type.Object(
+          {
+            host: Type.String({
+              pattern: routeHostPattern,
+              maxLength: 253,
+              description: 'A server name: exact, or `*.` and a suffix.',
+            }),
+            certificate: NameOf('One of `certificates`. It is preferred while it is valid and covers the host.'),
+          },
+          { ...closed, description: 'The certificate of one host.' },
+        ),
+        {
+          maxItems: 10_000,
+          description:
+            'Chooses among several certificates that cover a host. Left out: an exact name wins, then the earlier one.',
+        },
+      ),
+      { level: 8 },
+    ),
     strictSni: Type.Boolean({
       default: false,
       description: 'Rejects clients that send no server name (SNI), or a name that matches no certificate.',

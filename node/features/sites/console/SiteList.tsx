@@ -25,17 +25,22 @@ export function SiteList() {
   if (sites === undefined) return <Waiting />
   if (sites.length === 0) return <EmptyState title={t('list.none')} next={t('list.noneNext')} />
 
+  const byFirstName = Map.groupBy(sites, ({ aliasOf }) => aliasOf)
+  const aliasesOf = (host: string): string[] => byFirstName.get(host)?.map((alias) => alias.host) ?? []
+  const worstFindingOf = (host: string) =>
+    [host, ...aliasesOf(host)].map((name) => findingOf(name)).sort((a, b) => severityOf(b) - severityOf(a))[0]
   const poolsOf = ({ pools }: Site): PoolView[] => pools.flatMap((name) => live.get(name) ?? [])
   const columns: Column<Site>[] = [
     {
       title: t('list.host'),
       cell: ({ host }) => (
-        <>
+        <span className="h-inline">
           <PageLink href={sitePath(host)} fw={600}>
             {host}
           </PageLink>
-          <FindingMark finding={findingOf(host)} />
-        </>
+          <Links list="sites" names={aliasesOf(host)} />
+          <FindingMark finding={worstFindingOf(host)} />
+        </span>
       ),
     },
     {
@@ -65,10 +70,10 @@ export function SiteList() {
     <DataTable
       caption={t('title')}
       columns={columns}
-      rows={sites}
+      rows={byFirstName.get(undefined)!}
       rowKey={({ host }) => host}
-      searchText={({ host, pools }) => `${host} ${pools.join(' ')}`}
-      severity={(site) => Math.max(worstOf(poolsOf(site)), severityOf(findingOf(site.host)))}
+      searchText={({ host, pools }) => [host, ...aliasesOf(host), ...pools].join(' ')}
+      severity={(site) => Math.max(worstOf(poolsOf(site)), severityOf(worstFindingOf(site.host)))}
       testId="site-list"
     />
   )
@@ -91,7 +96,7 @@ function Servers({ pools }: { readonly pools: readonly PoolView[] }) {
 
 const maxLinks = 4
 
-function Links({ list, names }: { readonly list: 'listeners' | 'pools'; readonly names: readonly string[] }) {
+function Links({ list, names }: { readonly list: 'listeners' | 'pools' | 'sites'; readonly names: readonly string[] }) {
   return (
     <span className="h-inline">
       {names.slice(0, maxLinks).map((name) => (

@@ -4,9 +4,10 @@ import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
 import { Link, useParams } from 'wouter'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../../../webui/src/display/Panel.tsx'
+import { Callout } from '../../../../webui/src/display/Status.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { Slot } from '../../../../webui/src/features/Slot.tsx'
-import { routesOf } from './page/model.ts'
+import { inheritedRoutes, routesOf } from './page/model.ts'
 import { SiteCertificates } from './page/SiteCertificates.tsx'
 import { SiteFilters } from './page/SiteFilters.tsx'
 import { SitePools, SiteRoutes } from './page/SiteRoutes.tsx'
@@ -33,6 +34,13 @@ export function SitePage() {
   const settings = useSiteSettings(host, isApplied ? current?.revision : undefined)
   if (routes === undefined) return failure === null ? <Waiting /> : <FailureNote error={failure} retry={retry} />
   const site = settings && { host, settings }
+  const inherited = document && settings ? inheritedRoutes(document, settings, t('edit.defaultPool')) : []
+  const all = [...routes, ...inherited.filter(({ id }) => !routes.some((one) => one.id === id))].sort((a, b) =>
+    a.pointer.localeCompare(b.pointer, 'en', { numeric: true }),
+  )
+  const unfiltered = inherited
+    .filter(({ route }) => (route.redirect ?? route.respond) === undefined)
+    .map(({ id }) => id)
   const isEditable = site !== undefined && routes.every(({ listener }) => listener.managedBy === undefined)
   const hasSplit = site !== undefined && site.settings.shares.length > 1
   const others = settings?.hosts.filter((name) => name !== host) ?? []
@@ -54,7 +62,7 @@ export function SitePage() {
         )}
         {isEditable && <RemoveSite {...site} />}
       </PageHead>
-      {site && <SiteState {...site} routes={routes} />}
+      {site && <SiteState {...site} routes={all} />}
       {hasSplit && (
         <Panel title={t('edit.canary')} actions={isEditable && <SiteCanary {...site} />} flush testId="site-shares">
           <ShareTable shares={site.settings.shares} />
@@ -66,8 +74,8 @@ export function SitePage() {
         </Panel>
       ) : (
         <>
-          <SitePools routes={routes} />
-          <SiteRoutes routes={routes} />
+          <SitePools routes={all} />
+          <SiteRoutes routes={all} />
         </>
       )}
       {isApplied && (
@@ -77,6 +85,11 @@ export function SitePage() {
           <Slot name="site" host={host} />
           <SiteTraffic path={sitePath(host)} routes={applied} />
         </>
+      )}
+      {unfiltered.length > 0 && (
+        <Callout kind="info" mb="sm">
+          {t('edit.inheritedFilters', { routes: unfiltered.join(', ') })}
+        </Callout>
       )}
       {routes.length > 0 && <SiteFilters routes={routes} />}
     </div>

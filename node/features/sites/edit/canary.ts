@@ -1,28 +1,54 @@
 /** Sets the share of a site's requests that one pool gets. Pure. */
 import type { Route } from '../../../config/schema/document.ts'
-import { isEnabled } from '../../../config/values/guards.ts'
+import { isCatchAll, listsAny, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { same } from '../../../config/values/same.ts'
 import type { CanaryBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
-import { poolsOf } from '../site.ts'
-import { isCatchAll, type SiteDraft, without } from './draft.ts'
+import { type PlacedRoute, type SiteDraft, without } from './draft.ts'
+import { updateChecks } from './health-checks.ts'
+import { changeRoutes } from './split.ts'
 
 type Shares = NonNullable<Route['pools']>
 
-export const totalWeight = (shares: Shares): number => shares.reduce((sum, { weight }) => sum + weight, 0)
+const sharesOf = ({ pool = '', pools }: Route): Shares => pools ?? [{ pool, weight: 1 }]
+
+export const percentOf = (shares: Shares, name: string): number =>
+  Math.round((1000 * totalWeight(shares.filter(({ pool }) => pool === name))) / totalWeight(shares)) / 10
+
+const totalWeight = (shares: Shares): number => shares.reduce((sum, { weight }) => sum + weight, 0)
 
 /** Changes the splits that have the pool. If there is none, the pool joins the site's main routes. */
-export function setCanary(draft: SiteDraft, { pool, percent }: CanaryBody): void {
-  const { document, routes, out } = draft
+export function setCanary(draft: SiteDraft, { pool, percent, finish = false }: CanaryBody): void {
+  const { document, hosts, routes, main, out } = draft
   if (!document.pools.some(({ name }) => name === pool)) return out.refuse('/pool', siteMessages.noPool({ name: pool }))
   if (Number(percent.toFixed(1)) !== percent) return out.refuse('/percent', siteMessages.percentStep())
-  const others = routes.filter(({ route }) => isEnabled(route) && poolsOf(route).some((name) => name !== pool))
+  if (finish && percent % 100 !== 0) return out.refuse('/percent', siteMessages.finishPercent())
+  const others = routes.filter((one) => one.hosts.length > 0 && poolsOf(one.route).some((name) => name !== pool))
   const splits = others.filter(({ route }) => poolsOf(route).includes(pool))
-  const chosen = splits.length > 0 ? splits : others.filter(({ route }) => isCatchAll(route))
+  if (finish && splits.length === 0) return out.refuse('/pool', siteMessages.noCanary({ name: pool }))
+  const isMain = ({ route }: PlacedRoute): boolean =>
+    (isCatchAll(route) && listsAny(route, hosts)) ||
+    (matchesAllPaths(route) && same(poolsOf(route), poolsOf(main.route)))
+  const chosen = splits.length > 0 ? splits : others.filter(isMain)
   if (chosen.length === 0) return out.refuse('/pool', siteMessages.noOtherPool({ name: pool }))
-  draft.changeRoutes(chosen, (route) => {
-    const old = route.pools ?? [{ pool: route.pool!, weight: 1 }]
-    const shares = splits.length > 0 ? old : [...old, { pool, weight: 0 }]
-    return { ...without(route, 'pool'), pools: reweighed(shares, pool, percent) }
+  if (chosen.some(({ route }) => route.poolMap !== undefined)) return out.refuse('/pool', siteMessages.noSinglePool())
+  changeRoutes(draft, chosen, (route) => {
+    const shares = reweighed(
+      splits.length > 0 ? sharesOf(route) : [...sharesOf(route), { pool, weight: 0 }],
+      pool,
+      percent,
+    )
+    const pools = finish ? shares.filter((share) => (share.pool === pool) === (percent === 100)) : shares
+    return pools.length > 1
+      ? { ...without(route, 'pool'), pools }
+      : { ...without(route, 'pools', 'split'), pool: pools[0]!.pool }
+  })
+  if (finish) updateChecks(draft, hosts)
+  draft.claims.push({
+    field: '/pool',
+    text: (finish ? siteMessages.resultFinished : siteMessages.resultShare)({ hosts, name: pool, percent }),
+    covers: ({ before }) => chosen.some(({ route }) => route === before.route),
+    holds: ({ after: { route } }) => route !== undefined && percentOf(sharesOf(route), pool) === percent,
   })
 }
 

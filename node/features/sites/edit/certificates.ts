@@ -2,14 +2,18 @@
 import type { Steps } from '../../../base/slices/steps.ts'
 import { certificateNamesOf } from '../../../config/schema/certificate-names.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import { listenersOf, namesOn, siteNames } from '../../../config/sites/reach.ts'
+import { listsOnly, namesOf } from '../../../config/sites/route-hosts.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
 import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { checkCertificate, withOrder } from '../publish/certificate.ts'
 import { mayMatch } from '../publish/placement.ts'
-import { listsAny, listsOnly, namesOf, type SiteDraft } from './draft.ts'
+import { selectionOf } from '../served-certificate.ts'
+import { type SiteDraft, without } from './draft.ts'
 
+type Tls = NonNullable<Listener['tls']>
 type Acme = NonNullable<ConfigurationDocument['acme']>
 
 export interface ListedCertificate {
@@ -17,10 +21,25 @@ export interface ListedCertificate {
   readonly hosts: ReadonlySet<string>
 }
 
-export const tlsListenersOf = ({ listeners, hosts }: SiteDraft): Listener[] =>
-  listeners.filter(
-    ({ tls, routes }) => tls && routes.some((route) => route.passthrough !== true && listsAny(route, hosts)),
-  )
+export const tlsListenersOf = ({ routes }: SiteDraft): Listener[] => [
+  ...new Set(routes.flatMap(({ listener, route }) => (listener.tls && route.passthrough !== true ? listener : []))),
+]
+
+/** The names of the other sites that a listener may serve. */
+export function* neighborsOn({ original, hosts, store }: SiteDraft, listener: Listener): Steps<string[]> {
+  const { certificates, certificateByHost = [] } = listener.tls!
+  const names = new Set([...namesOn(listener), ...certificateByHost.map(({ host }) => host.toLowerCase())])
+  // A site may reach this listener only through routes for all hosts.
+  for (const host of [
+    ...siteNames(original.document),
+    ...certificates.flatMap((name) => [...(store.hostsOf(name) ?? [])]),
+  ]) {
+    if (names.has(host)) continue
+    if (listenersOf(original.document, host).some(({ name }) => name === listener.name)) names.add(host)
+    yield
+  }
+  return [...names.difference(new Set([...original.hosts, ...hosts]))]
+}
 
 export const orderOf = ({ acme }: ConfigurationDocument, name: string): Acme['certificates'][number] | undefined =>
   acme?.certificates.find((order) => order.name === name)
@@ -88,29 +107,83 @@ export function* updateCertificates(
     return out.refuse('/certificate', siteMessages.noTlsListener())
   if (certificate !== undefined) {
     checkCertificate(draft.document, store, certificate, hosts, out)
-    for (const listener of listeners) yield* replace(draft, listener, certificate, [...hosts, ...removed])
+    if (store.hostsOf(certificate) === undefined) listUntilIssued(draft, certificate)
+    else {
+      draft.certificate = certificate
+      for (const listener of listeners) yield* replace(draft, listener, certificate, [...hosts, ...removed])
+    }
   } else if (acme !== undefined) {
     const order = withOrder(draft.document.acme, store, acme, { hosts: [...hosts], listeners: draft.listeners }, out)
     draft.set({ acme: order.acme as Acme })
-    for (const { name, tls } of listeners)
-      draft.setListener(name, { tls: { ...tls!, certificates: [...tls!.certificates, order.name] } })
-    out.warnings.push(siteMessages.keepsUntilIssued({ name: order.name }))
+    listUntilIssued(draft, order.name)
   } else if (added.length > 0) for (const listener of listeners) yield* extend(draft, listener, added, removed)
   if (removed.length > 0) for (const listener of tlsListenersOf(draft)) yield* shrink(draft, listener, removed)
+  dropAssignments(draft, removed)
+}
+
+function listUntilIssued(draft: SiteDraft, name: string): void {
+  for (const { name: listener, tls } of tlsListenersOf(draft))
+    draft.setListener(listener, { tls: { ...tls!, certificates: [...new Set([...tls!.certificates, name])] } })
+  draft.out.warnings.push(siteMessages.keepsUntilIssued({ name }))
+}
+
+const withAssignments = (tls: Tls, certificateByHost: NonNullable<Tls['certificateByHost']>): Tls =>
+  certificateByHost.length === 0 ? without(tls, 'certificateByHost') : { ...tls, certificateByHost }
+
+/** Removes the entries of `certificateByHost` for these names. */
+export function dropAssignments(draft: SiteDraft, hosts: readonly string[]): void {
+  for (const { name, tls } of draft.listeners) {
+    const kept = tls?.certificateByHost?.filter(({ host }) => !hosts.includes(host.toLowerCase()))
+    if (kept !== undefined) draft.setListener(name, { tls: withAssignments(tls!, kept) })
+  }
 }
 
 /** The new certificate takes the position of an old one, because a listener's first certificate is its default. */
 function* replace(draft: SiteDraft, listener: Listener, wanted: string, own: readonly string[]): Steps {
+  const { store, out } = draft
+  const tls = listener.tls!
+  const select = yield* selectionOf(tls, store)
+  const others = (yield* neighborsOn(draft, listener)).map((host) => [host, select(host)] as const)
+  const needed = new Set(others.map(([, name]) => name))
+  const replaced = new Set(own.map(select))
+  const covered = store.hostsOf(wanted)!
   const gone: string[] = []
   for (const old of yield* certificatesFor(draft, listener, own)) {
     yield
     if (old.name === wanted) continue
-    if (servesOthers(listener, old, own)) draft.out.warnings.push(siteMessages.sharedCertificate({ name: old.name }))
-    else gone.push(old.name)
+    const isSucceeded = replaced.has(old.name) && [...old.hosts].every((host) => certificateCovers(covered, host))
+    if (!needed.has(old.name) && (isSucceeded || !servesOthers(listener, old, own))) gone.push(old.name)
+    else if (replaced.has(old.name)) out.warnings.push(siteMessages.sharedCertificate({ name: old.name }))
   }
-  const names = listener.tls!.certificates.map((name) => (gone.includes(name) ? wanted : name))
-  draft.setListener(listener.name, { tls: { ...listener.tls!, certificates: [...new Set([...names, wanted])] } })
+  const certificates = [...new Set([...tls.certificates.map((name) => (gone.includes(name) ? wanted : name)), wanted])]
+  const choices = [...others, ...draft.hosts.map((host) => [host, wanted] as const)]
+  draft.setListener(listener.name, { tls: yield* assigning(draft, { ...tls, certificates }, choices) })
   for (const name of gone) retire(draft, name, listener)
+}
+
+/** Assigns each host its certificate where the list alone would select another. A wildcard's entry affects exact names. */
+function* assigning(
+  { store }: SiteDraft,
+  tls: Tls,
+  choices: readonly (readonly [string, string | undefined])[],
+): Steps<Tls> {
+  const certificateByHost: NonNullable<Tls['certificateByHost']> = []
+  for (const isWildcard of [true, false]) {
+    const select = yield* selectionOf({ ...tls, certificateByHost }, store)
+    for (const [host, certificate] of choices)
+      if (host.startsWith('*.') === isWildcard && certificate !== undefined && select(host) !== certificate)
+        certificateByHost.push({ host, certificate })
+  }
+  return withAssignments(tls, certificateByHost)
+}
+
+/** A new name gets the certificate that is assigned to the site, if that covers it. */
+function extendAssignment(draft: SiteDraft, { name, tls }: Listener, added: readonly string[]): void {
+  const entries = tls!.certificateByHost?.filter(({ host }) => !added.includes(host.toLowerCase())) ?? []
+  const { certificate } = entries.find(({ host }) => draft.original.hosts.includes(host.toLowerCase())) ?? {}
+  if (certificate === undefined) return
+  const hosts = added.filter((host) => certificateCovers(draft.store.hostsOf(certificate) ?? new Set(), host))
+  draft.setListener(name, { tls: withAssignments(tls!, [...entries, ...hosts.map((host) => ({ host, certificate }))]) })
 }
 
 /** Reports that a certificate has left a listener, and ends its renewal if nothing else uses it. */
@@ -123,6 +196,7 @@ function retire(draft: SiteDraft, name: string, listener: Listener): void {
 
 /** Adds the names that no certificate covers to the site's managed one. It is served until its successor is issued. */
 function* extend(draft: SiteDraft, listener: Listener, added: readonly string[], removed: readonly string[]): Steps {
+  extendAssignment(draft, listener, added)
   const present = yield* certificatesFor(draft, listener, [...draft.hosts, ...removed])
   const missing = added.filter((host) => !present.some(({ hosts }) => certificateCovers(hosts, host)))
   if (missing.length === 0) return

@@ -1,52 +1,75 @@
 /** A site in a document that is being changed. Pure. */
+import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
-import { isEnabled } from '../../../config/values/guards.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import {
+  aliasesOf,
+  coveringRoutes,
+  type HttpListener,
+  isHttp,
+  listenersOf,
+  reachedRoutes,
+  routesWithDefault,
+} from '../../../config/sites/reach.ts'
+import { isUnconditional, listsAny, matchesAllPaths } from '../../../config/sites/route-hosts.ts'
+import { isEnabled } from '../../../config/values/guards.ts'
 import type { CertificateStore } from '../publish/certificate.ts'
 import { Findings } from '../publish/findings.ts'
-import { isUnconditional } from '../publish/placement.ts'
-import { type HttpListener, isHttp } from '../site.ts'
+import type { Observation } from './probes.ts'
 
 export interface PlacedRoute {
   readonly listener: HttpListener
+  /** One of `routesWithDefault`. */
   readonly route: Route
+  /** The hosts whose requests reach it. Empty: it lists one, but is disabled or shadowed. */
+  readonly hosts: readonly string[]
 }
 
-export const namesOf = ({ hosts }: Route): string[] => hosts.map((host) => host.toLowerCase())
-
-export const listsAny = (route: Route, hosts: readonly string[]): boolean =>
-  route.hosts.some((host) => hosts.includes(host.toLowerCase()))
-
-export const listsOnly = (route: Route, hosts: readonly string[]): boolean =>
-  route.hosts.length > 0 && route.match?.hostRegex === undefined && namesOf(route).every((host) => hosts.includes(host))
-
-/** Whether a route is enabled, and takes every request for its hosts. */
-export const isCatchAll = (route: Route): boolean => isEnabled(route) && isUnconditional(route)
+/** What an edit says about the site's requests. The last claim that covers a request counts; others must not change. */
+export interface Claim {
+  /** The field of the request that is refused if the claim is false. */
+  readonly field: string
+  readonly text: Message
+  covers(seen: Observation): boolean
+  holds(seen: Observation): boolean
+}
 
 export function without<Value extends object>(value: Value, ...fields: readonly string[]): Value {
   return Object.fromEntries(Object.entries(value).filter(([field]) => !fields.includes(field))) as Value
 }
 
-export const routesListing = (document: ConfigurationDocument, hosts: readonly string[]): PlacedRoute[] =>
+export const routesListing = (
+  document: ConfigurationDocument,
+  hosts: readonly string[],
+): Omit<PlacedRoute, 'hosts'>[] =>
   document.listeners
     .filter(isHttp)
     .flatMap((listener) =>
       listener.routes.filter((route) => listsAny(route, hosts)).map((route) => ({ listener, route })),
     )
 
-/** The route that stands for a host's site: if possible, one that serves all its requests over HTTPS. */
-function mainRouteOf(document: ConfigurationDocument, host: string): PlacedRoute | undefined {
-  const rank = ({ listener, route }: PlacedRoute): number =>
-    (isEnabled(listener) && isEnabled(route) ? 0 : 8) +
-    (isServing(route) ? 0 : 4) +
-    (isUnconditional(route) ? 0 : 2) +
-    (listener.protocol === 'https' ? 0 : 1)
-  return routesListing(document, [host]).sort((a, b) => rank(a) - rank(b))[0]
+/** The routes of a listener that list one of the hosts or get its requests, in order. */
+export function routesFor(listener: HttpListener, hosts: readonly string[]): PlacedRoute[] {
+  const found = new Map<Route, string[]>()
+  for (const host of hosts) {
+    for (const route of reachedRoutes(listener, host)) (found.get(route) ?? found.set(route, []).get(route)!).push(host)
+    for (const route of coveringRoutes(listener, host))
+      if (!found.has(route) && listsAny(route, [host])) found.set(route, [])
+  }
+  return routesWithDefault(listener)
+    .filter((route) => found.has(route))
+    .map((route) => ({ listener, route, hosts: found.get(route)! }))
 }
 
 export class SiteDraft {
   readonly out = new Findings()
   readonly store: CertificateStore
+  readonly original: { readonly document: ConfigurationDocument; readonly hosts: readonly string[] }
+  readonly claims: Claim[] = []
+  /** Routes whose guards the user has agreed to bypass. */
+  bypassed: readonly string[] = []
+  /** The certificate that all names must get. */
+  certificate: string | undefined
   /** New parts lack their defaults until the caller validates it. */
   document: ConfigurationDocument
   /** The name by which the site is addressed. */
@@ -55,8 +78,9 @@ export class SiteDraft {
   hosts: readonly string[]
   /** The cluster's command level; undefined: the newest. */
   readonly level: number | undefined
+  readonly #listenerNames: ReadonlySet<string>
 
-  /** Undefined: no route lists the host. */
+  /** Undefined: the host is no site. */
   static of(
     document: ConfigurationDocument,
     name: string,
@@ -64,42 +88,53 @@ export class SiteDraft {
     level?: number,
   ): SiteDraft | undefined {
     const host = name.toLowerCase()
-    const main = mainRouteOf(document, host)
-    if (main === undefined) return undefined
-    // A route for one path may be shared by unrelated sites.
-    return new SiteDraft(
-      document,
-      host,
-      isUnconditional(main.route) ? [...new Set(namesOf(main.route))] : [host],
-      store,
-      level,
-    )
+    return listenersOf(document, host).length === 0 ? undefined : new SiteDraft(document, host, store, level)
   }
 
   private constructor(
     document: ConfigurationDocument,
     host: string,
-    hosts: string[],
     store: CertificateStore,
     level: number | undefined,
   ) {
     this.document = document
     this.host = host
-    this.hosts = hosts
+    this.hosts = [...new Set([...aliasesOf(document, host), host])]
+    this.original = { document, hosts: this.hosts }
     this.store = store
     this.level = level
+    this.#listenerNames = new Set(this.hosts.flatMap((one) => listenersOf(document, one)).map(({ name }) => name))
   }
 
+  /** The route that stands for the site: if possible, one that serves all its paths over HTTPS. */
   get main(): PlacedRoute {
-    return mainRouteOf(this.document, this.host)!
+    const rank = ({ listener, route, hosts }: PlacedRoute): number =>
+      [
+        hosts.length > 0 || !isEnabled(route),
+        isServing(route),
+        matchesAllPaths(route),
+        isUnconditional(route),
+        listsAny(route, [this.host]),
+        isEnabled(listener) && isEnabled(route),
+        listener.protocol === 'https',
+      ].reduce((sum, isMet) => 2 * sum + Number(isMet), 0)
+    return this.listeners.flatMap((listener) => routesFor(listener, [this.host])).sort((a, b) => rank(b) - rank(a))[0]!
   }
 
   get routes(): PlacedRoute[] {
-    return routesListing(this.document, this.hosts)
+    return this.listeners.flatMap((listener) => routesFor(listener, this.hosts))
   }
 
   get listeners(): HttpListener[] {
-    return [...new Set(this.routes.map(({ listener }) => listener))]
+    return this.document.listeners.filter(isHttp).filter((listener) => this.isOn(listener))
+  }
+
+  isOn({ name }: Listener): boolean {
+    return this.#listenerNames.has(name)
+  }
+
+  listener(name: string): HttpListener {
+    return this.listeners.find((listener) => listener.name === name)!
   }
 
   set(sections: Partial<ConfigurationDocument>): void {
@@ -108,13 +143,5 @@ export class SiteDraft {
 
   setListener(name: string, fields: Partial<Listener>): void {
     this.set({ listeners: this.document.listeners.map((one) => (one.name === name ? { ...one, ...fields } : one)) })
-  }
-
-  changeRoutes(placed: readonly PlacedRoute[], change: (route: Route, listener: Listener) => Route): void {
-    for (const [listener, own] of Map.groupBy(placed, (one) => one.listener)) {
-      const chosen = new Set(own.map(({ route }) => route))
-      const routes = listener.routes.map((route) => (chosen.has(route) ? change(route, listener) : route))
-      this.setListener(listener.name, { routes })
-    }
   }
 }

@@ -1,12 +1,14 @@
 import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { authorize } from '../../../changes/authorization/authorize.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { maintenanceScopeOf } from '../../../config/schema/maintenance.ts'
 import type { EditBody, RemovalQuery, PublishBody } from '../api-schemas.ts'
 import { Findings } from '../publish/findings.ts'
 import { publish } from '../publish/publish.ts'
 import { setCanary } from './canary.ts'
+import { checkResult } from './check.ts'
 import { SiteDraft } from './draft.ts'
 import { editSite } from './edit.ts'
 import { setMaintenance } from './maintenance.ts'
@@ -15,7 +17,12 @@ import { removeSite } from './removal.ts'
 import { settingsOf } from './settings.ts'
 
 const [shop, www] = ['shop.a.test', 'www.b.test']
-const stored: Record<string, string[]> = { wild: ['*.a.test', '*.b.test'], own: [shop], other: ['other.test'] }
+const stored: Record<string, string[]> = {
+  wild: ['*.a.test', '*.b.test'],
+  own: [shop],
+  other: ['other.test'],
+  next: ['*.a.test', '*.b.test'],
+}
 const store = { certificates: [], hostsOf: (name: string) => stored[name] && new Set(stored[name]) }
 const https = { name: 'secure', vip: 'main', port: 443, protocol: 'https', tls: { certificates: ['wild'] } }
 const access = { allowSources: ['10.0.0.0/8'] }
@@ -34,9 +41,14 @@ function valid(input: object): ConfigurationDocument {
   return result.document
 }
 
-function changed(document: ConfigurationDocument, change: (draft: SiteDraft) => unknown): ConfigurationDocument {
-  const draft = SiteDraft.of(document, shop, store)!
+function changed(
+  document: ConfigurationDocument,
+  change: (draft: SiteDraft) => unknown,
+  host = shop,
+): ConfigurationDocument {
+  const draft = SiteDraft.of(document, host, store)!
   change(draft)
+  if (draft.out.problems.length === 0) atOnce(checkResult(draft, valid(draft.document)))
   const problems = draft.out.problems.map(({ field, messageCoded }) => `${field} ${messageCoded?.code}`)
   if (problems.length > 0) throw new Error(problems.join())
   return valid(draft.document)
@@ -214,4 +226,133 @@ test('bug: a canary gets its share on the route that serves, not on a disabled s
   const after = changed(before, (draft) => setCanary(draft, { pool: 'old', percent: 10 }))
   t.like(routesIn(after), [{ pools }, { pools: [{ weight: 90 }, { weight: 10 }] }])
   t.deepEqual(settingsOf(SiteDraft.of(before, shop, store)!).shares, [])
+})
+
+const api = { name: 'api', match: { pathRegex: '^/api/' }, pool: 'old' }
+const blog = { name: 'blog', hosts: [shop], paths: ['/blog'], pool: 'old' }
+const neighbor = { ...main, name: 'neighbor', hosts: [www] }
+const settingsIn = (document: ConfigurationDocument) => settingsOf(SiteDraft.of(document, shop, store)!)
+const switched = (document: ConfigurationDocument, enabled: boolean) =>
+  changed(document, (draft) => setMaintenance(draft, { enabled }))
+const isGranted = (site: string, before: ConfigurationDocument, after: ConfigurationDocument, right = 'maintenance') =>
+  authorize({ role: 'viewer', grants: () => [{ rights: [right], sites: [site], pools: [] }] }, before, after) ===
+  undefined
+
+test('bug: maintenance covers hostless routes and the default pool, and removes its copies afterwards', (t) => {
+  const before = withRoutes([api, blog], { pool: 'shop' })
+  const closed = { hosts: [shop], maintenance: { allow: [] } }
+  t.like(settingsIn(before), { pool: 'shop', rules: [{ path: '/api' }, { path: '/blog' }] })
+  t.like(routesIn(switched(before, true)), [closed, { name: 'api', maintenance: undefined }, closed, closed])
+  t.deepEqual(switched(switched(before, true), false), before)
+  t.true(settingsIn(withRoutes([api, { ...main, maintenance: {} }])).maintenance.isPartial)
+})
+
+test('maintenance covers a listener that reaches the site without naming it, but not another service', (t) => {
+  const others = [
+    { name: 'plain', vip: 'main', port: 80, pool: 'shop' },
+    { name: 'tools', vip: 'main', port: 81, pool: 'old' },
+  ]
+  const { listeners } = switched(valid({ listeners: [{ ...https, routes: [main] }, ...others] }), true)
+  t.deepEqual(
+    listeners.map(({ routes }) => routes.length),
+    [1, 1, 0],
+  )
+})
+
+test('a grant covers aliases, and copies of shared routes that differ only in maintenance', (t) => {
+  const shared = { ...blog, hosts: [shop, www, 'other.test'] }
+  const before = withRoutes([deny, { ...api, access }, shared, { ...main, hosts: [shop, www] }])
+  const during = switched(before, true)
+  t.true(isGranted(www, before, during) && isGranted(www, during, switched(during, false)))
+  t.false(isGranted('other.test', before, during) || isGranted(www, before, during, 'canary'))
+  const [first, copy, ...rest] = routesIn(during)
+  const { access: _access, ...unguarded } = copy!
+  for (const front of [
+    [copy, first],
+    [first, unguarded],
+    [first, { ...copy, pool: 'shop' }],
+    [first, { ...copy, hosts: [] }],
+    [first, { ...copy, hosts: [shop, 'other.test'] }],
+    [first, copy, { ...copy, name: `${copy!.name}-2` }],
+  ])
+    t.false(isGranted(shop, before, withRoutes([...front, ...rest])))
+})
+
+test('bug: a successor of a shared wildcard is served to one site, and replaces the old one with the last', (t) => {
+  const half = edited(withRoutes([main, neighbor]), { certificate: 'next' })
+  t.like(half.listeners[0]!.tls, {
+    certificates: ['wild', 'next'],
+    certificateByHost: [{ host: shop, certificate: 'next' }],
+  })
+  const whole = changed(half, (draft) => atOnce(editSite(draft, { certificate: 'next' })), www)
+  t.deepEqual(whole, withRoutes([main, neighbor], { tls: { certificates: ['next'] } }))
+  t.is(removed(half).listeners[0]!.tls!.certificateByHost, undefined)
+  t.throws(() => withRoutes([main], { tls: { ...half.listeners[0]!.tls, certificates: ['wild'] } }), {
+    message: /certificateNotListed/,
+  })
+})
+
+test('bug: an imported prefix pattern is a rule, whose prefix can be replaced', (t) => {
+  const before = withRoutes([{ ...api, hosts: [shop], rewrite: { regex: '^/api/', replacement: '/' } }, main])
+  const rewriteWith = (replacePrefix: string) =>
+    routesIn(edited(before, { rules: [{ path: '/api', pool: 'shop', replacePrefix }] }))[0]!.rewrite
+  t.deepEqual(settingsIn(before).rules, [{ path: '/api', pool: 'old', replacePrefix: '/' }])
+  t.deepEqual(['/v2', '/api'].map(rewriteWith), [{ prefix: '/v2' }, undefined])
+  t.throws(() => rewriteWith('/../x'), { message: '/rules/0/replacePrefix site.invalidPath' })
+})
+
+test('an edit is refused if an earlier route keeps its requests, or if it changes another site', (t) => {
+  const reads = { ...api, match: { methods: ['GET'] } }
+  t.throws(() => edited(withRoutes([reads, main]), { rules: [{ path: '/api', pool: 'shop' }] }), {
+    message: '/rules/0 site.noEffect',
+  })
+  const before = withRoutes([main, neighbor])
+  t.throws(() => changed(before, (draft) => draft.setListener('secure', { routes: routesIn(before).slice(0, 1) })), {
+    message: /changesOthers/,
+  })
+})
+
+test('bug: a finished canary leaves one pool, whose servers can be edited', (t) => {
+  const before = withRoutes([
+    { name: 'main', hosts: [shop], pools: [{ pool: 'shop' }, { pool: 'old' }], split: 'source' },
+  ])
+  const finished = (percent: number) =>
+    changed(before, (draft) => setCanary(draft, { pool: 'old', percent, finish: true }))
+  t.deepEqual(
+    [0, 100].map((percent) => settingsIn(finished(percent)).pool),
+    ['shop', 'old'],
+  )
+  t.throws(() => finished(50), { message: '/percent site.finishPercent' })
+})
+
+test('bug: a site that leaves a shared pool also leaves its health checks', (t) => {
+  const pools = [{ name: 'shop', healthCheck: { type: 'http', host: `${shop}:443` } }]
+  const before = valid({ pools, listeners: [{ ...https, routes: [main, neighbor] }] })
+  t.is(removed(before).pools[0]!.healthCheck.host, www)
+  t.like(edited(before, { servers: ['app.test'] }).pools, [
+    { healthCheck: { host: www } },
+    { members: [{ address: 'app.test' }] },
+  ])
+})
+
+test('bug: removing one of two sites that share a route keeps the other, and an alias can be kept', (t) => {
+  const both = { ...main, hosts: [shop, www] }
+  for (const after of [removed(withRoutes([blog, both])), removed(withRoutes([both]), { keep: `name/${www}` })])
+    t.deepEqual(routesIn(after), routesIn(withRoutes([{ ...main, hosts: [www] }])))
+})
+
+test('a default server that also matches every other host is changed for its own names only', (t) => {
+  const match = { hostRegex: '.*' }
+  const before = withRoutes([
+    { ...blog, match },
+    { ...main, match },
+  ])
+  t.true(isGranted(shop, before, switched(before, true)))
+  t.like(settingsIn(switched(switched(before, true), false)), { pool: 'shop', maintenance: { enabled: false } })
+  t.like(settingsIn(edited(before, { servers: ['app.test:81'], rules: [{ path: '/blog', status: 410 }] })), {
+    servers: ['app.test:81'],
+    rules: [{ status: 410 }],
+  })
+  t.deepEqual(settingsIn(edited(before, { removeRules: ['/blog'] })).rules, [])
+  t.deepEqual(settingsIn(edited(before, { hosts: [shop, www] })).hosts, [shop, www])
 })

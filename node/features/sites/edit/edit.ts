@@ -5,14 +5,17 @@ import { siteMessages } from '../messages/en.ts'
 import { readHosts } from '../publish/addresses.ts'
 import { updateCertificates } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
-import { addNames, type Bypass, retarget } from './names.ts'
+import { updateChecks } from './health-checks.ts'
+import { addNames, type Bypass, namesClaim, retarget } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
 import { setServers } from './servers.ts'
+import { keepNames } from './split.ts'
 import { withdrawNames } from './withdrawal.ts'
 
 export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   const { out } = draft
   const { bypass: confirmed = [], rules = [], removeRules = [] } = body
+  draft.bypassed = confirmed
   const bypassed = new Set<string>()
   const bypass: Bypass = ({ name: route }, { name: listener }) => {
     bypassed.add(route)
@@ -37,6 +40,11 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
     if (rules.findIndex(({ path }) => path === rule.path) < at)
       out.refuse(`/rules/${at}/path`, siteMessages.pathTwice({ path: rule.path }))
     else yield* putRule(draft, rule, `/rules/${at}`, bypass)
+  }
+  if (added.length > 0) draft.claims.push(namesClaim(draft, added))
+  if (out.problems.length === 0) {
+    keepNames(draft)
+    updateChecks(draft, hosts)
   }
   for (const [at, route] of confirmed.entries())
     if (!bypassed.has(route)) out.refuse(`/bypass/${at}`, siteMessages.needlessBypass({ route }))

@@ -1,25 +1,73 @@
 /** Starts and ends the maintenance of a site. Pure. */
 import { ProblemList } from '../../../config/schema/complete.ts'
-import { checkNetwork } from '../../../config/values/cidr.ts'
+import type { Route } from '../../../config/schema/document.ts'
 import { isInMaintenance, isServing } from '../../../config/schema/maintenance.ts'
+import { coveringRoutes } from '../../../config/sites/reach.ts'
+import { contentOf, isNamedAfter, listsOnly, namesOf } from '../../../config/sites/route-hosts.ts'
+import { checkNetwork } from '../../../config/values/cidr.ts'
 import type { MaintenanceBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type PlacedRoute, type SiteDraft, without } from './draft.ts'
+import { changeRoutes, keepNames } from './split.ts'
 
-export const maintainedRoutes = ({ routes }: SiteDraft): PlacedRoute[] =>
-  routes.filter(({ route }) => isServing(route) && route.passthrough !== true)
+const canClose = (route: Route | undefined): boolean =>
+  route !== undefined && isServing(route) && route.passthrough !== true
+
+export const maintainedRoutes = ({ routes, hosts }: SiteDraft): PlacedRoute[] =>
+  routes.filter((one) => canClose(one.route) && (one.hosts.length > 0 || listsOnly(one.route, hosts)))
 
 /** The addresses and the page stay in the document for the next time. */
 export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody): void {
-  const routes = maintainedRoutes(draft)
-  if (routes.length === 0) return draft.out.refuse('/enabled', siteMessages.nothingServed())
+  const { hosts, main, out } = draft
+  if (maintainedRoutes(draft).length === 0) return out.refuse('/enabled', siteMessages.nothingServed())
   const networks = new ProblemList()
   for (const [at, network] of (wanted.allow ?? []).entries()) checkNetwork(network, `/allow/${at}`, networks)
-  draft.out.problems.push(...networks.problems)
-  draft.changeRoutes(routes, (route, listener) => {
-    const { enabled, allow = [], body = '' } = { ...(route.maintenance ?? listener.maintenance), ...wanted }
+  out.problems.push(...networks.problems)
+  const last = main.route.maintenance ?? main.listener.maintenance
+  const { enabled, allow: passing = [], body: page = '' } = { ...last, ...wanted }
+  const remembers = ({ route }: PlacedRoute): boolean => route === main.route && passing.length + page.length > 0
+  if (!enabled)
+    removeRoutes(
+      draft,
+      maintainedRoutes(draft).filter((one) => isSpareCopy(one, hosts) && !remembers(one)),
+    )
+  const routes = maintainedRoutes(draft).filter(
+    (one) => enabled || remembers(one) || listsOnly(one.route, hosts) || isInMaintenance(one.listener, one.route),
+  )
+  changeRoutes(draft, routes, (route, listener) => {
+    const { allow = [], body = '' } = { ...(route.maintenance ?? last ?? listener.maintenance), ...wanted }
     if (!enabled && allow.length === 0 && body === '' && !isInMaintenance(listener))
       return without(route, 'maintenance')
     return { ...route, maintenance: { ...(!enabled && { enabled }), allow: [...allow], ...(body !== '' && { body }) } }
   })
+  keepNames(draft)
+  draft.claims.push({
+    field: '/enabled',
+    text: enabled ? siteMessages.resultClosed({ hosts }) : siteMessages.resultOpen({ hosts }),
+    covers: ({ before }) => canClose(before.route),
+    holds: ({ listener, after }) => canClose(after.route) && isInMaintenance(listener, after.route) === enabled,
+  })
+}
+
+/** Whether a route is a copy that only the maintenance needed. Without it, the site follows the shared route again. */
+function isSpareCopy({ listener, route }: PlacedRoute, hosts: readonly string[]): boolean {
+  const isOriginal = (next: Route | undefined): boolean =>
+    next !== undefined &&
+    isNamedAfter(route, next) &&
+    !isInMaintenance(listener, next) &&
+    contentOf(without(route, 'maintenance')) === contentOf(without(next, 'maintenance'))
+  return (
+    listsOnly(route, hosts) &&
+    namesOf(route).every((host) => {
+      const routes = coveringRoutes(listener, host)
+      return isOriginal(routes[routes.indexOf(route) + 1])
+    })
+  )
+}
+
+function removeRoutes(draft: SiteDraft, placed: readonly PlacedRoute[]): void {
+  for (const [{ name, routes }, own] of Map.groupBy(placed, ({ listener }) => listener)) {
+    const removed = new Set(own.map(({ route }) => route))
+    draft.setListener(name, { routes: routes.filter((route) => !removed.has(route)) })
+  }
 }

@@ -1,23 +1,43 @@
 /** Gives a site further host names, which then take the same routes as its present one. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
+import {
+  coveredHosts,
+  isCatchAll,
+  isUnconditional,
+  listsAny,
+  namesOf,
+  poolsOf,
+} from '../../../config/sites/route-hosts.ts'
 import { isEnabled, isGuard } from '../../../config/values/guards.ts'
 import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
-import { coveredHosts, isUnconditional, placementOf } from '../publish/placement.ts'
-import { poolsOf } from '../site.ts'
-import { isCatchAll, listsAny, namesOf, type SiteDraft, without } from './draft.ts'
+import { placementOf } from '../publish/placement.ts'
+import { type Claim, type SiteDraft, without } from './draft.ts'
+import { isSameOutcome } from './probes.ts'
+import { ownCatchAlls } from './split.ts'
 
 /** Reports a guard that a change takes requests away from. The user must confirm that. */
 export type Bypass = (route: Route, listener: Listener) => void
 
 export function* addNames(draft: SiteDraft, added: readonly string[], bypass: Bypass): Steps {
+  ownCatchAlls(draft)
   for (const listener of draft.listeners) {
-    yield* checkOtherRoutes(draft, listener, added, bypass)
+    const isNamed = listener.routes.some((route) => listsAny(route, draft.hosts))
+    if (isNamed) yield* checkOtherRoutes(draft, listener, added, bypass)
     draft.setListener(listener.name, { routes: yield* routesWith(draft, listener, added) })
     draft.out.steps.push(siteMessages.addsNames({ hosts: added, listener: listener.name }))
   }
 }
+
+/** Routes for some requests of a new name may stay in front, which the preview reports. */
+export const namesClaim = ({ host: model, hosts }: SiteDraft, added: readonly string[]): Claim => ({
+  field: '/hosts',
+  text: siteMessages.resultNames({ hosts }),
+  covers: ({ host }) => added.includes(host),
+  holds: ({ after, afterFor }) =>
+    isSameOutcome(after, afterFor(model)) || (after.route !== undefined && !isUnconditional(after.route)),
+})
 
 /** Checks the routes that match the new names now. */
 function* checkOtherRoutes(
@@ -72,7 +92,7 @@ function* routesWith({ host, hosts, out }: SiteDraft, listener: Listener, added:
   return routes
 }
 
-/** Points the monitors and health checks that use a removed name at one that remains. */
+/** Points the monitors that use a removed name at one that remains. */
 export function retarget(draft: SiteDraft, removed: readonly string[]): void {
   const { document, hosts, out } = draft
   const host = hosts.find((one) => !one.startsWith('*.'))
@@ -84,12 +104,5 @@ export function retarget(draft: SiteDraft, removed: readonly string[]): void {
     out.steps.push(siteMessages.movesMonitor({ name: monitor.name, host }))
     return { ...monitor, url: url.href }
   })
-  const own = new Set(draft.routes.flatMap(({ route }) => poolsOf(route)))
-  const pools = document.pools.map((pool) => {
-    const { name, healthCheck } = pool
-    if (host === undefined || !own.has(name) || !healthCheck || !removed.includes(healthCheck.host)) return pool
-    out.steps.push(siteMessages.movesCheck({ name, host }))
-    return { ...pool, healthCheck: { ...healthCheck, host } }
-  })
-  draft.set({ pools, ...(monitors && { monitors }) })
+  if (monitors !== undefined) draft.set({ monitors })
 }

@@ -2,19 +2,25 @@
  * The path rules of a site: routes with one prefix and no other condition. A new one goes directly before its parent,
  * the first route that takes all its requests, and inherits that route's filters. Pure.
  */
+import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../../config/schema/document.ts'
+import { type HttpListener, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
+import { hasConditions, listsAny, listsOnly, poolsOf, withoutNames } from '../../../config/sites/route-hosts.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
-import { guardsOf, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
-import { canonicalPath } from '../../../config/values/path.ts'
+import { guardsOf, isDenyRoute } from '../../../config/values/guards.ts'
+import { same } from '../../../config/values/same.ts'
 import type { PathRule } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
-import { coveredHosts, isUnconditional, serves } from '../publish/placement.ts'
+import { serves } from '../publish/placement.ts'
 import { poolOf } from '../publish/publish.ts'
-import { isCatchAll, listsAny, listsOnly, namesOf, type SiteDraft, without } from './draft.ts'
+import { type Claim, type PlacedRoute, routesFor, type SiteDraft, without } from './draft.ts'
 import type { Bypass } from './names.ts'
+import { unnamed } from './probes.ts'
+import { addsSlash, hasPattern, ignoresCase, isBelow, overlaps, prefixOf, ruleOf, takesAll } from './rule-routes.ts'
 import { serversAt } from './servers.ts'
+import { nestedSites, routedAround } from './split.ts'
 import { isUsed } from './usage.ts'
 import { losesGuard } from './withdrawal.ts'
 
@@ -26,28 +32,6 @@ const ownFields =
 /** The guards that a request passes before a redirect. */
 const earlyGuards = new Set(['ban', 'geo', 'access', 'spiffe', 'rateLimit'])
 
-const prefixOf = (path: string): string => canonicalPath(path).replace(/\/$/, '')
-const hasOnlyPrefixes = (route: Route): boolean => isUnconditional({ ...route, paths: [] })
-
-function hasPrefixOf({ paths, match }: Route, path: string): boolean {
-  const fold = (text: string): string => `${match?.ignoreCase === true ? text.toLowerCase() : text}/`
-  return paths.some((prefix) => fold(path).startsWith(fold(prefixOf(prefix))))
-}
-
-const takesAll = (route: Route, path: string): boolean =>
-  isUnconditional(route) || (hasPrefixOf(route, path) && isUnconditional({ ...route, paths: ['/'] }))
-
-/** A route as a rule of the site with these hosts; undefined if it is more than that. */
-export function ruleOf(route: Route, hosts: readonly string[]): Omit<PathRule, 'servers'> | undefined {
-  if (route.paths.length !== 1 || !listsOnly(route, hosts) || !hasOnlyPrefixes(route) || !isEnabled(route))
-    return undefined
-  const path = prefixOf(route.paths[0]!)
-  if (path === '') return undefined
-  if (route.pool !== undefined) return { path, pool: route.pool }
-  if (route.redirect?.location !== undefined) return { path, redirect: route.redirect.location }
-  return isDenyRoute(route) ? { path, status: route.respond!.status } : undefined
-}
-
 /** Accepts `/api`, `/api/` and `/api/*`. */
 function readPath({ out }: SiteDraft, text: string, field: string): string | undefined {
   const typed = text.trim().replace(/\/\*$/, '')
@@ -56,82 +40,147 @@ function readPath({ out }: SiteDraft, text: string, field: string): string | und
   return prefixOf(typed.replaceAll(/[^!-~]+/g, (part) => encodeURIComponent(part)))
 }
 
-export function* putRule(draft: SiteDraft, rule: PathRule, field: string, bypass: Bypass): Steps {
-  const { hosts, out } = draft
-  const path = readPath(draft, rule.path, `${field}/path`)
-  const action = path === undefined ? undefined : actionOf(draft, rule, path, field)
-  if (path === undefined || action === undefined) return
-  let hasMain = false
-  for (const listener of draft.listeners) {
-    const main = listener.routes.find((route) => listsAny(route, [draft.host]) && isCatchAll(route) && serves(route))
-    if (main === undefined || main.passthrough === true) continue
-    hasMain = true
-    let { routes } = listener
-    for (const [parent, own] of yield* parentsOf(routes, hosts, path)) {
-      const old = ruleOf(parent, hosts)?.path === path ? parent : undefined
-      const name = old?.name ?? freeName(`${own[0]}${path.toLowerCase()}`, routes)
-      const index = routes.indexOf(parent)
-      const earlier = routes.slice(0, index).filter((route) => overlaps(route, own, path))
-      const sources = old?.pool === undefined ? yield* sourcesOf(routes.slice(index), own, path) : [old]
-      if (action.pool !== undefined) {
-        for (const source of sources)
-          if (isDenyRoute(source) || (!serves(source) && earlier.some(serves))) bypass(source, listener)
-      }
-      const inherited = inheritedFrom(sources, action)
-      const base = old?.pool !== undefined && action.pool !== undefined ? old : { ...inherited, ...guardsOf(old ?? {}) }
-      routes = routes.toSpliced(index, Number(old !== undefined), {
-        ...base,
-        name,
-        hosts: old?.hosts ?? own,
-        paths: [path],
-        ...action,
-      })
-      out.steps.push(siteMessages.putsRule({ path, route: name, listener: listener.name }))
-      const fields = Object.keys(inherited)
-      if (old === undefined && fields.length > 0) out.steps.push(siteMessages.ruleInherits({ path, fields }))
-      if (earlier.length > 0)
-        out.warnings.push(
-          siteMessages.earlierRoutes({ listener: listener.name, routes: earlier.slice(0, 10).map((one) => one.name) }),
-        )
-    }
-    draft.setListener(listener.name, { routes })
-  }
-  if (!hasMain) out.refuse(field, siteMessages.noMainRoute())
+interface NewRule {
+  readonly path: string
+  readonly action: Partial<Route>
+  readonly replacePrefix: string | undefined
+  readonly bypass: Bypass
 }
 
-/** Whether a route may match some requests for the path. */
-const overlaps = (route: Route, hosts: readonly string[], path: string): boolean =>
-  isEnabled(route) &&
-  coveredHosts(route, hosts).length > 0 &&
-  (route.paths.length === 0 || route.match?.pathRegex !== undefined || hasPrefixOf(route, path))
-
-/** The hosts, by the first route that takes all their requests for the path. */
-function* parentsOf(routes: readonly Route[], hosts: readonly string[], path: string): Steps<Map<Route, string[]>> {
-  const parents = new Map<Route, string[]>()
-  let remaining = hosts
-  for (const route of routes) {
-    yield
-    const covered = coveredHosts(route, remaining)
-    if (covered.length === 0 || !isEnabled(route) || !takesAll(route, path)) continue
-    parents.set(route, [...covered])
-    remaining = remaining.filter((host) => !covered.includes(host))
+export function* putRule(draft: SiteDraft, given: PathRule, field: string, bypass: Bypass): Steps {
+  const { hosts, out } = draft
+  const path = readPath(draft, given.path, `${field}/path`)
+  const action = path === undefined ? undefined : actionOf(draft, given, path, field)
+  if (path === undefined || action === undefined) return
+  const { replacePrefix } = given
+  if (replacePrefix !== undefined && action.pool === undefined)
+    return out.refuse(`${field}/replacePrefix`, siteMessages.prefixNeedsPool())
+  if (replacePrefix !== undefined && !/^\/[!-~]*$/.test(replacePrefix.replace(/[?#*]|\/\.\.?(\/|$)/, ' ')))
+    return out.refuse(`${field}/replacePrefix`, siteMessages.invalidPath({ text: replacePrefix }))
+  const rule = { path, action, replacePrefix, bypass }
+  const listeners = listenersFor(draft, path)
+  if (listeners.length === 0) return out.refuse(field, siteMessages.noMainRoute())
+  for (const listener of listeners) {
+    for (const [parent, own] of Map.groupBy(hosts, (host) =>
+      reachedRoutes(listener, host).find((route) => takesAll(route, path)),
+    )) {
+      if (parent !== undefined) insertRule(draft, draft.listener(listener.name), own, rule)
+      yield
+    }
   }
-  return parents
+  draft.claims.push(ruleClaim(draft, rule, field, listeners))
+}
+
+/** The listeners that serve the site's own content. Its rules do not belong where it gets only a redirect or another site. */
+function listenersFor({ listeners, host, main }: SiteDraft, path: string): HttpListener[] {
+  const isOwn = (route: Route): boolean => listsAny(route, [host]) || same(poolsOf(route), poolsOf(main.route))
+  return listeners.filter((listener) =>
+    reachedRoutes(listener, host).some(
+      (route) => takesAll(route, path) && serves(route) && route.passthrough !== true && isOwn(route),
+    ),
+  )
+}
+
+/** @param hosts names with the same parent */
+function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], rule: NewRule): void {
+  const { path, action, bypass } = rule
+  const reached = routesFor(listener, hosts).flatMap((one) => (one.hosts.length > 0 ? one.route : []))
+  const takers = reached.filter((route) => takesAll(route, path))
+  const parent = takers[0]!
+  const old = ruleOf(parent)?.path === path ? parent : undefined
+  // `^/api` stays for `/apix`.
+  const isReplaced = old !== undefined && listsOnly(old, hosts) && !takesAll(old, path + unnamed)
+  // A refusal also goes before patterns such as `\.php$`. Another action in its place goes behind them again.
+  const anchor = isDenyRoute(action)
+    ? reached.find((route) => route === parent || (hasPattern(route) && serves(route) && !hasConditions(route)))!
+    : ((isReplaced && isDenyRoute(old) ? takers[1] : undefined) ?? parent)
+  const earlier = reached.slice(0, reached.indexOf(anchor)).filter((route) => route !== old && overlaps(route, path))
+  const sources = old?.pool === undefined ? sourcesIn(takers, hosts) : [old]
+  if (action.pool !== undefined) {
+    const allowsSome = earlier.some(serves)
+    for (const source of sources) if (isDenyRoute(source) || (!serves(source) && allowsSome)) bypass(source, listener)
+  }
+  const inherited = inheritedFrom(sources, action)
+  const guards = without(guardsOf(old ?? {}), 'maxRequestBodyBytes')
+  const base =
+    old?.pool !== undefined && action.pool !== undefined ? without(old, 'match') : { ...inherited, ...guards }
+  const first = isReplaced && !isDenyRoute(action) ? old : anchor
+  const nested = nestedSites(listener, draft.hosts).get(first) ?? []
+  const [front, rest] = routedAround(listener, routesWithDefault(listener).indexOf(first), nested)
+  const name = isReplaced ? old.name : freeName(`${hosts[0]}${path.toLowerCase()}`, [...front, ...rest])
+  const match = old !== undefined && !isDenyRoute(old) && ignoresCase(old) && { match: { ignoreCase: true } }
+  const route = withPrefix({ ...base, name, hosts, paths: [path], ...match, ...action } as Route, rule)
+  const at = listener.routes.includes(anchor) ? rest.findIndex((one) => one.name === anchor.name) : rest.length
+  draft.setListener(listener.name, {
+    routes: [...front, ...rest.toSpliced(at, 0, route).filter((one) => !isReplaced || one !== old)],
+  })
+  describeRule(
+    draft,
+    { path, route: name, listener: listener.name },
+    old === undefined ? Object.keys(inherited) : [],
+    earlier,
+  )
+}
+
+function describeRule(
+  { out }: SiteDraft,
+  names: Record<'path' | 'route' | 'listener', string>,
+  fields: string[],
+  earlier: readonly Route[],
+): void {
+  const { path, listener } = names
+  out.steps.push(siteMessages.putsRule(names))
+  if (fields.length > 0) out.steps.push(siteMessages.ruleInherits({ path, fields }))
+  if (earlier.length > 0)
+    out.warnings.push(siteMessages.earlierRoutes({ listener, routes: earlier.slice(0, 10).map(({ name }) => name) }))
+}
+
+function withPrefix(route: Route, { path, replacePrefix: prefix }: NewRule): Route {
+  if (prefix === undefined) return route
+  const rewrite = {
+    ...without(route.rewrite ?? {}, 'prefix', 'regex', 'replacement', 'target', 'last'),
+    ...(prefixOf(prefix) !== path && { prefix }),
+  }
+  return Object.keys(rewrite).length === 0 ? without(route, 'rewrite') : { ...route, rewrite }
+}
+
+/** More specific routes keep their requests, but the rule must get an ordinary request below its path. */
+function ruleClaim({ hosts }: SiteDraft, rule: NewRule, field: string, listeners: readonly Listener[]): Claim {
+  const { path, action } = rule
+  return {
+    field,
+    text: resultOf(rule),
+    covers: (seen) =>
+      hosts.includes(seen.host) &&
+      listeners.some(({ name }) => name === seen.listener.name) &&
+      isBelow(seen.path.toLowerCase(), prefixOf(path.toLowerCase())),
+    holds({ after: { route }, ...seen }) {
+      if (route === undefined || !isBelow(seen.path, path)) return true
+      if (takesAll(route, path))
+        return (
+          route.pool === action.pool &&
+          route.redirect?.location === action.redirect?.location &&
+          route.respond?.status === action.respond?.status
+        )
+      return !serves(route) || seen.path !== `${path}/${unnamed}` || seen.match !== undefined
+    },
+  }
+}
+
+function resultOf({ path, action: { pool, redirect, respond }, replacePrefix }: NewRule): Message {
+  if (respond !== undefined) return siteMessages.resultRefused({ path, status: respond.status })
+  if (pool === undefined) return siteMessages.resultRedirected({ path, target: redirect!.location! })
+  if (replacePrefix === undefined) return siteMessages.resultForwarded({ path, name: pool })
+  return siteMessages.resultRewritten({ path, name: pool, target: `${prefixOf(replacePrefix)}/page` })
 }
 
 /**
  * The parent and, unless that is a forwarding route of the site, the routes behind it up to one that is. Their guards
  * were not needed while the parent kept the requests away from the site's servers.
  */
-function* sourcesOf(routes: readonly Route[], hosts: readonly string[], path: string): Steps<Route[]> {
-  const sources: Route[] = []
-  for (const route of routes) {
-    yield
-    if (coveredHosts(route, hosts).length === 0 || !isEnabled(route) || !takesAll(route, path)) continue
-    sources.push(route)
-    if (listsAny(route, hosts) && serves(route) && route.rewrite?.last !== true) break
-  }
-  return sources
+function sourcesIn(takers: readonly Route[], hosts: readonly string[]): Route[] {
+  const last = takers.findIndex((route) => listsAny(route, hosts) && serves(route) && route.rewrite?.last !== true)
+  return takers.slice(0, last + 1 || takers.length)
 }
 
 function inheritedFrom(sources: readonly Route[], { pool, redirect }: Partial<Route>): Partial<Route> {
@@ -183,16 +232,24 @@ export function* removeRule(draft: SiteDraft, text: string, field: string, bypas
   const { hosts, out } = draft
   const path = readPath(draft, text, field)
   if (path === undefined) return
-  const isRule = (route: Route): boolean => ruleOf(route, hosts)?.path === path
-  const found = draft.routes.filter(({ route }) => isRule(route))
+  const isRule = (route: Route): boolean => ruleOf(route)?.path === path
+  const isPart = (route: Route): boolean => isRule(route) || addsSlash(route, path)
+  const { routes } = draft
+  const found = routes.filter(({ route }) => isRule(route))
   if (found.length === 0) return out.refuse(field, siteMessages.noRule({ path }))
-  if (found.length === draft.routes.length) return out.refuse(field, siteMessages.lastRule({ path }))
-  for (const { listener, route } of found) {
-    const routes = listener.routes.filter((one) => !isRule(one))
-    if (yield* opensPath(listener, route, path)) bypass(route, listener)
-    draft.setListener(listener.name, { routes })
+  if (routes.every(({ route }) => isPart(route))) return out.refuse(field, siteMessages.lastRule({ path }))
+  for (const one of found) if (opensPath(one, path, isPart)) bypass(one.route, one.listener)
+  for (const listener of new Set(found.map((one) => one.listener))) {
+    draft.setListener(listener.name, { routes: routesWithoutRule(listener, hosts, isPart) })
     out.steps.push(siteMessages.removesRule({ path, listener: listener.name }))
+    yield
   }
+  draft.claims.push({
+    field,
+    text: siteMessages.resultNoRule({ path }),
+    covers: ({ host, before: { route } }) => hosts.includes(host) && route !== undefined && isPart(route),
+    holds: ({ after: { route } }) => route === undefined || !isRule(route),
+  })
   const name = found[0]!.route.pool
   if (
     name === undefined ||
@@ -204,12 +261,41 @@ export function* removeRule(draft: SiteDraft, text: string, field: string, bypas
   out.steps.push(siteMessages.removesPool({ name }))
 }
 
+/** A rule for all hosts stays for the others, so the site gets the routes behind it in front of it. */
+function routesWithoutRule(
+  listener: HttpListener,
+  hosts: readonly string[],
+  isPart: (route: Route) => boolean,
+): Route[] {
+  const firstIn = (one: HttpListener): PlacedRoute | undefined =>
+    routesFor(one, hosts).find((placed) => placed.hosts.length > 0 && isPart(placed.route))
+  const first = firstIn(listener)?.route ?? listener.routes.find(isPart)!
+  const nested = nestedSites(listener, hosts).get(first) ?? []
+  const routes = routedAround(listener, listener.routes.indexOf(first), nested)
+    .flat()
+    .flatMap((route) => (isPart(route) ? withoutNames(route, hosts) : route))
+  const shared = firstIn({ ...listener, routes })
+  return shared === undefined
+    ? routes
+    : routedAround(shared.listener, routes.indexOf(shared.route), shared.hosts, isPart).flat()
+}
+
 /** Whether requests that a rule refuses would be served without it. */
-function* opensPath({ routes }: Listener, rule: Route, path: string): Steps<boolean> {
-  const index = routes.indexOf(rule)
-  const hosts = namesOf(rule)
-  if (!serves(rule) && routes.slice(0, index).some((route) => serves(route) && overlaps(route, hosts, path)))
-    return true
-  const parents = [...(yield* parentsOf(routes.slice(index + 1), hosts, path)).keys()]
-  return (parents.length === 0 ? [undefined] : parents).some((parent) => losesGuard(rule, parent))
+function opensPath(
+  { listener, route: rule, hosts }: PlacedRoute,
+  path: string,
+  isPart: (route: Route) => boolean,
+): boolean {
+  return hosts.some((host) => {
+    const routes = reachedRoutes(listener, host)
+    const index = routes.indexOf(rule)
+    const allowsSome = routes.slice(0, index).some((route) => serves(route) && overlaps(route, path))
+    return (
+      (!serves(rule) && allowsSome) ||
+      losesGuard(
+        rule,
+        routes.slice(index).find((route) => !isPart(route) && takesAll(route, path)),
+      )
+    )
+  })
 }

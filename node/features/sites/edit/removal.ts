@@ -9,6 +9,7 @@ import type { RemovalPart, RemovalQuery } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import {
   certificatesFor,
+  dropAssignments,
   isUsedElsewhere,
   listsOthers,
   orderOf,
@@ -16,6 +17,7 @@ import {
   setOrderedHosts,
 } from './certificates.ts'
 import { routesListing, type SiteDraft, without } from './draft.ts'
+import { updateChecks } from './health-checks.ts'
 import type { Origin } from './origin.ts'
 import { isUsed } from './usage.ts'
 import { withdrawNames } from './withdrawal.ts'
@@ -49,6 +51,11 @@ class Removal {
 
   *run(): Steps<RemovalPart[]> {
     const draft = this.#draft
+    const kept = draft.hosts.filter(
+      (host) => host !== draft.host && !this.#offer(`name/${host}`, siteMessages.removesAlias({ host }), true),
+    )
+    draft.hosts = draft.hosts.filter((host) => !kept.includes(host))
+    if (routesListing(draft.document, draft.hosts).length === 0) draft.out.refuse('', siteMessages.onlySharedRoutes())
     const pools = new Set(draft.routes.flatMap(({ route }) => poolsOfRoute(route)))
     const vips = new Set(draft.listeners.flatMap(({ vip }) => vip ?? []))
     const orders = draft.document.acme?.certificates.length
@@ -64,7 +71,9 @@ class Removal {
         draft.set({ pools: draft.document.pools.filter((pool) => pool.name !== name) })
       yield
     }
+    updateChecks(draft, kept)
     yield* this.#removeCertificates()
+    dropAssignments(draft, draft.hosts)
     for (const listener of this.#listeners) this.#removeListener(listener)
     if (orders !== draft.document.acme?.certificates.length) this.#removeAccounts()
     for (const name of vips) this.#removeVip(name)

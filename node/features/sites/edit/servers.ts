@@ -1,18 +1,26 @@
 /** Replaces the servers of a site. A server that stays keeps its name and settings. Pure. */
+import { mappedPools } from '../../../config/rules/pool-maps.ts'
 import type { Member, Pool } from '../../../config/schema/document.ts'
+import { isHttp, routesWithDefault } from '../../../config/sites/reach.ts'
+import { listsAny, listsOnly, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { siteMessages } from '../messages/en.ts'
 import { readServers, type Server, serverUrl } from '../publish/addresses.ts'
-import { Findings } from '../publish/findings.ts'
-import { addressOf, poolsOf } from '../site.ts'
-import { listsOnly, type SiteDraft } from './draft.ts'
+import { Findings, freeName } from '../publish/findings.ts'
+import { addressOf } from '../site.ts'
+import { type SiteDraft, without } from './draft.ts'
+import { withOwnChecks } from './health-checks.ts'
+import { changeRoutes, nestedSites } from './split.ts'
 
 const schemeOf = ({ tls }: Pool): Server['scheme'] => (tls === undefined ? 'http' : 'https')
 
 export const serverText = (pool: Pool, { address, port }: Pick<Member, 'address' | 'port'>): string =>
   serverUrl({ scheme: schemeOf(pool), address, port }).replace('http://', '')
 
-export const mainPoolOf = ({ document, main }: SiteDraft): Pool | undefined =>
-  document.pools.find(({ name }) => name === main.route.pool)
+/** A pool for some paths is the main one only if the site has nothing else. */
+export function mainPoolOf({ document, hosts, main: { route } }: SiteDraft): Pool | undefined {
+  if (route.poolMap !== undefined || !(matchesAllPaths(route) || listsAny(route, hosts))) return undefined
+  return document.pools.find(({ name }) => name === route.pool)
+}
 
 /** Reads servers, and reports their problems at `field`. */
 export function serversAt({ document, listeners, out }: SiteDraft, texts: readonly string[], field: string): Server[] {
@@ -29,10 +37,9 @@ export function serversAt({ document, listeners, out }: SiteDraft, texts: readon
 }
 
 export function setServers(draft: SiteDraft, texts: readonly string[]): void {
-  const { document, hosts, out } = draft
+  const { hosts, out } = draft
   const pool = mainPoolOf(draft)
   if (pool === undefined) return out.refuse('/servers', siteMessages.noSinglePool())
-  const { name } = pool
   const scheme = schemeOf(pool)
   const present = new Set(pool.members.map((member) => serverText(pool, member)))
   const wanted = new Set(texts.filter((text) => present.has(text)))
@@ -40,7 +47,7 @@ export function setServers(draft: SiteDraft, texts: readonly string[]): void {
   const urls = fresh.map((text) => (scheme === 'https' && !text.includes('://') ? `https://${text.trim()}` : text))
   const servers = serversAt(draft, urls, '/servers')
   if (servers.some((server) => server.scheme !== scheme))
-    return out.refuse('/servers', siteMessages.otherScheme({ name, scheme }))
+    return out.refuse('/servers', siteMessages.otherScheme({ name: pool.name, scheme }))
 
   const taken = new Set(pool.members.map((member) => member.name))
   const added: Member[] = []
@@ -55,14 +62,51 @@ export function setServers(draft: SiteDraft, texts: readonly string[]): void {
   }
   const gone = [...present].filter((text) => !wanted.has(text))
   if (added.length + gone.length === 0) return
+  const own = isShared(draft, pool.name) ? ownCopyOf(draft, pool) : pool
+  const { name } = own
   if (added.length > 0)
     out.steps.push(siteMessages.addsServers({ name, servers: added.map((one) => serverText(pool, one)) }))
   if (gone.length > 0) out.steps.push(siteMessages.removesServers({ name, servers: gone }))
-  const isShared = document.listeners.some(
-    (one) => one.pool === name || one.routes.some((route) => poolsOf(route).includes(name) && !listsOnly(route, hosts)),
-  )
-  if (isShared) out.warnings.push(siteMessages.sharedPool({ name }))
-  out.trace(`/pools/${document.pools.indexOf(pool)}/members`, '/servers')
+  const { pools } = draft.document
+  out.trace(`/pools/${pools.indexOf(own)}`, '/servers')
   const members = [...pool.members.filter((member) => wanted.has(serverText(pool, member))), ...added]
-  draft.set({ pools: document.pools.map((one) => (one === pool ? { ...pool, members } : one)) })
+  draft.set({ pools: pools.map((one) => (one === own ? { ...own, members } : one)) })
+  draft.claims.push({
+    field: '/servers',
+    text: siteMessages.resultServers({ hosts, servers: [...wanted] }),
+    covers: ({ host, before }) => hosts.includes(host) && before.pools.some((one) => one.name === pool.name),
+    holds: ({ after }) =>
+      after.pools.some(
+        (one) => new Set(one.members.map((member) => serverText(one, member))).symmetricDifference(wanted).size === 0,
+      ),
+  })
+}
+
+/** Whether other hosts, or connections without a host, reach the pool. */
+function isShared({ document, hosts }: SiteDraft, name: string): boolean {
+  return document.listeners.some((listener) => {
+    const routes = routesWithDefault(listener).filter((route) => poolsOf(route).includes(name))
+    if (routes.some((route) => !listsOnly(route, hosts))) return true
+    if ([...mappedPools(listener.routes, document.maps ?? [])].includes(name)) return true
+    const nested = routes.length > 0 && isHttp(listener) ? nestedSites(listener, hosts) : undefined
+    return routes.some((route) => nested?.get(route)?.length)
+  })
+}
+
+/** Moves the site to a copy of the pool. */
+function ownCopyOf(draft: SiteDraft, pool: Pool): Pool {
+  const { document, hosts, routes, out } = draft
+  const watching = routes.find(({ route }) => route.match?.poolHealth?.some((rule) => rule.pool === pool.name))
+  if (watching !== undefined)
+    out.refuse('/servers', siteMessages.poolWatched({ name: pool.name, route: watching.route.name }))
+  const name = freeName(hosts[0]!, document.pools)
+  out.warnings.push(siteMessages.copiesPool({ name: pool.name, copy: name }))
+  const copy = withOwnChecks(draft, { ...without(pool, 'xds', 'managedBy'), name })
+  const moved = <Use extends { readonly pool?: string }>(use: Use): Use =>
+    use.pool === pool.name ? { ...use, pool: name } : use
+  draft.set({ pools: [...document.pools, copy] })
+  changeRoutes(draft, routes, (route) =>
+    route.pools === undefined ? moved(route) : { ...route, pools: route.pools.map(moved) },
+  )
+  return copy
 }

@@ -1,32 +1,49 @@
 /** The settings of a site, in the terms of the requests that change them. Pure. */
+import type { Route } from '../../../config/schema/document.ts'
 import { isInMaintenance } from '../../../config/schema/maintenance.ts'
+import { reachedRoutes } from '../../../config/sites/reach.ts'
+import { listsAny } from '../../../config/sites/route-hosts.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import type { SiteSettings } from '../api-schemas.ts'
+import { percentOf } from './canary.ts'
 import { tlsListenersOf } from './certificates.ts'
-import { namesOf, type SiteDraft } from './draft.ts'
+import type { PlacedRoute, SiteDraft } from './draft.ts'
 import { maintainedRoutes } from './maintenance.ts'
-import { ruleOf } from './path-rules.ts'
+import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serverText } from './servers.ts'
-import { totalWeight } from './canary.ts'
 
 export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
   const { hosts, main, routes } = draft
   const pool = mainPoolOf(draft)
   const maintained = maintainedRoutes(draft)
   const { allow = [], body = '' } = main.route.maintenance ?? main.listener.maintenance ?? {}
-  const shares = [main, ...routes].find(({ route }) => isEnabled(route) && route.pools !== undefined)?.route.pools ?? []
-  const rules = main.listener.routes.flatMap((route) => ruleOf(route, hosts) ?? [])
+  const reached = routes.filter((one) => one.hosts.length > 0)
+  const shares =
+    [main, ...reached].find(({ route }) => isEnabled(route) && route.pools !== undefined)?.route.pools ?? []
+  const rules = rulesIn(reachedRoutes(main.listener, draft.host))
+  const isClosed = ({ listener, route }: PlacedRoute): boolean => isInMaintenance(listener, route)
+  const enabled = maintained.some(isClosed)
+  const isPartial = enabled && !maintained.every((one) => isClosed(one) || one.hosts.length === 0)
   return {
     hosts,
-    sharedWith: [...new Set(maintained.flatMap(({ route }) => namesOf(route)))].filter((host) => !hosts.includes(host)),
+    sharedWith: [],
+    inherited: reached
+      .filter(({ route }) => !listsAny(route, [draft.host]))
+      .map(({ listener, route }) => ({
+        listener: listener.name,
+        route: listener.routes.includes(route) ? route.name : null,
+      })),
     tls: tlsListenersOf(draft).length > 0,
     pool: pool?.name ?? null,
     servers: pool?.members.map((member) => serverText(pool, member)) ?? [],
-    rules: [...Map.groupBy(rules, ({ path }) => path).values()].map(([first]) => first!),
-    maintenance: { enabled: maintained.some(({ listener, route }) => isInMaintenance(listener, route)), allow, body },
-    shares: shares.map((share) => ({
-      pool: share.pool,
-      percent: Math.round((1000 * share.weight) / totalWeight(shares)) / 10,
-    })),
+    rules,
+    maintenance: { enabled, ...(isPartial && { isPartial }), allow, body },
+    shares: shares.map((share) => ({ pool: share.pool, percent: percentOf(shares, share.pool) })),
   }
+}
+
+/** The first rule for each path. */
+function rulesIn(routes: readonly Route[]): SiteSettings['rules'] {
+  const rules = routes.flatMap((route) => ruleOf(route) ?? [])
+  return [...Map.groupBy(rules, ({ path }) => path).values()].map(([first]) => first!)
 }

@@ -1,14 +1,16 @@
 /** Takes host names off all routes. Requests that a guard has covered never fall through to a broader route. Pure. */
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Route } from '../../../config/schema/document.ts'
-import { guardsOf, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import type { HttpListener } from '../../../config/sites/reach.ts'
+import { listsAny, poolsOf, withoutNames } from '../../../config/sites/route-hosts.ts'
+import { guardsOf, isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
-import { poolsOf } from '../site.ts'
-import { listsAny, listsOnly, routesListing, type SiteDraft } from './draft.ts'
+import { routesListing, type SiteDraft } from './draft.ts'
+import { nestedSites, notFound, routedAround } from './split.ts'
 
 /** Whether `successor` admits requests that `route` refuses. Undefined stands for the listener's default pool. */
 export function losesGuard(route: Route, successor: Route | undefined): boolean {
@@ -23,16 +25,12 @@ export function* withdrawNames(
   mayFallThrough: (listener: string) => boolean = () => false,
 ): Steps {
   const { out } = draft
+  for (const listener of draft.listeners) keepNestedSites(draft, listener, hosts)
   const placed = routesListing(draft.document, hosts)
   const all = placed.map(({ route }) => route).filter(isEnabled)
   for (const listener of new Set(placed.map((one) => one.listener))) {
     const { name } = listener
-    const routes = listener.routes.flatMap((route) => {
-      if (!listsAny(route, hosts)) return route
-      // Without hosts, it would match every host.
-      if (listsOnly(route, hosts)) return []
-      return { ...route, hosts: route.hosts.filter((host) => !hosts.includes(host.toLowerCase())) }
-    })
+    const routes = listener.routes.flatMap((route) => withoutNames(route, hosts))
     out.steps.push(siteMessages.removesNames({ hosts, listener: name }))
     const first = listener.routes.findIndex((route) => listsAny(route, hosts))
     const successors = yield* successorsOf(listener, routes.slice(first), hosts)
@@ -44,12 +42,34 @@ export function* withdrawNames(
       return redirectsOthers(own) || (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
     })
     if (isOpened && !mayFallThrough(name)) {
-      const respond = { status: 404, contentType: 'text/plain; charset=utf-8', body: '' }
-      routes.splice(first, 0, { name: freeName(`${hosts[0]}-removed`, routes), hosts: [...hosts], paths: [], respond })
+      routes.splice(first, 0, {
+        name: freeName(`${hosts[0]}-removed`, routes),
+        hosts: [...hosts],
+        paths: [],
+        respond: notFound,
+      })
       out.warnings.push(siteMessages.blocksNames({ hosts, listener: name }))
     } else if (successors.length > 0) out.warnings.push(siteMessages.fallsThrough({ hosts, listener: name }))
     draft.setListener(name, { routes })
   }
+  draft.claims.push({
+    field: '/hosts',
+    text: siteMessages.resultRemoved({ hosts }),
+    covers: ({ host }) => hosts.includes(host),
+    holds: ({ after: { route } }) => route === undefined || isDenyRoute(route) || !listsAny(route, hosts),
+  })
+}
+
+/** A site below a wildcard may rely on the wildcard's routes for some of its paths. */
+function keepNestedSites(draft: SiteDraft, listener: HttpListener, hosts: readonly string[]): void {
+  const first = listener.routes.findIndex((route) =>
+    listsAny(
+      route,
+      hosts.filter((host) => host.startsWith('*.')),
+    ),
+  )
+  const nested = nestedSites(listener, hosts).get(listener.routes[first]!) ?? []
+  if (nested.length > 0) draft.setListener(listener.name, { routes: routedAround(listener, first, nested).flat() })
 }
 
 /** A redirect or fixed response behind a route for some clients is a guard against the others. */

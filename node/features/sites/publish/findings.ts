@@ -1,6 +1,7 @@
 /** What the parts of publishing share: their findings, and the choice of names. Pure. */
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { Problem } from '../../../config/schema/document.ts'
+import { nameLike } from '../../../config/sites/route-hosts.ts'
 
 export class Findings {
   /** Their fields are those of the request. */
@@ -27,8 +28,7 @@ export class Findings {
 
 /** A valid name that resembles `text`, and that nothing in `taken` has. */
 export function freeName(text: string, taken: readonly { readonly name: string }[]): string {
-  const words = text.replace('*', 'wildcard').replaceAll(/[^a-z0-9]+/g, '-')
-  const wanted = words.slice(0, 56).replaceAll(/^-|-$/g, '') || 'site'
+  const wanted = nameLike(text)
   const names = new Set(taken.map(({ name }) => name))
   let name = wanted
   for (let number = 2; names.has(name); number++) name = `${wanted}-${number}`

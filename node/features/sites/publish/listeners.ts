@@ -1,12 +1,13 @@
 /** Finds or creates the listeners of a new site, and adds its routes to them. Pure. */
-import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
+import { isDisabled } from '../../../config/schema/effective.ts'
+import { isUnconditional } from '../../../config/sites/route-hosts.ts'
+import { guardsOf, isGuard } from '../../../config/values/guards.ts'
 import { siteMessages } from '../messages/en.ts'
 import { addressOf } from '../site.ts'
-import { isDisabled } from '../../../config/schema/effective.ts'
 import { type Findings, freeName } from './findings.ts'
-import { guardsOf, isGuard } from '../../../config/values/guards.ts'
-import { isUnconditional, placementOf, type Placement } from './placement.ts'
+import { type Placement, placementOf } from './placement.ts'
 
 export interface Place {
   readonly address: string

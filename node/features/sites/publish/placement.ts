@@ -1,11 +1,10 @@
 /** Where a new site's route goes: before the first route that would take all its requests, behind all others. Pure. */
-import { routeHostCovers } from '../../../config/values/host-patterns.ts'
-import type { Route } from '../../../config/schema/document.ts'
-import { guardsOf } from '../../../config/values/guards.ts'
-import { regexOf } from '../../../config/values/regex.ts'
-import { isDisabled } from '../../../config/schema/effective.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
-import { poolsOf } from '../site.ts'
+import type { Route } from '../../../config/schema/document.ts'
+import { isDisabled } from '../../../config/schema/effective.ts'
+import { coveredHosts, isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { guardsOf } from '../../../config/values/guards.ts'
+import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 
 export interface Placement {
   readonly index: number
@@ -61,27 +60,6 @@ function denies(route: Route, hasAllowRoute: boolean): boolean {
   const pattern = route.match?.hostRegex
   const isForEveryHost = pattern === '.*' || (route.hosts.length === 0 && pattern === undefined)
   return hasAllowRoute || (status >= 400 && !(isForEveryHost && unknownHostStatuses.includes(status)))
-}
-
-/** Whether a route matches every request for its hosts. */
-export function isUnconditional({ paths, match }: Route): boolean {
-  const { hostRegex: _host, ignoreCase: _case, pathsExact = [], pathRegex, ...others } = match ?? {}
-  const matchesAllPaths =
-    paths.includes('/') ||
-    (pathRegex === undefined ? paths.length + pathsExact.length === 0 : /^\^?\/?(\(?\.\*\)?\$?)?$/.test(pathRegex))
-  return matchesAllPaths && Object.values(others).every((list) => Array.isArray(list) && list.length === 0)
-}
-
-/** A regular expression covers a wildcard host if it accepts even the `*`. */
-export function coveredHosts(route: Route, hosts: readonly string[]): readonly string[] {
-  const pattern = route.match?.hostRegex
-  if (route.hosts.length === 0 && pattern === undefined) return hosts
-  const regex = pattern === undefined ? undefined : regexOf(pattern, true)
-  return hosts.filter(
-    (host) =>
-      route.hosts.some((name) => routeHostCovers(name.toLowerCase(), host)) ||
-      regex?.test(new TextEncoder().encode(host), 0, host.length) === true,
-  )
 }
 
 const mayMatchPartOf = (route: Route, host: string): boolean =>

@@ -7,6 +7,7 @@ import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
 
 export interface ListenerTlsPlan extends TlsPolicy {
   readonly certificates: readonly string[]
+  readonly certificateByHost?: readonly { readonly host: string; readonly certificate: string }[]
   /** Those of `certificates` that ACME issues, so that they may not exist yet. */
   readonly managed: readonly { readonly name: string; readonly hosts: readonly string[] }[]
   readonly strict: boolean
@@ -54,6 +55,7 @@ export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocumen
   const trustDomains = trustDomainsOf(listener)
   return {
     certificates: tls.certificates,
+    ...(tls.certificateByHost && { certificateByHost: tls.certificateByHost }),
     managed: (acme?.certificates ?? [])
       .filter(({ name }) => names.has(name))
       .map(({ name, hosts }) => ({ name, hosts: hosts.map((host) => host.toLowerCase()) })),

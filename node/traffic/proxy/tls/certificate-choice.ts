@@ -6,22 +6,40 @@ import type { SharedKeyPair } from './shared-material.ts'
 type Validity = Pick<SharedKeyPair, 'notBeforeEpochMs' | 'notAfterEpochMs'>
 
 /** A certificate for one name, and the next one in the listener's order. */
-interface Candidate {
-  readonly certificate: ServerCertificate
+interface Candidate<Certificate> {
+  readonly certificate: Certificate
   readonly validity: Validity
-  next: Candidate | undefined
+  next: Candidate<Certificate> | undefined
 }
 
 export const isValidAt = ({ notBeforeEpochMs, notAfterEpochMs }: Validity, epochMs: number): boolean =>
   notBeforeEpochMs <= epochMs && epochMs < notAfterEpochMs
 
-export class CertificatesByName {
-  readonly #exact = new Map<string, Candidate>()
-  readonly #wildcard = new Map<string, Candidate>()
+interface Assignment {
+  readonly host: string
+  readonly certificate: string
+}
 
-  add(certificate: ServerCertificate, hosts: readonly string[], validity: Validity): void {
+export class CertificatesByName<Certificate = ServerCertificate> {
+  readonly #exact = new Map<string, Candidate<Certificate>>()
+  readonly #wildcard = new Map<string, Candidate<Certificate>>()
+  readonly #assigned: ReadonlyMap<string, readonly Assignment[]>
+
+  /** @param assigned the listener's `certificateByHost` */
+  constructor(assigned: readonly Assignment[] = []) {
+    this.#assigned = Map.groupBy(assigned, ({ certificate }) => certificate)
+  }
+
+  /** @param name the certificate's name in the store */
+  add(certificate: Certificate, hosts: readonly string[], validity: Validity, name = ''): void {
+    for (const assignment of this.#assigned.get(name) ?? []) {
+      const host = assignment.host.toLowerCase()
+      if (!hosts.includes(host) && !hosts.includes(`*${afterFirstLabel(host)}`)) continue
+      const [map, key] = this.#entryOf(host)
+      map.set(key, { certificate, validity, next: map.get(key) })
+    }
     for (const host of hosts) {
-      const [map, key] = host.startsWith('*.') ? [this.#wildcard, host.slice(1)] : [this.#exact, host]
+      const [map, key] = this.#entryOf(host)
       const candidate = { certificate, validity, next: undefined }
       let last = map.get(key)
       while (last?.next !== undefined) last = last.next
@@ -30,8 +48,12 @@ export class CertificatesByName {
     }
   }
 
-  /** Valid before invalid, then an exact name before a wildcard, then in the listener's order. */
-  find(name: string): ServerCertificate | undefined {
+  #entryOf(host: string): [Map<string, Candidate<Certificate>>, string] {
+    return host.startsWith('*.') ? [this.#wildcard, host.slice(1)] : [this.#exact, host]
+  }
+
+  /** Valid before invalid, then an exact name before a wildcard, then the assigned one, then in the listener's order. */
+  find(name: string): Certificate | undefined {
     const exact = this.#exact.get(name)
     const valid = firstValid(exact)
     if (valid !== undefined) return valid.certificate
@@ -40,7 +62,7 @@ export class CertificatesByName {
   }
 }
 
-function firstValid(first: Candidate | undefined): Candidate | undefined {
+function firstValid<Certificate>(first: Candidate<Certificate> | undefined): Candidate<Certificate> | undefined {
   let candidate = first
   while (candidate !== undefined && !isValidAt(candidate.validity, Date.now())) candidate = candidate.next
   return candidate

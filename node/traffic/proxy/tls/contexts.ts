@@ -137,7 +137,7 @@ export class TlsContexts {
     const trusted = plan.clientCertificate === 'none' ? undefined : authority
     const options = this.#serverOptions(plan, scope, use, authority)
     const managedHosts = new Map(plan.managed.map(({ name, hosts }) => [name, hosts]))
-    const byName = new CertificatesByName()
+    const byName = new CertificatesByName(plan.certificateByHost)
     const hostsOf = new Map<ServerCertificate, readonly string[]>()
     const storeNames = new Map<ServerCertificate | undefined, string>()
     /** Hosts of ACME certificates that have not been issued yet; a wildcard without its `*`. */
@@ -165,7 +165,7 @@ export class TlsContexts {
       first ??= certificate
       hostsOf.set(certificate, names)
       if (plan.hostAuthorities !== undefined) storeNames.set(certificate, name)
-      byName.add(certificate, names, pair)
+      byName.add(certificate, names, pair, name)
     }
     if (first === undefined && awaited.size > 0) return { ok: true, tls: this.#withoutCertificate(plan, use) }
     if (first === undefined) return { ok: false, error: proxyMessages.noCertificates() }

@@ -57,6 +57,11 @@ export function ListenerTlsPanel({ listener, pointer, set }: ListenerPart) {
   )
 }
 
+function assignmentOf(text: string): { host: string; certificate: string } {
+  const [host = '', ...rest] = text.split('=')
+  return { host, certificate: rest.join('=') }
+}
+
 function Termination({
   tls,
   listener,
@@ -89,6 +94,20 @@ function Termination({
         choices={pairs}
         onChange={(certificates) => put('certificates', { ...tls, certificates })}
       />
+      {(tls.certificates.length > 1 || tls.certificateByHost !== undefined) && (
+        <ListField
+          pointer={`${pointer}/certificateByHost`}
+          textKey="tls.byHost"
+          placeholder="shop.example.com=wildcard-next"
+          values={tls.certificateByHost?.map(({ host, certificate }) => `${host}=${certificate}`) ?? []}
+          onChange={(texts) =>
+            put(
+              'certificateByHost',
+              withOptional(tls, 'certificateByHost', texts.length === 0 ? undefined : texts.map(assignmentOf)),
+            )
+          }
+        />
+      )}
       <SchemaField
         {...bind.field('profile')}
         label={t('tls.profile')}

@@ -917,7 +917,14 @@ export const pagesEn = {
     ofCluster: 'cluster-issued',
   },
   cookieSecure: { auto: 'On TLS listeners', always: 'Always', never: 'Never' },
-  cookieSameSite: { lax: 'Lax', strict: 'Strict', none: 'None', unset: 'Not set' },
+  cookieSameSite: {
+    lax: 'Lax',
+    byHost: 'Certificate by host',
+    byHostHint: 'HOST=CERTIFICATE chooses among several that cover a host.',
+    strict: 'Strict',
+    none: 'None',
+    unset: 'Not set',
+  },
   sessions: {
     note: 'The stick table: which client is assigned to which member. Cookie and header values are shown as hashes.',
     client: 'Client',

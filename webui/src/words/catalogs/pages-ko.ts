@@ -914,7 +914,14 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     ofCluster: '클러스터 자체 인증서',
   },
   cookieSecure: { auto: 'TLS 리스너에서만', always: '항상', never: '사용 안 함' },
-  cookieSameSite: { lax: 'Lax', strict: 'Strict', none: 'None', unset: '설정 안 함' },
+  cookieSameSite: {
+    lax: 'Lax',
+    byHost: '호스트별 인증서',
+    byHostHint: '호스트=인증서 형식입니다. 여러 인증서가 한 호스트에 유효할 때 하나를 고릅니다.',
+    strict: 'Strict',
+    none: 'None',
+    unset: '설정 안 함',
+  },
   sessions: {
     note: '클라이언트가 어느 멤버에 유지되는지 보여 줍니다. 쿠키와 헤더 값은 해시로 표시합니다.',
     client: '클라이언트',

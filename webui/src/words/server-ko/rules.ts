@@ -287,6 +287,8 @@ export const rules: Translation<typeof rulesMessages> = {
   authorityUnused: '`verify: false`에서는 효과가 없습니다.',
   poolAlpn:
     '{{protocol}} 리스너 {{name}}의 풀에서는 "http/1.1"만 사용할 수 있습니다. HTTP/2를 사용하려면 `alpn`을 생략하고 풀의 `protocol`을 "http2" 또는 "auto"로 설정하십시오. 다른 프로토콜에는 tcp 리스너가 필요합니다.',
+  certificateNotListed: '{{name}} 인증서가 리스너의 인증서 목록에 없습니다',
+  hostAssignedTwice: '{{host}}의 인증서가 이미 이 목록에 있습니다',
   certificateTwice: '인증서 {{name}}이(가) 이미 목록에 있습니다.',
 
   invalidHostOrPort: '올바른 호스트와 1~65535 범위의 포트가 필요합니다.',

@@ -5,7 +5,7 @@ import { AddButton, RowButton } from '../../../../../webui/src/display/Allowed.t
 import { LiteralInput } from '../../../../../webui/src/display/Form.tsx'
 import { useLongChoices } from '../../../../../webui/src/display/long-choices.ts'
 import { useEditing } from '../../../../../webui/src/draft/document.tsx'
-import { ruleKinds, type RuleRow } from './edit-form.ts'
+import { forwards, ruleKinds, type RuleRow } from './edit-form.ts'
 
 const examples = { servers: '10.0.0.31:8080', redirect: 'https://docs.example.com/', status: '403' } as const
 
@@ -20,7 +20,10 @@ export function RuleFields({
   const longChoices = useLongChoices()
   const pools = useEditing().current?.document.pools.map(({ name }) => name) ?? []
   const add = (): void =>
-    onChange([...rows, { id: (rows.at(-1)?.id ?? 0) + 1, path: '', kind: 'servers', value: '', isNew: true }])
+    onChange([
+      ...rows,
+      { id: (rows.at(-1)?.id ?? 0) + 1, path: '', kind: 'servers', value: '', prefix: '', isNew: true },
+    ])
   return (
     <Input.Wrapper label={t('rules')} description={t('rulesHint')} labelElement="div">
       <Stack gap="xs" my={6} align="flex-start">
@@ -57,6 +60,18 @@ export function RuleFields({
                 />
               ) : (
                 <LiteralInput {...target} placeholder={examples[row.kind]} onChange={(value) => set({ value })} />
+              )}
+              {forwards(row) ? (
+                <LiteralInput
+                  aria-label={t('rulePrefix', { number })}
+                  placeholder={t('newPrefix')}
+                  value={row.prefix}
+                  autoCapitalize="none"
+                  onChange={(prefix) => set({ prefix })}
+                  data-testid="site-rule-prefix"
+                />
+              ) : (
+                <span />
               )}
               <RowButton aria-label={t('removeRule', { number })} onClick={() => onChange(rows.toSpliced(at, 1))}>
                 {t('remove')}

@@ -14,6 +14,7 @@ import { canarySteps } from '../../../../../webui/src/draft/model/shares.ts'
 import type { SiteSettings } from '../../api-schemas.ts'
 import { sitePath } from '../data/queries.ts'
 import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
+import { useMay } from '../../../../../webui/src/api/session.ts'
 import { useGranted } from '../../../../../webui/src/api/grants.ts'
 
 type Share = SiteSettings['shares'][number]
@@ -83,11 +84,14 @@ function CanaryDialog({ host, settings, pools, close }: DialogProps & { readonly
   const percent = typed === undefined || typed === '' ? shareOf(pool) : Number(typed)
   // A rollback of the step to 0 would bring a failing canary back.
   const isGuarded = wantsGuard ?? typed !== 0
+  const [wantsFinish, setWantsFinish] = useState(false)
+  const mayFinish = useMay('operator') && settings.shares.length > 1
+  const finish = wantsFinish && percent % 100 === 0
   const change = useChange(
     {
       method: 'PUT',
       path: `${sitePath(host)}/canary`,
-      body: { pool, percent },
+      body: { pool, percent, ...(finish && { finish }) },
       baseRevision: settings.revision,
       query: { comment: t('canaryComment', { host, pool, percent }), ...(isGuarded && { guard: '2m' }) },
     },
@@ -122,6 +126,16 @@ function CanaryDialog({ host, settings, pools, close }: DialogProps & { readonly
           </PanelButton>
         ))}
       </Group>
+      {mayFinish && (
+        <Checkbox
+          label={t('finish')}
+          description={t('finishHint')}
+          disabled={percent % 100 !== 0}
+          checked={finish}
+          onChange={(event) => setWantsFinish(event.currentTarget.checked)}
+          data-testid="canary-finish"
+        />
+      )}
       <Checkbox
         label={t('guard')}
         checked={isGuarded}

@@ -4,8 +4,6 @@ import { useTranslation } from 'react-i18next'
 import { Switch, Textarea } from '@mantine/core'
 import { RoleButton, GrantedContext } from '../../../../../webui/src/display/Allowed.tsx'
 import { LiteralInput } from '../../../../../webui/src/display/Form.tsx'
-import { Status } from '../../../../../webui/src/display/Status.tsx'
-import { Names } from '../../../../../webui/src/pages/certificates/Names.tsx'
 import { wordsIn } from '../data/lists.ts'
 import { sitePath } from '../data/queries.ts'
 import { ChangeDialog, type DialogProps, type SiteProps, useChange } from './change.tsx'
@@ -25,7 +23,7 @@ export function SiteMaintenance(props: SiteProps) {
   )
 }
 
-function MaintenanceDialog({ host, settings: { maintenance, revision, sharedWith }, close }: DialogProps) {
+function MaintenanceDialog({ host, settings: { maintenance, revision }, close }: DialogProps) {
   const { t } = useTranslation('sites', { keyPrefix: 'edit' })
   const [enabled, setEnabled] = useState(!maintenance.enabled)
   const [allow, setAllow] = useState(maintenance.allow.join(' '))
@@ -66,11 +64,6 @@ function MaintenanceDialog({ host, settings: { maintenance, revision, sharedWith
         value={body}
         onChange={(event) => setBody(event.currentTarget.value)}
       />
-      {sharedWith.length > 0 && (
-        <Status kind="warn">
-          {t('alsoAffects')} <Names names={sharedWith} />
-        </Status>
-      )}
     </ChangeDialog>
   )
 }

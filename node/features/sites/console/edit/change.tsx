@@ -89,6 +89,11 @@ export function ChangeDialog(props: {
       <DialogForm submit={submit}>
         {props.children}
         <Stack gap="xs" role="status" data-testid="site-preview">
+          {localizeAll(result?.results ?? [], result?.resultsCoded).map((text) => (
+            <Status key={text} kind="info">
+              {text}
+            </Status>
+          ))}
           {steps.length > 0 && (
             <ul className="h-steps">
               {[...new Set(steps)].map((step) => (

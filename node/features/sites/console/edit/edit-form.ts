@@ -9,6 +9,8 @@ export interface RuleRow {
   readonly path: string
   readonly kind: (typeof ruleKinds)[number]
   readonly value: string
+  /** Empty: the path is forwarded as it is. */
+  readonly prefix: string
   readonly isNew: boolean
 }
 
@@ -24,14 +26,22 @@ export interface EditValues {
 export function valuesOf({ hosts, servers, rules }: SiteSettings): EditValues {
   const rows = rules.map((rule: PathRule, id) => {
     const kind = ruleKinds.find((one) => one in rule)!
-    return { id, path: rule.path, kind, value: String(rule[kind]), isNew: false }
+    return { id, path: rule.path, kind, value: String(rule[kind]), prefix: rule.replacePrefix ?? '', isNew: false }
   })
   return { hosts: hosts.join(' '), servers: servers.join(' '), certificate: 'keep', rules: rows, bypass: [] }
 }
 
-function ruleOf({ path, kind, value }: RuleRow): PathRule {
+export const forwards = ({ kind }: RuleRow): boolean => kind === 'servers' || kind === 'pool'
+
+function ruleOf(row: RuleRow, old: EditValues): PathRule {
+  const { path, kind, value, prefix } = row
+  const hasNewPrefix = forwards(row) && prefix.trim() !== (old.rules.find((one) => one.path === path)?.prefix ?? '')
   if (value.trim() === '') return { path }
-  return { path, [kind]: kind === 'servers' ? wordsIn(value) : kind === 'status' ? Number(value) : value.trim() }
+  return {
+    path,
+    [kind]: kind === 'servers' ? wordsIn(value) : kind === 'status' ? Number(value) : value.trim(),
+    ...(hasNewPrefix && { replacePrefix: prefix.trim() || path }),
+  }
 }
 
 /** Has only what the user has changed. */
@@ -42,7 +52,9 @@ export function editBodyOf(old: EditValues, { hosts, servers, certificate, rules
     ...(servers !== old.servers && { servers: wordsIn(servers) }),
     ...(source === 'stored' && { certificate: name }),
     ...(source === 'acme' && { acme: { account: name } }),
-    rules: rules.filter((row) => !old.rules.includes(row) && row.path + row.value !== '').map(ruleOf),
+    rules: rules
+      .filter((row) => !old.rules.includes(row) && row.path + row.value !== '')
+      .map((row) => ruleOf(row, old)),
     removeRules: old.rules.map(({ path }) => path).filter((path) => !rules.some((row) => row.path === path)),
     bypass: [...bypass],
   }

@@ -38,7 +38,11 @@ export function SiteState({ host, settings, routes }: SiteProps & { readonly rou
       )}
       {maintenance.enabled && (
         <Callout kind="info" mb="sm" title={t('inMaintenance')} data-testid="site-in-maintenance">
-          {maintenance.allow.length === 0 ? t('nobodyPasses') : t('passing', { allow: maintenance.allow.join(', ') })}
+          {maintenance.isPartial
+            ? t('partlyClosed')
+            : maintenance.allow.length === 0
+              ? t('nobodyPasses')
+              : t('passing', { allow: maintenance.allow.join(', ') })}
         </Callout>
       )}
       {pools

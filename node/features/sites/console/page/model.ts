@@ -3,7 +3,7 @@ import type { ConfigurationDocument, Listener, Route } from '../../../../api/con
 import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
-import type { SiteTraffic } from '../../api-schemas.ts'
+import type { SiteSettings, SiteTraffic } from '../../api-schemas.ts'
 
 export interface SiteRoute {
   readonly listener: Listener
@@ -36,6 +36,26 @@ export function routesOf({ listeners }: ConfigurationDocument, host: string): Si
         otherHosts,
       }
     })
+  })
+}
+
+/** The routes that get requests of the site without listing it. A default pool is shown as a route named `defaultName`. */
+export function inheritedRoutes(
+  { listeners }: ConfigurationDocument,
+  { inherited = [] }: SiteSettings,
+  defaultName: string,
+): SiteRoute[] {
+  return inherited.flatMap((one) => {
+    const i = listeners.findIndex(({ name }) => name === one.listener)
+    const listener = listeners[i]
+    if (listener === undefined) return []
+    const { pool, routes } = listener
+    const k = one.route === null ? routes.length : routes.findIndex(({ name }) => name === one.route)
+    const route: Route | undefined =
+      one.route === null && pool !== undefined ? { name: defaultName, hosts: [], paths: [], pool } : routes[k]
+    if (route === undefined) return []
+    const otherHosts = route.hosts.length > 0 ? route.hosts : [route.match?.hostRegex ?? '*']
+    return { listener, route, id: `${listener.name}/${route.name}`, pointer: `/listeners/${i}/routes/${k}`, otherHosts }
   })
 }
 

@@ -1,0 +1,136 @@
+/** The routes that the requests for a host can reach, including wildcard and hostless ones and the default pool. Pure. */
+import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import { isServing } from '../schema/maintenance.ts'
+import { isWildcard } from '../values/address.ts'
+import { isEnabled } from '../values/guards.ts'
+import { routeHostsCovering } from '../values/host-patterns.ts'
+import { contentOf, coveredHosts, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
+
+export type HttpListener = Listener & { readonly protocol: 'http' | 'https' }
+type Listeners = Pick<ConfigurationDocument, 'listeners'>
+
+export const isHttp = (listener: Listener): listener is HttpListener =>
+  listener.protocol === 'http' || listener.protocol === 'https'
+
+/** Unlike `perPart`, this also caches the parts of a draft, which are replaced but never modified. */
+function cached<Part extends object, Result>(compute: (part: Part) => Result): (part: Part) => Result {
+  const results = new WeakMap<Part, Result>()
+  return (part) => results.get(part) ?? results.set(part, compute(part)).get(part)!
+}
+
+function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [item])
+  else if (list.at(-1) !== item) list.push(item)
+}
+
+const routeIndexOf = cached(({ routes: written, pool }: Listener) => {
+  const routes: readonly Route[] =
+    pool === undefined ? written : [...written, { name: 'default', hosts: [], paths: [], pool }]
+  const byName = new Map<string, number[]>()
+  const unnamed: number[] = []
+  for (const [position, route] of routes.entries()) {
+    for (const name of route.hosts) append(byName, name.toLowerCase(), position)
+    if (route.hosts.length === 0 || route.match?.hostRegex !== undefined) unnamed.push(position)
+  }
+  return { routes, byName, unnamed }
+})
+
+/** A listener's routes, and a last one that stands for its default pool. */
+export const routesWithDefault = (listener: Listener): readonly Route[] => routeIndexOf(listener).routes
+
+export const namesOn = (listener: Listener): string[] => [...routeIndexOf(listener).byName.keys()]
+
+/** Those of `routesWithDefault` that match a host, in order. */
+export function coveringRoutes(listener: Listener, host: string): Route[] {
+  const { routes, byName, unnamed } = routeIndexOf(listener)
+  const positions = new Set([
+    ...routeHostsCovering(host).flatMap((name) => byName.get(name) ?? []),
+    ...unnamed.filter((position) => coveredHosts(routes[position]!, [host]).length > 0),
+  ])
+  return [...positions].sort((a, b) => a - b).map((position) => routes[position]!)
+}
+
+/** The enabled routes for a host, up to the first that takes all its requests. */
+export function reachedRoutes(listener: Listener, host: string): Route[] {
+  if (listener.redirectToHttps !== undefined && listener.clientAddress === undefined) return []
+  const routes = coveringRoutes(listener, host).filter(isEnabled)
+  return routes.slice(0, routes.findIndex(isCatchAll) + 1 || routes.length)
+}
+
+const listenerIndexOf = cached((listeners: Listeners['listeners']) => {
+  const all = listeners.filter(isHttp)
+  const byName = new Map<string, HttpListener[]>()
+  for (const listener of all) for (const name of namesOn(listener)) append(byName, name, listener)
+  const unmanaged = all.filter(({ managedBy }) => managedBy === undefined)
+  return { byName, unmanaged, byPlace: Map.groupBy(unmanaged, placeOf), aliases: new Map<string, string[]>() }
+})
+
+const everywhere = '*'
+const placeOf = ({ vip, address = '' }: Listener): string => vip ?? (isWildcard(address) ? everywhere : address)
+
+/** The names that HTTP routes list. */
+export const siteNames = ({ listeners }: Listeners): string[] => [...listenerIndexOf(listeners).byName.keys()]
+
+/** The listeners that name a host, and those on the same address that send it to one of the same pools. */
+export function listenersOf({ listeners }: Listeners, host: string): HttpListener[] {
+  const { byName, unmanaged, byPlace } = listenerIndexOf(listeners)
+  const named = byName.get(host) ?? unmanaged.filter((listener) => hasDefaultServer(listener, host))
+  const places = new Set(named.map(placeOf))
+  const beside = places.has(everywhere)
+    ? unmanaged
+    : [...places, everywhere].flatMap((place) => byPlace.get(place) ?? [])
+  const routes = named.flatMap((listener) => reachedRoutes(listener, host))
+  const pools = new Set(routes.flatMap(poolsOf))
+  const targets = routes.flatMap(({ redirect }) =>
+    redirect?.scheme === 'https' && redirect.host === undefined ? (redirect.port ?? 443) : [],
+  )
+  const serves = (listener: Listener): boolean =>
+    reachedRoutes(listener, host)
+      .flatMap(poolsOf)
+      .some((pool) => pools.has(pool) || targets.includes(listener.port))
+  return [...named, ...beside.filter((listener) => !named.includes(listener) && serves(listener))]
+}
+
+/** Up to release b4c5c4df, the name of nginx's default server was imported only into the names of its routes. */
+function hasDefaultServer(listener: Listener, host: string): boolean {
+  const last = /^[a-z0-9-]+(\.[a-z0-9-]+)+$/.test(host) ? reachedRoutes(listener, host).at(-1) : undefined
+  return last?.hosts.length === 0 && last.name.startsWith(`${nameLike(host.slice(0, 22))}-`)
+}
+
+/** The route that lists a host and stands for it. */
+function namingRoute({ listeners }: Listeners, host: string): Route | undefined {
+  const rank = (route: Route): number =>
+    (isEnabled(route) ? 0 : 4) + (isServing(route) ? 0 : 2) + (isUnconditional(route) ? 0 : 1)
+  return (listenerIndexOf(listeners).byName.get(host) ?? [])
+    .flatMap((listener) =>
+      routeIndexOf(listener)
+        .byName.get(host)!
+        .map((position) => listener.routes[position]!),
+    )
+    .sort((a, b) => rank(a) - rank(b))[0]
+}
+
+const cachedContentOf = cached(contentOf)
+
+/**
+ * All names of a host's site: one route lists them together, and they are served alike. Unrelated sites often share a
+ * route for one path, so that joins only a name and its `www.` form. Empty: no route lists the host.
+ */
+export function aliasesOf(document: Listeners, host: string): readonly string[] {
+  const { aliases } = listenerIndexOf(document.listeners)
+  if (aliases.has(host)) return aliases.get(host)!
+  const route = namingRoute(document, host)
+  if (route === undefined || route.hosts.length === 1) return route === undefined ? [] : [host]
+  const keyOf = (name: string): string =>
+    listenersOf(document, name)
+      .flatMap((listener) =>
+        reachedRoutes(listener, name)
+          .filter(isServing)
+          .map((one) => listener.name + cachedContentOf(one)),
+      )
+      .join() + (isUnconditional(route) ? '' : name.replace(/^www\./, ''))
+  const names = [...new Set(namesOf(route))].filter((name) => namingRoute(document, name) === route)
+  for (const group of Map.groupBy(names, keyOf).values()) for (const name of group) aliases.set(name, group)
+  return aliases.get(host)!
+}

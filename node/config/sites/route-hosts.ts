@@ -1,0 +1,73 @@
+/** Which hosts a route matches, and its parts apart from them. Host arguments are in lower case. Pure. */
+import type { Route } from '../schema/document.ts'
+import { isEnabled } from '../values/guards.ts'
+import { routeHostCovers } from '../values/host-patterns.ts'
+import { regexOf } from '../values/regex.ts'
+
+export const namesOf = ({ hosts }: Route): string[] => hosts.map((host) => host.toLowerCase())
+
+export const listsAny = (route: Route, hosts: readonly string[]): boolean =>
+  route.hosts.some((host) => hosts.includes(host.toLowerCase()))
+
+export const listsOnly = (route: Route, hosts: readonly string[]): boolean =>
+  route.hosts.length > 0 && route.match?.hostRegex === undefined && namesOf(route).every((host) => hosts.includes(host))
+
+/** The route without these names. It goes with its last one, because it would then match every host. */
+export function withoutNames(route: Route, hosts: readonly string[]): Route[] {
+  if (!listsAny(route, hosts)) return [route]
+  if (listsOnly(route, hosts)) return []
+  return [{ ...route, hosts: route.hosts.filter((host) => !hosts.includes(host.toLowerCase())) }]
+}
+
+export const poolsOf = (route: Route): string[] =>
+  route.pool === undefined ? (route.pools ?? []).map(({ pool }) => pool) : [route.pool]
+
+export function matchesAllPaths({ paths, match }: Route): boolean {
+  const { pathsExact = [], pathRegex } = match ?? {}
+  return (
+    paths.includes('/') ||
+    (pathRegex === undefined ? paths.length + pathsExact.length === 0 : /^\^?\/?(\(?\.\*\)?\$?)?$/.test(pathRegex))
+  )
+}
+
+/** Whether a route has a condition besides host and path. */
+export function hasConditions({ match }: Route): boolean {
+  const { hostRegex: _host, ignoreCase: _case, pathsExact: _exact, pathRegex: _regex, ...others } = match ?? {}
+  return !Object.values(others).every((list) => Array.isArray(list) && list.length === 0)
+}
+
+/** Whether a route matches every request for its hosts. */
+export const isUnconditional = (route: Route): boolean => matchesAllPaths(route) && !hasConditions(route)
+
+/** Whether a route is enabled, and takes every request for its hosts. */
+export const isCatchAll = (route: Route): boolean => isEnabled(route) && isUnconditional(route)
+
+/** A regular expression covers a wildcard host if it accepts even the `*`. */
+export function coveredHosts(route: Route, hosts: readonly string[]): readonly string[] {
+  const pattern = route.match?.hostRegex
+  if (route.hosts.length === 0 && pattern === undefined) return hosts
+  const regex = pattern === undefined ? undefined : regexOf(pattern, true)
+  return hosts.filter(
+    (host) =>
+      route.hosts.some((name) => routeHostCovers(name.toLowerCase(), host)) ||
+      regex?.test(new TextEncoder().encode(host), 0, host.length) === true,
+  )
+}
+
+/** A text that is equal for a route and its copies for other hosts. */
+export function contentOf({ name: _name, hosts: _hosts, match, ...content }: Route): string {
+  const conditions = Object.entries(match ?? {}).filter(([key, value]) => key !== 'hostRegex' && String(value) !== '')
+  return JSON.stringify([conditions, content])
+}
+
+/** A valid name that resembles `text`, with room for a number. */
+export function nameLike(text: string): string {
+  const words = text.replace('*', 'wildcard').replaceAll(/[^a-z0-9]+/g, '-')
+  return words.slice(0, 56).replaceAll(/^-|-$/g, '') || 'site'
+}
+
+export const copyName = (hosts: readonly string[], { name }: Route): string => nameLike(`${hosts[0]}-${name}`)
+
+/** Whether `route` has the name that a site's copy of `original` gets. */
+export const isNamedAfter = (route: Route, original: Route): boolean =>
+  route.name.startsWith(copyName(route.hosts, original))

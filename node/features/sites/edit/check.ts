@@ -1,0 +1,127 @@
+/** Checks with the proxy's matcher and certificate selection that an edit has its result, and changes no other site. */
+import type { Message } from '../../../../messages/message.ts'
+import type { Steps } from '../../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
+import { type HttpListener, isHttp, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
+import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { isDenyRoute } from '../../../config/values/guards.ts'
+import { same } from '../../../config/values/same.ts'
+import { isValidAt } from '../../../traffic/proxy/tls/certificate-choice.ts'
+import { siteMessages } from '../messages/en.ts'
+import { selectionOf } from '../served-certificate.ts'
+import { urlOf } from '../site.ts'
+import { neighborsOn, tlsListenersOf } from './certificates.ts'
+import type { SiteDraft } from './draft.ts'
+import { isSameOutcome, type Observation, probesFor, Routers, unnamed } from './probes.ts'
+
+/**
+ * Adds the first fault to the draft's problems.
+ * @param next the draft's document after validation
+ * @returns the results to state
+ */
+export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Steps<Message[]> {
+  const { document } = draft.original
+  const members = new Map(next.pools.map((pool) => [pool.name, pool.members]))
+  const changedPools = new Set<string>()
+  for (const pool of document.pools) {
+    if (!same(pool.members, members.get(pool.name))) changedPools.add(pool.name)
+    yield
+  }
+  const routers = new Routers([document, next])
+  const listeners = new Map(next.listeners.filter(isHttp).map((listener) => [listener.name, listener]))
+  for (const old of document.listeners.filter(isHttp)) {
+    yield
+    const listener = listeners.get(old.name) ?? { ...old, routes: [] }
+    if (
+      !same(old.routes, listener.routes) ||
+      draft.isOn(old) ||
+      routesWithDefault(old)
+        .flatMap(poolsOf)
+        .some((pool) => changedPools.has(pool))
+    )
+      yield* checkRoutes(draft, { old, listener, next, routers, changedPools })
+    if (!same(old.tls, listener.tls) || (draft.certificate !== undefined && draft.isOn(old)))
+      yield* checkCertificates(draft, old, listener)
+    if (draft.out.problems.length > 0) return []
+  }
+  const { claims, certificate: name, hosts } = draft
+  return [
+    ...claims.map(({ text }) => text),
+    ...(name === undefined ? [] : [siteMessages.resultCertificate({ hosts, name })]),
+  ]
+}
+
+interface ListenerChange {
+  readonly old: HttpListener
+  readonly listener: HttpListener
+  readonly next: ConfigurationDocument
+  readonly routers: Routers
+  readonly changedPools: ReadonlySet<string>
+}
+
+function* checkRoutes(draft: SiteDraft, { old, listener, next, routers, changedPools }: ListenerChange): Steps {
+  const [before, after] = [yield* routers.of(draft.original.document, old), yield* routers.of(next, listener)]
+  const own = new Set([...draft.original.hosts, ...draft.hosts])
+  const checked = new Set<string>()
+  for (const host of new Set([...own, ...namesOn(old), `${unnamed}.invalid`])) {
+    yield
+    const [from, to] = [reachedRoutes(old, host), reachedRoutes(listener, host)]
+    if (
+      !(own.has(host) && draft.isOn(old)) &&
+      same(from, to) &&
+      !from.flatMap(poolsOf).some((pool) => changedPools.has(pool))
+    )
+      continue
+    // Hosts with the same routes have the same outcomes.
+    const key = [own.has(host), ...from.map(({ name }) => name), '', ...to.map(({ name }) => name)].join()
+    if (checked.has(key) || from.length + to.length === 0) continue
+    checked.add(key)
+    for (const probe of yield* probesFor(new Set([...from, ...to]))) {
+      const afterFor = (name: string) => after(name, probe)
+      judge(draft, own.has(host), urlOf(host, listener) + probe.path.slice(1), {
+        ...probe,
+        listener,
+        host,
+        before: before(host, probe),
+        after: afterFor(host),
+        afterFor,
+      })
+      if (draft.out.problems.length > 0) return
+      yield
+    }
+  }
+}
+
+function judge({ claims, bypassed, hosts, out }: SiteDraft, isOwn: boolean, url: string, seen: Observation): void {
+  const {
+    before,
+    after,
+    host,
+    listener: { name: listener },
+  } = seen
+  const claim = isOwn ? claims.findLast((one) => one.covers(seen)) : undefined
+  if (claim === undefined) {
+    if (!isSameOutcome(before, after)) out.refuse(claims[0]?.field ?? '', siteMessages.changesOthers({ url, listener }))
+  } else if (!claim.holds(seen))
+    out.refuse(claim.field, siteMessages.noEffect({ url, listener, route: after.route?.name ?? '-' }))
+  else if (before.route !== undefined && after.route !== undefined && hosts.includes(host)) {
+    const { name: route } = before.route
+    const isOpened = isDenyRoute(before.route) && !isUnconditional(before.route) && isServing(after.route)
+    if (isOpened && !bypassed.includes(route)) out.refuse('/bypass', siteMessages.wouldBypass({ route, listener }))
+  }
+}
+
+function* checkCertificates(draft: SiteDraft, old: Listener, { name: listener, tls }: Listener): Steps {
+  if (old.tls === undefined || tls === undefined) return
+  const { certificate: name, hosts, store, out } = draft
+  const [before, after] = [yield* selectionOf(old.tls, store), yield* selectionOf(tls, store)]
+  const validity = name === undefined ? undefined : store.validityOf?.(name)
+  if (validity !== undefined && !isValidAt(validity, Date.now()))
+    return out.refuse('/certificate', siteMessages.certificateInvalid({ name: name! }))
+  const missed = hosts.find((host) => after(host) !== name)
+  if (name !== undefined && missed !== undefined && tlsListenersOf(draft).some((one) => one.name === listener))
+    return out.refuse('/certificate', siteMessages.certificateNotServed({ name, host: missed }))
+  const host = (yield* neighborsOn(draft, old)).find((one) => before(one) !== undefined && before(one) !== after(one))
+  if (host !== undefined) out.refuse('/certificate', siteMessages.changesCertificate({ host, listener }))
+}

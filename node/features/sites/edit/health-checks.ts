@@ -1,0 +1,68 @@
+/** Keeps a name out of the health checks of pools that no longer serve it. Their servers may soon refuse it. Pure. */
+import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
+import { isHttp, listenersOf, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
+import { poolsOf } from '../../../config/sites/route-hosts.ts'
+import { siteMessages } from '../messages/en.ts'
+import type { SiteDraft } from './draft.ts'
+import { isUsed } from './usage.ts'
+
+const nameIn = (header: string): string => header.toLowerCase().replace(/:\d+$/, '')
+const isExact = (host: string): boolean => !host.startsWith('*.')
+
+const checkedHosts = ({ healthCheck, additionalChecks = [] }: Pool): string[] =>
+  [healthCheck, ...additionalChecks].map((check) => nameIn(check?.host ?? ''))
+
+function withCheckHost({ out }: SiteDraft, pool: Pool, stale: readonly string[], host: string): Pool {
+  const { name, healthCheck, additionalChecks } = pool
+  const moved = <Check extends { readonly host: string }>(check: Check): Check =>
+    stale.includes(nameIn(check.host)) ? { ...check, host } : check
+  out.steps.push(siteMessages.movesCheck({ name, host }))
+  return {
+    ...pool,
+    ...(healthCheck && { healthCheck: moved(healthCheck) }),
+    ...(additionalChecks && { additionalChecks: additionalChecks.map(moved) }),
+  }
+}
+
+/** For the site's copy of a shared pool, whose checks may name another site. */
+export function withOwnChecks(draft: SiteDraft, pool: Pool): Pool {
+  const { document, hosts } = draft
+  const host = hosts.find(isExact)
+  const stale = checkedHosts(pool).filter((name) => !hosts.includes(name) && listenersOf(document, name).length > 0)
+  return host === undefined || stale.length === 0 ? pool : withCheckHost(draft, pool, stale, host)
+}
+
+function hostServedBy({ listeners }: ConfigurationDocument, pool: string): string | undefined {
+  for (const listener of listeners.filter(isHttp)) {
+    const routes = new Set(routesWithDefault(listener).filter((route) => poolsOf(route).includes(pool)))
+    if (routes.size === 0) continue
+    const host = namesOn(listener).find(
+      (name) => isExact(name) && reachedRoutes(listener, name).some((route) => routes.has(route)),
+    )
+    if (host !== undefined) return host
+  }
+  return undefined
+}
+
+/** @param kept the names that the site still has */
+export function updateChecks(draft: SiteDraft, kept: readonly string[]): void {
+  const { document, original, out } = draft
+  const poolsIn = (one: ConfigurationDocument, hosts: readonly string[]): Set<string> =>
+    new Set(
+      hosts.flatMap((host) =>
+        listenersOf(one, host).flatMap((listener) => reachedRoutes(listener, host).flatMap(poolsOf)),
+      ),
+    )
+  const [former, own] = [poolsIn(original.document, original.hosts), poolsIn(document, kept)]
+  const pools = document.pools.map((pool) => {
+    const { name } = pool
+    const isLeft = former.has(name) && !own.has(name)
+    const stale = checkedHosts(pool).filter((host) => original.hosts.includes(host) && (isLeft || !kept.includes(host)))
+    if (stale.length === 0) return pool
+    const host = (own.has(name) ? kept.find(isExact) : undefined) ?? hostServedBy(document, name)
+    if (host !== undefined) return withCheckHost(draft, pool, stale, host)
+    if (isUsed(document, 'pool', name)) out.warnings.push(siteMessages.checkKeepsHost({ name, host: stale[0]! }))
+    return pool
+  })
+  draft.set({ pools })
+}

@@ -1,0 +1,255 @@
+/**
+ * Random edits of imported and published sites, judged only by real requests and handshakes before and after. The judge
+ * knows each site's names from the source configuration, and reads neither routes nor the edit's own check.
+ */
+import test from 'ava'
+import { createHash } from 'node:crypto'
+import { freePort } from '../../../testing/ports.ts'
+import { atOnce } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { submissionErrors } from '../../config/submission/submission.ts'
+import { validateInput } from '../../config/typed.ts'
+import { TestProxy } from '../../traffic/proxy/testing/proxy.ts'
+import { authority, materialOf } from '../../traffic/proxy/testing/tls.ts'
+import type { EditBody, SiteSettings } from './api-schemas.ts'
+import { setCanary } from './edit/canary.ts'
+import { checkResult } from './edit/check.ts'
+import { SiteDraft } from './edit/draft.ts'
+import { editSite } from './edit/edit.ts'
+import { setMaintenance } from './edit/maintenance.ts'
+import { removeSite } from './edit/removal.ts'
+import { settingsOf } from './edit/settings.ts'
+import { completed, initialSites, sources } from './testing/configurations.ts'
+import { startServer, visit, type Visit } from './testing/visits.ts'
+
+const seed = process.env['HAECHI_SEED'] ?? '1'
+const [editCount, editsPerConfiguration] = [500, 10]
+const paths = '/ /api /api/x /apix /api/v2/x /blog/x /docs/x /docs/x.php /admin/x /new/x'.split(' ')
+const wildcards = ['*.corp.test', '*.apps.test']
+const certificates = { old: wildcards, next: wildcards, third: wildcards, pair: ['crm.corp.test', 'www.corp.test'] }
+const store = { certificates: [], hostsOf: (name: string) => new Set<string>(certificates[name]) }
+const [httpPort, httpsPort] = [await freePort(), await freePort()]
+const [canary, ...servers] = await Promise.all(Array.from({ length: 48 }, startServer))
+
+let [draws, usedServers] = [0, 0]
+const pick = <Item>(items: readonly Item[]): Item =>
+  items[createHash('sha256').update(`${seed} ${draws++}`).digest().readUInt32BE() % items.length]!
+const newServer = (): number => servers[usedServers++ % servers.length]!.port
+const concrete = (host: string): string => host.replace('*', 'any')
+const serverOf = ({ reply }: Visit): string | undefined => /^200 (\d+)/.exec(reply)?.[1]
+const movedTo = ({ reply }: Visit, port: unknown): string => reply.replace(/^200 \d+/, `200 ${port}`)
+const find = (visits: readonly Visit[], { host, isSecure, path }: Pick<Visit, 'host' | 'isSecure' | 'path'>): Visit =>
+  visits.find((one) => one.host === host && one.isSecure === isSecure && one.path === path)!
+
+interface Site {
+  hosts: string[]
+  /** During maintenance: what clients got before it. */
+  open?: readonly Visit[]
+  /** During a canary: the server before it. */
+  stable?: string
+}
+interface Situation {
+  readonly site: Site
+  readonly before: readonly Visit[]
+  /** The site's `/` over HTTPS. */
+  readonly root: Visit
+  readonly rules: SiteSettings['rules']
+}
+interface Edit {
+  readonly title: string
+  change(draft: SiteDraft): unknown
+  /** Judges one of the site's own replies. */
+  isRight(old: Visit, now: Visit, after: readonly Visit[]): boolean
+  readonly certificate?: string
+  readonly next?: Partial<Site>
+  /** Half of the requests go to the canary. The next edit starts without it, so that replies stay repeatable. */
+  readonly isHalf?: boolean
+}
+
+const patch = (body: EditBody) => ({ title: JSON.stringify(body), change: (draft) => atOnce(editSite(draft, body)) })
+
+function maintenance({ site: { open }, before }: Situation): Edit {
+  return {
+    title: `maintenance ${open ? 'off' : 'on'}`,
+    change: (draft) => setMaintenance(draft, { enabled: open === undefined }),
+    isRight: (old, { reply }) =>
+      reply === (open ? find(open, old).reply : serverOf(old) ? '503 maintenance' : old.reply),
+    next: { open: open ? undefined : before },
+  }
+}
+
+function newServers({ root }: Situation): Edit {
+  const port = newServer()
+  return {
+    ...patch({ servers: [`127.0.0.1:${port}`] }),
+    isRight: (old, { reply }) => reply === (serverOf(old) === serverOf(root) ? movedTo(old, port) : old.reply),
+  }
+}
+
+function newCertificate(): Edit {
+  const certificate = pick(['next', 'next', 'third'])
+  return { ...patch({ certificate }), certificate, isRight: (old, now) => old.reply === now.reply }
+}
+
+function putRule({ before, rules }: Situation): Edit {
+  const [path, port] = [pick(['/api', '/api', '/api/v2', '/blog', '/docs', '/new']), newServer()]
+  const forward = { servers: [`127.0.0.1:${port}`] }
+  const prefixed = { ...forward, replacePrefix: pick(['/', '/inner']) }
+  const action = pick<object>([forward, forward, prefixed, { status: 451 }, { redirect: 'https://moved.test/' }])
+  const isRight = (old: Visit, { reply }: Visit): boolean => {
+    const redirectsAll = /^30. https:..HOST\S*\/$/.test(find(before, { ...old, path: '/' }).reply) && !old.isSecure
+    if (redirectsAll || !`${old.path}/`.startsWith(`${path}/`)) return reply === old.reply
+    // As documented, more specific routes stay in front: longer rules, nginx's added slash, and patterns.
+    const isSpecific =
+      rules.some((rule) => rule.path.length > path.length && old.path.startsWith(rule.path)) ||
+      /^301 .*\/api\/$/.test(old.reply) ||
+      (old.path.endsWith('.php') && !('status' in action))
+    if (isSpecific && reply === old.reply) return true
+    if ('status' in action) return reply === '451'
+    if ('redirect' in action) return reply === '302 https://moved.test/'
+    if (action === prefixed)
+      return reply === `200 ${port} ${(prefixed.replacePrefix + old.path.slice(path.length)).replace('//', '/')}`
+    const keepsRewrite = rules.some((rule) => rule.path === path) && serverOf(old) !== undefined
+    return reply === (keepsRewrite ? movedTo(old, port) : `200 ${port} ${old.path}`)
+  }
+  return { ...patch({ rules: [{ path, ...action }] }), isRight }
+}
+
+function removeRule(situation: Situation): Edit {
+  const rules = situation.rules.filter(({ status }) => status === undefined)
+  if (rules.length === 0) return putRule(situation)
+  const { path } = pick(rules)
+  const isRight = (old: Visit, now: Visit, after: readonly Visit[]): boolean => {
+    if (!old.path.startsWith(path)) return now.reply === old.reply
+    const parent = find(after, { ...old, path: path === '/api/v2' ? '/api/x' : '/' })
+    const isLikeParent = now.reply.slice(0, 3) === parent.reply.slice(0, 3) && serverOf(now) === serverOf(parent)
+    return isLikeParent || (old.path !== `${path}/x` && now.reply === old.reply)
+  }
+  return { ...patch({ removeRules: [path] }), isRight }
+}
+
+function canaryStep({ site: { stable }, root }: Situation): Edit {
+  const percent = pick(stable === undefined ? [50, 100, 100] : [0, 100])
+  const body = { pool: 'canary', percent, ...(stable !== undefined && { finish: true }) }
+  return {
+    title: JSON.stringify(body),
+    change: (draft) => setCanary(draft, body),
+    isRight: (old, { reply }) =>
+      (serverOf(old) === serverOf(root) && reply === movedTo(old, percent === 0 ? stable : canary!.port)) ||
+      (reply === old.reply && (old.path !== '/' || percent === 50 || serverOf(old) === undefined)),
+    next: { stable: stable === undefined ? serverOf(root) : undefined },
+    isHalf: percent === 50,
+  }
+}
+
+/** A name that is no longer a site's gets 404, or what an unknown name beside it gets. */
+function isUnknown(now: Visit, after: readonly Visit[]): boolean {
+  const hosts = now.host === 'one.apps.test' ? ['unknown.corp.test', 'any.apps.test'] : ['unknown.corp.test']
+  return now.reply === '404' || hosts.some((host) => find(after, { ...now, host }).reply === now.reply)
+}
+
+function rename({ site }: Situation): Edit {
+  const added = `name-${draws}.corp.test`
+  const hosts = pick([[...site.hosts, added], site.hosts.length > 1 ? site.hosts.slice(1) : [added]])
+  return {
+    ...patch({ hosts }),
+    isRight: (old, now, after) =>
+      hosts.map(concrete).includes(now.host) ? now.reply === old.reply : isUnknown(now, after),
+    next: { hosts },
+  }
+}
+
+const remove = (): Edit => ({
+  title: 'remove',
+  change: (draft) => atOnce(removeSite(draft, { origin: undefined, isAdministrator: true })),
+  isRight: (_old, now, after) => isUnknown(now, after),
+  next: { hosts: [] },
+})
+
+function drawEdit(situation: Situation, { pools }: ConfigurationDocument): Edit {
+  const { site, root } = situation
+  if (site.open !== undefined) return maintenance(situation)
+  if (site.stable !== undefined) return canaryStep(situation)
+  const kinds = [maintenance, newServers, newCertificate, putRule, putRule, removeRule, pick([rename, rename, remove])]
+  const hasCanary = pools.some(({ name, members }) => name === 'canary' && members[0]!.port === canary!.port)
+  return pick(hasCanary && serverOf(root) !== String(canary!.port) ? [...kinds, canaryStep] : kinds)(situation)
+}
+
+/** The next document, or why the edit is refused. */
+function submit(draft: SiteDraft | undefined, edit: Edit): ConfigurationDocument | string {
+  if (draft === undefined) return 'no such site'
+  const { document: known, out } = draft
+  edit.change(draft)
+  if (out.problems.length > 0) return out.problems[0]!.message
+  const read = validateInput(draft.document, { known })
+  if (!read.ok) return JSON.stringify(read.problems[0])
+  atOnce(checkResult(draft, read.document))
+  return [...out.problems, ...submissionErrors(read.document, known)][0]?.message ?? read.document
+}
+
+async function visitAll(hosts: readonly string[]): Promise<Visit[]> {
+  const all = [...new Set([...hosts.map(concrete), 'unknown.corp.test', 'any.apps.test'])]
+  const visits = all.flatMap((host) => [visit(httpPort, false, host, paths), visit(httpsPort, true, host, paths)])
+  return (await Promise.all(visits)).flat()
+}
+
+/** The first wrong reply or certificate. `named`: the names of all sites. */
+async function faultOf(edit: Edit, { site, before, root }: Situation, after: Visit[], named: string[]) {
+  const kept = (edit.next?.hosts ?? site.hosts).map(concrete)
+  for (const now of after) {
+    const old = find(before, now) ?? find(before, { ...now, host: root.host })
+    const isOwn = kept.includes(now.host) || site.hosts.map(concrete).includes(now.host)
+    if (!(isOwn ? edit.isRight(old, now, after) : now.reply === old.reply))
+      return `${now.isSecure ? 'https' : 'http'}://${now.host}${now.path}: ${old.reply} became ${now.reply}`
+    const staysNamed = named.map(concrete).includes(now.host) && (!isOwn || kept.includes(now.host))
+    if (now.isSecure && staysNamed && now.certificate !== ((isOwn && edit.certificate) || old.certificate))
+      return `${now.host}: certificate ${old.certificate} became ${now.certificate}`
+  }
+  if (!edit.isHalf) return undefined
+  const sample = await visit(httpsPort, true, root.host, Array<string>(100).fill('/'))
+  const share = sample.filter((one) => serverOf(one) === String(canary!.port)).length
+  return share === 50 ? undefined : `the canary got ${share}%`
+}
+
+test(`${editCount} random edits have their effect and change no other site; at most 5% are refused`, async (t) => {
+  t.timeout(900_000)
+  const proxy = await TestProxy.start()
+  t.teardown(() => Promise.all([proxy.stop(), ...[canary!, ...servers].map((server) => server.close())]))
+  const keyPairs = Object.entries(certificates).map(([name, hosts]) => authority.issue(name, hosts, { subject: name }))
+  await proxy.proxy.setTlsMaterial(await materialOf({ keyPairs: await Promise.all(keyPairs) }))
+  const [wrong, refused]: string[][] = [[], []]
+  for (let round = 0; round < editCount / editsPerConfiguration; round++) {
+    const source = sources[round % sources.length]!
+    const listed = pick([['old'], ['old', 'pair']])
+    let document = completed(source({ httpPort, httpsPort, store, pick, newServer }), listed, canary!.port)
+    const sites: Site[] = initialSites.map((hosts) => ({ hosts }))
+    await proxy.apply(document)
+    let before = await visitAll(initialSites.flat())
+    for (let step = 0; step < editsPerConfiguration; step++) {
+      const site = pick(sites.filter(({ hosts }) => hosts.length > 0))
+      const host = pick(site.hosts)
+      const draft = SiteDraft.of(document, host, store)
+      const root = find(before, { host: concrete(host), isSecure: true, path: '/' })
+      const situation = { site, before, root, rules: draft ? settingsOf(draft).rules : [] }
+      const edit = drawEdit(situation, document)
+      const title = `${round}.${step} ${source.name} ${host} ${edit.title}`
+      const next = submit(draft, edit)
+      if (typeof next === 'string') {
+        refused.push(`${title}: ${next}`)
+        continue
+      }
+      await proxy.apply(next)
+      const named = sites.flatMap(({ hosts }) => hosts)
+      const after = await visitAll([...named, ...(edit.next?.hosts ?? [])])
+      const fault = await faultOf(edit, situation, after, named)
+      if (fault !== undefined) wrong.push(`${title}: ${fault}`)
+      if (fault !== undefined || edit.isHalf) continue
+      ;[document, before] = [next, after]
+      Object.assign(site, edit.next)
+    }
+  }
+  const score = `HAECHI_SEED=${seed}: ${wrong.length} wrong and ${refused.length} refused of ${editCount}`
+  t.log([score, ...refused.map((line) => `refused ${line}`), ...wrong.map((line) => `wrong ${line}`)].join('\n'))
+  t.is(wrong.length, 0, score)
+  t.true(refused.length <= 0.05 * editCount, score)
+})
