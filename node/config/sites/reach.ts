@@ -112,6 +112,13 @@ function namingRoute({ listeners }: Listeners, host: string): Route | undefined 
 }
 
 const cachedContentOf = cached(contentOf)
+const conditionsOf = cached(({ paths, match }: Route) =>
+  contentOf({ name: '', hosts: [], paths, ...(match && { match }) }),
+)
+
+/** Of the routes with equal conditions, only the first gets requests. */
+const servingRoutes = (listener: Listener, host: string): Route[] =>
+  [...Map.groupBy(reachedRoutes(listener, host), conditionsOf).values()].map(([first]) => first!).filter(isServing)
 
 /**
  * All names of a host's site: one route lists them together, and they are served alike. Unrelated sites often share a
@@ -124,11 +131,7 @@ export function aliasesOf(document: Listeners, host: string): readonly string[] 
   if (route === undefined || route.hosts.length === 1) return route === undefined ? [] : [host]
   const keyOf = (name: string): string =>
     listenersOf(document, name)
-      .flatMap((listener) =>
-        reachedRoutes(listener, name)
-          .filter(isServing)
-          .map((one) => listener.name + cachedContentOf(one)),
-      )
+      .flatMap((listener) => servingRoutes(listener, name).map((one) => listener.name + cachedContentOf(one)))
       .join() + (isUnconditional(route) ? '' : name.replace(/^www\./, ''))
   const names = [...new Set(namesOf(route))].filter((name) => namingRoute(document, name) === route)
   for (const group of Map.groupBy(names, keyOf).values()) for (const name of group) aliases.set(name, group)

@@ -95,7 +95,10 @@ export const ListenerTls = Type.Object(
               maxLength: 253,
               description: 'A server name: exact, or `*.` and a suffix.',
             }),
-            certificate: NameOf('One of `certificates`. It is preferred while it is valid and covers the host.'),
+            certificate: annotated(
+              NameOf('One of `certificates`. It is preferred while it is valid and covers the host.'),
+              { refersTo: 'key-pair' },
+            ),
           },
           { ...closed, description: 'The certificate of one host.' },
         ),

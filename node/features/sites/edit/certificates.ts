@@ -117,8 +117,8 @@ export function* updateCertificates(
     draft.set({ acme: order.acme as Acme })
     listUntilIssued(draft, order.name)
   } else if (added.length > 0) for (const listener of listeners) yield* extend(draft, listener, added, removed)
-  if (removed.length > 0) for (const listener of tlsListenersOf(draft)) yield* shrink(draft, listener, removed)
   dropAssignments(draft, removed)
+  if (removed.length > 0) for (const listener of tlsListenersOf(draft)) yield* shrink(draft, listener, removed)
 }
 
 function listUntilIssued(draft: SiteDraft, name: string): void {

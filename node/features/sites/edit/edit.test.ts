@@ -356,3 +356,12 @@ test('a default server that also matches every other host is changed for its own
   t.deepEqual(settingsIn(edited(before, { removeRules: ['/blog'] })).rules, [])
   t.deepEqual(settingsIn(edited(before, { hosts: [shop, www] })).hosts, [shop, www])
 })
+
+test('bug: aliases stay one site when a wildcard site above one of them changes', (t) => {
+  const before = withRoutes([api, { ...main, hosts: [shop, www] }, { name: 'all', hosts: ['*.a.test'], pool: 'old' }])
+  for (const change of [
+    (draft: SiteDraft) => setMaintenance(draft, { enabled: true }),
+    (draft: SiteDraft) => atOnce(editSite(draft, { rules: [{ path: '/api/v2', status: 410 }] })),
+  ])
+    t.deepEqual(settingsIn(changed(before, change, '*.a.test')).hosts, [shop, www])
+})

@@ -20,7 +20,7 @@ import type { Bypass } from './names.ts'
 import { unnamed } from './probes.ts'
 import { addsSlash, hasPattern, ignoresCase, isBelow, overlaps, prefixOf, ruleOf, takesAll } from './rule-routes.ts'
 import { serversAt } from './servers.ts'
-import { nestedSites, routedAround } from './split.ts'
+import { nestedAt, routedAround } from './split.ts'
 import { isUsed } from './usage.ts'
 import { losesGuard } from './withdrawal.ts'
 
@@ -105,7 +105,7 @@ function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], r
   const base =
     old?.pool !== undefined && action.pool !== undefined ? without(old, 'match') : { ...inherited, ...guards }
   const first = isReplaced && !isDenyRoute(action) ? old : anchor
-  const nested = nestedSites(listener, draft.hosts).get(first) ?? []
+  const nested = nestedAt(listener, draft.hosts, first)
   const [front, rest] = routedAround(listener, routesWithDefault(listener).indexOf(first), nested)
   const name = isReplaced ? old.name : freeName(`${hosts[0]}${path.toLowerCase()}`, [...front, ...rest])
   const match = old !== undefined && !isDenyRoute(old) && ignoresCase(old) && { match: { ignoreCase: true } }
@@ -270,7 +270,7 @@ function routesWithoutRule(
   const firstIn = (one: HttpListener): PlacedRoute | undefined =>
     routesFor(one, hosts).find((placed) => placed.hosts.length > 0 && isPart(placed.route))
   const first = firstIn(listener)?.route ?? listener.routes.find(isPart)!
-  const nested = nestedSites(listener, hosts).get(first) ?? []
+  const nested = nestedAt(listener, hosts, first)
   const routes = routedAround(listener, listener.routes.indexOf(first), nested)
     .flat()
     .flatMap((route) => (isPart(route) ? withoutNames(route, hosts) : route))

@@ -72,8 +72,8 @@ class Removal {
       yield
     }
     updateChecks(draft, kept)
-    yield* this.#removeCertificates()
     dropAssignments(draft, draft.hosts)
+    yield* this.#removeCertificates()
     for (const listener of this.#listeners) this.#removeListener(listener)
     if (orders !== draft.document.acme?.certificates.length) this.#removeAccounts()
     for (const name of vips) this.#removeVip(name)

@@ -34,6 +34,15 @@ export function nestedSites(listener: HttpListener, hosts: readonly string[]): M
   return new Map(routesFor(listener, nested).map((one) => [one.route, one.hosts]))
 }
 
+/** The nested sites that reach a route, with all their names, so that `routedAround` keeps aliases together. */
+export function nestedAt(listener: HttpListener, hosts: readonly string[], route: Route): string[] {
+  const document = { listeners: [listener] }
+  const names = nestedSites(listener, hosts)
+    .get(route)
+    ?.flatMap((host) => aliasesOf(document, host))
+  return [...new Set(names).difference(new Set(hosts))]
+}
+
 /** Replaces each route for the site. A copy goes directly before its original, so that it takes the same requests. */
 function replaceRoutes(draft: SiteDraft, placed: readonly (PlacedRoute & { readonly next: Route })[]): void {
   for (const [listener, own] of Map.groupBy(placed, (one) => one.listener)) {

@@ -10,7 +10,7 @@ import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
 import { routesListing, type SiteDraft } from './draft.ts'
-import { nestedSites, notFound, routedAround } from './split.ts'
+import { nestedAt, notFound, routedAround } from './split.ts'
 
 /** Whether `successor` admits requests that `route` refuses. Undefined stands for the listener's default pool. */
 export function losesGuard(route: Route, successor: Route | undefined): boolean {
@@ -68,7 +68,7 @@ function keepNestedSites(draft: SiteDraft, listener: HttpListener, hosts: readon
       hosts.filter((host) => host.startsWith('*.')),
     ),
   )
-  const nested = nestedSites(listener, hosts).get(listener.routes[first]!) ?? []
+  const nested = nestedAt(listener, hosts, listener.routes[first]!)
   if (nested.length > 0) draft.setListener(listener.name, { routes: routedAround(listener, first, nested).flat() })
 }
 
