@@ -54,13 +54,7 @@ export function Members({ pool }: { readonly pool: PoolView }) {
       wide: true,
     },
     { title: t('member.weight'), numeric: true, cell: (member) => member.weight, width: 60, wide: true },
-    {
-      title: t('column.active'),
-      numeric: true,
-      wide: true,
-      cell: (member) => format.count(member.active),
-      width: 60,
-    },
+    { title: t('column.active'), numeric: true, wide: true, cell: (member) => format.count(member.active), width: 60 },
     {
       title: t('column.requests'),
       numeric: true,
