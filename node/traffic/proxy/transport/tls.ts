@@ -246,7 +246,11 @@ export class TlsConnection implements Connection {
   end(): void {
     this.#ending = true
     // close_notify and the FIN must not overtake a pending write.
-    if (!this.#busy) this.#socket?.end()
+    if (this.#busy) return
+    if (this.#socket?.bytesWritten !== 0) return void this.#socket?.end()
+    // The native layer may hold the handshake's last message until it has reported its previous write as complete.
+    this.#busy = true
+    setImmediate(this.#written)
   }
   close(): void {
     // The kernel has all data, but close_notify must wait for the native write to complete.
