@@ -13,6 +13,15 @@ function onlyIn(routes: readonly Route[], others: readonly Route[]): Route[] {
   return routes.filter(({ name }) => !names.has(name))
 }
 
+/** Whether a route lists a further host. That could make the host an alias of another site, and so widen its grants. */
+export function gainsHost(before: Listener, after: Listener): boolean {
+  const old = new Map(before.routes.map((route) => [route.name, route]))
+  return after.routes.some((route) => {
+    const earlier = old.get(route.name) ?? route
+    return earlier !== route && !new Set(namesOf(route)).isSubsetOf(new Set(namesOf(earlier)))
+  })
+}
+
 /** The routes as all other hosts see them. */
 export const routesWithout = ({ routes }: Listener, hosts: readonly string[]): Route[] =>
   routes.flatMap((route) => withoutNames(route, hosts))

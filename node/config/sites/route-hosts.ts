@@ -33,7 +33,9 @@ export function matchesAllPaths({ paths, match }: Route): boolean {
 /** Whether a route has a condition besides host and path. */
 export function hasConditions({ match }: Route): boolean {
   const { hostRegex: _host, ignoreCase: _case, pathsExact: _exact, pathRegex: _regex, ...others } = match ?? {}
-  return !Object.values(others).every((list) => Array.isArray(list) && list.length === 0)
+  return !Object.values<unknown>(others).every(
+    (value) => value === false || (Array.isArray(value) && value.length === 0),
+  )
 }
 
 /** Whether a route matches every request for its hosts. */

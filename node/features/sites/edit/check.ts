@@ -2,7 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
-import { isServing } from '../../../config/schema/maintenance.ts'
+import { isInMaintenance, isServing } from '../../../config/schema/maintenance.ts'
 import { type HttpListener, isHttp, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
@@ -13,7 +13,7 @@ import { selectionOf } from '../served-certificate.ts'
 import { urlOf } from '../site.ts'
 import { neighborsOn, tlsListenersOf } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
-import { isSameOutcome, type Observation, probesFor, Routers, unnamed } from './probes.ts'
+import { isSameOutcome, type Observation, type Outcome, probesFor, Routers, unnamed } from './probes.ts'
 
 /**
  * Adds the first fault to the draft's problems.
@@ -28,6 +28,7 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
     if (!same(pool.members, members.get(pool.name))) changedPools.add(pool.name)
     yield
   }
+  const openPools = new Map<string, Message>()
   const routers = new Routers([document, next])
   const listeners = new Map(next.listeners.filter(isHttp).map((listener) => [listener.name, listener]))
   for (const old of document.listeners.filter(isHttp)) {
@@ -40,7 +41,7 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
         .flatMap(poolsOf)
         .some((pool) => changedPools.has(pool))
     )
-      yield* checkRoutes(draft, { old, listener, next, routers, changedPools })
+      yield* checkRoutes(draft, { old, listener, next, routers, changedPools, openPools })
     if (!same(old.tls, listener.tls) || (draft.certificate !== undefined && draft.isOn(old)))
       yield* checkCertificates(draft, old, listener)
     if (draft.out.problems.length > 0) return []
@@ -48,6 +49,7 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
   const { claims, certificate: name, hosts } = draft
   return [
     ...claims.map(({ text }) => text),
+    ...openPools.values(),
     ...(name === undefined ? [] : [siteMessages.resultCertificate({ hosts, name })]),
   ]
 }
@@ -58,9 +60,12 @@ interface ListenerChange {
   readonly next: ConfigurationDocument
   readonly routers: Routers
   readonly changedPools: ReadonlySet<string>
+  /** Collects a statement for each pool and listener of `poolsLeftOpen`. */
+  readonly openPools: Map<string, Message>
 }
 
-function* checkRoutes(draft: SiteDraft, { old, listener, next, routers, changedPools }: ListenerChange): Steps {
+function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
+  const { old, listener, next, routers, changedPools, openPools } = change
   const [before, after] = [yield* routers.of(draft.original.document, old), yield* routers.of(next, listener)]
   const own = new Set([...draft.original.hosts, ...draft.hosts])
   const checked = new Set<string>()
@@ -79,18 +84,24 @@ function* checkRoutes(draft: SiteDraft, { old, listener, next, routers, changedP
     checked.add(key)
     for (const probe of yield* probesFor(new Set([...from, ...to]))) {
       const afterFor = (name: string) => after(name, probe)
-      judge(draft, own.has(host), urlOf(host, listener) + probe.path.slice(1), {
-        ...probe,
-        listener,
-        host,
-        before: before(host, probe),
-        after: afterFor(host),
-        afterFor,
-      })
+      const seen = { ...probe, listener, host, before: before(host, probe), after: afterFor(host), afterFor }
+      judge(draft, own.has(host), urlOf(host, listener) + probe.path.slice(1), seen)
+      for (const name of poolsLeftOpen(seen))
+        openPools.set(`${old.name} ${name}`, siteMessages.resultOtherHosts({ name, listener: old.name }))
       if (draft.out.problems.length > 0) return
       yield
     }
   }
+}
+
+/** The pools that the edit keeps a request from, but that it still reaches under a name that no route lists. */
+function poolsLeftOpen({ listener, before, after, afterFor }: Observation): string[] {
+  const isClosed = ({ route }: Outcome): boolean =>
+    route !== undefined && (isDenyRoute(route) || isInMaintenance(listener, route))
+  if (isClosed(before) || !isClosed(after)) return []
+  const other = afterFor(`${unnamed}.invalid`)
+  const reached = isClosed(other) ? [] : other.pools.map(({ name }) => name)
+  return before.pools.map(({ name }) => name).filter((name) => reached.includes(name))
 }
 
 function judge({ claims, bypassed, hosts, out }: SiteDraft, isOwn: boolean, url: string, seen: Observation): void {

@@ -365,3 +365,23 @@ test('bug: aliases stay one site when a wildcard site above one of them changes'
   ])
     t.deepEqual(settingsIn(changed(before, change, '*.a.test')).hosts, [shop, www])
 })
+
+test('bug: closing a default server states that other names still reach its pool', (t) => {
+  const lastResult = (route: object) => {
+    const draft = SiteDraft.of(withRoutes([route], { pool: 'old' }), shop, store)!
+    setMaintenance(draft, { enabled: true })
+    return atOnce(checkResult(draft, valid(draft.document))).at(-1)
+  }
+  t.like(lastResult({ ...main, match: { hostRegex: '.*' } }), {
+    code: 'site.resultOtherHosts',
+    params: { name: 'shop' },
+  })
+  t.like(lastResult(main), { code: 'site.resultClosed' })
+})
+
+test('bug: a grant cannot make its site an alias of the wildcard site above it', (t) => {
+  const wild = { ...main, hosts: ['*.a.test'] }
+  const before = withRoutes([{ ...main, name: 'shop-a-test-main' }, wild])
+  t.true(isGranted(shop, before, withRoutes([wild])))
+  t.false(isGranted(shop, before, withRoutes([{ ...wild, hosts: ['*.a.test', shop] }])))
+})

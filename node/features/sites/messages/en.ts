@@ -112,6 +112,8 @@ export const siteMessages = defineMessages('site', {
     '{{host}} would get another certificate too; edit the certificates of listener {{listener}} instead',
   resultCertificate: 'Clients of {{hosts}} get certificate {{name}}.',
   resultClosed: 'Visitors of {{hosts}} get the maintenance page in place of any content.',
+  resultOtherHosts:
+    'Requests with another Host header, such as the IP address, still reach pool {{name}} through listener {{listener}}. To stop them too, change its default pool or its routes for all hosts.',
   resultOpen: 'No route of {{hosts}} is in maintenance.',
   resultShare: 'Pool {{name}} gets {{percent}}% of the split requests for {{hosts}}.',
   resultFinished: 'The canary of {{hosts}} ends with {{percent}}% for pool {{name}}.',
@@ -129,7 +131,7 @@ export const siteMessages = defineMessages('site', {
   certificateWrong: 'The listener sent a certificate that is not valid for {{host}}. Its names: {{names}}.',
   certificateOutdated: 'The certificate is valid only from {{from}} to {{until}}.',
   certificateIncomplete:
-    'The chain lacks the certificate of {{issuer}}. Upload the certificate again with its intermediate certificates. If the issuer is your own root CA, clients must trust it instead.',
+    'The chain lacks the certificate of {{issuer}}. Upload the certificate again with its intermediate certificates. If it is your own root CA, clients must trust {{issuer}} instead.',
   certificateUntrusted:
     'The certificate is valid until {{until}}, but its chain does not lead to a public CA. Clients must trust {{issuer}}. If that is a public CA, upload the certificate with all its intermediates.',
   certificateOk: 'The certificate from {{issuer}} is valid until {{until}}.',

@@ -113,6 +113,8 @@ export const site: Translation<typeof siteMessages> = {
   changesCertificate: '{{host}}의 인증서도 바뀝니다. 리스너 {{listener}}의 인증서를 직접 편집하세요',
   resultCertificate: '{{hosts}}의 클라이언트는 인증서 {{name}}을(를) 받습니다.',
   resultClosed: '{{hosts}}의 방문자는 모든 콘텐츠 대신 점검 페이지를 받습니다.',
+  resultOtherHosts:
+    'IP 주소 등 다른 Host 헤더를 사용한 요청은 리스너 {{listener}}을(를) 통해 풀 {{name}}에 계속 전달됩니다. 이 요청도 막으려면 기본 풀이나 모든 호스트용 라우트를 변경하십시오.',
   resultOpen: '{{hosts}}에는 점검 중인 라우트가 없습니다.',
   resultShare: '풀 {{name}}이(가) {{hosts}}의 분할 대상 요청 중 {{percent}}%를 받습니다.',
   resultFinished: '{{hosts}}의 카나리가 풀 {{name}} {{percent}}%로 종료됩니다.',
@@ -130,7 +132,7 @@ export const site: Translation<typeof siteMessages> = {
   certificateWrong: '리스너가 {{host}}에 유효하지 않은 인증서를 보냈습니다. 인증서의 이름: {{names}}.',
   certificateOutdated: '인증서는 {{from}}부터 {{until}}까지만 유효합니다.',
   certificateIncomplete:
-    '체인에 {{issuer}}의 인증서가 없습니다. 중간 인증서를 포함하여 인증서를 다시 업로드하십시오. 발급자가 자체 루트 CA라면 클라이언트가 이 CA를 신뢰해야 합니다.',
+    '체인에 {{issuer}}의 인증서가 없습니다. 중간 인증서를 포함하여 인증서를 다시 업로드하십시오. 발급자가 자체 루트 CA라면 클라이언트가 {{issuer}}을(를) 신뢰해야 합니다.',
   certificateUntrusted:
     '인증서는 {{until}}까지 유효하지만 체인이 공인 CA로 이어지지 않습니다. 클라이언트가 {{issuer}}을(를) 신뢰해야 합니다. 공인 CA라면 모든 중간 인증서를 포함하여 업로드하십시오.',
   certificateOk: '{{issuer}}에서 발급한 인증서가 {{until}}까지 유효합니다.',
