@@ -137,9 +137,12 @@ function nameOf(hello: Buffer): string | undefined {
   const extensions = vector(2)
   if (broken || at !== hello.length) return undefined
   let name = ''
+  let alpnCount = 0
   for (let rest = extensions; rest.length > 0;) {
     if (rest.length < 4 || rest.length < 4 + rest.readUInt16BE(2)) return undefined
     const content = rest.subarray(4, 4 + rest.readUInt16BE(2))
+    // RFC 8446 §4.2. A route and the member could read different lists.
+    if (rest.readUInt16BE(0) === 16 && ++alpnCount > 1) return undefined
     if (rest.readUInt16BE(0) === 0) {
       if (name !== '' || content.length < 5 || content.readUInt16BE(0) !== content.length - 2 || content[2] !== 0)
         return undefined
