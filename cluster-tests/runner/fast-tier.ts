@@ -12,6 +12,7 @@ import { filesOfTier, isBatched, isIsolated, sourceOf, testFiles } from './test-
 const fastBatches: readonly string[] = [
   'node/{api/routes/config/**,features/*/api.test.ts}',
   'node/api/**',
+  'node/features/!(auth|abuse|cache|compression|cors|geo|login|waf)/**',
   'node/{cli,cluster/control-process}/**',
   'consensus/**',
   'node/traffic/proxy/{http,http1,http2,http3}/**',

@@ -7,7 +7,15 @@ function scene() {
   const rates = new Rates()
   const views = new PoolViews(rates)
   const pools = [{ name: 'shop', members: [{ name: 'a' }] }]
-  const idle = { pool: 'shop', member: 'a', health: 'up', requestsTotal: 0, errorsTotal: 0, connectFailuresTotal: 0 }
+  const idle = {
+    pool: 'shop',
+    member: 'a',
+    health: 'up',
+    active: 0,
+    requestsTotal: 0,
+    errorsTotal: 0,
+    connectFailuresTotal: 0,
+  }
   const rows = [idle, idle]
   let atEpochMs = 0
   const run = (seconds, ...byNode) => {

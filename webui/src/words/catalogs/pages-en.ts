@@ -234,7 +234,7 @@ export const pagesEn = {
     verify: 'Verify certificate',
     verifyHint: 'Off: any certificate is accepted.',
     fastInterval: 'Interval while changing',
-    fastIntervalHint: 'Used while a member is about to go down or come up.',
+    fastIntervalHint: 'Used while the state is about to change.',
     connectTimeout: 'Connect timeout',
     connectTimeoutHint: 'Empty: same as Timeout.',
     downInterval: 'Interval while down',

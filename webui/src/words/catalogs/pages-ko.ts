@@ -234,7 +234,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     verify: '인증서 검증',
     verifyHint: '끄면 어떤 인증서든 받아들입니다.',
     fastInterval: '상태 전환 중 간격',
-    fastIntervalHint: '멤버 상태가 바뀌려는 동안 사용합니다.',
+    fastIntervalHint: '상태가 바뀌려는 동안 사용합니다.',
     connectTimeout: '연결 제한 시간',
     connectTimeoutHint: '비우면 검사 제한 시간과 같습니다.',
     downInterval: '다운 중 간격',
