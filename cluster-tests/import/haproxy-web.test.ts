@@ -8,7 +8,7 @@ test('an imported web haproxy.cfg keeps its ACLs, routing, sticky cookie and bac
   await allUp(example)
   const { request, stopMember, notes, document } = example
   t.regex(notes, /haproxy-web\.cfg:20: not imported: errorfile 503 /)
-  t.regex(notes, /:74: not needed: listen stats/)
+  t.regex(notes, /:74: not imported: listen stats/)
   t.deepEqual(
     document.listeners.map(({ name }) => name),
     ['www'],

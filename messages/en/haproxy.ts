@@ -140,6 +140,7 @@ export const haproxyMessages = defineMessages('haproxy', {
   // Balancing and persistence.
   balanceUnsupported: 'Haechi has no equivalent of `balance {{method}}`; round-robin is used',
   consistentHash: 'Haechi always uses consistent hashing (Maglev), so keys map to different members than in HAProxy',
+  checkWaits: 'a check may take 2 s, not one interval, so a dead member is noticed later; set `healthCheck.timeout`',
   retryOtherMember: 'a retry goes to another member immediately, if there is one',
   reuseAlways: 'every request may use an idle connection',
   persistenceNeedsHttp: 'persistence by cookie or header needs `mode http`',

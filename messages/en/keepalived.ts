@@ -41,7 +41,8 @@ export const keepalivedMessages = defineMessages('keepalived', {
   unknownPreferredNode:
     'the file does not say which node has the highest priority; set `preferredNode` and `preempt` in `failover`',
   noPreemption: 'without a preferred node, VIPs stay on their current node',
-  preferredNode: '{{node}} is the preferred node and the others rank equally; check that a node has this name',
+  preferredNode:
+    '{{node}} is the preferred node and the others rank equally; check that a node has this name. Preemption waits for `preemptDelay` (default 30 s)',
   ignoredWithMaster: 'keepalived ignores this with state MASTER; Haechi applies it',
 
   // Virtual servers.

@@ -15,7 +15,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       jwtProvider`,
     protection: 'insecureTls secureLink redirectBeforeAuth',
     failure: 'checkNeedsUpgrade',
-    minor: `syslogFormat tlsVersions forwardedHeadersAdded forwardedForReplaced credentialsCopied authStatuses
+    minor: `syslogFormat tlsVersions forwardedHeadersAdded credentialsCopied authStatuses
       signInRedirect geoResponds403 cacheOnDisk cacheRules defaultMediaTypes sharedMediaTypes forwardedByKernel`,
   },
   haproxy: {
@@ -23,8 +23,8 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       invalidAddressRefused`,
     protection: 'everySourceTrusted forwardedKept checkPasswordVisible',
     failure: `serverWithoutFallback serverPool singleActive checkWithoutUser disableOn404 allChecked checkNeedsPort
-      checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded`,
-    minor: `globalMaxconn maxconnRefuses ciphers dnsTiming acceptsHttp1 prefersHttp2 statsReplaced requestIdFormat
+      checkProxyHeader observe agentLimits settingsOfFirstServer logForwarded checkWaits`,
+    minor: `globalMaxconn maxconnRefuses ciphers dnsTiming acceptsHttp1 prefersHttp2 requestIdFormat
       accessLogJson keepAlive abortOnCloseTcp halfClosedTimeout longestTimeout backendUnused sectionDisabled
       hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated localSyslog
       untrustedHeaderRemoved compressionVary smtpHello wordsAfterPattern dnsMembers dnsTemplateMembers weightAdded
@@ -44,8 +44,8 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       onlySniRouting variableTarget largeBodiesRefused`,
     protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
-    minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog noExpiresHeader
-      redirectIgnoresBody varyAutomatic dryRun burstNotDelayed hostUnchanged combinedAccessLog jsonAccessLog
+    minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog
+      varyAutomatic dryRun burstNotDelayed hostUnchanged combinedAccessLog jsonAccessLog
       http2ForAll http3ForAll streamLimitOfDefaultServer oldTlsOff randomTwo wholeAddressHashed weightsScaled
       alwaysConsistent keysRemapped cookieReissued unusedUpstream separatePool splitBySource`,
   },

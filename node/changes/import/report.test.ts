@@ -8,6 +8,7 @@ import { nginxMessages as nginx } from '../../../messages/en/nginx.ts'
 import { consequenceByCode } from '../../../messages/import-report/consequences.ts'
 import { reportOf } from '../../../messages/import-report/report.ts'
 import { Draft } from './draft/draft.ts'
+import { convert } from './import.ts'
 
 test('every classified code is a message', (t) => {
   const codes = Object.entries({ bigip, haproxy, imports, keepalived, ltmPools, nginx }).flatMap(([area, catalog]) =>
@@ -38,3 +39,31 @@ test('the report has each cause once, the worst first, and hides no unclassified
     ],
   )
 })
+
+const proxied = (lines: string): string => `server { listen 80; location / { proxy_pass http://10.0.0.1; ${lines} } }`
+const listen = 'listen a\n bind :80\n server a 10.0.0.1:80'
+const appended =
+  'proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for; proxy_set_header X-Forwarded-Proto $scheme;'
+const master = 'vrrp_instance a {\n state MASTER\n virtual_ipaddress {\n 10.0.0.9\n }\n}'
+
+for (const [difference, format, text, expected] of [
+  ['upgrades that nginx does not pass on', 'nginx', proxied(''), /WebSocket upgrades reach/],
+  ['forwarding headers that nginx passes on by default', 'nginx', proxied(''), /own X-Forwarded-For/],
+  ['an X-Forwarded-For that is replaced instead of extended', 'nginx', proxied(appended), /X-Forwarded-For/],
+  ['a missing Expires header', 'nginx', proxied('expires 1d;'), /Expires/],
+  [
+    'a statistics port that closes',
+    'haproxy',
+    `${listen}\nlisten s\n bind :81\n mode http\n stats enable`,
+    /statistics/,
+  ],
+  ['a check that waits longer than its interval', 'haproxy', `${listen} check inter 100`, /dead member/],
+  ['the delay before preemption', 'keepalived', `global_defs {\n router_id lb1\n}\n${master}`, /preemptDelay/],
+] as const) {
+  test(`the default report states ${difference}`, (t) => {
+    const result = convert(text, format)
+    if (typeof result === 'string') return t.fail(result)
+    const shown = reportOf(result.notes).filter(({ consequence }) => consequence !== 'minor')
+    t.regex(shown.map(({ note }) => note.why).join('\n'), expected)
+  })
+}

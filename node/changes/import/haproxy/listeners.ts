@@ -74,7 +74,8 @@ export function emitListeners(proxy: Proxy, context: Context): void {
   const { section, binds } = proxy
   const replaced = haproxyMessages.statsReplaced()
   if (isStatsPage(proxy, context)) {
-    for (const line of [section.head, ...section.lines]) draft.note('needless', line, replaced)
+    draft.note('skipped', section.head, replaced)
+    for (const line of section.lines) draft.note('needless', line, replaced)
     return
   }
   for (const line of [proxy, ...backendsOf(proxy, context)].flatMap(({ stats }) => stats))

@@ -283,6 +283,8 @@ export class PoolDraft {
     // A `connect` rule replaces the options of the server.
     const protocol = checkProtocolOf({ ...(connect === undefined ? server.checkVersion : {}), ...version }, isSecure)
     if (type !== 'http' && server.checkVersion.alpn !== undefined) noteUnsupported(draft, line, 'check-alpn')
+    const intervalMs = durationMs(String(probe['interval'] ?? '2s'))
+    if (intervalMs < 2000 && !this.timeouts.has('check')) draft.note('differs', line, haproxyMessages.checkWaits())
     const onlyConnects = type === 'tcp' && !isSecure && fields['steps'] === undefined
     const check = {
       ...fields,
@@ -291,7 +293,7 @@ export class PoolDraft {
       protocol: type === 'http' ? protocol : undefined,
       address,
       port,
-      ...this.#checkTimeouts(durationMs(String(probe['interval'] ?? '2s')), onlyConnects),
+      ...this.#checkTimeouts(intervalMs, onlyConnects),
     }
     return checkAtLevel(check, line, draft)
   }

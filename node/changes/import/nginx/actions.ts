@@ -7,6 +7,7 @@ import { casesOf } from './conditions.ts'
 import { always, expand, within, type Context } from './context.ts'
 import {
   headerLock,
+  noteDefaultHeaders,
   refusedUpgrades,
   hostOf,
   isHost,
@@ -61,6 +62,7 @@ export function passEntries(
     .map((found) => found[1]!)
     .find((one) => context.tables.has(one))
   const table = context.tables.get(name ?? '')
+  if (pass.name === 'proxy_pass') noteDefaultHeaders(scope, context)
   const refused = pass.name === 'grpc_pass' ? [] : refusedUpgrades(scope, context)
   if (table === undefined) {
     const action = proxyAction(expanded, pass, scope, arrival, context)

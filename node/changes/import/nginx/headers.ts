@@ -119,6 +119,15 @@ export function hostOf(scope: Scope, proxyHost: string, context: Context): strin
   return undefined
 }
 
+/** Reports the request headers that nginx and Haechi treat differently when no `proxy_set_header` names them. */
+export function noteDefaultHeaders(scope: Scope, { draft }: Context): void {
+  const pass = scope.last('proxy_pass')
+  if (pass === undefined) return
+  const names = new Set(scope.all('proxy_set_header').map(({ args }) => args[0]?.toLowerCase()))
+  if (!names.has('upgrade')) draft.note('differs', pass, nginxMessages.upgradesPassed())
+  if (!names.has('x-forwarded-for')) draft.note('differs', pass, nginxMessages.forwardedNotPassed())
+}
+
 const passesUpgrades = (value: string): boolean => /^(\$\{http_upgrade\}|[^$]+)$/.test(value)
 
 /** Refuses the upgrades for which nginx empties the Upgrade header. A route cannot remove that header. */

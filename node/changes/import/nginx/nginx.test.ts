@@ -238,7 +238,10 @@ test('the methods of a map share their routes', (t) => {
 test('a Unix socket becomes a member', (t) => {
   const { pools, listeners, notes } = imported('server { location / { proxy_pass http://unix:/run/app.sock:/v1/; } }')
   t.like(listeners[0]!.routes.slice(1), [{ pool: pools[0]!.name, rewrite: { replacement: '/v1/', host: 'localhost' } }])
-  t.deepEqual([pools[0]!.members.map(({ address }) => address), notes], [['unix:/run/app.sock'], []])
+  t.deepEqual(
+    [pools[0]!.members.map(({ address }) => address), notes.map(({ whyCoded }) => whyCoded?.code)],
+    [['unix:/run/app.sock'], ['nginx.upgradesPassed', 'nginx.forwardedNotPassed']],
+  )
 })
 
 test('a rewrite does not get past a deny that other locations inherit', (t) => {

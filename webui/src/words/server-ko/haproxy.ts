@@ -135,6 +135,8 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   balanceUnsupported: 'balance {{method}}에 해당하는 방식이 없어 라운드 로빈을 사용합니다.',
   consistentHash:
     '항상 일관된 해시(Maglev)를 사용합니다. 멤버가 바뀌어도 일부 키만 옮겨지지만, 키가 이전과 다른 멤버로 갑니다.',
+  checkWaits:
+    '검사가 한 주기가 아니라 2초까지 기다리므로 응답 없는 멤버를 더 늦게 감지합니다. `healthCheck.timeout`을 설정하십시오.',
   retryOtherMember: '다른 멤버가 있으면 기다리지 않고 그 멤버로 재시도합니다.',
   reuseAlways: '모든 요청이 유휴 연결을 사용할 수 있습니다.',
   persistenceNeedsHttp: '쿠키와 헤더 필드는 HTTP 요청에만 있습니다.',

@@ -39,7 +39,8 @@ export const keepalived: Translation<typeof keepalivedMessages> = {
   unknownPreferredNode:
     '이 파일로는 우선순위가 가장 높은 노드를 알 수 없습니다. `failover`에 `preferredNode`와 `preempt`를 설정하십시오.',
   noPreemption: '선호 노드가 없으면 VIP는 현재 노드에 머뭅니다.',
-  preferredNode: '{{node}}이(가) 선호 노드이고 나머지 노드의 순위는 같습니다. 이 이름의 노드가 있는지 확인하십시오.',
+  preferredNode:
+    '{{node}}이(가) 선호 노드이고 나머지 노드의 순위는 같습니다. 이 이름의 노드가 있는지 확인하십시오. 선점은 `preemptDelay`(기본값 30초)가 지난 뒤에 합니다.',
   ignoredWithMaster: 'keepalived는 state MASTER일 때 이 설정을 무시하지만 Haechi는 적용합니다.',
 
   tooManyListeners: '리스너가 너무 많습니다.',

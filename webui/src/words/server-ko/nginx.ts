@@ -115,6 +115,9 @@ export const nginx: Translation<typeof nginxMessages> = {
   forwardedForAppended:
     '앞단 프록시의 주소가 X-Forwarded-For에 추가됩니다. 클라이언트 주소만 보내려면 `clientAddress`와 `forwardedHeaders: replace`를 설정하십시오.',
   forwardedProtoFromProxy: '앞단 프록시가 보낸 경우에만 멤버가 `X-Forwarded-Proto: https`를 받습니다.',
+  upgradesPassed: 'WebSocket 업그레이드가 멤버에 전달됩니다. nginx는 여기서 Upgrade 헤더를 제거합니다.',
+  forwardedNotPassed:
+    '클라이언트가 보낸 X-Forwarded-For와 -Proto는 리스너에 `forwardedHeaders: append`가 있어야 멤버에 전달됩니다.',
   upgradesRefused:
     '이 값이 비어 있거나 지원되지 않으면 업그레이드(WebSocket) 요청에 403으로 응답합니다. nginx는 일반 요청으로 전달합니다.',
   upgradesAutomatic: '업그레이드(WebSocket)와 연결 유지에는 규칙이 필요하지 않습니다.',
