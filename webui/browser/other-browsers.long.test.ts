@@ -30,7 +30,7 @@ async function reportPage() {
   while (errors.length === 0 && !isDrawn()) await new Promise((resolve) => setTimeout(resolve, 100))
   const { scrollWidth, clientWidth } = document.documentElement
   if (scrollWidth > clientWidth) errors.push(`${scrollWidth} pixels wide in a window of ${clientWidth}`)
-  const links = [...document.querySelectorAll('a')].map((link) => link.getAttribute('href'))
+  const links = [...document.querySelectorAll('a:not([href="/metrics"])')].map((link) => link.getAttribute('href'))
   const response = await fetch('/report', { method: 'POST', body: JSON.stringify({ errors, links }) })
   const next = await response.text()
   if (next !== '') location.replace(next)
