@@ -21,7 +21,7 @@ for (const file of files) {
 }
 
 /** Details that the reference explains well enough. */
-const details = ['domain', 'httpOnly', 'interface', 'keepQuery', 'scheme', 'secure', 'sessionReuse', 'toMember']
+const details = ['domain', 'interface', 'keepQuery', 'scheme', 'sessionReuse', 'toMember']
 
 test('every field of the document is in an example', (t) => {
   const names = new Set<string>()
