@@ -3,11 +3,14 @@ import test from 'ava'
 import { Route } from '../../node/config/schema/route.ts'
 import { filtersByName } from '../../node/features/filters.ts'
 import { hasWaf } from '../../node/features/waf/service/testing.ts'
+import { demand } from '../../testing/demands.ts'
 import { seededRandom } from '../drills/measure/random.ts'
 import { casesOf } from './cases.ts'
 import { check } from './check.ts'
 import { samples, withoutSample } from './samples.ts'
 import { startSite } from './site.ts'
+
+demand('whole-core')
 
 const seed = Number(process.env['HAECHI_SEED'] ?? 1)
 
