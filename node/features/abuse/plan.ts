@@ -15,6 +15,8 @@ export interface Threshold {
 export interface BanRule {
   readonly requests: Threshold | undefined
   readonly errors: Threshold | undefined
+  /** The flags of `AuthAllowance`. A rule has them if it has `errors`. */
+  readonly authFlags: RateMemory | undefined
   readonly errorStatuses: readonly number[]
   readonly banMs: number
   readonly exempt: AddressSetData
@@ -63,6 +65,7 @@ export function abusePlanOf(listener: Listener, _document: unknown, memory: Memo
       bans.set(route, {
         requests: threshold('ban requests', ban.requests, ban.per),
         errors: threshold('ban errors', ban.errors, ban.per),
+        authFlags: ban.errors === undefined ? undefined : memory.rateTable(nameOf('ban authentication')),
         errorStatuses: ban.errorStatuses,
         banMs: durationMs(ban.banTime),
         exempt: exemptSet(ban.exempt),

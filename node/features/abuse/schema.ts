@@ -23,7 +23,7 @@ const ban = FilterField(
       maxItems: 200,
       default: [401, 403, 429],
       description:
-        'The statuses that count as errors, whether a member or Haechi responds with them. Authentication challenges and a container registry’s 404 to HEAD do not count.',
+        'The statuses that count as errors, whether a member or Haechi responds with them. A container registry’s 404 to HEAD does not count, and authentication challenges count only above an allowance.',
     }),
     per: Duration('1m', 'Period to which `requests` and `errors` apply.'),
     banTime: Duration('10m', 'Duration of a ban.'),

@@ -333,3 +333,78 @@ test("Haechi's own challenge counts towards a ban only if the request had creden
   }
   t.is(outcome(send(proxy, '192.0.2.7', 'GET /')), 'client-banned')
 })
+
+/** One client of a listener that allows 2 errors. A request is its line and its fields. */
+function authenticating() {
+  const { proxy, offenses } = banning({ ban: { errors: 2, per: '24h' } })
+  const exchange = ([line, fields = '']: readonly string[], response: string): void => {
+    if (offenses.length > 0) return
+    const client = send(proxy, '192.0.2.7', line!, fields)
+    if (fields.includes('Content-Length')) client.receives('a')
+    proxy.last.connects()
+    proxy.last.receives(`HTTP/1.1 ${response}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
+  }
+  const roundsUntilBan = (max: number, round: (index: number) => void): number | undefined => {
+    for (let i = 1; i <= max; i++) {
+      round(i)
+      if (offenses.length > 0) return i
+    }
+    return undefined
+  }
+  return { exchange, roundsUntilBan }
+}
+const account = signed('Basic YTpi')
+
+for (const [place, guess, response = basic] of [
+  ['the query', (i) => [`GET /login?password=${i}`]],
+  ["git's query", (i) => [`GET /info/refs?service=git-upload-pack&password=${i}`]],
+  ['an unknown header', (i) => ['GET /login', `X-Password: ${i}\r\n`]],
+  ['a cookie', (i) => ['GET /login', `Cookie: password=${i}\r\n`]],
+  ['a body', () => ['POST /login', typed('application/vnd.git-lfs+json')]],
+  ['an NTLM handshake', (i) => [`GET /?p=${i}`, signed('NTLM TlRMTVNTUAAB')], asks('NTLM TlRMTVNTUAACAAAA')],
+] as [string, (index: number) => string[], string?][])
+  test(`bug: challenged guesses in ${place} lead to a ban, even with credentials sent to a public page`, (t) => {
+    const { exchange, roundsUntilBan } = authenticating()
+    const rounds = roundsUntilBan(40, (i) => {
+      exchange(guess(i), response)
+      exchange(['GET /public', account], '200 X')
+    })
+    t.is(rounds, 32 + 2 + 1)
+  })
+
+test('a guesser who answers every challenge with a valid account is banned at the larger allowance', (t) => {
+  const { exchange, roundsUntilBan } = authenticating()
+  const rounds = roundsUntilBan(310, (i) => {
+    exchange([`GET /?guess=${i}`], basic)
+    exchange([`GET /?guess=${i}`, account], '200 X')
+  })
+  t.is(rounds, 1 + 300 + 2 + 1)
+})
+
+test('git is not banned even if another node gets its authenticated requests', (t) => {
+  const { exchange, roundsUntilBan } = authenticating()
+  const fetch = (i: number): void =>
+    exchange([`GET /${i}.git/info/refs?service=git-upload-pack`, 'Git-Protocol: version=2\r\n'], basic)
+  t.is(roundsUntilBan(40, fetch), undefined)
+})
+
+test('a registry client with an unknown header is not banned, although it never repeats its ping', (t) => {
+  const { exchange, roundsUntilBan } = authenticating()
+  const rounds = roundsUntilBan(40, (i) => {
+    exchange(['GET /v2/', `X-Job: ${i}\r\n`], asks('Bearer realm="a"'))
+    exchange(['GET /v2/a/manifests/1', signed('Bearer a')], unknownBlob.replace('404', '200'))
+  })
+  t.is(rounds, undefined)
+})
+
+test('a browser with cookies is not banned for NTLM handshakes, including those for its forms', (t) => {
+  const { exchange, roundsUntilBan } = authenticating()
+  const rounds = roundsUntilBan(160, (i) => {
+    const [line, body] = i % 10 === 0 ? ['POST /save', typed('application/json')] : [`GET /${i}`, '']
+    const fields = `Cookie: a=b\r\n${body}`
+    exchange([line, fields], asks('Negotiate, NTLM'))
+    exchange([line, fields + signed('NTLM TlRMTVNTUAAB')], asks('NTLM TlRMTVNTUAACAAAA'))
+    exchange([line, fields + signed('NTLM TlRMTVNTUAAD')], '200 X')
+  })
+  t.is(rounds, undefined)
+})

@@ -1,9 +1,10 @@
 /** Counts requests and errors towards a ban, and refuses banned clients' requests on open connections. */
 import { Verdict, type FilterFactory, type ObservedExchange } from '../../../traffic/proxy/http/filter.ts'
+import { AuthAllowance } from './auth-allowance.ts'
 import { banListOf, hasBans } from './ban-list.ts'
 import type { Offense } from './channels.ts'
 import { ClientCounter } from './clients.ts'
-import { isProtocolStep, noteCredentials, protocolStepHooks } from './protocol-steps.ts'
+import { confirmChallenge, isAuthenticated, isForgiven, noteCredentials, protocolStepHooks } from './protocol-steps.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { abuseMessages } from '../messages/en.ts'
 
@@ -17,6 +18,7 @@ export const ban: FilterFactory = (context) => {
   const rule = plan.abuse!.bans.get(owner)
   const requests = rule?.requests && new ClientCounter(rule.requests)
   const errors = rule?.errors && new ClientCounter(rule.errors)
+  const allowance = rule?.errors && new AuthAllowance(rule.errors, rule.authFlags!)
 
   const count = (counter: ClientCounter, reason: Offense['reason'], address: string, nowMs: number): void => {
     const client = list.clients.of(address)
@@ -34,7 +36,7 @@ export const ban: FilterFactory = (context) => {
     rules: [described],
     onRequestHead(exchange, head) {
       const address = exchange.client.addressText
-      if (errors !== undefined) noteCredentials(exchange, head)
+      if (errors !== undefined) noteCredentials(exchange, head, runtime.shared.keyHash)
       if (requests !== undefined && (exchange.reroutes === 0 || !exchange.earlierRoutes.some(hasSameRule)))
         count(requests, 'requests', address, exchange.chosenMs)
       if (!list.refuses(plan, address)) return Verdict.continue
@@ -48,7 +50,9 @@ export const ban: FilterFactory = (context) => {
       ...protocolStepHooks,
       onFinish(exchange: ObservedExchange) {
         const { status, client } = exchange
-        if (status >= 400 && rule!.errorStatuses.includes(status) && !isProtocolStep(exchange))
+        if (isAuthenticated(exchange)) confirmChallenge(exchange, list.clients.of(client.addressText), allowance!)
+        if (status < 400 || !rule!.errorStatuses.includes(status)) return
+        if (!isForgiven(exchange, list.clients.of(client.addressText), allowance!))
           count(errors, 'errors', client.addressText, performance.now())
       },
     }),

@@ -1,14 +1,21 @@
-/** Recognizes error responses that a legitimate client gets as a normal step of its protocol. Bans do not count them. */
+/** Recognizes error responses that a legitimate client gets as a normal step of its protocol. */
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
-import type { Filter, FilterExchange } from '../../../traffic/proxy/http/filter.ts'
+import type { Filter, FilterExchange, ObservedExchange } from '../../../traffic/proxy/http/filter.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
+import type { KeyHash } from '../../../traffic/proxy/shared/rate-table.ts'
+import type { AuthAllowance } from './auth-allowance.ts'
+import type { Client } from './clients.ts'
+import { inputHash, registryPing, targetHash } from './request-hashes.ts'
 
 /** Where a request may carry credentials. `other-post`: a POST whose body is not declared as a form. */
 type Credentials = 'header' | 'form' | 'other-post' | 'none'
 
 const credentials = new ExchangeSlot<Credentials>()
-const isStep = new ExchangeSlot<boolean>()
+const targets = new ExchangeSlot<number>()
+const inputs = new ExchangeSlot<number>()
+const challenger = new ExchangeSlot<'member' | 'haechi'>()
+const isFromRegistry = new ExchangeSlot<boolean>()
 
 const credentialHeaders = ['authorization', 'x-api-key', 'x-auth-token'].map(ascii)
 const contentType = ascii('content-type')
@@ -20,7 +27,9 @@ const formType = /urlencoded|form-data|[/+]json/i
 const transferType = /^application\/vnd\.(?:git-lfs|(?:docker|oci)\.[\w.]+)\+json(?:; ?charset=utf-8)?$/i
 /** Clients of these schemes often send credentials only after a challenge. */
 const reactiveScheme = /(?:^|,)\s*(?:basic|digest|ntlm|negotiate)\b/i
-/** RFC 6750 §3.1. The token may have come in a cookie or in the query. */
+/** With these schemes, a signed-in browser also sends a form without credentials first. */
+const connectionScheme = /(?:^|,)\s*(?:ntlm|negotiate)\s*(?:,|$)/i
+/** A rejected token (RFC 6750 §3.1), which may have come in a cookie or in the query. */
 const rejectedToken = /[ ,]error="?invalid_/i
 /** The credentials were right, but need a new nonce (RFC 7616 §3.3) or a wider scope (RFC 6750 §3.1). */
 const renewal = /[ ,](?:stale="?true|error="?insufficient_scope)/i
@@ -30,25 +39,49 @@ const ntlmChallenge = Buffer.from('NTLMSSP\0\x02', 'latin1')
 const spnegoIncomplete = [1, 3].map((state) => Buffer.from([0xa0, 0x03, 0x0a, 0x01, state]))
 
 /** Call for each request of a filter that has `protocolStepHooks`. */
-export function noteCredentials(exchange: FilterExchange, head: Head): void {
+export function noteCredentials(exchange: FilterExchange, head: Head, hash: KeyHash): void {
   credentials.set(exchange, credentialsOf(head, exchange.hasBody))
+  targets.set(exchange, targetHash(head, hash))
+  inputs.set(exchange, inputHash(head, hash))
 }
 
-export const isProtocolStep = (exchange: FilterExchange): boolean => isStep.get(exchange) === true
+/** Whether an error response is a protocol step within the client's allowance, which it then uses. */
+export function isForgiven(exchange: ObservedExchange, client: Client, allowance: AuthAllowance): boolean {
+  // A push asks the registry for each layer before it uploads it.
+  if (exchange.status === 404) return exchange.method === Method.head && isFromRegistry.get(exchange) === true
+  const from = challenger.get(exchange)
+  if (exchange.status !== 401 || from === undefined) return false
+  const input = exchange.hasBody && from === 'member' ? undefined : inputs.get(exchange)
+  return allowance.forgives(client, targets.get(exchange)!, input, performance.now())
+}
+
+/** Whether the request had credentials and got past authentication. An outage must not get its clients banned. */
+export function isAuthenticated(exchange: ObservedExchange): boolean {
+  const { status } = exchange
+  const isUnavailable = status >= 502 && status <= 504
+  return credentials.get(exchange) === 'header' && status > 0 && (status < 400 || status === 404 || isUnavailable)
+}
+
+/** Call for an exchange that `isAuthenticated`. */
+export function confirmChallenge(exchange: FilterExchange, client: Client, allowance: AuthAllowance): void {
+  const nowMs = performance.now()
+  allowance.confirm(client, targets.get(exchange)!, nowMs)
+  if (isFromRegistry.get(exchange) === true) allowance.confirm(client, registryPing, nowMs)
+}
 
 export const protocolStepHooks: Pick<Filter, 'onResponseHead' | 'onLocalReply'> = {
   onResponseHead(exchange, head) {
-    if (head.status === 401) isStep.set(exchange, isExpected(challengesOf(head), credentials.get(exchange)))
-    // A push asks the registry for each layer before it uploads it.
-    else if (head.status === 404 && exchange.method === Method.head)
-      isStep.set(exchange, head.find(registryVersion) >= 0)
+    const sent = credentials.get(exchange)
+    if (head.status === 401) challenger.set(exchange, isExpected(challengesOf(head), sent) ? 'member' : undefined)
+    else if (head.status === 404 || sent === 'header') isFromRegistry.set(exchange, head.find(registryVersion) >= 0)
   },
   onLocalReply(exchange, head, _failed, { status, fields }) {
     if (status !== 401) return
     const lines = fields.toString('latin1') + head.added.toString('latin1', 0, head.addedLength)
     const challenges = lines.match(/(?<=^www-authenticate:).*/gim)?.join() ?? ''
     // Haechi's authentication reads no credentials from a body.
-    isStep.set(exchange, isExpected(challenges, credentials.get(exchange) === 'header' ? 'header' : 'none'))
+    const sent = credentials.get(exchange) === 'header' ? 'header' : 'none'
+    challenger.set(exchange, isExpected(challenges, sent) ? 'haechi' : undefined)
   },
 }
 
@@ -72,9 +105,9 @@ function challengesOf(head: Head): string {
 
 /** Whether a 401 asks for credentials, rather than rejects them. */
 function isExpected(challenges: string, sent: Credentials | undefined): boolean {
-  if (challenges === '' || rejectedToken.test(challenges)) return false
+  if (sent === undefined || challenges === '' || rejectedToken.test(challenges)) return false
   if (sent === 'header') return renewal.test(challenges) || continuesHandshake(challenges)
-  return sent === 'none' || (sent === 'other-post' && reactiveScheme.test(challenges))
+  return sent === 'none' || (sent === 'other-post' ? reactiveScheme : connectionScheme).test(challenges)
 }
 
 function continuesHandshake(challenges: string): boolean {
