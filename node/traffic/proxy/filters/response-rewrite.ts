@@ -9,6 +9,7 @@ import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { ByteTemplate } from '../http/variables.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { memberOriginLength } from './member-url.ts'
+import { noteTarget, wouldLoop } from './redirect-loop.ts'
 
 const SEMICOLON = 0x3b
 const EQUALS = 0x3d
@@ -79,7 +80,11 @@ export const rewriteResponse: FilterFactory = ({ listener, route, pools }) => {
   const redirectPools = route?.rewritesRedirects === true ? pools : undefined
   if (settings === undefined && redirectPools === undefined) return undefined
   const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools)
-  return { usesVariables: true, onResponseHead: (exchange, head) => rewriting.rewrite(head, exchange) }
+  return {
+    usesVariables: true,
+    ...(redirectPools && { onArrival: noteTarget }),
+    onResponseHead: (exchange, head) => rewriting.rewrite(head, exchange),
+  }
 }
 
 class ResponseRewriting {
@@ -137,7 +142,7 @@ class ResponseRewriting {
       const lineStart = length
       addRange(buffer, line, isCookie ? start : url)
       if (isCookie) this.#cookie(buffer, start, end)
-      else if (!this.#url(buffer, url, end, exchange) && !this.#memberUrl(buffer, url, end, exchange)) {
+      else if (!this.#url(buffer, url, end, exchange) && !this.#memberUrl(head, url, end, exchange)) {
         length = lineStart
         continue
       }
@@ -164,13 +169,16 @@ class ResponseRewriting {
   }
 
   /** The same for a URL that leads to a member. */
-  #memberUrl(buffer: Buffer, start: number, end: number, { variables, chosenPool }: FilterExchange): boolean {
+  #memberUrl(head: Head, start: number, end: number, exchange: FilterExchange): boolean {
+    const { buffer } = head
+    const { variables, chosenPool } = exchange
     if (this.#pools === undefined || buffer[start] === SLASH) return false
     reserve(requestOrigin.maxBytes)
     const host = lines.toString('latin1', length, variables!.write('host', lines, length))
     const pools = chosenPool === undefined ? this.#pools : [chosenPool]
-    const originLength = memberOriginLength(buffer.toString('latin1', start, end), host, pools)
-    if (originLength === 0) return false
+    const url = buffer.toString('latin1', start, end)
+    const originLength = memberOriginLength(url, host, pools)
+    if (originLength === 0 || wouldLoop(url, originLength, head, exchange)) return false
     length = requestOrigin.write(lines, length, variables!)
     addRange(buffer, start + originLength, end)
     return true

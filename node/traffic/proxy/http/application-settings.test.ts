@@ -100,6 +100,12 @@ test('`rewriteRedirects` leaves other URLs and a redirect to HTTPS unchanged', (
     t.is(redirected(url, 443), url)
 })
 
+test('bug: `rewriteRedirects` makes no loop of a redirect to HTTPS or to the same path on the member’s port', (t) => {
+  for (const url of ['https://a.test:8001/', 'https://192.0.2.10:8001/login', 'http://a.test:8001/'])
+    t.is(redirected(url, 8001), url)
+  t.is(redirected('http://a.test:8001/\r\nSet-Cookie: a=b', 8001), 'http://a.test:81/')
+})
+
 test('a `location` entry takes precedence over `rewriteRedirects`', (t) => {
   const rewriteResponse = { location: [{ from: 'http://a.test:8001/', to: '/app/' }] }
   t.is(redirected('http://a.test:8001/x', 8001, { rewriteResponse }), '/app/x')
