@@ -10,7 +10,7 @@ import { isUserWithRole, rightsOf, type Principal } from './authorization/princi
 import type { ChangeContext, ClusterContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
-import type { Outlook } from './review/outlook.ts'
+import type { IntendedRefusals, Outlook } from './review/outlook.ts'
 import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
 
 export interface ChangeRequest extends Draft, EffectOptions {
@@ -47,6 +47,7 @@ export interface ChangePlan extends CheckedChange {
   /** The hard effects. */
   readonly effects: Effect[]
   readonly outlook: Outlook | undefined
+  readonly intendedRefusals?: readonly IntendedRefusals[]
 }
 
 /** The refusal of a strict change. */

@@ -1,5 +1,5 @@
 /** Turns the refusals that a review predicted and the author accepted into allowances for a guard's checks. Pure. */
-import type { Acceptance, Outlook } from '../review/outlook.ts'
+import type { Acceptance, IntendedRefusals, Outlook } from '../review/outlook.ts'
 import type { Counts, Subject } from './counts.ts'
 
 export interface Expectations {
@@ -11,6 +11,23 @@ export interface Expectations {
 export function acceptedShares(subject: Subject, expectations: Expectations): Counts | undefined {
   const shares = sharesOf(subject, expectations)
   return shares.some(Boolean) ? shares : undefined
+}
+
+/** A guard must still notice that every request is refused. */
+const maxIntendedShare = 0.9
+
+/** The shares of a route's or listener's requests that are meant to be refused. @param rateOf its requests per second */
+export function intendedShares(
+  { kind, owner, names = [] }: Subject,
+  intended: readonly IntendedRefusals[],
+  rateOf: () => number,
+): Counts | undefined {
+  const isCounted = ({ route }: IntendedRefusals): boolean =>
+    kind === 'routes' ? route === `${owner}/${names[0]}` : kind === 'listener' && route.startsWith(`${owner}/`)
+  const refused = intended.filter(isCounted).reduce((total, { perSecond }) => total + perSecond, 0)
+  if (refused === 0) return undefined
+  const share = Math.min(maxIntendedShare, refused / rateOf())
+  return [0, 0, share, share]
 }
 
 function sharesOf({ kind, owner, names }: Subject, { outlook, acceptance }: Expectations): Counts {

@@ -304,3 +304,13 @@ test('bug: an added database standby is not a failed member, unless no member is
   }
   t.deepEqual([failedBeside('up'), failedBeside('down')], [[], ['b']])
 })
+
+test("bug: a scanner's intended refusals cause no rollback, but the refusal of users still does", (t) => {
+  const outcome = (refused: number, route: string, perSecond: number): string =>
+    judged(editSmallRoute, { ok: 100 }, () => ({ ok: 100 - refused, refused }), 20, {
+      intended: [{ route, perSecond }],
+    })
+  t.is(outcome(30, 'web/small', 30), 'passed')
+  for (const harm of [outcome(30, 'web/big', 30), outcome(70, 'web/small', 30), outcome(100, 'web/small', 500)])
+    t.regex(harm, /web\/small.*refus/)
+})

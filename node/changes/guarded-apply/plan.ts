@@ -18,7 +18,8 @@ import {
 } from './counts.ts'
 import type { Touched } from './scope.ts'
 import { slowLimitsMs } from '../../observe/histogram.ts'
-import { acceptedShares, type Expectations } from './expectations.ts'
+import type { IntendedRefusals } from '../review/outlook.ts'
+import { acceptedShares, intendedShares, type Expectations } from './expectations.ts'
 import type { Pace } from './shortfall.ts'
 
 /** Nodes of earlier releases read plans too. They ignore new fields, but not new kinds. */
@@ -53,6 +54,7 @@ export interface GuardPlan {
 
 interface PlanOptions {
   readonly expectations?: Expectations | undefined
+  readonly intended?: readonly IntendedRefusals[]
   readonly monitors?: readonly string[]
   /** False while some nodes may not count slow responses, which would make every site look fast before the change. */
   readonly knowsLatency?: boolean
@@ -127,7 +129,7 @@ export class Baseline {
   *plan(
     touched: readonly Touched[],
     reports: readonly Report[],
-    { expectations, monitors = [], knowsLatency = true, uncovered }: PlanOptions = {},
+    { expectations, intended = [], monitors = [], knowsLatency = true, uncovered }: PlanOptions = {},
   ): Steps<string> {
     const known = [...this.#nodes.values()]
     const recent = new Period(known.map(({ long, latest }) => [long[0]!, latest]))
@@ -157,8 +159,10 @@ export class Baseline {
       const { subject, isDirect, formerly = [subject], displaced, movedShare = 1 } = one
       const former = formerly.find((candidate) => level(candidate)[0] > 0)
       const before = former === undefined ? noCounts : level(former)
-      const accepted = expectations && acceptedShares(subject, expectations)
-      const pace = former && paceOf(former, keptShare(one, expectations), recent, lately)
+      const accepted =
+        intendedShares(subject, intended, () => lately.counts(subject)[0] / lately.seconds) ??
+        (expectations && acceptedShares(subject, expectations))
+      const pace = former && paceOf(former, accepted ? 0 : keptShare(one, expectations), recent, lately)
       const slow = former && knowsLatency && hasSameRequests(one, former) ? slowLevelOf(former, recent) : undefined
       const losesCertificate = subject.kind === 'routes' && uncovered?.has(`${subject.owner}/${subject.names![0]}`)
       checks.push({
@@ -197,8 +201,7 @@ function keptShare({ subject, keepsRequests }: Touched, expectations: Expectatio
   if (keepsRequests === undefined) return 0
   if (expectations === undefined) return Number(keepsRequests)
   // Refused clients may give up.
-  if (acceptedShares(subject, expectations) ?? acceptedShares({ ...subject, kind: 'connections' }, expectations))
-    return 0
+  if (acceptedShares({ ...subject, kind: 'connections' }, expectations)) return 0
   return keepsRequests ? 1 : (expectations.outlook.keptShare(subject.owner, subject.names![0]!) ?? 0)
 }
 

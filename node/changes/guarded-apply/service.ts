@@ -10,6 +10,7 @@ import { inSlices } from '../../base/slices/slices.ts'
 import { isOpen, type Watch } from '../../state/watches.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
 import { uncoveredRoutes, validNamesIn } from '../effects/uncovered-hosts.ts'
+import type { IntendedRefusals } from '../review/outlook.ts'
 import { Rows, type Subject } from './counts.ts'
 import { Judge } from './judge.ts'
 import { Baseline, type GuardPlan } from './plan.ts'
@@ -55,6 +56,7 @@ export class WatchService implements Service {
     active: ConfigurationDocument,
     draft: ConfigurationDocument,
     expectations?: Expectations,
+    intended: readonly IntendedRefusals[] = [],
   ): Promise<string> {
     const [before, after] = [effectiveDocument(active), effectiveDocument(draft)]
     const touched = await inSlices(touchedBy(before, after))
@@ -67,7 +69,9 @@ export class WatchService implements Service {
     const reports = this.#context.reports()
     this.#baseline.add(reports, performance.now())
     const knowsLatency = this.#context.cluster.state().level >= slowCountsLevel
-    return inSlices(this.#baseline.plan(touched, reports, { expectations, monitors, knowsLatency, uncovered }))
+    return inSlices(
+      this.#baseline.plan(touched, reports, { expectations, intended, monitors, knowsLatency, uncovered }),
+    )
   }
 
   stateChanged(): void {

@@ -93,3 +93,10 @@ export class Outlook {
     }
   }
 }
+
+/** Requests that a change is meant to refuse and that no replay predicts, such as a scanner's. */
+export interface IntendedRefusals {
+  /** The route as `listener/route`. The default pool has an empty route name. */
+  readonly route: string
+  readonly perSecond: number
+}

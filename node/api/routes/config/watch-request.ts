@@ -22,7 +22,7 @@ export async function watchOfRequest(
   request: FastifyRequest,
   reply: FastifyReply,
   context: NodeContext,
-  { active, document, outlook }: ChangePlan,
+  { active, document, outlook, intendedRefusals }: ChangePlan,
 ): Promise<{ readonly level?: number; readonly watch?: WatchStart } | undefined> {
   const { guard, confirmWithin, acceptRefusals } = request.query as Static<typeof ChangeQuery>
   const refuse = (field: string, cause: Message): undefined =>
@@ -53,6 +53,7 @@ export async function watchOfRequest(
   // A team's change is rolled back as an operator's, so that the guard outlasts a revoked grant.
   const role = hasRole(identityOfRequest(request), 'administrator') ? 'administrator' : 'operator'
   const expectations = outlook && { outlook, acceptance: acceptRefusals ?? 'none' }
-  const plan = guardMs === 0 ? '' : await context.services.get(WatchService).plan(active, document, expectations)
+  const plan =
+    guardMs === 0 ? '' : await context.services.get(WatchService).plan(active, document, expectations, intendedRefusals)
   return { level: watchLevel, watch: { guardMs, confirmWithinMs, role, plan } }
 }
