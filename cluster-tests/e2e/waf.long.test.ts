@@ -1,10 +1,11 @@
-/** The WAF in a real cluster: events, exclusions, a VIP that outlasts the engines, and the screen through changes. */
+/** The WAF in a real cluster: events, exclusions, a VIP that outlasts the engines, the screen and the review. */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { ExecutionContext } from 'ava'
-import type { WafEventsView, WafStatusView } from '../../node/features/waf/api-schemas.ts'
+import type { WafEventsView, WafReviewView, WafStatusView } from '../../node/features/waf/api-schemas.ts'
 import type { ClusterOverview, ConfigView } from '../../node/api/contract/types.ts'
 import { wafTest } from '../../node/features/waf/service/testing.ts'
 import { demand } from '../../testing/demands.ts'
@@ -217,4 +218,119 @@ wafTest('a restarted node is no full standby, and gets no VIP back, until its WA
   process.kill(engine!, 'SIGCONT')
   await until('the VIP returns', async () => (await vip()).holder === 'node2')
   await until('the attack is blocked', async () => (await statusOf(attack).catch(() => 0)) === 403)
+})
+
+/** Saves a script in a field, as a signed-in user. */
+async function save(path: string, field: string, host: string = headers.host): Promise<number> {
+  const own = { ...headers, host, cookie: 'session=1', 'content-type': 'application/json' }
+  const body = JSON.stringify({ [field]: '<script>alert(1)</script>' })
+  return (await fetchOnce(url + path, { method: 'POST', headers: own, body, timeoutMs: 30_000 })).status
+}
+
+/** Sends ordinary requests and a scanner's probes in turns. @returns a function that stops them */
+function startScan(): () => Promise<void> {
+  const state = { isRunning: true }
+  const done = (async () => {
+    while (state.isRunning) await Promise.allSettled([statusOf('/'), statusOf('/.env'), sleep(100)])
+  })()
+  return () => {
+    state.isRunning = false
+    return done
+  }
+}
+
+wafTest('a review works through a failover, a restart and a scan, and its tuning can be changed', async (t) => {
+  const { cluster, read, configure, vip } = await startSite(t)
+  const waf = { mode: 'detect', inspectionTimeout: '30s' }
+  const shop = { name: 'shop', hosts: [headers.host], pool: 'web' }
+  const neighbour = { name: 'blog', hosts: ['blog.example'], pool: 'web', waf: { ...waf, mode: 'block' } }
+  const setRoute = (id: string, route: object, failover: object = {}) =>
+    configure(id, { processes: 1 }, { waf, routes: [route, neighbour] }, failover)
+  const bothReady = (id: string) =>
+    until('both nodes have an engine', async () => {
+      const { ruleSets } = await read<WafStatusView>(id, '/waf')
+      return ruleSets.filter(({ state }) => state === 'ready').length === 2
+    })
+  const reviewOn = (id: string, what: string, isMet: (view: WafReviewView) => boolean) =>
+    until(what, async () => {
+      const view = await read<WafReviewView>(id, `/waf/review?host=${headers.host}`)
+      return isMet(view) && view
+    })
+  const withEvidence = ({ nodes }: WafReviewView): string[] =>
+    nodes.filter(({ sinceEpochMs }) => sinceEpochMs !== null).map(({ node }) => node)
+  /** Twelve connections reach both workers. */
+  const ids = Array.from({ length: 12 }, (_, i) => i)
+  const work = async (field: string): Promise<void> => {
+    await until('the site responds', async () => (await statusOf('/')) === 200)
+    for (const id of ids) t.deepEqual([await statusOf('/'), await save(`/notes/${id}`, field)], [200, 200])
+  }
+  const expectOpen = async (...open: string[]): Promise<void> => {
+    for (const field of ['text', 'title', 'tag']) {
+      const expected = open.includes(field) ? 200 : 403
+      await until(`${field} gets ${expected}`, async () =>
+        (await Promise.all(ids.map((id) => save(`/notes/9${id}`, field)))).every((status) => status === expected),
+      )
+      t.is(await save('/notes/1', field, 'blog.example'), 403)
+    }
+  }
+
+  await setRoute('node1', shop)
+  await bothReady('node1')
+  const first = (await vip()).holder
+  const second = first === 'node1' ? 'node2' : 'node1'
+  await work('tag')
+  const before = await reviewOn(second, 'the standby has all requests', (view) => view.proposals[0]?.requests === 12)
+  t.deepEqual(withEvidence(before), [first])
+
+  const failoverMs = Date.now()
+  await cluster.kill(first)
+  await work('text')
+  const alone = await reviewOn(second, 'the new holder has evidence', (view) => view.proposals[0]?.requests === 12)
+  t.deepEqual([withEvidence(alone), alone.missing], [[second], [first]])
+  t.true(alone.nodes[0]!.sinceEpochMs! >= failoverMs)
+
+  cluster.start(first)
+  await bothReady(second)
+  const { output } = await cluster.haechi(second, 'waf', 'review', headers.host)
+  for (const line of [`Evidence from ${first}: none`, `Evidence from ${second}: since 2`])
+    t.true(output.includes(line), output)
+
+  await setRoute(second, shop, { preferredNode: first, preempt: true, preemptDelay: '1s' })
+  await until('the VIP returns', async () => (await vip()).holder === first)
+  await work('title')
+  const joined = await reviewOn(second, 'both nodes have evidence', (view) => view.proposals.length === 2)
+  t.deepEqual(withEvidence(joined), ['node1', 'node2'])
+
+  const stopScan = startScan()
+  t.teardown(stopScan)
+  await reviewOn(second, 'the scan is under way', (view) => (view.setAside[0]?.requests ?? 0) >= 100)
+  const accepted = /--accept (\S+)/.exec((await cluster.haechi(second, 'waf', 'review', headers.host)).output)![1]!
+  const applied = await cluster.haechi(
+    second,
+    'waf',
+    'review',
+    headers.host,
+    '--accept',
+    accepted,
+    '--block',
+    '--guard',
+    '10s',
+  )
+  t.is(applied.code, 0, applied.output)
+  t.log(applied.output)
+  await stopScan()
+  t.is(await statusOf('/.env'), 403)
+  await expectOpen('text', 'title')
+  await cluster.kill(first)
+  await expectOpen('text', 'title')
+
+  const tuned = (await read<ConfigView>(second, '/config')).document.listeners[0]!.routes[0]!
+  const wafExclusions = [{ ...tuned.wafExclusions![0], freeText: 'arg:json.tag' }]
+  await setRoute(second, { ...tuned, wafExclusions })
+  await expectOpen('tag')
+  await setRoute(second, { ...tuned, name: 'store', wafExclusions })
+  await reviewOn(second, 'the renamed route has no evidence', (view) => withEvidence(view).length === 0)
+  await expectOpen('tag')
+  await setRoute(second, { ...tuned, name: 'store', wafExclusions: undefined })
+  await expectOpen()
 })

@@ -89,11 +89,15 @@ withBrowser('a WAF review applies only the accepted proposal, with the switch to
       source('198.51.100.66', false, markupPath, 'arg:x'),
     ]
     const waf = fixture.services.get(WafService)
-    waf.evidence = async () => ({ items: [{ sources, passed: 120, unrecorded: 0 }], missing: [] })
+    waf.evidence = async () => ({
+      items: [{ node: 'haechi-1', ageMs: 60_000, scans: [], sources, passed: 120, unrecorded: 0 }],
+      missing: [],
+    })
     waf.preload = async () => []
     await page.goto('/sites/api.example.com')
     await page.getByTestId('waf-review').click()
     await page.getByTestId('waf-set-aside').getByText(markupPath).waitFor()
+    await page.getByText('Evidence from haechi-1: since 2').waitFor()
     await page.getByLabel('arg:content is free text').check()
     await settled(page)
     await screenshot(page, 'waf-review')

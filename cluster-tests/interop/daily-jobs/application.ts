@@ -3,7 +3,7 @@ import type { Owner } from '../programs.ts'
 import type { Workday } from './workday.ts'
 
 export interface Application {
-  /** Also the first label of its host name. */
+  /** The application's name, which is also the first label of its host name. */
   readonly name: string
   /** The WAF profile that an operator would choose for it. */
   readonly profile?: string
@@ -13,7 +13,7 @@ export interface Application {
   readonly needs: readonly string[]
   /** Installs and starts it on loopback for the public URL `origin`. Resolves with its port. */
   start(owner: Owner, origin: string): Promise<number>
-  /** By title. They run in order, and each throws unless the application has done the work. */
+  /** The jobs by title. They run in order, and each throws unless the application has done the work. */
   readonly jobs: Readonly<Record<string, (day: Workday) => Promise<void>>>
   /** Real paths with fields that hold no free text. Probes in them must stay blocked. */
   readonly guardedFields: readonly Field[]

@@ -6,7 +6,7 @@ import { everydayTexts } from '../waf/everyday-texts.ts'
 const words: readonly string[] =
   'amber basalt cedar delta ember fjord garnet harbor iris juniper kelp lagoon maple nectar opal prairie'.split(' ')
 
-/** For each language, samples in which NAME stands for a name. */
+/** Code samples by language, in which NAME stands for a name. */
 const codeSamples: readonly (readonly string[])[] = [
   [
     "SELECT id, total FROM NAME WHERE state = 'open' OR total > 100 ORDER BY 2; -- daily report",
@@ -37,12 +37,12 @@ export class Content {
     this.#random = seededRandom(createHash('sha256').update(seed).digest().readUInt32BE())
   }
 
-  /** Letters only, like a name that a person chooses: nothing marks it as an id. */
+  /** A name of letters only, as a person would choose it: nothing marks it as an id. */
   name(): string {
     return Array.from({ length: 4 }, () => this.#pick(words)).join('')
   }
 
-  /** In one of ten languages. */
+  /** A sentence in one of ten languages. */
   sentence(): string {
     return this.#pick(this.#pick(Object.values(everydayTexts)))
   }

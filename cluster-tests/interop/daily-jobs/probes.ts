@@ -22,7 +22,7 @@ export function fieldOf({ pathPattern, path = '/', freeText = '' }: WafExclusion
   return ['form', (pathPattern ?? path).replaceAll('*', '7'), name.replaceAll('*', '7')]
 }
 
-/** For each exclusion: its field at another path, and other fields at its path. Files have no fields in the body. */
+/** Returns each exclusion's field at another path, and other fields at its path. Files have no fields in the body. */
 export function fieldsBeside(exclusions: readonly WafExclusion[]): Field[] {
   const filePaths = exclusions.filter(({ files }) => files).map((one) => fieldOf(one)[1])
   return exclusions.map(fieldOf).flatMap(([, path, name]): Field[] => {

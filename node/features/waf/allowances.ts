@@ -17,7 +17,7 @@ export interface RequestSummary {
 
 export type RequestMatcher = (request: RequestSummary) => boolean
 
-/** Undefined: the exclusion names a rule, a tag or a profile of the rule set. */
+/** Returns undefined if the exclusion names a rule, a tag or a profile of the rule set. */
 export function builtInAllowances({ files, freeText, profile = '' }: WafExclusion): readonly Allowance[] | undefined {
   if (files === true) return fileAllowances
   return freeText === undefined ? builtInProfiles.get(profile) : [{ freeText: [freeText] }]

@@ -1,11 +1,13 @@
 /** The review of a site in `detect` mode: its proposals, and the change that accepts them. */
 import { isIP } from 'node:net'
+import type { Static } from 'typebox'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { coded } from '../../../messages/message.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
+import type { ChangeQuery } from '../../api/contract/schemas/config.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
-import { applyDocument, changeRoutesOf, invalid, refuseChange } from '../../api/routes/config/config.ts'
+import { applyPlan, changeRoutesOf, invalid, refuseChange } from '../../api/routes/config/config.ts'
 import { inSlices } from '../../base/slices/slices.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { Problem } from '../../config/schema/document.ts'
@@ -15,13 +17,16 @@ import { WafReviewQuery, WafReviewRequest, WafReviewView } from './api-schemas.t
 import { wafMessages } from './messages/en.ts'
 import { routeKey } from './review/evidence.ts'
 import { review } from './review/review.ts'
-import { exclusionsOf, findSite, tuned } from './review/site.ts'
+import { exclusionsOf, findSite, tuned, type Site } from './review/site.ts'
 import { WafService } from './service/service.ts'
-import { checkChange } from '../../changes/plan.ts'
+import { checkChange, planChange } from '../../changes/plan.ts'
 import { callerOf } from '../../api/core/change.ts'
 
 const refuse = (reply: FastifyReply, fault: Problem): FastifyReply =>
   problem(reply, 'invalid-request', fault.messageCoded!, { problems: [fault] })
+
+const routeKeysOf = ({ parts }: Site): string[] =>
+  parts.map(({ listener, route }) => routeKey(listener.name, route?.name ?? ''))
 
 export function addReviewRoute(app: FastifyInstance, { context }: RouteOptions): void {
   routesOf(app, 'waf').get(
@@ -42,19 +47,20 @@ export function addReviewRoute(app: FastifyInstance, { context }: RouteOptions):
       const { document, revision } = context.state()
       const site = findSite(document, request.query)
       if ('field' in site) return refuse(reply, site)
-      const routes = site.parts.map(({ listener, route }) => routeKey(listener.name, route?.name ?? ''))
-      const { items, missing } = await context.services.get(WafService).evidence(routes)
+      const { items, missing } = await context.services.get(WafService).evidence(routeKeysOf(site))
       const result = await inSlices(review(items, exclusionsOf(site), trusted.map(clientNameOf)))
       const shown = <Item>(item: Item): Item => (isViewer ? { ...item, addresses: [] } : item)
       const mode: WafReviewView['mode'] = site.parts.every(({ waf }) => waf.mode === 'block') ? 'block' : 'detect'
       const lists = { proposals: result.proposals.map(shown), setAside: result.setAside.map(shown) }
-      return { revision, hosts: site.hosts, mode, ...result, ...lists, missing }
+      const nodes = items
+        .map(({ node, ageMs }) => ({ node, sinceEpochMs: ageMs === null ? null : Date.now() - ageMs }))
+        .sort((a, b) => a.node.localeCompare(b.node, 'en'))
+      return { revision, hosts: site.hosts, mode, ...result, ...lists, nodes, missing }
     },
   )
 }
 
-export function addAcceptRoute(app: FastifyInstance, options: RouteOptions): void {
-  const { context } = options
+export function addAcceptRoute(app: FastifyInstance, { context }: RouteOptions): void {
   changeRoutesOf(app, context).post(
     '/waf/review',
     {
@@ -72,17 +78,23 @@ export function addAcceptRoute(app: FastifyInstance, options: RouteOptions): voi
       if ('field' in document) return refuse(reply, document)
       const checked = await inSlices(checkSteps(document, active))
       if (!checked.ok) return invalid(reply, checked.problems)
-      if (block && (request.query as { dryRun?: boolean }).dryRun !== true) {
+      const { dryRun, guard, acceptRefusals, comment = '' } = request.query as Static<typeof ChangeQuery>
+      const draft = { source: 'written', document: checked.document, revision: expected } as const
+      const service = context.services.get(WafService)
+      if (block && dryRun !== true) {
         // A change that will be refused must not replace engines.
-        const draft = { source: 'written', document: checked.document, revision: expected } as const
         const change = checkChange(context, { ...draft, ...callerOf(request), dryRun: true })
         if (!('document' in change)) return refuseChange(reply, context, expected, change)
         const ruleSets = [...new Set(site.parts.map(({ waf }) => waf.ruleSet ?? ''))]
-        const nodes = await context.services.get(WafService).preload({ ruleSets, exclusions })
+        const nodes = await service.preload({ ruleSets, exclusions })
         if (nodes.length > 0)
           return problem(reply, 'not-ready', wafMessages.notPreloaded({ nodes }), { retryAfterMs: 1000 })
       }
-      return applyDocument(request, reply, options, expected, checked.document)
+      const plan = await planChange(context, { ...draft, ...callerOf(request) })
+      if (!('document' in plan)) return refuseChange(reply, context, expected, plan)
+      const expectsScans = block && guard !== undefined && acceptRefusals !== 'none'
+      const evidence = expectsScans ? (await service.evidence(routeKeysOf(site))).items : []
+      return applyPlan(reply, context, { ...plan, intendedRefusals: evidence.flatMap(({ scans }) => scans) }, comment)
     },
   )
 }

@@ -49,6 +49,15 @@ export const WafReviewView = Type.Object({
   hosts: Type.Array(Type.String(), { description: 'All names of the site.' }),
   mode: OneOf(['detect', 'block'], { description: '`detect`: on at least one route of the site.' }),
   ...Review.properties,
+  nodes: Type.Array(
+    Type.Object({
+      node: Type.String(),
+      sinceEpochMs: Type.Union([Type.Integer(), Type.Null()], {
+        description: 'When the node recorded the first request of the site. Null: it has no evidence.',
+      }),
+    }),
+    { description: 'The nodes that responded. A node loses its evidence when it restarts.' },
+  ),
   missing,
 })
 export type WafReviewView = Shape<typeof WafReviewView>

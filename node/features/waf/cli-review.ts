@@ -49,7 +49,7 @@ export function addReviewCommand(waf: Command, context: CommandContext): void {
   })
 }
 
-/** It follows from the content, so traffic that arrives after the operator has read the review cannot widen a change. */
+/** The id follows from the content, so later traffic cannot widen a proposal that the operator has read. */
 const idOf = ({ exclusion }: Proposal): string =>
   createHash('sha256').update(JSON.stringify(exclusion)).digest('hex').slice(0, 12)
 
@@ -67,8 +67,14 @@ function supportLines(one: Proposal | WafReviewView['setAside'][number]): string
   ]
 }
 
-function reviewText({ hosts, mode, passed, unrecorded, proposals, setAside, missing }: WafReviewView): string {
+function reviewText({ hosts, mode, passed, unrecorded, proposals, setAside, nodes, missing }: WafReviewView): string {
   const lines = [`${hosts.join(', ') || 'Default pool'}: ${mode} mode. Clean requests in detect mode: ${passed}.`]
+  for (const { node, sinceEpochMs } of nodes)
+    lines.push(
+      sinceEpochMs === null
+        ? `Evidence from ${node}: none. A node loses its evidence when it restarts.`
+        : `Evidence from ${node}: since ${new Date(sinceEpochMs).toISOString().slice(0, 19)}Z.`,
+    )
   if (passed === 0) lines.push('! No ordinary traffic was recorded. Use the site in detect mode first.')
   if (unrecorded > 0) lines.push(`! Requests that were not inspected or not recorded: ${unrecorded}.`)
   if (missing.length > 0) lines.push(`! No response from ${missing.join(', ')}.`)

@@ -70,7 +70,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     .option('--host <host>', 'only for requests to this host')
     .option('--profile <name>', 'turn on an application profile, such as wordpress, git, registry, s3 or rest')
     .option('--free-text <field>', 'do not inspect arg:NAME, header:NAME or cookie:NAME; * is one index or id')
-    .option('--files', 'bodies are files of any type and size, and are not inspected')
+    .option('--files', 'bodies are files of any type and size; not even forms or JSON are inspected')
     .option('--rule <id>', 'the rule to exclude', parseNumber)
     .option('--tag <tag>', 'exclude all rules with this tag')
     .option('--path <path>', 'only for this path and the paths below it')

@@ -9,14 +9,14 @@ const apiVersion = /^v\d+(?:\.\d+|(?:alpha|beta)\d+)*$/
 
 export const isScript = (segment: string): boolean => script.test(segment)
 
-/** Also a generated name, such as `sha256:9f86…` or `report-2031`. */
+/** Whether a segment is an id or a generated name, such as `sha256:9f86…` or `report-2031`. */
 function isIdSegment(segment: string): boolean {
   if (id.test(segment)) return true
   const digits = segment.replace(/%..|\D/g, '').length
   return segment.length >= 8 && digits >= 2 && !isScript(segment) && !apiVersion.test(segment)
 }
 
-/** @returns undefined: no exclusion can be limited to this path */
+/** @returns undefined if no exclusion can be limited to this path */
 export function pathPatternOf(path: string, method: string): string | undefined {
   if (!/^\/[!-~]{0,510}$/.test(path)) return undefined
   const canonical = canonicalPath(path)
@@ -32,7 +32,7 @@ export function pathPatternOf(path: string, method: string): string | undefined 
   return general.join('/')
 }
 
-/** `arg:json.cells.*.source` for `arg:json.cells.array_3.source`. */
+/** Returns `arg:json.cells.*.source` for `arg:json.cells.array_3.source`. */
 export const fieldPatternOf = (target: string): string =>
   target.replace(/(?<=[.[])[^.[\]]+/g, (part) => (id.test(part) ? '*' : part))
 

@@ -7,7 +7,7 @@ import type { WafEvent } from './service/views.ts'
 /** The command level of `pathPattern`, `freeText` and `files`. */
 const patternLevel = 8
 
-/** @param level of the cluster */
+/** @param level the cluster's command level */
 export function withOffers(event: WafEvent, level: number): WafEvent {
   const pattern = level < patternLevel ? undefined : pathPatternOf(event.path, event.method)
   const rules = event.rules.map(({ exclusion, ...rule }) => ({

@@ -32,7 +32,7 @@ export function pathMatcher(scope: Pick<WafExclusion, 'path' | 'pathPattern'>): 
 }
 
 /**
- * @param pattern such as `arg:json.cells.*.source`, where `*` is one array index or id
+ * @param pattern a name such as `arg:json.cells.*.source`, where `*` is one array index or id
  * @returns a test for a target such as `arg:json.cells.array_3.source`. Letter case counts, except for headers.
  */
 export function fieldMatcher(pattern: string): (target: string) => boolean {

@@ -1,19 +1,19 @@
 /** The built-in profiles, as data: kinds of requests, and what each is allowed. docs/filters/waf.md lists them. */
 
-/** Applies to a request that meets all of its conditions. */
+/** An allowance applies to a request that meets all of its conditions. */
 export interface Allowance {
   readonly method?: RegExp
-  /** In canonical form. */
+  /** A pattern for the canonical form of the path. */
   readonly path?: RegExp
   readonly query?: RegExp
-  /** Of the body; empty without a Content-Type. */
+  /** A pattern for the Content-Type. A missing header is tested as empty text. */
   readonly type?: RegExp
   readonly needsEmptyBody?: true
   /** The body is not inspected. */
   readonly isFile?: true
   /** A body that starts like a JSON object or array is inspected as JSON, whatever its type. */
   readonly readsJson?: true
-  /** For the library, in SecLang. */
+  /** SecLang actions for the library. */
   readonly actions?: readonly string[]
   readonly freeText?: readonly string[]
 }
@@ -44,13 +44,13 @@ const anyType = [
 const file = { isFile: true, actions: anyType } as const
 const restMethods = { method: /^(?:PUT|PATCH|DELETE)$/, actions: without('method') }
 
-/** Of `files: true`. The path of a PUT is the name of its file. */
+/** The allowances of `files: true`. The path of a PUT is the name of its file. */
 export const fileAllowances: readonly Allowance[] = [
   { method: /^(?!GET$|HEAD$)/, ...file },
   { method: /^PUT$/, actions: without('extension') },
 ]
 
-/** Not a dot segment, a work tree's `.git`, or a script that would get the rest of the path as PATH_INFO. */
+/** A repository's path. It has no dot segment, no work tree's `.git`, and no script that would take PATH_INFO. */
 const repository = String.raw`(?:/(?!\.{1,2}/|\.git/|[^/]*\.(?:php\d?|jsp|aspx?)/)(?:[\w.~@+-]|%20|%[89A-F][\dA-F])+)+`
 const gitPath = (end: string): RegExp => new RegExp(`^${repository}/(?:${end})$`, 'i')
 const imagePath = (end: string): RegExp => new RegExp(`^/v2${repository}/(?:${end})$`)
@@ -115,7 +115,7 @@ const rest: Allowance[] = [
 ]
 
 /**
- * For every profile of the rule set. Those exempt fields, but some rules would find the same text in the raw body.
+ * Every profile of the rule set gets these actions. It exempts fields, but some rules find their text in the raw body.
  * These rules also read each name and value of a parsed body, so the other fields keep them.
  */
 export const rawCopyAllowance: Allowance = {
@@ -129,7 +129,7 @@ export const builtInProfiles: ReadonlyMap<string, readonly Allowance[]> = new Ma
   Object.entries({ git, registry, s3, rest }),
 )
 
-/** Those of Core Rule Set 3. */
+/** The profiles of Core Rule Set 3. */
 export const installedProfiles: readonly string[] = [
   'cpanel',
   'dokuwiki',

@@ -16,7 +16,7 @@ import { wafEngineDefaults, wafExclusionKinds } from './values.ts'
 const maxRuleSets = 4
 /** A low estimate for an engine process with its rules. */
 const engineBytes = 64 * 1024 * 1024
-/** They decide how the rest of a request is read. */
+/** These headers decide how the rest of a request is read. */
 const structuralHeader = /^header:(?:content-(?:type|length|encoding)|transfer-encoding|connection|cookie|host)$/i
 
 export const wafRules: FeatureRules = { check: checkWaf, submissionErrors, warnings, memory }

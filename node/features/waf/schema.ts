@@ -52,7 +52,7 @@ export const WafExclusion = Type.Object(
     files: OptionalField(
       Type.Boolean({
         description:
-          'Instead of `rule`: with `true`, bodies are files of any type and size, and are not inspected. The request line and headers still are.',
+          'Instead of `rule`: with `true`, bodies are files of any type and size, and are not inspected, not even forms or JSON. The request line and headers still are.',
       }),
       { implied: false, level: 8 },
     ),

@@ -10,7 +10,7 @@ export const phpPrograms: readonly string[] = ['nginx', 'php', 'php-fpm8.2']
 
 interface PhpSite {
   readonly root: string
-  /** For its data. It is given to the web server's user. */
+  /** The data directory. It is given to the web server's user. */
   readonly directory: string
   /** The packages read their settings from fixed paths. */
   readonly mounts: Mounts

@@ -6,6 +6,8 @@ import { preparePolicy, transactionOf } from '../../../../node/features/waf/serv
 import type { Transaction } from '../../../../node/features/waf/service/library/library.ts'
 import { actionListsOf } from '../../../../node/features/waf/service/rules/exclusions.ts'
 import { paranoiaLevelOf } from '../../../../node/features/waf/service/rules/own-rules.ts'
+import { compileRules } from '../../../../node/features/waf/service/rules/compile.ts'
+import { redundantProfile } from '../../../../node/features/waf/service/rules/rule-set-profiles.ts'
 import { wafTest } from '../../../../node/features/waf/service/testing.ts'
 import { compare } from './differential.ts'
 import { form, json, percentEncoded, requestOf, type Inputs, type Parts } from './inputs.ts'
@@ -23,7 +25,7 @@ const exclusions = [...new Set([...entries, ...headerEntries].flatMap(actionList
 let loaded: Pair | undefined
 const sharedPair = async (): Promise<Pair> => (loaded ??= loadPair(await coreRuleSet(), { exclusions }))
 
-/** As a worker and an engine prepare it. */
+/** Prepares a request as a worker and an engine do. */
 function tuned(request: Transaction, ...list: WafExclusion[]): Transaction {
   const [path = '', query = ''] = request.target.split('?')
   const type = new Map(request.headers).get('content-type') ?? ''
@@ -183,7 +185,7 @@ for (const level of [1, 2])
     t.true(passed > 400, `${passed} passed`)
   })
 
-wafTest('a plugin runs everywhere until a profile names it, and then only with the profile', async (t) => {
+wafTest('bug: a profile turns its plugin on for its own requests, and changes no others', async (t) => {
   const plugin = `SecRule TX:blog-rule-exclusions-plugin_enabled "@eq 0" "id:10,phase:1,pass,nolog,ctl:ruleRemoveById=11-19"
     SecRule REQUEST_FILENAME "@streq /" "id:11,phase:1,pass,nolog,ctl:ruleRemoveTargetById=1;ARGS:a"
     SecRule REQUEST_FILENAME "@streq /" "id:12,phase:2,pass,nolog,ctl:ruleRemoveTargetById=1;ARGS:b"`
@@ -198,7 +200,11 @@ wafTest('a plugin runs everywhere until a profile names it, and then only with t
     for (const config of ['', off]) {
       const all = new Map(files).set('plugins/blog-rule-exclusions-config.conf', config)
       const pair = loadPair(all, { exclusions: actionListsOf(entry) })
-      t.deepEqual([pair.matchedRules(request), pair.screen.check(request)?.rule], [[1], 1])
+      const others = config === off ? [[1], 1] : [[], undefined]
+      for (const one of [loadPair(all), pair])
+        t.deepEqual([one.matchedRules(request), one.screen.check(request)?.rule], others)
+      const compiled = compileRules(all, { marker: 'm', storeData: () => '', uploadName: '' })
+      t.is(redundantProfile(compiled, actionListsOf(entry)) === undefined, config === off)
       t.deepEqual([pair.matchedRules(tuned(request, entry)), pair.screen.check(tuned(request, entry))], [[], undefined])
     }
   }

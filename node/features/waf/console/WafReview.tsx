@@ -8,6 +8,7 @@ import { call } from '../../../../webui/src/api/client.ts'
 import { invalidate, useGet } from '../../../../webui/src/api/queries.ts'
 import { RowButton } from '../../../../webui/src/display/Allowed.tsx'
 import { Dialog, DialogActions, DialogForm } from '../../../../webui/src/display/Dialog.tsx'
+import { useFormat } from '../../../../webui/src/display/format.ts'
 import { notify } from '../../../../webui/src/display/notify.ts'
 import { Panel } from '../../../../webui/src/display/Panel.tsx'
 import { Status } from '../../../../webui/src/display/Status.tsx'
@@ -56,7 +57,7 @@ function ReviewDialog({ host, close }: DialogProps) {
   const { t } = useTranslation('waf', { keyPrefix: 'review' })
   const [trusted, setTrusted] = useState<readonly string[]>([])
   const path = `/waf/review?${new URLSearchParams({ host, ...(trusted.length > 0 && { trust: trusted.join() }) })}`
-  // Never refreshed: what the operator accepts must be what they have read.
+  // The review is never refreshed: what the operator accepts must be what they have read.
   const query = useGet<WafReviewView>(['waf-review', path], path, { staleTime: Number.POSITIVE_INFINITY, gcTime: 0 })
   const trust = (address: string): void => setTrusted([...trusted, address])
   return (
@@ -89,6 +90,7 @@ function ReviewForm({ host, close, view, trust }: DialogProps & ViewProps) {
       <Text>{t('summary', { hosts: view.hosts.join(', '), passed: view.passed })}</Text>
       {view.passed === 0 && <Status kind="warn">{t('noTraffic')}</Status>}
       {view.unrecorded > 0 && <Status kind="warn">{t('unrecorded', { requests: view.unrecorded })}</Status>}
+      <EvidenceNodes nodes={view.nodes} />
       <MissingNodes nodes={view.missing} />
       <Checkbox.Group
         label={t('proposals')}
@@ -122,6 +124,20 @@ function ReviewForm({ host, close, view, trust }: DialogProps & ViewProps) {
         </Button>
       </DialogActions>
     </DialogForm>
+  )
+}
+
+function EvidenceNodes({ nodes }: Pick<WafReviewView, 'nodes'>) {
+  const { t } = useTranslation('waf', { keyPrefix: 'review' })
+  const format = useFormat()
+  return (
+    <Stack gap={2}>
+      {nodes.map(({ node, sinceEpochMs }) => (
+        <Hint key={node}>
+          {sinceEpochMs === null ? t('noEvidence', { node }) : t('since', { node, time: format.instant(sinceEpochMs) })}
+        </Hint>
+      ))}
+    </Stack>
   )
 }
 

@@ -54,7 +54,7 @@ export const en = {
   excludeHint:
     'An exclusion is applied at once, as its own revision, for the route and host of the event. Add one only for a false positive.',
   scopeTarget: 'Exclusion: {{target}} under {{path}}',
-  scopeFiles: 'Exclusion: no body is inspected under {{path}}',
+  scopeFiles: 'Exclusion: no body is inspected under {{path}}, not even a form or JSON',
   scopeFreeText: 'Exclusion: no rule inspects {{target}} under {{path}}',
   addComment: 'Add a WAF exclusion to {{listener}}',
   scopeRule: 'Exclusion: the whole request under {{path}}',
@@ -70,6 +70,8 @@ export const en = {
     open: 'Review and block',
     note: 'The WAF only detects attacks on this site. Use the site as usual, then review what blocking would refuse.',
     summary: 'Clean requests to {{hosts}}: {{passed}}',
+    since: 'Evidence from {{node}}: since {{time}}',
+    noEvidence: 'Evidence from {{node}}: none. A node loses its evidence when it restarts.',
     noTraffic: 'No ordinary traffic was recorded. Use the site before you switch to blocking.',
     unrecorded: 'Requests that were not inspected or not recorded: {{requests}}',
     proposals: 'Proposals',
@@ -103,7 +105,7 @@ export const en = {
       anomalyThreshold: ['Anomaly threshold', 'A critical rule adds 5 to the score.'],
       exclusions: [
         'Exclusions',
-        'For false positives. Choose a profile, a free-text field (arg:NAME, header:NAME, cookie:NAME), files, a rule ID or a tag. A path, a path pattern (/posts/*/edit) or a host narrows the exclusion. Without a host, those of a listener hold for all its sites.',
+        'For false positives. Choose a profile, a free-text field (arg:NAME, header:NAME, cookie:NAME), files, a rule ID or a tag. With files, no body is inspected, not even a form or JSON. A path, a path pattern (/posts/*/edit) or a host narrows the exclusion. Without a host, those of a listener hold for all its sites.',
       ],
       maxInspectedBytes: ['Body inspection limit', 'Buffered for each request.'],
       oversizedBody: ['Larger bodies', 'For a body above the inspection limit.'],
@@ -114,13 +116,13 @@ export const en = {
     routes: {
       wafExclusions: [
         'Route exclusions',
-        'They add to the WAF settings that apply to the route. Choose a profile, a free-text field (arg:NAME), files, a rule ID or a tag. Free text and files are not inspected.',
+        'They add to the WAF settings that apply to the route. Choose a profile, a free-text field (arg:NAME), files, a rule ID or a tag. Free text is not inspected. With files, no body is, not even a form or JSON.',
       ],
     },
     listeners: {
       defaultPoolWafExclusions: [
         'Default pool exclusions',
-        'They add to the WAF settings of the listener. Choose a profile, a free-text field (arg:NAME), files, a rule ID or a tag. Free text and files are not inspected.',
+        'They add to the WAF settings of the listener. Choose a profile, a free-text field (arg:NAME), files, a rule ID or a tag. Free text is not inspected. With files, no body is, not even a form or JSON.',
       ],
     },
     exclusions: exclusionFields,

@@ -53,7 +53,7 @@ export const ko: typeof en = {
   excluded: '예외 적용됨',
   excludeHint: '예외는 이벤트의 라우트와 호스트에만, 별도 리비전으로 즉시 적용됩니다. 오탐일 때만 추가하세요.',
   scopeTarget: '예외 범위: {{path}} 아래의 {{target}}',
-  scopeFiles: '예외 범위: {{path}} 아래의 모든 본문을 검사하지 않음',
+  scopeFiles: '예외 범위: {{path}} 아래의 모든 본문(폼과 JSON 포함)을 검사하지 않음',
   scopeFreeText: '예외 범위: {{path}} 아래의 {{target}}에 모든 규칙 제외',
   addComment: '{{listener}}에 WAF 예외 추가',
   scopeRule: '예외 범위: {{path}} 아래의 요청 전체',
@@ -66,6 +66,8 @@ export const ko: typeof en = {
     open: '검토 후 차단',
     note: '이 사이트의 WAF는 공격을 탐지만 합니다. 평소처럼 사이트를 사용한 뒤, 차단 모드에서 거부될 요청을 검토하세요.',
     summary: '{{hosts}}의 정상 요청: {{passed}}건',
+    since: '{{node}}의 기록: {{time}}부터',
+    noEvidence: '{{node}}의 기록: 없음. 노드를 재시작하면 기록이 사라집니다.',
     noTraffic: '기록된 정상 트래픽이 없습니다. 차단으로 바꾸기 전에 사이트를 사용하세요.',
     unrecorded: '검사하거나 기록하지 못한 요청: {{requests}}건',
     proposals: '제안',
@@ -99,7 +101,7 @@ export const ko: typeof en = {
       anomalyThreshold: ['이상 점수 임계값', '심각 등급 규칙은 5점을 더합니다.'],
       exclusions: [
         '예외',
-        '오탐을 제외합니다. 프로필, 자유 텍스트 필드(arg:NAME, header:NAME, cookie:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 경로, 경로 패턴(/posts/*/edit), 호스트로 범위를 좁힐 수 있습니다. 호스트가 없는 리스너의 예외는 모든 사이트에 적용됩니다.',
+        '오탐을 제외합니다. 프로필, 자유 텍스트 필드(arg:NAME, header:NAME, cookie:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 파일을 지정하면 폼과 JSON을 포함한 모든 본문을 검사하지 않습니다. 경로, 경로 패턴(/posts/*/edit), 호스트로 범위를 좁힐 수 있습니다. 호스트가 없는 리스너의 예외는 모든 사이트에 적용됩니다.',
       ],
       maxInspectedBytes: ['본문 검사 한도', '요청마다 버퍼링하는 크기입니다.'],
       oversizedBody: ['한도 초과 본문', '검사 한도를 넘는 본문의 처리 방법입니다.'],
@@ -110,13 +112,13 @@ export const ko: typeof en = {
     routes: {
       wafExclusions: [
         '라우트 예외',
-        '라우트에 적용되는 WAF 설정에 추가됩니다. 프로필, 자유 텍스트 필드(arg:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 자유 텍스트와 파일은 검사하지 않습니다.',
+        '라우트에 적용되는 WAF 설정에 추가됩니다. 프로필, 자유 텍스트 필드(arg:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 자유 텍스트는 검사하지 않습니다. 파일을 지정하면 폼과 JSON을 포함한 모든 본문을 검사하지 않습니다.',
       ],
     },
     listeners: {
       defaultPoolWafExclusions: [
         '기본 풀 예외',
-        '리스너의 WAF 설정에 추가됩니다. 프로필, 자유 텍스트 필드(arg:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 자유 텍스트와 파일은 검사하지 않습니다.',
+        '리스너의 WAF 설정에 추가됩니다. 프로필, 자유 텍스트 필드(arg:NAME), 파일, 규칙 ID, 태그 중 하나를 지정하십시오. 자유 텍스트는 검사하지 않습니다. 파일을 지정하면 폼과 JSON을 포함한 모든 본문을 검사하지 않습니다.',
       ],
     },
     exclusions: exclusionFields,

@@ -46,7 +46,7 @@ class ObservedRequest implements Inspection, BodyHolder {
   readonly timeoutMs: number
   readonly hasBody: boolean
   frame: Buffer
-  /** The review needs both, and either can come first. Null: it is still to come. */
+  /** The review needs the outcome and the status, which arrive in either order. Each is null until then. */
   #outcome: Outcome | null = null
   #status: number | null = null
   readonly #guard: Guard
@@ -122,7 +122,7 @@ class ObservedRequest implements Inspection, BodyHolder {
     if (this.#outcome !== null) this.#guard.observe(this, this.#outcome, status)
   }
 
-  /** @param status of the exchange. That of a local reply says nothing about the application. */
+  /** @param status the exchange's status. A local reply says nothing about the application. */
   end(status: number): void {
     this.submit(true)
     this.setStatus(status === 101 ? status : 0)

@@ -3,7 +3,7 @@ import type { ClientReport, Observation } from './protocol.ts'
 
 const maxClientsPerRoute = 200
 const maxPerClient = 20
-/** For requests with credentials, and again for the others. */
+/** This limit applies separately to requests with and without credentials. */
 const maxObservations = 100
 
 interface Route {

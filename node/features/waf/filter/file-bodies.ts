@@ -13,7 +13,7 @@ export function fileMatchers(exclusions: readonly WafExclusion[]): RequestMatche
   )
 }
 
-/** @param head of a request with a body */
+/** @param head the head of a request with a body */
 export function hasFileBody(head: Head, matchers: readonly RequestMatcher[]): boolean {
   if (matchers.length === 0) return false
   const { buffer, start } = head

@@ -40,7 +40,7 @@ export class Guard {
   readonly #worker: WorkerState
   readonly #queue: EngineQueue
   readonly #ownExclusions: Policy['exclusions'] | undefined
-  /** Built for the first request with a body. */
+  /** The matchers are built for the first request with a body. */
   #files: readonly RequestMatcher[] | undefined
 
   constructor(context: FilterContext, settings: Settings) {
@@ -110,7 +110,7 @@ export class Guard {
     else this.#worker.count(this.#place.listener, outcome ?? 'passed')
   }
 
-  /** Records a request of `detect` mode for the review. @param status of the member's response; 0: there was none */
+  /** Records a request of `detect` mode for the review. @param status the member's status, or 0 without a response */
   observe(request: Inspection & BodyFacts, outcome: Outcome, status: number): void {
     const evidence = this.#worker.evidence()
     if (typeof outcome === 'object' || outcome === 'body-too-large') {

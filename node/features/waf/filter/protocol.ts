@@ -30,39 +30,39 @@ export interface MatchedRule {
 }
 
 export interface MatchedField {
-  /** With `*` for array indexes and ids. */
+  /** The field's name, with `*` for array indexes and ids. */
   readonly target: string
   readonly rules: readonly number[]
-  /** Those of `rules` that matched its name. */
+  /** The rules that matched the field's name. */
   readonly nameRules?: readonly number[]
 }
 
 export interface Finding {
   readonly score: number
   readonly rules: readonly MatchedRule[]
-  /** Also the matches for which `rules` has no room. */
+  /** All matches by field, including those for which `rules` has no room. */
   readonly fields?: readonly MatchedField[]
 }
 
 /** What the review knows of a request. */
 export interface RequestShape {
   readonly method: string
-  /** With `*` for ids. */
+  /** The path, with `*` for ids. */
   readonly path: string
-  /** An exclusion can be limited to it. */
+  /** Whether an exclusion can be limited to the path. */
   readonly isPathUsable: boolean
   readonly contentType: string
   readonly body: 'none' | 'inspected' | 'unreadable' | 'oversized'
   readonly hasCredentials: boolean
   readonly isS3: boolean
-  /** Of the page that made the request. */
+  /** The origin of the page that made the request. */
   readonly origin: 'site' | 'other' | 'unknown'
   readonly fields: readonly (MatchedField & { readonly isInQuery: boolean })[]
 }
 
 export interface Observation {
   readonly shape: RequestShape
-  /** Of the member's response; 0: there was none. */
+  /** The status of the member's response, or 0 if there was none. */
   readonly status: number
 }
 
@@ -70,9 +70,9 @@ export interface Observation {
 export interface ClientReport {
   readonly listener: string
   readonly route: string
-  /** Empty: all those for which the report has no room. */
+  /** An empty name stands for all clients for which the report has no room. */
   readonly client: string
-  /** Clean and successful. */
+  /** The number of clean, successful requests. */
   passed: number
   unrecorded: number
   readonly observations: Observation[]

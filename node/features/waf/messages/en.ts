@@ -18,6 +18,8 @@ export const wafMessages = defineMessages('waf', {
   oneWildcard: 'can have only one "*" between dots or brackets',
   notFreeText: 'this header decides how the request is read, so it cannot be free text',
   profileMissing: 'the rule set has no profile "{{name}}"; available: {{available}}',
+  pluginAlwaysOn:
+    'the plugin "{{name}}" runs for every site; to limit it to the sites with its profile, set {{variable}}=0 in its configuration file',
   pathOnly: 'must be a path without a query or fragment',
   pathWildcard: '"*" is not a wildcard: the path "/api" also covers "/api/users"',
   tooManyRuleSets: 'at most {{limit}} WAF rule sets can be in use',
@@ -79,7 +81,7 @@ export const wafMessages = defineMessages('waf', {
     'Uploads of the {{profile}} protocol are not inspected, and its content types and headers are allowed.',
   restGivesUp: 'PUT, PATCH, DELETE and more content types for JSON and XML are allowed. Bodies are still inspected.',
   freeTextGivesUp: 'Attacks in this field are not blocked there. Other fields are still inspected.',
-  filesGivesUp: 'No body is inspected there, not even a form. The path, query and headers are still inspected.',
+  filesGivesUp: 'No body is inspected there, not even a form or JSON. The path, query and headers are still inspected.',
   ruleGivesUp: 'This rule is off there. All other rules still apply.',
   targetGivesUp: 'This rule skips {{target}} there. All other rules still apply.',
   asideProbing: 'The client sent an attack in a path or User-Agent, or asked for a secret file.',

@@ -19,6 +19,8 @@ export const waf: Translation<typeof wafMessages> = {
   oneWildcard: '점이나 대괄호 사이에는 "*"를 하나만 쓸 수 있습니다',
   notFreeText: '요청을 해석하는 방법을 정하는 헤더이므로 자유 텍스트로 지정할 수 없습니다',
   profileMissing: '규칙 세트에 "{{name}}" 프로필이 없습니다. 사용 가능: {{available}}',
+  pluginAlwaysOn:
+    '"{{name}}" 플러그인이 모든 사이트에서 실행됩니다. 프로필을 지정한 사이트로 제한하려면 플러그인 설정 파일에서 {{variable}}=0으로 설정하십시오',
   pathOnly: '쿼리나 프래그먼트가 없는 경로여야 합니다',
   pathWildcard: '"*"는 와일드카드가 아닙니다. 경로 "/api"는 "/api/users"에도 적용됩니다',
   tooManyRuleSets: 'WAF 규칙 세트는 최대 {{limit}}개까지 사용할 수 있습니다',
@@ -81,7 +83,7 @@ export const waf: Translation<typeof wafMessages> = {
   profileGivesUp: '{{profile}} 프로토콜의 업로드를 검사하지 않고, 해당 콘텐츠 유형과 헤더를 허용합니다.',
   restGivesUp: 'PUT, PATCH, DELETE와 JSON 및 XML의 추가 콘텐츠 유형을 허용합니다. 본문은 계속 검사합니다.',
   freeTextGivesUp: '해당 경로에서 이 필드의 공격을 차단하지 않습니다. 다른 필드는 계속 검사합니다.',
-  filesGivesUp: '해당 경로에서는 폼을 포함한 모든 본문을 검사하지 않습니다. 경로, 쿼리, 헤더는 계속 검사합니다.',
+  filesGivesUp: '해당 경로에서는 폼과 JSON을 포함한 모든 본문을 검사하지 않습니다. 경로, 쿼리, 헤더는 계속 검사합니다.',
   ruleGivesUp: '해당 경로에서 이 규칙을 끕니다. 다른 규칙은 계속 적용됩니다.',
   targetGivesUp: '해당 경로에서 이 규칙은 {{target}}을(를) 검사하지 않습니다. 다른 규칙은 계속 적용됩니다.',
   asideProbing: '클라이언트가 경로나 User-Agent로 공격을 보냈거나 비밀 파일을 요청했습니다.',

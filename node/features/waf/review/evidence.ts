@@ -4,8 +4,9 @@
  */
 import type { ClientReport, Observation } from '../filter/protocol.ts'
 import { attackedFields, hasFile, isAmbient, withoutFileMatches } from './matches.ts'
+import { RecentRate } from './recent-rate.ts'
 import { distrustOf, doubtOf } from './trust.ts'
-import type { Evidence, Group, Source } from './views.ts'
+import type { Evidence, Group, NodeEvidence, Source } from './views.ts'
 
 const maxAgeMs = 7 * 24 * 3600_000
 /** Sizes are characters of JSON. A response to another node must fit into one gossip message. */
@@ -17,6 +18,7 @@ interface Entry {
   readonly client: string
   readonly hasCredentials: boolean
   readonly groups: Map<string, Group>
+  readonly rate: RecentRate
   passed: number
   hasOverflowed: boolean
   size: number
@@ -36,10 +38,10 @@ export class EvidenceStore {
   readonly #suspects: Space = { entries: new Map(), size: 0 }
   /** Clean requests by client and route. */
   readonly #visitors = new Map<string, number>()
-  readonly #totals = new Map<string, { passed: number; unrecorded: number; seenMs: number }>()
+  readonly #totals = new Map<string, { passed: number; unrecorded: number; firstMs: number; seenMs: number }>()
   #hosts: ReadonlyMap<string, readonly string[]> = new Map()
 
-  /** Forgets the routes that are gone or serve another site now. @param hosts by `routeKey` */
+  /** Forgets the routes that are gone or serve another site now. @param hosts the hosts by `routeKey` */
   useRoutes(hosts: ReadonlyMap<string, readonly string[]>): void {
     const gone = new Set([...this.#totals.keys()].filter((key) => !isSameSite(this.#hosts.get(key), hosts.get(key))))
     this.#hosts = hosts
@@ -52,10 +54,11 @@ export class EvidenceStore {
 
   add({ listener, route: name, client, passed, unrecorded, observations }: ClientReport, nowMs: number): void {
     const route = routeKey(listener, name)
-    const before = this.#totals.get(route) ?? { passed: 0, unrecorded: 0 }
+    const before = this.#totals.get(route) ?? { passed: 0, unrecorded: 0, firstMs: nowMs }
     this.#totals.set(route, {
       passed: before.passed + passed,
       unrecorded: before.unrecorded + unrecorded,
+      firstMs: before.firstMs,
       seenMs: nowMs,
     })
     const visitor = `${client} ${route}`
@@ -70,7 +73,12 @@ export class EvidenceStore {
       if (own.length === 0 && (known === undefined || passed === 0 || known.passed - passed >= known.groups.size))
         continue
       const start = { passed: earlier + passed, hasOverflowed: false, size: overhead, seenMs: nowMs }
-      this.#update(key, known ?? { route, client, hasCredentials, groups: new Map(), ...start }, own, nowMs)
+      this.#update(
+        key,
+        known ?? { route, client, hasCredentials, groups: new Map(), rate: new RecentRate(), ...start },
+        own,
+        nowMs,
+      )
     }
   }
 
@@ -102,7 +110,25 @@ export class EvidenceStore {
     return evidence
   }
 
-  /** With the client's clean requests on the site's other routes. */
+  ageOf(routes: readonly string[], nowMs: number): NodeEvidence['ageMs'] {
+    const starts = routes.flatMap((route) => this.#totals.get(route)?.firstMs ?? [])
+    return starts.length === 0 ? null : Math.round(nowMs - Math.min(...starts))
+  }
+
+  /** Clients that are set aside for a weaker reason may be legitimate, so they are not counted. */
+  scansOf(routes: readonly string[], nowMs: number): NodeEvidence['scans'] {
+    const wanted = new Set(routes)
+    const rates = new Map<string, number>()
+    for (const entry of this.#suspects.entries.values()) {
+      const perSecond = wanted.has(entry.route) ? entry.rate.perSecond(nowMs) : 0
+      const reason = perSecond > 0 ? distrustOf(sourceOf(entry)) : undefined
+      if (reason === 'probing' || reason === 'scanning')
+        rates.set(entry.route, (rates.get(entry.route) ?? 0) + perSecond)
+    }
+    return [...rates].map(([route, perSecond]) => ({ route, perSecond }))
+  }
+
+  /** Joins a client's entries, and adds its clean requests on the site's other routes. */
   #siteSource(parts: readonly Entry[], routes: readonly string[]): Source {
     const source = joinSources(parts.map(sourceOf))[0]!
     const passed = routes.reduce((total, route) => total + (this.#visitors.get(`${source.client} ${route}`) ?? 0), 0)
@@ -113,7 +139,7 @@ export class EvidenceStore {
     this.#visitors.delete(visitor)
     this.#visitors.set(visitor, passed)
     if (this.#visitors.size <= limits.visitors) return
-    // Many at once, because finding the first key of a map gets slower with every deletion.
+    // Delete many at once, because finding the first key of a map gets slower with every deletion.
     for (const oldest of [...this.#visitors.keys()].slice(0, limits.visitors / 10)) this.#visitors.delete(oldest)
   }
 
@@ -121,6 +147,7 @@ export class EvidenceStore {
     remove(this.#users, key)
     remove(this.#suspects, key)
     entry.seenMs = nowMs
+    entry.rate.add(observations.length, nowMs)
     for (const observation of observations) if (!record(entry, observation)) this.#lose(entry.route, 1)
     const isUser = this.#users.size + entry.size <= limits.users && looksLikeUser(entry)
     const space = isUser ? this.#users : this.#suspects
@@ -151,7 +178,7 @@ function remove(space: Space, key: string): void {
   space.entries.delete(key)
 }
 
-/** @returns false: the entry is full */
+/** @returns false if the entry is full */
 function record(entry: Entry, { shape: sent, status }: Observation): boolean {
   let shape = withoutFileMatches(sent)
   if (shape.fields.length > 0 && shape.fields.every(isAmbient) && !hasFile(shape)) shape = { ...shape, path: '/' }

@@ -6,7 +6,7 @@ export type Field = RequestShape['fields'][number]
 /** The type of the body is not allowed, or the body cannot be parsed. */
 const unreadableBody = [920_420, 200_002]
 const bodyFormat = new Set([...unreadableBody, 920_240, 920_340, 920_341, 920_450, 920_480, 200_003, 200_004, 200_007])
-/** The engine parses it, and the `rest` profile allows it. git and registries have their own profiles. */
+/** A type that the engine parses and the `rest` profile allows. git and registries have their own profiles. */
 const apiType = /^application\/(?!x-www|json|xml|vnd\.(?:git-lfs|docker|oci))[a-z\d.-]+\+(?:json|xml)$/
 const bodyPart = /^(?:arg|ARGS|REQUEST_BODY|XML|FILES|MULTIPART)/
 
@@ -14,14 +14,14 @@ export const isRead = ({ method }: RequestShape): boolean => method === 'GET' ||
 
 export const familyOf = (rule: number): number => Math.floor(rule / 1000)
 
-/** It looks for injected text or for a sensitive file. Uploaded rules count too. */
+/** Whether a rule looks for injected text or for a sensitive file. Uploaded rules count too. */
 const isAttackRule = (rule: number): boolean =>
   ![200, 911, 920, 922].includes(familyOf(rule)) || [920_270, 920_440, 920_500].includes(rule)
 
-/** They match a session id in a parameter if the Referer is foreign or absent. Its text is not the cause. */
+/** These rules match a session id in a parameter if the Referer is foreign or absent. Its text is not the cause. */
 export const sessionRules: readonly number[] = [943_110, 943_120]
 
-/** A browser sends it with every request, whatever the path. */
+/** Whether a browser sends the field with every request, whatever the path. */
 export const isAmbient = ({ target, rules }: Field): boolean =>
   target.startsWith('cookie:') || (target === 'header:referer' && !rules.some((rule) => sessionRules.includes(rule)))
 
@@ -34,7 +34,7 @@ function isFile({ body, contentType, method, isS3, fields }: RequestShape): bool
   return fields.some(({ rules }) => rules.some((rule) => causes.includes(rule)))
 }
 
-/** Without the matches in a file, whose "field names" are parts of its content. */
+/** Removes the matches in a file, whose "field names" are parts of its content. */
 export function withoutFileMatches(shape: RequestShape): RequestShape {
   if (!isFile(shape)) return shape
   const isFileName = (rule: number): boolean => shape.method === 'PUT' && (rule === 920_440 || rule === 920_500)

@@ -25,7 +25,7 @@ export function profileOf({ path, contentType, isS3 }: RequestShape): 'git' | 'r
   return isS3 ? 's3' : undefined
 }
 
-/** @returns undefined: no exclusion can be narrow enough */
+/** @returns undefined if no exclusion can be narrow enough */
 export function needsOf(shape: RequestShape): WafExclusion[] | undefined {
   if (!shape.isPathUsable || (hasFile(shape) && isRead(shape))) return undefined
   const profile = profileOf(shape)

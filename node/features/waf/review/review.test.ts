@@ -168,3 +168,12 @@ test("bug: a site does not inherit the evidence of another one that had its rout
   t.is(proposalsAfter(['b.test']), 0)
   t.is(proposalsAfter([], ['a.test']), 0)
 })
+
+test('the store reports the age of its evidence, and the current rate of scanners but not of doubtful clients', (t) => {
+  const store = visit([save], { client: 'webhook', passed: 0 })
+  const probe = request('GET /', { 'header:user-agent': 913_100 })
+  visit([probe, probe], { client: 'scanner', store })
+  t.deepEqual(store.scansOf(['web/blog'], 5000), [{ route: 'web/blog', perSecond: 0.4 }])
+  t.deepEqual(store.scansOf(['web/blog'], 10_000), [])
+  t.deepEqual([store.ageOf(['web/blog'], 7000), store.ageOf(['web/shop'], 7000)], [7000, null])
+})

@@ -12,7 +12,7 @@ import type { Evidence, Group, Reason, Review, Source } from './views.ts'
 
 const minAnonymousClients = 3
 const maxExamples = 5
-/** For each reason. The other clients share one entry. */
+/** The number of clients listed for each reason. The other clients share one entry. */
 const maxListedClients = 10
 
 /** The reasons that most often hide a legitimate client come first. */

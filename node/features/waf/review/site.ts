@@ -11,7 +11,7 @@ type Settings = NonNullable<Listener['waf']>
 
 interface Part {
   readonly listener: Listener
-  /** Undefined: the default pool. */
+  /** The route, or undefined for the default pool. */
   readonly route: Route | undefined
   readonly waf: Settings
 }
@@ -19,7 +19,7 @@ interface Part {
 export interface Site {
   /** The names that all its routes have. */
   readonly hosts: readonly string[]
-  /** Those with the WAF on. */
+  /** The routes and default pools that have the WAF on. */
   readonly parts: readonly Part[]
 }
 
@@ -65,7 +65,7 @@ function exclusionsOfPart({ listener, route, waf }: Part): WafExclusion[] {
   return [...waf.exclusions, ...(own ?? [])].filter(({ host }) => host === undefined || host.toLowerCase() === hosts)
 }
 
-/** Those that hold on the whole site. */
+/** The exclusions that hold on the whole site. */
 export function exclusionsOf({ parts }: Site): WafExclusion[] {
   const [first, ...others] = parts.map(exclusionsOfPart)
   return first!.filter((one) => others.every((list) => list.some((other) => covers(other, one))))

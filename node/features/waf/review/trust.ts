@@ -27,7 +27,7 @@ export function distrustOf(source: Source): Reason | undefined {
   return source.passed < Math.max(1, attacks.length) ? 'no-ordinary-use' : undefined
 }
 
-/** No application makes its users send this. */
+/** Whether the request is one that no application makes its users send. */
 function isProbe(shape: RequestShape): boolean {
   return aimedFields(shape).some(({ target, rules }) => {
     if (target === 'header:user-agent' || rules.includes(913_110)) return true

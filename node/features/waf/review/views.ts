@@ -20,16 +20,24 @@ export interface Source {
   readonly hasCredentials: boolean
   /** Successful requests from the address that `block` mode would pass. */
   readonly passed: number
-  /** It has sent more different attacks than are kept. */
+  /** Whether the client has sent more different attacks than are kept. */
   readonly hasOverflowed: boolean
   readonly groups: readonly Group[]
 }
 
-/** Of one site on one node. */
+/** The evidence for one site on one node. */
 export interface Evidence {
   readonly sources: readonly Source[]
   readonly passed: number
   readonly unrecorded: number
+}
+
+export interface NodeEvidence extends Evidence {
+  readonly node: string
+  /** The time since the node recorded the site's first request, or null if it has recorded none. */
+  readonly ageMs: number | null
+  /** The requests per second that scanners now send and `block` mode would refuse. */
+  readonly scans: readonly { readonly route: string; readonly perSecond: number }[]
 }
 
 const Reason = OneOf(['probing', 'scanning', 'no-ordinary-use', 'cross-site', 'anonymous', 'failed', 'too-broad'])

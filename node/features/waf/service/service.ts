@@ -16,7 +16,7 @@ import type { ServiceContext, Service } from '../../../services/context.ts'
 import { FileService } from '../../../services/file-service.ts'
 import { EvidenceStore } from '../review/evidence.ts'
 import { hostsByRoute } from '../review/site.ts'
-import type { Evidence } from '../review/views.ts'
+import type { NodeEvidence } from '../review/views.ts'
 import type { WafExclusion } from '../schema.ts'
 import { Activity } from './activity.ts'
 import { EnginePool, type Program } from './engine-pool.ts'
@@ -49,7 +49,7 @@ export class WafService implements Service {
   readonly #activity = new Activity()
   readonly #events: WafEvents
   readonly #evidence = new EvidenceStore()
-  /** With the second until which they stay loaded without a change that uses them. */
+  /** Maps each preload to the second until which it stays loaded without a change that uses them. */
   readonly #preloads = new Map<Preload, number>()
   #seconds = 0
   /** By the name of the rule set; the installed one has the empty name. */
@@ -83,7 +83,7 @@ export class WafService implements Service {
     }
     files.onChange(() => this.#configurePools())
     context.peers.listen('waf-status', () => this.#localStatus())
-    context.peers.listen('waf-evidence', (_from, routes) => this.#evidence.evidenceOf(routes as string[]))
+    context.peers.listen('waf-evidence', (_from, routes) => this.#localEvidence(routes as string[]))
     context.peers.listen('waf-preload', (_from, preload) => this.#startPreload(preload as Preload))
   }
 
@@ -166,12 +166,12 @@ export class WafService implements Service {
   }
 
   /** What each node has seen on these routes in `detect` mode. */
-  async evidence(routes: readonly string[]): Promise<FromCluster<Evidence>> {
+  async evidence(routes: readonly string[]): Promise<FromCluster<NodeEvidence>> {
     const { byNode, missing } = await this.#context.peers.query('waf-evidence', routes, 2000)
-    const items = [this.#evidence.evidenceOf(routes)]
+    const items = [this.#localEvidence(routes)]
     const unknown = [...missing]
     for (const [node, response] of byNode)
-      if (Array.isArray((response as Evidence | null)?.sources)) items.push(response as Evidence)
+      if (Array.isArray((response as NodeEvidence | null)?.scans)) items.push(response as NodeEvidence)
       else unknown.push(node)
     return { items, missing: unknown }
   }
@@ -270,6 +270,16 @@ export class WafService implements Service {
 
   #poolsInUse(): EnginePool[] {
     return [...this.#used.keys()].flatMap((name) => this.#pools.get(name) ?? [])
+  }
+
+  #localEvidence(routes: readonly string[]): NodeEvidence {
+    const nowMs = performance.now()
+    return {
+      ...this.#evidence.evidenceOf(routes),
+      node: this.#context.nodeId,
+      ageMs: this.#evidence.ageOf(routes, nowMs),
+      scans: this.#evidence.scansOf(routes, nowMs),
+    }
   }
 
   #localStatus(): WafRuleSetStatus[] {

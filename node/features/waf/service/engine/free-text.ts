@@ -5,10 +5,10 @@
 import { boundaryOfType } from '../../filter/upload-form.ts'
 import type { Transaction } from '../library/library.ts'
 
-/** @param target such as `arg:content` */
+/** @param target a field such as `arg:content` */
 type IsFreeText = (target: string) => boolean
 
-/** Not empty, because some rules look for empty values. */
+/** The placeholder is not empty, because some rules look for empty values. */
 export const placeholder = 'x'
 const maxNameLength = 512
 /** The library refuses a deeper document. */
@@ -82,13 +82,13 @@ function maskMultipart(body: string, dashBoundary: string, isFree: IsFreeText): 
 
 interface Container {
   readonly name: string
-  /** Of the current element; -1 in an object. */
+  /** The index of the current element, or -1 in an object. */
   index: number
-  /** Of the current member; undefined before it has been read. */
+  /** The key of the current member, or undefined before it has been read. */
   key: string | undefined
 }
 
-/** As the library names values: `json.items.array_0.id`. */
+/** The library's name for the current value, such as `json.items.array_0.id`. */
 function currentName(parent: Container | undefined): string {
   if (parent === undefined) return 'json'
   return `${parent.name}.${parent.index < 0 ? parent.key : `array_${parent.index}`}`

@@ -9,7 +9,7 @@ import { compileRules, type CompiledRules } from '../rules/compile.ts'
 import { exclusionFor, targetOf } from '../rules/exclusions.ts'
 import { ownRuleInfo, transactionId, withOwnRules } from '../rules/own-rules.ts'
 import { readReport, type RuleInfo } from '../rules/report.ts'
-import { missingProfile } from '../rules/rule-set-profiles.ts'
+import { missingProfile, redundantProfile } from '../rules/rule-set-profiles.ts'
 import type { RuleFiles } from '../rules/source.ts'
 import { forbid, limitCpuTime, memoryFile } from './isolation.ts'
 import { loadModSecurity, type ModSecurity, type Transaction } from '../library/library.ts'
@@ -65,7 +65,11 @@ export class Inspector {
     const text = withOwnRules(compiled, exclusions, options)
     const refusal = this.#library.addRules(text)
     if (refusal !== undefined) throw new MessageError(this.#locate(refusal, compiled))
-    this.warning = missingProfile(compiled, exclusions) ?? this.#invalidPattern(compiled) ?? compiled.warnings[0]
+    this.warning =
+      missingProfile(compiled, exclusions) ??
+      redundantProfile(compiled, exclusions) ??
+      this.#invalidPattern(compiled) ??
+      compiled.warnings[0]
     this.screening = new Screening(this.#library, { text, dataFiles }, usesScreen, warmUp)
     for (const descriptor of descriptors) closeSync(descriptor)
     lockTouchedCodeSync()

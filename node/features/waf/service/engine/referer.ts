@@ -8,7 +8,7 @@ import { percentDecoded, placeholder } from './free-text.ts'
 export type RefererMask = (headers: Transaction['headers'], host: string) => Transaction['headers']
 
 const pageUrl = /^https?:\/\/([^/?#]+)(\/[^?#]*)(?=\?)/
-/** Only a value as forms and `encodeURIComponent` write it, which is harmless where the header is logged or shown. */
+/** Matches only values as forms and `encodeURIComponent` write them, which are harmless in a log or on a page. */
 const encodedPair = /(?<=^\?|&)([^=&]{1,512})=[\w%+.*~!()-]+(?=&|$)/g
 
 /** @returns a function that replaces the free text in the URL of a page of the same host */

@@ -18,7 +18,7 @@ export interface EngineSetup {
   readonly upload: Uint8Array | undefined
   /** Of the upload, for messages. */
   readonly name: string
-  /** Of all routes, as `actionListsOf` gives them. */
+  /** The exclusions of all routes, as `actionListsOf` gives them. */
   readonly exclusions: readonly string[]
   /** SIGUSR2 turns it off later. */
   readonly usesScreen: boolean
@@ -43,7 +43,7 @@ const trimIntervalMs = 30_000
 
 const report = (what: EngineReport): boolean => process.stdout.write(`${JSON.stringify(what)}\n`)
 
-/** By their JSON. Requests for different sites alternate on a connection. */
+/** Prepared policies by their JSON. Requests for different sites alternate on a connection. */
 const policies = new Map<string, PreparedPolicy>()
 const maxPolicies = 256
 

@@ -44,7 +44,7 @@ export interface CompiledRules {
   /** From the setup file. */
   readonly setup: string
   readonly rules: string
-  /** `rules`, file by file. */
+  /** The text of `rules`, split by file. */
   readonly files: readonly { readonly path: string; readonly text: string }[]
   /** Such as `OWASP_CRS/4.1.0`; empty if the rule set does not say. */
   readonly version: string

@@ -5,7 +5,7 @@
 import type { CompiledRules, CompileOptions } from './compile.ts'
 import { exclusionKey } from './exclusions.ts'
 import { reportActions, type RuleInfo } from './report.ts'
-import { profileAction, profileOfAction, profileOfPlugin } from './rule-set-profiles.ts'
+import { pluginSwitch, profileAction, profileOfAction, profileOfPlugin } from './rule-set-profiles.ts'
 import { unicodeCodePage, unicodeMap } from './unicode-map.ts'
 
 /** Words in a transaction id. `body`: there is one. `partial`: it is cut off. */
@@ -84,29 +84,25 @@ export const ownRuleInfo: ReadonlyMap<number, RuleInfo> = new Map(
 /** Above the ids that a rule set or an exclusion can have. */
 export const firstInternalId = 1_000_000_000
 
-/** The whole text for the library. @param exclusions as `actionListsOf` gives them */
+/** The whole text for the library. @param exclusions lists from `actionListsOf` */
 export function withOwnRules(
   { setup, files }: CompiledRules,
   exclusions: readonly string[],
   { marker, storeData }: CompileOptions,
 ): string {
   let id = firstInternalId
-  const start = (phase = 1): string => `id:${id++},phase:${phase},pass,nolog,t:none`
+  const start = (): string => `id:${id++},phase:1,pass,nolog,t:none`
   const when = (word: string, actions: string): string =>
     `SecRule UNIQUE_ID "@contains _${word}_" "${start()},${actions}"\n`
   const parser = (types: string, name: string): string =>
     when('body', 'chain') +
     `SecRule REQUEST_HEADERS:Content-Type "@rx ^${types}" "t:none,t:lowercase,ctl:requestBodyProcessor=${name}"\n`
   const select = (actions: string): string => when(exclusionKey(actions), actions)
-  // A plugin that a `profile` names runs only for the requests that have the profile.
-  const scoped = ({ path, text }: CompiledRules['files'][number], index: number): string => {
+  // A profile turns its plugin on after the plugin's configuration file. Other requests keep what that file says.
+  const withSwitch = ({ path, text }: CompiledRules['files'][number]): string => {
     const name = profileOfPlugin(path)
     if (name === undefined || !exclusions.includes(profileAction(name))) return text
-    const [key, end] = [exclusionKey(profileAction(name)), `END-HAECHI-PROFILE-${index}`]
-    const skip = (phase: number): string =>
-      `SecRule UNIQUE_ID "!@contains _${key}_" "${start(phase)},skipAfter:${end}"\n`
-    const enable = when(key, `setvar:'tx.${name}-rule-exclusions-plugin_enabled=1'`)
-    return `${skip(1)}${skip(2)}${enable}${text}SecMarker "${end}"\n`
+    return when(exclusionKey(profileAction(name)), `setvar:'${pluginSwitch(name)}=1'`) + text
   }
   const settings = [
     // Core Rule Set 3 and 4 have different names for it.
@@ -128,7 +124,7 @@ export function withOwnRules(
     // Before the setup file, so that it can replace them.
     `SecAction "${start()},setvar:'tx.allowed_methods=${methods}',setvar:'tx.allowed_request_content_type=${contentTypes}'"\n`,
     setup,
-    // After the setup file, which may turn a profile off for all other requests.
+    // Profiles follow the setup file, which may turn a profile off for all other requests.
     ...exclusions.filter((actions) => profileOfAction(actions) !== undefined).map(select),
     // Core Rule Set 3 does not know HTTP/3. It would refuse the version, and a POST without Content-Length (920180).
     `SecRule REQUEST_PROTOCOL "@streq HTTP/3.0" "${start()},setvar:'tx.allowed_http_versions=HTTP/3.0',ctl:ruleRemoveById=920180"\n`,
@@ -138,6 +134,6 @@ export function withOwnRules(
       (check) =>
         `SecRule ${check.test} "id:${check.id},phase:2,deny,t:none,${reportActions(marker, check.id, true).join(',')}"\n`,
     ),
-    ...files.map(scoped),
+    ...files.map(withSwitch),
   ].join('')
 }

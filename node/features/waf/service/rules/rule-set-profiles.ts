@@ -13,7 +13,7 @@ export const profileOfAction = (actions: string): string | undefined =>
 export const profileOfPlugin = (path: string): string | undefined =>
   /^plugins\/([a-z\d-]+)-rule-exclusions(?:-plugin)?-(?:before|after)\.conf$/.exec(path)?.[1]
 
-/** Names the first profile that is in use but not in the rule set. @param exclusions as `actionListsOf` gives them */
+/** Names the first profile that is in use but not in the rule set. @param exclusions lists from `actionListsOf` */
 export function missingProfile({ rules, files }: CompiledRules, exclusions: readonly string[]): Message | undefined {
   const available = new Set([
     ...builtInProfiles.keys(),
@@ -23,4 +23,19 @@ export function missingProfile({ rules, files }: CompiledRules, exclusions: read
   const name = exclusions.flatMap((actions) => profileOfAction(actions) ?? []).find((one) => !available.has(one))
   if (name === undefined) return undefined
   return wafMessages.profileMissing({ name, available: [...available].join(', ').slice(0, 500) })
+}
+
+/** The variable that turns a plugin off if it is 0. */
+export const pluginSwitch = (name: string): string => `tx.${name}-rule-exclusions-plugin_enabled`
+
+/** Names the first profile that has no effect, because the rule set runs its plugin for every request. */
+export function redundantProfile(
+  { setup, rules, files }: CompiledRules,
+  exclusions: readonly string[],
+): Message | undefined {
+  const name = files
+    .flatMap(({ path }) => profileOfPlugin(path) ?? [])
+    .filter((one) => exclusions.includes(profileAction(one)))
+    .find((one) => !(setup + rules).toLowerCase().includes(`${pluginSwitch(one)}=0`))
+  return name === undefined ? undefined : wafMessages.pluginAlwaysOn({ name, variable: pluginSwitch(name) })
 }
