@@ -51,6 +51,6 @@ export const alarmsMessages = defineMessages('alarms', {
   noStartTls: 'the mail server does not offer STARTTLS: nothing was sent ({{response}})',
   signInRejected: 'the mail server rejected the sign-in: {{response}}',
   commandRejected: 'the mail server rejected {{command}}: {{response}}',
-  sent: 'sent to {{address}} by {{transport}}',
+  sent: 'sent to {{address}} by {{transport}} and not refused; syslog does not confirm delivery',
   sentByUdp: 'sent to {{address}} by udp, which does not confirm delivery',
 })

@@ -14,6 +14,11 @@ export const connectionMessages = defineMessages('connection', {
   handshakeRefused:
     'the server ended the TLS handshake ({{cause}}); check that this port uses TLS with current ciphers, and whether it needs a client certificate',
   mayNeedTls: 'the server sent no valid response ({{cause}}); if this port expects TLS, connect with TLS',
+  syslogNeedsTls: 'the collector replied with a TLS alert; set `transport: tls`',
+  syslogClosed:
+    'the collector closed the connection after the first bytes; if this port expects TLS, set `transport: tls`, otherwise check `framing` and the senders that it allows',
+  syslogClosedTls:
+    'the collector closed the connection after the first bytes; check `framing`, and whether it requires a client certificate',
   refused: '{{cause}}; check the port, and that the service is running',
   unresolved: '{{cause}}; check the host name and this node’s DNS servers',
   unreachable: '{{cause}}; check the address, this node’s routes and the firewalls',

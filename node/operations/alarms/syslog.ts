@@ -1,9 +1,10 @@
 /** Sends each alarm as one RFC 5424 syslog message, over UDP (RFC 5426), TCP (RFC 6587 §3.4) or TLS (RFC 5425). */
 import { createSocket } from 'node:dgram'
-import { isIP } from 'node:net'
+import { isIP, type Socket } from 'node:net'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { MessageError } from '../../../messages/message.ts'
 import { checkHost, ruledLookup } from '../../base/http-client/responder-address.ts'
+import { writeFirstMessages } from '../../base/http-client/syslog-refusal.ts'
 import type { AlarmSyslog } from '../../config/schema/alarm.ts'
 import { type Answer, answerOf, type Deliver, failed, onConnection, type Sender, type DialRules } from './connection.ts'
 import { inOneLine, type Notice } from './notices.ts'
@@ -41,25 +42,24 @@ export function syslog({
           framing === 'newline' ? [message, Buffer.from('\n')] : [Buffer.from(`${message.length} `), message],
         ),
       )
-      await onConnection(
-        host,
-        port,
-        transport === 'tls',
-        way,
-        (socket) =>
-          new Promise<void>((resolve, reject) => {
-            socket.on('error', reject)
-            socket.resume()
-            // A close confirms that the server has read everything. Some never close, so also finish after a wait.
-            socket.once('close', () => resolve())
-            socket.end(framed, () => setTimeout(resolve, refusalMs))
-          }),
-      )
+      const startedMs = performance.now()
+      await onConnection(host, port, transport === 'tls', way, async (socket) => {
+        await writeFirstMessages(socket, framed, performance.now() - startedMs)
+        await finish(socket)
+      })
       return answerOf(true, alarmsMessages.sent({ address: `${host}:${port}`, transport }))
     } catch (error) {
       return failed(error, transport === 'tcp')
     }
   }
+}
+
+/** A collector that closes with unread data sends a reset. Some never close, so this also ends after a wait. */
+function finish(socket: Socket): Promise<void> {
+  return new Promise((resolve, reject) => {
+    socket.on('error', reject).once('close', () => resolve())
+    socket.end(() => setTimeout(resolve, refusalMs))
+  })
 }
 
 async function datagrams(
@@ -76,7 +76,8 @@ async function datagrams(
       socket.on('error', reject)
       // Use an event listener: a callback passed to `connect` would swallow failures instead of emitting `error`.
       socket.once('connect', () => {
-        for (const message of messages) socket.send(message.subarray(0, maxDatagram))
+        // The ICMP error for one datagram can fail the next send, which reports it only to its callback.
+        for (const message of messages) socket.send(message.subarray(0, maxDatagram), (error) => error && reject(error))
         setTimeout(resolve, refusalMs)
       })
       socket.connect(port, address)

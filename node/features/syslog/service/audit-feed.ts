@@ -16,7 +16,7 @@ const maxRetryMs = 60_000
 interface Position {
   name: string
   endpoint: string
-  /** Of the last confirmed entry; 0: none. */
+  /** The index of the last confirmed entry; 0: none. */
   index: number
   /** The number of entries that are confirmed, or had left the audit log before they could be sent. */
   count: number

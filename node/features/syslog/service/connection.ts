@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls } from 'node:tls'
 import { MessageError, type Message } from '../../../../messages/message.ts'
 import { checkHost, collectorRule, ruledLookup } from '../../../base/http-client/responder-address.ts'
+import { writeFirstMessages } from '../../../base/http-client/syslog-refusal.ts'
 import { syslogMessages } from '../messages/en.ts'
 import type { Target } from './thread-messages.ts'
 
@@ -20,6 +21,8 @@ export class Connection {
   readonly target: Target
   #stream: Socket | undefined
   #datagrams: DatagramSocket | undefined
+  #connectMs: number = 0
+  #firstMessages: 'unsent' | 'pending' | 'accepted' = 'unsent'
   #failure: Error | undefined
   #reject: ((error: Error) => void) | undefined
 
@@ -32,9 +35,11 @@ export class Connection {
     const { host, transport, missing } = this.target
     if (missing !== undefined) throw new MessageError(syslogMessages.missingCertificate({ name: missing }))
     checkHost(host, collectorRule)
+    const startedMs = performance.now()
     await this.#within(connectSeconds, syslogMessages.connectTimeout, (done) =>
       transport === 'udp' ? this.#openDatagrams(done) : this.#openStream(done),
     )
+    this.#connectMs = performance.now() - startedMs
   }
 
   #openStream(done: () => void): void {
@@ -45,9 +50,13 @@ export class Connection {
         ? connectTls({ host, port, lookup, ...name, ...tls }, done)
         : connectTcp({ host, port, lookup }, done)
     this.#stream = socket
-    socket.on('error', (error) => this.close(error))
+    const fail = (error?: Error): void => {
+      // `writeFirstMessages` reports a more precise cause.
+      if (!this.hasPendingFirstMessages) this.close(error)
+    }
+    socket.on('error', fail)
     // Reading notices a collector's restart at once. Otherwise the next message would be lost.
-    socket.on('end', () => this.close()).resume()
+    socket.on('end', fail).resume()
     socket.setKeepAlive(true, keepAliveMs)
   }
 
@@ -61,14 +70,28 @@ export class Connection {
     })
   }
 
-  /** Resolves when the kernel has taken the messages. */
+  /** Whether a stream's first messages were written, and the collector has refused them or still may. */
+  get hasPendingFirstMessages(): boolean {
+    return this.#firstMessages === 'pending'
+  }
+
+  /** Resolves when the kernel has taken the messages. A stream's first ones also wait for a possible refusal. */
   async send(messages: readonly string[]): Promise<void> {
     if (this.#stream === undefined) return this.#sendDatagrams(messages)
     const isCounted = this.target.framing === 'octet-counting'
     const text = messages.map((message) => (isCounted ? `${message.length} ${message}` : `${message}\n`)).join('')
+    if (this.#firstMessages === 'unsent') return this.#sendFirst(Buffer.from(text, 'latin1'))
     await this.#within(stallSeconds, syslogMessages.stalled, (done) =>
       this.#stream!.write(text, 'latin1', (error) => (error ? this.close(error) : done())),
     )
+  }
+
+  async #sendFirst(data: Buffer): Promise<void> {
+    await this.#within(stallSeconds, syslogMessages.stalled, (done) => {
+      this.#firstMessages = 'pending'
+      writeFirstMessages(this.#stream!, data, this.#connectMs).then(done, (error: Error) => this.close(error))
+    })
+    this.#firstMessages = 'accepted'
   }
 
   async #sendDatagrams(messages: readonly string[]): Promise<void> {

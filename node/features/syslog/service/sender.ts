@@ -73,6 +73,8 @@ export class Sender {
         await connection.open()
         await this.#sendAll(connection)
       } catch (error) {
+        // A TLS port accepts a plain connection for as long as it is idle.
+        if (connection.hasPendingFirstMessages) this.#isAccepted = false
         // Collectors close idle connections, so only a failure to connect again is reported.
         if (!this.#isAccepted && connection.target === this.#target) this.#error = reasonOf(error)
       }
@@ -91,9 +93,9 @@ export class Sender {
       const batch = this.#next
       if (batch === undefined) await sleep(idleMs)
       else await connection.send(messagesOf(batch, this.#nodeId, connection.target))
-      // The first batch stays queued until the collector has had time to refuse it.
+      // The collector gets time to refuse the first datagrams or an idle stream. `send` waits for a stream's first batch.
       if (!this.#isAccepted && (batch !== undefined || !isUdp)) {
-        await sleep(refusalMs)
+        if (isUdp || batch === undefined) await sleep(refusalMs)
         connection.check()
         this.#isAccepted = true
       }

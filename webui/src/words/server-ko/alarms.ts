@@ -48,6 +48,6 @@ export const alarms: Translation<typeof alarmsMessages> = {
   noStartTls: '메일 서버가 STARTTLS를 지원하지 않아 보내지 않음({{response}})',
   signInRejected: '메일 서버가 로그인을 거부함: {{response}}',
   commandRejected: '메일 서버가 {{command}}을(를) 거부함: {{response}}',
-  sent: '{{address}}(으)로 전송함({{transport}})',
+  sent: '{{address}}(으)로 전송했고 거부되지 않음({{transport}}, syslog는 수신 확인이 없음)',
   sentByUdp: '{{address}}(으)로 전송함(UDP는 응답이 없음)',
 }
