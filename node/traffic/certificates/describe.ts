@@ -113,8 +113,10 @@ export function expiring(stored: readonly StoredCertificate[], nowEpochMs: numbe
     if (kind === 'key-pair' && expiryOf(validityOf(one), nowEpochMs) === 'ok') continue
     const { certificates, revocationsNextUpdateEpochMs: lists, ...validity } = describe(one)
     const state = expiryOf(validity, nowEpochMs)
-    if (state !== 'ok' && state !== 'not-yet-valid')
-      found.push({ name, kind, state, notAfterEpochMs: validity.notAfterEpochMs, what: certificates[0]?.subject ?? '' })
+    const { notAfterEpochMs } = validity
+    // An intermediate may expire before the certificate that it has signed.
+    const what = certificates.find((facts) => facts.notAfterEpochMs === notAfterEpochMs)?.subject ?? ''
+    if (state !== 'ok' && state !== 'not-yet-valid') found.push({ name, kind, state, notAfterEpochMs, what })
     if (lists !== undefined && lists <= nowEpochMs)
       found.push({ name, kind, state: 'expired', notAfterEpochMs: lists, what: 'revocation list' })
   }

@@ -1,6 +1,8 @@
 /** Expiry warning times of one-year and short-lived certificates. */
 import test from 'ava'
+import { expiring } from './describe.ts'
 import { daysLeft, expiryOf } from './expiry.ts'
+import { makeCertificate } from './testing/chain.ts'
 
 const dayMs = 86_400_000
 const at = (lifeDays: number, leftDays: number): string =>
@@ -26,4 +28,11 @@ test('a certificate with a future start date is not yet valid', (t) => {
     [1.5, 0.5, -0.5].map((left) => daysLeft(left * dayMs, 0)),
     [1, 0, -1],
   )
+})
+
+test('a chain whose intermediate expires first is reported with the subject of the intermediate', async (t) => {
+  const issuer = await makeCertificate('intermediate', { ca: true, fromDays: -400, days: 3 })
+  const leaf = await makeCertificate('shop', { issuer, fromDays: -100, days: 200 })
+  const stored = { name: 'shop', kind: 'key-pair', chain: leaf.pem + issuer.pem, ocspResponse: new Uint8Array() }
+  t.like(expiring([stored], Date.now()), [{ state: 'urgent', what: 'CN=intermediate' }])
 })
