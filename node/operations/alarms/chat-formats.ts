@@ -11,6 +11,11 @@ export const chatBatch = 10
 const escapeHtml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 
+/** Escaping can make a title five times as long. A message that is refused for its size would block all later ones. */
+const maxEscapedHeadline = 1000
+const escapedHeadline = (notice: Notice): string =>
+  escapeHtml(headline(notice)).slice(0, maxEscapedHeadline).replace(/&\w*$/, '').toWellFormed()
+
 const stateOf = ({ status, severity }: Notice): string => (status === 'raised' ? severity : 'resolved')
 const headline = (notice: Notice): string => `[${stateOf(notice).toUpperCase()}] ${plainTitle(notice)}`
 const footer = ({ clusterId, nodeId }: Sender): string => `Haechi cluster ${clusterId}, node ${nodeId}`
@@ -20,15 +25,18 @@ const preview = (notices: readonly Notice[]): string =>
 
 /** Block Kit with `plain_text` objects. Slack's control characters are `&`, `<` and `>`, written as HTML entities. */
 export function slackBody(notices: readonly Notice[], sender: Sender): object {
-  const plain = (text: string): object => ({ type: 'plain_text', text: escapeHtml(text), emoji: false })
+  const plain = (escaped: string): object => ({ type: 'plain_text', text: escaped, emoji: false })
   return {
     text: escapeHtml(preview(notices)),
     mrkdwn: false,
     unfurl_links: false,
     unfurl_media: false,
     blocks: [
-      ...notices.map((notice) => ({ type: 'section', text: plain(`${headline(notice)}\n${notice.next}`.trim()) })),
-      { type: 'context', elements: [plain(footer(sender))] },
+      ...notices.map((notice) => ({
+        type: 'section',
+        text: plain(`${escapedHeadline(notice)}\n${escapeHtml(notice.next)}`.trim()),
+      })),
+      { type: 'context', elements: [plain(escapeHtml(footer(sender)))] },
     ],
   }
 }
@@ -67,7 +75,7 @@ export function teamsBody(notices: readonly Notice[], sender: Sender): object {
 export function googleChatBody(notices: readonly Notice[], sender: Sender): object {
   const section = (html: string): object => ({ widgets: [{ textParagraph: { text: html } }] })
   const sections = notices.map((notice) =>
-    section(`<b>${escapeHtml(headline(notice))}</b>${notice.next === '' ? '' : `<br>${escapeHtml(notice.next)}`}`),
+    section(`<b>${escapedHeadline(notice)}</b>${notice.next === '' ? '' : `<br>${escapeHtml(notice.next)}`}`),
   )
   return {
     fallbackText: preview(notices),

@@ -5,9 +5,11 @@ import type { AddressInfo } from 'node:net'
 import test from 'ava'
 import { newerFields } from '../../config/levels.ts'
 import { validateDocument } from '../../config/validate.ts'
+import { conditions } from '../../observe/conditions.ts'
 import { withoutSecrets } from '../support/cleaned.ts'
 import { pagerDutyBodies } from './alert-formats.ts'
 import { chatBatch, googleChatBody, slackBody, teamsBody } from './chat-formats.ts'
+import { noticesOf } from './notices.ts'
 import { alarmOf, deliverOnce, destinationOf, noticeOf, sender } from './testing/notices.ts'
 import { httpReceiver } from './testing/receivers.ts'
 
@@ -123,4 +125,15 @@ test('the routing key belongs to PagerDuty, needs level 5, and is left out of su
   if (!result.ok) return t.fail()
   t.is(newerFields(result.document, 4).length, 2)
   t.false(JSON.stringify(withoutSecrets(result.document, () => undefined)).includes(routingKey))
+})
+
+test('alarms with the longest title, remedy and list of sites fit the limits of the chat services', (t) => {
+  const present = conditions.map((condition) =>
+    alarmOf({ condition, detail: '&'.repeat(5000), affects: { sites: Array(5).fill('a'.repeat(253)) } }),
+  )
+  for (const notice of noticesOf(new Map(), { present, recent: [], wanted: () => true, mine: () => true })) {
+    t.true(slackBody([notice], sender).blocks[0].text.text.length <= 3000)
+    for (const bodyOf of [slackBody, teamsBody, googleChatBody])
+      t.true(Buffer.byteLength(JSON.stringify(bodyOf(Array(chatBatch).fill(notice), sender))) < 28_000, bodyOf.name)
+  }
 })
