@@ -1,7 +1,7 @@
 /** Remembers how many clients each service has had lately, on any node. Pure: the caller updates it once a second. */
 import { weightOf, type Comparison } from '../../base/ipc/measurements.ts'
 import { hasService } from '../../base/ipc/services.ts'
-import type { ClusterOverview, ServiceView } from '../../observe/schemas.ts'
+import type { ClusterOverview, PoolView, ServiceView } from '../../observe/schemas.ts'
 import { keyOf, type Services } from './services.ts'
 
 /** Requests per second are averaged over about this time. */
@@ -12,6 +12,9 @@ const latelySeconds = 3600
 const watchedSeconds = 15
 /** The weight of a service with a rare or an idle client, and of one whose clients cannot be seen. */
 const weights = { rare: 1e-3, unknown: 1e-9 }
+/** Weights are powers of this number, so that the control process is told only of real changes. */
+const step = 1.25
+const halfStep = Math.sqrt(step)
 
 interface Use {
   average: number
@@ -42,17 +45,12 @@ export class ServiceUse {
   ): number[] {
     this.#follow(services)
     const listeners = new Map(overview.listeners.map((view) => [view.name, view]))
-    const pools = new Map(overview.pools.filter((view) => view.active + rateOf(view) > 0).map((one) => [one.name, one]))
+    const pools = new Map<string, PoolView>()
+    for (const view of overview.pools) if (view.active + rateOf(view) > 0) pools.set(view.name, view)
     const holders = new Map(overview.vips.map((vip) => [vip.name, vip.holders ?? [vip.holder]]))
     for (const { name, vip, scope, first, count } of services.list.listeners) {
       const view = listeners.get(name)
-      const isOpen = (view?.connections ?? 0) > 0
-      // A pool's counters do not tell its listeners apart, so each of them is assumed to send what it could.
-      const rates = services.all.slice(first + 1, first + count).map(({ pool }) => {
-        const ofPool = pools.get(pool)
-        return Math.min(rateOf(view), rateOf(ofPool)) + (isOpen && ofPool !== undefined ? weights.rare : 0)
-      })
-      const own = Math.max(0, rateOf(view) - rates.reduce((sum, rate) => sum + rate, 0))
+      const idleRate = (view?.connections ?? 0) > 0 ? weights.rare : 0
       const serving = comparison?.nodes.filter(({ id }) => holders.get(vip)?.includes(id)) ?? []
       const isHidden = serving.every(({ faults }) =>
         faults.some(
@@ -61,8 +59,16 @@ export class ServiceUse {
             (fault.services === undefined ? weightOf(fault, scope) > 0 : hasService(fault.services, first)),
         ),
       )
-      for (const [at, rate] of [own + (isOpen ? weights.rare : 0), ...rates].entries())
-        advance(this.#uses[first + at]!, rate, isHidden, serving.length > 0)
+      const total = rateOf(view)
+      let forwarded = 0
+      for (let number = first + 1; number < first + count; number++) {
+        const pool = pools.get(services.all[number]!.pool)
+        // A pool's counters do not tell its listeners apart, so each of them is assumed to send what it could.
+        const rate = pool === undefined ? 0 : Math.min(total, rateOf(pool)) + idleRate
+        forwarded += rate
+        advance(this.#uses[number]!, rate, isHidden, serving.length > 0)
+      }
+      advance(this.#uses[first]!, Math.max(0, total - forwarded) + idleRate, isHidden, serving.length > 0)
     }
     for (const [number, { pool }] of deadPools.size === 0 ? [] : services.all.entries()) {
       // A pool may be configured to use members that fail their checks.
@@ -94,7 +100,12 @@ function advance(use: Use, rate: number, isHidden: boolean, isHeld: boolean): vo
     use.average += (rate - use.average) / averageSeconds
     use.remaining = rate > 0 ? latelySeconds : use.remaining - 1
   }
-  // Rounded, so that the control process is told only of real changes.
-  if (use.remaining > 0) use.weight = 1.25 ** Math.round(Math.log(Math.max(use.average, weights.rare)) / Math.log(1.25))
+  if (use.remaining > 0) use.weight = rounded(Math.max(use.average, weights.rare), use.weight)
   else use.weight = (isHidden || use.wasBlocked) && use.watched < watchedSeconds ? weights.unknown : 0
+}
+
+/** The nearest power of `step`. It is mostly the previous one, which saves the logarithm. */
+function rounded(rate: number, previous: number): number {
+  if (rate > previous / halfStep && rate < previous * halfStep) return previous
+  return step ** Math.round(Math.log(rate) / Math.log(step))
 }

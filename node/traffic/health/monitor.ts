@@ -4,7 +4,7 @@
  */
 import { performance } from 'node:perf_hooks'
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { coded, textOf, type Coded, type Message } from '../../../messages/message.ts'
+import { textOf, type Coded, type Message } from '../../../messages/message.ts'
 import type { ExpandedMember, HealthCheck, Member, Pool } from '../../config/schema/document.ts'
 import { listEdit } from '../../config/values/list-edit.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
@@ -457,7 +457,10 @@ class Monitor implements HealthMonitor, SchedulerOwner {
 
   #status(watched: Watched): MemberHealthStatus {
     const { id, pool, member, health, sinceEpochMs, lastProbe, cause, turns } = watched
-    const detail = coded('lastProbe', cause ?? withDuration(lastProbe, this.durationsMs[id]!))
+    const result = cause ?? withDuration(lastProbe, this.durationsMs[id]!)
+    // Reports call this for hundreds of members a second, and the computed keys of `coded` are slow.
+    const detail =
+      typeof result === 'string' ? { lastProbe: result } : { lastProbe: result.text, lastProbeCoded: result }
     return {
       pool: pool.config.name,
       member: member.name,
