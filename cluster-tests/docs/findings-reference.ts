@@ -1,7 +1,8 @@
 /** Writes docs/reference/findings.md from the catalogue of findings. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { catalogue } from '../../node/observe/findings/catalogue.ts'
+import type { FindingCode } from '../../node/observe/conditions.ts'
+import { catalogue, describe, remedyOf } from '../../node/observe/findings/catalogue.ts'
 
 export const findingsReferenceFile = join(import.meta.dirname, '../../docs/reference/findings.md')
 
@@ -18,9 +19,10 @@ absent for the second. [Thresholds and severities](../monitoring/thresholds.md) 
 `
 
 export function findingsReference(): string {
-  const rows = Object.entries(catalogue).map(([code, entry]) => {
+  const rows = (Object.keys(catalogue) as FindingCode[]).map((code) => {
+    const entry = catalogue[code]
     const delays = 'raiseMs' in entry ? `${entry.raiseMs / 1000} s, ${entry.clearMs / 1000} s` : 'no alarm'
-    return `| \`${code}\` | ${entry.title({ object: '*name*' }).text} | ${entry.remedy().text} | ${delays} |\n`
+    return `| \`${code}\` | ${describe(code, '*name*').text} | ${remedyOf(code).text} | ${delays} |\n`
   })
   return introduction + rows.join('')
 }

@@ -67,3 +67,9 @@ export const findingsMessages = defineMessages('findings', {
   singleNode: 'There is only one node',
   eitherClockOff: 'The clock of one of the nodes {{object}} is off',
 })
+
+type CamelCase<Code> = Code extends `${infer Head}-${infer Rest}` ? `${Head}${Capitalize<CamelCase<Rest>>}` : Code
+
+/** This catalog and `remedies` name their messages after the finding's code: `poolEmpty` for `pool-empty`. */
+export const messageNameOf = <Code extends string>(code: Code): CamelCase<Code> =>
+  code.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()) as CamelCase<Code>

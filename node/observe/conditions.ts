@@ -7,7 +7,7 @@ export type Severity = (typeof severities)[number]
 export const atLeast = (severity: Severity, minimum: Severity): boolean =>
   severities.indexOf(severity) >= severities.indexOf(minimum)
 
-/** They raise alarms from command level 8 on: an older leader could not resolve them at their destinations. */
+/** These conditions raise alarms from command level 8 on: an older leader could not resolve them at their destinations. */
 export const level8Conditions = [
   'state-differs',
   'shared-fault',
@@ -73,7 +73,7 @@ export type Condition = (typeof conditions)[number]
 
 const known: ReadonlySet<unknown> = new Set(conditions)
 
-/** Also checks a name from another node, whose version may know other conditions. */
+/** Whether a name is a condition. It may come from another node, whose version may know other conditions. */
 export const isCondition = (text: unknown): text is Condition => known.has(text)
 
 /** The findings that never raise an alarm: they are brief, intended, or follow from another one. */

@@ -21,7 +21,7 @@ export const Affected = Type.Object(
 export type Affected = Shape<typeof Affected>
 
 export const RowSeverity = Type.Optional(
-  OneOf(severities, { description: 'Of its worst finding, if that is at least a warning.' }),
+  OneOf(severities, { description: 'The severity of its worst finding, if that is at least a warning.' }),
 )
 
 const summary = {

@@ -20,7 +20,7 @@ interface Entry {
 
 export class MemberLatencies {
   readonly #entries = new MemberMap<Entry>()
-  /** Ordered by `updatedMs`. */
+  /** The entries, ordered by `updatedMs`. */
   readonly #byAge = new Set<Entry>()
   #changedPools: string[] = []
 
@@ -31,7 +31,7 @@ export class MemberLatencies {
     if (old !== undefined && old.health !== 'up' && row.health === 'up') this.#forget(this.#entries.get(pool, member))
     const responses = (row.timedResponsesTotal ?? 0) - (old?.timedResponsesTotal ?? 0)
     const sumMs = ((row.firstByteUsTotal ?? 0) - (old?.firstByteUsTotal ?? 0)) / 1000
-    // Negative: the totals were reset.
+    // A negative difference means that the totals were reset.
     if (responses <= 0 || sumMs < 0) return
     let entry = this.#entries.get(pool, member)
     if (entry === undefined)
@@ -56,7 +56,7 @@ export class MemberLatencies {
     return pools
   }
 
-  /** Rounded to 0.1 ms. Undefined without recent responses. */
+  /** The mean, rounded to 0.1 ms, or undefined without recent responses. */
   meanMs(pool: string, member: string): number | undefined {
     const entry = this.#entries.get(pool, member)
     return entry && Math.round(entry.meanMs * 10) / 10

@@ -49,7 +49,7 @@ export interface MetricsInput {
   /** From the latest overview; left out without a cluster. */
   readonly state?: OverviewState | undefined
   readonly findings?: Partial<FindingsView>
-  /** Left out without a cluster, and while the node evaluates no alarms. */
+  /** The active alarms. They are left out without a cluster, and while the node evaluates no alarms. */
   readonly alarms?: ExportedAlarms | undefined
   readonly poolsInMaintenance?: readonly string[]
   /** Committed configuration revision as known here; left out when there is none. */

@@ -26,7 +26,7 @@ interface Totals {
   readonly window: LatencyWindow
   readonly firstByte: Histogram
   row: ServiceCounters
-  /** In the list of rows. */
+  /** The index in the list of rows. */
   position: number
 }
 
@@ -38,7 +38,7 @@ export class ServiceReporter {
   readonly #dueMs = new Map<Totals, number>()
   #listeners: TrafficReport['listeners'] = []
   #pools: TrafficReport['pools'] = []
-  /** Undefined after a removal, which changes the positions. */
+  /** The last list of rows. It is undefined after a removal, which changes the positions. */
   #rows: readonly ServiceCounters[] | undefined
 
   /** Leaves out listeners and pools that have had no requests. */

@@ -34,7 +34,7 @@ const Field = {
   firstByte: 10,
   duration: 10 + histogramStride,
   savings: 10 + 2 * histogramStride,
-  /** 1 once any failure was counted. Until then, readers skip the many error codes. */
+  /** This field is 1 once any failure was counted. Until then, readers skip the many error codes. */
   hasFailures: 14 + 2 * histogramStride,
   failures: 15 + 2 * histogramStride,
 } as const
@@ -71,7 +71,7 @@ export interface TrafficReport {
   readonly routes: readonly { readonly listener: string; readonly route: string; readonly counters: TrafficCounters }[]
   /** `waiting`: requests in the queue of the pool now. */
   readonly pools: readonly { readonly pool: string; readonly waiting: number; readonly counters: TrafficCounters }[]
-  /** Only those that have had traffic. */
+  /** The members that have had traffic. */
   readonly members: readonly { readonly pool: string; readonly member: string; readonly counters: TrafficCounters }[]
   /** Lines of the access log that were dropped because the disk was slower than the traffic. */
   readonly logLinesDroppedTotal: number

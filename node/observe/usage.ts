@@ -1,6 +1,7 @@
 /** Which sites and listeners use which pools. Each index is built when it is first read for a document. Pure. */
 import { mappedPools } from '../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Pool } from '../config/schema/document.ts'
+import { allPoolsOfListener } from './serving-pools.ts'
 
 /** One way through the configuration. `site` is empty for any host, and `pool` for a local reply. */
 interface Use {
@@ -15,6 +16,7 @@ export class Usage {
   readonly #indexes: Partial<Record<keyof Use, Index>> = {}
   #uses: readonly Use[] | undefined
   #pools: ReadonlyMap<string, Pool> | undefined
+  #listeners: ReadonlyMap<string, readonly string[]> | undefined
 
   constructor(document: ConfigurationDocument) {
     this.#document = document
@@ -24,10 +26,25 @@ export class Usage {
     return (this.#pools ??= new Map(this.#document.pools.map((pool) => [pool.name, pool])))
   }
 
+  /** The listeners that serve clients from a pool, each once. */
+  listenersOf(pool: string): readonly string[] {
+    return (this.#listeners ??= listenersByPool(this.#document)).get(pool) ?? []
+  }
+
   of(kind: keyof Use, name: string): readonly Use[] {
     this.#uses ??= [...usesIn(this.#document)]
     return (this.#indexes[kind] ??= Map.groupBy(this.#uses, (use) => use[kind])).get(name) ?? []
   }
+}
+
+function listenersByPool({ listeners, maps }: ConfigurationDocument): Map<string, string[]> {
+  const byPool = new Map<string, string[]>()
+  for (const listener of listeners)
+    for (const pool of allPoolsOfListener(listener, maps)) {
+      if (byPool.has(pool)) byPool.get(pool)!.push(listener.name)
+      else byPool.set(pool, [listener.name])
+    }
+  return byPool
 }
 
 function* usesIn({ listeners, maps = [] }: ConfigurationDocument): Generator<Use> {

@@ -8,7 +8,7 @@ import { checkEarlySigns, checkFaults } from './faults.ts'
 import type { Evidence, Incident } from './finding.ts'
 import { checkListeners, checkVips } from './listeners.ts'
 import { checkNodes } from './nodes.ts'
-import { checkPools } from './pools.ts'
+import { checkPools, memberCounts } from './pools.ts'
 import { checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
 import { findingsView, withSeverities } from './views.ts'
@@ -17,7 +17,7 @@ const maxInOverview = 50
 
 export interface Assessment extends Pick<Evidence, 'document'> {
   readonly overview: ClusterOverview
-  /** The most severe first. */
+  /** The incidents, the most severe first. */
   readonly incidents: readonly Incident[]
 }
 
@@ -47,7 +47,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   const state = stateOf(findings, evidence, pools.byListener, redundancy.survivesFailure)
   const listeners = overview.listeners.map((view) => ({
     ...view,
-    members: pools.byListener.get(view.name)?.members ?? { up: 0, total: 0 },
+    members: memberCounts(pools.byListener.get(view.name)),
   }))
   const shown = findingsView({ incidents, document }, { limit: maxInOverview })
   yield

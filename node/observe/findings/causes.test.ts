@@ -5,7 +5,7 @@ import { coded } from '../../../messages/message.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { candidatesOf } from '../../operations/alarms/candidates.ts'
 import { assessed, memberOf, nodeOf, overviewOf, poolOf, reportOf } from '../../operations/alarms/testing/overview.ts'
-import { catalogue } from './catalogue.ts'
+import { catalogue, describe, remedyOf } from './catalogue.ts'
 import { findingsView } from './views.ts'
 
 const names = Array.from({ length: 12 }, (_, at) => `p${at}`)
@@ -165,9 +165,9 @@ test('a pool whose view has not changed is not checked again', (t) => {
 })
 
 test('messages are named after their code, by which the console finds them', (t) => {
-  for (const [code, { title, remedy }] of Object.entries(catalogue)) {
+  for (const code of Object.keys(catalogue)) {
     const name = code.replaceAll(/-(.)/g, (_, letter) => letter.toUpperCase())
-    t.deepEqual([title({ object: '' }).code, remedy().code], [`findings.${name}`, `remedies.${name}`])
+    t.deepEqual([describe(code, '').code, remedyOf(code).code], [`findings.${name}`, `remedies.${name}`])
   }
 })
 
@@ -196,4 +196,12 @@ test('a pool has the severity of its worst finding, and stays the same object wh
     ['critical', 'warning', undefined],
   )
   t.is(rows()[0], rows()[0])
+})
+
+test("a listener's member counts follow pools that change, move and disappear", (t) => {
+  const membersOf = (...pools) => assessed({ pools, ...listener({}) }, { document }).overview.listeners[0].members
+  const [a, b] = [poolOf('p0', up('1.1'), standby('1.2')), poolOf('p1', up('1.3', { failure }))]
+  t.deepEqual(membersOf(a, b), { up: 2, total: 3, standby: 1, failing: 1 })
+  t.deepEqual(membersOf(a, poolOf('p1', down('1.3'))), { up: 1, total: 3, standby: 1 })
+  t.deepEqual(membersOf(b), { up: 1, total: 1, failing: 1 })
 })

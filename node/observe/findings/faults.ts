@@ -73,7 +73,7 @@ function noticedFaults(id: string, faults: readonly Fault[], evidence: Evidence)
   return new Set(faults.filter((fault) => !harmless.includes(fault.kind) && hitsClients(fault)))
 }
 
-/** The services that these faults name. None while the node numbers them by another revision. */
+/** The services that these faults name. There are none while the node numbers them by another revision. */
 export function brokenServices(id: string, faults: readonly Fault[], { overview, services }: Evidence) {
   const sets = faults.flatMap((fault) => fault.services ?? [])
   const isCurrent = overview.nodes.some((node) => node.id === id && node.report?.revisionInForce === overview.revision)

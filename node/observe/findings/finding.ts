@@ -13,7 +13,7 @@ export type Scope = {
 
 export interface Finding extends Scope {
   readonly code: FindingCode
-  /** Named identically on every node. */
+  /** The object's name, which is the same on every node. */
   readonly object: string
   readonly severity: Severity
   readonly detail?: Reason | undefined
@@ -38,17 +38,17 @@ export interface Incident {
 
 export interface Evidence {
   readonly overview: ClusterOverview
-  /** Without disabled objects, and with discovered members. */
+  /** The configuration without disabled objects, and with discovered members. */
   readonly document: ConfigurationDocument
   readonly measured?: Measured | undefined
   /** The terms in which placement compares the nodes. */
   readonly services?: {
-    /** By number. It is called only while a node has a fault. */
+    /** Returns the services by number. It is called only while a node has a fault. */
     readonly all: () => readonly { readonly listener: string; readonly pool: string }[]
     /** The share of a service's clients that a fault fails. */
     readonly failedShare: Readonly<Record<FaultKind, number>>
   }
-  /** By how many milliseconds the clock of each other node is ahead. */
+  /** How far each other node's clock is ahead, in milliseconds. */
   readonly clocks?: ReadonlyMap<string, number>
   /** The certificates of listeners. `missingIssuers` has those with an incomplete chain. */
   readonly certificates?: {

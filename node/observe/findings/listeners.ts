@@ -48,7 +48,7 @@ export function* checkListeners(evidence: Evidence, pools: ReadonlyMap<string, L
     // A standby that cannot listen costs redundancy, not traffic.
     const isClosed = problemNodes.some((id) => served.get(id)!.has(name))
     if (view.problems.length > 0) yield closedListener(view, isClosed)
-    if (!isClosed && isFailing(service) && behind?.hasErrors !== true) {
+    if (!isClosed && isFailing(service) && !behind?.poolsWithErrors) {
       const traffic = [{ code: 'listener-errors', object: name }] as const
       yield finding('warning', 'listener-errors', name, {
         detail: errorRateOf(service),
@@ -61,7 +61,7 @@ export function* checkListeners(evidence: Evidence, pools: ReadonlyMap<string, L
       yield finding('warning', 'http3-failing', name, { detail: problemsOf(http3), listeners })
     // A member that is down has its own finding. One of a shared pool stays up, although this listener cannot use it.
     const excluded = direct?.members.find(({ problems }) => problems.length > 0)
-    if (excluded !== undefined && behind?.members.up === behind?.members.total)
+    if (excluded !== undefined && behind?.up === behind?.total)
       yield finding('warning', 'member-excluded', name, {
         detail: about(excluded.member, problemsOf(excluded)),
         listeners,

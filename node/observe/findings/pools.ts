@@ -6,7 +6,6 @@ import type { Reason } from '../../../messages/reason.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Pool } from '../../config/schema/document.ts'
 import type { ListenerView, MemberView, PoolView, ServiceView } from '../schemas.ts'
-import { viewsByListener } from '../serving-pools.ts'
 import { type Usage, usageOf } from '../usage.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 import { checkServers, failedMembers, hasSameHealth, isBroken, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
@@ -16,13 +15,11 @@ const failing = { ratio: 0.05, errorsPerSecond: 0.5 }
 /** A member is slow from `ms` on, or from `outlierMs` on if it takes `factor` times as long as the median member. */
 const slow = { ms: 2000, outlierMs: 250, factor: 5 }
 const maxNamedMembers = 2
+const poolsPerStep = 16
 
-/** The pools of one listener, taken together. */
-export interface ListenerPools {
-  readonly members: NonNullable<ListenerView['members']>
-  readonly hasErrors: boolean
-  readonly areAllDown: boolean
-}
+const noPools = { pools: 0, downPools: 0, poolsWithErrors: 0, total: 0, up: 0, failing: 0, slow: 0, standby: 0 }
+/** The counts of one listener's pools, and of their members. */
+export type ListenerPools = Readonly<typeof noPools>
 
 interface CheckedPools {
   readonly views: readonly PoolView[]
@@ -39,34 +36,47 @@ export function* checkPools(views: readonly PoolView[], document: Evidence['docu
   if (before?.views === views) return before
   const usage = usageOf(document)
   const byPosition = before?.byPosition.slice(0, views.length) ?? []
-  for (let at = 0; at < views.length; at++) {
-    if (before?.views[at] === views[at]) continue
-    byPosition[at] = [...checkPool(views[at]!, usage)]
-    yield
+  const byListener = new Map(before?.byListener)
+  const count = (pool: PoolView, sign: 1 | -1): void => {
+    for (const name of usage.listenersOf(pool.name)) byListener.set(name, withPool(byListener.get(name), pool, sign))
   }
-  const faulty = views.filter((_, at) => byPosition[at]!.length > 0)
-  const isUnchanged =
-    before?.views.length === views.length && views.every((one, at) => hasSameHealth(one, before.views[at]!))
-  const servers = isUnchanged ? before.servers : yield* checkServers(faulty, views)
+  for (const removed of before?.views.slice(views.length) ?? []) count(removed, -1)
+  let servers = before?.views.length === views.length ? before.servers : undefined
+  for (let at = 0, checked = 0; at < views.length; at++) {
+    const old = before?.views[at]
+    const view = views[at]!
+    if (Object.is(old, view)) continue
+    if (old !== undefined) count(old, -1)
+    count(view, 1)
+    if (servers !== undefined && !hasSameHealth(view, old!)) servers = undefined
+    byPosition[at] = [...checkPool(view, usage)]
+    if (++checked % poolsPerStep === 0 || byPosition[at]!.length > 0) yield
+  }
+  const isFaulty = (_: PoolView, at: number): boolean => byPosition[at]!.length > 0
+  servers ??= yield* checkServers(views.filter(isFaulty), views)
   const findings = [...servers]
   for (const found of byPosition) for (const one of found) findings.push(one)
-  const byListener = new Map([...viewsByListener(document, views)].map(([name, pools]) => [name, summarize(pools)]))
   return latest.set(document, { views, byPosition, servers, findings, byListener }).get(document)!
 }
 
-function summarize(pools: readonly PoolView[]): ListenerPools {
-  const members: { up: number; total: number; failing?: number; slow?: number; standby?: number } = { up: 0, total: 0 }
-  for (const pool of pools) {
-    members.up += pool.up
-    members.total += pool.members.length
-    for (const member of pool.members) {
-      if (member.failure !== undefined) members.failing = (members.failing ?? 0) + 1
-      if (member.slow === true) members.slow = (members.slow ?? 0) + 1
-      if (member.standby === true) members.standby = (members.standby ?? 0) + 1
-    }
+/** Adds a pool to the counts, or subtracts it. */
+function withPool(before: ListenerPools | undefined, pool: PoolView, sign: 1 | -1): ListenerPools {
+  const counts = { ...(before ?? noPools) }
+  counts.pools += sign
+  if (isDown(pool)) counts.downPools += sign
+  if (isDown(pool) || isFailing(pool.service)) counts.poolsWithErrors += sign
+  counts.total += sign * pool.members.length
+  counts.up += sign * pool.up
+  for (const member of pool.members) {
+    if (member.failure !== undefined) counts.failing += sign
+    if (member.slow === true) counts.slow += sign
+    if (member.standby === true) counts.standby += sign
   }
-  const hasErrors = pools.some((pool) => isDown(pool) || isFailing(pool.service))
-  return { members, hasErrors, areAllDown: pools.length > 0 && pools.every(isDown) }
+  return counts
+}
+
+export function memberCounts({ up, total, failing, slow, standby } = noPools): NonNullable<ListenerView['members']> {
+  return { up, total, ...(failing > 0 && { failing }), ...(slow > 0 && { slow }), ...(standby > 0 && { standby }) }
 }
 
 function* checkPool(pool: PoolView, usage: Usage): Generator<Finding> {

@@ -66,7 +66,7 @@ export function hasSameHealth(a: PoolView, b: PoolView): boolean {
       health !== 'down' || (one.standby === standby && one.lastProbeCoded?.code === lastProbeCoded?.code)
     return one.health === health && one.address === address && one.port === port && isSameResult
   }
-  return a === b || (a.name === b.name && a.members.length === b.members.length && a.members.every(isSame))
+  return a.name === b.name && a.members.length === b.members.length && a.members.every(isSame)
 }
 
 export function* checkServers(faulty: readonly PoolView[], all: readonly PoolView[]): Steps<Finding[]> {

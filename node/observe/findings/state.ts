@@ -53,7 +53,8 @@ function servesAnything(id: string, evidence: Evidence, pools: Pools): boolean {
   return listenersOn(id, evidence).some((listener) => {
     const { name, vip = '' } = listener
     const { problemNodes, service } = views.get(name) ?? {}
-    if (problemNodes?.includes(id) || (pools.get(name)?.areAllDown && !hasLocalRoute(listener))) return false
+    const { pools: count, downPools = 0 } = pools.get(name) ?? {}
+    if (problemNodes?.includes(id) || (downPools > 0 && downPools === count && !hasLocalRoute(listener))) return false
     // Requests outweigh probes. For example, clients on the VIP's own network need no gateway.
     if (service?.requestsPerSecond && service.errorRatio < 1) return true
     if (broken.has(`${name}/`) || (!service?.requestsPerSecond && cutOff.includes(vip))) return false

@@ -10,7 +10,7 @@ import {
   maxListed,
 } from '../finding-schemas.ts'
 import { type Usage, usageOf } from '../usage.ts'
-import { catalogue, describe } from './catalogue.ts'
+import { catalogue, describe, remedyOf } from './catalogue.ts'
 import type { Evidence, Finding, Incident, Scope } from './finding.ts'
 
 interface Source extends Pick<Evidence, 'document'> {
@@ -53,7 +53,7 @@ function viewOf({ cause, consequences }: Incident, usage: Usage): FindingView {
   const impact = (['traffic', 'redundancy'] as const).find((state) => all.some((one) => one[state]?.length))
   return {
     ...summaryOf(cause),
-    ...coded('remedy', catalogue[cause.code].remedy()),
+    ...coded('remedy', remedyOf(cause.code)),
     ...(impact && { impact }),
     affects: affectedBy(all, usage),
     consequences: consequences.slice(0, maxListed).map(summaryOf),

@@ -15,7 +15,7 @@ import type { Log } from '../../observe/log.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Assessment } from '../../observe/findings/assess.ts'
 import { atLeast, type Condition, isCondition } from '../../observe/conditions.ts'
-import { catalogue, describe } from '../../observe/findings/catalogue.ts'
+import { catalogue, describe, remedyOf } from '../../observe/findings/catalogue.ts'
 import { type Answer, answerOf, failed } from './connection.ts'
 import { Destination, type DestinationPlan, destinationPlans } from './destination.ts'
 import { candidatesOf } from './candidates.ts'
@@ -319,14 +319,14 @@ export class Alarms {
     const { present } = this.#tracker
     const viewOf = (alarm: Alarm): AlarmView => {
       const { condition, object, severity, detail, sinceEpochMs, clearedEpochMs, affects, causedBy } = alarm
-      const { kind, remedy } = catalogue[condition]
+      const { kind } = catalogue[condition]
       return {
         condition,
         object,
         severity,
         ...coded('detail', messageAt(alarm, 'detail')),
         title: describe(condition, object, detail).text,
-        next: remedy().text,
+        next: remedyOf(condition).text,
         kind,
         ...(affects && { affects }),
         ...(causedBy !== undefined && { causedBy }),

@@ -23,7 +23,7 @@ export interface Candidate {
   readonly affects?: Affected
 }
 
-/** The most severe first, and within a severity the causes. `level` is the cluster's command level. */
+/** Lists the most severe first, and causes before consequences. `level` is the cluster's command level. */
 export function candidatesOf({ incidents, document }: Assessment, level: number = Infinity): Candidate[] {
   const withheld = new Set<string>(level < 8 ? level8Conditions : [])
   const raisesAlarm = (one: Finding): one is Finding & { readonly code: Condition } =>

@@ -91,7 +91,7 @@ export class Destination {
   #failures = 0
   #retryAtMs = -Infinity
   #repeatedMs = -Infinity
-  /** Only on the node that sends. */
+  /** The heartbeat exists only on the node that sends. */
   #heartbeat: Heartbeat | undefined
   /** The result of the last delivery; undefined if there has been none since the start. */
   last: (Answer & { readonly atEpochMs: number }) | undefined

@@ -3,7 +3,7 @@
  * alarms. Nothing is queued, so after an outage it gets the current state, not what happened in between.
  */
 import { type Condition, severities, type Severity } from '../../observe/conditions.ts'
-import { catalogue, describe } from '../../observe/findings/catalogue.ts'
+import { describe, remedyOf } from '../../observe/findings/catalogue.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 
 export interface Notice {
@@ -139,7 +139,7 @@ function raisedOf(alarm: Alarm, { present, covered }: Situation): Notice {
     object,
     severity,
     title: describe(condition, object, detail).text,
-    next: catalogue[condition].remedy().text + impactOf(alarm, present),
+    next: remedyOf(condition).text + impactOf(alarm, present),
     ...(covered?.(alarm) && { causedBy }),
     ...(affects && { affects }),
     sinceEpochMs,

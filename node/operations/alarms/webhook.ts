@@ -34,7 +34,7 @@ export function bodyOf(notices: readonly Notice[], { clusterId, nodeId, nowEpoch
       .filter((notice) => !isHeartbeat(notice))
       .map((notice) => ({
         status: notice.status,
-        // Stable for the alarm's duration and across nodes, so that receivers can detect duplicates.
+        // The id is stable for the alarm's duration and across nodes, so that receivers can detect duplicates.
         id: `${clusterId}/${notice.key}`,
         condition: notice.condition,
         object: notice.object,

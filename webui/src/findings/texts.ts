@@ -1,18 +1,14 @@
 /** The server's texts for a condition, for alarms, their history and silences. */
 import { sentence } from '../../../messages/en/common.ts'
-import { findingsMessages } from '../../../messages/en/findings.ts'
+import { findingsMessages, messageNameOf } from '../../../messages/en/findings.ts'
 import { remediesMessages } from '../../../messages/en/remedies.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { AlarmCondition } from '../../../node/api/contract/types.ts'
 import { localize } from '../words/localize.ts'
 
-/** Both catalogs name their messages after the code: `poolEmpty` for `pool-empty`. */
-const nameOf = (condition: AlarmCondition) =>
-  condition.replaceAll(/-(.)/g, (_, letter: string) => letter.toUpperCase()) as keyof typeof remediesMessages
-
 const localized = (message: Message): string => localize(message.text, message)
 
 export const titleOf = (condition: AlarmCondition, object: string): string =>
-  localized(sentence(findingsMessages[nameOf(condition)]({ object })))
+  localized(sentence(findingsMessages[messageNameOf(condition)]({ object })))
 
-export const remedyOf = (condition: AlarmCondition): string => localized(remediesMessages[nameOf(condition)]())
+export const remedyOf = (condition: AlarmCondition): string => localized(remediesMessages[messageNameOf(condition)]())

@@ -1,4 +1,5 @@
 import test from 'ava'
+import { messageNameOf } from '../../../messages/en/findings.ts'
 import i18next from 'i18next'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -58,6 +59,9 @@ const sources = globSync('{messages,consensus,vip,node,appliance-image}/**/*.ts'
   .map((file) => readFileSync(join(root, file), 'utf8'))
   .join('\n')
 const used = new Set(sources.match(/\w+Messages\.\w+/g))
+// The texts of a finding are looked up by its code. The generated reference lists all codes.
+const findingCodes = readFileSync(join(root, 'docs/reference/findings.md'), 'utf8').match(/(?<=^\| `)[\w-]+/gm)
+for (const name of findingCodes.map(messageNameOf)) used.add(`findingsMessages.${name}`).add(`remediesMessages.${name}`)
 
 for (const file of globSync(['messages/en/*.ts', 'node/features/*/messages/*en.ts'], { cwd: root })) {
   const [name, catalog] = Object.entries(await import(join(root, file))).find(([name]) => name.endsWith('Messages'))
