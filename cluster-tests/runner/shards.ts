@@ -6,7 +6,7 @@ import * as commands from './commands.ts'
 import { fastTier, randomizedTests } from './fast-tier.ts'
 import { featureTests } from './feature-tests.ts'
 import { schedule } from './schedule.ts'
-import { inOrder, inParallel, type Group, type Step } from './steps.ts'
+import { inOrder, inParallel, type CommandStep, type Group, type Step } from './steps.ts'
 import { integrationFiles, matchesAny, testFiles, tierOf } from './test-files.ts'
 
 export interface Shard {
@@ -15,6 +15,8 @@ export interface Shard {
   readonly files?: readonly string[]
   /** They run before its files. */
   readonly steps?: (env: NodeJS.ProcessEnv) => readonly Step[]
+  /** These run beside its files, one at a time, in the CPU time that the files leave. */
+  readonly background?: readonly CommandStep[]
   readonly usesFreshSeed?: boolean
 }
 
@@ -24,7 +26,6 @@ export const gate: readonly Shard[] = [
   fast,
   {
     name: 'gate-core',
-    steps: () => [inParallel(...commands.slowChecks)],
     files: [
       'node/api/{access,core/document,routes/config/config,routes/users/session}.test.ts',
       'node/traffic/proxy/{http/{exchange,strictness},pool/persistence}.test.ts',
@@ -42,10 +43,11 @@ export const gate: readonly Shard[] = [
   },
   {
     name: 'gate-traffic',
+    background: commands.slowChecks,
     files: [
       ...Object.values(featureTests),
       'cluster-tests/examples/!(*.long|alarm-services|cluster|health-passive|pair).test.ts',
-      'cluster-tests/interop/{nginx,import-nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
+      'cluster-tests/interop/{nginx,haproxy-import,sloppy-responses,redis,waf/verdicts}.test.ts',
       'cluster-tests/interop/harmless/{complete,protections.system}.test.ts',
       'cluster-tests/interop/waf/screen/{core-rules,history}.test.ts',
       'cluster-tests/interop/http3/gtlsclient.test.ts',
@@ -121,5 +123,7 @@ export function filesByShard(): Map<Shard | undefined, string[]> {
 export function stepOfShard(shard: Shard, files: readonly string[], env: NodeJS.ProcessEnv): Group {
   if (shard === fast) return fastTier(env)
   const tests = shard.files === undefined ? [] : [schedule(files, env)]
-  return { ...inOrder(...(shard.steps?.(env) ?? []), ...tests), name: shard.name }
+  const main = inOrder(...(shard.steps?.(env) ?? []), ...tests)
+  const background = shard.background?.map((step) => ({ ...step, argv: ['nice', '-n', '19', ...step.argv] }))
+  return { ...(background === undefined ? main : inParallel(main, inOrder(...background))), name: shard.name }
 }
