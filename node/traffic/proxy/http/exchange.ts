@@ -206,7 +206,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     if (this.sampleWeight > 0)
       this.#runtime.replay.add(this.#listener.plan.name, head, !last, this.client.address, this.sampleWeight)
     if (route === refusedPath) this.fail(this.#listener.matcher.refusal)
-    else if (this.#runtime.isBehind) this.#awaitWorker(head)
+    else if (this.#runtime.isBehind || this.#runtime.backlog.isOverdue(this.arrivedMs)) this.#awaitWorker(head)
     else this.#filterRequest(head, 0)
   }
 

@@ -1,6 +1,7 @@
 /** Requests of each HTTP version on a worker that is behind. */
 import test from 'ava'
 import { Code, Flag, Frame } from '../../../base/http2/frames.ts'
+import { Backlog } from '../runtime/backlog.ts'
 import { FakeQuicConnection } from '../testing/fake-quic.ts'
 import { FakeProxy } from '../testing/fake-transport.ts'
 import * as peer from '../testing/http2-peer.ts'
@@ -115,4 +116,28 @@ test('a request that finds the queue full starts at once', (t) => {
   proxy.listener.requests!.size = maxQueuedRequests
   proxy.client().receives(get())
   t.is(proxy.connections.length, 1)
+})
+
+test('bug: pipelined requests begin to wait within a long turn, before the next sweep', async (t) => {
+  const proxy = FakeProxy.with(1, { routes: [{ name: 'local', respond: { status: 200, body: '~' } }] }, {})
+  const client = proxy.client()
+  const responses = (): number => client.sent.split('~').length - 1
+  // Each response costs 10 ms of CPU time, and the last sweep was a second ago.
+  proxy.runtime.backlog = new Backlog(() => 10 * responses())
+  proxy.runtime.backlog.update(performance.now() - 1000, proxy.runtime.requests)
+  client.receives(get().repeat(20))
+  t.is(responses(), 5)
+  await emptyQueue(proxy)
+  t.is(responses(), 20)
+})
+
+test('bug: cancelling a queued HTTP/3 stream is refunded only if it has waited', (t) => {
+  for (const waitMs of [0, 500]) {
+    const proxy = behind()
+    const client = FakeQuicConnection.to(proxy)
+    const stream = client.request('GET /')
+    proxy.passes(waitMs)
+    stream.resets()
+    t.is(client.resets, waitMs === 0 ? 0 : -1)
+  }
 })

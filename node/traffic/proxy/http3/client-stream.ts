@@ -33,6 +33,8 @@ export interface ClientConnection {
   triedSignIn: boolean
   /** Charges a useless request to the connection's budget. */
   countReset(): void
+  /** Takes back the charge for a request that the client has cancelled after a long wait. */
+  refundReset(): void
   /** Sends GOAWAY, and closes the connection after its open requests. */
   drain(): void
   /** The exchange is over. */
@@ -209,6 +211,7 @@ export class ClientStream implements Downstream, QuicStreamHandler {
   }
 
   onReset(_code: number, source: QuicResetSource): void {
+    if (source === 'peer' && this.#exchange.queued?.hasWaitedLong === true) this.#client.refundReset()
     if (this.#discard === undefined) this.#exchange.abort(source === 'local' ? 'http3-protocol-error' : 'client-closed')
     this.#client.recycle(this)
   }

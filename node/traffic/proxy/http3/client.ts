@@ -88,6 +88,10 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     this.#connection.countReset()
   }
 
+  refundReset(): void {
+    this.#connection.refundReset()
+  }
+
   // — the connection —
 
   /**

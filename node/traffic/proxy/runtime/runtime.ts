@@ -6,6 +6,7 @@ import { wordBuffer } from '../../../base/bytes/words.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { GeoAccess } from '../geo/access.ts'
 import { Locator, type GeoChannel } from '../geo/locator.ts'
+import { Backlog } from './backlog.ts'
 import { Admission, type AdmissionContext } from './admission.ts'
 import { alpnChallengeResponses, HttpChallengeResponses } from './challenge-responses.ts'
 import type { Challenges } from './challenges.ts'
@@ -195,6 +196,7 @@ export class Runtime {
   /** New HTTP requests wait here while `isBehind`. */
   readonly requests: WorkScheduler
   isBehind = false
+  readonly backlog = new Backlog(threadCpuMs)
   readonly idle: IdleConnections
   readonly memory: MemoryPressure
   readonly #filtering: AdmissionContext
@@ -339,4 +341,9 @@ export class Runtime {
 
 export function sameMember(a: MemberPlan, b: MemberPlan): boolean {
   return a.slot === b.slot && a.address === b.address && a.port === b.port
+}
+
+function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage()
+  return (user + system) / 1000
 }

@@ -152,6 +152,9 @@ export class FakeQuicConnection implements QuicConnection {
   countReset(): void {
     this.resets++
   }
+  refundReset(): void {
+    this.resets--
+  }
   shutdown(): void {
     this.hasGoaway = true
   }

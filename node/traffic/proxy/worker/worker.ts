@@ -21,7 +21,6 @@ import type { WorkerChannels } from '../runtime/channels.ts'
 import { WorkerPersistence } from '../pool/persistence.ts'
 import { WarmUpSchedule } from '../warm-up/schedule.ts'
 import type { Traits } from '../warm-up/traits.ts'
-import { Backlog } from './backlog.ts'
 import { WorkerTable } from './worker-table.ts'
 import type { TableEdit } from '../route/table-edits.ts'
 import type { ListenerPlan, MemberPlan, RouteTable } from '../route/table.ts'
@@ -110,7 +109,6 @@ class ProxyWorker {
   readonly #timer: NodeJS.Timeout
   /** Continues a sweep that takes more than one turn. */
   #sweepTimer: NodeJS.Timeout | undefined
-  readonly #backlog = new Backlog()
   readonly #persistence: WorkerPersistence
   readonly #warmUps: WarmUpSchedule
   /** Undefined until a listener has `http3`. */
@@ -320,8 +318,7 @@ class ProxyWorker {
   #sweep(nowMs: number): void {
     this.#runtime.shared.turn()
     this.#runtime.shared.setIdleMs(performance.nodeTiming.idleTime)
-    const { user, system } = process.threadCpuUsage()
-    this.#runtime.isBehind = this.#backlog.update(nowMs, (user + system) / 1000, this.#runtime.requests)
+    this.#runtime.isBehind = this.#runtime.backlog.update(nowMs, this.#runtime.requests)
     this.#runtime.failures.flush(nowMs, postFailure)
     this.#runtime.observers.tap.flush(nowMs, postRequests)
     this.#runtime.lag.record(this.#runtime.nowMs, nowMs)

@@ -127,6 +127,14 @@ static napi_value js_count_reset(napi_env env, napi_callback_info info) {
 	return NULL;
 }
 
+static napi_value js_refund_reset(napi_env env, napi_callback_info info) {
+	struct call call;
+	begin(&call, env, info, 1);
+	struct connection *connection = connection_of(&call);
+	if (connection != NULL) connection_count_response(connection);
+	return NULL;
+}
+
 static napi_value js_shutdown(napi_env env, napi_callback_info info) {
 	struct call call;
 	begin(&call, env, info, 1);
@@ -221,7 +229,7 @@ static napi_value js_start(napi_env env, napi_callback_info info) {
 		{ "open", js_open }, { "configure", js_configure }, { "setAccepting", js_set_accepting }, { "counter", js_counter }, { "closeEndpoint", js_close_endpoint },
 		{ "facts", js_facts }, { "countReset", js_count_reset }, { "shutdown", js_shutdown }, { "close", js_close }, { "releaseConnection", js_release_connection },
 		{ "sendHead", js_send_head }, { "send", js_send }, { "sendTrailers", js_send_trailers }, { "consume", js_consume }, { "acknowledged", js_acknowledged },
-		{ "release", js_release },
+		{ "release", js_release }, { "refundReset", js_refund_reset },
 	};
 	struct call call;
 	begin(&call, env, info, 2);

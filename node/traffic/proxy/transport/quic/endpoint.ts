@@ -72,6 +72,10 @@ class Connection implements QuicConnection, StreamOwner {
     this.native.countReset(this.slot)
   }
 
+  refundReset(): void {
+    this.native.refundReset(this.slot)
+  }
+
   shutdown(): void {
     this.native.shutdown(this.slot)
   }

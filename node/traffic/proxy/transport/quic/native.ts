@@ -51,6 +51,7 @@ export interface Native {
 
   facts(connection: number): SessionFacts | undefined
   countReset(connection: number): void
+  refundReset(connection: number): void
   shutdown(connection: number): void
   /** @param code of HTTP/3; 0: CONNECTION_REFUSED */
   close(connection: number, code: number): void

@@ -84,6 +84,8 @@ export interface QuicConnection {
   readonly openStreams: number
   /** Charges a useless request to the budget for reset streams. Resets by the client are charged without this call. */
   countReset(): void
+  /** Takes back the charge for one reset by the client. */
+  refundReset(): void
   /** Sends GOAWAY, and closes once every accepted request is complete and its response is acknowledged. */
   shutdown(): void
   /** Closes at once. @param code one of `H3Code` */
