@@ -50,6 +50,7 @@ for (const [difference, format, text, expected] of [
   ['upgrades that nginx does not pass on', 'nginx', proxied(''), /WebSocket upgrades reach/],
   ['forwarding headers that nginx passes on by default', 'nginx', proxied(''), /own X-Forwarded-For/],
   ['an X-Forwarded-For that is replaced instead of extended', 'nginx', proxied(appended), /X-Forwarded-For/],
+  ['the letter case of $host', 'nginx', proxied('proxy_set_header Host $host;'), /letter case/],
   ['a missing Expires header', 'nginx', proxied('expires 1d;'), /Expires/],
   [
     'a statistics port that closes',

@@ -119,13 +119,15 @@ export function hostOf(scope: Scope, proxyHost: string, context: Context): strin
   return undefined
 }
 
-/** Reports the request headers that nginx and Haechi treat differently when no `proxy_set_header` names them. */
+/** Reports the request headers that nginx and Haechi treat differently. */
 export function noteDefaultHeaders(scope: Scope, { draft }: Context): void {
   const pass = scope.last('proxy_pass')
   if (pass === undefined) return
   const names = new Set(scope.all('proxy_set_header').map(({ args }) => args[0]?.toLowerCase()))
   if (!names.has('upgrade')) draft.note('differs', pass, nginxMessages.upgradesPassed())
   if (!names.has('x-forwarded-for')) draft.note('differs', pass, nginxMessages.forwardedNotPassed())
+  for (const directive of scope.all('proxy_set_header'))
+    if (/\$\{?host\b/.test(directive.args[1] ?? '')) draft.note('differs', directive, nginxMessages.hostKeepsCase())
 }
 
 const passesUpgrades = (value: string): boolean => /^(\$\{http_upgrade\}|[^$]+)$/.test(value)
