@@ -24,7 +24,7 @@ export interface EffectOptions {
   readonly wantsReplay?: boolean
   /** The tool that makes the change. */
   readonly manager?: string | undefined
-  /** For a change that brings certificates or files with it. Default: the cluster's. */
+  /** The stores of a change that brings its own certificates or files. Default: the cluster's. */
   readonly stores?: Stores
 }
 
@@ -37,11 +37,11 @@ interface DraftReview {
   readonly replay?: NonNullable<Review['replay']> & { readonly refusals?: boolean; readonly text: string }
 }
 
-/** Each has a compiled copy of the routes. */
+/** Each review has a compiled copy of the routes. */
 const maxConcurrentReviews = 4
 const running = new Set<Promise<Review>>()
 
-/** @param draft with its secrets sealed */
+/** @param draft a document with its secrets sealed */
 export async function reviewOf(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,

@@ -5,7 +5,7 @@ import type { Services } from '../services/services.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 import type { Submission, SubmitResult } from '../state/types.ts'
 
-/** Enough to check and commit a change. */
+/** What is needed to check and commit a change. */
 export interface ClusterContext {
   readonly selfId: string
   /** The data directory, which has the key that seals secrets. */
@@ -15,7 +15,7 @@ export interface ClusterContext {
   heart?(): HeartStatus | undefined
 }
 
-/** With the live state that effects need. */
+/** The cluster context, with the live state that effects need. */
 export interface ChangeContext extends ClusterContext {
   readonly services: Pick<Services, 'get' | 'call'>
   heart(): HeartStatus | undefined

@@ -51,7 +51,7 @@ async function writersOf({ node, api, directory, token }: World, harmful, role =
     revert: (query = '') => send('POST', `/config/revisions/3/revert?${query}`),
     restore: (query = '') => send('POST', `/restore?${query}`, { backup, passphrase }),
   }
-  /** Each prints what it tells the operator. */
+  /** Each writer prints what it tells the operator. */
   const others = {
     async cli(out) {
       const env = { HOME: directory, HAECHI_SERVER: api.url, HAECHI_TOKEN: await token(role) }

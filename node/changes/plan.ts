@@ -34,7 +34,7 @@ export interface CheckedChange {
   readonly request: ChangeRequest
   readonly revision: number
   readonly active: ConfigurationDocument
-  /** With its secrets sealed. */
+  /** The next document, with its secrets sealed. */
   readonly document: ConfigurationDocument
   readonly changes: readonly Change[]
   /** What the principal's rights were when the change was authorized. */

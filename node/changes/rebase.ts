@@ -24,7 +24,7 @@ export interface Draft {
   readonly source: 'written' | 'stored' | 'backup' | 'controller'
   /** The revision that `document` was made from. */
   readonly revision: number
-  /** With it, later revisions conflict only if they touch the same objects. Without it, each one does. */
+  /** With a base, later revisions conflict only if they touch the same objects. Otherwise each one does. */
   readonly base?: Base | undefined
 }
 

@@ -75,7 +75,7 @@ export function undoTarget(state: ClusterState, caller: string, manager: string 
   return undefined
 }
 
-/** Of the values it quotes only numbers, because the text goes into alarms and a string may be a secret. */
+/** The problem quotes only numeric values, because its text goes into alarms and a string may be a secret. */
 function conflictOf({ path, base, theirs }: Overlap): Problem {
   if (path.endsWith('/*')) return fieldProblem(path.slice(0, -2), watchMessages.reorderedLater())
   if (typeof base === 'number' && typeof theirs === 'number')

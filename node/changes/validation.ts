@@ -101,7 +101,7 @@ export function newerThanCluster(
   })
 }
 
-/** Not a rule of the document: versions of Node may parse URLs differently, and replicas must agree. */
+/** This is no rule of the document: versions of Node may parse URLs differently, and replicas must agree. */
 function unreadableUrls({ alarms }: ConfigurationDocument): Problem[] {
   return (alarms?.webhooks ?? []).flatMap(({ url }, i) =>
     URL.canParse(url) ? [] : [fieldProblem(`/alarms/webhooks/${i}/url`, apiMessages.invalidUrl({ url }))],
@@ -112,7 +112,7 @@ const poolsWithSockets = entriesWhere(
   perPart(({ members }: Pool) => members.some(({ address }) => isUnixAddress(address))),
 )
 
-/** For a clear error. Each connection is checked too, because files change and differ between nodes. */
+/** This check gives a clear error. Each connection is checked too, because files change and differ between nodes. */
 function managementSockets({ pools }: ConfigurationDocument): Problem[] {
   const problems: Problem[] = []
   let left = maxCheckedSockets

@@ -18,7 +18,7 @@ export type Principal = UserPrincipal | { readonly controller: string }
 /** Whether the user has this role or a higher one. */
 export const hasRole = ({ role }: UserPrincipal, least: UserRole): boolean => roleRanks[role] >= roleRanks[least]
 
-/** As `hasRole`. A controller has no role. */
+/** Whether the principal is a user with at least this role. A controller has no role. */
 export const isUserWithRole = (principal: Principal, least: UserRole): boolean =>
   'role' in principal && hasRole(principal, least)
 

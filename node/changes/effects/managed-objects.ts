@@ -11,7 +11,7 @@ const maxPaths = 8
 export const pathList = (paths: readonly string[]): string =>
   paths.slice(0, maxPaths).join(', ') + (paths.length > maxPaths ? ', …' : '')
 
-/** At most two effects for each manager, removals first. `writer` is the manager that makes the change. */
+/** Returns at most two effects for each manager, removals first. `writer` is the manager that makes the change. */
 export function managerEffects(
   old: ConfigurationDocument,
   next: ConfigurationDocument,

@@ -41,7 +41,7 @@ export const Effect = Type.Object({
   examples: Type.Optional(
     List(Type.Object({ method: Type.String(), host: Type.String(), path: Type.String(), client: Type.String() })),
   ),
-  /** In English. */
+  /** The English text. */
   text: Type.String(),
   textCoded: CodedMessage,
 })

@@ -37,7 +37,7 @@ function gapFor(all: readonly string[], describe: (params: { names: string[] }) 
   return all.length === 0 ? [] : [gap(describe({ names }))]
 }
 
-/** @param draft with its secrets sealed, as they are in `active` */
+/** @param draft a document with its secrets sealed, as they are in `active` */
 export async function reviewDraft(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,

@@ -5,7 +5,7 @@ import { needsQuotes, toYaml } from '../../../config/yaml/yaml.ts'
 import { Names } from '../draft/draft.ts'
 
 const lineWidth = 120
-/** In characters of JSON. A shorter value is easier to read than its alias. */
+/** The minimum length of a shared value, in characters of JSON. A shorter value is easier to read than its alias. */
 const minSharedLength = 48
 /** Below this, the text stays within the parser's limits on anchors and aliases. */
 const maxLength = 512 * 1024

@@ -5,7 +5,7 @@ import type { Message } from '../../../../messages/message.ts'
 import type { Draft, Part } from '../draft/draft.ts'
 import type { Directive } from './lines.ts'
 
-/** Without `match`: all other TLS clients. An empty target refuses. */
+/** A choice without `match` takes all other TLS clients. An empty target refuses. */
 interface Choice {
   readonly match?: Part
   readonly target: string

@@ -24,7 +24,7 @@ function withCheckHost({ out }: SiteDraft, pool: Pool, stale: readonly string[],
   }
 }
 
-/** For the site's copy of a shared pool, whose checks may name another site. */
+/** Puts the site's name into the checks of its copy of a shared pool, where they name another site. */
 export function withOwnChecks(draft: SiteDraft, pool: Pool): Pool {
   const { document, hosts } = draft
   const host = hosts.find(isExact)

@@ -51,7 +51,7 @@ function exampleOf(pattern: string): string {
   return text.startsWith('/') ? text : `/${unnamed}${text}`
 }
 
-/** For each path of each route: that path, one below it, and one that only begins like it. */
+/** Returns probes for each path of each route: that path, one below it, and one that only begins like it. */
 export function* probesFor(routes: Iterable<Route>): Steps<Probe[]> {
   const probes = new Map<string, Probe>([['', { path: '/' }]])
   for (const { paths, match } of routes) {

@@ -15,7 +15,7 @@ export interface CertificateStore {
   readonly certificates: readonly { readonly name: string }[]
   /** The names in a certificate; undefined if the store does not have it. */
   hostsOf(name: string): ReadonlySet<string> | undefined
-  /** Of a certificate that the store has. Left out: all are valid. */
+  /** The validity period of a stored certificate. Left out: all are valid. */
   validityOf?(name: string): { readonly notBeforeEpochMs: number; readonly notAfterEpochMs: number }
 }
 

@@ -7,7 +7,7 @@ import type { SiteCounts } from './sampler.ts'
 import { baseFigures, baseSeriesBytes, Series, seriesBytes } from './series.ts'
 
 export const maxSites = 10_000
-/** About 190 KiB. */
+/** A page has about 190 KiB. */
 const sitesPerPage = 24
 const readTimeoutMs = 500
 /** The times of a node whose clock differs by more are not used. */

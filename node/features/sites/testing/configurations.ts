@@ -1,4 +1,4 @@
-/** For tests: random HAProxy, nginx and published configurations, with the sites that their authors meant. */
+/** Random HAProxy, nginx and published configurations for tests, with the sites that their authors meant. */
 import { atOnce } from '../../../base/slices/steps.ts'
 import { convert } from '../../../changes/import/import.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
