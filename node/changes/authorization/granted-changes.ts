@@ -3,7 +3,10 @@ import { grantMessages } from '../../../messages/en/grants.ts'
 import type { Message } from '../../../messages/message.ts'
 import { withoutManaged } from '../../config/change/managed.ts'
 import type { ConfigurationDocument, Listener, Pool, Route } from '../../config/schema/document.ts'
-import { listenersOf } from '../../config/sites/reach.ts'
+import { extensionOf, withoutExtensions } from '../../config/sites/extensions.ts'
+import { aliasesOf, listenersOf } from '../../config/sites/reach.ts'
+import { withExtensions } from '../../config/sites/unknown-hosts.ts'
+import { sameValue } from '../../config/values/compare.ts'
 import type { Fields } from '../../config/values/fields.ts'
 import { same } from '../../config/values/same.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
@@ -30,7 +33,7 @@ export function ungrantedChange(
 ): Message | undefined {
   const scopes: Partial<Record<Right, Scope>> = {}
   // A user's document may omit the managed objects. Validation keeps them unchanged.
-  for (const need of documentNeeds(withoutManaged(before), withoutManaged(after))) {
+  for (const need of documentNeeds(...withoutDerived(grants, withoutManaged(before), withoutManaged(after)))) {
     if (need.right === undefined) return grantMessages.notGrantable({ path: need.path })
     const { right, path } = need
     const { sites, pools } = (scopes[right] ??= scopeOf(grants, right, before))
@@ -43,6 +46,27 @@ export function ungrantedChange(
     if (site !== undefined) return grantMessages.notOnSite({ right, site })
   }
   return undefined
+}
+
+/** Leaves out the extensions for unknown hosts, if they are exactly those that an edit of the granted sites derives. */
+function withoutDerived(
+  grants: readonly GrantContent[],
+  before: ConfigurationDocument,
+  after: ConfigurationDocument,
+): [ConfigurationDocument, ConfigurationDocument] {
+  const [old, next] = [withoutExtensions(before), withoutExtensions(after)]
+  if ((old === before && next === after) || same(before.listeners, after.listeners)) return [before, after]
+  const { sites } = scopeOf(grants, 'maintenance', before)
+  const owners = new Set(
+    after.listeners.flatMap(({ routes }) => routes.flatMap((route) => extensionOf(route)?.host ?? [])),
+  )
+  const edited = [...owners].map((host) => ({
+    host,
+    formerHosts: aliasesOf(before, host),
+    guards: sites.has(host) ? ['maintenance'] : [],
+    isByGrant: true,
+  }))
+  return sameValue(withExtensions(before, after, edited).listeners, after.listeners) ? [old, next] : [before, after]
 }
 
 function documentNeeds(before: ConfigurationDocument, after: ConfigurationDocument): Need[] {

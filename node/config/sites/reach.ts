@@ -4,6 +4,7 @@ import { isServing } from '../schema/maintenance.ts'
 import { isWildcard } from '../values/address.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
+import { isExtension } from './extensions.ts'
 import { contentOf, coveredHosts, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
 
 export type HttpListener = Listener & { readonly protocol: 'http' | 'https' }
@@ -30,6 +31,8 @@ const routeIndexOf = cached(({ routes: written, pool }: Listener) => {
   const byName = new Map<string, number[]>()
   const unnamed: number[] = []
   for (const [position, route] of routes.entries()) {
+    // No site's requests take an extension.
+    if (route.hosts.length === 0 && isExtension(route)) continue
     for (const name of route.hosts) append(byName, name.toLowerCase(), position)
     if (route.hosts.length === 0 || route.match?.hostRegex !== undefined) unnamed.push(position)
   }
@@ -41,7 +44,7 @@ export const routesWithDefault = (listener: Listener): readonly Route[] => route
 
 export const namesOn = (listener: Listener): string[] => [...routeIndexOf(listener).byName.keys()]
 
-/** Those of `routesWithDefault` that match a host, in order. */
+/** The routes in `routesWithDefault` that match a host, in order. */
 export function coveringRoutes(listener: Listener, host: string): Route[] {
   const { routes, byName, unnamed } = routeIndexOf(listener)
   const positions = new Set([
@@ -112,11 +115,11 @@ function namingRoute({ listeners }: Listeners, host: string): Route | undefined 
 }
 
 const cachedContentOf = cached(contentOf)
-const conditionsOf = cached(({ paths, match }: Route) =>
+export const conditionsOf = cached(({ paths, match }: Route) =>
   contentOf({ name: '', hosts: [], paths, ...(match && { match }) }),
 )
 
-/** Of the routes with equal conditions, only the first gets requests. */
+/** Only the first of several routes with equal conditions gets requests. */
 const servingRoutes = (listener: Listener, host: string): Route[] =>
   [...Map.groupBy(reachedRoutes(listener, host), conditionsOf).values()].map(([first]) => first!).filter(isServing)
 

@@ -101,7 +101,9 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     '/sites/:host/maintenance',
     { grant: ['maintenance'], summary: 'Start or end the maintenance of a site', params, body: MaintenanceBody },
     ({ params: { host }, body }, reply, expected) =>
-      apply(reply, expected, host, (draft) => setMaintenance(draft, body)),
+      apply(reply, expected, host, (draft) =>
+        setMaintenance(draft, body, !hasRole(identityOfRequest(reply.request), 'operator')),
+      ),
   )
 
   changeRoutes.put(

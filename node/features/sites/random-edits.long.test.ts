@@ -41,15 +41,30 @@ const movedTo = ({ reply }: Visit, port: unknown): string => reply.replace(/^200
 const find = (visits: readonly Visit[], { host, isSecure, path }: Pick<Visit, 'host' | 'isSecure' | 'path'>): Visit =>
   visits.find((one) => one.host === host && one.isSecure === isSecure && one.path === path)!
 
+const unknownHosts = ['unknown.corp.test', '127.0.0.1', '']
+
+/** What a site's maintenance or refused path means for the first visits with unknown names. */
+interface Guard {
+  readonly reply: string
+  readonly mustClose: readonly Visit[]
+  readonly mayClose: readonly Visit[]
+}
 interface Site {
   hosts: string[]
-  /** During maintenance: what clients got before it. */
+  /** All servers that have responded for it. */
+  readonly servers: Set<string>
+  /** The key is the refused path, or empty for maintenance. */
+  guards: Record<string, Guard | undefined>
+  /** What clients got before the current maintenance. */
   open?: readonly Visit[]
-  /** During a canary: the server before it. */
+  /** The server before the current canary. */
   stable?: string
 }
 interface Situation {
   readonly site: Site
+  readonly sites: readonly Site[]
+  /** What unknown names got before the first edit. */
+  readonly unknown: readonly Visit[]
   readonly before: readonly Visit[]
   /** The site's `/` over HTTPS. */
   readonly root: Visit
@@ -68,13 +83,42 @@ interface Edit {
 
 const patch = (body: EditBody) => ({ title: JSON.stringify(body), change: (draft) => atOnce(editSite(draft, body)) })
 
-function maintenance({ site: { open }, before }: Situation): Edit {
+/** The site's guards after one is set, or without `reply` removed. A path's server that other sites use may stay open. */
+function guardsWith({ site, sites, unknown, before, root, rules }: Situation, path: string, reply?: string) {
+  const isOwn = (one: Visit): boolean => site.servers.has(serverOf(one)!)
+  const mayClose = unknown.filter((one) =>
+    path === '' ? isOwn(one) : `${one.path}/`.startsWith(`${path}/`) && unknown.some(isOwn),
+  )
+  const mustClose = mayClose.filter((one) => {
+    const server = serverOf(one)
+    if (server === undefined || server !== serverOf(find(before, { ...root, path: one.path }))) return false
+    if (path !== '' && rules.some((rule) => rule.path.length > path.length && one.path.startsWith(rule.path)))
+      return false
+    return server === serverOf(root) || sites.every((other) => other === site || !other.servers.has(server))
+  })
+  return { ...site.guards, [path]: reply === undefined ? undefined : { reply, mustClose, mayClose } }
+}
+
+/** An unknown name gets what it got at first, except while a guard applies. */
+function isRightForUnknown({ next }: Edit, { site, sites, unknown }: Situation, now: Visit): boolean {
+  const first = find(unknown, now)
+  const guards = sites.flatMap((one) => Object.values((one === site && next?.guards) || one.guards))
+  return now.reply === first.reply
+    ? !guards.some((guard) => guard?.mustClose.includes(first))
+    : guards.some((guard) => guard?.reply === now.reply && guard.mayClose.includes(first))
+}
+
+function maintenance(situation: Situation): Edit {
+  const { open } = situation.site
   return {
     title: `maintenance ${open ? 'off' : 'on'}`,
     change: (draft) => setMaintenance(draft, { enabled: open === undefined }),
     isRight: (old, { reply }) =>
       reply === (open ? find(open, old).reply : serverOf(old) ? '503 maintenance' : old.reply),
-    next: { open: open ? undefined : before },
+    next: {
+      open: open ? undefined : situation.before,
+      guards: guardsWith(situation, '', open ? undefined : '503 maintenance'),
+    },
   }
 }
 
@@ -91,7 +135,8 @@ function newCertificate(): Edit {
   return { ...patch({ certificate }), certificate, isRight: (old, now) => old.reply === now.reply }
 }
 
-function putRule({ before, rules }: Situation): Edit {
+function putRule(situation: Situation): Edit {
+  const { before, rules } = situation
   const [path, port] = [pick(['/api', '/api', '/api/v2', '/blog', '/docs', '/new']), newServer()]
   const forward = { servers: [`127.0.0.1:${port}`] }
   const prefixed = { ...forward, replacePrefix: pick(['/', '/inner']) }
@@ -112,20 +157,25 @@ function putRule({ before, rules }: Situation): Edit {
     const keepsRewrite = rules.some((rule) => rule.path === path) && serverOf(old) !== undefined
     return reply === (keepsRewrite ? movedTo(old, port) : `200 ${port} ${old.path}`)
   }
-  return { ...patch({ rules: [{ path, ...action }] }), isRight }
+  const guards = guardsWith(situation, path, 'status' in action ? '451' : undefined)
+  return { ...patch({ rules: [{ path, ...action }] }), isRight, next: { guards } }
 }
 
 function removeRule(situation: Situation): Edit {
-  const rules = situation.rules.filter(({ status }) => status === undefined)
+  const rules = situation.rules.filter(({ status }) => status === undefined || status === 451)
   if (rules.length === 0) return putRule(situation)
-  const { path } = pick(rules)
+  const { path, status } = pick(rules)
   const isRight = (old: Visit, now: Visit, after: readonly Visit[]): boolean => {
     if (!old.path.startsWith(path)) return now.reply === old.reply
     const parent = find(after, { ...old, path: path === '/api/v2' ? '/api/x' : '/' })
     const isLikeParent = now.reply.slice(0, 3) === parent.reply.slice(0, 3) && serverOf(now) === serverOf(parent)
     return isLikeParent || (old.path !== `${path}/x` && now.reply === old.reply)
   }
-  return { ...patch({ removeRules: [path] }), isRight }
+  const change = (draft: SiteDraft): void => {
+    const refusals = draft.routes.filter(({ route }) => status && route.respond && route.paths[0] === path)
+    atOnce(editSite(draft, { removeRules: [path], bypass: refusals.map(({ route }) => route.name) }))
+  }
+  return { title: `remove rule ${path}`, change, isRight, next: { guards: guardsWith(situation, path) } }
 }
 
 function canaryStep({ site: { stable }, root }: Situation): Edit {
@@ -163,7 +213,7 @@ const remove = (): Edit => ({
   title: 'remove',
   change: (draft) => atOnce(removeSite(draft, { origin: undefined, isAdministrator: true })),
   isRight: (_old, now, after) => isUnknown(now, after),
-  next: { hosts: [] },
+  next: { hosts: [], guards: {} },
 })
 
 function drawEdit(situation: Situation, { pools }: ConfigurationDocument): Edit {
@@ -190,16 +240,23 @@ function submit(draft: SiteDraft | undefined, edit: Edit): ConfigurationDocument
 async function visitAll(hosts: readonly string[]): Promise<Visit[]> {
   const all = [...new Set([...hosts.map(concrete), 'unknown.corp.test', 'any.apps.test'])]
   const visits = all.flatMap((host) => [visit(httpPort, false, host, paths), visit(httpsPort, true, host, paths)])
-  return (await Promise.all(visits)).flat()
+  const unnamed = unknownHosts.slice(1).map((host) => visit(httpPort, false, host, paths))
+  return (await Promise.all([...visits, ...unnamed])).flat()
 }
 
 /** The first wrong reply or certificate. `named`: the names of all sites. */
-async function faultOf(edit: Edit, { site, before, root }: Situation, after: Visit[], named: string[]) {
+async function faultOf(edit: Edit, situation: Situation, after: Visit[], named: string[]) {
+  const { site, before, root } = situation
+  const isRightForOther = (old: Visit, now: Visit): boolean => {
+    if (unknownHosts.includes(now.host)) return isRightForUnknown(edit, situation, now)
+    if (named.map(concrete).includes(now.host) || old.reply === '404') return now.reply === old.reply
+    return now.reply === find(after, { ...now, host: unknownHosts[0]! }).reply
+  }
   const kept = (edit.next?.hosts ?? site.hosts).map(concrete)
   for (const now of after) {
     const old = find(before, now) ?? find(before, { ...now, host: root.host })
     const isOwn = kept.includes(now.host) || site.hosts.map(concrete).includes(now.host)
-    if (!(isOwn ? edit.isRight(old, now, after) : now.reply === old.reply))
+    if (!(isOwn ? edit.isRight(old, now, after) : isRightForOther(old, now)))
       return `${now.isSecure ? 'https' : 'http'}://${now.host}${now.path}: ${old.reply} became ${now.reply}`
     const staysNamed = named.map(concrete).includes(now.host) && (!isOwn || kept.includes(now.host))
     if (now.isSecure && staysNamed && now.certificate !== ((isOwn && edit.certificate) || old.certificate))
@@ -222,15 +279,18 @@ test(`${editCount} random edits have their effect and change no other site; at m
     const source = sources[round % sources.length]!
     const listed = pick([['old'], ['old', 'pair']])
     let document = completed(source({ httpPort, httpsPort, store, pick, newServer }), listed, canary!.port)
-    const sites: Site[] = initialSites.map((hosts) => ({ hosts }))
+    const sites: Site[] = initialSites.map((hosts) => ({ hosts, servers: new Set(), guards: {} }))
     await proxy.apply(document)
     let before = await visitAll(initialSites.flat())
+    const unknown = before.filter(({ host }) => unknownHosts.includes(host))
     for (let step = 0; step < editsPerConfiguration; step++) {
+      for (const one of before.filter(serverOf))
+        sites.find(({ hosts }) => hosts.map(concrete).includes(one.host))?.servers.add(serverOf(one)!)
       const site = pick(sites.filter(({ hosts }) => hosts.length > 0))
       const host = pick(site.hosts)
       const draft = SiteDraft.of(document, host, store)
       const root = find(before, { host: concrete(host), isSecure: true, path: '/' })
-      const situation = { site, before, root, rules: draft ? settingsOf(draft).rules : [] }
+      const situation = { site, sites, unknown, before, root, rules: draft ? settingsOf(draft).rules : [] }
       const edit = drawEdit(situation, document)
       const title = `${round}.${step} ${source.name} ${host} ${edit.title}`
       const next = submit(draft, edit)

@@ -7,6 +7,7 @@ import { siteMessages } from '../messages/en.ts'
 import { type PlacedRoute, type SiteDraft, without } from './draft.ts'
 import { updateChecks } from './health-checks.ts'
 import { changeRoutes } from './split.ts'
+import { extendGuards } from './unknown-hosts.ts'
 
 type Shares = NonNullable<Route['pools']>
 
@@ -44,10 +45,11 @@ export function setCanary(draft: SiteDraft, { pool, percent, finish = false }: C
       : { ...without(route, 'pools', 'split'), pool: pools[0]!.pool }
   })
   if (finish) updateChecks(draft, hosts)
+  extendGuards(draft)
   draft.claims.push({
     field: '/pool',
     text: (finish ? siteMessages.resultFinished : siteMessages.resultShare)({ hosts, name: pool, percent }),
-    covers: ({ before }) => chosen.some(({ route }) => route === before.route),
+    covers: ({ before }) => chosen.some(({ route }) => same(route, before.route)),
     holds: ({ after: { route } }) => route !== undefined && percentOf(sharesOf(route), pool) === percent,
   })
 }

@@ -3,8 +3,10 @@ import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import { isInMaintenance, isServing } from '../../../config/schema/maintenance.ts'
+import { isExtension } from '../../../config/sites/extensions.ts'
 import { type HttpListener, isHttp, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { unknownHost } from '../../../config/sites/unknown-hosts.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { isValidAt } from '../../../traffic/proxy/tls/certificate-choice.ts'
@@ -13,7 +15,7 @@ import { selectionOf } from '../served-certificate.ts'
 import { urlOf } from '../site.ts'
 import { neighborsOn, tlsListenersOf } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
-import { isSameOutcome, type Observation, type Outcome, probesFor, Routers, unnamed } from './probes.ts'
+import { isSameOutcome, type Observation, type Outcome, probesFor, Routers } from './probes.ts'
 
 /**
  * Adds the first fault to the draft's problems.
@@ -28,7 +30,7 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
     if (!same(pool.members, members.get(pool.name))) changedPools.add(pool.name)
     yield
   }
-  const openPools = new Map<string, Message>()
+  const statements = new Map<string, Message>()
   const routers = new Routers([document, next])
   const listeners = new Map(next.listeners.filter(isHttp).map((listener) => [listener.name, listener]))
   for (const old of document.listeners.filter(isHttp)) {
@@ -41,15 +43,16 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
         .flatMap(poolsOf)
         .some((pool) => changedPools.has(pool))
     )
-      yield* checkRoutes(draft, { old, listener, next, routers, changedPools, openPools })
+      yield* checkRoutes(draft, { old, listener, next, routers, changedPools, statements })
     if (!same(old.tls, listener.tls) || (draft.certificate !== undefined && draft.isOn(old)))
       yield* checkCertificates(draft, old, listener)
     if (draft.out.problems.length > 0) return []
   }
+  draft.out.warnings.push(...statements.values())
   const { claims, certificate: name, hosts } = draft
   return [
     ...claims.map(({ text }) => text),
-    ...openPools.values(),
+    ...statements.values(),
     ...(name === undefined ? [] : [siteMessages.resultCertificate({ hosts, name })]),
   ]
 }
@@ -60,38 +63,57 @@ interface ListenerChange {
   readonly next: ConfigurationDocument
   readonly routers: Routers
   readonly changedPools: ReadonlySet<string>
-  /** Collects a statement for each pool and listener of `poolsLeftOpen`. */
-  readonly openPools: Map<string, Message>
+  /** Collects the statements about unknown hosts, each once. */
+  readonly statements: Map<string, Message>
 }
 
 function* checkRoutes(draft: SiteDraft, change: ListenerChange): Steps {
-  const { old, listener, next, routers, changedPools, openPools } = change
+  const { old, listener, next, routers, changedPools, statements } = change
   const [before, after] = [yield* routers.of(draft.original.document, old), yield* routers.of(next, listener)]
   const own = new Set([...draft.original.hosts, ...draft.hosts])
   const checked = new Set<string>()
-  for (const host of new Set([...own, ...namesOn(old), `${unnamed}.invalid`])) {
+  const [former, extensions] = [old.routes.filter(isExtension), listener.routes.filter(isExtension)]
+  const changedExtensions = same(former, extensions) ? [] : [...former, ...extensions]
+  for (const host of new Set([...own, ...namesOn(old), unknownHost])) {
     yield
     const [from, to] = [reachedRoutes(old, host), reachedRoutes(listener, host)]
     if (
       !(own.has(host) && draft.isOn(old)) &&
+      changedExtensions.length === 0 &&
       same(from, to) &&
       !from.flatMap(poolsOf).some((pool) => changedPools.has(pool))
     )
       continue
     // Hosts with the same routes have the same outcomes.
-    const key = [own.has(host), ...from.map(({ name }) => name), '', ...to.map(({ name }) => name)].join()
+    const key = [
+      own.has(host),
+      host === unknownHost,
+      ...from.map(({ name }) => name),
+      '',
+      ...to.map(({ name }) => name),
+    ].join()
     if (checked.has(key) || from.length + to.length === 0) continue
     checked.add(key)
-    for (const probe of yield* probesFor(new Set([...from, ...to]))) {
+    for (const probe of yield* probesFor(new Set([...from, ...to, ...changedExtensions]))) {
       const afterFor = (name: string) => after(name, probe)
       const seen = { ...probe, listener, host, before: before(host, probe), after: afterFor(host), afterFor }
-      judge(draft, own.has(host), urlOf(host, listener) + probe.path.slice(1), seen)
+      if (host === unknownHost && [seen.before.route, seen.after.route].some(isExtension))
+        stateExtension(seen, statements)
+      else judge(draft, own.has(host), urlOf(host, listener) + probe.path.slice(1), seen)
       for (const name of poolsLeftOpen(seen))
-        openPools.set(`${old.name} ${name}`, siteMessages.resultOtherHosts({ name, listener: old.name }))
+        statements.set(`${old.name} ${name}`, siteMessages.resultOtherHosts({ name, listener: old.name }))
       if (draft.out.problems.length > 0) return
       yield
     }
   }
+}
+
+function stateExtension(
+  { listener: { name: listener }, before, after }: Observation,
+  statements: Map<string, Message>,
+): void {
+  if (!isExtension(before.route)) statements.set(`+${listener}`, siteMessages.resultUnknownHosts({ listener }))
+  if (!isExtension(after.route)) statements.set(`-${listener}`, siteMessages.resultUnknownHostsOpen({ listener }))
 }
 
 /** The pools that the edit keeps a request from, but that it still reaches under a name that no route lists. */
@@ -99,7 +121,7 @@ function poolsLeftOpen({ listener, before, after, afterFor }: Observation): stri
   const isClosed = ({ route }: Outcome): boolean =>
     route !== undefined && (isDenyRoute(route) || isInMaintenance(listener, route))
   if (isClosed(before) || !isClosed(after)) return []
-  const other = afterFor(`${unnamed}.invalid`)
+  const other = afterFor(unknownHost)
   const reached = isClosed(other) ? [] : other.pools.map(({ name }) => name)
   return before.pools.map(({ name }) => name).filter((name) => reached.includes(name))
 }
@@ -119,7 +141,8 @@ function judge({ claims, bypassed, hosts, out }: SiteDraft, isOwn: boolean, url:
   else if (before.route !== undefined && after.route !== undefined && hosts.includes(host)) {
     const { name: route } = before.route
     const isOpened = isDenyRoute(before.route) && !isUnconditional(before.route) && isServing(after.route)
-    if (isOpened && !bypassed.includes(route)) out.refuse('/bypass', siteMessages.wouldBypass({ route, listener }))
+    if (isOpened && !isExtension(before.route) && !bypassed.includes(route))
+      out.refuse('/bypass', siteMessages.wouldBypass({ route, listener }))
   }
 }
 

@@ -2,6 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import { withoutExtensions } from '../../../config/sites/extensions.ts'
 import {
   aliasesOf,
   coveringRoutes,
@@ -66,11 +67,13 @@ export class SiteDraft {
   readonly store: CertificateStore
   readonly original: { readonly document: ConfigurationDocument; readonly hosts: readonly string[] }
   readonly claims: Claim[] = []
+  /** The paths that the edit refuses. */
+  readonly refusedPaths: string[] = []
   /** Routes whose guards the user has agreed to bypass. */
   bypassed: readonly string[] = []
   /** The certificate that all names must get. */
   certificate: string | undefined
-  /** New parts lack their defaults until the caller validates it. */
+  /** New parts lack their defaults until the caller validates it. It has no extensions until `extendGuards`. */
   document: ConfigurationDocument
   /** The name by which the site is addressed. */
   host: string
@@ -97,7 +100,7 @@ export class SiteDraft {
     store: CertificateStore,
     level: number | undefined,
   ) {
-    this.document = document
+    this.document = withoutExtensions(document)
     this.host = host
     this.hosts = [...new Set([...aliasesOf(document, host), host])]
     this.original = { document, hosts: this.hosts }

@@ -2,9 +2,12 @@ import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { authorize } from '../../../changes/authorization/authorize.ts'
+import { isExtension, withoutExtensions } from '../../../config/sites/extensions.ts'
+import { withRequestedExtensions } from '../../../config/sites/unknown-hosts.ts'
 import { validateInput } from '../../../config/typed.ts'
 import { maintenanceScopeOf } from '../../../config/schema/maintenance.ts'
 import type { EditBody, RemovalQuery, PublishBody } from '../api-schemas.ts'
+import { routesOf, withField } from '../console/page/model.ts'
 import { Findings } from '../publish/findings.ts'
 import { publish } from '../publish/publish.ts'
 import { setCanary } from './canary.ts'
@@ -242,7 +245,12 @@ test('bug: maintenance covers hostless routes and the default pool, and removes 
   const before = withRoutes([api, blog], { pool: 'shop' })
   const closed = { hosts: [shop], maintenance: { allow: [] } }
   t.like(settingsIn(before), { pool: 'shop', rules: [{ path: '/api' }, { path: '/blog' }] })
-  t.like(routesIn(switched(before, true)), [closed, { name: 'api', maintenance: undefined }, closed, closed])
+  t.like(routesIn(withoutExtensions(switched(before, true))), [
+    closed,
+    { name: 'api', maintenance: undefined },
+    closed,
+    closed,
+  ])
   t.deepEqual(switched(switched(before, true), false), before)
   t.true(settingsIn(withRoutes([api, { ...main, maintenance: {} }])).maintenance.isPartial)
 })
@@ -255,7 +263,7 @@ test('maintenance covers a listener that reaches the site without naming it, but
   const { listeners } = switched(valid({ listeners: [{ ...https, routes: [main] }, ...others] }), true)
   t.deepEqual(
     listeners.map(({ routes }) => routes.length),
-    [1, 1, 0],
+    [1, 2, 0],
   )
 })
 
@@ -341,7 +349,7 @@ test('bug: removing one of two sites that share a route keeps the other, and an 
     t.deepEqual(routesIn(after), routesIn(withRoutes([{ ...main, hosts: [www] }])))
 })
 
-test('a default server that also matches every other host is changed for its own names only', (t) => {
+test('a default server that also matches every other host can be edited as a site', (t) => {
   const match = { hostRegex: '.*' }
   const before = withRoutes([
     { ...blog, match },
@@ -366,17 +374,87 @@ test('bug: aliases stay one site when a wildcard site above one of them changes'
     t.deepEqual(settingsIn(changed(before, change, '*.a.test')).hosts, [shop, www])
 })
 
-test('bug: closing a default server states that other names still reach its pool', (t) => {
-  const lastResult = (route: object) => {
-    const draft = SiteDraft.of(withRoutes([route], { pool: 'old' }), shop, store)!
+const extensionsIn = (document: ConfigurationDocument) => routesIn(document).filter(isExtension)
+const refusal = { rules: [{ path: '/admin', status: 403 }] }
+
+test('bug: maintenance closes a default server for unknown hosts, and states that a common service stays open', (t) => {
+  const lastResult = (...routes: object[]) => {
+    const draft = SiteDraft.of(withRoutes(routes), shop, store)!
     setMaintenance(draft, { enabled: true })
-    return atOnce(checkResult(draft, valid(draft.document))).at(-1)
+    return atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code
   }
-  t.like(lastResult({ ...main, match: { hostRegex: '.*' } }), {
-    code: 'site.resultOtherHosts',
-    params: { name: 'shop' },
+  t.is(lastResult({ ...main, match: { hostRegex: '.*' } }), 'site.resultUnknownHosts')
+  t.is(lastResult(api, main, neighbor), 'site.resultOtherHosts')
+  t.is(lastResult(main), 'site.resultClosed')
+})
+
+test('a grant closes unknown hosts only on its default server, and cannot alter an extension', (t) => {
+  const pooled = withRoutes([main], { pool: 'shop' })
+  t.false(isGranted(shop, pooled, switched(pooled, true)))
+  t.true(
+    isGranted(
+      shop,
+      pooled,
+      changed(pooled, (draft) => setMaintenance(draft, { enabled: true }, true)),
+    ),
+  )
+  t.true(isGranted(shop, switched(pooled, true), pooled))
+  const before = withRoutes([{ ...main, match: { hostRegex: '.*' } }])
+  const [own, extension, last] = routesIn(switched(before, true))
+  t.true(isGranted(shop, before, withRoutes([own, extension, last])))
+  t.false(isGranted(shop, before, withRoutes([own, { ...extension, pool: 'old' }, last])))
+  const guarded = edited(before, refusal)
+  t.true(isGranted(shop, guarded, switched(guarded, true)))
+  t.false(isGranted(shop, guarded, withoutExtensions(guarded)))
+})
+
+for (const [field, value] of Object.entries({ access, auth: { provider: 'staff' } })) {
+  test(`bug: the console's ${field} switch also applies to unknown hosts, until it is turned off`, (t) => {
+    const routes = [{ name: 'up', hosts: [shop], redirect: { scheme: 'https' } }]
+    const before = valid({
+      authProviders: { forward: [{ name: 'staff', pool: 'old' }] },
+      listeners: [
+        { ...https, pool: 'shop', routes: [main] },
+        { name: 'plain', vip: 'main', port: 80, pool: 'shop', routes },
+      ],
+    })
+    const drafted = (document: ConfigurationDocument, settings?: object) =>
+      withField(document, routesOf(document, shop).slice(0, 1), field, () => settings)
+    const applied = (draft: object) => valid(withRequestedExtensions(valid(draft)))
+    const after = applied(drafted(before, value))
+    t.like(
+      after.listeners.map((one) => one.routes[1]),
+      [{ pool: 'shop', [field]: value }, { respond: { status: 403 } }],
+    )
+    t.deepEqual(applied(drafted(after)), before)
+    t.deepEqual(drafted(drafted(before, value)), before)
   })
-  t.like(lastResult(main), { code: 'site.resultClosed' })
+}
+
+test('a site that is published later does not get the guard for unknown hosts', (t) => {
+  const after = published(edited(withRoutes([main], { pool: 'shop' }), refusal), { hosts: [www], certificate: 'wild' })
+  t.like(routesIn(after).slice(2), [{ hosts: [www] }, { name: 'unknown-hosts-shop-a-test-admin' }])
+})
+
+test('a guard is refused if too many other sites would have to be exempted', (t) => {
+  const withNeighbors = (length: number) => {
+    const hosts = Array.from({ length }, (_, at) => `${'n'.repeat(55)}${at}.test`)
+    return withRoutes([main, { ...blog, hosts }], { pool: 'shop' })
+  }
+  t.is(extensionsIn(edited(withNeighbors(12), refusal))[0]!.match!.headers.length, 2)
+  t.throws(() => edited(withNeighbors(100), refusal), { message: /tooManyNeighbors/ })
+})
+
+test('a site whose routes have capital letters can be changed and removed', (t) => {
+  const before = withRoutes([{ ...main, hosts: ['Shop.A.test'] }, neighbor])
+  t.true(settingsIn(switched(before, true)).maintenance.enabled)
+  t.deepEqual(removed(before), withRoutes([neighbor]))
+})
+
+test('saving a site unchanged orders no further certificate', (t) => {
+  const before = published(valid({}), { acme: { newAccount } })
+  const { hosts, servers } = settingsIn(before)
+  t.deepEqual(edited(before, { hosts, servers }), before)
 })
 
 test('bug: a grant cannot make its site an alias of the wildcard site above it', (t) => {

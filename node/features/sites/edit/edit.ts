@@ -10,6 +10,7 @@ import { addNames, type Bypass, namesClaim, retarget } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
 import { setServers } from './servers.ts'
 import { keepNames } from './split.ts'
+import { extendGuards } from './unknown-hosts.ts'
 import { withdrawNames } from './withdrawal.ts'
 
 export function* editSite(draft: SiteDraft, body: EditBody): Steps {
@@ -45,6 +46,7 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   if (out.problems.length === 0) {
     keepNames(draft)
     updateChecks(draft, hosts)
+    extendGuards(draft)
   }
   for (const [at, route] of confirmed.entries())
     if (!bypassed.has(route)) out.refuse(`/bypass/${at}`, siteMessages.needlessBypass({ route }))

@@ -9,6 +9,7 @@ import type { MaintenanceBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type PlacedRoute, type SiteDraft, without } from './draft.ts'
 import { changeRoutes, keepNames } from './split.ts'
+import { extendGuards } from './unknown-hosts.ts'
 
 const canClose = (route: Route | undefined): boolean =>
   route !== undefined && isServing(route) && route.passthrough !== true
@@ -17,7 +18,7 @@ export const maintainedRoutes = ({ routes, hosts }: SiteDraft): PlacedRoute[] =>
   routes.filter((one) => canClose(one.route) && (one.hosts.length > 0 || listsOnly(one.route, hosts)))
 
 /** The addresses and the page stay in the document for the next time. */
-export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody): void {
+export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGrant = false): void {
   const { hosts, main, out } = draft
   if (maintainedRoutes(draft).length === 0) return out.refuse('/enabled', siteMessages.nothingServed())
   const networks = new ProblemList()
@@ -41,6 +42,7 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody): void 
     return { ...route, maintenance: { ...(!enabled && { enabled }), allow: [...allow], ...(body !== '' && { body }) } }
   })
   keepNames(draft)
+  extendGuards(draft, { guards: ['maintenance'], isByGrant })
   draft.claims.push({
     field: '/enabled',
     text: enabled ? siteMessages.resultClosed({ hosts }) : siteMessages.resultOpen({ hosts }),
@@ -53,6 +55,8 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody): void 
 function isSpareCopy({ listener, route }: PlacedRoute, hosts: readonly string[]): boolean {
   const isOriginal = (next: Route | undefined): boolean =>
     next !== undefined &&
+    // A default server's route has lost the site's name, so the site's filter switches would miss it.
+    !(next.hosts.length === 0 && next.match?.hostRegex === '.*') &&
     isNamedAfter(route, next) &&
     !isInMaintenance(listener, next) &&
     contentOf(without(route, 'maintenance')) === contentOf(without(next, 'maintenance'))

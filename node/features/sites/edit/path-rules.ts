@@ -7,6 +7,7 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../../config/schema/document.ts'
 import { type HttpListener, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { hasConditions, listsAny, listsOnly, poolsOf, withoutNames } from '../../../config/sites/route-hosts.ts'
+import { hasPattern, ignoresCase, isBelow, overlaps, prefixOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { guardsOf, isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
@@ -18,7 +19,7 @@ import { poolOf } from '../publish/publish.ts'
 import { type Claim, type PlacedRoute, routesFor, type SiteDraft, without } from './draft.ts'
 import type { Bypass } from './names.ts'
 import { unnamed } from './probes.ts'
-import { addsSlash, hasPattern, ignoresCase, isBelow, overlaps, prefixOf, ruleOf, takesAll } from './rule-routes.ts'
+import { addsSlash, ruleOf } from './rule-routes.ts'
 import { serversAt } from './servers.ts'
 import { nestedAt, routedAround } from './split.ts'
 import { isUsed } from './usage.ts'
@@ -68,6 +69,7 @@ export function* putRule(draft: SiteDraft, given: PathRule, field: string, bypas
       yield
     }
   }
+  if (isDenyRoute(action)) draft.refusedPaths.push(path)
   draft.claims.push(ruleClaim(draft, rule, field, listeners))
 }
 

@@ -19,6 +19,7 @@ import {
 import { routesListing, type SiteDraft, without } from './draft.ts'
 import { updateChecks } from './health-checks.ts'
 import type { Origin } from './origin.ts'
+import { extendGuards } from './unknown-hosts.ts'
 import { isUsed } from './usage.ts'
 import { withdrawNames } from './withdrawal.ts'
 
@@ -78,6 +79,7 @@ class Removal {
     if (orders !== draft.document.acme?.certificates.length) this.#removeAccounts()
     for (const name of vips) this.#removeVip(name)
     this.#restoreAcme()
+    extendGuards(draft, { host: kept[0] })
     const ids = this.#parts.map(({ id }) => id)
     for (const [field, list] of Object.entries(this.#chosen))
       for (const id of list) if (!ids.includes(id)) draft.out.refuse(`/${field}`, siteMessages.noPart({ id, ids }))

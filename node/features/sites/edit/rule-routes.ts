@@ -1,44 +1,9 @@
-/** Reads routes as path rules. Importers write a prefix as a pattern, such as `^/api/`. Pure. */
+/** Reads routes as path rules. Pure. */
 import type { Route } from '../../../config/schema/document.ts'
-import { hasConditions, matchesAllPaths } from '../../../config/sites/route-hosts.ts'
+import { hasConditions } from '../../../config/sites/route-hosts.ts'
+import { hasPattern, literalStarts, prefixOf, startsOf } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute, isEnabled } from '../../../config/values/guards.ts'
-import { canonicalPath } from '../../../config/values/path.ts'
 import type { PathRule } from '../api-schemas.ts'
-
-export const prefixOf = (path: string): string => canonicalPath(path).replace(/\/$/, '')
-
-export const isBelow = (path: string, prefix: string): boolean => `${prefixOf(path)}/`.startsWith(`${prefix}/`)
-
-/** The texts that a pattern such as `^/a` or `^(?:/a|/b)` requires at the start. Empty: it is another kind. */
-function literalStarts(pattern = ''): string[] {
-  const [, several, one] = /^(?:\(\?i\))?\^(?:\(\?:(.*)\)|(.*))$/.exec(pattern) ?? []
-  const texts = several?.split('|') ?? [one ?? '']
-  const isLiteral = (text: string): boolean => /^\/(?:[^\\^$.*+?()[\]{}|]|\\\W)*$/.test(text)
-  return texts.every(isLiteral) ? texts.map((text) => canonicalPath(text.replaceAll(/\\(.)/g, '$1'))) : []
-}
-
-export const ignoresCase = ({ match }: Route): boolean =>
-  match?.ignoreCase === true || match?.pathRegex?.startsWith('(?i)') === true
-
-const startsOf = ({ paths, match }: Route): string[] => [
-  ...paths.map((path) => `${prefixOf(path)}/`),
-  ...literalStarts(match?.pathRegex),
-]
-
-function hasPrefixOf(route: Route, path: string): boolean {
-  const fold = (text: string): string => (ignoresCase(route) ? text.toLowerCase() : text)
-  return matchesAllPaths(route) || startsOf(route).some((start) => fold(`${path}/`).startsWith(fold(start)))
-}
-
-/** Whether a route takes every request below the path. */
-export const takesAll = (route: Route, path: string): boolean => !hasConditions(route) && hasPrefixOf(route, path)
-
-export const hasPattern = ({ match }: Route): boolean =>
-  match?.pathRegex !== undefined && literalStarts(match.pathRegex).length === 0
-
-/** Whether a route may match some requests for the path, other than by a longer prefix. */
-export const overlaps = (route: Route, path: string): boolean =>
-  hasPrefixOf(route, path) || hasPattern(route) || route.match?.pathsExact?.some((one) => isBelow(one, path)) === true
 
 /** nginx's redirect from `/api` to `/api/`, which belongs to the rule for that path. */
 export const addsSlash = ({ match, redirect }: Route, path: string): boolean =>

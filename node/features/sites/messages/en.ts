@@ -114,6 +114,12 @@ export const siteMessages = defineMessages('site', {
   resultClosed: 'Visitors of {{hosts}} get the maintenance page in place of any content.',
   resultOtherHosts:
     'Requests with another Host header, such as the IP address, still reach pool {{name}} through listener {{listener}}. To stop them too, change its default pool or its routes for all hosts.',
+  resultUnknownHosts:
+    'On listener {{listener}}, this also applies to the IP address and to host names of no site, because they reach the same servers. To exempt a name, give it a route of its own.',
+  resultUnknownHostsOpen:
+    'On listener {{listener}}, the guard also ends for the IP address and for host names of no site.',
+  tooManyNeighbors:
+    'unknown hosts would bypass the guard, and too many other sites share their routes on listener {{listener}} to be exempted; give those sites a route for all their paths',
   resultOpen: 'No route of {{hosts}} is in maintenance.',
   resultShare: 'Pool {{name}} gets {{percent}}% of the split requests for {{hosts}}.',
   resultFinished: 'The canary of {{hosts}} ends with {{percent}}% for pool {{name}}.',

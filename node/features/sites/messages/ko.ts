@@ -115,6 +115,12 @@ export const site: Translation<typeof siteMessages> = {
   resultClosed: '{{hosts}}의 방문자는 모든 콘텐츠 대신 점검 페이지를 받습니다.',
   resultOtherHosts:
     'IP 주소 등 다른 Host 헤더를 사용한 요청은 리스너 {{listener}}을(를) 통해 풀 {{name}}에 계속 전달됩니다. 이 요청도 막으려면 기본 풀이나 모든 호스트용 라우트를 변경하십시오.',
+  resultUnknownHosts:
+    '리스너 {{listener}}에서는 IP 주소와 어느 사이트에도 속하지 않는 호스트 이름도 같은 서버에 전달되므로 함께 적용됩니다. 특정 이름을 제외하려면 전용 라우트를 추가하십시오.',
+  resultUnknownHostsOpen:
+    '리스너 {{listener}}에서 IP 주소와 어느 사이트에도 속하지 않는 호스트 이름에 대한 제한도 해제됩니다.',
+  tooManyNeighbors:
+    '알 수 없는 호스트가 제한을 우회하지만, 리스너 {{listener}}에서 같은 라우트를 쓰는 사이트가 너무 많아 제외할 수 없습니다. 해당 사이트에 모든 경로용 라우트를 추가하십시오.',
   resultOpen: '{{hosts}}에는 점검 중인 라우트가 없습니다.',
   resultShare: '풀 {{name}}이(가) {{hosts}}의 분할 대상 요청 중 {{percent}}%를 받습니다.',
   resultFinished: '{{hosts}}의 카나리가 풀 {{name}} {{percent}}%로 종료됩니다.',

@@ -117,5 +117,9 @@ function inserted(
   if (names.length > 0) out.warnings.push(siteMessages.earlierRoutes({ listener, routes: names }))
   for (const { name } of overtaken) out.warnings.push(siteMessages.replacesRoute({ listener, route: name }))
   if (overtaken.length === 0 && pool !== undefined) out.warnings.push(siteMessages.replacesPool({ listener, pool }))
-  return [...routes.slice(0, index), { name: freeName(route.hosts[0]!, routes), ...route }, ...routes.slice(index)]
+  return [
+    ...routes.slice(0, index),
+    { name: freeName(route.hosts[0]!, routes), paths: [], ...route },
+    ...routes.slice(index),
+  ]
 }

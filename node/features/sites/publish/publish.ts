@@ -1,5 +1,7 @@
 /** Turns a request to publish a site into the next document. The caller validates and applies it. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { withoutExtensions } from '../../../config/sites/extensions.ts'
+import { withExtensions } from '../../../config/sites/unknown-hosts.ts'
 import { poolAtLevel, webCheckTiming } from '../../../config/templates/pools.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
@@ -24,12 +26,13 @@ interface Named {
 
 /** Returns undefined if `out` has problems. `level`: the cluster's command level; undefined: the newest. */
 export function* publish(
-  document: ConfigurationDocument,
+  applied: ConfigurationDocument,
   store: CertificateStore,
   body: PublishBody,
   out: Findings,
   level?: number,
 ): Steps<Publication | undefined> {
+  const document = withoutExtensions(applied)
   const { httpsPort = defaultPorts.https, httpPort = defaultPorts.http } = body
   const protocol = body.tls === false ? 'http' : 'https'
   const port = protocol === 'https' ? httpsPort : httpPort
@@ -71,7 +74,8 @@ export function* publish(
     ...(monitors === undefined ? {} : { monitors }),
     ...(acme === undefined ? {} : { acme }),
   }
-  return { input, host: hosts[0]!, url: urlOf(hosts[0]!, { protocol, port }), listener: main.name }
+  const extended = document === applied ? input : withExtensions(applied, input as unknown as ConfigurationDocument)
+  return { input: extended, host: hosts[0]!, url: urlOf(hosts[0]!, { protocol, port }), listener: main.name }
 }
 
 function checkChoices(body: PublishBody, out: Findings): void {

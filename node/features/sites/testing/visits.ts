@@ -1,4 +1,4 @@
-/** For tests: what real clients get from a proxy. */
+/** Test clients and servers that record what a proxy does with real requests. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { connect as connectTls, createSecureContext, TLSSocket } from 'node:tls'
@@ -23,7 +23,7 @@ export const startServer = (): Promise<Backend> =>
     socket.write(`HTTP/1.1 200 OK\r\nX-Server: ${socket.localPort} ${path}\r\nContent-Length: 0\r\n\r\n`)
   })
 
-/** Pipelines the requests on a new connection. */
+/** Pipelines the requests on a new connection. An empty host stands for HTTP/1.0 without a Host header. */
 export async function visit(port: number, isSecure: boolean, host: string, paths: readonly string[]): Promise<Visit[]> {
   const target = { port, host: '127.0.0.1' }
   const socket = isSecure
@@ -31,7 +31,8 @@ export async function visit(port: number, isSecure: boolean, host: string, paths
     : connect(target)
   await once(socket, isSecure ? 'secureConnect' : 'connect')
   const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate()!.subject.slice(3) : ''
-  const heads = paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: ${host}\r\n`)
+  const heads =
+    host === '' ? [`GET ${paths[0]} HTTP/1.0\r\n`] : paths.map((path) => `GET ${path} HTTP/1.1\r\nHost: ${host}\r\n`)
   socket.write(`${heads.join('\r\n')}Connection: close\r\n\r\n`)
   const responses = Buffer.concat(await socket.toArray())
     .toString('latin1')
@@ -40,7 +41,7 @@ export async function visit(port: number, isSecure: boolean, host: string, paths
   if (responses.length === 0) throw new Error(`no response for ${host}${paths[0]}`)
   const visits = responses.map((text, at) => {
     const [, value, error] = /^(?:x-server|location): (.*)|^x-haechi-error: (maintenance)/im.exec(text) ?? []
-    const reply = `${text.slice(0, 3)} ${value ?? error ?? ''}`.trim().replace(host, 'HOST')
+    const reply = `${text.slice(0, 3)} ${value ?? error ?? ''}`.trim().replace(host || 'HOST', 'HOST')
     return { host, isSecure, path: paths[at]!, certificate, reply }
   })
   const rest = paths.slice(visits.length)

@@ -28,7 +28,8 @@ export const page = {
     cacheSavedBytes: 'Cache',
     compressionSavedBytes: 'Compression',
   },
-  filtersNote: 'Changes go into the draft, and affect only this site’s routes.',
+  filtersNote:
+    'Changes go into the draft, and affect this site’s routes. Access restrictions also apply to unknown hosts that reach its servers.',
   scope: 'Routes to change',
   allRoutes: 'All {{all}} routes',
   shared: 'Routes are shared, so the figures and filters also cover:',

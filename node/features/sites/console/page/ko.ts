@@ -30,7 +30,8 @@ export const page: typeof en = {
     cacheSavedBytes: '캐시',
     compressionSavedBytes: '압축',
   },
-  filtersNote: '변경 사항은 초안에 반영되며 이 사이트의 라우트에만 적용됩니다.',
+  filtersNote:
+    '변경 사항은 초안에 반영되며 이 사이트의 라우트에 적용됩니다. 접근 제한은 같은 서버에 전달되는 알 수 없는 호스트에도 적용됩니다.',
   scope: '변경할 라우트',
   allRoutes: '라우트 {{all}}개 전체',
   shared: '라우트를 공유하므로 수치와 필터에 다음 호스트도 포함됩니다:',

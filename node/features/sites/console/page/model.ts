@@ -4,6 +4,7 @@ import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
 import type { SiteSettings, SiteTraffic } from '../../api-schemas.ts'
+import { withPlaceholder } from './unknown-hosts.ts'
 
 export interface SiteRoute {
   readonly listener: Listener
@@ -114,5 +115,7 @@ export function withField(
       own.has(route.name) ? withOptional(route, field as keyof Route, valueOf(own.get(route.name)!) as never) : route
     return own.size === 0 ? listener : { ...listener, routes: listener.routes.map(change) }
   })
-  return { ...document, listeners }
+  const first = routes[0]!
+  const host = first.route.hosts.find((name) => !first.otherHosts.includes(name))!
+  return withPlaceholder({ ...document, listeners }, first.listener.name, host, field)
 }
