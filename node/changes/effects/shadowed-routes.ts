@@ -2,6 +2,7 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Listener, Route } from '../../config/schema/document.ts'
+import { isExtension } from '../../config/sites/extensions.ts'
 import { guardsOf, isDenyRoute, isGuard } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from './hazard.ts'
@@ -17,7 +18,7 @@ interface Shadow {
   readonly isBypass: boolean
 }
 
-/** Of a route's hosts and paths. */
+/** The most combinations of a route's hosts and paths that are tested. */
 const maxCombinations = 1024
 
 export function* shadowedRoutes(changes: readonly ListenerChange[]): Steps<Hazard[]> {
@@ -65,7 +66,9 @@ function* shadowsIn({ routes, pool, protocol }: Listener): Steps<Map<Route, Shad
     // Behind all sites, a path that is denied for every host is denied only where nothing is served.
     const isIdle = position > lastServing && scope.hosts[0] === '' && !scope.paths.includes('')
     const hosts = isIdle && site !== undefined ? scopeOf(site, 0).hosts : scope.hosts
-    const own = yield* shadowsOf(scope, hosts, earlier)
+    // An extension is meant to take the requests of the route behind it, and several sites may have equal ones.
+    const found = isExtension(route) ? [] : yield* shadowsOf(scope, hosts, earlier)
+    const own = found.filter(({ winner, isBypass }) => isBypass || !isExtension(winner))
     if (own.length > 0) shadows.set(route, own)
     // A rewrite with `last` passes its requests on to other routes.
     if (route.rewrite?.last !== true) earlier.add(scope)

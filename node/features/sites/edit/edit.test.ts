@@ -2,6 +2,8 @@ import test from 'ava'
 import { atOnce } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { authorize } from '../../../changes/authorization/authorize.ts'
+import { listenerChanges } from '../../../changes/effects/predecessors.ts'
+import { shadowedRoutes } from '../../../changes/effects/shadowed-routes.ts'
 import { isExtension, withoutExtensions } from '../../../config/sites/extensions.ts'
 import { withRequestedExtensions } from '../../../config/sites/unknown-hosts.ts'
 import { validateInput } from '../../../config/typed.ts'
@@ -430,6 +432,11 @@ for (const [field, value] of Object.entries({ access, auth: { provider: 'staff' 
     t.deepEqual(drafted(drafted(before, value)), before)
   })
 }
+
+test('maintenance of a default server reports no shadowed route, which a strict apply would refuse', (t) => {
+  const before = withRoutes([{ ...main, match: { hostRegex: '.*' } }])
+  t.deepEqual(atOnce(shadowedRoutes(atOnce(listenerChanges(before, switched(before, true))))), [])
+})
 
 test('a site that is published later does not get the guard for unknown hosts', (t) => {
   const after = published(edited(withRoutes([main], { pool: 'shop' }), refusal), { hosts: [www], certificate: 'wild' })
