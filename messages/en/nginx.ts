@@ -63,7 +63,7 @@ export const nginxMessages = defineMessages('nginx', {
     'the directory must be an absolute path that does not depend on the request; an alias needs the final slash of its location',
   unsupportedCandidate: 'the file name {{name}} is not supported and is not tried',
   directoryOnEachNode:
-    'the directory must exist on each node; links that lead out of it are not followed, and ETags and some media types differ from those of nginx',
+    'the directory must exist on each node; links that lead out of it are not followed, redirects to a directory are relative, and ETags and some media types differ from those of nginx',
   fallbackLost: 'a request that finds no file gets an error instead of going to {{target}}',
   fallbackSharesRoute:
     'the files and the fallback {{target}} share one route, so they have the same response headers and authentication',

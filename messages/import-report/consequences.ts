@@ -16,7 +16,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
     protection: 'insecureTls secureLink redirectBeforeAuth',
     failure: 'checkNeedsUpgrade',
     minor: `syslogFormat tlsVersions forwardedHeadersAdded credentialsCopied authStatuses
-      signInRedirect geoResponds403 cacheOnDisk cacheRules defaultMediaTypes sharedMediaTypes forwardedByKernel`,
+      signInRedirect geoResponds403 cacheOnDisk defaultMediaTypes sharedMediaTypes forwardedByKernel`,
   },
   haproxy: {
     refuses: `noBind unknownBackend memberAddress passthroughOnlyTls serverNameNeeded certificateDirectory
@@ -28,7 +28,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
       accessLogJson keepAlive abortOnCloseTcp halfClosedTimeout longestTimeout backendUnused sectionDisabled
       hostPortIgnored patternSpansCommas refusedAtOnce bodyLimit rateLimit captureNotTruncated localSyslog
       untrustedHeaderRemoved compressionVary smtpHello wordsAfterPattern dnsMembers dnsTemplateMembers weightAdded
-      consistentHash retryOtherMember reuseAlways cookieLearned cookieValue`,
+      consistentHash retryOtherMember reuseAlways cookieLearned`,
   },
   keepalived: {
     refuses: `notAnAddress linkLocalVip tooManyListeners badListener unsupportedProtocol allPorts notAVip noDirectReturn

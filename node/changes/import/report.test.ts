@@ -51,6 +51,9 @@ for (const [difference, format, text, expected] of [
   ['forwarding headers that nginx passes on by default', 'nginx', proxied(''), /own X-Forwarded-For/],
   ['an X-Forwarded-For that is replaced instead of extended', 'nginx', proxied(appended), /X-Forwarded-For/],
   ['the letter case of $host', 'nginx', proxied('proxy_set_header Host $host;'), /letter case/],
+  ['relative redirects to a directory', 'nginx', 'server { listen 80; root /srv/www; }', /are relative/],
+  ['the headers of the cache', 'nginx', proxied('proxy_cache pages;'), /Cache-Status/],
+  ['new values of a sticky cookie', 'haproxy', `${listen} cookie a\n mode http\n cookie ID insert`, /new cookie/],
   ['a missing Expires header', 'nginx', proxied('expires 1d;'), /Expires/],
   [
     'a statistics port that closes',

@@ -57,7 +57,7 @@ export const nginx: Translation<typeof nginxMessages> = {
     '디렉터리는 요청에 따라 달라지지 않는 절대 경로여야 하며, location이 슬래시로 끝나면 alias도 슬래시로 끝나야 합니다',
   unsupportedCandidate: '지원하지 않는 파일 이름이므로 찾지 않습니다: {{name}}',
   directoryOnEachNode:
-    '디렉터리가 각 노드에 있어야 하며, 디렉터리 밖으로 향하는 링크는 따라가지 않습니다. ETag와 일부 미디어 유형은 nginx와 다릅니다.',
+    '디렉터리가 각 노드에 있어야 하며, 디렉터리 밖으로 향하는 링크는 따라가지 않습니다. 디렉터리로의 리디렉션은 상대 경로이며, ETag와 일부 미디어 유형은 nginx와 다릅니다.',
   fallbackLost: '파일을 찾지 못한 요청은 {{target}} 대신 오류 응답을 받습니다',
   fallbackSharesRoute: '파일과 대체 대상({{target}})이 하나의 라우트를 사용하므로 응답 헤더와 인증이 같습니다',
   routeSelectedAgain:
