@@ -11,7 +11,7 @@ import type { Fields } from '../../config/values/fields.ts'
 import { same } from '../../config/values/same.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
 import { anyHost, hostsOfRoute, type Scope, scopeOf } from './grant-scope.ts'
-import { gainsHost, pairedRoutes, routesWithout, splitHosts } from './split-routes.ts'
+import { pairedRoutes, routeGainingHost, routesWithout, splitHosts } from './split-routes.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -91,7 +91,9 @@ function poolNeeds(path: string, key: string, before: Pool, after: Pool): Need[]
 /** A site may get its own copies of shared routes, so that a change applies to it alone. */
 function routeNeeds(path: string, document: ConfigurationDocument, before: Listener, after: Listener): Need[] {
   const hosts = splitHosts(before, after)
-  if (hosts.length > maxSplitHosts || gainsHost(before, after)) return [{ path }]
+  if (hosts.length > maxSplitHosts) return [{ path }]
+  const widened = routeGainingHost(before, after)
+  if (widened !== undefined) return [{ path: `${path}/${widened.name}/hosts` }]
   const ofSplit = hosts.flatMap((host): Need[] => {
     const isServedHere = listenersOf(document, host).some(({ name }) => name === before.name)
     const pairs = isServedHere ? pairedRoutes(before, after, host, hosts) : undefined

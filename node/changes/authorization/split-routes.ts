@@ -13,10 +13,10 @@ function onlyIn(routes: readonly Route[], others: readonly Route[]): Route[] {
   return routes.filter(({ name }) => !names.has(name))
 }
 
-/** Whether a route lists a further host. That could make the host an alias of another site, and so widen its grants. */
-export function gainsHost(before: Listener, after: Listener): boolean {
+/** The first route that lists a further host. That could make the host an alias of another site, and so widen its grants. */
+export function routeGainingHost(before: Listener, after: Listener): Route | undefined {
   const old = new Map(before.routes.map((route) => [route.name, route]))
-  return after.routes.some((route) => {
+  return after.routes.find((route) => {
     const earlier = old.get(route.name) ?? route
     return earlier !== route && !new Set(namesOf(route)).isSubsetOf(new Set(namesOf(earlier)))
   })
