@@ -88,7 +88,7 @@ function family(page: Page, kind: string, of: string, snapshot: Snapshot): void 
   rows.split(
     'counter',
     `haechi_${kind}_responses_total`,
-    `Answers to requests ${of} by status class.`,
+    `Responses ${of} by status class.`,
     byClass,
     (row) => row.responsesTotal,
   )
@@ -100,7 +100,11 @@ function family(page: Page, kind: string, of: string, snapshot: Snapshot): void 
     `Bytes of requests ${of} received from clients.`,
     (row) => row.bytesInTotal,
   )
-  rows.counter(`haechi_${kind}_sent_bytes_total`, `Bytes of answers ${of} sent to clients.`, (row) => row.bytesOutTotal)
+  rows.counter(
+    `haechi_${kind}_sent_bytes_total`,
+    `Bytes of responses ${of} sent to clients.`,
+    (row) => row.bytesOutTotal,
+  )
   histograms(page, kind, of, snapshot)
 }
 
@@ -115,7 +119,7 @@ function histograms(page: Page, kind: string, of: string, { withHistograms }: Sn
   const rows = page.rows(withHistograms, ({ labels }) => labels)
   rows.histogram(
     `haechi_${kind}_first_byte_seconds`,
-    `Time from the head of a request ${of} to the head of its answer.`,
+    `Time from the head of a request ${of} to the response head.`,
     shownBounds,
     ({ counters }) => (countOf(counters.firstByte) > 0 ? seriesOf(counters.firstByte) : undefined),
   )

@@ -51,7 +51,7 @@ const kinds = ['listeners', 'routes', 'pools', 'members'] as const
 export interface TrafficCounters {
   /** By status class that the client got: index 0 = 1xx … 4 = 5xx. */
   readonly responsesTotal: readonly [number, number, number, number, number]
-  /** Failed requests and sessions by error code (`docs/monitoring/observability.md`); only codes that have occurred. */
+  /** Failed requests and sessions by error code (`docs/reference/errors.md`); only codes that have occurred. */
   readonly failuresTotal: Readonly<Record<string, number>>
   /** Requests and sessions that failed on the server side, each counted once. Absent: none. */
   readonly serverErrorsTotal?: number

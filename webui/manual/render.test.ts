@@ -70,7 +70,7 @@ test('the search finds symptoms, field names, error codes and Korean words', (t)
     ['ONECONNECT', 'guides/glossary'],
     ['firewall ports', 'guides/firewall'],
     ['인증서 만료', 'guides/emergency'],
-    ['haechi_memory_pressure', 'install/sizing'],
+    ['haechi_consensus_snapshot_index', 'reference/metrics'],
     ['routing (?i)', 'listeners/routing'],
   ] as const)
     t.is(search(query)[0]?.page.id, id, query)

@@ -3,7 +3,9 @@ import { Command, CommanderError, Option } from 'commander'
 import { version } from '../../operations/support/version.ts'
 import { connection } from './connection.ts'
 import type { CommandContext, GlobalOptions } from './context.ts'
-import { exit, Failure, paint, printable, type Terminal } from './terminal.ts'
+import { exit, exitMeanings, Failure, paint, printable, type Terminal } from './terminal.ts'
+
+const exitCodeTexts = Object.values(exit).map((code) => `${code} ${exitMeanings[code]}`)
 
 /** Runs one command line and returns its exit code. Never throws for what a user can cause. */
 export async function runProgram(
@@ -72,7 +74,7 @@ export function rootCommand(terminal: Terminal): { readonly program: Command; re
       'after',
       '\nWithout --server or --dir, the CLI connects to the server of the last login, or else to the node on this machine.' +
         '\nWith --json, a command that fails before any output prints {"error": {code, message, hint, exitCode, problems}}.' +
-        '\nExit codes: 0 success, 1 error, 2 usage error, 3 configuration changed by someone else, 4 differences found (--exit-code), 5 guarded change failed (--guard).',
+        `\nExit codes: ${exitCodeTexts.join(', ')}.`,
     )
   const context: CommandContext = {
     terminal,

@@ -26,6 +26,16 @@ export interface Terminal {
 /** Exit codes: part of the interface. */
 export const exit = { ok: 0, error: 1, usage: 2, conflict: 3, different: 4, changeFailed: 5 } as const
 
+/** What the help and the manual say about each exit code. */
+export const exitMeanings: Readonly<Record<(typeof exit)[keyof typeof exit], string>> = {
+  [exit.ok]: 'success',
+  [exit.error]: 'error',
+  [exit.usage]: 'usage error',
+  [exit.conflict]: 'configuration changed by someone else',
+  [exit.different]: 'differences found (--exit-code)',
+  [exit.changeFailed]: 'guarded change failed (--guard)',
+}
+
 /** Ends a command with a message and an exit code. Not a bug: no stack is shown. */
 export class Failure extends Error {
   override readonly name = 'Failure'

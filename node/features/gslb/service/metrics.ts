@@ -45,7 +45,7 @@ export function siteMetrics(page: Page, sites: readonly SiteView[]): void {
   gauge('haechi_gslb_site_reachable', '1 for this site, and for a site that reports.', (site) => site.isReachable)
   gauge('haechi_gslb_site_drained', '1 if the site is drained.', (site) => site.drainedBy.length > 0)
   gauge('haechi_gslb_site_overloaded', '1 if the site has reached its connection limit.', (site) => site.isOverloaded)
-  gauge('haechi_gslb_site_connections', 'Client connections in its last report.', (site) => site.connections ?? 0)
+  gauge('haechi_gslb_site_connections', 'Client connections that the site reported.', (site) => site.connections ?? 0)
 }
 
 export function targetMetrics(

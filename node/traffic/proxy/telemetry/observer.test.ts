@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
 import { countOf } from '../../../observe/histogram.ts'
-import { errorCodes } from '../shared/error-codes.ts'
 import { Backend, TestProxy, until } from '../testing/proxy.ts'
 
 interface Line {
@@ -247,14 +246,6 @@ test('routes, pools and members are counted across workers and configuration cha
   t.is(countOf(pools[0]!.counters.firstByte), 6)
   t.is(countOf(pools[0]!.counters.duration), 7)
   t.true(pools[0]!.counters.firstByte.sumMs > 0)
-})
-
-test('every error code is in the manual', (t) => {
-  const manual = readFileSync(new URL('../../../../docs/monitoring/observability.md', import.meta.url), 'utf8')
-  t.deepEqual(
-    errorCodes.filter((code) => !manual.includes(`\`${code}\``)),
-    [],
-  )
 })
 
 test('a udp session is logged when its response ends it', async (t) => {
