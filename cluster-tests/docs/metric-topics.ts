@@ -3,8 +3,16 @@
  * scrape longer if they were in the help texts.
  */
 import { faultKinds } from '../../node/base/ipc/measurements.ts'
+import { challengeResults } from '../../node/features/abuse/filter/channels.ts'
+import { results as authResults } from '../../node/features/auth/filter/core/results.ts'
+import { Result as BufferingResult } from '../../node/features/buffering/filter/channel.ts'
+import { diskStates } from '../../node/features/cache/values.ts'
 import { encodings } from '../../node/features/compression/filter/counters.ts'
+import { states as objectStates } from '../../node/features/kubernetes/api-schemas.ts'
+import { Result as ReplaceResult } from '../../node/features/replace/filter/channel.ts'
+import { Result as StaticResult } from '../../node/features/static/filter/channel.ts'
 import { logKinds } from '../../node/features/syslog/values.ts'
+import { dropReasons } from '../../node/traffic/forward/direct/program/types.ts'
 
 export interface MetricTopic {
   readonly title: string
@@ -71,7 +79,7 @@ export const metricTopics: readonly MetricTopic[] = [
     introduction: 'The counters cover client packets only, because the node sees no responses.',
     metrics: {
       haechi_direct_info: ['listener attach interface'],
-      haechi_direct_dropped_packets_total: ['listener reason=lease,denied,noMember,malformed,tooBig,encapsulation'],
+      haechi_direct_dropped_packets_total: [`listener reason=${dropReasons.join()}`],
       haechi_direct_untracked_flows_total: ['listener'],
       haechi_direct_member_reachable: ['listener member'],
       haechi_direct_member_flows: ['listener member'],
@@ -218,10 +226,7 @@ export const metricTopics: readonly MetricTopic[] = [
         'connection',
         'It is 0 while the controller cannot read or write objects, or apply a change.',
       ],
-      haechi_kubernetes_objects: [
-        'connection kind state=served,partial,outdated,refused',
-        'Gateway API objects are included.',
-      ],
+      haechi_kubernetes_objects: [`connection kind state=${objectStates.join()}`, 'Gateway API objects are included.'],
     },
   },
   {
@@ -277,7 +282,7 @@ export const metricTopics: readonly MetricTopic[] = [
     title: 'Authentication',
     metrics: {
       haechi_auth_requests_total: [
-        'provider type result=allowed,missing,invalid,forbidden,unavailable',
+        `provider type result=${authResults.join()}`,
         'Decisions from the cache are included. `type` is the kind of provider, such as `ldap`.',
       ],
       haechi_auth_jwt_keys: ['provider', 'Alert on 0.'],
@@ -316,7 +321,7 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_bans_created_total: ['reason=requests,errors,manual'],
       haechi_bans_dropped_total: [],
       haechi_challenge_requests_total: [
-        'result=page,refused,cleared',
+        `result=${challengeResults.join()}`,
         'A request that is not a browser navigation is refused.',
       ],
       haechi_rate_limit_sync_tokens_total: ['result=sent,received,dropped'],
@@ -337,7 +342,7 @@ export const metricTopics: readonly MetricTopic[] = [
       haechi_cache_used_bytes: [],
       haechi_cache_entries: ['', 'Each compressed form is a separate entry.'],
       haechi_cache_evictions_total: ['', 'Those with recent hits are spared.'],
-      haechi_cache_disk_state: ['state=loading,ready,full,stalled,unavailable'],
+      haechi_cache_disk_state: [`state=${diskStates.join()}`],
       haechi_cache_disk_max_bytes: [],
       haechi_cache_disk_used_bytes: [],
       haechi_cache_disk_entries: [],
@@ -365,12 +370,12 @@ export const metricTopics: readonly MetricTopic[] = [
   {
     title: 'Static files, replacement and buffering',
     metrics: {
-      haechi_static_requests_total: ['result=file,fallback,redirect,pool,refused,failed'],
+      haechi_static_requests_total: [`result=${Object.keys(StaticResult).join()}`],
       haechi_static_archive_loaded: ['file'],
-      haechi_replace_responses_total: ['result=searched,compressed,partial'],
+      haechi_replace_responses_total: [`result=${Object.keys(ReplaceResult).join()}`],
       haechi_request_buffering_total: [
-        'result=buffered,spooled,streamed,oversized,evicted,disk-full,disk-failed',
-        'The client gets 413 for `oversized`, and 503 for the last three results.',
+        `result=${Object.keys(BufferingResult).join()}`,
+        'The client gets 413 for `oversized`, and 503 for `evicted`, `disk-full` and `disk-failed`.',
       ],
       haechi_request_buffering_disk_bytes: [],
       haechi_request_buffering_disk_files: [],
