@@ -567,3 +567,12 @@ test.serial('an upload is synced in small steps, so that it does not delay the R
   )
   t.true(Math.max(...steps) < 2 * syncEveryBytes, steps.join(' '))
 })
+
+test('a bundle that changes after its upload is refused before the other slot is written', async (t) => {
+  const agent = await agentOf(t)
+  const { sha256 } = await put(agent, releaseOf('0.2.0'))
+  writeFileSync(join(agent.directory, 'updates/release.raucb'), 'damaged')
+  await askAgent('POST', '/updates/install', { body: { sha256 } }, agent.socket)
+  t.like(await installed(agent), { state: 'failed' })
+  t.false(agent.ran.some((line) => line.includes('rauc install')))
+})

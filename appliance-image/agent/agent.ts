@@ -7,6 +7,7 @@ import { Readable } from 'node:stream'
 import { applianceMessages } from '../../messages/en/appliance.ts'
 import type { AgentStatus } from '../../node/operations/updates/agent.ts'
 import { findSeed, type FoundSeed } from '../first-boot/volumes.ts'
+import type { ClusterLink } from './cluster-link.ts'
 import { demandFactoryReset, isDataLost, type ResetPlaces, withdrawFactoryReset } from './factory-reset.ts'
 import { joinAnew } from './join-cluster.ts'
 import { moveNode } from './node-address.ts'
@@ -16,10 +17,13 @@ import type { Run } from './program.ts'
 import { type Slots, slots } from './rauc.ts'
 import { currentRecord, readRecord, type Release } from './record.ts'
 import { Refusal } from './refusal.ts'
+import { releaseRoutes } from './release-routes.ts'
+import { Rollback } from './rollback.ts'
 import { readMemberSeed, type SeedView } from './seed.ts'
 import type { Route } from './server.ts'
 import { readCards } from './card-facts.ts'
 import type { MachineSettings } from './settings.ts'
+import type { SigningKey } from './signing-key.ts'
 import { machineLog, saveSupportBundle, supportBundle } from './support.ts'
 import { systemRoutes } from './system.ts'
 import type { Updates } from './updates.ts'
@@ -30,6 +34,8 @@ export interface AgentOptions extends ResetPlaces {
   readonly run: Run
   readonly updates: Updates
   readonly settings: MachineSettings
+  readonly signingKey: SigningKey
+  readonly cluster: ClusterLink
   /** Searches the machine's volumes for a seed. */
   readonly find?: () => Promise<FoundSeed | undefined>
   readonly now: () => number
@@ -42,6 +48,8 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
   const directory = join(data, 'appliance')
   const nodeSocket = join(data, 'haechi', 'api.sock')
   const isMember = (): boolean => existsSync(join(data, 'haechi', 'identity.json'))
+  const rollbackOptions = { ...options, directory, isDataLost: isDataLost(options) }
+  const rollback = new Rollback(rollbackOptions)
 
   /** RAUC's status, cached until the next installation: only that changes it, and a query costs a CPU second. */
   let said: { readonly after: AgentStatus['installation']; readonly slots: Slots } | undefined
@@ -67,10 +75,18 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
         updates.bundle(),
         settings.view(),
       ])
+    const known = await found
+    // The cached status is from before a running installation.
+    const previous = await rollback.view({
+      ...known,
+      isOtherGood: known.isOtherGood && installation.state !== 'running',
+    })
     return {
       release,
       slot: booted,
-      otherVersion,
+      otherVersion: previous.target?.version ?? otherVersion,
+      rollback: previous,
+      signingKey: await options.signingKey.fingerprint(),
       bootId,
       bundle,
       refusal: await updates.refusal(),
@@ -167,6 +183,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       },
     },
     { method: 'POST', path: '/updates/withdraw', run: async () => (await updates.withdraw(), {}) },
+    ...releaseRoutes({ ...rollbackOptions, rollback, reboot: () => goDown('reboot') }),
     { method: 'POST', path: '/reboot', run: () => goDown('reboot') },
     { method: 'POST', path: '/power-off', run: () => goDown('poweroff') },
     {

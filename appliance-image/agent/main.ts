@@ -2,16 +2,21 @@
  * The appliance agent: the only Haechi process that runs as root while the machine serves. systemd starts it on a
  * connection to one of its two sockets, and it exits when idle. See README.md.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { join } from 'node:path'
+import { agentSocket } from '../../node/operations/updates/agent.ts'
+import { auditMarkerOf } from '../../node/operations/updates/agent-sync.ts'
+import { ClusterLink } from './cluster-link.ts'
 import { conditionOf, overviewOf } from './fitness.ts'
 import { agentRoutes } from './agent.ts'
 import { run } from './program.ts'
 import { readBootId, readRelease } from './record.ts'
 import { createAgentServer } from './server.ts'
 import { MachineSettings } from './settings.ts'
+import { SigningKey } from './signing-key.ts'
 import { Updates } from './updates.ts'
+import { keyringFile, verifyBundle } from './verify-bundle.ts'
 
 /** The agent exits after this long without a request. */
 const idleMs = 60_000
@@ -33,12 +38,16 @@ const log = (text: string): void => console.log(text)
 const [release, bootId] = await Promise.all([readRelease(values.release), readBootId()])
 const now = Date.now
 const directory = join(values.data, 'appliance')
+const signingKey = new SigningKey(directory, readFileSync('/etc/rauc/keyring.pem', 'utf8'))
+const cluster = new ClusterLink(directory, auditMarkerOf(agentSocket()))
 const updates = new Updates({
   directory,
   refusalFile: '/run/haechi-release-refused',
   release,
   bootId,
   run,
+  verify: async (path) =>
+    verifyBundle(path, { run, fingerprint: await signingKey.fingerprint(), keyring: keyringFile }),
   now,
   condition: async () => conditionOf(await overviewOf(join(values.data, 'haechi', 'api.sock'))),
 })
@@ -57,7 +66,10 @@ let open = 0
 const servers = names.map((name, at) => {
   const isConsole = name === 'console'
   const server = createAgentServer(
-    agentRoutes({ data: values.data, release, bootId, run, updates, settings, now, log }, isConsole),
+    agentRoutes(
+      { data: values.data, release, bootId, run, updates, settings, signingKey, cluster, now, log },
+      isConsole,
+    ),
     isConsole,
     log,
   )

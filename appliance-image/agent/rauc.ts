@@ -1,6 +1,6 @@
 /**
- * Runs RAUC, which checks signatures, writes the other slot and updates GRUB, and explains its errors. A bundle is
- * trusted only if it is signed by the keyring named in `/etc/rauc/system.conf`.
+ * Runs RAUC, which checks signatures, writes the other slot and updates GRUB, and explains its errors.
+ * `verify-bundle.ts` writes its keyring.
  */
 import type { Message } from '../../messages/message.ts'
 import { applianceMessages } from '../../messages/en/appliance.ts'
@@ -16,6 +16,9 @@ export interface Slots {
   readonly other: string
   /** Version that was last installed in the other slot; empty: none, or not known. */
   readonly otherVersion: string
+  readonly otherDevice: string
+  /** GRUB may boot the other slot. RAUC clears this before it writes the slot. */
+  readonly isOtherGood: boolean
 }
 
 /** Values that RAUC does not know yet, such as just after boot on a slow machine, are null. */
@@ -28,6 +31,8 @@ interface StatusJson {
           {
             readonly bootname?: string | null
             readonly state?: string
+            readonly device?: string
+            readonly boot_status?: string | null
             readonly slot_status?: { readonly bundle?: { readonly version?: string | null } }
           }
         >
@@ -42,17 +47,37 @@ export async function slots(run: Run): Promise<Slots> {
   const other = (found ?? [])
     .flatMap((entry) => Object.values(entry))
     .find(({ bootname, state }) => bootname != null && bootname !== '' && state !== 'booted')
-  return { booted: booted ?? '', other: other?.bootname ?? '', otherVersion: other?.slot_status?.bundle?.version ?? '' }
+  return {
+    booted: booted ?? '',
+    other: other?.bootname ?? '',
+    otherVersion: other?.slot_status?.bundle?.version ?? '',
+    otherDevice: other?.device ?? '',
+    isOtherGood: other?.boot_status === 'good',
+  }
 }
 
-/** The version in a bundle's manifest. Rejects with a `Refusal` if its signature is not trusted. */
-export async function signedVersion(run: Run, path: string): Promise<string> {
-  const { code, output, errors } = await run(program, ['info', '--output-format=json', path])
+/** A bundle's version, and the parameters of its dm-verity hash tree. */
+export interface Manifest {
+  readonly version: string
+  readonly rootHash: string
+  readonly salt: string
+  readonly treeBytes: number
+}
+
+/** Rejects with a `Refusal` if the manifest is not signed by a certificate in `keyring`. */
+export async function signedManifest(run: Run, path: string, keyring: string): Promise<Manifest> {
+  // The JSON format lacks the hash tree.
+  const { code, output, errors } = await run(program, ['info', `--keyring=${keyring}`, path])
   if (code !== 0) throw refusalOf(errors)
-  const { version } = (jsonIn(output) ?? {}) as { readonly version?: unknown }
-  if (typeof version !== 'string' || !isVersion(version))
-    throw new Refusal('wrong-bundle', applianceMessages.badVersion({ version: String(version) }))
-  return version
+  const value = (name: string): string => new RegExp(`^ *${name}:\\s+'?([^'\\n]*)`, 'm').exec(output)?.[1] ?? ''
+  const version = value('Version')
+  if (!isVersion(version)) throw new Refusal('wrong-bundle', applianceMessages.badVersion({ version }))
+  return {
+    version,
+    rootHash: value('Verity Hash'),
+    salt: value('Verity Salt'),
+    treeBytes: Number(value('Verity Size')),
+  }
 }
 
 /** Writes the other slot and selects it for the next boot. A `Refusal` leaves the next boot unchanged. */
@@ -85,11 +110,11 @@ export async function leave(run: Run): Promise<string> {
   return code === 0 ? '' : errors.trim() || `rauc: exit ${code}`
 }
 
-/** Selects the running slot for the next boot, and disables the other one. Resolves with an error text, or ''. */
-export async function stay(run: Run): Promise<string> {
-  const good = await run(program, ['status', 'mark-active', 'booted'])
-  const bad = await run(program, ['status', 'mark-bad', 'other'])
-  return [good, bad]
+/** Selects the running slot for the next boot, and by default disables the other. Resolves with an error text, or ''. */
+export async function stay(run: Run, keepsOther = false): Promise<string> {
+  const results = [await run(program, ['status', 'mark-active', 'booted'])]
+  if (!keepsOther) results.push(await run(program, ['status', 'mark-bad', 'other']))
+  return results
     .filter(({ code }) => code !== 0)
     .map(({ code, errors }) => errors.trim() || `rauc: exit ${code}`)
     .join('; ')
@@ -101,6 +126,12 @@ const told: readonly (readonly [
   message: Message,
 ])[] = [
   [/already processing/i, 'busy', applianceMessages.raucBusy()],
+  [/certificate (has expired|is not yet valid)/, 'wrong-signature', applianceMessages.certificateNotValid()],
+  [
+    /signature verification failed: (?!Verify error)|failed to parse signature/,
+    'wrong-bundle',
+    applianceMessages.damagedBundle(),
+  ],
   [/signature|certificate|keyring/i, 'wrong-signature', applianceMessages.wrongSignature()],
   [/[Cc]ompatible mismatch|not compatible|doesn't match/, 'wrong-bundle', applianceMessages.wrongArchitecture()],
   [/[Ii]nput\/output error|verity|hash/, 'wrong-bundle', applianceMessages.damagedBundle()],

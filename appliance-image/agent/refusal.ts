@@ -11,6 +11,7 @@ const statuses = {
   'wrong-bundle': 422,
   downgrade: 409,
   'no-bundle': 409,
+  'no-rollback': 409,
   'too-large': 413,
   'disk-full': 507,
   'node-silent': 503,

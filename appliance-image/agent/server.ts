@@ -21,7 +21,7 @@ export interface Answer {
 export type Fields = Readonly<
   Record<
     string,
-    { readonly type: 'string' | 'boolean'; readonly default?: string | boolean; readonly pattern?: RegExp }
+    { readonly type: 'string' | 'boolean' | 'number'; readonly default?: string | boolean; readonly pattern?: RegExp }
   >
 >
 

@@ -12,7 +12,7 @@ import { applianceMessages } from '../../messages/en/appliance.ts'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import type { AgentStatus, BundleView, UpdateRecord } from '../../node/operations/updates/agent.ts'
 import type { Run } from './program.ts'
-import { install, signedVersion, slots, stay } from './rauc.ts'
+import { install, leave, slots, stay } from './rauc.ts'
 import {
   dropRecord,
   prepareRecord,
@@ -48,6 +48,8 @@ export interface UpdatesOptions {
   readonly release: Release
   readonly bootId: string
   readonly run: Run
+  /** Checks a whole bundle against the trusted key, and resolves with its version. Rejects with a `Refusal`. */
+  readonly verify: (path: string) => Promise<string>
   readonly now: () => number
   /** The node's current condition, as the baseline for the trial. */
   readonly condition: () => Promise<UpdateRecord['before']>
@@ -132,7 +134,7 @@ export class Updates {
       await rm(part, { force: true })
       await this.#makeRoom(bytes)
       const sha256 = await this.#store(body, part, bytes)
-      const version = await signedVersion(this.#options.run, part)
+      const version = await this.#options.verify(part)
       const view = { version, sha256, bytes }
       // A bundle counts only with its metadata file, so a power cut here leaves no bundle rather than a wrong one.
       await rm(join(this.#folder, 'release.json'), { force: true })
@@ -235,39 +237,52 @@ export class Updates {
     const undecided = await undecidedRecord(this.#options.directory, this.#options)
     // Installing now would overwrite the release that a rollback needs.
     if (undecided !== undefined) throw new Refusal('busy', applianceMessages.onTrial({ version: undecided.version }))
+    const { version } = bundle
+    const progress = (percent: number, text: string): void =>
+      void (this.#installation = { state: 'running', version, percent, text })
+    // The status reports a failure.
+    this.#track(version, async () => {
+      // The file may have been damaged since its upload, or stored by a release that checked less.
+      await this.#options.verify(this.#path)
+      await this.#activate({ version }, () => install(this.#options.run, this.#path, progress))
+    }).catch(() => undefined)
+  }
+
+  /** Selects the release in the other slot for the next boot, if `prepare` succeeds. No installation can come between. */
+  async selectOtherSlot(version: string, prepare: () => Promise<void>): Promise<void> {
+    await this.#track(version, async () => {
+      await prepare()
+      await this.#activate({ version, isRollback: true }, async () => {
+        const fault = await leave(this.#options.run)
+        if (fault !== '') throw new Refusal('failed', applianceMessages.slotNotSelected({ cause: fault }))
+      })
+    })
+  }
+
+  /** Runs `work` as the only installation. Throws a `Refusal` at once if the machine is busy. */
+  #track(version: string, work: () => Promise<void>): Promise<void> {
     if (this.isBusy) throw new Refusal('busy', applianceMessages.busy())
     this.#installingSinceMs = performance.now()
-    this.#installation = {
-      state: 'running',
-      version: bundle.version,
-      percent: 0,
-      ...coded('text', applianceMessages.installing()),
-    }
-    void this.#install(bundle).then(
-      () =>
-        (this.#installation = {
-          state: 'done',
-          version: bundle.version,
-          percent: 100,
-          ...coded('text', applianceMessages.installed()),
-        }),
-      (error: Error) =>
-        (this.#installation = {
-          state: 'failed',
-          version: bundle.version,
-          percent: this.#installation.percent,
-          ...coded('text', causeOf(error)),
-        }),
+    this.#installation = { state: 'running', version, percent: 0, ...coded('text', applianceMessages.installing()) }
+    return work().then(
+      () => {
+        this.#installation = { state: 'done', version, percent: 100, ...coded('text', applianceMessages.installed()) }
+      },
+      (error: Error) => {
+        const { percent } = this.#installation
+        this.#installation = { state: 'failed', version, percent, ...coded('text', causeOf(error)) }
+        throw error
+      },
     )
   }
 
-  async #install(bundle: BundleView): Promise<void> {
+  /** Records a trial of the other slot, which `select` makes the next one to boot. */
+  async #activate(target: Pick<UpdateRecord, 'version' | 'isRollback'>, select: () => Promise<void>): Promise<void> {
     const { directory, release, bootId, run, now, condition } = this.#options
-    // Between this check and the use nobody but root can change the file; RAUC checks the signature once more.
     const [{ other }, before] = await Promise.all([slots(run), condition()])
     try {
       await prepareRecord(directory, {
-        version: bundle.version,
+        ...target,
         from: release.version,
         slot: other,
         state: 'installed',
@@ -280,11 +295,7 @@ export class Updates {
       throw new Refusal('disk-full', applianceMessages.notInstalledWithoutRecord({ cause: causeOf(error) }))
     }
     try {
-      await install(
-        run,
-        this.#path,
-        (percent, text) => (this.#installation = { state: 'running', version: bundle.version, percent, text }),
-      )
+      await select()
     } catch (error) {
       // If RAUC is still installing for an earlier agent process, keep the staged record: that release needs a trial
       // too.
@@ -295,7 +306,7 @@ export class Updates {
     try {
       await takeRecord(directory)
     } catch (error) {
-      await stay(run)
+      await stay(run, target.isRollback)
       throw new Refusal('failed', applianceMessages.notActivatedWithoutRecord({ cause: causeOf(error) }))
     }
   }
@@ -307,7 +318,7 @@ export class Updates {
     const record = await readRecord(directory)
     if (record?.state !== 'installed' || record.bootId !== bootId)
       throw new Refusal('no-bundle', applianceMessages.nothingToWithdraw())
-    const fault = await stay(run)
+    const fault = await stay(run, record.isRollback)
     if (fault !== '') throw new Refusal('failed', applianceMessages.withdrawalFailed({ cause: fault }))
     await writeRecord(
       directory,

@@ -1,4 +1,5 @@
 import test from 'ava'
+import { commandLevel } from '../../node/state/level.ts'
 import { slotBytes } from './layout.ts'
 import { blockBytes, lastPage, slotLayout } from './slot.ts'
 
@@ -16,6 +17,10 @@ test('the hash tree of a small file system has the size that veritysetup gives i
 test('the last page is one block, and has what the initramfs looks for', (t) => {
   const page = lastPage('ab'.repeat(32), '1.2.3', { dataBlocks: 10, hashBlocks: 2 })
   t.is(page.length, blockBytes)
-  t.true(page.startsWith(`haechi-slot=1\nversion=1.2.3\nhash-offset=40960\nroot-hash=${'ab'.repeat(32)}\n\0`))
+  t.true(
+    page.startsWith(
+      `haechi-slot=1\nversion=1.2.3\nhash-offset=40960\nroot-hash=${'ab'.repeat(32)}\ncommand-level=${commandLevel}\n\0`,
+    ),
+  )
   t.throws(() => lastPage('none', '1.2.3'), { message: /root hash/ })
 })

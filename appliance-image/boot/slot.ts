@@ -2,6 +2,7 @@
  * A slot holds a file system, its dm-verity hash tree, and a last page with their offsets. So an update writes only one
  * image, and the initramfs needs nothing else. Pure.
  */
+import { commandLevel } from '../../node/state/level.ts'
 import { slotBytes } from './layout.ts'
 
 export const blockBytes = 4096
@@ -32,9 +33,9 @@ export function slotLayout(bytes: number = slotBytes): SlotLayout {
   return { dataBlocks, hashBlocks: treeBlocks(dataBlocks) }
 }
 
-/** The last page of a slot, as `initramfs/scripts/haechi` reads it. `rootHash` in hexadecimal. */
+/** The last page of a slot, as the initramfs and `../agent/other-slot.ts` read it. `rootHash` in hexadecimal. */
 export function lastPage(rootHash: string, version: string, { dataBlocks }: SlotLayout = slotLayout()): string {
   if (!/^[0-9a-f]{64}$/.test(rootHash)) throw new TypeError(`no SHA-256 root hash: ${rootHash}`)
-  const text = `haechi-slot=1\nversion=${version}\nhash-offset=${dataBlocks * blockBytes}\nroot-hash=${rootHash}\n`
+  const text = `haechi-slot=1\nversion=${version}\nhash-offset=${dataBlocks * blockBytes}\nroot-hash=${rootHash}\ncommand-level=${commandLevel}\n`
   return text.padEnd(blockBytes, '\0')
 }

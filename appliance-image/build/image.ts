@@ -1,7 +1,9 @@
 /** `build` and `bundle`: from packages and sources to files that an operator can use. */
+import type { X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { link, mkdir, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, rm, stat, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
+import { fingerprintOf } from '../agent/signing-key.ts'
 import { architecture } from './architecture.ts'
 import { writeChecksums } from './checksums.ts'
 import { debianBase } from './debian.ts'
@@ -9,15 +11,16 @@ import { makeDisk } from './disk.ts'
 import { makeOva, makeQcow2, makeVhdx } from './convert.ts'
 import type { BuildOptions, Format } from './formats.ts'
 import { makeInstaller } from './installer.ts'
-import { certificateFile, keyFile, signingCertificate } from './keys.ts'
+import { signingCertificate } from './keys.ts'
 import { billOfMaterials } from './materials.ts'
 import { shippedModules } from './modules.ts'
 import { cacheFolder, outputFolder, repository } from './places.ts'
 import { BuildFailure, run, step } from './programs.ts'
-import { bundleManifest, slotImageName } from './rauc.ts'
+import { slotImageName } from './rauc.ts'
 import { currentRelease, epochOf, type Release } from './release.ts'
 import { assembleRoot } from './root.ts'
 import { makeSlotImage, type SlotImage } from './slot-image.ts'
+import { verifyInImage, writeBundle } from './update-bundle.ts'
 
 interface BuiltSlot extends SlotImage {
   readonly release: Release
@@ -38,7 +41,11 @@ async function withWorkFolder<T>(work: (folder: string) => Promise<T>): Promise<
   }
 }
 
-async function buildSlot(folder: string, { version, overlay, anyPackages = false }: BuildOptions): Promise<BuiltSlot> {
+async function buildSlot(
+  folder: string,
+  signer: X509Certificate,
+  { version, overlay, anyPackages = false }: BuildOptions,
+): Promise<BuiltSlot> {
   if (process.getuid?.() !== 0)
     throw new BuildFailure('An image can only be built by root: its files belong to several users.')
   if (architecture.name === 'arm64') console.log('  arm64 is untested: see appliance-image/README.md.')
@@ -49,7 +56,7 @@ async function buildSlot(folder: string, { version, overlay, anyPackages = false
   const base = await debianBase(anyPackages)
   const materials = billOfMaterials(release, base.packages, await shippedModules())
   const tree = join(folder, 'root')
-  const keyring = await signingCertificate()
+  const keyring = signer.toString()
   await step('root file system', () => assembleRoot(tree, { base, release, keyring, materials, overlay }))
   const slot = await step('slot: ext4 and dm-verity', () =>
     makeSlotImage(tree, join(folder, slotImageName), release.version, epochOf(release)),
@@ -62,38 +69,25 @@ async function report(files: readonly string[], { rootHash }: SlotImage): Promis
   console.log(`root file system: ${rootHash}`)
 }
 
-/** Writes the bundle of a slot's image. RAUC wants a folder with nothing else in it. */
-async function writeBundle(slot: BuiltSlot, folder: string): Promise<string> {
-  const content = join(folder, 'bundle')
-  await mkdir(content, { recursive: true })
-  await link(slot.file, join(content, slotImageName))
-  await writeFile(join(content, 'manifest.raucm'), bundleManifest(slot.release))
-  const file = fileName(slot.release, 'raucb')
-  await rm(file, { force: true })
-  await run(
-    'rauc',
-    [
-      'bundle',
-      `--cert=${certificateFile}`,
-      `--key=${keyFile}`,
-      '--mksquashfs-args=-comp zstd -Xcompression-level 15',
-      content,
-      file,
-    ],
-    { env: { SOURCE_DATE_EPOCH: String(epochOf(slot.release)) } },
-  )
-  return file
+/** An image without a bundle is checked with a small one, so that no image is built that could never be updated. */
+async function buildBundle({ release, file: image }: BuiltSlot, folder: string, isWanted: boolean): Promise<string[]> {
+  const file = isWanted ? fileName(release, 'raucb') : join(folder, 'check.raucb')
+  if (isWanted) await step('bundle', () => writeBundle(file, release, image))
+  else await writeBundle(file, release)
+  await step("a bundle passes the image's verification", () => verifyInImage(file, join(folder, 'root')))
+  return isWanted ? [file] : []
 }
 
 /** Builds the image in the formats that are asked for, with bill of materials and signed checksums. */
 export async function buildImage(wanted: readonly Format[], withBundle: boolean, options: BuildOptions): Promise<void> {
   if (!architecture.isPc && wanted.some((format) => format !== 'raw' && format !== 'qcow2'))
     throw new BuildFailure(`For ${architecture.name} there are the formats raw and qcow2 only.`)
+  const signer = await signingCertificate(wanted.length > 0)
   await mkdir(outputFolder, { recursive: true })
   await withWorkFolder(async (folder) => {
-    const slot = await buildSlot(folder, options)
+    const slot = await buildSlot(folder, signer, options)
     const { release } = slot
-    const files: string[] = []
+    const files = await buildBundle(slot, folder, withBundle)
     if (wanted.length > 0) {
       const disk = join(folder, 'disk.img')
       await step('disk', () => makeDisk(disk, join(folder, 'root'), slot.file, join(folder, 'boot')))
@@ -109,10 +103,10 @@ export async function buildImage(wanted: readonly Format[], withBundle: boolean,
         files.push(file)
       }
     }
-    if (withBundle) files.push(await step('bundle', () => writeBundle(slot, folder)))
     const materials = fileName(release, 'spdx.json')
     await writeFile(materials, slot.materials)
     await step('checksums', () => writeChecksums(outputFolder, basename(fileName(release, ''))))
     await report(files, slot)
+    console.log(`signing key: ${fingerprintOf(signer)}`)
   })
 }

@@ -2,6 +2,7 @@
  * The key that signs updates and checksums, and its certificate, which every machine keeps to check them with.
  * `keys` makes one for development; a release is built with a folder of its own in HAECHI_IMAGE_KEYS.
  */
+import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,11 +12,13 @@ import { BuildFailure, run } from './programs.ts'
 export const keyFile = join(keyFolder, 'signing.key')
 export const certificateFile = join(keyFolder, 'signing.crt')
 
+const hasKeys = (): boolean => existsSync(keyFile) || existsSync(certificateFile)
+
 /** Makes a key for development. Refuses to replace one: machines that trust the old one would take no more updates. */
 export async function makeKeys(): Promise<void> {
-  if (existsSync(keyFile))
+  if (hasKeys())
     throw new BuildFailure(
-      `There is a key already: ${keyFile}. Machines built with it take updates from it alone; delete it only when there are none.`,
+      `There is a key or a certificate already in ${keyFolder}. Machines built with it take updates from it alone; delete it only when there are none.`,
     )
   await mkdir(keyFolder, { recursive: true, mode: 0o700 })
   await run('openssl', [
@@ -40,13 +43,34 @@ export async function makeKeys(): Promise<void> {
   ])
 }
 
-/** The certificate (PEM), made for development when there is none. */
-export async function signingCertificate(): Promise<string> {
-  if (!existsSync(keyFile)) {
+/** The certificate of the build's key. Only a new image may get a new key: no machine would accept a bundle of it. */
+export async function signingCertificate(mayCreate: boolean): Promise<X509Certificate> {
+  if (!hasKeys()) {
+    if (!mayCreate)
+      throw new BuildFailure(
+        `There is no signing key in ${keyFolder}. Set HAECHI_IMAGE_KEYS to the folder with the key that your appliances trust. If that key is lost, see docs/install/signing-keys.md.`,
+      )
     await makeKeys()
     process.stderr.write(`  Made a key for development: ${keyFile}\n`)
   }
-  return readFile(certificateFile, 'utf8')
+  return readSigner(keyFolder)
+}
+
+/** The first certificate of `signing.crt` in `folder`. Rejects unless it is valid now and belongs to `signing.key`. */
+export async function readSigner(folder: string): Promise<X509Certificate> {
+  try {
+    const key = await readFile(join(folder, 'signing.key'), 'utf8')
+    if (key.includes('ENCRYPTED')) throw new Error('signing.key has a passphrase; use a decrypted copy')
+    const certificate = new X509Certificate(await readFile(join(folder, 'signing.crt'), 'utf8'))
+    if (!certificate.checkPrivateKey(createPrivateKey(key)))
+      throw new Error('signing.key does not match the first certificate in signing.crt')
+    const { validFrom, validTo } = certificate
+    if (Date.now() < Date.parse(validFrom) || Date.now() > Date.parse(validTo))
+      throw new Error(`signing.crt is valid only from ${validFrom} to ${validTo}; renew it with the same key`)
+    return certificate
+  } catch (error) {
+    throw new BuildFailure(`The signing key in ${folder} cannot be used: ${(error as Error).message}`)
+  }
 }
 
 /** Writes `FILE.sig`, to be checked with `openssl dgst -sha256 -verify`. */

@@ -1,4 +1,5 @@
 /** The menu's client for the agent (`../agent`). */
+import { messageAt } from '../../messages/message.ts'
 import { ConnectionFailed, request } from '../../node/cli/core/client.ts'
 import { effectiveCards } from '../settings/interfaces.ts'
 import type { CardSettings, Settings } from '../settings/schema.ts'
@@ -27,6 +28,8 @@ interface Status {
   readonly slot: string
   readonly otherVersion: string
   readonly refusal: string
+  readonly rollback?: { readonly obstacle: string }
+  readonly signingKey?: string
   readonly installation: {
     readonly state: 'none' | 'running' | 'done' | 'failed'
     readonly version: string
@@ -106,7 +109,8 @@ export function openAgent(socketPath: string): Agent {
 export const untilEpochMs = (remainingMs: number | null): number | null =>
   remainingMs === null ? null : Date.now() + remainingMs
 
-export function updateFacts({ slot, otherVersion, refusal, installation, update }: Status): MachineFacts['update'] {
+export function updateFacts(status: Status): MachineFacts['update'] {
+  const { slot, otherVersion, refusal, installation, update, rollback, signingKey = '' } = status
   const isRunning = installation.state === 'running'
   const gaveUp =
     update?.state === 'unfit' || (update?.state === 'rolled-back' && update.wasWithdrawn !== true)
@@ -115,6 +119,8 @@ export function updateFacts({ slot, otherVersion, refusal, installation, update 
   return {
     slot,
     otherVersion,
+    rollbackObstacle: rollback === undefined ? '' : messageAt(rollback, 'obstacle'),
+    signingKey,
     refusal,
     activity: isRunning
       ? `${installation.version}: ${installation.text}`

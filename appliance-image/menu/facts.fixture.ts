@@ -10,6 +10,8 @@ export const machine: MachineFacts = {
   update: {
     slot: 'A',
     otherVersion: '0.0.9',
+    rollbackObstacle: '',
+    signingKey: '5e'.repeat(32),
     activity: '',
     percent: null,
     failure: '',

@@ -1,4 +1,5 @@
 /** The state of the machine and the cluster that the menu shows, and queries on it. Pure. */
+import type { Message } from '../../messages/message.ts'
 import type { CardFacts } from '../agent/card-facts.ts'
 import type { ClusterOverview, EventData } from '../../node/api/contract/types.ts'
 
@@ -39,6 +40,10 @@ export interface UpdateFacts {
   readonly slot: string
   /** The other slot's version; empty: there is none, or it is unknown. */
   readonly otherVersion: string
+  /** Why the machine cannot return to the other slot; empty if it can. */
+  readonly rollbackObstacle: Message | string
+  /** The fingerprint of the key that releases must be signed with. */
+  readonly signingKey: string
   /** The current update step; empty when idle. */
   readonly activity: string
   /** 0 to 100; null: unknown. */

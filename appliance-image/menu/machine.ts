@@ -57,6 +57,9 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
   let machine: MachineFacts | null = null
   let machineFault = ''
   let failures = 0
+  let signedInUser = ''
+  /** Who is at the menu, for the audit log. */
+  const caller = (): object => ({ terminal, user: machine?.needsSignIn === true ? signedInUser : '' })
   let facts: Facts | undefined
 
   async function nodeFacts(identity: Identity | undefined): Promise<NodeFacts> {
@@ -165,6 +168,12 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
           { restart: '/reboot', powerOff: '/power-off', factoryReset: '/factory-reset' }[task.kind],
         )
         return { kind: 'under-way' }
+      case 'rollback':
+        await agent.ask('POST', '/updates/rollback', { version: machine?.update.otherVersion, ...caller() })
+        return { kind: 'under-way' }
+      case 'signing-key':
+        await agent.ask('PUT', '/updates/key', { fingerprint: task.fingerprint, ...caller() })
+        return { kind: 'key-trusted', fingerprint: task.fingerprint }
       case 'node-address':
         await agent.ask('POST', '/node-address', { address: task.address, peers: task.peers })
         return { kind: 'back' }
@@ -185,6 +194,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         return { kind: 'under-way' }
       case 'sign-in': {
         const answer = await checkAdministrator(apis(), task.user, task.password, task.code)
+        if (answer === 'yes') signedInUser = task.user
         return answer === 'yes' ? { kind: 'signed-in' } : { kind: 'failed', text: answer.why }
       }
       case 'language':

@@ -5,7 +5,8 @@
  *           ├─ VLANs and bonds (choice, form), management access (form) → trial → notice
  *           ├─ confirmation → busy → notice
  *           ├─ seed (what a corrected file would change) → trial, notice
- *           └─ details, updates
+ *           ├─ updates → confirmation of a rollback, signing key (form)
+ *           └─ details
  *     Where changes need a sign-in, that page comes before the first of them.
  */
 import { familyOf, readAddress } from '../../node/config/values/address.ts'
@@ -50,7 +51,10 @@ const letters: Partial<Record<(typeof actions)[number], string>> = {
   endAlone: 'e',
 }
 export type Action = (typeof actions)[number]
+/** The actions on the updates page. */
+type UpdateAction = 'rollback' | 'signingKey'
 export type Confirmed =
+  | 'rollback'
   | 'password'
   | 'support'
   | 'restart'
@@ -86,9 +90,10 @@ export type Page =
   | { readonly kind: 'links'; readonly settings: Settings; readonly link: string | undefined; readonly form: Form }
   | { readonly kind: 'trial'; readonly untilEpochMs: number }
   | { readonly kind: 'seed'; readonly seed: SeedView; readonly page: number }
-  | { readonly kind: 'sign-in'; readonly wanted: Action; readonly form: Form }
+  | { readonly kind: 'sign-in'; readonly wanted: Action | UpdateAction; readonly form: Form }
   | { readonly kind: 'node-address'; readonly form: Form }
   | { readonly kind: 'join'; readonly form: Form }
+  | { readonly kind: 'signing-key'; readonly form: Form }
   | { readonly kind: 'confirm'; readonly what: Confirmed; readonly typed: string }
   | { readonly kind: 'busy'; readonly what: Task['kind'] }
   /** `big`: highlighted text for the user to copy, such as a password. */
@@ -113,6 +118,7 @@ export type Task =
   | { readonly kind: 'sign-in'; readonly user: string; readonly password: string; readonly code: string }
   | { readonly kind: 'node-address'; readonly address: string; readonly peers: string }
   | { readonly kind: 'join'; readonly join: JoinChoice }
+  | { readonly kind: 'signing-key'; readonly fingerprint: string }
   /** To be remembered for this terminal. */
   | { readonly kind: 'language'; readonly language: Language }
 
@@ -131,6 +137,7 @@ export type Outcome =
   | { readonly kind: 'password'; readonly user: string; readonly password: string }
   | { readonly kind: 'bundle'; readonly file: string; readonly isOnUsb: boolean }
   | { readonly kind: 'signed-in' }
+  | { readonly kind: 'key-trusted'; readonly fingerprint: string }
   /** `under-way`: the machine is about to go down, or the shell takes the terminal. */
   | { readonly kind: 'under-way' | 'back' }
 
@@ -226,6 +233,10 @@ export function pressed(before: Model, key: Key): Step {
           ? show({ ...page, page: page.page + 1 })
           : { model }
     case 'updates':
+      if (key === 'r' || key === 'k') return chosen(model, key === 'r' ? 'rollback' : 'signingKey')
+      return isBack || key === 'enter' ? show(home) : { model }
+    case 'signing-key':
+      return isBack ? show(home) : fingerprintTyped(model, page, key)
     case 'notice':
       return isBack || key === 'enter' ? show(home) : { model }
     case 'cards': {
@@ -271,7 +282,7 @@ export function pressed(before: Model, key: Key): Step {
   }
 }
 
-function chosen(model: Model, action: Action): Step {
+function chosen(model: Model, action: Action | UpdateAction): Step {
   const show = (page: Page): Step => ({ model: { ...model, page } })
   if (action === 'details') return show({ kind: 'details', page: 0 })
   if (action === 'updates') return show({ kind: 'updates' })
@@ -299,6 +310,11 @@ function chosen(model: Model, action: Action): Step {
     ]
     return show({ kind: 'join', form: formOf(fields) })
   }
+  if (action === 'signingKey') return show({ kind: 'signing-key', form: formOf([{ name: 'fingerprint', value: '' }]) })
+  const { updates } = wordsOf(model)
+  const obstacle = facts?.machine?.update.rollbackObstacle ?? ''
+  if (action === 'rollback' && obstacle !== '')
+    return show({ kind: 'notice', title: updates.noRollback, isBad: true, texts: [updates.obstacle(obstacle)] })
   if (action === 'nodeAddress') return show({ kind: 'node-address', form: nodeAddressForm(facts!) })
   if (action === 'seed') return begin(model, { kind: 'read-seed' })
   if (action === 'shell' && facts?.machine?.isShellEnabled !== true)
@@ -436,6 +452,15 @@ function joinTyped(model: Model, page: Page & { readonly kind: 'join' }, key: Ke
   return begin(model, { kind: 'join', join: isToken ? { role, token: secret } : { role, address, secret } })
 }
 
+function fingerprintTyped(model: Model, page: Page & { readonly kind: 'signing-key' }, key: Key): Step {
+  const show = (next: Form): Step => ({ model: { ...model, page: { ...page, form: next } } })
+  const form = typed(page.form, key)
+  if (form !== 'sent') return show(form)
+  const fingerprint = valueOf(page.form, 'fingerprint').replaceAll(/[\s:]/g, '').toLowerCase()
+  if (/^[\da-f]{64}$/.test(fingerprint)) return begin(model, { kind: page.kind, fingerprint })
+  return show(withProblems(page.form, { fingerprint: wordsOf(model).problems.fingerprint }))
+}
+
 /** The name of the machine has to be typed: a single key could be meant for another window, and another machine. */
 function nameTyped(model: Model, page: Page & { readonly kind: 'confirm' }, key: Key): Step {
   const put = (text: string): Step => ({ model: { ...model, page: { ...page, typed: text } } })
@@ -499,6 +524,8 @@ export function ended(model: Model, outcome: Outcome): Step {
           ? [words.bundleAt.usb(outcome.file), words.bundleAt.look]
           : [words.bundleAt.disk(outcome.file), words.bundleAt.diskNext, words.bundleAt.look],
       )
+    case 'key-trusted':
+      return notice(words.signingKey.title, [words.signingKey.trusted], outcome.fingerprint)
     case 'signed-in': {
       const wanted = model.sent?.kind === 'sign-in' ? model.sent.wanted : undefined
       const signedIn = { ...model, sent: undefined, page: home, signedInUntilEpochMs: model.nowEpochMs + signInLastsMs }

@@ -1,5 +1,6 @@
 /** Whole screens, as they are seen at 80 columns and 24 rows. */
 import test from 'ava'
+import { applianceMessages } from '../../messages/en/appliance.ts'
 import { textWidth } from '../../node/cli/core/terminal.ts'
 import { plainText } from './canvas.ts'
 import type { Settings } from '../settings/schema.ts'
@@ -443,4 +444,21 @@ test('serving alone is offered only without a leader, needs the typed name, and 
   t.deepEqual(pressed(named, 'enter').task, { kind: 'serveAlone' })
   const serving = alone({ serveAlone: { state: 'serving', reason: '' } })
   t.deepEqual(pressed(press(serving, 'e'), 'y').task, { kind: 'endAlone' })
+})
+
+test('the updates page rolls back after a confirmation, or says why it cannot', (t) => {
+  const asked = press(start(well), '3', 'r')
+  t.regex(seen(asked), /restarts with 0\.0\.9[^]*another node takes over first[^]*Roll back this machine\?/)
+  t.deepEqual(pressed(asked, 'y').task, { kind: 'rollback' })
+  const update = { ...machine.update, rollbackObstacle: applianceMessages.slotEmpty() }
+  t.regex(seen(press(start({ ...well, machine: { ...machine, update } }, 'ko'), '3', 'r')), /슬롯이 비어/)
+  t.regex(dense(press(start({ ...well, machine: { ...machine, update } }), '3', 'r')), /cannot roll back\nThe other/)
+})
+
+test('another signing key needs its whole fingerprint, and a sign-in where changes do', (t) => {
+  const send = (text: string) => pressed(press(start(well), '3', 'k', ...text, 'enter'), 'enter')
+  t.regex(seen(send('AB:CD').model), /has 64 hexadecimal digits/)
+  t.deepEqual(send('AB:'.repeat(32)).task, { kind: 'signing-key', fingerprint: 'ab'.repeat(32) })
+  const locked = start({ ...well, machine: { ...machine, needsSignIn: true } })
+  for (const key of 'rk') t.is(press(locked, '3', key).page.kind, 'sign-in')
 })

@@ -86,8 +86,12 @@ function body(model: Model, columns: number, room: number): Body {
     case 'updates':
       return {
         lines: [...title(words.updates.title), ...updateLines(model, columns), '', ...text(words.updates.note)],
-        hint: hints.any,
+        hint: hints.updates,
       }
+    case 'signing-key': {
+      const above = [...title(words.signingKey.title), ...words.signingKey.texts.flatMap((one) => [...text(one), ''])]
+      return formBody(model, page.form, above, words.signingKey.send, columns)
+    }
     case 'cards':
       return {
         lines: [
@@ -213,6 +217,7 @@ function updateLines({ facts, ...model }: Model, columns: number): readonly Line
       `${facts?.version ?? ''}${update === undefined || update.slot === '' ? '' : ` (${update.slot})`}`,
     ],
     [updates.other, update?.otherVersion || words.none],
+    [words.signingKey.title, update?.signingKey || words.none],
     [
       updates.now,
       update === undefined || update.activity === ''
@@ -328,6 +333,12 @@ function textsOf(model: Model, what: Confirmed): readonly string[] {
       return [confirm[what].text]
     case 'serveAlone':
       return [confirm.serveAlone.text, confirm.serveAlone.risk]
+    case 'rollback':
+      return [
+        confirm.rollback.text(model.facts?.machine?.update.otherVersion ?? ''),
+        confirm.rollback.others,
+        ...effectsOf(model),
+      ]
     case 'restart':
     case 'powerOff':
       return effectsOf(model)
@@ -369,6 +380,7 @@ function busyText({ what }: Page & { readonly kind: 'busy' }, model: Model): str
     case 'read-network':
     case 'read-links':
     case 'node-address':
+    case 'signing-key':
     case 'keep-network':
     case 'revert-network':
     case 'language':

@@ -2,7 +2,6 @@
  * Builds the installation medium and the update bundles for tests: real releases with other versions, and invalid ones.
  * They are built before the lab, which cannot reach Debian's mirror.
  */
-import { randomBytes } from 'node:crypto'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -21,15 +20,15 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { extname, join, resolve } from 'node:path'
-import { certificateFile, keyFile } from '../../appliance-image/build/keys.ts'
+import { makeSigner } from '../../appliance-image/agent/testing/signers.ts'
 import { outputFolder, repository } from '../../appliance-image/build/places.ts'
-import { bundleManifest, slotImageName } from '../../appliance-image/build/rauc.ts'
-import { runCommand } from '../lab/network.ts'
+import { type Signer, writeBundle } from '../../appliance-image/build/update-bundle.ts'
 import { buildReleasedImage, releasedCommits } from './released-image.ts'
 
 /** Each is made when a case asks for it and it is not there yet. */
 export type BundleName =
   | 'next'
+  | 'rebuild'
   | 'later'
   | 'broken'
   | 'older'
@@ -38,17 +37,18 @@ export type BundleName =
   | 'installer'
   | keyof typeof releasedCommits
 
-/** `next` comes after the release under test, `later` and `broken` after that, and `older` before all. */
-export const releases = { next: '90.1.0', later: '90.1.1', broken: '90.2.0', older: '0.0.1' } as const
+/** `next` comes after the release under test, `rebuild`, `later` and `broken` after that, and `older` before all. */
+export const releases = {
+  next: '90.1.0',
+  rebuild: '90.1.0+deb.202701150930',
+  later: '90.1.1',
+  broken: '90.2.0',
+  older: '0.0.1',
+} as const
 
 const folder = join(outputFolder, 'tests')
 const endings: Partial<Record<BundleName, string>> = { installer: 'iso', released: 'qcow2', bookworm: 'qcow2' }
 const fileOf = (name: BundleName): string => join(folder, `${name}.${endings[name] ?? 'raucb'}`)
-
-async function must(what: string, argv: readonly string[]): Promise<void> {
-  const { code, stdout, stderr } = await runCommand(argv, { timeoutMs: 600_000 })
-  if (code !== 0) throw new Error(`${what}: ${(stderr || stdout).trim()}`)
-}
 
 /** Runs `npm run image` with these arguments, and takes what it has made. */
 async function built(name: BundleName, ...argv: readonly string[]): Promise<void> {
@@ -65,48 +65,19 @@ async function built(name: BundleName, ...argv: readonly string[]): Promise<void
 }
 
 /** A whole release. `overlay`: files laid over its root. */
-async function release(name: 'next' | 'later' | 'broken', overlay?: string): Promise<void> {
-  await built(name, 'bundle', '--release', releases[name], ...(overlay === undefined ? [] : ['--overlay', overlay]))
+async function release(name: 'next' | 'rebuild' | 'later' | 'broken', overlay?: string): Promise<void> {
+  const more = overlay === undefined ? [] : ['--overlay', overlay]
+  await built(name, 'bundle', '--any-packages', '--release', releases[name], ...more)
 }
 
-/** An almost empty bundle, for cases that are refused before the contents are read. */
-async function empty(file: string, version: string, certificate: string, key: string): Promise<void> {
-  const content = mkdtempSync(join(tmpdir(), 'haechi-bundle-'))
-  try {
-    // Bundles have to be larger than a page when they are compressed.
-    writeFileSync(join(content, slotImageName), randomBytes(64 * 1024))
-    writeFileSync(
-      join(content, 'manifest.raucm'),
-      bundleManifest({ version, revision: 'none', built: new Date(0).toISOString() }),
-    )
-    rmSync(file, { force: true })
-    await must('bundle', ['rauc', 'bundle', `--cert=${certificate}`, `--key=${key}`, content, file])
-  } finally {
-    rmSync(content, { recursive: true, force: true })
-  }
-}
+/** An almost empty bundle, for cases that do not install it. */
+const empty = (file: string, version: string, signer?: Signer): Promise<void> =>
+  writeBundle(file, { version, revision: 'none', built: new Date(0).toISOString() }, undefined, signer)
 
 async function foreign(file: string): Promise<void> {
   const keys = mkdtempSync(join(tmpdir(), 'haechi-keys-'))
   try {
-    const [key, certificate] = [join(keys, 'key.pem'), join(keys, 'certificate.pem')]
-    await must('key', [
-      'openssl',
-      'req',
-      '-x509',
-      '-newkey',
-      'rsa:3072',
-      '-nodes',
-      '-days',
-      '30',
-      '-subj',
-      '/O=Haechi/CN=somebody else',
-      '-keyout',
-      key,
-      '-out',
-      certificate,
-    ])
-    await empty(file, releases.next, certificate, key)
+    await empty(file, releases.next, makeSigner(keys, []))
   } finally {
     rmSync(keys, { recursive: true, force: true })
   }
@@ -146,11 +117,11 @@ export async function bundle(name: BundleName, image: string): Promise<string> {
   const file = fileOf(name)
   if (existsSync(file) && statSync(file).mtimeMs >= statSync(image).mtimeMs) return file
   mkdirSync(folder, { recursive: true })
-  if (name === 'next' || name === 'later') await release(name)
+  if (name === 'next' || name === 'rebuild' || name === 'later') await release(name)
   else if (name === 'broken') await brokenRelease()
   else if (name === 'installer') await built(name, 'build', '--format', 'iso')
   else if (name === 'released' || name === 'bookworm') buildReleasedImage(releasedCommits[name], file)
-  else if (name === 'older') await empty(file, releases.older, certificateFile, keyFile)
+  else if (name === 'older') await empty(file, releases.older)
   else if (name === 'foreign') await foreign(file)
   else tampered(await bundle('next', image), file)
   return file

@@ -44,10 +44,10 @@ export const imageBoot = (): CommandStep => image('a first start, until the API 
 export const imageCluster = (): CommandStep =>
   image('three machines become a cluster, and the holder loses its power', 'test')
 export const imageBonds = (): CommandStep => image('VIPs on bonds and VLANs', 'test-long', '--case', 'bonds-and-vlans')
-export const imageUpdate = (from: 'release' | 'bookworm'): CommandStep => ({
-  ...image('an appliance of an earlier release updates to this one', 'test-long', '--case', `from-${from}`),
-  needs: imageNeeds(['rauc', 'mksquashfs']),
-})
+export const imageUpdate = (from: 'release' | 'bookworm'): CommandStep =>
+  image('an appliance of an earlier release updates to this one', 'test-long', '--case', `from-${from}`)
+export const imageRollback = (): CommandStep =>
+  image('two updates, a rollback and a new signing key', 'test-long', '--case', 'rollback')
 export const imageDatacenter = (): CommandStep => ({
   ...image('OVF environment, Secure Boot, two networks and the System page', 'test-long', '--case', 'datacenter'),
   needs: imageNeeds(['ssh', 'nmap', 'chromium']),
@@ -71,6 +71,8 @@ function imageNeeds(more: readonly string[] = []): string {
     'qemu-system-x86_64',
     'grub-mkimage',
     'veritysetup',
+    'rauc',
+    'mksquashfs',
     'genisoimage',
     'c++',
     'clang',

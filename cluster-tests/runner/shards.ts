@@ -109,6 +109,7 @@ export const shards: readonly Shard[] = [
   { name: 'image-networks', steps: () => [commands.imageBuild(), commands.imageBonds()] },
   { name: 'image-update', steps: () => [commands.imageBuild(), commands.imageUpdate('release')] },
   { name: 'image-update-bookworm', steps: () => [commands.imageBuild(), commands.imageUpdate('bookworm')] },
+  { name: 'image-rollback', steps: () => [commands.imageBuild(), commands.imageRollback()] },
   { name: 'image-datacenter', steps: () => [commands.imageBuild(), commands.imageDatacenter()] },
   { name: 'image-memory', steps: () => [commands.imageBuild(), commands.imageMemory()] },
 ]

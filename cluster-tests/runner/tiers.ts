@@ -15,6 +15,7 @@ export function stepOfTier(tier: Tier, env: NodeJS.ProcessEnv): Group {
           commands.imageBonds(),
           commands.imageUpdate('release'),
           commands.imageUpdate('bookworm'),
+          commands.imageRollback(),
           randomizedTests(env),
           commands.freshSeeds,
           commands.mutants,

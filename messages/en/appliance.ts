@@ -40,8 +40,36 @@ export const applianceMessages = defineMessages('appliance', {
     'The bundle is for another kind of machine: nothing was installed. Use the bundle for this CPU architecture.',
   damagedBundle:
     'The bundle does not match its signature: it is damaged or was modified. The current release keeps running. Download the bundle again, and verify its checksum.',
+  truncatedBundle:
+    'The file is incomplete: it ends after {{bytes}} bytes, without a signature. Nothing was installed. Download it again, and verify its checksum.',
+  otherKey:
+    "The bundle is not signed with the key of this appliance's releases: nothing was installed. It names the key {{signer}}, and this machine trusts {{trusted}}. Only the machine's own menu can change that.",
+  certificateNotValid:
+    'The certificate was not valid when the bundle was signed: nothing was installed. Renew it with the same key, and build the bundle again.',
+  notVerified: 'The verification of the release did not finish: {{cause}}.',
   noSpace: 'There is no space left on this machine. Free some on the data partition and try again.',
   notARelease: 'This is not a Haechi release (a .raucb file), or the file is incomplete. Download it again.',
+
+  // Why a rollback is refused.
+  slotsUnknown: 'The slots of this machine cannot be read yet. Try again in a minute.',
+  slotEmpty: 'The other slot is empty, so there is no release to return to.',
+  slotUnusable:
+    'The other slot is only partly written, or its release was withdrawn or failed its trial. Install the older bundle as a downgrade instead.',
+  slotDamaged: 'The release {{version}} in the other slot is damaged. Install its bundle as a downgrade instead.',
+  slotNotOlder:
+    'The other slot has {{version}}, which is not older than the running release. To run it, install its bundle.',
+  slotTooOld:
+    'It is not known whether {{version}} in the other slot can read the data and settings. Install its bundle as a downgrade instead.',
+  slotHasOther: 'The other slot has {{version}}, not {{wanted}}.',
+  slotNotSelected: 'The other slot could not be selected: {{cause}}.',
+  dataTooNew:
+    "The release {{version}} cannot read the cluster's data: it supports command level {{supported}}, and the cluster is at level {{level}}. Install a newer release, or restore a backup from before the upgrade onto a new cluster.",
+  settingsTooNew:
+    "The release {{version}} would ignore this machine's interface roles, allowed sources or additional gateways. Remove those settings first.",
+  keyTooNew:
+    "The release {{version}} would trust the signing key that was replaced on this machine. To accept that, first trust that key again at the machine's menu.",
+  needsDataPartition: 'This needs the data partition, which cannot be read.',
+  clusterUpdating: 'An update or rollback of the cluster is running. Wait for it to finish, or cancel it.',
 
   // Why a release was rolled back or kept.
   withdrawn: 'it was withdrawn before it was started',

@@ -42,6 +42,11 @@ export const updatesMessages = defineMessages('updates', {
   wrongPeer: 'the machine at {{address}} is not {{name}}',
   peerTimeout: '{{name}} does not respond',
   responseTooLong: 'the response is too long',
+  checkingSlot: 'verifying the other slot',
+  noPreviousRelease: 'No machine has a usable older release in its other slot.',
+  previousReleaseMissing:
+    'The other slot of {{names}} has no usable {{version}}. Install that bundle as a downgrade, or exclude these machines by name.',
+  downgradeRunning: 'a rollback or downgrade to {{version}} is running',
 
   // Backups.
   notABackup: 'the file is not a Haechi backup',

@@ -406,6 +406,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'POST /api/v1/try/vip-address operator',
     'POST /api/v1/updates administrator',
     'POST /api/v1/updates/cancel administrator',
+    'POST /api/v1/updates/rollback administrator',
     'POST /api/v1/updates/witness member',
     'POST /api/v1/upgrade/finish administrator',
     'POST /api/v1/waf/exclusions operator',

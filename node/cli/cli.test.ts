@@ -1308,6 +1308,8 @@ test('update: uploads, starts and cancels a release, and fails on a non-applianc
   t.regex(begun.out, /Update to 0\.2\.0, started by local at .*: in progress/)
   t.regex((await haechi('update')).out, /n1 +node +0\.1\.0 +A +- +waiting/)
   t.regex((await haechi('update cancel')).out, /cancelled by local/)
+  t.regex((await haechi('update rollback')).err, /Add --yes/)
+  t.regex((await haechi('update rollback --yes --without n2 w')).err, /n1: The other slot is empty/)
 })
 
 test('quorum: status shows the failover risk, and override needs the typed name or --yes', async (t) => {

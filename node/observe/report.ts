@@ -77,6 +77,9 @@ export const MachineFacts = Type.Object({
   version: Type.String(),
   slot: Type.String({ description: 'The running slot, A or B; empty if unknown.' }),
   otherVersion: Type.String({ description: 'The version in the other slot; empty if there is none or it is unknown.' }),
+  otherLevel: Type.Optional(
+    Type.Integer({ description: 'The command level of the release in the other slot, if that is usable and older.' }),
+  ),
   failure: Type.String({ description: 'If the last update failed: the release and the reason.' }),
   failureCoded: CodedMessage,
 })

@@ -71,6 +71,13 @@ export interface UpdateJob {
 
 export type UpdateCommand = Extract<ReadCommand, { kind: 'update-start' | 'update-step' | 'update-cancel' }>
 
+/**
+ * A rollback is an update without a bundle. It has no field of its own, because a machine finishes its turn on the
+ * older release, which must be able to read the job and keep it in its snapshots.
+ */
+export const rollbackFields = { sha256: '0'.repeat(64), bytes: 0, allowDowngrade: true } as const
+export const isRollback = ({ sha256 }: UpdateJob): boolean => sha256 === rollbackFields.sha256
+
 export const hasTurn = ({ step }: UpdateMachine): boolean => turnSteps.has(step)
 export const isAtEnd = ({ step }: UpdateMachine): boolean => endSteps.has(step)
 

@@ -231,6 +231,22 @@ withBrowser('a release is uploaded, started and cancelled; the page shows each m
   })
 })
 
+withBrowser('a release rollback is blocked with its reason, or starts after a confirmation', async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    await page.goto('/updates')
+    await page.getByTestId('update-previous').getByText('No machine has a usable older release').first().waitFor()
+    t.is(await page.getByTestId('update-rollback').getAttribute('aria-disabled'), 'true')
+    fixture.updates.previous = '0.0.9'
+    await page.reload()
+    await page.getByTestId('update-rollback').click()
+    t.deepEqual(await seriousFaults(page), [])
+    await screenshot(page, 'updates-rollback-en-light')
+    await page.getByTestId('confirm').click()
+    await page.getByTestId('update-job').getByText('Rollback to 0.0.9').waitFor()
+    t.deepEqual(errors, [])
+  })
+})
+
 withBrowser('an update starts only after an unresponsive machine is explicitly excluded', async (t) => {
   await opened({ language: 'ko' }, async ({ page, fixture, errors }) => {
     fixture.updates.isWitnessSilent = true

@@ -2,20 +2,36 @@
  * Runs the real agent for tests, on a Unix socket in a temporary directory. The machine is simulated: `rauc` accepts
  * files that begin with `release VERSION`, and a reboot calls a function.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import type { Server } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { rootCertificates } from 'node:tls'
+import { auditMarkerOf } from '../../../node/operations/updates/agent-sync.ts'
 import type { UpdateRecord } from '../../../node/operations/updates/agent.ts'
+import { slotBytes } from '../../boot/layout.ts'
+import { blockBytes, lastPage } from '../../boot/slot.ts'
 import type { FoundSeed } from '../../first-boot/volumes.ts'
 import { passGate } from '../../health/gate.ts'
 import { agentRoutes } from '../agent.ts'
+import { ClusterLink } from '../cluster-link.ts'
 import type { Run } from '../program.ts'
-import { leave, markGood, stay } from '../rauc.ts'
+import { leave, markGood, signedManifest, stay } from '../rauc.ts'
 import { readRecord, recordAtStart, writeRecord } from '../record.ts'
 import { createAgentServer } from '../server.ts'
 import { MachineSettings } from '../settings.ts'
+import { SigningKey } from '../signing-key.ts'
 import { Updates } from '../updates.ts'
+import { isDowngrade } from '../version.ts'
 
 /** A bundle that the fake `rauc` accepts. */
 export const releaseOf = (version: string): Buffer => Buffer.from(`release ${version}\n${'x'.repeat(100_000)}`)
@@ -33,6 +49,10 @@ export class TestAgent {
   /** The version in each slot. */
   slots = { A: '0.1.0', B: '' }
   booted: 'A' | 'B' = 'A'
+  /** The slots that are marked bad. */
+  readonly disabled = new Set<'A' | 'B'>()
+  /** The other slot does not match its hash tree. */
+  isSlotDamaged = false
   /** RAUC has just started and knows nothing yet. */
   isRaucStarting = false
   /** The version that never becomes healthy. */
@@ -74,6 +94,18 @@ export class TestAgent {
     return `boot-${this.#boots}`
   }
 
+  /** A sparse file with the last page of the slot's release. */
+  #deviceOf(slot: 'A' | 'B'): string {
+    const version = this.slots[slot]
+    const path = join(this.data, `slot-${version}`)
+    if (version === '' || existsSync(path) || !existsSync(this.data)) return path
+    const page = lastPage('0'.repeat(64), version)
+    writeFileSync(path, '')
+    truncateSync(path, slotBytes - blockBytes)
+    appendFileSync(path, isDowngrade(version, '0.5.0') ? page.replace(/command-level=.*\n/, '') : page)
+    return path
+  }
+
   readonly run: Run = async (command, args, options = {}) => {
     this.ran.push([command, ...args].join(' '))
     const well = (output = '') => ({ code: 0, output, errors: '' })
@@ -82,6 +114,7 @@ export class TestAgent {
       if (args.includes('reboot')) this.restarts?.()
       return well('active\n')
     }
+    if (command.endsWith('/veritysetup') && this.isSlotDamaged) return { code: 2, output: '', errors: '' }
     if (!command.endsWith('/rauc')) return well()
     const [verb = '', second = ''] = args
     const other = this.booted === 'A' ? 'B' : 'A'
@@ -89,10 +122,13 @@ export class TestAgent {
       if (this.markFails && args[2] === 'other') return { code: 1, output: '', errors: 'no answer' }
       this.#next = args[2] === 'other' ? other : this.booted
     }
+    if (verb === 'status' && second === 'mark-bad') this.disabled.add(other)
     if (verb === 'status' && second.startsWith('--output')) {
       await this.looks?.()
       const slot = (name: 'A' | 'B') => ({
         bootname: name,
+        device: this.#deviceOf(name),
+        boot_status: this.disabled.has(name) ? 'bad' : 'good',
         state: name === this.booted ? 'booted' : 'inactive',
         slot_status: { bundle: this.slots[name] === '' ? {} : { version: this.slots[name] } },
       })
@@ -109,7 +145,8 @@ export class TestAgent {
         output: '',
         errors: 'rauc-Message: Reading bundle\nsignature verification failed: Verify error: self-signed certificate',
       }
-    if (verb === 'info') return well(JSON.stringify({ compatible: 'haechi-amd64', version }))
+    if (verb === 'info') return well(`Version: '${version}'`)
+    this.disabled.add(other)
     options.line?.('  0% Installing')
     await this.installs?.()
     options.line?.(' 40% Verifying signature done.')
@@ -118,6 +155,7 @@ export class TestAgent {
       return { code: 1, output: '', errors: 'Installing failed' }
     }
     this.slots[other] = version
+    this.disabled.delete(other)
     this.#next = other
     await this.activates?.()
     options.line?.('100% Installing done.')
@@ -136,6 +174,7 @@ export class TestAgent {
       bootId,
       run,
       now,
+      verify: async (path) => (await signedManifest(run, path, '')).version,
       condition: async () => null,
     })
     const settings = new MachineSettings({
@@ -145,6 +184,9 @@ export class TestAgent {
       trialMs: this.trialMs,
       log,
     })
+    // Any certificate can stand for the image's.
+    const signingKey = new SigningKey(this.directory, rootCertificates[0]!)
+    const cluster = new ClusterLink(this.directory, auditMarkerOf(this.socket))
     for (const [path, isConsole] of [
       [this.socket, false],
       [this.consoleSocket, true],
@@ -161,6 +203,8 @@ export class TestAgent {
             run,
             updates: this.#updates,
             settings,
+            signingKey,
+            cluster,
             find: async () => this.seed,
             now,
             log,

@@ -1,4 +1,5 @@
 /** The menu's English texts. ASCII only, which every terminal can show. */
+import { type Message, textOf } from '../../../messages/message.ts'
 
 const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? '' : 's'}`
 
@@ -74,6 +75,7 @@ export const en = {
   hints: {
     home: 'Press a number. Enter refreshes the screen.',
     back: 'Esc or Ctrl+C: back',
+    updates: 'r: roll back   k: trust another signing key   Enter: back',
     any: 'Enter: back',
     form: 'Enter: next   Tab, arrows: move   Ctrl+U: clear the field   Esc or Ctrl+C: back',
     confirm: 'y: yes   n: no',
@@ -94,6 +96,8 @@ export const en = {
     user: 'User',
     password: 'Password',
     code: 'Code',
+    fingerprint: 'Fingerprint',
+    fingerprintHint: 'SHA-256; colons and spaces are ignored',
     secret: 'Secret or token',
     address: 'Cluster node',
     role: 'Joins as',
@@ -149,6 +153,7 @@ export const en = {
     consoleOutside: (address: string) =>
       `Include the interface of the console, ${address}, or change the node address first (n).`,
     noSuchCard: (text: string) => `This machine has no interface ${text}.`,
+    fingerprint: 'A SHA-256 fingerprint has 64 hexadecimal digits.',
     needed: 'This field is required.',
   },
   network: {
@@ -192,7 +197,23 @@ export const en = {
     title: 'Join a cluster',
     text: 'This machine deletes its own empty cluster, with its users and passwords, and joins another one. The home screen shows the progress.',
   },
+  signingKey: {
+    title: 'Signing key',
+    texts: [
+      'This machine will install only releases that are signed with the new key. Whoever has that key can run any program on it. The change is recorded in the audit log.',
+      'Take the fingerprint from the owner of the key, not from an error message.',
+    ],
+    send: 'Trust only this key',
+    trusted: 'This machine now trusts only the key below. Repeat this on every node and witness.',
+  },
   confirm: {
+    rollback: {
+      title: 'Roll back',
+      text: (version: string) => `This machine restarts with ${version} from its other slot, and keeps its data.`,
+      others:
+        'Wait until it is in service again before you roll back the next one. The console and "haechi update rollback" do that for the whole cluster.',
+      question: 'Roll back this machine?',
+    },
     password: {
       title: 'New administrator password',
       text: 'The administrator (the user admin, if it exists) gets a new one-time password, which is shown here. The old password, all sessions and the second factor of this user are revoked.',
@@ -242,6 +263,7 @@ export const en = {
     none: 'It holds no VIP: clients are not affected.',
   },
   busy: {
+    rollback: 'Verifying the other slot, then restarting. VIPs are handed over first ...',
     network: 'Trying the new settings ...',
     password: 'Creating a new password ...',
     support: 'Collecting. This can take a minute ...',
@@ -271,6 +293,8 @@ export const en = {
     now: 'Now',
     last: 'Last update',
     refused: 'Refused',
+    obstacle: (why: Message | string) => textOf(why),
+    noRollback: 'This machine cannot roll back',
     nothing: 'nothing is being installed',
     failed: (why: string) => `failed: ${why}`,
     well: 'no failure recorded',

@@ -1,6 +1,23 @@
 /** The menu's Korean texts, for UTF-8 serial terminals. They use the terms of the web console. */
+import { textOf } from '../../../messages/message.ts'
 import type { Condition } from '../../../node/observe/conditions.ts'
 import type { Words } from './en.ts'
+
+/** Why the agent refuses a rollback, by message code. */
+const rollbackObstacles: Readonly<Record<string, string>> = {
+  'appliance.slotsUnknown': '아직 슬롯을 읽을 수 없습니다. 1분 뒤 다시 시도하십시오.',
+  'appliance.slotEmpty': '다른 슬롯이 비어 있습니다.',
+  'appliance.slotUnusable': '다른 슬롯이 일부만 기록되었거나, 그 릴리스가 취소되었거나 상태 점검에 실패했습니다.',
+  'appliance.slotNotOlder': '다른 슬롯의 릴리스가 이전 버전이 아닙니다.',
+  'appliance.slotTooOld': '이전 릴리스가 데이터를 읽을 수 있는지 알 수 없습니다. 번들로 다운그레이드하십시오.',
+  'appliance.needsDataPartition': '데이터 파티션을 읽을 수 없습니다.',
+  'appliance.onTrial': '현재 릴리스의 상태 점검이 끝날 때까지 기다리십시오.',
+  'appliance.dataTooNew': '업그레이드가 완료되어 이전 릴리스는 클러스터의 데이터를 읽을 수 없습니다.',
+  'appliance.networkOnTrial': '시험 중인 네트워크 설정을 먼저 유지하거나 되돌리십시오.',
+  'appliance.settingsTooNew':
+    '이전 릴리스가 무시하는 인터페이스 역할, 허용 출발지, 추가 게이트웨이를 먼저 제거하십시오.',
+  'appliance.keyTooNew': '이전 릴리스는 교체하기 전의 서명 키를 신뢰합니다. 먼저 그 키를 다시 신뢰하십시오.',
+}
 
 export const ko: Words = {
   labels: { state: '상태', console: '웹 콘솔', addresses: '주소', vips: 'VIP', cluster: '클러스터' },
@@ -71,6 +88,7 @@ export const ko: Words = {
   hints: {
     home: '번호를 누르십시오. Enter: 화면 다시 그리기',
     back: 'Esc 또는 Ctrl+C: 뒤로',
+    updates: 'r: 롤백   k: 다른 서명 키 신뢰   Enter: 뒤로',
     any: 'Enter: 뒤로',
     form: 'Enter: 다음   Tab, 화살표: 이동   Ctrl+U: 지우기   Esc 또는 Ctrl+C: 뒤로',
     confirm: 'y: 예   n: 아니요',
@@ -91,6 +109,8 @@ export const ko: Words = {
     user: '사용자',
     password: '비밀번호',
     code: '코드',
+    fingerprint: '지문',
+    fingerprintHint: 'SHA-256, 콜론과 공백은 무시합니다',
     secret: '비밀 키 또는 토큰',
     address: '기존 노드',
     role: '역할',
@@ -145,6 +165,7 @@ export const ko: Words = {
     interfaceName: (name) => `설정되지 않았거나 중복된 인터페이스입니다: ${name}`,
     consoleOutside: (address) => `콘솔 주소(${address})의 인터페이스를 포함하거나 먼저 노드 주소를 변경하십시오(n).`,
     noSuchCard: (text) => `이 장비에 없는 카드입니다: ${text}`,
+    fingerprint: 'SHA-256 지문은 16진수 64자리입니다.',
     needed: '입력하십시오.',
   },
   network: {
@@ -187,7 +208,23 @@ export const ko: Words = {
     title: '클러스터 참여',
     text: '이 장비의 빈 클러스터를 사용자, 비밀번호와 함께 버리고 다른 클러스터에 참여합니다. 진행 상황은 첫 화면에 표시됩니다.',
   },
+  signingKey: {
+    title: '서명 키',
+    texts: [
+      '이 장비는 새 키로 서명된 릴리스만 설치하게 됩니다. 그 키를 가진 사람은 장비에서 어떤 프로그램이든 실행할 수 있습니다. 변경은 감사 로그에 기록됩니다.',
+      '지문은 오류 메시지가 아니라 키의 소유자에게서 받으십시오.',
+    ],
+    send: '이 키만 신뢰',
+    trusted: '이제 이 장비는 아래 키만 신뢰합니다. 모든 노드와 위트니스에서 반복하십시오.',
+  },
   confirm: {
+    rollback: {
+      title: '롤백',
+      text: (version) => `다른 슬롯의 ${version}(으)로 재시작합니다. 데이터는 유지됩니다.`,
+      others:
+        '이 장비가 다시 정상 동작한 뒤에 다음 장비를 롤백하십시오. 웹 콘솔과 "haechi update rollback"은 클러스터 전체를 차례로 롤백합니다.',
+      question: '이 장비를 롤백하시겠습니까?',
+    },
     password: {
       title: '새 관리자 비밀번호',
       text: '관리자(admin 사용자가 있으면 admin)의 새 일회용 비밀번호를 만들어 여기에 표시합니다. 이 사용자의 기존 비밀번호와 모든 세션, 2단계 인증은 즉시 해제됩니다.',
@@ -237,6 +274,7 @@ export const ko: Words = {
     none: '보유한 VIP가 없으므로 클라이언트에 영향이 없습니다.',
   },
   busy: {
+    rollback: '다른 슬롯을 검증한 뒤 재시작합니다. 먼저 VIP를 넘깁니다 ...',
     network: '새 설정을 적용하는 중 ...',
     password: '새 비밀번호를 만드는 중 ...',
     support: '수집하는 중입니다. 1분쯤 걸릴 수 있습니다 ...',
@@ -265,6 +303,8 @@ export const ko: Words = {
     now: '현재',
     last: '지난 업데이트',
     refused: '거부됨',
+    obstacle: (why) => (typeof why === 'object' && rollbackObstacles[why.code]) || textOf(why),
+    noRollback: '이 장비는 롤백할 수 없습니다',
     nothing: '설치 중인 것이 없습니다',
     failed: (why) => `실패: ${why}`,
     well: '알려진 실패가 없습니다',

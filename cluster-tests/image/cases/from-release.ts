@@ -35,7 +35,7 @@ async function inspect(shell: Shell): Promise<Record<string, string[]>> {
   return found
 }
 
-const served = (): Promise<true> =>
+export const served = (): Promise<true> =>
   waitFor(
     'a response from the VIP',
     async () => {

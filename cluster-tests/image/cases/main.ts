@@ -23,6 +23,7 @@ import { ioUring } from './io-uring.ts'
 import { menu } from './menu.ts'
 import { openPortsCase } from './open-ports.ts'
 import { powerCuts } from './power-cuts.ts'
+import { rollback } from './rollback.ts'
 import { tls } from './tls.ts'
 import { brokenUpdate, fallback, refusedUpdates, update } from './update.ts'
 import { ImageLab } from '../lab.ts'
@@ -32,6 +33,7 @@ const longCases: readonly Case[] = [
   update,
   fromRelease,
   fromBookworm,
+  rollback,
   datacenter,
   oversizedCache,
   brokenUpdate,

@@ -41,6 +41,8 @@ export interface UpdateRecord {
   readonly hadProved?: true
   /** The release was withdrawn before its first boot, which is not a failure. */
   readonly wasWithdrawn?: true
+  /** An operator chose the release that the slot already had. */
+  readonly isRollback?: true
   /** The boot id at installation. */
   readonly bootId: string
   readonly atEpochMs: number
@@ -55,12 +57,22 @@ export interface UpdateRecord {
   } | null
 }
 
+export interface RollbackView {
+  /** The release in the other slot, if it is usable and older than the running one. */
+  readonly target: { readonly version: string; readonly commandLevel: number } | null
+  /** Why the machine cannot roll back; empty if it can. */
+  readonly obstacle: string
+}
+
 export interface AgentStatus {
   readonly release: { readonly version: string; readonly built: string; readonly revision: string }
   /** The running slot, `A` or `B`; empty if unknown. */
   readonly slot: string
   /** The version in the other slot; empty if there is none or it is unknown. */
   readonly otherVersion: string
+  readonly rollback: RollbackView
+  /** The fingerprint of the key that releases must be signed with. */
+  readonly signingKey: string
   /** Changes with every boot. */
   readonly bootId: string
   readonly bundle: BundleView | null

@@ -19,6 +19,7 @@ import { type ApiAnswer, request } from '../../cli/core/client.ts'
 import { initNode } from '../../cli/commands/cluster/init.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { commandLevel } from '../../state/level.ts'
+import { askAgent } from './agent.ts'
 import { WitnessUpdates } from './witness.ts'
 import { freePort } from '../../../testing/ports.ts'
 import { demand } from '../../../testing/demands.ts'
@@ -42,7 +43,7 @@ class Machine {
   readonly id: string
   readonly role: 'node' | 'witness'
   readonly directory: string
-  readonly agent = new TestAgent()
+  readonly agent = new TestAgent('0.5.0')
   log = ''
   #process: ChildProcess | undefined
 
@@ -177,20 +178,33 @@ async function begin(t: ExecutionContext): Promise<Cluster> {
 
 /** From the upload to the end of the last machine's turn. */
 async function update(t: ExecutionContext, { machines, logs }: Cluster): Promise<void> {
-  const [n1, n2] = machines
-  const release = releaseOf('0.2.0')
+  const [n1] = machines
+  const release = releaseOf('0.6.0')
   const uploaded = await n1.call('PUT', '/updates/bundle', {
     stream: { from: Readable.from([release]), bytes: release.length },
   })
   t.is(uploaded.status, 200, JSON.stringify(uploaded.body))
   const { sha256 } = uploaded.body as UpdateBundle
+  await runJob(t, { machines, logs }, '/updates', { sha256 }, '0.6.0')
+}
+
+/** Starts an update or a rollback, and waits until all machines run `version`. */
+async function runJob(
+  t: ExecutionContext,
+  cluster: Cluster,
+  path: string,
+  body: object,
+  version: string,
+): Promise<void> {
+  const { machines, logs } = cluster
+  const [n1, n2] = machines
   let last: unknown
   const begun = await until(
     'the update begins',
     async () => {
       const view = (await n1.call('GET', '/updates')).body as UpdatesView
       if (view.machines.some(({ appliance }) => appliance === null)) return void (last = view.machines)
-      const answer = await n1.call('POST', '/updates', { body: { sha256 } })
+      const answer = await n1.call('POST', path, { body })
       last = answer.body
       return answer.status === 200 ? (answer.body as UpdatesView) : undefined
     },
@@ -203,24 +217,29 @@ async function update(t: ExecutionContext, { machines, logs }: Cluster): Promise
     async () => {
       const view = (await Promise.any([n1.call('GET', '/updates'), n2.call('GET', '/updates')])).body as UpdatesView
       last = view.job
-      return view.job !== null && view.job.state !== 'running' ? view.job : undefined
+      return view.job?.id === begun.job!.id && view.job.state !== 'running' ? view.job : undefined
     },
     () => JSON.stringify(last) + logs(),
   )
   t.is(job.state, 'done', JSON.stringify(job))
   t.deepEqual(
     machines.map(({ agent }) => agent.version),
-    ['0.2.0', '0.2.0', '0.2.0'],
+    [version, version, version],
   )
 }
 
 test.serial(
-  'a release goes from one node to all machines of a real cluster, and the leader hands over and restarts, too',
+  'a release goes from one node to all machines of a real cluster, a rollback returns them, and their menus are audited',
   async (t) => {
     const cluster = await begin(t)
     await update(t, cluster)
     const { machines } = cluster
     t.is(machines.filter(({ agent }) => agent.bootId === 'boot-2').length, 3, 'each has restarted once')
+    const body = { fingerprint: 'ab'.repeat(32) }
+    for (const { agent } of machines) await askAgent('PUT', '/updates/key', { body }, agent.consoleSocket)
+    await runJob(t, cluster, '/updates/rollback', {}, '0.5.0')
+    const audit = JSON.stringify((await machines[0].call('GET', '/audit?limit=200')).body)
+    for (const { id } of machines) t.regex(audit, new RegExp(`"${id}: fingerprint=`))
   },
 )
 
@@ -254,7 +273,7 @@ test.serial("bug: each node's turn moves only its own VIP groups, which return a
   // While the cluster started, the groups may have moved for other reasons.
   const updateOffset = n1.log.length
   await update(t, cluster)
-  const [before] = n1.log.slice(updateOffset).split('update to 0.2.0: leaving')
+  const [before] = n1.log.slice(updateOffset).split('update to 0.6.0: leaving')
   t.notRegex(before!, /group left goes/, 'n2 has its turn before, and that is of no concern to what n1 holds')
   await atHome()
 })

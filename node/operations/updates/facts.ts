@@ -12,12 +12,14 @@ export function factsOf({
   slot,
   otherVersion,
   update,
-}: Pick<AgentStatus, 'release' | 'slot' | 'otherVersion' | 'update'>): MachineFacts {
+  rollback,
+}: Pick<AgentStatus, 'release' | 'slot' | 'otherVersion' | 'update'> & Partial<AgentStatus>): MachineFacts {
   const isFailure = (update?.state === 'rolled-back' && update.wasWithdrawn !== true) || update?.state === 'unfit'
   return {
     version: release.version,
     slot,
     otherVersion,
+    ...(rollback?.target && { otherLevel: rollback.target.commandLevel }),
     ...coded('failure', isFailure ? shortened(about(update.version, reasonOfUpdate(update))) : ''),
   }
 }

@@ -5,10 +5,11 @@
 import { updatesMessages } from '../../../messages/en/updates.ts'
 import { coded, type Coded, type Message } from '../../../messages/message.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
-import type { UpdateJob, UpdateMachine } from '../../state/update-job.ts'
+import { isRollback, type UpdateJob, type UpdateMachine } from '../../state/update-job.ts'
 import { obstacleTo } from './order.ts'
 
 export interface JobView extends UpdateJob {
+  readonly rollback?: true
   readonly reasonCoded?: Message
   readonly machines: readonly (UpdateMachine & Coded<'text'>)[]
 }
@@ -19,6 +20,7 @@ export function jobView(job: UpdateJob, overview: ClusterOverview): JobView {
       textCoded,
       obstacleTo(id, job, overview),
       updatesMessages.healthCheckPending(),
+      updatesMessages.checkingSlot(),
       updatesMessages.alreadyInstalled(),
       updatesMessages.updateUnknown(),
       updatesMessages.noNodeResponds(),
@@ -40,6 +42,7 @@ export function jobView(job: UpdateJob, overview: ClusterOverview): JobView {
   const endings = [updatesMessages.nothingInstalled({ reason }), updatesMessages.oldReleaseStays({ reason })]
   return {
     ...job,
+    ...(isRollback(job) && { rollback: true as const }),
     ...coded('reason', reason),
     machines: job.machines.map((machine) => ({ ...machine, ...coded('text', textOfMachine(machine, endings)) })),
   }

@@ -7,7 +7,14 @@ import type { Reason } from '../../../messages/reason.ts'
 import { causeOf, messageAt, textOf } from '../../../messages/message.ts'
 import { updatesMessages } from '../../../messages/en/updates.ts'
 import type { Log } from '../../observe/log.ts'
-import { hasTurn, isAtEnd, type UpdateJob, type UpdateMachine, type UpdateStep } from '../../state/update-job.ts'
+import {
+  hasTurn,
+  isAtEnd,
+  isRollback,
+  type UpdateJob,
+  type UpdateMachine,
+  type UpdateStep,
+} from '../../state/update-job.ts'
 import { AgentRefusal, type AgentStatus, askAgent, NoAgent } from './agent.ts'
 
 /** The rest of the cluster, as this machine reaches it. */
@@ -41,6 +48,8 @@ const takeOverMs = 60_000
 const drainReportEveryMs = 5000
 /** If the machine has not rebooted within this time, the request is repeated. */
 const restartAgainMs = 120_000
+/** The check of a rollback reads the whole slot. */
+const checkTimeoutMs = 10 * 60_000
 /** Progress is reported in steps of this many percent. */
 const percentStep = 10
 
@@ -77,6 +86,14 @@ export class UpdatingMachine {
 
   #ask<T>(method: string, path: string, body?: unknown): Promise<T> {
     return askAgent<T>(method, path, body === undefined ? {} : { body }, this.#around.agent)
+  }
+
+  /** Asks the agent to check the job's release, or to make it the one that boots next. */
+  #askFor(job: UpdateJob, step: 'check' | 'install'): Promise<unknown> {
+    const { version, sha256, allowDowngrade } = job
+    if (!isRollback(job)) return this.#ask('POST', `/updates/${step}`, { sha256, allowDowngrade })
+    const path = `/updates/rollback/${step === 'check' ? step : 'select'}`
+    return askAgent('POST', path, { body: { version }, timeoutMs: checkTimeoutMs }, this.#around.agent)
   }
 
   async #act(job: UpdateJob, machine: UpdateMachine): Promise<void> {
@@ -123,7 +140,8 @@ export class UpdatingMachine {
     }
     if (release.version === job.version)
       return void (await this.#say(job, machine, 'done', 100, updatesMessages.alreadyInstalled()))
-    if (bundle?.sha256 !== job.sha256) {
+    if (isRollback(job)) await this.#say(job, machine, 'waiting', 0, updatesMessages.checkingSlot())
+    else if (bundle?.sha256 !== job.sha256) {
       // Keep showing the last error during a retry.
       if (machine.step !== 'fetching') await this.#say(job, machine, 'fetching', 0, '')
       try {
@@ -137,7 +155,7 @@ export class UpdatingMachine {
       }
     }
     try {
-      await this.#ask('POST', '/updates/check', { sha256: job.sha256, allowDowngrade: job.allowDowngrade })
+      await this.#askFor(job, 'check')
     } catch (error) {
       if (!(error instanceof AgentRefusal)) throw error
       await this.#say(job, machine, 'failed', 0, causeOf(error))
@@ -181,7 +199,7 @@ export class UpdatingMachine {
       await this.#say(job, machine, 'failed', 0, updatesMessages.nothingInstalled({ reason: job.reason }))
     } else {
       try {
-        await this.#ask('POST', '/updates/install', { sha256: job.sha256, allowDowngrade: job.allowDowngrade })
+        await this.#askFor(job, 'install')
         this.#begun = job.id
       } catch (error) {
         if (!(error instanceof AgentRefusal) || error.code === 'busy') throw error
@@ -192,7 +210,8 @@ export class UpdatingMachine {
     }
   }
 
-  async #restart(job: UpdateJob, machine: UpdateMachine, { update, bootId, release }: AgentStatus): Promise<void> {
+  async #restart(job: UpdateJob, machine: UpdateMachine, status: AgentStatus): Promise<void> {
+    const { update, bootId, release, rollback } = status
     const { now, holds, handOver } = this.#around
     if (update?.version !== job.version) {
       await this.#say(
@@ -215,7 +234,7 @@ export class UpdatingMachine {
         }
         if (now() - this.#restartedMs < restartAgainMs) return
         // Installing took minutes: another machine may have failed since, and this one may have the VIPs again.
-        const obstacle = this.#around.obstacle(job)
+        const obstacle = this.#around.obstacle(job) || (isRollback(job) ? messageAt(rollback, 'obstacle') : '')
         const alone = obstacle === '' && holds() ? await handOver() : ''
         if (obstacle !== '' || (alone !== '' && !job.allowInterruption)) {
           return this.#orFail(job, machine, 'restart', obstacle || updatesMessages.noTakeOver({ reason: alone }), () =>

@@ -10,6 +10,7 @@ import type { ClusterState } from '../../state/machine/state.ts'
 import type { Submission, SubmitResult } from '../../state/types.ts'
 import { hasTurn, updateLevel } from '../../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'
+import { AgentSync, auditCommandOf } from './agent-sync.ts'
 import { factsOf, type MachineFacts } from './facts.ts'
 import { fetchRelease } from './fetch.ts'
 import { UpdatingMachine } from './machine.ts'
@@ -34,6 +35,7 @@ const takeOverMs = 5000
 export class NodeUpdates {
   readonly #context: UpdateContext
   readonly #machine: UpdatingMachine
+  readonly #sync: AgentSync
   readonly #tellHeart: (leaving: boolean) => void
   #leaving = false
   #facts: MachineFacts | undefined
@@ -47,6 +49,7 @@ export class NodeUpdates {
     this.#context = context
     this.#tellHeart = tellHeart
     const { selfId: id, directory } = context
+    this.#sync = new AgentSync(async (entry) => (await context.submit(auditCommandOf(id, entry))).ok)
     this.#machine = new UpdatingMachine({
       id,
       log,
@@ -108,7 +111,7 @@ export class NodeUpdates {
 
   /** Call once a second. */
   tick(): void {
-    const { update } = this.#context.state()
+    const { update, level } = this.#context.state()
     const own = update?.machines.find(({ id }) => id === this.#context.selfId)
     // The agent exits when idle, so query it only at startup and when this machine's step changes.
     const seen = `${update?.id ?? ''} ${own?.step ?? ''}`
@@ -131,5 +134,7 @@ export class NodeUpdates {
       (own.step !== 'restarting' || (this.#facts !== undefined && this.#facts.version !== update.version))
     if (leaving !== this.#leaving) this.#tellHeart((this.#leaving = leaving))
     void this.#machine.tick()
+    if (this.#facts !== undefined)
+      void this.#sync.tick(level, update?.state === 'running' && this.#context.overview(false).quorum)
   }
 }

@@ -11,7 +11,7 @@ import type { ClusterOverview } from '../../api/contract/types.ts'
 import { encodeCommand } from '../../state/command.ts'
 import { ClusterState } from '../../state/machine/state.ts'
 import type { Command, Outcome } from '../../state/types.ts'
-import { updateLevel } from '../../state/update-job.ts'
+import { rollbackFields, updateLevel } from '../../state/update-job.ts'
 import { askAgent } from './agent.ts'
 import { UpdatingMachine } from './machine.ts'
 import { interruptionBy, obstacleTo } from './order.ts'
@@ -37,7 +37,7 @@ class Cluster {
   readonly story: string[] = []
   #index = 0
 
-  static async begin(t: ExecutionContext): Promise<Cluster> {
+  static async begin(t: ExecutionContext, version?: string): Promise<Cluster> {
     const cluster = new Cluster()
     const members = ids.map((id) => ({ id, role: roles[id], address: `${id}:1`, apiAddress: '' }))
     cluster.state.apply({
@@ -55,7 +55,7 @@ class Cluster {
       1,
     )
     for (const id of ids) {
-      const agent = new TestAgent()
+      const agent = new TestAgent(version)
       t.teardown(() => agent.remove())
       await agent.start()
       cluster.agents[id] = agent
@@ -156,6 +156,12 @@ class Cluster {
       allowInterruption,
       machines: ids.map((id) => ({ id, role: roles[id], version: '0.1.0' })),
     })
+  }
+
+  rollBack(version: string): void {
+    for (const id of ids) this.agents[id].slots.B = version
+    const machines = ids.map((id) => ({ id, role: roles[id], version: this.agents[id].version }))
+    this.run({ kind: 'update-start', updateId: 'u1', version, ...rollbackFields, allowInterruption: false, machines })
   }
 
   async tick(id: Id): Promise<void> {
@@ -360,4 +366,20 @@ test('bug: uploading another release to a machine does not end the running updat
   })
   t.is(cluster.state.update?.state, 'done', cluster.state.update?.reason)
   t.is(cluster.agents.n2.version, '0.2.0')
+})
+
+test('a rollback restarts no machine if one refuses, and otherwise takes the turns of an update', async (t) => {
+  const cluster = await Cluster.begin(t, '0.5.0')
+  cluster.agents.n2.isSlotDamaged = true
+  cluster.rollBack('0.4.0')
+  await cluster.roll(t)
+  t.regex(cluster.state.update!.reason, /^n2 .* in the other slot is damaged/)
+  cluster.agents.n2.isSlotDamaged = false
+  cluster.rollBack('0.4.0')
+  await cluster.roll(t)
+  t.is(
+    turns(cluster.story).join(', '),
+    'n2 failed, w leaving, w done, n2 leaving, n2 done, n1 leaving, n1 hands over, n1 done',
+  )
+  for (const id of ids) t.like(cluster.agents[id], { version: '0.4.0', bootId: 'boot-2' })
 })

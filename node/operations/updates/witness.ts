@@ -9,6 +9,7 @@ import { loadIdentity } from '../../../consensus/identity/identity.ts'
 import type { Log } from '../../observe/log.ts'
 import type { UpdateJob, UpdateStep } from '../../state/update-job.ts'
 import { type AgentStatus, askAgent } from './agent.ts'
+import { AgentSync, type MenuAudit } from './agent-sync.ts'
 import { factsOf, type MachineFacts } from './facts.ts'
 import { fetchRelease } from './fetch.ts'
 import { UpdatingMachine } from './machine.ts'
@@ -18,6 +19,8 @@ import { peersOf } from './peers.ts'
 /** A witness's report to a node. */
 export interface WitnessWord {
   readonly machine: MachineFacts
+  /** An entry of the witness's menu for the audit log. Nodes before 0.5.0 refuse it. */
+  readonly audit?: Omit<MenuAudit, 'id'>
   /** The witness's update progress, if it has changed. */
   readonly step?: {
     readonly updateId: string
@@ -29,7 +32,7 @@ export interface WitnessWord {
 
 /** The node's response to that report. */
 export interface Instructions {
-  /** Whether the reported step was accepted; true if there was none. */
+  /** Whether the reported step or audit entry was accepted; true if there was none. */
   readonly isTaken: boolean
   readonly job: UpdateJob | null
   /** Why the witness may not begin its turn, or empty. */
@@ -37,6 +40,8 @@ export interface Instructions {
   /** The cluster hears the witness, and has a quorum. */
   readonly isHeard: boolean
   readonly appliedIndex: number
+  /** The cluster's command level. Absent from nodes before 0.5.0. */
+  readonly level?: number
 }
 
 /** Nodes that a member without an API can ask. Rejects when it belongs to no cluster. */
@@ -47,8 +52,8 @@ export async function askNodes(directory: string, word: WitnessWord): Promise<In
   const ask = async (peer: Peer): Promise<Instructions> =>
     (await jsonOf(await askMember(directory, peer, 'POST', '/api/v1/updates/witness', { body: word }))) as Instructions
   const peers = nodesOf(directory)
-  if (word.step !== undefined) {
-    // One node is enough, because it replicates the step through the log.
+  if (word.step !== undefined || word.audit !== undefined) {
+    // One node is enough, because it replicates it through the log.
     let failure = new Error('there is no node to ask')
     for (const peer of peers) {
       try {
@@ -77,12 +82,17 @@ export interface WitnessOptions {
 export class WitnessUpdates {
   readonly #options: WitnessOptions
   readonly #machine: UpdatingMachine
+  readonly #sync: AgentSync
   #last: Instructions | undefined
   #facts: MachineFacts | undefined
 
   constructor(options: WitnessOptions) {
     this.#options = options
     const { directory, agent, log } = options
+    this.#sync = new AgentSync(async ({ action, detail }) => {
+      const { isTaken } = await askNodes(directory, { machine: await this.#machineFacts(), audit: { action, detail } })
+      return isTaken
+    }, agent)
     this.#machine = new UpdatingMachine({
       id: loadIdentity(directory).id,
       ...(agent === undefined ? {} : { agent }),
@@ -126,6 +136,7 @@ export class WitnessUpdates {
     // Query the installed releases again, because they may have changed.
     if (this.isBusy) this.#facts = undefined
     this.#last = await askNodes(this.#options.directory, { machine: await this.#machineFacts() })
+    await this.#sync.tick(this.#last.level ?? 0, this.isBusy && this.#last.isHeard)
     await this.#machine.tick()
   }
 }

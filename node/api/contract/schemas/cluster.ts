@@ -2,6 +2,7 @@
 import { Type } from 'typebox'
 import { Name } from '../../../config/schema/document.ts'
 import { DrillKind } from '../../../operations/drills/schemas.ts'
+import { menuActions } from '../../../operations/updates/agent-sync.ts'
 import { MachineFacts } from '../../../observe/report.ts'
 import {
   ClosedObject,
@@ -114,9 +115,17 @@ export const UpdateBody = ClosedObject({
     }),
   ),
 })
+export const UpdateRollbackBody = ClosedObject({
+  version: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 128, description: 'Refuse unless the rollback returns to this release.' }),
+  ),
+  allowInterruption: UpdateBody.properties.allowInterruption,
+  without: UpdateBody.properties.without,
+})
 export const BundleParameter = Type.Object({ sha256: Type.String({ pattern: '^[0-9a-f]{64}$' }) })
 export const WitnessBody = ClosedObject({
   machine: MachineFacts,
+  audit: Type.Optional(ClosedObject({ action: OneOf(menuActions), detail: Type.String({ maxLength: 1024 }) })),
   step: Type.Optional(
     ClosedObject({
       updateId: Type.String({ maxLength: 64 }),

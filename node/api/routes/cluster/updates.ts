@@ -1,29 +1,31 @@
 /**
- * Appliance releases: upload, rolling update, and requests between machines. The logic is in `node/operations/updates`.
- * On a machine that is not an appliance, these routes report that.
+ * Appliance releases: upload, rolling update, rollback, and requests between machines. The logic is in
+ * `node/operations/updates`. On a machine that is not an appliance, these routes report that.
  */
-import { randomBytes } from 'node:crypto'
 import type { Readable } from 'node:stream'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { jobView } from '../../../operations/updates/job-view.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
-import { allOf, clauses, verbatim } from '../../../../messages/en/common.ts'
+import { applianceMessages } from '../../../../messages/en/appliance.ts'
+import { about, verbatim } from '../../../../messages/en/common.ts'
 import { causeOf, coded, messageAt } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
-import { updateLevel } from '../../../state/update-job.ts'
+import { rollbackFields, updateLevel } from '../../../state/update-job.ts'
 import { AgentRefusal, type AgentStatus, askAgent, askForStream, NoAgent } from '../../../operations/updates/agent.ts'
+import { auditCommandOf } from '../../../operations/updates/agent-sync.ts'
 import { newChallenge } from '../../../operations/updates/member.ts'
-import { obstacleTo, restartRisk, troubles } from '../../../operations/updates/order.ts'
+import { obstacleTo } from '../../../operations/updates/order.ts'
 import type { Instructions, WitnessWord } from '../../../operations/updates/witness.ts'
-import { refused } from '../../contract/refusal.ts'
-import type { NodeContext, Submission } from '../../core/context.ts'
+import { planRollback } from '../../../operations/updates/rollback-plan.ts'
+import type { NodeContext } from '../../core/context.ts'
 import { actorOf } from '../../auth/guard.ts'
-import { invalidField, problem } from '../../contract/problems.ts'
+import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
-import { BundleParameter, UpdateBody, WitnessBody } from '../../contract/schemas/cluster.ts'
+import { BundleParameter, UpdateBody, UpdateRollbackBody, WitnessBody } from '../../contract/schemas/cluster.ts'
 import { UpdateBundle, UpdatesView } from '../../../operations/updates/schemas.ts'
 import type { UpdatesView as View } from '../../contract/types.ts'
+import { appliancesOf, changeJob, chooseAppliances, refuseStranger, startJob } from './update-start.ts'
 
 /** The agent's status is cached, because polling by open consoles would keep the on-demand agent running. */
 const statusValidMs = 5000
@@ -50,10 +52,13 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
   async function view(): Promise<View> {
     const agent = await ownAgent()
     const job = context.state().update
+    const machines = machinesOf(context)
+    const { version, obstacle } = planRollback(appliancesOf(machines), context.state().level)
     return {
       ...agent,
+      rollback: { version, ...coded('obstacle', obstacle) },
       job: job === undefined ? null : jobView(job, context.overview(false)),
-      machines: machinesOf(context),
+      machines,
     }
   }
 
@@ -70,7 +75,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
       takesLong: true,
       summary: 'Upload a release to this machine',
       description:
-        'The signed file (.raucb) as it is, application/octet-stream with Content-Length, at most 2 GiB. Its signature is checked; nothing is installed yet. The other machines fetch it from this one.',
+        'The signed file (.raucb) as it is, application/octet-stream with Content-Length, at most 2 GiB. Its signature and contents are verified; nothing is installed yet. The other machines fetch it from this one.',
       response: { 200: UpdateBundle },
     },
     async (request, reply) => {
@@ -122,14 +127,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
     },
     async (request, reply) => {
       const { sha256, allowDowngrade = false, allowInterruption = false, without = [] } = request.body
-      const stranger = without.findIndex((name) => !machinesOf(context).some(({ id }) => id === name))
-      if (stranger >= 0)
-        return invalidField(
-          reply,
-          apiMessages.noMember({ name: without[stranger]! }),
-          `/without/${stranger}`,
-          apiMessages.notAMember(),
-        )
+      if (refuseStranger(machinesOf(context), without, reply)) return reply
       const agent = await ownAgent()
       if (agent.obstacle !== '')
         return problem(reply, 'not-an-appliance', apiMessages.notAnAppliance({ cause: messageAt(agent, 'obstacle') }))
@@ -141,54 +139,44 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
       } catch (error) {
         return agentProblem(reply, error as Error)
       }
-      const overview = context.overview(false)
-      const machines = machinesOf(context)
-      const away = machines.filter(({ reachable }) => !reachable)
-      if (away.length > 0)
-        return problem(
-          reply,
-          'update-refused',
-          apiMessages.updateUnreachable({ names: allOf(away.map(({ id }) => id)) }),
-        )
-      const wanted = machines.filter(({ id }) => !without.includes(id))
-      const silent = wanted.filter(({ appliance }) => appliance === null).map(({ id }) => id)
-      if (silent.length > 0)
-        return problem(reply, 'update-refused', apiMessages.updateUnknownRelease({ names: allOf(silent) }))
-      const appliances = wanted.flatMap(({ id, role, appliance }) =>
-        appliance === null ? [] : [{ id, role, version: appliance.version }],
-      )
-      if (appliances.length === 0) return problem(reply, 'update-refused', apiMessages.allExcluded())
+      const appliances = chooseAppliances(machinesOf(context), without, reply)
+      if (appliances === undefined) return reply
       if (appliances.every(({ version }) => version === bundle.version))
         return problem(reply, 'update-refused', apiMessages.alreadyUpdated({ version: bundle.version }))
-      const against = allowInterruption
-        ? []
-        : [
-            ...troubles(overview),
-            ...appliances
-              .filter(({ version }) => version !== bundle.version)
-              .flatMap(({ id }) => restartRisk(id, overview) ?? []),
-          ]
-      if (against.length > 0)
-        return problem(reply, 'update-refused', apiMessages.updateWouldInterrupt({ cause: clauses(against) }))
-      const updateId = randomBytes(6).toString('hex')
-      const { version, bytes } = bundle
-      const isMade = await change(
-        context,
-        {
-          kind: 'update-start',
-          level: updateLevel,
-          actor: actorOf(request, context),
-          updateId,
-          version,
-          sha256,
-          bytes,
-          allowDowngrade,
-          allowInterruption,
-          machines: appliances,
-        },
-        reply,
-      )
-      return isMade ? view() : reply
+      const job = { ...bundle, allowDowngrade, allowInterruption, actor: actorOf(request, context) }
+      return (await startJob(context, job, appliances, reply)) ? view() : reply
+    },
+  )
+
+  routes.post(
+    '/updates/rollback',
+    {
+      access: 'administrator',
+      summary: 'Return all appliances to the release in their other slot',
+      description:
+        'Runs as a rolling update without a bundle, and keeps all data. Refused if the older release cannot read the data. Each machine then checks its slot and its settings; if one refuses, the job stops before any machine restarts.',
+      body: UpdateRollbackBody,
+      response: { 200: UpdatesView },
+    },
+    async (request, reply) => {
+      const { version: wanted, allowInterruption = false, without = [] } = request.body
+      if (refuseStranger(machinesOf(context), without, reply)) return reply
+      const own = await askAgent<AgentStatus>('GET', '/status').catch((error: Error) => error)
+      if (own instanceof Error) return agentProblem(reply, own)
+      const appliances = chooseAppliances(machinesOf(context), without, reply)
+      if (appliances === undefined) return reply
+      const { version, obstacle } = planRollback(appliances, context.state().level)
+      // This machine's agent knows the exact reason.
+      if (own.rollback.obstacle !== '' && own.release.version !== version && !without.includes(context.selfId))
+        return problem(reply, 'update-refused', about(context.selfId, messageAt(own.rollback, 'obstacle')))
+      if (obstacle !== '') return problem(reply, 'update-refused', obstacle)
+      if (wanted !== undefined && wanted !== version)
+        return problem(reply, 'update-refused', applianceMessages.slotHasOther({ version, wanted }))
+      const actor = actorOf(request, context)
+      if (!(await startJob(context, { ...rollbackFields, version, allowInterruption, actor }, appliances, reply)))
+        return reply
+      await context.submit({ kind: 'audit', actor, action: 'update.rollback', detail: version })
+      return view()
     },
   )
 
@@ -196,7 +184,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
     '/updates/cancel',
     {
       access: 'administrator',
-      summary: 'Cancel the rolling update',
+      summary: 'Cancel the rolling update or rollback',
       description:
         'No further machine begins. One that is being updated keeps its old release if it has not restarted yet; else it ends its restart.',
       response: { 200: UpdatesView },
@@ -204,7 +192,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
     async (request, reply) => {
       const job = context.state().update
       if (job?.state !== 'running') return problem(reply, 'update-refused', apiMessages.noUpdate())
-      return (await change(
+      return (await changeJob(
         context,
         { kind: 'update-cancel', level: updateLevel, actor: actorOf(request, context), updateId: job.id },
         reply,
@@ -262,7 +250,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
       const peer = request.member!
       if (peer.role !== 'witness')
         return problem(reply, 'invalid-request', apiMessages.witnessesOnly({ name: peer.id }))
-      const { machine, step } = request.body as WitnessWord
+      const { machine, step, audit } = request.body as WitnessWord
       context.witnesses.heard(peer.id, machine, performance.now())
       let isTaken = true
       if (step !== undefined) {
@@ -275,6 +263,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
         })
         isTaken = result.ok && result.outcome.code === 'ok'
       }
+      if (audit !== undefined) isTaken = (await context.submit(auditCommandOf(peer.id, audit))).ok && isTaken
       const job = context.state().update ?? null
       const overview = context.overview(false)
       return {
@@ -283,6 +272,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
         obstacle: job === null ? '' : (obstacleTo(peer.id, job, overview)?.text ?? ''),
         isHeard: overview.quorum && overview.nodes.some(({ id, reachable }) => id === peer.id && reachable),
         appliedIndex: context.state().appliedIndex,
+        level: context.state().level,
       }
     },
   )
@@ -297,18 +287,6 @@ export function machinesOf(context: Pick<NodeContext, 'overview' | 'witnesses'>)
       reachable,
       appliance: (role === 'witness' ? context.witnesses.machineOf(id, performance.now()) : report?.appliance) ?? null,
     }))
-}
-
-/** False: an error response was sent. */
-async function change(context: NodeContext, submission: Submission, reply: FastifyReply): Promise<boolean> {
-  const result = await context.submit(submission)
-  if (!result.ok) refused(reply, result.refusal)
-  else if (result.outcome.code === 'not-supported')
-    problem(reply, 'not-supported', apiMessages.unchanged({ cause: messageAt(result.outcome, 'detail') }))
-  else if (result.outcome.code !== 'ok')
-    problem(reply, 'update-refused', apiMessages.unchanged({ cause: messageAt(result.outcome, 'detail') }))
-  else return true
-  return false
 }
 
 function agentProblem(reply: FastifyReply, error: Error): FastifyReply {

@@ -2,6 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import type { Message } from '../../../../messages/message.ts'
+import { updatesMessages } from '../../../../messages/en/updates.ts'
 import { clauses } from '../../../../messages/en/common.ts'
 import { codedList, messagesAt } from '../../contract/coded.ts'
 import type { PeerStatus } from '../../../../consensus/contract/consensus.ts'
@@ -63,7 +64,7 @@ export function upgradeRoutes(app: FastifyInstance, { context, log }: RouteOptio
 
 /** The nodes' versions, and whether the upgrade can be finished. */
 export function upgradeView(context: Pick<NodeContext, 'selfId' | 'state' | 'heart'>): UpgradeViewType {
-  const { level } = context.state()
+  const { level, update } = context.state()
   const consensus = context.heart()?.consensus
   // Use the log's newest membership, against which `raise-level` will be checked.
   const membership = consensus?.membership ?? context.state().membership
@@ -84,6 +85,8 @@ export function upgradeView(context: Pick<NodeContext, 'selfId' | 'state' | 'hea
     if (!node.connected) return [apiMessages.versionUnknown({ name: node.id, self: context.selfId })]
     return lacking({ voters: [node], learners: [] }, supportOf(node), target)
   })
+  if (update?.state === 'running' && update.allowDowngrade)
+    blockers.push(updatesMessages.downgradeRunning({ version: update.version }))
   return {
     level,
     target,

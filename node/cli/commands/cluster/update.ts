@@ -98,9 +98,49 @@ export function addUpdateCommands(program: Command, context: CommandContext): vo
     )
 
   update
+    .command('rollback')
+    .description('return all appliances to the release in their other slot, one at a time; keeps all data')
+    .option('--allow-interruption', 'proceed even if nodes are degraded, or the VIPs are unavailable during a restart')
+    .option('--without <node...>', 'skip these nodes, such as nodes that are not appliances')
+    .option('--wait', 'wait for the rollback to finish; exit with 1 if it stopped')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .action(async (options: RollbackOptions, command: Command) => {
+      const view = await rollBack(await context.connect(command), options, terminal)
+      context.print(command, view, () => statusText(terminal, view))
+      if (options.wait === true && view.job?.state !== 'done')
+        throw new Failure(`the rollback has not reached all machines: ${printable(view.job?.reason ?? '')}`)
+    })
+
+  update
     .command('cancel')
-    .description('cancel the update on machines that have not started it')
+    .description('cancel the update or rollback on machines that have not started it')
     .action(context.show<UpdatesView>('POST', '/updates/cancel', (view) => statusText(terminal, view)))
+}
+
+interface RollbackOptions {
+  readonly allowInterruption?: boolean
+  readonly without?: string[]
+  readonly wait?: boolean
+  readonly yes?: boolean
+}
+
+async function rollBack(api: Connection, options: RollbackOptions, terminal: Terminal): Promise<UpdatesView> {
+  const { allowInterruption, without } = options
+  const { rollback } = await api.call<UpdatesView>('GET', '/updates')
+  if (rollback === undefined)
+    throw new Failure('the release of this node has no rollback', exit.error, 'Ask an updated node, with --server.')
+  // The reported target is that of all machines.
+  const version = without === undefined && rollback.version !== '' ? rollback.version : undefined
+  if (options.yes !== true) {
+    const machines = `all appliances${without === undefined ? '' : ` but ${without.join(' and ')}`}`
+    const question = `Restart ${machines} with ${printable(version ?? 'their previous release')}, one at a time?`
+    await confirm(terminal, question, 'the rollback was not started')
+  }
+  const body = { version, allowInterruption, without }
+  const started = await api.call<UpdatesView>('POST', '/updates/rollback', { body })
+  const view = options.wait === true ? await ended(api, started, terminal) : started
+  // The older release may report the job as an update.
+  return { ...view, job: view.job && { ...view.job, rollback: true } }
 }
 
 async function upload(api: Connection, file: string, terminal: Terminal): Promise<UpdateBundle> {
@@ -157,7 +197,7 @@ async function ended(api: Connection, first: UpdatesView, terminal: Terminal): P
 const stepText = ({ step, percent, text }: UpdateMachine): string =>
   `${step}${step === 'installing' ? ` ${percent} %` : ''}${text === '' ? '' : `, ${printable(text)}`}`
 
-function statusText(terminal: Terminal, { job, machines, bundle, obstacle }: UpdatesView): string {
+function statusText(terminal: Terminal, { job, machines, bundle, obstacle, rollback }: UpdatesView): string {
   const rows = machines.map(({ id, role, appliance, reachable }) => {
     const own = job?.machines.find((machine) => machine.id === id)
     const state = own === undefined ? (appliance === null ? 'not an appliance, or no report yet' : '-') : stepText(own)
@@ -182,6 +222,8 @@ function statusText(terminal: Terminal, { job, machines, bundle, obstacle }: Upd
           ? 'No release was uploaded.'
           : `Release ${printable(bundle.version)} was uploaded (${bytes(bundle.bytes)}, SHA-256 ${bundle.sha256}).`,
     )
+  if (job?.state !== 'running' && rollback?.version)
+    lines.push(`To return to ${printable(rollback.version)}: haechi update rollback`)
   const failures = machines.flatMap(({ id, appliance }) =>
     appliance === null || appliance.failure === '' ? [] : [`${id} rolled back: ${printable(appliance.failure)}`],
   )
@@ -190,7 +232,7 @@ function statusText(terminal: Terminal, { job, machines, bundle, obstacle }: Upd
 
 function summary(terminal: Terminal, job: UpdatesView['job']): string {
   if (job === null) return 'No update has been run yet.'
-  const what = `Update to ${printable(job.version)}, started by ${printable(job.actor.name)} at ${localTime(job.atEpochMs)}`
+  const what = `${job.rollback === true ? 'Rollback' : 'Update'} to ${printable(job.version)}, started by ${printable(job.actor.name)} at ${localTime(job.atEpochMs)}`
   switch (job.state) {
     case 'running':
       return `${what}: ${paint(terminal, 'yellow', 'in progress')}`

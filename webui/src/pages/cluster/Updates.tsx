@@ -1,4 +1,4 @@
-/** Rolling updates of appliances from one uploaded release. On other installations the page gives instructions. */
+/** Rolling updates and rollbacks of appliances. On other installations the page gives instructions. */
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Checkbox, FileButton, Group, Progress, Stack, Text } from '@mantine/core'
@@ -39,6 +39,7 @@ export function Updates() {
           <>
             {job !== null && <Last job={job} silent={error !== null} />}
             {job?.state !== 'running' && <Release view={data} />}
+            {job?.state !== 'running' && <Previous view={data} />}
           </>
         )}
         <Panel title={t('update.machines')} flush>
@@ -61,8 +62,9 @@ function Last({ job, silent }: { readonly job: Job; readonly silent: boolean }) 
   const { t } = useTranslation()
   const [isAsked, setAsked] = useState(false)
   const done = job.machines.filter(({ step }) => step === 'done').length
+  const cancel = t(job.rollback ? 'update.cancelRollback' : 'update.cancel')
   return (
-    <Panel title={t('update.to', { version: job.version })} testId="update-job">
+    <Panel title={t(job.rollback ? 'update.rollbackTo' : 'update.to', { version: job.version })} testId="update-job">
       <Stack gap="xs" role="status" aria-live="polite">
         <Group gap="md">
           <Status kind={stateKinds[job.state]}>
@@ -77,15 +79,15 @@ function Last({ job, silent }: { readonly job: Job; readonly silent: boolean }) 
         {job.state === 'running' && (
           <Group>
             <RoleButton role="administrator" variant="default" onClick={() => setAsked(true)} testId="update-cancel">
-              {t('update.cancel')}
+              {cancel}
             </RoleButton>
           </Group>
         )}
       </Stack>
       <Confirm
         opened={isAsked}
-        title={t('update.cancel')}
-        action={t('update.cancel')}
+        title={cancel}
+        action={cancel}
         dangerous
         close={() => setAsked(false)}
         run={async () => {
@@ -93,7 +95,7 @@ function Last({ job, silent }: { readonly job: Job; readonly silent: boolean }) 
           await refresh()
         }}
       >
-        <Text>{t('update.cancelNote')}</Text>
+        <Text>{t(job.rollback ? 'update.cancelRollbackNote' : 'update.cancelNote')}</Text>
       </Confirm>
     </Panel>
   )
@@ -175,17 +177,51 @@ function Release({ view }: { readonly view: UpdatesView }) {
           </RoleButton>
         </Group>
       </Stack>
-      {isAsked && bundle !== null && <Start bundle={bundle} machines={view.machines} close={() => setAsked(false)} />}
+      {isAsked && bundle !== null && (
+        <Start version={bundle.version} sha256={bundle.sha256} machines={view.machines} close={() => setAsked(false)} />
+      )}
     </Panel>
   )
 }
 
+function Previous({ view: { rollback, machines } }: { readonly view: UpdatesView }) {
+  const { t } = useTranslation()
+  const [isAsked, setAsked] = useState(false)
+  if (rollback === undefined) return null
+  const { version } = rollback
+  const obstacle = rollback.obstacle === '' ? undefined : localize(rollback.obstacle, rollback.obstacleCoded)
+  return (
+    <Panel title={t('update.previous')} testId="update-previous">
+      <Stack gap="sm">
+        <Text>{obstacle ?? t('update.previousThere', { version })}</Text>
+        <Group>
+          <RoleButton
+            role="administrator"
+            variant="default"
+            blocked={obstacle}
+            onClick={() => setAsked(true)}
+            testId="update-rollback"
+          >
+            {t('update.rollBack')}
+          </RoleButton>
+        </Group>
+      </Stack>
+      {isAsked && obstacle === undefined && (
+        <Start version={version} machines={machines} close={() => setAsked(false)} />
+      )}
+    </Panel>
+  )
+}
+
+/** Confirms an update to the bundle `sha256`, or without one, a rollback. */
 function Start({
-  bundle,
+  version,
+  sha256,
   machines,
   close,
 }: {
-  readonly bundle: UpdateBundle
+  readonly version: string
+  readonly sha256?: string
   readonly machines: readonly Machine[]
   readonly close: () => void
 }) {
@@ -196,26 +232,22 @@ function Start({
   // Machines that have not reported yet. They join the update if they report in time.
   const silent = machines.filter(({ appliance }) => appliance === null).map(({ id }) => id)
   const without = silent.filter((id) => left.includes(id))
+  const isRollback = sha256 === undefined
   return (
     <Confirm
       opened
-      title={t('update.confirm', { version: bundle.version })}
-      action={t('update.start')}
+      title={t(isRollback ? 'update.rollBackConfirm' : 'update.confirm', { version })}
+      action={t(isRollback ? 'update.rollBack' : 'update.start')}
       disabled={without.length < silent.length}
       close={close}
       run={async () => {
-        await call('POST', '/updates', {
-          body: {
-            sha256: bundle.sha256,
-            allowDowngrade,
-            allowInterruption,
-            ...(without.length === 0 ? {} : { without }),
-          },
-        })
+        const common = { allowInterruption, ...(without.length === 0 ? {} : { without }) }
+        if (isRollback) await call('POST', '/updates/rollback', { body: { version, ...common } })
+        else await call('POST', '/updates', { body: { sha256, allowDowngrade, ...common } })
         await refresh()
       }}
     >
-      <Text>{t('update.how')}</Text>
+      <Text>{t(isRollback ? 'update.rollBackHow' : 'update.how')}</Text>
       {silent.map((id) => (
         <Checkbox
           key={id}
@@ -234,12 +266,14 @@ function Start({
         label={t('update.interruption')}
         description={t('update.interruptionNote')}
       />
-      <Checkbox
-        checked={allowDowngrade}
-        onChange={(event) => setDowngrade(event.currentTarget.checked)}
-        label={t('update.downgrade')}
-        description={t('update.downgradeNote')}
-      />
+      {!isRollback && (
+        <Checkbox
+          checked={allowDowngrade}
+          onChange={(event) => setDowngrade(event.currentTarget.checked)}
+          label={t('update.downgrade')}
+          description={t('update.downgradeNote')}
+        />
+      )}
     </Confirm>
   )
 }

@@ -95,6 +95,16 @@ export const pagesEn = {
       'Only if it is not an appliance. Otherwise wait a minute; a witness reports to port 8443 of the nodes.',
     downgrade: 'Allow downgrade',
     downgradeNote: 'An older release may be unable to read the cluster’s data',
+    previous: 'Previous release',
+    previousThere:
+      'Release {{version}} is still in the other slot. A rollback keeps the current configuration and data.',
+    rollBack: 'Roll back all machines',
+    rollBackConfirm: 'Roll back all machines to {{version}}?',
+    rollBackHow:
+      'All machines first check their other slot and their settings. Each then hands over its VIPs and restarts in turn. A machine that is unhealthy on the older release returns to the current one, and the rollback stops.',
+    rollbackTo: 'Rollback to {{version}}',
+    cancelRollback: 'Cancel the rollback',
+    cancelRollbackNote: 'No more machines are rolled back. A machine that is already restarting finishes its rollback.',
     to: 'Update to {{version}}',
     by: 'Started by {{name}}',
     state: {
@@ -1514,6 +1524,8 @@ export const pagesEn = {
     system_settings: 'Changed system settings',
     system_confirm: 'Kept system settings',
     system_revert: 'Reverted system settings',
+    update_rollback: 'Started a release rollback',
+    'update_trust-key': 'Trusted another signing key',
     system_restart: 'Restarted a machine',
     'system_power-off': 'Powered off a machine',
     system_diagnostic: 'Ran a diagnostic',

@@ -39,6 +39,11 @@ export const updates: Translation<typeof updatesMessages> = {
   wrongPeer: '{{address}}의 장비는 {{name}}이(가) 아닙니다.',
   peerTimeout: '{{name}}이(가) 응답하지 않습니다.',
   responseTooLong: '응답이 너무 깁니다.',
+  checkingSlot: '다른 슬롯을 검증하는 중입니다.',
+  noPreviousRelease: '다른 슬롯에 사용할 수 있는 이전 릴리스가 있는 장비가 없습니다.',
+  previousReleaseMissing:
+    '{{names}}의 다른 슬롯에 사용할 수 있는 {{version}}이(가) 없습니다. 해당 번들을 다운그레이드로 설치하거나 이 장비를 제외하십시오.',
+  downgradeRunning: '{{version}}(으)로 롤백 또는 다운그레이드하는 중입니다.',
 
   // Backups.
   notABackup: 'Haechi 백업 파일이 아닙니다.',

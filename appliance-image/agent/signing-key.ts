@@ -1,0 +1,46 @@
+/** The one key whose releases this machine installs: the image's, unless another was trusted at the menu. */
+import { createHash, X509Certificate } from 'node:crypto'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { replaceFile } from '../../consensus/storage/durable-file.ts'
+
+const file = 'signing-key'
+const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
+
+/** The SHA-256 of the public key (SubjectPublicKeyInfo), in hex. It survives a renewal of the certificate. */
+export const fingerprintOf = ({ publicKey }: X509Certificate): string =>
+  sha256(publicKey.export({ type: 'spki', format: 'der' }))
+
+/** Also accepts the fingerprint of the whole certificate, which is the one that most tools show. */
+export const hasFingerprint = (certificate: X509Certificate, fingerprint: string): boolean =>
+  fingerprint === fingerprintOf(certificate) || fingerprint === sha256(certificate.raw)
+
+export class SigningKey {
+  readonly #directory: string
+  readonly #image: X509Certificate
+
+  /** `directory` is on the data partition. `imageCertificate` is PEM. */
+  constructor(directory: string, imageCertificate: string) {
+    this.#directory = directory
+    this.#image = new X509Certificate(imageCertificate)
+  }
+
+  /** Empty if the stored choice is unreadable: a replaced key must not become trusted again. */
+  async fingerprint(): Promise<string> {
+    try {
+      return (await readFile(join(this.#directory, file), 'utf8')).trim()
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === 'ENOENT' ? fingerprintOf(this.#image) : ''
+    }
+  }
+
+  /** Whether the trusted key differs from that of the running image. */
+  async isReplaced(): Promise<boolean> {
+    return !hasFingerprint(this.#image, await this.fingerprint())
+  }
+
+  /** The choice applies to both slots, until a factory reset. */
+  trust(fingerprint: string): Promise<void> {
+    return replaceFile(this.#directory, file, `${fingerprint}\n`, 0o600)
+  }
+}
