@@ -15,13 +15,22 @@ export interface HashJob {
 const maxPasswordBytes = 512
 /** Larger than `struct crypt_data` of both libxcrypt and glibc. */
 const workspace = Buffer.alloc(256 * 1024)
-const crypt = koffi.load('libcrypt.so.1').func('crypt_r', 'str', ['void *', 'str', 'void *'])
+const crypt = loadLibcrypt().func('crypt_r', 'str', ['void *', 'str', 'void *'])
 
 // On Linux this applies to the calling thread only: proxy threads go first.
 try {
   setPriority(5)
 } catch {
   // The priority is lower already.
+}
+
+/** Built without its obsolete functions, as on RHEL 9, libxcrypt has another name. */
+function loadLibcrypt(): ReturnType<typeof koffi.load> {
+  try {
+    return koffi.load('libcrypt.so.2')
+  } catch {
+    return koffi.load('libcrypt.so.1')
+  }
 }
 
 /** Undefined: libcrypt does not know the method. */
