@@ -161,8 +161,8 @@ export class KernelMode {
     return this.#kernel.fence.untilMs
   }
 
-  get repairs(): Pick<VipStatus, 'fenceRepairs'> {
-    return this.#guard.repairs.status
+  get fenceStatus(): Pick<VipStatus, 'fenceRepairs' | 'fenceGaps'> {
+    return this.#guard.status
   }
 
   /**

@@ -146,7 +146,7 @@ class Manager implements VipManager {
   status(): readonly VipStatus[] {
     const { fenceRemainingMs } = this.summary()
     const open = new Set(this.#desired.open)
-    const repairs = this.#kernel?.repairs
+    const fenceStatus = this.#kernel?.fenceStatus
     const drains = this.#kernel?.drains?.status()
     return this.#desired.states.map(({ spec }) => {
       const { name, address } = spec
@@ -160,7 +160,7 @@ class Manager implements VipManager {
         announcements,
         obstructed,
         ...coded('error', error),
-        ...repairs,
+        ...fenceStatus,
         ...drains?.get(address),
       }
     })
@@ -168,8 +168,10 @@ class Manager implements VipManager {
 
   summary(): VipSummary {
     const isDraining = this.#kernel?.drains?.isIdle === false
+    const { fenceRepairs = 0, fenceGaps = [] } = this.#kernel?.fenceStatus ?? {}
     return {
-      version: isDraining ? undefined : this.#reported.version + (this.#kernel?.repairs.fenceRepairs ?? 0),
+      // There are at most two gaps. Their number can fall, which must not cancel out another change.
+      version: isDraining ? undefined : 3 * (this.#reported.version + fenceRepairs) + fenceGaps.length,
       fenceRemainingMs: Math.max(0, Math.floor(this.#desired.untilMs - performance.now())),
     }
   }

@@ -1,5 +1,6 @@
 /** The npm package, installed from the tarball. */
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -90,6 +91,14 @@ withTools(
   },
 )
 
+test('an installation without the pinned Node names the registry and the self-contained packages', (t) => {
+  const command = join(scratchDirectory(t), 'node/cli/haechi.sh')
+  cpSync(join(root, 'node/cli/haechi.sh'), command)
+  const { status, stderr } = spawnSync(command, ['--version'], { encoding: 'utf8' })
+  t.is(status, 1)
+  t.regex(stderr, /registry.*offline.*tar, deb or rpm/s)
+})
+
 withTools('a local installation from the tarball serves on a machine without a compiler', async (t) => {
   const project = join(scratchDirectory(t), 'my project')
   const programs = scratchDirectory(t)
@@ -102,6 +111,6 @@ withTools('a local installation from the tarball serves on a machine without a c
     t,
     project,
     join(project, 'node_modules/.bin/haechi'),
-    /uses node:net, not io_uring: the native addon is not built, so requests use more CPU; .*npm rebuild/,
+    /more CPU time.*uses node:net, not io_uring: the native addon is not built; .*npm rebuild/,
   )
 })

@@ -65,6 +65,9 @@ export const findingsMessages = defineMessages('findings', {
   controlStalled: 'The control process of node {{object}} has stalled',
   noWitness: 'Two nodes cannot fail over without a witness',
   singleNode: 'There is only one node',
+  fenceLimited: 'The kernel of node {{object}} limits the fence',
+  ioUringUnavailable: 'Node {{object}} cannot use io_uring, so requests take more CPU time',
+  softwareMissing: 'Node {{object}} lacks optional software',
   eitherClockOff: 'The clock of one of the nodes {{object}} is off',
 })
 

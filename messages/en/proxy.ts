@@ -35,7 +35,7 @@ export const proxyMessages = defineMessages('proxy', {
   ringMemoryLimit: 'the limit on locked memory (ulimit -l) or on virtual memory is too low ({{code}})',
   ringSetupFailed: 'io_uring setup failed ({{code}})',
   addonMissing:
-    'the native addon is not built, so requests use more CPU; install gcc and g++, run `npm rebuild [--global] --ignore-scripts=false haechi` if npm installed Haechi, and restart',
+    'the native addon is not built; install gcc and g++, run `npm rebuild [--global] --ignore-scripts=false haechi` if npm installed Haechi, and restart',
   addonUnloadable: 'the native addon cannot be loaded: {{cause}}',
   addonOutdated: 'the native addon is out of date; run npm start to rebuild it',
   nftMissing: 'the program nft is missing: install the package nftables',

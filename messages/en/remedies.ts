@@ -85,4 +85,7 @@ export const remediesMessages = defineMessages('remedies', {
   controlStalled: 'Lease renewals were late. Check for CPU steal, swapping or a stalled disk.',
   noWitness: 'Add a witness.',
   singleNode: 'There is no failover. Add a second node and a witness.',
+  fenceLimited: 'The kernel still enforces the lease. Do not flush nftables on this host, or use Linux 6.9 or later.',
+  ioUringUnavailable: 'All features work. Fix the cause and restart the node, or accept it with HAECHI_TRANSPORT=net.',
+  softwareMissing: 'Install it before you use these features. Nothing else is affected.',
 })

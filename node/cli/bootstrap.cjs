@@ -131,7 +131,7 @@ async function install() {
     console.error('Installing the packages that package-lock.json pins (once, about half a minute) …')
     await npmCi()
     if (!fs.existsSync(pinnedNode()))
-      fail('npm did not install ' + path.relative(root, pinnedNode()) + '; was it run with --omit=optional?')
+      fail('npm did not install ' + path.relative(root, pinnedNode()) + '. It needs access to a registry.')
   }
   fs.writeFileSync(stamp, wanted)
 }

@@ -17,5 +17,10 @@ while :; do
   [ -n "$directory" ] || break
   directory=${directory%/*}
 done
-echo "error: the Node.js that Haechi runs on is not installed. Haechi needs Linux on x64 or arm64; install it without --omit=optional." >&2
+case $(uname -sm) in
+  'Linux x86_64' | 'Linux aarch64')
+    echo "error: npm did not install the Node.js that Haechi runs on. npm downloads it from a registry, and skips it without an error if it is offline or omits optional packages."
+    echo "Install again with access to a registry, or use the self-contained tar, deb or rpm: $root/docs/install/packages.md" ;;
+  *) echo "error: Haechi needs Linux on x64 or arm64; this is $(uname -sm)." ;;
+esac >&2
 exit 1

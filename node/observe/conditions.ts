@@ -76,7 +76,7 @@ const known: ReadonlySet<unknown> = new Set(conditions)
 /** Whether a name is a condition. It may come from another node, whose version may know other conditions. */
 export const isCondition = (text: unknown): text is Condition => known.has(text)
 
-/** The findings that never raise an alarm: they are brief, intended, or follow from another one. */
+/** The findings that never raise an alarm: they are brief, intended, limits of a host, or follow from another one. */
 export const advisories = [
   'outage-suspected',
   'control-stalled',
@@ -87,6 +87,9 @@ export const advisories = [
   'anchor-node',
   'no-witness',
   'single-node',
+  'fence-limited',
+  'io-uring-unavailable',
+  'software-missing',
 ] as const
 export type Advisory = (typeof advisories)[number]
 export type FindingCode = Condition | Advisory

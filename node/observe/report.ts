@@ -199,6 +199,15 @@ export const NodeReport = Type.Object({
   latencies: Type.Optional(List(Type.Object({ pool: Type.String(), ...latencyFields }))),
   /** Absent from witnesses and older versions. */
   transport: Type.Optional(TransportReport),
+  hostLimits: Type.Optional(
+    Type.Object(
+      { fence: Type.String(), fenceCoded: CodedMessage, software: Type.String(), softwareCoded: CodedMessage },
+      {
+        description:
+          'The missing kernel features of the fence, and the missing optional software. Either may be empty.',
+      },
+    ),
+  ),
   restarts: Type.Optional(
     Type.Boolean({ description: 'A supervisor such as systemd restarts the node when it exits.' }),
   ),

@@ -210,3 +210,13 @@ for (const [kernel, options] of [
     await until('responses', async () => (await responses(hosts)).every(Boolean))
   })
 }
+
+for (const [gap, options] of [
+  ['persistence', withCopy],
+  ['owner', unprotected],
+] as const) {
+  onHosts(`the status names what an older kernel lacks: ${gap}`, async (t) => {
+    const holder = await t.context.hosts.holder('a', options)
+    t.deepEqual((await holder.report()).vips[0]!.fenceGaps, [gap])
+  })
+}

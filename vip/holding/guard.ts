@@ -4,7 +4,7 @@ import type { Reason } from '../../messages/reason.ts'
 import type { Fence } from '../fence/fence.ts'
 import { missingObject, Repairs } from '../fence/repairs.ts'
 import type { Addresses, PresentAddress } from '../kernel/addresses.ts'
-import type { VipLog, VipSpec } from '../kernel/types.ts'
+import type { FenceGap, VipLog, VipSpec, VipStatus } from '../kernel/types.ts'
 import type { HeldAddresses } from './held-addresses.ts'
 import type { Links } from './links.ts'
 
@@ -35,6 +35,13 @@ export class Guard {
   constructor(options: Options) {
     this.#options = options
     this.repairs = new Repairs(options.log)
+  }
+
+  get status(): Pick<VipStatus, 'fenceRepairs' | 'fenceGaps'> {
+    const { protection, abilities } = this.#options.fence
+    const fenceGaps: FenceGap[] = protection === 'owner' ? [] : [protection === 'copy' ? 'persistence' : 'owner']
+    if (abilities.egressError !== '') fenceGaps.push('egress')
+    return { ...this.repairs.status, ...(this.#isInstalled && fenceGaps.length > 0 && { fenceGaps }) }
   }
 
   /** Guards these VIP addresses, and frees all others once they are off the interfaces. Returns an error, or empty. */

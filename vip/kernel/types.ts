@@ -48,6 +48,9 @@ export interface DrainPlan {
   readonly only?: readonly string[] | undefined
 }
 
+/** An nftables feature that the kernel lacks: table owners, owned tables that outlive a process, or the egress hook. */
+export type FenceGap = 'owner' | 'persistence' | 'egress'
+
 export interface VipStatus {
   readonly name: string
   readonly address: string
@@ -59,6 +62,8 @@ export interface VipStatus {
   readonly announcements: number
   /** How often this node has repaired its fence after another program changed it. Same for all VIPs; absent if 0. */
   readonly fenceRepairs?: number
+  /** What the kernel refused when the fence was set up. Same for all VIPs; absent if nothing. */
+  readonly fenceGaps?: readonly FenceGap[]
   /** Why the VIP is not held, or a problem with a held VIP, such as an address conflict. */
   readonly error: string
   readonly errorCoded?: Message

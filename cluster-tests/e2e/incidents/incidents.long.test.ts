@@ -34,14 +34,18 @@ function same(what: string, actual: unknown, expected: unknown): void {
     throw new Error(`${what}: ${JSON.stringify(actual)} instead of ${JSON.stringify(expected)}`)
 }
 
+/** The limits of the test machine belong to no incident. */
+const hostLimits = ['fence-limited', 'io-uring-unavailable', 'software-missing']
+const incidentNames = (findings) => findings.filter(({ code }) => !hostLimits.includes(code)).map(nameOf)
+
 /** Throws at the first difference. @returns the text of the first finding */
 async function compareNode(id: string, expected: Expectation): Promise<string> {
   const [status, { findings }, { present }] = await Promise.all(
     ['/status', '/findings', '/alarms'].map(async (path) => (await site.cluster.api(id, 'GET', path)).body),
   )
   const { traffic = 'served', redundancy = 'redundant', cause, sites } = expected
-  same(`${id}: findings (${findings.map((one) => one.cause).join(' | ')})`, findings.map(nameOf), expected.findings)
-  same(`${id}: findings in the status`, status.findings.map(nameOf), expected.findings)
+  same(`${id}: findings (${findings.map((one) => one.cause).join(' | ')})`, incidentNames(findings), expected.findings)
+  same(`${id}: findings in the status`, incidentNames(status.findings), expected.findings)
   same(`${id}: states`, [status.state.traffic.state, status.state.redundancy.state], [traffic, redundancy])
   if (cause) same(`${id}: "${findings[0].cause}" matches ${cause}`, cause.test(findings[0].cause), true)
   if (sites) same(`${id}: affected sites`, findings[0].affects.sites.toSorted(), sites)

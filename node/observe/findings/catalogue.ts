@@ -94,6 +94,10 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'control-stalled': advisory('node'),
   'no-witness': advisory('cluster'),
   'single-node': advisory('cluster'),
+  // Limits of a host.
+  'fence-limited': advisory('node'),
+  'io-uring-unavailable': advisory('node'),
+  'software-missing': advisory('node'),
 }
 
 /** What is wrong, as a sentence without a final full stop. */

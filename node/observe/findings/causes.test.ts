@@ -110,6 +110,14 @@ const cases = {
     'critical state-differs n2',
   ],
   'replicas at different log entries': [reports({ stateHash: 'a' }, { stateHash: 'b', appliedIndex: 9 }, {}), ''],
+  'hosts that lack something, and one that chose the transport net': [
+    reports(
+      { transport: { name: 'net', fallbackReason: 'disabled' }, hostLimits: { fence: 'old', software: '' } },
+      { hostLimits: { fence: '', software: 'no bird' } },
+      { transport: { name: 'net' } },
+    ),
+    'info fence-limited n1, info io-uring-unavailable n1, info software-missing n2',
+  ],
   'a stalled control process': [reports({ heartLoopGapMs: 150 }, {}, {}), 'warning control-stalled n1'],
   'a monitor of a site without servers': [
     { ...reports({ troubles: [monitor] }, {}, {}), ...pools([down('1.1')]) },

@@ -56,7 +56,19 @@ function* checkNode(node: NodeView, evidence: Evidence): Generator<Finding> {
     const dueTo = [`gateway-down/${id}`, `node-fault/${id}`]
     yield finding('warning', 'network-down', id, { detail, stage: 'warning', redundancy, explains, dueTo })
   }
-  if (report !== null) yield* checkReport(id, report, evidence)
+  if (report === null) return
+  yield* checkReport(id, report, evidence)
+  yield* checkHost(id, report)
+}
+
+/** These only inform. A feature that is configured and cannot work has a finding of its own. */
+function* checkHost(id: string, { transport, hostLimits }: NodeReport): Generator<Finding> {
+  if (transport?.fallbackReason !== undefined) {
+    const detail = messageAt({ fallbackReason: '', ...transport }, 'fallbackReason')
+    yield finding('info', 'io-uring-unavailable', id, { detail })
+  }
+  if (hostLimits?.fence) yield finding('info', 'fence-limited', id, { detail: messageAt(hostLimits, 'fence') })
+  if (hostLimits?.software) yield finding('info', 'software-missing', id, { detail: messageAt(hostLimits, 'software') })
 }
 
 function lagOf(node: NodeView, { self, leader, nodes, revision: newest }: ClusterOverview): Reason | undefined {

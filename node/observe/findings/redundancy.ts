@@ -3,12 +3,12 @@ import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded, messageAt } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import type { Advisory, Severity } from '../conditions.ts'
-import type { ClusterOverview, NodeView, VipView } from '../schemas.ts'
+import type { ClusterOverview, NodeView, redundancyReasons, VipView } from '../schemas.ts'
 import { fullAnnouncers } from '../takeover/announcers.ts'
 import { isActivePair, survivorObstacle } from '../takeover/pair.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 
-type Code = Exclude<Advisory, 'control-stalled' | 'outage-suspected'>
+type Code = Extract<Advisory, (typeof redundancyReasons)[number] | 'takeover-impaired'>
 
 function risk(severity: Severity, code: Code, object: string, detail?: Reason): Finding {
   const reason = code === 'takeover-impaired' ? 'node-fault' : code

@@ -327,7 +327,7 @@ class Manager implements Proxy {
     else
       this.#options.log(
         this.#transport === 'io_uring' ? 'warn' : 'info',
-        `${name === 'mixed' ? 'part of ' : ''}the data plane uses node:net, not io_uring: ${fallbackReason}`,
+        `requests take more CPU time because ${name === 'mixed' ? 'part of ' : ''}the data plane uses node:net, not io_uring: ${fallbackReason}`,
       )
   }
 

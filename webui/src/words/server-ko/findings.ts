@@ -66,5 +66,8 @@ export const findings: Translation<typeof findingsMessages> = {
   controlStalled: '노드 {{object}}의 제어 프로세스가 잠시 멈췄습니다.',
   noWitness: '위트니스가 없으면 두 노드는 페일오버할 수 없습니다.',
   singleNode: '노드가 1대뿐입니다.',
+  fenceLimited: '노드 {{object}}의 커널에서는 펜스 기능이 제한됩니다.',
+  ioUringUnavailable: '노드 {{object}}에서 io_uring을 쓸 수 없어 요청에 CPU 시간이 더 듭니다.',
+  softwareMissing: '노드 {{object}}에 선택 소프트웨어가 없습니다.',
   eitherClockOff: '노드 {{object}} 중 하나의 시계가 어긋났습니다.',
 }

@@ -33,7 +33,7 @@ export const proxy: Translation<typeof proxyMessages> = {
   ringMemoryLimit: '잠금 메모리(ulimit -l) 또는 가상 메모리 한도가 너무 낮습니다({{code}}).',
   ringSetupFailed: '커널이 거부합니다({{code}}).',
   addonMissing:
-    '네이티브 애드온이 빌드되지 않아 요청 처리에 CPU를 더 사용합니다. gcc와 g++를 설치하고, npm으로 설치한 경우 `npm rebuild [--global] --ignore-scripts=false haechi`를 실행한 뒤 다시 시작하세요.',
+    '네이티브 애드온이 빌드되지 않았습니다. gcc와 g++를 설치하고, npm으로 설치한 경우 `npm rebuild [--global] --ignore-scripts=false haechi`를 실행한 뒤 다시 시작하세요.',
   addonUnloadable: '애드온을 불러올 수 없습니다: {{cause}}',
   addonOutdated: '애드온이 다른 소스로 빌드되었습니다. npm start로 다시 빌드하십시오.',
   nftMissing: 'nft 프로그램이 없습니다. nftables 패키지를 설치하십시오.',

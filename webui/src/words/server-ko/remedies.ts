@@ -70,4 +70,9 @@ export const remedies: Translation<typeof remediesMessages> = {
   controlStalled: '리스 갱신이 늦어졌습니다. CPU 스틸, 스왑, 디스크 지연을 확인하십시오.',
   noWitness: '위트니스를 추가하십시오.',
   singleNode: '장애가 나면 대신할 노드가 없습니다. 두 번째 노드와 위트니스를 추가하십시오.',
+  fenceLimited:
+    '리스는 여전히 커널이 강제합니다. 이 호스트에서 nftables를 비우지 않거나 Linux 6.9 이상을 사용하십시오.',
+  ioUringUnavailable:
+    '모든 기능은 동작합니다. 원인을 해결하고 노드를 다시 시작하거나, 그대로 쓰려면 HAECHI_TRANSPORT=net을 설정하십시오.',
+  softwareMissing: '해당 기능을 쓰기 전에 설치하십시오. 다른 기능에는 영향이 없습니다.',
 }
