@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url'
 import { Command, Option } from 'commander'
 import { BuildFailure } from './build/programs.ts'
 import { formats, type BuildOptions, type Format } from './build/formats.ts'
+import { type PackageFormat, packageFormats } from './packaging/format.ts'
 
 const program = new Command('image').description('Builds and tests the Haechi appliance and its updates')
 
@@ -45,15 +46,26 @@ releaseOptions(program.command('bundle'))
   })
 
 program
+  .command('host-packages')
+  .description('build the self-contained tar, deb and rpm')
+  .addOption(new Option('--format <format...>', 'what to make').choices(packageFormats).default(packageFormats))
+  .option('--release <version>', 'override the version in package.json')
+  .option('--fast', 'hardly compress, for tests')
+  .action(async ({ format, release, fast }: { format: PackageFormat[]; release?: string; fast?: boolean }) => {
+    const { buildHostPackages } = await import('./packaging/build.ts')
+    console.log((await buildHostPackages(format, release, fast)).join('\n'))
+  })
+
+program
   .command('deb')
-  .description('build the package for Debian 12 or 13')
+  .description('build only the deb')
   .option('--release <version>', 'override the version in package.json')
   .option('--try <suite...>', 'install it into a fresh bookworm or trixie, and bootstrap a cluster there')
   .action(async ({ release, try: tried = [] }: { release?: string; try?: string[] }) => {
-    const { buildDebianPackage } = await import('./deb/build.ts')
+    const { buildHostPackages } = await import('./packaging/build.ts')
     const { suiteOf, tryPackage } = await import('./deb/try.ts')
     const suites = tried.map(suiteOf)
-    const file = await buildDebianPackage(release)
+    const file = (await buildHostPackages(['deb'], release))[0]!
     for (const suite of suites) console.log(await tryPackage(file, suite))
     console.log(file)
   })

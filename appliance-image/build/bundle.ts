@@ -46,13 +46,7 @@ export const packagesLeftAlone =
   /^(koffi|classic-level|msgpackr-extract|pino|thread-stream|@fastify\/swagger|@fastify\/swagger-ui)(\/|$)/
 
 /** Directories and files that refer to the product's programs by path. */
-const starters = [
-  'usr/bin/haechi',
-  'usr/lib/systemd/system',
-  'lib/systemd/system',
-  'DEBIAN',
-  `${productPath}/appliance-image/deb`,
-] as const
+const starters = ['usr/bin/haechi', 'usr/lib/systemd/system', `${productPath}/appliance-image/deb`] as const
 
 /** Stands for the URL of the product's directory until the depth of the output file is known. */
 const rootPlaceholder = '__haechiRoot'

@@ -6,6 +6,8 @@ export interface Material {
   readonly name: string
   readonly version: string
   readonly licence: string | undefined
+  /** The package URL of a library that does not come from npm. */
+  readonly purl?: string
 }
 
 interface SpdxPackage {
@@ -42,7 +44,7 @@ function entry(kind: string, name: string, version: string, licence: string | un
   }
 }
 
-/** The document's text. The same release gives the same text. `debian` is empty for the npm and Debian packages. */
+/** The document's text. The same release gives the same text. `debian` is empty except for the appliance. */
 export function billOfMaterials(
   release: Release,
   debian: readonly LockedPackage[],
@@ -59,8 +61,8 @@ export function billOfMaterials(
         `pkg:deb/debian/${name}@${encodeURIComponent(version)}?arch=${architecture}&distro=${debianRelease}`,
       ),
     ),
-    ...modules.map(({ name, version, licence }) =>
-      entry('npm', name, version, licence, `pkg:npm/${name.replace('@', '%40')}@${version}`),
+    ...modules.map(({ name, version, licence, purl }) =>
+      entry(purl ? 'library' : 'npm', name, version, licence, purl ?? `pkg:npm/${name.replace('@', '%40')}@${version}`),
     ),
   ]
   // A module can be installed twice for different dependents. List it once.

@@ -10,13 +10,16 @@ import type { Release } from './release.ts'
 
 const pinnedNode = `node_modules/node-linux-${process.arch}`
 
-const ofOtherMachines = new RegExp(`^prebuilds/(?!linux-${process.arch}(/|$))`)
+/** Binaries for other processors and runtimes, for musl, and for particular versions of Node.js. */
+const ofOtherMachines = new RegExp(
+  `^prebuilds/(?!linux-${process.arch}(/|$))|\\.bare$|^musl_|\\.musl\\.node$|^node\\.abi\\d+\\.`,
+)
 
 const sourceFolders = ['messages', 'libc', 'consensus', 'vip', 'node', 'appliance-image', 'docs'] as const
 
 /** Sources that only a developer's machine needs. */
 const unwantedSource =
-  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|release|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/features\/[^/]+\/console\/|^node\/(traffic\/proxy\/transport\/(uring|quic)|traffic\/forward\/direct\/program|features\/scripts\/watchdog)\/.*\.(cjs|cc?|h)$/
+  /\.test\.ts$|(^|\/)(fixture|fixtures|scenarios|dist|node_modules)(\/|$)|^appliance-image\/(build|packaging|release|boot(?!\/layout\.ts$)|root|packages\.lock)(\/|$)|\.(png|jpg|svg|cast)$|^node\/features\/[^/]+\/console\/|^node\/(traffic\/proxy\/transport\/(uring|quic)|traffic\/forward\/direct\/program|features\/scripts\/watchdog)\/.*\.(cjs|cc?|h)$/
 
 /** The native addons. Each folder has a `build.cjs`. */
 export const addons = [
@@ -30,8 +33,8 @@ export const addons = [
   { folder: 'node/features/scripts/watchdog', file: 'watchdog.node', purpose: 'scripts', needs: 'g++' },
 ] as const
 
-/** Copies the product below `tree`. */
-export async function addProduct(tree: string, release: Release): Promise<void> {
+/** Copies the product below `tree`. `flags` go to the compiler and the linker of the addons. */
+export async function addProduct(tree: string, release: Release, flags: readonly string[] = []): Promise<void> {
   const product = join(tree, 'usr/lib/haechi')
   await mkdir(join(product, 'bin'), { recursive: true })
 
@@ -59,9 +62,9 @@ export async function addProduct(tree: string, release: Release): Promise<void> 
 
   for (const { folder, file, purpose, needs } of addons) {
     const { build } = createRequire(import.meta.url)(join(repository, folder, 'build.cjs')) as {
-      build(include: string, output: string): string
+      build(include: string, output: string, more: readonly string[]): string
     }
-    const fault = build(join(repository, pinnedNode, 'include/node'), join(product, folder, file))
+    const fault = build(join(repository, pinnedNode, 'include/node'), join(product, folder, file), flags)
     if (fault !== '')
       throw new BuildFailure(`The addon for ${purpose} could not be built: ${fault}. It needs ${needs}.`)
   }

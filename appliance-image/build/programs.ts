@@ -18,6 +18,8 @@ const packageOf: Readonly<Record<string, string>> = {
   'qemu-img': 'qemu-utils',
   'qemu-system-x86_64': 'qemu-system-x86',
   rauc: 'rauc',
+  readelf: 'binutils',
+  rpmbuild: 'rpm',
   sfdisk: 'fdisk',
   strip: 'binutils',
   veritysetup: 'cryptsetup-bin',

@@ -2,7 +2,8 @@ import test from 'ava'
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { readSettings } from '../settings/read.ts'
-import { controlFile, exampleSettings, kernelSections, normalUnit, sections } from './contents.ts'
+import { packageVersion } from '../packaging/format.ts'
+import { exampleSettings, kernelSections, normalUnit, sections } from './contents.ts'
 
 const root = (path: string): string => readFileSync(new URL(`../root/usr/lib/${path}`, import.meta.url), 'utf8')
 
@@ -22,11 +23,8 @@ test('only kernel settings that a load balancer needs are taken', (t) => {
   t.throws(() => sections(settings, ['Colours']), { message: /no section "Colours"/ })
 })
 
-test('a pre-release version sorts before its release in dpkg', (t) => {
-  t.regex(
-    controlFile({ version: '1.2.0-rc.1', architecture: 'amd64', installedKilobytes: 1 }),
-    /^Version: 1\.2\.0~rc\.1$/m,
-  )
+test('a pre-release version sorts before its release in dpkg and rpm', (t) => {
+  t.is(packageVersion('1.2.0-rc.1'), '1.2.0~rc.1')
 })
 
 test('the example settings lack only the secret', (t) => {

@@ -1,5 +1,5 @@
 /**
- * Sets up a node on plain Debian with the appliance's first-boot code. `join.ts order`, as root, turns the operator's
+ * Sets up a packaged node with the appliance's first-boot code. `join.ts order`, as root, turns the operator's
  * file into the join order. `join.ts`, as the node's user, bootstraps or joins the cluster.
  */
 import { existsSync } from 'node:fs'

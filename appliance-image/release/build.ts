@@ -11,6 +11,7 @@ import { shippedModules } from '../build/modules.ts'
 import { imageFolder, lockFile, outputFolder, repository } from '../build/places.ts'
 import { BuildFailure, run, step } from '../build/programs.ts'
 import { currentRelease, type Release } from '../build/release.ts'
+import { http3Materials } from '../packaging/http3-libraries.ts'
 import { checkCommit, checkKeys, checkSecuritySource } from './checks.ts'
 
 export interface ReleaseOptions {
@@ -33,11 +34,11 @@ function runImageCommand(folder: string, ...args: string[]): void {
 async function buildPackages(folder: string, release: Release): Promise<void> {
   const pack = ['pack', '--ignore-scripts=false', '--pack-destination', folder]
   await step('npm tarball', () => run('npm', pack, { cwd: repository }))
-  runImageCommand(folder, 'deb')
+  runImageCommand(folder, 'host-packages')
   await copyFile(join(imageFolder, 'container/Containerfile'), join(folder, 'Containerfile'))
   await writeFile(
     join(folder, `haechi-${release.version}.spdx.json`),
-    billOfMaterials(release, [], await shippedModules()),
+    billOfMaterials(release, [], [...(await shippedModules()), ...(await http3Materials())]),
   )
 }
 

@@ -5,7 +5,7 @@ import { BuildFailure } from '../build/programs.ts'
 import { buildRelease, type ReleaseOptions } from './build.ts'
 
 const options = new Command('release')
-  .description('Builds the npm tarball, the Debian package, the images and the update bundle')
+  .description('Builds the npm tarball, the tar, deb and rpm, the images and the update bundle')
   .option('--security-rebuild', "rebuild the images and the update bundle with Debian's current packages")
   .addOption(new Option('--format <format...>', 'the image formats').choices(formats).default(formats))
   .option('--trial', 'allow uncommitted changes, an untagged commit and the development key')

@@ -1,6 +1,8 @@
 /** The steps that are commands, not test files: static checks, the simulator, the image and the sanitizers. */
+import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
+import { sysroot } from '../../appliance-image/packaging/sysroot.ts'
 import { chooseTransport } from '../../node/traffic/proxy/transport/choose.ts'
 import { findProgram } from '../../testing/find-program.ts'
 import { faketimeLibrary } from '../lab/slow-clock.ts'
@@ -56,7 +58,13 @@ export const imageMemory = (): CommandStep => ({
   ...image('an oversized cache kills no process', 'test-long', '--case', 'oversized-cache'),
   needs: imageNeeds(['ssh']),
 })
-export const debianPackage = (): CommandStep => image('the Debian package builds', 'deb')
+const packages = (name: string, programs: readonly string[], ...args: string[]): CommandStep => ({
+  ...image(name, ...args),
+  needs: imageNeeds(programs) || (existsSync(sysroot) ? '' : 'glibc 2.28 in HAECHI_GLIBC'),
+})
+export const debianPackage = (): CommandStep => packages('the Debian package builds', [], 'deb')
+export const hostPackages = (): CommandStep =>
+  packages('the tar, deb and rpm build', ['rpmbuild'], 'host-packages', '--fast')
 export const sanitizers = (): CommandStep =>
   script('the data plane under AddressSanitizer and UBSan', 'cluster-tests/sanitized.ts', [], ringNeeds())
 

@@ -98,6 +98,7 @@ export const shards: readonly Shard[] = [
   { name: 'simulator', steps: () => [commands.fixedSeeds, commands.freshSeeds, commands.mutants] },
   { name: 'randomized', steps: (env) => [randomizedTests(env)], usesFreshSeed: true },
   { name: 'sanitizers', steps: () => [commands.sanitizers()] },
+  { name: 'packages', files: ['cluster-tests/image/packages/**'], steps: () => [commands.hostPackages()] },
   { name: 'vagrant', files: ['cluster-tests/image/debian/vagrant.*'], steps: () => [commands.debianPackage()] },
   { name: 'debian', files: ['cluster-tests/image/debian/**'], steps: () => [commands.debianPackage()] },
   {

@@ -53,6 +53,7 @@ const pure = [
   'appliance-image/menu/words/*.ts',
   'cluster-tests/placement/{document,draw,verdict}.ts',
   'appliance-image/deb/contents.ts',
+  'appliance-image/packaging/{format,scripts}.ts',
   'appliance-image/first-boot/{seed,cloud-*}.ts',
 ]
 

@@ -8,13 +8,14 @@ exports.sources = compile.sourcesIn(__dirname, ['build.cjs', 'watchdog.cc'])
 /**
  * @param {string} include folder with `node.h`
  * @param {string} output where the addon goes
+ * @param {readonly string[]} [more] flags for the compiler
  * @returns {string} why it could not be built; empty on success
  */
-exports.build = function (include, output) {
+exports.build = function (include, output, more) {
   var compiler = ['-std=c++20', '-O2', '-Wall', '-fPIC', '-fvisibility=hidden', '-fno-exceptions', '-fno-rtti']
   var linker = ['-shared', '-pthread', '-static-libgcc', '-static-libstdc++', '-Wl,--build-id=none']
   var files = ['-ffile-prefix-map=' + include + '=.', '-isystem', include, 'watchdog.cc']
   return compile.replace(output, function (partial) {
-    return compile.run(__dirname, 'c++', compiler.concat(linker, files, '-o', partial))
+    return compile.run(__dirname, 'c++', compiler.concat(linker, files, more || [], '-o', partial))
   })
 }

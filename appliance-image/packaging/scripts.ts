@@ -1,0 +1,31 @@
+/** The shell commands that all formats run as root. A chroot or container may have no running systemd. Pure. */
+import { dataDirectory, settingsPath } from '../deb/contents.ts'
+
+export const services = 'haechi-join.service haechi.service'
+
+export const createUser = `getent group haechi >/dev/null || groupadd --system haechi
+getent passwd haechi >/dev/null ||
+  useradd --system --gid haechi --home-dir ${dataDirectory} --no-create-home --shell /usr/sbin/nologin haechi
+install -d -o haechi -g haechi -m 0700 ${dataDirectory}`
+
+export const enable = `if command -v systemctl >/dev/null; then systemctl --quiet --no-reload enable ${services} || true; fi`
+export const disable = `if command -v systemctl >/dev/null; then systemctl --quiet --no-reload disable ${services} || true; fi`
+export const stop = `if [ -d /run/systemd/system ]; then systemctl stop ${services}; fi`
+export const reload = 'if [ -d /run/systemd/system ]; then systemctl daemon-reload; fi'
+
+/** Runs when the new files are in place. */
+export const activate = `if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+  # Without a path, a file of this name in /etc/sysctl.d takes precedence.
+  /lib/systemd/systemd-sysctl 60-haechi.conf || true
+  # The node hands over its VIPs first. Upgrade one machine at a time.
+  systemctl try-restart haechi.service
+  # A waiting join would fail to load the files of the old version.
+  systemctl --no-block try-restart haechi-join.service
+fi
+if [ ! -e ${dataDirectory}/identity.json ]; then
+  echo "Haechi is installed and belongs to no cluster yet."
+  echo "Write ${settingsPath} (example: /usr/share/doc/haechi/haechi.yaml), then: systemctl start haechi-join"
+elif [ -d /run/systemd/system ] && ! systemctl --quiet is-active haechi.service; then
+  echo "Haechi is installed and not running. To start it with the data in ${dataDirectory}: systemctl start haechi"
+fi`
