@@ -32,12 +32,15 @@ export class Machine {
   apiAddress: string = ''
   /** The end of what its processes have logged. */
   log: string = ''
+  /** By default, nothing listens there. */
+  agentSocket: string
   #process: NodeProcess | undefined
 
   constructor(parent: string, id: string, role: 'node' | 'witness') {
     this.id = id
     this.role = role
     this.directory = join(parent, id)
+    this.agentSocket = join(parent, 'no-agent.sock')
   }
 
   /** Creates the data directory and starts the member: in a new cluster, or in the cluster of `existing`. */
@@ -133,7 +136,7 @@ export class Machine {
       ...process.env,
       ...Object.fromEntries(removed.map((name) => [name, undefined])),
       HAECHI_LOG: 'plain',
-      HAECHI_AGENT: join(parent, 'no-agent.sock'),
+      HAECHI_AGENT: this.agentSocket,
     }
   }
 }

@@ -21,6 +21,17 @@ export const systemMessages = defineMessages('system', {
   noOtherNode: 'no other node can take over',
   updateRunning: 'a rolling update is running',
   otherStopping: '{{name}} was told to stop less than a minute ago',
+  noSavedSettings: 'There are no saved settings of {{name}}. `haechi system saved` lists those that exist.',
+  unusedCard: 'The saved settings do not use {{name}}. They use: {{names}}.',
+  missingCard: 'This machine has no {{to}}. Assign {{from}} to one of: {{names}}.',
+  sharedCard: '{{names}} are assigned to the same interface, {{to}}. Assign each to its own.',
+  renamedCard: '{{from}} is assigned to {{to}}. Review the VIPs that name it or its VLANs.',
+  droppedCard: '{{from}} is left out. Review the VIPs that name it or its VLANs.',
+  addressKept: 'The machine keeps {{address}}, at which the cluster reaches it, in place of {{saved}}.',
+  addressLost:
+    'These settings would remove {{address}}, at which the cluster reaches this machine. First move the machine to {{saved}}, in the menu on its screen.',
+  addressInUse: '{{address}} belongs to {{name}}. If this machine replaces it, remove {{name}} from the cluster first.',
+  localOnly: 'Not restored: {{names}}. Change these at the machine, with a seed.',
   neverSynchronized: 'no time server has sent a usable response',
   synchronizationLost: 'no time server has sent a usable response for 3 hours',
 })

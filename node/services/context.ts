@@ -17,6 +17,7 @@ import type { RouteTable } from '../traffic/proxy/route/table.ts'
 import type { Certificates, TlsMaterial } from '../traffic/proxy/tls/material.ts'
 import type { Sealer } from '../traffic/certificates/seal.ts'
 import type { ClusterState } from '../state/machine/state.ts'
+import type { TableWrites } from '../state/records.ts'
 import type { Actor, Submission, SubmitResult } from '../state/types.ts'
 import type { ExternalAccounts } from './accounts.ts'
 import type { Peers } from './peers.ts'
@@ -168,6 +169,8 @@ export interface Service {
   poolFault?(pool: string, cause: string): { readonly setting: string; readonly detail: Message | string } | undefined
   /** For sign-ins with a password that another system checks. */
   accounts?(): ExternalAccounts
+  /** Before a backup: records that may be newer than the replicated ones, as without a quorum. Never rejects. */
+  recordsToBackUp?(): Promise<TableWrites>
   /** For guarded changes. */
   monitors?(): readonly MonitorState[]
   /** For the route test. */

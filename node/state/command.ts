@@ -19,7 +19,9 @@ import {
   consulRecordsLevel,
   persistenceRecordsLevel,
   monitorRecordsLevel,
+  fullRestoreLevel,
   readRecordWrite,
+  readTableWrites,
   recordLimits,
   recordsLevel,
   recordTables,
@@ -34,7 +36,7 @@ import { discoveryLevel, maxDiscoveryUpdates, readDiscoveryUpdate } from './disc
 import { editLevel } from './edit.ts'
 import type { Peer } from '../../consensus/core/types.ts'
 import { stateLimits } from './bounded.ts'
-import { readDue, readScheduleId, scheduleLevel } from './schedules.ts'
+import { readDue, readSchedule, readScheduleId, scheduleLevel } from './schedules.ts'
 import { commandLevel, messageLevel, type Support } from './level.ts'
 import { readUpdateId, readUpdateStart, readUpdateStep, updateLevel } from './update-job.ts'
 import { readWatchCommand, readWatchFields, watchLevel } from './watches.ts'
@@ -82,6 +84,8 @@ export function encodeCommand(command: Command): Uint8Array {
   }
   if (command.kind === 'discovery')
     return encode(wellFormed({ ...command, updates: command.updates.map(withPackedMessages) }))
+  if (command.kind === 'restore' && command.schedules !== undefined)
+    return encode(wellFormed({ ...withPackedMessages(command), schedules: command.schedules.map(withPackedMessages) }))
   return encode(wellFormed(withPackedMessages(command)))
 }
 
@@ -272,6 +276,7 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       if (fields.any('table') === 'persistence') requireLevel(level, persistenceRecordsLevel)
       if (fields.any('table') === 'authority') requireLevel(level, authorityRecordsLevel)
       if (fields.any('table') === 'signing-requests') requireLevel(level, signingRequestsLevel)
+      if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
       requireLevel(level, recordsLevel)
       return {
         ...base,
@@ -425,11 +430,23 @@ function readCommand(fields: Fields, level: number): ReadCommand {
           ? {}
           : { managers: readManagerRecords(fields) }),
         ...(level < grantsLevel || fields.any('grants') === undefined ? {} : { grants: readGrants(fields) }),
+        ...(level >= fullRestoreLevel && readFullRestore(fields)),
         summary: fields.prose('summary'),
         ...fields.message('summaryCoded'),
       }
     default:
       throw new FormatError(`there is no command ${JSON.stringify(kind satisfies never)}`)
+  }
+}
+
+function readFullRestore(fields: Fields): Pick<CommandOf<'restore'>, 'firstUser' | 'schedules' | 'records'> {
+  const readOne = (item: unknown) => readSchedule(new Fields(item, 'schedule'), readActor)
+  return {
+    ...(fields.any('firstUser') !== undefined && { firstUser: fields.text('firstUser', commandLimits.name, 1) }),
+    ...(fields.any('schedules') !== undefined && {
+      schedules: fields.list('schedules', stateLimits.schedules).map(readOne),
+    }),
+    ...(fields.any('records') !== undefined && { records: readTableWrites(fields.fields('records')) }),
   }
 }
 

@@ -25,6 +25,8 @@ export const restoredSecretsKey = 'cookie-secrets'
 export const authorityRecordsLevel = 7
 /** The command level of the table `signing-requests`. */
 export const signingRequestsLevel = 7
+/** The command level of the tables `bans` and `machines`, and of restoring records, schedules and the first user. */
+export const fullRestoreLevel = 8
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -48,6 +50,8 @@ export const recordTables = [
   'authority',
   'signing-requests',
   'active-members',
+  'bans',
+  'machines',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -65,6 +69,8 @@ export interface RecordWrite {
   readonly expect?: number
 }
 
+export type TableWrites = Readonly<Partial<Record<RecordTable, readonly RecordWrite[]>>>
+
 /** A live view of one table. */
 export interface Records {
   readonly entries: ReadonlyMap<string, StoredRecord>
@@ -77,8 +83,8 @@ export class RecordStore implements Records {
   changes = 0
   #size = 0
 
-  /** Applies all writes or none. */
-  write(writes: readonly RecordWrite[], index: number): Verdict {
+  /** Why `write` would refuse these writes, or undefined. */
+  refusal(writes: readonly RecordWrite[]): Verdict | undefined {
     const stale = writes.find(
       ({ key, expect }) => expect !== undefined && expect !== (this.entries.get(key)?.version ?? 0),
     )
@@ -95,11 +101,18 @@ export class RecordStore implements Records {
       const full = clusterMessages.recordsFull({ records: recordLimits.records, size: recordLimits.table })
       return { code: 'invalid', ...coded('detail', full) }
     }
-    for (const [key, value] of last) {
+    return undefined
+  }
+
+  /** Applies all writes or none. */
+  write(writes: readonly RecordWrite[], index: number): Verdict {
+    const refusal = this.refusal(writes)
+    if (refusal !== undefined) return refusal
+    for (const [key, value] of new Map(writes.map((write) => [write.key, write.value]))) {
+      this.#size += (value?.length ?? 0) - (this.entries.get(key)?.value.length ?? 0)
       if (value === null) this.entries.delete(key)
       else this.entries.set(key, { value, version: index })
     }
-    this.#size = size
     this.changes++
     return { code: 'ok', detail: '' }
   }
@@ -119,6 +132,8 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     authority: new RecordStore(),
     'signing-requests': new RecordStore(),
     'active-members': new RecordStore(),
+    bans: new RecordStore(),
+    machines: new RecordStore(),
   }
 }
 
@@ -130,4 +145,10 @@ export function readRecordWrite(value: unknown): RecordWrite {
     value: fields.any('value') === null ? null : fields.text('value', recordLimits.value),
     ...(fields.any('expect') === undefined ? {} : { expect: fields.number('expect') }),
   }
+}
+
+/** Reads lists of records by table. Throws `FormatError`. */
+export function readTableWrites(fields: Fields, maxRecords: number = recordLimits.records): TableWrites {
+  const tables = recordTables.filter((table) => fields.any(table) !== undefined)
+  return Object.fromEntries(tables.map((table) => [table, fields.list(table, maxRecords).map(readRecordWrite)]))
 }

@@ -16,6 +16,10 @@ export class Schedules {
   readonly #entries = new Map<string, Schedule>()
   #characters = 0
 
+  constructor(schedules: readonly Schedule[] = []) {
+    for (const schedule of schedules) this.put(schedule)
+  }
+
   get(id: string): Schedule | undefined {
     return this.#entries.get(id)
   }

@@ -9,7 +9,7 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import type { NodeId, Peer } from '../../consensus/core/types.ts'
 import type { DiscoveryUpdate } from './discovery.ts'
 import type { FileCommand, FinishedUpload } from './files.ts'
-import type { RecordTable, RecordWrite } from './records.ts'
+import type { RecordTable, RecordWrite, TableWrites } from './records.ts'
 import type { Splice } from './codec/splice.ts'
 import type { Support } from './level.ts'
 import type { UpdateMachine, UpdateStep } from './update-job.ts'
@@ -230,7 +230,7 @@ export type Command = Base &
       }
     | { readonly kind: 'update-cancel'; readonly updateId: string }
     /**
-     * Restores a backup atomically; existing users are not changed. `expect` is as in `certificate-put`. `summary`
+     * Restores a backup atomically; only `firstUser` replaces a user. `expect` is as in `certificate-put`. `summary`
      * names the backup's origin in the audit log. Needs command level 2.
      */
     | {
@@ -254,6 +254,12 @@ export type Command = Base &
         readonly managers?: readonly ManagerRecord[]
         /** Existing grants stay as they are. Needs command level 7. */
         readonly grants?: readonly GrantContent[]
+        /** The one of `users` who replaces the cluster's unused first administrator. Needs command level 8. */
+        readonly firstUser?: string
+        /** Their `baseRevision` becomes the restored revision. Needs command level 8. */
+        readonly schedules?: readonly Schedule[]
+        /** Existing records stay as they are. Needs command level 8. */
+        readonly records?: TableWrites
         /** `null` keeps the current provider, if any. */
         readonly provider: StoredProvider | null
         readonly summary: string

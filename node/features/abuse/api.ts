@@ -9,6 +9,7 @@ import { keyOf } from './service/bans/table.ts'
 import { actorOf } from '../../api/auth/guard.ts'
 import { fieldProblem } from '../../api/contract/coded.ts'
 import { problem } from '../../api/contract/problems.ts'
+import { refused } from '../../api/contract/refusal.ts'
 import { BanChangeView, BanLiftQuery, BanQuery, BanRequest, BanStatusView, BansView } from './api-schemas.ts'
 import { submit } from '../../api/core/change.ts'
 import { linkNext } from '../../api/core/paging.ts'
@@ -38,6 +39,15 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
   ): Promise<boolean> => {
     const actor = actorOf(request, context)
     return (await submit(context, { kind: 'audit', actor, action, ...coded('detail', detail) }, reply)) !== undefined
+  }
+
+  /** A duration of 0 lifts the ban. */
+  const set = async (reply: FastifyReply, listeners: string[], client: string, durationMs: number) => {
+    const bans = context.services.get(BanService)
+    const failure = await bans.store(listeners, client, durationMs)
+    if (failure?.ok === false) return refused(reply, failure.refusal)
+    bans.set(listeners, client, durationMs)
+    return { client, listeners }
   }
 
   routes.get(
@@ -101,8 +111,7 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
       if (!bans.hasRoomFor(listeners.length)) return invalid(reply, 'body', 'client', abuseMessages.listFull())
       const detail = abuseMessages.banned({ client, listeners: summaryOf(listeners), duration })
       if (!(await audit(request, reply, 'bans.add', detail))) return reply
-      bans.set(listeners, client, durationMs)
-      return { client, listeners }
+      return set(reply, listeners, client, durationMs)
     },
   )
 
@@ -122,8 +131,7 @@ export function banRoutes(app: FastifyInstance, { context }: RouteOptions): void
       if (listeners.length === 0) return problem(reply, 'not-found', abuseMessages.notBanned({ client }))
       const detail = abuseMessages.lifted({ client, listeners: summaryOf(listeners) })
       if (!(await audit(request, reply, 'bans.lift', detail))) return reply
-      context.services.get(BanService).set(listeners, client, 0)
-      return { client, listeners }
+      return set(reply, listeners, client, 0)
     },
   )
 }

@@ -24,16 +24,22 @@ const Sftp = Type.Object(
     port: OptionalField(Port('TCP port. Left out: 22.'), { implied: 22 }),
     hostKey: Type.String({
       maxLength: 3000,
-      description: 'The public key of the server: the line in its `.pub` file, or one line from `ssh-keyscan`.',
+      description:
+        'The public key of the server: the line in its `.pub` file, or one line from `ssh-keyscan`. Ed25519, RSA and ECDSA work.',
     }),
-    user: Text(wordPattern, 'The account on the server.'),
-    password: Type.Optional(Secret('backup-sftp-password', 'The password of `user`.')),
+    user: Text(
+      wordPattern,
+      'The account on the server. It must create and rename files, and for `keep` list and delete them.',
+    ),
+    password: Type.Optional(
+      Secret('backup-sftp-password', 'The password of `user`. Keyboard-interactive sign-in is not supported.'),
+    ),
     privateKey: Type.Optional(
       CustomSecret(
         'backup-sftp-key',
         privateKeyPattern,
         11_007,
-        'A private key from `ssh-keygen`, without a passphrase.',
+        'A private key from `ssh-keygen`, without a passphrase. During a transfer, it is in a file in the data directory that only the user of the node can read.',
       ),
     ),
     directory: Type.Optional(Text(directoryPattern, 'An existing directory. Left out: the home directory.')),
@@ -54,7 +60,10 @@ const S3 = Type.Object(
       Type.Boolean({ description: 'Puts the bucket into the host name instead of the path. Left out: false.' }),
       { implied: false },
     ),
-    accessKeyId: Text(wordPattern, 'The access key id.'),
+    accessKeyId: Text(
+      wordPattern,
+      'The access key id. It needs `s3:PutObject`, and for `keep` `s3:ListBucket` and `s3:DeleteObject`. Temporary credentials and instance roles are not supported.',
+    ),
     secretAccessKey: AsciiSecret('backup-s3-key', 'The secret access key.'),
     authority: OptionalField(
       Type.String({
@@ -64,7 +73,7 @@ const S3 = Type.Object(
       { refersTo: 'authority' },
     ),
   },
-  { ...closed, description: 'A bucket of Amazon S3 or a compatible service.' },
+  { ...closed, description: 'A bucket of Amazon S3 or another service with Signature Version 4 and ListObjectsV2.' },
 )
 export type S3 = Static<typeof S3>
 
@@ -72,7 +81,11 @@ const Schedule = Type.Object(
   {
     name: Name,
     every: OptionalField(
-      Type.String({ pattern: durationPattern, description: 'Time between backups. Left out: 24h.' }),
+      Type.String({
+        pattern: durationPattern,
+        description:
+          'Time between backups. From 02:00, `6h` also runs at 08:00, 14:00 and 20:00, and `168h` on Sundays. Left out: 24h.',
+      }),
       { implied: '24h' },
     ),
     atUtc: OptionalField(
@@ -87,7 +100,8 @@ const Schedule = Type.Object(
       Type.Integer({
         minimum: 1,
         maximum: 10_000,
-        description: 'How many backups of this schedule to keep. Left out: none is deleted.',
+        description:
+          'How many backups of this schedule to keep, including runs on request. Renaming or removing a schedule leaves its files. A versioned bucket keeps deleted ones until a lifecycle rule expires them. Left out: none is deleted.',
       }),
     ),
     passphrase: CustomSecret('backup-passphrase', passphrasePattern, 1507, 'Encrypts the backups. A restore needs it.'),
@@ -103,7 +117,8 @@ export const backupsSchema = {
     backups: OptionalField(
       Type.Array(Schedule, {
         maxItems: 8,
-        description: 'Scheduled encrypted backups. Only administrators can change them.',
+        description:
+          'Scheduled encrypted backups. Only administrators can change them, and not with an API token that is limited to topics.',
       }),
       {
         level: 7,

@@ -44,7 +44,8 @@ export function systemRelayRoutes(app: FastifyInstance, options: RouteOptions): 
     async ({ member, body }, reply) => {
       // A witness authenticates no administrators, so it has no authority over other machines.
       if (member!.role !== 'node') return problem(reply, 'forbidden', systemMessages.nodesOnly())
-      if (body.kind !== 'status') options.log('info', 'system.task', { kind: body.kind, from: member!.id })
+      if (body.kind !== 'status' && body.kind !== 'report')
+        options.log('info', 'system.task', { kind: body.kind, from: member!.id })
       const outcome = await service().local.run(body as Task, () => ownBundle(options))
       return reply.type('application/octet-stream').send(encodeOutcome(outcome))
     },

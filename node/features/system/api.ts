@@ -4,8 +4,9 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
 import type { Peer } from '../../../consensus/core/types.ts'
 import { apiMessages } from '../../../messages/en/api.ts'
-import { clauses } from '../../../messages/en/common.ts'
+import { clauses, verbatim } from '../../../messages/en/common.ts'
 import { systemMessages } from '../../../messages/en/system.ts'
+import { messageAt } from '../../../messages/message.ts'
 import { actorOf } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
@@ -14,12 +15,17 @@ import {
   type Diagnostic,
   diagnosticBodies,
   DiagnosticResult,
+  SavedView,
   SettingsChange,
+  SettingsRestore,
+  SettingsRestoreView,
   SystemView,
   type Tool,
 } from '../../operations/system/schemas.ts'
+import { isSettingsReport } from '../../operations/system/saved-settings.ts'
 import type { Outcome, Task } from '../../operations/system/task.ts'
 import { Accepted, binary, ownBundle, settingsBodyLimit } from './api-relay.ts'
+import { offersFor, planOffer } from './service/offers.ts'
 import { SystemService } from './service/service.ts'
 import { stopRisks } from './service/stop-risks.ts'
 
@@ -70,8 +76,10 @@ export function systemRoutes(app: FastifyInstance, options: RouteOptions): void 
   /** A refused change is not audited. One without a response is, because it may have cut the connection itself. */
   async function change(request: FastifyRequest, task: Task, values?: object): Promise<Outcome> {
     const outcome = await run(request, task)
-    if (outcome.failure === undefined) await audit(request, task, values)
-    else if (outcome.failure.code === 'machine-unreachable')
+    if (outcome.failure === undefined) {
+      const { settings } = context.services.get(SystemService)
+      await Promise.all([audit(request, task, values), settings.collect([machines.get(request)!])])
+    } else if (outcome.failure.code === 'machine-unreachable')
       await audit(request, task, { outcome: 'unknown', ...values })
     return outcome
   }
@@ -99,6 +107,56 @@ export function systemRoutes(app: FastifyInstance, options: RouteOptions): void 
       const { sshKeys, ...rest } = request.body
       const values = { ...(sshKeys !== undefined && { sshKeys: sshKeys.map(fingerprintOf) }), ...rest }
       return sendValue(reply, await change(request, { kind: 'settings', body: request.body }, values))
+    },
+  )
+
+  routes.get(
+    '/system/:machine/saved',
+    {
+      ...common,
+      routine: true,
+      summary: 'Saved settings of other and former appliances, which this machine can take over',
+      description:
+        'The cluster keeps the settings of its appliances and of the last 32 former ones, up to 512 KiB each.',
+      response: { 200: Type.Array(SavedView) },
+    },
+    (request) => offersFor(nameOf(request), context.state()),
+  )
+
+  routes.post(
+    '/system/:machine/restore',
+    {
+      ...common,
+      byToken: 'unconfined',
+      summary: 'Apply the saved settings of the machine that this one replaces',
+      description: 'If the network changes, all settings are reverted after 60 seconds unless they are confirmed.',
+      querystring: Type.Object({ dryRun: Type.Optional(Type.Boolean()) }, { additionalProperties: false }),
+      body: SettingsRestore,
+      response: { 200: SettingsRestoreView },
+    },
+    async (request, reply) => {
+      const report = await run(request, { kind: 'report' })
+      if (report.failure !== undefined) return sendValue(reply, report)
+      if (!isSettingsReport(report.value))
+        return problem(reply, 'system-refused', systemMessages.badValue({ field: 'settings' }))
+      const plan = planOffer(machines.get(request)!, report.value, request.body, context.state())
+      if (plan === undefined)
+        return problem(
+          reply,
+          'not-found',
+          systemMessages.noSavedSettings({ name: request.body.from ?? nameOf(request) }),
+        )
+      const { settings, ...view } = plan
+      if (request.query.dryRun === true) return view
+      const [obstacle] = view.obstacles
+      if (obstacle !== undefined) return problem(reply, 'system-refused', verbatim(messageAt(obstacle, 'text')))
+      const values = {
+        from: view.from,
+        sshKeys: settings.ssh.keys.map(fingerprintOf),
+        changed: view.changes.map(({ field }) => field),
+      }
+      const outcome = await change(request, { kind: 'replace', body: settings }, values)
+      return sendValue(reply, { ...outcome, value: { ...view, system: outcome.value } })
     },
   )
 

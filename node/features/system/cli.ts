@@ -15,6 +15,7 @@ import {
 } from '../../cli/core/terminal.ts'
 import type { SystemSettings, SystemView } from './api-schemas.ts'
 import { addDiagnosticCommands, machineCommand, pathOf, timeoutMs } from './cli-diagnostics.ts'
+import { addRestoreCommands } from './cli-restore.ts'
 
 const list = (text: string, before: string[] = []): string[] => [...before, ...(text.match(/[^\s,]+/g) ?? [])]
 
@@ -75,9 +76,9 @@ export function addSystemCommands(program: Command, context: CommandContext): vo
 
   machineCommand(system, 'set', 'change settings; each comma-separated list replaces the old one, and "" empties it')
     .option('--hostname <name>', 'host name')
-    .option('--dns <addresses>', 'DNS servers', list)
-    .option('--search <domains>', 'DNS search domains', list)
-    .option('--time-servers <hosts>', 'NTP servers', list)
+    .option('--dns <addresses>', 'DNS servers, at most 8', list)
+    .option('--search <domains>', 'DNS search domains, at most 8', list)
+    .option('--time-servers <hosts>', 'NTP servers, at most 8; empty: those from DHCP, or else the Debian pool', list)
     .option('--routes <routes>', 'static routes, each as "NETWORK via ROUTER dev INTERFACE"', routeList)
     .option(
       '--ssh-keys <file>',
@@ -113,5 +114,6 @@ export function addSystemCommands(program: Command, context: CommandContext): vo
       })
   }
 
+  addRestoreCommands(system, context)
   addDiagnosticCommands(system, context)
 }

@@ -5,7 +5,7 @@ import { bytesOf, certificateLimitsAt } from '../../state/certificates.ts'
 import type { CertificateContent } from '../../state/types.ts'
 
 /** Leaves room for the users. */
-const maxCommandBytes = 15 * 1024 * 1024
+export const maxCommandBytes = 15 * 1024 * 1024
 /** Fits beside the largest document. */
 const maxBatchBytes = 3 * 1024 * 1024
 /** A certificate's name and the names of its fields. */

@@ -30,6 +30,10 @@ import { readManagerRecords, type ManagerRecord } from '../../state/managers.ts'
 import { readSavedRequests, requestsToSave, type SavedRequest } from './signing-requests.ts'
 import { activeMembersOf, readActiveMembers, type SavedActiveMember } from './active-members.ts'
 import { readGrants } from '../../state/grants.ts'
+import type { TableWrites } from '../../state/records.ts'
+import { inventoryOf, readInventory, type Inventory } from './omissions.ts'
+import { readSavedRecords, recordsToSave } from './records.ts'
+import { readSavedSchedules, schedulesToSave, type SavedSchedule } from './schedules.ts'
 
 export interface BackupContent {
   /** Secrets in clear; not validated when it was read. */
@@ -50,6 +54,10 @@ export interface BackupContent {
   readonly managers: readonly ManagerRecord[]
   /** Backups of older versions have none. */
   readonly grants: readonly GrantContent[]
+  readonly schedules: readonly SavedSchedule[]
+  /** Secrets in clear. */
+  readonly records: TableWrites
+  readonly inventory: Inventory | undefined
 }
 
 /** Far more than the state can hold. */
@@ -73,6 +81,7 @@ export async function contentOf(
   state: ClusterState,
   sealer: Sealer,
   cookieSecrets: readonly string[] = [],
+  live: readonly TableWrites[] = [],
 ): Promise<{ readonly bytes: Uint8Array; readonly unreadable: readonly string[] }> {
   const unreadable: string[] = []
   const certificates = mapSteps(state.certificates, ({ index: _index, atEpochMs: _at, ...certificate }): object[] => {
@@ -92,6 +101,9 @@ export async function contentOf(
     if (secret === undefined) unreadable.push(`second factor of ${name}`)
     return [{ ...factor, sealedSecret: undefined, secret: Buffer.from(secret ?? []).toString('base64') }]
   })
+  const schedules = schedulesToSave(state.schedules, state.document, state, (planned) =>
+    withOpenedPasswords(planned, sealer, () => unreadable.push('a password of a scheduled change')),
+  )
   const content = {
     document,
     files: state.files.list.map(({ chunks, atEpochMs: _at, ...file }) => ({ ...file, storedBytes: sizeOf(chunks) })),
@@ -103,11 +115,14 @@ export async function contentOf(
     provider: providerOf(state, sealer, unreadable),
     cookieSecrets,
     managers: Array.from(state.managers, ([path, manager]) => ({ path, manager })),
+    records: recordsToSave(state, sealer, live, unreadable),
+    inventory: { ...inventoryOf(state), unreadable },
   }
   // Files follow the JSON and a NUL byte: as base64 inside it, they would block the main thread for too long.
   const chunks = state.files.list.flatMap((file) => file.chunks)
   // The state can change from here on, so everything is taken from it above.
-  const json = await inSlices(jsonBytes({ ...content, certificates: (await inSlices(certificates)).flat() }))
+  const sliced = { schedules: await inSlices(schedules), certificates: (await inSlices(certificates)).flat() }
+  const json = await inSlices(jsonBytes({ ...content, ...sliced }))
   const plain = chunks.length === 0 ? json : Buffer.concat([json, Buffer.of(0), ...chunks])
   return { bytes: await promisify(gzip)(plain), unreadable }
 }
@@ -180,6 +195,9 @@ export async function readContent(bytes: Uint8Array, sealer: Sealer): Promise<Ba
     activeMembers: readActiveMembers(fields),
     managers: readManagerRecords(fields),
     grants: readGrants(fields),
+    schedules: readSavedSchedules(fields),
+    records: readSavedRecords(fields),
+    inventory: readInventory(fields),
     document: fields.any('document'),
     certificates,
     files,

@@ -21,6 +21,11 @@ const state = {
   users: [user],
   grants: [grant],
   managers: new Map(),
+  schedules: [],
+  apiTokens: [],
+  watches: [],
+  membership: { voters: [], learners: [] },
+  auditTotal: 0,
   secondFactor: () => undefined,
   records: () => ({ entries: new Map() }),
 }
@@ -32,6 +37,10 @@ for (const [title, partWith] of Object.entries({
   'password of the configuration': (sealer) => ({
     document: { ...state.document, backups: [{ passphrase: sealPassword('secret', sealer, 'backup-passphrase') }] },
   }),
+  'ACME account': (sealer) => {
+    const value = Buffer.from(sealer.seal('acme-record account/a', secret)).toString('base64')
+    return { records: (table) => ({ entries: new Map(table === 'acme' ? [['account/a', { value }]] : []) }) }
+  },
   'second factor': (sealer) => ({
     secondFactor: () => ({ sealedSecret: sealer.seal({ secondFactor: 'anna' }, secret) }),
   }),

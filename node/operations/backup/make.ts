@@ -2,6 +2,7 @@
 import { auditMessages } from '../../../messages/en/audit.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
+import type { TableWrites } from '../../state/records.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import { contentOf } from './content.ts'
 import { acceptedSecrets } from './cookie-secrets.ts'
@@ -13,6 +14,8 @@ export interface BackupSource {
   /** This node's data directory. */
   readonly directory: string
   readonly version: string
+  /** The results of the services' `recordsToBackUp`. */
+  readonly live: readonly TableWrites[]
 }
 
 export interface MadeBackup {
@@ -25,7 +28,7 @@ export interface MadeBackup {
 }
 
 export async function makeBackup(
-  { state, sealer, directory, version }: BackupSource,
+  { state, sealer, directory, version, live }: BackupSource,
   passphrase: string,
 ): Promise<MadeBackup> {
   const { level, clusterId } = state
@@ -36,7 +39,7 @@ export async function makeBackup(
     certificates: state.certificates.length,
     users: state.users.length,
   })
-  const { bytes, unreadable } = await contentOf(state, sealer, acceptedSecrets(state, sealer, directory))
+  const { bytes, unreadable } = await contentOf(state, sealer, acceptedSecrets(state, sealer, directory), live)
   const file = await sealBackup(bytes, passphrase, { madeBy: version, level, clusterId, revision, atEpochMs })
   return { file, atEpochMs, unreadable, detail }
 }

@@ -22,13 +22,15 @@ interface Present {
 
 /**
  * @param replace replace existing certificates; otherwise they stay, as they may have been renewed since. Existing
- * users always stay, so that nobody is locked out and no old password returns.
+ * users stay, so that nobody is locked out and no old password returns.
+ * @param firstUser the name of the one user to replace
  */
 export function planRestore(
   certificates: readonly CertificateContent[],
   users: readonly StoredUser[],
   present: Present,
   replace: boolean,
+  firstUser?: string,
 ): RestorePlan {
   return {
     certificates: certificates.map((certificate) => {
@@ -37,6 +39,7 @@ export function planRestore(
       return { certificate, action, expect: known?.index ?? 0 }
     }),
     users: users.map((user) => {
+      if (user.name === firstUser) return { user, action: 'replaced' }
       const known = present.user(user.name)
       const isSameUser =
         known?.role === user.role && known.passwordHash === user.passwordHash && known.external === user.external

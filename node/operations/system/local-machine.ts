@@ -1,6 +1,8 @@
 /** Runs tasks on this machine, for a node or a witness. What needs root goes to the appliance's agent. */
+import { hash, X509Certificate } from 'node:crypto'
 import { uptime } from 'node:os'
 import type { Readable } from 'node:stream'
+import { loadCredentials } from '../../../consensus/identity/identity.ts'
 import { verbatim } from '../../../messages/en/common.ts'
 import { systemMessages } from '../../../messages/en/system.ts'
 import { causeOf } from '../../../messages/message.ts'
@@ -9,6 +11,7 @@ import { capture } from './capture.ts'
 import { clockState } from './clock.ts'
 import { lookUp, testConnection } from './probes.ts'
 import { runPrograms } from './programs.ts'
+import type { ApplianceSettings, SettingsReport } from './saved-settings.ts'
 import type { ApplianceView, Diagnostic, DiagnosticResult, SystemView } from './schemas.ts'
 import { decodeOutcome, failed, type Outcome, readBounded, type Task } from './task.ts'
 
@@ -17,6 +20,12 @@ const concurrency: Partial<Record<Task['kind'], number>> = { diagnostic: 4, capt
 
 export class LocalMachine {
   readonly #running = new Set<Task>()
+  readonly #directory: string
+
+  /** @param directory the data directory of the node or witness */
+  constructor(directory: string) {
+    this.#directory = directory
+  }
 
   /** Never rejects. Without `bundle`, the support bundle is the agent's. */
   async run(task: Task, bundle?: () => Readable): Promise<Outcome> {
@@ -24,7 +33,7 @@ export class LocalMachine {
     if (alike.length >= (concurrency[task.kind] ?? 16)) return failed('system-refused', systemMessages.busy())
     this.#running.add(task)
     try {
-      return await perform(task, bundle)
+      return await perform(task, this.#directory, bundle)
     } catch (error) {
       const detail = verbatim(causeOf(error))
       if (error instanceof NoAgent)
@@ -40,12 +49,17 @@ export class LocalMachine {
   }
 }
 
-async function perform(task: Task, bundle: (() => Readable) | undefined): Promise<Outcome> {
+async function perform(task: Task, directory: string, bundle: (() => Readable) | undefined): Promise<Outcome> {
   switch (task.kind) {
     case 'status':
       return status()
     case 'settings':
       await askAgent('POST', '/system', { body: task.body, timeoutMs })
+      return status()
+    case 'report':
+      return { value: await report(directory) }
+    case 'replace':
+      await askAgent('PUT', '/settings', { body: task.body, timeoutMs })
       return status()
     case 'confirm':
     case 'revert':
@@ -70,6 +84,18 @@ async function perform(task: Task, bundle: (() => Readable) | undefined): Promis
 async function status(): Promise<{ readonly value: SystemView }> {
   const appliance = hasAgent() ? await askAgent<ApplianceView>('GET', '/system', { timeoutMs }) : null
   return { value: { uptimeSeconds: Math.round(uptime()), nowEpochMs: Date.now(), clock: clockState(), appliance } }
+}
+
+async function report(directory: string): Promise<SettingsReport> {
+  const view = await askAgent<{ settings: ApplianceSettings; trialRemainingMs: number | null }>('GET', '/settings')
+  // A machine keeps its key for as long as it is a member.
+  const key = new X509Certificate(loadCredentials(directory).certificate).publicKey
+  return {
+    installation: hash('sha256', key.export({ type: 'spki', format: 'der' })).slice(0, 8),
+    settings: view.settings,
+    isOnTrial: view.trialRemainingMs !== null,
+    interfaces: await askAgent('GET', '/interfaces'),
+  }
 }
 
 function diagnose(body: Diagnostic): Promise<DiagnosticResult> {

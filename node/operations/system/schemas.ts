@@ -1,5 +1,6 @@
 /** The requests and responses of machine administration. The agent and the witness import only the types. */
 import { type Static, Type } from 'typebox'
+import { CodedMessage } from '../../observe/schema-kit.ts'
 import { captureProtocols, ranges, recordTypes } from './arguments.ts'
 import { clockStates } from './clock.ts'
 
@@ -10,15 +11,23 @@ const Bounded = (field: keyof typeof ranges, description: string) =>
   Type.Optional(Type.Integer({ ...ranges[field], description }))
 
 const Settings = Type.Object({
-  hostname: Text('The host name. The name in the cluster does not change with it.', 63),
+  hostname: Text(
+    'The host name. The name in the cluster does not change with it. A later seed must use the new host name.',
+    63,
+  ),
   dns: List('Address of a DNS server.'),
   search: List('DNS search domain.'),
-  timeServers: List('Address or host name of an NTP server.'),
+  timeServers: List('Address or host name of an NTP server. None: those from DHCP, or else the Debian pool.'),
   routes: Type.Array(
     Type.Object({ to: Text('Network.'), via: Text('Router.'), interface: Text('One of `interfaces`.') }, closed),
-    { maxItems: 1024 },
+    {
+      maxItems: 1024,
+      description: 'Static routes. Default gateways and on-link routes belong to the interface, and are kept.',
+    },
   ),
-  sshKeys: Type.Array(Text("A line of root's authorized_keys.", 16_384), { maxItems: 64 }),
+  sshKeys: Type.Array(Text("A line of root's authorized_keys. The audit log has its fingerprint.", 16_384), {
+    maxItems: 64,
+  }),
 })
 export type SystemSettings = Static<typeof Settings>
 export const SettingsChange = Type.Partial(Settings, { ...closed, minProperties: 1 })
@@ -43,9 +52,59 @@ export const SystemView = Type.Object({
 })
 export type SystemView = Static<typeof SystemView>
 
+const Texts = Type.Array(Type.String())
+const Notes = (description: string) =>
+  Type.Array(Type.Object({ text: Type.String(), textCoded: CodedMessage }), { description })
+
+export const SavedView = Type.Object({
+  id: Type.String(),
+  machine: Type.String(),
+  atEpochMs: Type.Number({ description: 'When the cluster first saw these settings.' }),
+  addresses: Texts,
+  inUse: Type.Boolean({ description: 'The machine is still in the cluster.' }),
+})
+export type SavedView = Static<typeof SavedView>
+
+export const SettingsRestore = Type.Object(
+  {
+    from: Type.Optional(
+      Text('The id of saved settings, or a machine name for its newest ones. Default: the name of this machine.'),
+    ),
+    cards: Type.Optional(
+      Type.Array(
+        Type.Object(
+          {
+            from: Text('A saved interface.', 17),
+            to: Text('An interface of this machine, or `none` to drop it with its VLANs.', 17),
+          },
+          closed,
+        ),
+        {
+          maxItems: 64,
+          description: 'Default for each interface: the one with the same MAC address, or else with the same name.',
+        },
+      ),
+    ),
+  },
+  closed,
+)
+export type SettingsRestore = Static<typeof SettingsRestore>
+
+export const SettingsRestoreView = Type.Object({
+  from: Type.String(),
+  cards: Type.Array(Type.Object({ from: Type.String(), mac: Type.String(), to: Type.String() })),
+  presentCards: Type.Array(Type.Object({ name: Type.String(), mac: Type.String() })),
+  changes: Type.Array(Type.Object({ field: Type.String(), before: Texts, after: Texts })),
+  notes: Notes('Where the result differs from the saved settings.'),
+  obstacles: Notes('Why the settings cannot be applied. Without `dryRun`, these are an error.'),
+  /** The machine after the change. Absent in a dry run. */
+  system: Type.Optional(SystemView),
+})
+export type SettingsRestoreView = Static<typeof SettingsRestoreView>
+
 const host = Text('IP address or host name.')
 const port = Type.Integer({ minimum: 1, maximum: 65_535 })
-const source = Type.Optional(Text('Source address.'))
+const source = Type.Optional(Text('Source address, which selects the network.'))
 
 export const diagnosticBodies = {
   ping: Type.Object(
@@ -53,13 +112,17 @@ export const diagnosticBodies = {
       host,
       source,
       count: Bounded('count', 'Echo requests.'),
-      size: Bounded('size', 'Payload bytes. Packets are not fragmented.'),
+      size: Bounded('size', 'Payload bytes. Packets are not fragmented, so this tests the MTU.'),
     },
     closed,
   ),
   traceroute: Type.Object({ host, source }, closed),
   dns: Type.Object(
-    { host, type: Type.Optional(Type.Enum(recordTypes)), server: Type.Optional(Text('Address of a DNS server.')) },
+    {
+      host,
+      type: Type.Optional(Type.Enum(recordTypes)),
+      server: Type.Optional(Text('Address of a DNS server. Search domains apply only without it and `type`.')),
+    },
     closed,
   ),
   tcp: Type.Object({ host, port, source }, closed),

@@ -6,7 +6,9 @@ import type { Problem } from '../../config/schema/document.ts'
 import type { CaptureRequest, Diagnostic, SystemSettings } from './schemas.ts'
 
 export type Task =
-  | { readonly kind: 'status' | 'confirm' | 'revert' | 'restart' | 'power-off' | 'support-bundle' }
+  | { readonly kind: 'status' | 'confirm' | 'revert' | 'restart' | 'power-off' | 'support-bundle' | 'report' }
+  /** Replaces all settings. */
+  | { readonly kind: 'replace'; readonly body: object }
   | { readonly kind: 'settings'; readonly body: Partial<SystemSettings> }
   | { readonly kind: 'diagnostic'; readonly body: Diagnostic }
   | { readonly kind: 'capture'; readonly body: CaptureRequest }
@@ -27,7 +29,8 @@ export interface Outcome {
 export const failed = (code: Failure['code'], detail: Message): Outcome => ({ failure: { code, detail } })
 
 /** How long a caller waits for the outcome. */
-export const taskLimitMs = ({ kind }: Task): number => (['status', 'confirm'].includes(kind) ? 45_000 : 150_000)
+export const taskLimitMs = ({ kind }: Task): number =>
+  ['status', 'report', 'confirm'].includes(kind) ? 45_000 : 150_000
 
 export const maxOutcomeBytes = 32 * 1024 * 1024
 

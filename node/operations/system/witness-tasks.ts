@@ -14,13 +14,14 @@ const retryMs = 5000
 export class WitnessTasks {
   readonly #directory: string
   readonly #log: Log
-  readonly #machine = new LocalMachine()
+  readonly #machine: LocalMachine
   readonly #polled = new Set<string>()
   readonly #running = new Set<Promise<void>>()
 
   constructor(directory: string, log: Log) {
     this.#directory = directory
     this.#log = log
+    this.#machine = new LocalMachine(directory)
   }
 
   /** Runs until the process ends, and follows changes of the membership. */

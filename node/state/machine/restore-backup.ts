@@ -1,17 +1,19 @@
-/** The command that restores a backup: its document, certificates, files, missing users and identity provider. */
+/** The command that restores a backup: its document, and everything else in it that the cluster lacks. */
 import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { filesMessages } from '../../../messages/en/files.ts'
+import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message, Parameter } from '../../../messages/message.ts'
 import { done, quotedComment, storedAt, verdict } from '../audit-content.ts'
 import { stateLimits } from '../bounded.ts'
 import type { CommandOf } from '../command.ts'
-import { restoredSecretsKey } from '../records.ts'
+import { recordTables, restoredSecretsKey, type RecordTable, type RecordWrite } from '../records.ts'
+import { Schedules } from '../schedules.ts'
 import type { Parts } from '../snapshot.ts'
-import type { Applied } from '../types.ts'
+import type { Applied, Schedule, Verdict } from '../types.ts'
 import { changesOf, maxDetailLines, type Configuration } from './configuration.ts'
-import { lowestGenerationOfNewUser } from './users.ts'
+import { isUnusedFirstUser, lowestGenerationOfNewUser } from './users.ts'
 import { restoreManagers } from '../managers.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import { dropRemovedHolders, dropRemovedPools, grantsOverflow, withGrants } from '../grants.ts'
@@ -29,10 +31,11 @@ type RestoredParts = Pick<
   | 'managers'
   | 'grants'
   | 'apiTokens'
+  | 'schedules'
 >
 
 /**
- * Restores everything, or nothing if any part is rejected. Existing users are left as they are.
+ * Restores everything, or nothing if any part is rejected. Existing users stay, except for `firstUser`.
  * @param index of the log entry; it becomes the version of the restored certificates
  */
 export function restoreBackup(
@@ -52,10 +55,14 @@ export function restoreBackup(
     if (refusal !== undefined) return verdict('invalid', clusterMessages.aboutCertificate({ name, reason: refusal }))
     certificates.replace({ ...certificate, index, atEpochMs: command.atEpochMs }, parts.level)
   }
+  const { firstUser, schedules = [] } = command
+  if (firstUser !== undefined && !isUnusedFirstUser(parts.users.get(firstUser)))
+    return verdict('user-exists', clusterMessages.userChanged({ user: firstUser }))
   const users = command.users.filter(
-    ({ name }, at, all) => !parts.users.has(name) && all.findIndex((other) => other.name === name) === at,
+    ({ name }, at, all) =>
+      (name === firstUser || !parts.users.has(name)) && all.findIndex((other) => other.name === name) === at,
   )
-  if (parts.users.size + users.length > stateLimits.users)
+  if (parts.users.size + users.filter(({ name }) => name !== firstUser).length > stateLimits.users)
     return verdict('invalid', clusterMessages.userLimit({ max: stateLimits.users }))
   const { files = [], managers = [], signingRequests = [], activeMembers = [], cookieSecrets } = command
   const fileRefusal = parts.files.refusalOfUploads(files)
@@ -64,11 +71,16 @@ export function restoreBackup(
   const grants = withGrants(parts.grants, newGrants)
   const overflow = grantsOverflow(grants)
   if (overflow !== undefined) return verdict('invalid', overflow)
+  const tables = missingRecords(parts, command)
+  const noRoom =
+    schedulesRefusal(parts, schedules) ??
+    tables.flatMap(({ name, writes }) => parts.records[name].refusal(writes) ?? [])[0]
+  if (noRoom !== undefined) return noRoom
   const changes = changesOf(configuration.document, candidate.document)
   if (
     changes.length + files.length + managers.length + users.length + command.certificates.length === 0 &&
     signingRequests.length + activeMembers.length === 0 &&
-    newGrants.length === 0 &&
+    newGrants.length + schedules.length + tables.length === 0 &&
     command.provider === null &&
     cookieSecrets === undefined
   )
@@ -78,8 +90,11 @@ export function restoreBackup(
   // All checks have passed. Nothing below may reject the command.
   parts.certificates = certificates
   for (const upload of files) parts.files.finish(upload, command.atEpochMs)
-  for (const user of users)
-    parts.users.set(user.name, { ...user, generation: Math.max(user.generation, lowestGenerationOfNewUser(parts)) })
+  for (const user of users) {
+    // A higher generation ends the sessions that were opened with the one-time password.
+    const lowest = Math.max(lowestGenerationOfNewUser(parts), (parts.users.get(user.name)?.generation ?? -1) + 1)
+    parts.users.set(user.name, { ...user, generation: Math.max(user.generation, lowest) })
+  }
   for (const factor of command.secondFactors)
     if (users.some(({ name }) => name === factor.user)) parts.secondFactors.set(factor.user, factor)
   if (command.provider !== null) parts.provider = command.provider
@@ -92,6 +107,9 @@ export function restoreBackup(
   dropRemovedHolders(parts)
   dropRemovedPools(parts, candidate.document)
   if (changes.length > 0) configuration.addRevision(candidate.document, command)
+  for (const { name, writes } of tables) parts.records[name].write(writes, index)
+  for (const schedule of schedules) parts.schedules.put({ ...schedule, baseRevision: configuration.revision })
+  if (schedules.length > 0) configuration.keepActive()
   const detail = [
     storedAt(command, 'summary'),
     quotedComment(command.comment),
@@ -106,10 +124,35 @@ export function restoreBackup(
     ),
     ...namesLine(auditMessages.users, users),
     ...namesLine(grantMessages.restored, newGrants),
+    ...namesLine(
+      restoreMessages.auditSchedules,
+      schedules.map(({ id }) => ({ name: id })),
+    ),
+    ...namesLine(restoreMessages.auditRecords, tables),
     command.provider === null ? '' : auditMessages.provider(),
     ...changes,
   ]
   return done('cluster.restore', lines(detail), changes.length === 0 ? {} : { revision: configuration.revision })
+}
+
+function missingRecords(
+  parts: RestoredParts,
+  { records = {} }: CommandOf<'restore'>,
+): { readonly name: RecordTable; readonly writes: readonly RecordWrite[] }[] {
+  return recordTables.flatMap((name) => {
+    const writes = (records[name] ?? []).filter(({ key }) => !parts.records[name].entries.has(key))
+    return writes.length === 0 ? [] : { name, writes }
+  })
+}
+
+function schedulesRefusal(parts: RestoredParts, added: readonly Schedule[]): Verdict | undefined {
+  const copy = new Schedules(parts.schedules.list)
+  for (const schedule of added) {
+    const refusal = copy.refusal(schedule)
+    if (refusal !== undefined) return verdict('invalid', refusal)
+    copy.put(schedule)
+  }
+  return undefined
 }
 
 /** An audit line with the names of the items, or no line if there are none. */

@@ -46,6 +46,10 @@ export function lowestGenerationOfNewUser({ retiredGeneration }: Pick<Parts, 're
   return retiredGeneration > 0 ? retiredGeneration + 1 : 0
 }
 
+/** Whether this is the administrator of `haechi init`, who still has the one-time password. */
+export const isUnusedFirstUser = (user: StoredUser | undefined): boolean =>
+  user?.generation === 1 && user.mustChangePassword
+
 /** Deletes a user with the user's API tokens and second factor. */
 export function deleteUser(parts: UserParts, command: CommandOf<'user-delete'>): Applied {
   const known = parts.users.get(command.name)

@@ -1,6 +1,6 @@
 /** Schemas of backup and restore. */
 import { Type } from 'typebox'
-import { ClosedObject, EpochMs, List, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
+import { ClosedObject, CodedMessage, EpochMs, List, Nullable, OneOf, type Shape } from '../../../observe/schema-kit.ts'
 import { Change, UserRole } from './common.ts'
 import { HardEffects } from '../../../changes/effects/schemas.ts'
 import { Strict } from './config.ts'
@@ -26,6 +26,8 @@ export const RestoreBody = ClosedObject({
   comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
 })
 const restoreAction = OneOf(['added', 'replaced', 'kept', 'same'])
+const Notes = (description: string) =>
+  Type.Optional(Type.Array(Type.Object({ text: Type.String(), textCoded: CodedMessage }), { description }))
 /** What a backup changes, or would change. */
 export const RestoreView = Type.Object({
   backup: Type.Object({
@@ -59,6 +61,8 @@ export const RestoreView = Type.Object({
   grants: Type.Optional(List(Type.Object({ name: Type.String(), action: restoreAction }))),
   /** How users sign in through an identity provider; null: the backup has none. */
   provider: Nullable(OneOf(['added', 'kept', 'same'])),
+  additions: Notes('What else is restored, such as scheduled changes and manual bans.'),
+  leftOut: Notes('What is not restored, and what to do about it.'),
   revision: Type.Integer({ description: 'The active revision.' }),
   applied: Type.Boolean(),
 })

@@ -6,12 +6,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { contentOf } from '../../../operations/backup/content.ts'
+import { makeBackup } from '../../../operations/backup/make.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import { Sealer } from '../../../traffic/certificates/seal.ts'
 import { makeCertificate } from '../../../traffic/certificates/testing/chain.ts'
 import { certificateLimitsAt } from '../../../state/certificates.ts'
 import { removedKey, selectionsOf } from '../../../state/active-members.ts'
 import { commandLevel } from '../../../state/level.ts'
+import { ClusterState } from '../../../state/machine/state.ts'
+import { Scheduler } from '../../../changes/scheduler.ts'
 import { createApi } from '../../server.ts'
 import { passwords, TestNode } from '../../testing/node.ts'
 import { call, pool, problemOf, putConfig, test, type World } from '../../testing/api.ts'
@@ -374,4 +377,150 @@ test('a backup that would overfill the certificate store is refused before any c
     t.like(refused.body, { code: 'invalid-document' })
   }
   t.false(node.commands.some(({ kind }) => kind === 'restore'))
+})
+
+const local = { name: 'local', from: '', node: 'n1' }
+const restore = async ({ api, token, node }: World, file: Buffer, query = ''): Promise<RestoreView> => {
+  const request = { body: { backup: file.toString('base64'), passphrase }, token: await token('administrator') }
+  return (
+    await call(api, 'POST', `/restore${query}`, { ...request, headers: { 'if-match': `"${node.state().revision}"` } })
+  ).body
+}
+const schedule = (node: TestNode, scheduleId: string, inMs: number, actor = local) => {
+  const { document, revision: expectRevision } = node.state()
+  const change = { document: { ...document, pools: [{ ...pool, name: scheduleId }] }, expectRevision, comment: '' }
+  return node.submit({ kind: 'schedule-put', level: 2, actor, scheduleId, dueEpochMs: Date.now() + inMs, ...change })
+}
+const cancelSchedules = async (node: TestNode): Promise<void> => {
+  for (const { id } of node.state().schedules)
+    await node.submit({ kind: 'schedule-cancel', level: 2, actor: local, scheduleId: id })
+}
+
+test('bug: a restored schedule runs and keeps later changes, unless it is overdue, in conflict or without its author', async (t) => {
+  const { node } = t.context
+  await ready(node)
+  await schedule(node, 'overdue', -1000)
+  await schedule(node, 'future', 600_000)
+  await schedule(node, 'orphan', 601_000, { ...local, name: 'anna/pipeline' })
+  await schedule(node, 'web', 602_000)
+  await putConfig(t.context, { haechi: 1, pools: [{ ...pool, members: [] }] }, '"1"', 'administrator')
+  const { file } = await backupOf(t.context)
+  await cancelSchedules(node)
+  await putConfig(t.context, { haechi: 1 }, '"2"', 'administrator')
+  const preview = await restore(t.context, file, '?dryRun=true')
+  t.deepEqual(node.state().schedules, [])
+  t.is(preview.leftOut!.length, 3)
+  t.deepEqual((await restore(t.context, file)).leftOut, preview.leftOut)
+  t.deepEqual(
+    ClusterState.restore(node.state().snapshot()).schedules.map(({ refusalCoded }) => refusalCoded?.code),
+    ['restore.overdue', undefined, 'api.scheduleNotAllowed', 'restore.notRebased'],
+  )
+  t.false((await restore(t.context, file)).applied)
+  for (let tick = 0; tick < 4; tick++) await new Scheduler(node, () => undefined).tick(Date.now() + 603_000)
+  t.deepEqual(
+    node
+      .state()
+      .document.pools.map(({ name }) => name)
+      .toSorted(),
+    ['future', 'web'],
+  )
+})
+
+/** A backup in which `admin` has a password and a second factor, and a cluster in which it is unused. */
+async function withUnusedAdmin(
+  world: World,
+  level: number,
+  { role = 'administrator', purpose = 'admin' } = {},
+): Promise<Buffer> {
+  const { node } = world
+  const sealer = await ready(node, level)
+  const user = {
+    name: 'admin',
+    role: 'administrator',
+    passwordHash: 'one-time',
+    mustChangePassword: true,
+    generation: 1,
+  }
+  await node.submit({ kind: 'user-put', actor: local, user })
+  await schedule(node, 'future', 600_000)
+  const sealedSecret = sealer.seal({ secondFactor: purpose }, Buffer.from('secret'))
+  const factor = { user: 'admin', sealedSecret, recoveryHashes: [], usedStep: 7, sinceEpochMs: 1 }
+  const source = Object.defineProperties(ClusterState.restore(node.state().snapshot()), {
+    users: { value: [{ ...user, role, passwordHash: 'own', mustChangePassword: false }] },
+    secondFactor: { value: () => factor },
+  })
+  await cancelSchedules(node)
+  const bans = [1, Date.now() + 600_000].map((untilEpochMs, at) => ({
+    key: `web 192.0.2.${at}`,
+    value: JSON.stringify({ untilEpochMs }),
+  }))
+  return (
+    await makeBackup({ state: source, sealer, directory: node.directory, version: '1', live: [{ bans }] }, passphrase)
+  ).file
+}
+
+test('bug: the unused first administrator, schedules and unexpired bans are restored, but only after a rolling upgrade', async (t) => {
+  const { node } = t.context
+  const file = await withUnusedAdmin(t.context, 7)
+  const { applied, leftOut } = await restore(t.context, file)
+  t.false(applied)
+  t.is(leftOut!.filter(({ text }) => text.includes('upgrade finish')).length, 3)
+  await ready(node)
+  t.like(await restore(t.context, file), { applied: true, users: [{ action: 'replaced' }] })
+  const state = node.state()
+  t.like(state.user('admin'), { passwordHash: 'own', generation: 2 })
+  t.like(state.secondFactor('admin'), { usedStep: 7 })
+  t.deepEqual([state.schedules.length, ...state.records('bans').entries.keys()], [1, 'web 192.0.2.1'])
+})
+
+for (const [title, saved] of Object.entries({
+  'has chosen a password here': undefined,
+  'is a viewer in the backup': { role: 'viewer' },
+  'has an unreadable second factor in the backup': { purpose: 'other' },
+}))
+  test(`a first administrator who ${title} is kept, and the restore says so`, async (t) => {
+    const { node } = t.context
+    const file = await withUnusedAdmin(t.context, commandLevel, saved)
+    const user = { ...node.state().user('admin'), passwordHash: 'chosen', mustChangePassword: false }
+    if (saved === undefined) await node.submit({ kind: 'user-put', actor: local, user })
+    const leftOut = ['restore.passwords', 'restore.secondFactors'].map((code) => ({ textCoded: { code } }))
+    t.like(await restore(t.context, file), { users: [{ action: 'kept' }], leftOut })
+    t.is(node.state().secondFactor('admin'), undefined)
+  })
+
+test('a restore whose first user, schedule or records are rejected changes nothing', async (t) => {
+  const { node } = t.context
+  await ready(node)
+  await schedule(node, 'taken', 600_000)
+  const state = node.state()
+  await node.submit({ kind: 'records', level: 8, actor: local, table: 'monitors', writes: [{ key: 'a', value: '' }] })
+  const [before, writes] = [state.hash(), [{ key: 'a', value: '{}' }]]
+  const monitors = Array.from({ length: 20_000 }, (_, at) => ({ key: String(at), value: '' }))
+  const command = {
+    kind: 'restore',
+    level: 8,
+    actor: local,
+    expectRevision: 1,
+    document: { haechi: 1, pools: [pool] },
+    comment: '',
+    summary: '',
+    certificates: [],
+    users: [],
+    secondFactors: [],
+    provider: null,
+    signingRequests: writes,
+    records: { bans: writes },
+  }
+  for (const fault of [
+    { firstUser: 'anna' },
+    { schedules: state.schedules },
+    { records: { bans: writes, monitors } },
+  ]) {
+    t.not((await node.submit({ ...command, ...fault })).outcome.code, 'ok')
+    t.deepEqual(
+      [state.hash(), state.records('bans').changes, state.records('signing-requests').changes],
+      [before, 0, 0],
+    )
+  }
+  t.is((await node.submit(command)).outcome.code, 'ok')
 })

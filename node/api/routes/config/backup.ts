@@ -8,9 +8,8 @@ import { fieldProblem } from '../../contract/coded.ts'
 import { type BackupContent, readContent } from '../../../operations/backup/content.ts'
 import { type BackupHeader, openBackup } from '../../../operations/backup/envelope.ts'
 import { fileSuffix, makeBackup } from '../../../operations/backup/make.ts'
-import { planGrants, planRestore, type RestorePlan } from '../../../operations/backup/plan.ts'
-import { requestAction } from '../../../operations/backup/signing-requests.ts'
-import { planActiveMembers } from '../../../operations/backup/active-members.ts'
+import { planRestore, type RestorePlan } from '../../../operations/backup/plan.ts'
+import { firstUserOf } from '../../../operations/backup/users.ts'
 import { batchesOf, capacityRefusal } from '../../../operations/backup/batches.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'
 import { validityOf } from '../../../traffic/certificates/describe.ts'
@@ -29,9 +28,8 @@ import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { BackupBody, RestoreBody, RestoreQuery, RestoreView } from '../../contract/schemas/backup.ts'
 import type { RestoreView as RestoreViewType } from '../../contract/types.ts'
-import { acceptedSecrets, sealRestoredSecrets } from '../../../operations/backup/cookie-secrets.ts'
-import { persistenceRecordsLevel } from '../../../state/records.ts'
-import { managersLevel } from '../../../state/managers.ts'
+import { fullRestoreLevel } from '../../../state/records.ts'
+import { planAdditions } from './restore-additions.ts'
 import { checkChange, planChange, type ChangePlan } from '../../../changes/plan.ts'
 
 /** Room for the largest document, all compressed certificates and all uploaded files, in base64. */
@@ -59,7 +57,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
       access: 'administrator',
       summary: 'Download an encrypted backup',
       description:
-        'The configuration with its passwords, certificates with their private keys, uploaded files, and users. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read.',
+        'The configuration with its passwords, certificates with their private keys, uploaded files, users, scheduled changes, manual bans, ACME accounts and system settings. Without the passphrase nobody can read it, and nobody can recover it. `X-Haechi-Left-Out` names what could not be read.',
       body: BackupBody,
       response: { 200: { type: 'string', format: 'binary', description: 'application/octet-stream' } },
     },
@@ -67,12 +65,13 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
       alone(reply, async () => {
         // Include every committed change. Without a quorum, use this node's state.
         await context.readBarrier()
+        const live = await Promise.all(context.services.call('recordsToBackUp'))
         const state = context.state()
         const sealer = sealerOf(context.directory)
         const { current } = state
         if (sealer === undefined || current === undefined)
           return problem(reply, 'not-ready', apiMessages.backupNotReady(), { retryAfterMs: 1000 })
-        const source = { state, sealer, directory: context.directory, version: context.version }
+        const source = { state, sealer, directory: context.directory, version: context.version, live }
         const { file, atEpochMs, unreadable, detail } = await makeBackup(source, request.body.passphrase)
         // Audit before sending. Without a quorum the backup is still made, because it is needed most then.
         const recorded = await context.submit({
@@ -101,7 +100,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
       bodyLimit: maxRestoreBytes,
       summary: 'Restore a backup as one change',
       description:
-        '`dryRun` only reports the changes. The configuration becomes a new revision, which a rollback undoes. Existing files and users are kept, and so are existing certificates unless `replaceCertificates` is set. If-Match is required, except for a dry run.',
+        '`dryRun` only reports the changes. The configuration becomes a new revision, which a rollback undoes. Existing files and users are kept, except for a first administrator who still has the one-time password. So are existing certificates, unless `replaceCertificates` is set. The audit log records the user and the backup. If-Match is required, except for a dry run.',
       querystring: RestoreQuery,
       headers: {
         type: 'object',
@@ -134,10 +133,12 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   if (sealer === undefined) return problem(reply, 'not-ready', apiMessages.noClusterKey())
   const read = await readBackup(request.body.backup, passphrase, sealer, state.level, reply)
   if (read === undefined) return reply
-  const { header, content } = read
+  const { header } = read
+  const content = users ? read.content : { ...read.content, users: [], grants: [], provider: null }
   const stored = await inSlices(checkSteps(content.document, state.document))
   if (!stored.ok) return invalid(reply, stored.problems)
-  const plan = planRestore(content.certificates, users ? content.users : [], state, replaceCertificates)
+  const firstUser = state.level < fullRestoreLevel ? undefined : firstUserOf(content, state, sealer)
+  const plan = planRestore(content.certificates, content.users, state, replaceCertificates, firstUser)
   const brought = plan.certificates.filter(({ action }) => action === 'added' || action === 'replaced')
   const newFiles = content.files.filter(({ name }) => state.files.get(name) === undefined)
   const noRoom = state.files.refusal(newFiles)
@@ -156,53 +157,26 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
   const change = await planChange(context, { ...caller, source: 'backup', document: stored.document, stores })
   if (!('document' in change)) return refuseChange(reply, context, expected, change)
   const { document } = change
-  const provider =
-    !users || content.provider === null
-      ? null
-      : state.provider === undefined
-        ? 'added'
-        : state.provider.settings === content.provider.settings
-          ? 'same'
-          : 'kept'
   const files = content.files.map(({ name, sha256 }) => {
     const known = state.files.get(name)
     return { name, action: known === undefined ? 'added' : known.sha256 === sha256 ? 'same' : 'kept' } as const
   })
-  const grants = planGrants(users ? content.grants : [], state.grants, plan)
-  const newGrants = grants.filter(({ action }) => action === 'added').map(({ grant }) => grant)
-  const requests = content.signingRequests.map((saved) => ({ ...saved, action: requestAction(saved, state) }))
-  const signingRequests = requests.filter(({ action }) => action === 'added').map(({ write }) => write)
-  const choices = planActiveMembers(content.activeMembers, document.pools, state)
-  const activeMembers = choices.filter(({ action }) => action === 'added').map(({ write }) => write)
+  const additions = await planAdditions({
+    header,
+    content,
+    plan,
+    document,
+    state,
+    sealer,
+    directory: context.directory,
+  })
   const view = {
     ...(await viewOf(header, change, plan)),
     ...(files.length > 0 && { files }),
-    ...(requests.length > 0 && {
-      signingRequests: requests.map(({ request: { name }, action }) => ({ name, action })),
-    }),
-    ...(choices.length > 0 && { activeMembers: choices.map(({ write: _write, ...choice }) => choice) }),
-    ...(grants.length > 0 && { grants: grants.map(({ grant, action }) => ({ name: grant.name, action })) }),
-    provider,
-  } as const
-  const newUsers = plan.users.filter(({ action }) => action === 'added')
-  const newProvider = provider === 'added' ? content.provider : null
-  const usesCookies = document.pools.some(({ persistence }) => persistence?.type === 'cookie')
-  const cookieSecrets =
-    usesCookies && state.level >= persistenceRecordsLevel
-      ? sealRestoredSecrets(content.cookieSecrets, acceptedSecrets(state, sealer, context.directory), sealer)
-      : undefined
-  const managers =
-    state.level < managersLevel
-      ? []
-      : content.managers.filter(({ path, manager }) => state.managers.get(path) !== manager)
-  if (
-    dryRun ||
-    (view.changes.length + brought.length + newFiles.length + newUsers.length + managers.length === 0 &&
-      signingRequests.length + activeMembers.length === 0 &&
-      newGrants.length === 0 &&
-      newProvider === null &&
-      cookieSecrets === undefined)
-  )
+    provider: null,
+    ...additions.view,
+  }
+  if (dryRun || view.changes.length + brought.length + newFiles.length + Object.keys(additions.fields).length === 0)
     return reply.send({ ...view, revision: expected, applied: false } satisfies RestoreViewType)
   const summary = auditMessages.backupRestored({
     id: header.clusterId.slice(0, 8),
@@ -210,10 +184,7 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
     time: new Date(header.atEpochMs).toISOString(),
   })
   const common = { level: Math.max(state.level, certificateLevel), comment, ...coded('summary', summary) } as const
-  const batches = batchesOf(
-    certificates,
-    Buffer.byteLength(JSON.stringify([document, managers, signingRequests, activeMembers, newGrants])),
-  )
+  const batches = batchesOf(certificates, Buffer.byteLength(JSON.stringify([document, additions.fields])))
   for (const batch of batches) {
     const unchanged = checkChange(context, { ...caller, source: 'stored', document: change.active })
     if (!('document' in unchanged)) return refuseChange(reply, context, expected, unchanged)
@@ -227,14 +198,11 @@ async function restore(request: RestoreRequest, reply: FastifyReply, { context }
       ...common,
       ...(uploads.length === 0 ? {} : { level: Math.max(common.level, ...newFiles.map(levelOfFile)), files: uploads }),
       certificates: batches.length === 0 ? certificates : [],
-      users: newUsers.map(({ user }) => user),
-      secondFactors: content.secondFactors.filter((factor) => newUsers.some(({ user }) => user.name === factor.user)),
-      provider: newProvider,
-      ...(cookieSecrets === undefined ? {} : { cookieSecrets }),
-      ...(managers.length === 0 ? {} : { managers }),
-      ...(signingRequests.length === 0 ? {} : { signingRequests }),
-      ...(activeMembers.length === 0 ? {} : { activeMembers }),
-      ...(newGrants.length === 0 ? {} : { grants: newGrants }),
+      users: [],
+      secondFactors: [],
+      provider: null,
+      ...additions.fields,
+      ...(firstUser !== undefined && { firstUser }),
     }),
   )
   if (outcome === undefined) return reply

@@ -33,7 +33,7 @@ export function addBackupCommands(program: Command, context: CommandContext): vo
 
   program
     .command('backup')
-    .description('save configuration, certificates with their keys, and users as one encrypted file')
+    .description('save configuration, certificates with their keys, users and system settings as one encrypted file')
     .argument('[path]', 'file, or directory for a file named after cluster and time', '.')
     .option('--passphrase-file <file>', 'read the passphrase from the first line of a file')
     .option('--passphrase-stdin', 'read the passphrase from standard input')
@@ -84,7 +84,7 @@ export function addBackupCommands(program: Command, context: CommandContext): vo
       '--replace-certificates',
       'also replace existing certificates (default: keep them, since they may have been renewed)',
     )
-    .option('--no-users', 'do not restore users')
+    .option('--no-users', 'do not restore users, grants or the identity provider')
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .option('--dry-run', 'show what would change, and change nothing')
     .option('-y, --yes', 'do not ask for confirmation')
@@ -117,6 +117,7 @@ async function restore(
   const isNothing =
     plan.changes.length === 0 &&
     plan.provider !== 'added' &&
+    (plan.additions ?? []).length === 0 &&
     [
       ...plan.certificates,
       ...(plan.files ?? []),
@@ -156,6 +157,8 @@ function planText(
     users,
     grants = [],
     provider,
+    additions = [],
+    leftOut = [],
   }: RestoreView,
 ): string {
   const others = [
@@ -176,11 +179,13 @@ function planText(
     if (action === 'added' || action === 'replaced')
       lines.push({ kind: action === 'added' ? 'added' : 'changed', text: `${what} ${action}${more}` })
   }
+  for (const { text } of additions) lines.push({ kind: 'added', text })
+  const omitted = leftOut.map(({ text }) => `  ! ${printable(text)}\n`).join('')
   const kept = others.filter(({ action }) => action === 'kept')
   const from = `Backup of cluster ${printable(backup.clusterId.slice(0, 8))}, revision ${backup.revision}, made ${localTime(backup.atEpochMs)} by Haechi ${printable(backup.madeBy)}.\n`
   const stays =
     kept.length === 0 ? '' : `Different in the backup, but not restored: ${kept.map(({ what }) => what).join(', ')}.\n`
-  return `${from}${changeLines(terminal, lines)}${stays}`
+  return `${from}${changeLines(terminal, lines)}${stays}${omitted && `Left out:\n${omitted}`}`
 }
 
 /** Writes atomically, so that a partial file is never mistaken for a backup. */

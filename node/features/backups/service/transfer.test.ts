@@ -52,7 +52,12 @@ async function start(t, ...days) {
     const cluster = { directory, state: () => state, submit: async () => ({}) }
     const run = { ...noRun, attempts, startEpochMs: Date.parse(`2026-11-0${day}T02:00Z`) }
     const schedule = { name: 'daily', passphrase: 'a passphrase', keep, s3 }
-    return transfer({ cluster, sealer: new Sealer(caKey), nodeId: 'n1' }, schedule, run, new AbortController().signal)
+    return transfer(
+      { cluster, sealer: new Sealer(caKey), nodeId: 'n1', services: { call: () => [] } },
+      schedule,
+      run,
+      new AbortController().signal,
+    )
   }
   return { bucket, attempt, stored: () => [...bucket.names].toSorted() }
 }

@@ -33,7 +33,8 @@ export async function transfer(
   let stored: Run['last'] = null
   try {
     const store = storeOf(context, schedule, AbortSignal.any([cancelled, expired]))
-    const source = { state: cluster.state(), sealer, directory: cluster.directory, version }
+    const live = await Promise.all(context.services.call('recordsToBackUp'))
+    const source = { state: cluster.state(), sealer, directory: cluster.directory, version, live }
     const made = await makeBackup(source, openSecret(context, schedule.passphrase, 'backup-passphrase'))
     const name = prefix + fileSuffix(run.startEpochMs)
     const file = made.unreadable.length === 0 ? name : incompleteNameOf(name)

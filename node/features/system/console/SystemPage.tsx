@@ -14,6 +14,7 @@ import type { SystemView } from '../api-schemas.ts'
 import { Diagnostics } from './Diagnostics.tsx'
 import { PowerButton } from './PowerButton.tsx'
 import { ask, askForFile } from './requests.ts'
+import { SavedSettings } from './SavedSettings.tsx'
 import { Settings } from './Settings.tsx'
 
 const clockKinds = { synchronized: 'ok', unsynchronized: 'warn', stale: 'warn', unknown: 'off' } as const
@@ -90,6 +91,7 @@ function Machine({ machine }: { readonly machine: string }) {
         )}
         {bundle.failure !== undefined && <FailureNote error={bundle.failure} />}
       </Panel>
+      {view?.appliance?.trialRemainingMs === null && <SavedSettings machine={machine} />}
       {view?.appliance && <Settings machine={machine} appliance={view.appliance} />}
       <Diagnostics machine={machine} />
     </>

@@ -1,4 +1,4 @@
-/** Takes tasks to any machine of the cluster, and reports the clocks of this node and of the witnesses. */
+/** Takes tasks to any machine of the cluster, saves their settings, and reports the clocks of this node and of the witnesses. */
 import type { Readable } from 'node:stream'
 import type { Peer } from '../../../../consensus/core/types.ts'
 import { apiMessages } from '../../../../messages/en/api.ts'
@@ -19,6 +19,8 @@ import { WitnessQueue } from '../../../operations/system/witness-queue.ts'
 import { askMember } from '../../../operations/updates/member.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { fileResponds, isStorageStalled } from '../../../state/disk-stalls/disk-access.ts'
+import type { TableWrites } from '../../../state/records.ts'
+import { SettingsCollector } from './collector.ts'
 
 const checkEveryMs = 10_000
 const diskLimitMs = 500
@@ -26,17 +28,28 @@ const diskLimitMs = 500
 const validMs = 60_000
 
 export class SystemService implements Service {
-  readonly local = new LocalMachine()
+  readonly local: LocalMachine
+  readonly settings: SettingsCollector
   readonly #context: ClusterServiceContext
   readonly #queues = new Map<string, WitnessQueue>()
   readonly #clocks = new Map<string, { readonly state: ClockState; readonly atMs: number }>()
 
   constructor(context: ClusterServiceContext) {
     this.#context = context
+    this.local = new LocalMachine(context.cluster.directory)
+    this.settings = new SettingsCollector(context, (machine) => {
+      // A witness reports its clock with each poll. One that does not poll would only time out.
+      const isSilent = machine.role === 'witness' && !this.#clocks.has(machine.id)
+      return isSilent || isStorageStalled() ? undefined : this.run(machine, { kind: 'report' })
+    })
+  }
+
+  async recordsToBackUp(): Promise<TableWrites> {
+    return { machines: await this.settings.collect() }
   }
 
   /** Never rejects. `bundle` makes this node's support bundle. */
-  async run(machine: Peer, task: Task, bundle: () => Readable): Promise<Outcome> {
+  async run(machine: Peer, task: Task, bundle?: () => Readable): Promise<Outcome> {
     const { nodeId, cluster } = this.#context
     if (machine.id === nodeId) {
       // The other tasks may start a program or read a file, which would block the main thread.
@@ -66,6 +79,7 @@ export class SystemService implements Service {
     const { nodeId } = this.#context
     for (const [id, { atMs }] of this.#clocks) if (performance.now() - atMs > validMs) this.#clocks.delete(id)
     if (performance.now() - (this.#clocks.get(nodeId)?.atMs ?? -Infinity) > checkEveryMs) void this.#readOwnClock()
+    this.settings.everySecond()
   }
 
   async #readOwnClock(): Promise<void> {

@@ -18,6 +18,7 @@ import { FileChooser } from '../../display/FileChooser.tsx'
 import { Slot } from '../../features/Slot.tsx'
 import { Hint, PageLink } from '../../display/Text.tsx'
 import { EffectList } from '../../display/Effects.tsx'
+import { localize } from '../../words/localize.ts'
 
 const leastPassphrase = 12
 /** Long enough for a large cluster or a slow connection. */
@@ -264,7 +265,8 @@ function Plan({
   ]
   const brought = items.filter(({ action }) => action === 'added' || action === 'replaced')
   const kept = items.filter(({ action }) => action === 'kept')
-  const nothing = changes.length + brought.length === 0
+  const additions = textsOf(plan.additions)
+  const nothing = changes.length + brought.length + additions.length === 0
   return (
     <Panel
       title={t(applied ? 'backup.restored' : 'backup.plan')}
@@ -287,11 +289,12 @@ function Plan({
         {!applied && plan.effects !== undefined && <EffectList effects={plan.effects} />}
         <Items
           title={t('backup.comes')}
-          items={brought.map(
-            ({ what, action }) => `${what}: ${t(action === 'replaced' ? 'backup.replaced' : 'changes.added')}`,
-          )}
+          items={brought
+            .map(({ what, action }) => `${what}: ${t(action === 'replaced' ? 'backup.replaced' : 'changes.added')}`)
+            .concat(additions)}
         />
         <Items title={t('backup.stays')} items={kept.map(({ what }) => what)} />
+        <Items title={t('backup.leftOut')} items={textsOf(plan.leftOut)} />
         {failure !== undefined && <FailureNote error={failure} />}
         <Group justify="space-between">
           {applied ? (
@@ -322,6 +325,9 @@ function Plan({
     </Panel>
   )
 }
+
+const textsOf = (notes: RestoreView['leftOut'] = []): string[] =>
+  notes.map(({ text, textCoded }) => localize(text, textCoded))
 
 function Items({ title, items }: { readonly title: string; readonly items: readonly string[] }) {
   if (items.length === 0) return null

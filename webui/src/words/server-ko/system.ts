@@ -22,6 +22,18 @@ export const system: Translation<typeof systemMessages> = {
   noOtherNode: '넘겨받을 수 있는 다른 노드가 없습니다',
   updateRunning: '롤링 업데이트가 진행 중입니다',
   otherStopping: '{{name}} 장비에 중지를 요청한 지 1분이 지나지 않았습니다',
+  noSavedSettings: '{{name}}의 저장된 설정이 없습니다. `haechi system saved`로 목록을 확인하세요.',
+  unusedCard: '저장된 설정은 {{name}} 인터페이스를 사용하지 않습니다. 사용하는 인터페이스: {{names}}.',
+  missingCard: '이 장비에는 {{to}} 인터페이스가 없습니다. {{from}}을(를) 다음 중 하나에 할당하세요: {{names}}.',
+  sharedCard: '{{names}}이(가) 같은 인터페이스 {{to}}에 할당되었습니다. 서로 다른 인터페이스에 할당하세요.',
+  renamedCard: '{{from}}이(가) {{to}}에 할당됩니다. 이 인터페이스나 그 VLAN을 지정한 VIP를 확인하세요.',
+  droppedCard: '{{from}} 인터페이스는 제외됩니다. 이 인터페이스나 그 VLAN을 지정한 VIP를 확인하세요.',
+  addressKept: '이 장비는 {{saved}} 대신 클러스터가 사용하는 주소 {{address}}을(를) 유지합니다.',
+  addressLost:
+    '이 설정을 적용하면 클러스터가 사용하는 주소 {{address}}이(가) 사라집니다. 먼저 장비 화면의 메뉴에서 주소를 {{saved}}(으)로 변경하세요.',
+  addressInUse:
+    '{{address}}은(는) {{name}}의 주소입니다. 이 장비로 대체하려면 먼저 클러스터에서 {{name}}을(를) 제거하세요.',
+  localOnly: '복원되지 않는 설정: {{names}}. 장비에서 시드로 변경하세요.',
   neverSynchronized: '유효한 응답을 보낸 시간 서버가 없습니다',
   synchronizationLost: '3시간 동안 유효한 응답을 보낸 시간 서버가 없습니다',
 }

@@ -25,7 +25,7 @@ const scriptOf = (steps: string): string => `
   const membership = { voters: [{ address: '10.77.0.1:7000', apiAddress: '10.77.0.1:8443' }], learners: [] }
   const bans = new BanService({
     nodeId: 'a', log: (_level, text) => seen.log.push(text), peers: new Peers(),
-    channels: new ServiceChannels(0, () => undefined), cluster: { state: () => ({ membership }) },
+    channels: new ServiceChannels(0, () => undefined), cluster: { state: () => ({ membership }), isCurrent: () => false },
     nftables: {
       tableExists: (name) => tableExists('inet', name),
       commit: async (script) => { const error = await commit(script); if (error) seen.refusedScripts++; return error },

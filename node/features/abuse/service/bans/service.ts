@@ -10,9 +10,12 @@ import { buildAddressSet } from '../../../../traffic/proxy/shared/address-set.ts
 import { allocateNotices, Notices } from '../../../../traffic/proxy/shared/notices.ts'
 import { encodeNotice } from '../../filter/ban-notices.ts'
 import type { ServiceContext, Service } from '../../../../services/context.ts'
+import type { TableWrites } from '../../../../state/records.ts'
+import type { SubmitResult } from '../../../../state/types.ts'
 import { KernelBans } from './kernel.ts'
 import { banListenersOf, clusterEndpointsOf, type BanListener } from './listeners.ts'
 import { BanReplication } from './replication.ts'
+import { banRecord, StoredBans } from './stored.ts'
 import { banLimits, BanTable, type BanEntry, type BanReason } from './table.ts'
 
 const topic = 'bans'
@@ -36,6 +39,7 @@ export class BanService implements Service {
   readonly #table: BanTable
   readonly #replication: BanReplication
   readonly #kernel: KernelBans | undefined
+  readonly #stored: StoredBans | undefined
   readonly #notices = new Notices(allocateNotices(2048, 382))
   readonly #subscribers = new Set<number>()
   readonly #created: Record<BanReason, number> = { requests: 0, errors: 0, manual: 0 }
@@ -52,6 +56,7 @@ export class BanService implements Service {
     this.#context = context
     this.#table = new BanTable(context.nodeId)
     this.#replication = new BanReplication(this.#table)
+    this.#stored = context.cluster && new StoredBans(context.cluster, this.#table)
     this.#kernel = context.nftables && new KernelBans(context.nftables, this.#table, context.log)
     this.#channel = context.channels.get<BanChannel>(topic)
     this.#channel.onMessage = (worker, message) =>
@@ -75,6 +80,7 @@ export class BanService implements Service {
       isUsed ? { nodeAddresses: buildAddressSet(cluster.addresses), notices: this.#notices.memory } : undefined,
     )
     this.#kernel?.configure(this.#listeners.filter(({ proxyOnly }) => proxyOnly === undefined))
+    this.#loadStored()
     void this.#kernel?.sync()
   }
 
@@ -83,6 +89,8 @@ export class BanService implements Service {
     const nowMs = performance.now()
     this.#logLines = 0
     this.#table.expire(nowMs)
+    this.#loadStored()
+    void this.#stored?.sweep()
     void this.#kernel?.sync()
     if (this.#listeners.length === 0) return
     if (this.#memberEndpoints().join() !== this.#endpoints) this.configure(this.#document)
@@ -126,6 +134,22 @@ export class BanService implements Service {
     void this.#kernel?.sync()
   }
 
+  /** Stores what `set` is about to do. A ban that does not fit is kept in memory only. */
+  async store(listeners: readonly string[], client: string, durationMs: number): Promise<SubmitResult | undefined> {
+    const { nodeId: node, log } = this.#context
+    const failure = await this.#stored?.write(
+      listeners.map((listener) => banRecord({ listener, client, node }, durationMs)),
+    )
+    if (failure?.ok === true) log('warn', `the ban of ${client} is not stored on disk: ${failure.outcome.detail}`)
+    return failure
+  }
+
+  /** Bans that were made before the upgrade was finished have no record. */
+  async recordsToBackUp(): Promise<TableWrites> {
+    const manual = this.list().filter(({ reason }) => reason === 'manual')
+    return { bans: manual.map((ban) => banRecord(ban, ban.remainingMs)) }
+  }
+
   /** Where each node enforces bans. */
   async status(): Promise<{ readonly nodes: NodeBanStatus[]; readonly missing: readonly string[] }> {
     const { byNode, missing } = await this.#context.peers.query(statusTopic, null)
@@ -157,6 +181,10 @@ export class BanService implements Service {
   async stop(): Promise<void> {
     this.#isStopped = true
     await this.#kernel?.stop()
+  }
+
+  #loadStored(): void {
+    for (const entry of this.#stored?.load() ?? []) this.#enforce(entry)
   }
 
   #memberEndpoints(): string[] {

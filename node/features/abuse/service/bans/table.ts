@@ -61,9 +61,14 @@ export class BanTable {
   }
 
   /** Bans a client, or lifts its ban with a duration of 0. @returns undefined: the table is full */
-  write({ listener, client, reason, route }: Ban, durationMs: number, nowMs: number): BanEntry | undefined {
+  write(
+    { listener, client, reason, route }: Ban,
+    durationMs: number,
+    nowMs: number,
+    node: string = this.#nodeId,
+  ): BanEntry | undefined {
     const untilMs = nowMs + durationMs
-    const origin = { version: ++this.#clock, node: this.#nodeId }
+    const origin = { version: ++this.#clock, node }
     const entry = { listener, client, reason, route, ...origin, untilMs, keepUntilMs: untilMs }
     return this.#put(entry, reason === 'manual' ? banLimits.manual : banLimits.automatic)
   }

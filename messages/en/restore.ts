@@ -1,0 +1,43 @@
+/** What a restore adds, and what it leaves out with the remedy. */
+import { defineMessages } from '../message.ts'
+
+export const restoreMessages = defineMessages('restore', {
+  auditSchedules: 'scheduled changes: {{names}}',
+  auditRecords: 'records: {{names}}',
+  firstUser: 'Password and second factor of {{name}} from the backup, in place of the one-time password',
+  schedule: 'Scheduled change {{name}}, due {{time}}',
+  refusedSchedule: 'Scheduled change {{name}}, listed as refused',
+  acmeAccounts: 'ACME accounts: {{count}}',
+  monitorDays: 'Daily availability records of monitors: {{count}}',
+  bans: 'Manual bans: {{count}}',
+  machines: 'Saved system settings of machines: {{count}}',
+  managers: 'Managers of objects: {{count}}',
+  cookieSecrets: 'Secrets of persistence cookies',
+  overdue: 'it was overdue when the backup was restored',
+  notRebased: 'it could not be combined with the changes that were made before the backup',
+  scheduleStopped: 'Scheduled change {{name}} will not run: {{cause}}. Schedule it again if it is still needed.',
+  scheduleInvalid: 'its configuration is not valid in this release',
+  noRoom: 'There is no room for some records ({{what}}). Remove unused ones, then restore again.',
+  needsUpgrade: 'Not possible during an upgrade: {{what}}. Run `haechi upgrade finish`, then restore again.',
+  olderBackup:
+    'This backup is from a release that saved no scheduled changes, manual bans, ACME accounts, system settings or API tokens. Create those that you need again.',
+  unreadable: 'Secrets that could not be decrypted for the backup: {{names}}. Enter them again.',
+  passwords: 'Passwords and roles of existing users: {{names}}. Sign in with the passwords of this cluster.',
+  secondFactors: 'Second factors of existing users: {{names}}. These users must set up two-factor sign-in again.',
+  apiTokens: 'API tokens: {{names}}. Create new ones with `haechi token create`, and add them to their grants.',
+  registrations:
+    'Self-registered servers of the pools {{names}}. They get no traffic until they register with a new token from `haechi token create --pool`.',
+  members:
+    'Nodes and witnesses: {{names}}. Join their replacements, then review `failover.preferredNode`, `bgp` and the interfaces of VIPs.',
+  identity: 'The cluster CA, join tokens and sign-ins. Give the new CA certificate to API clients, and sign in again.',
+  history:
+    'Earlier revisions and certificate versions, the audit log, and the history of traffic, alarms, drills and updates. Keep any exports of them.',
+  sessions: 'The session table. Expect clients without a persistence cookie to change their member once.',
+  watches:
+    'The automatic rollback of the guarded or unconfirmed revisions {{names}}. Their changes are restored, so review them.',
+  silences: 'Silences of the alarms {{names}}. Silence them again if needed.',
+  settingsOffered:
+    'System settings of {{names}} are saved, but not applied. Apply them to each replacement on the System page, or with `haechi system restore`.',
+  settingsMissing:
+    'System settings of machines that were not appliances, or never reported them: {{names}}. Set up their replacements manually.',
+})

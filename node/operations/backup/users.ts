@@ -1,0 +1,38 @@
+/** Which credentials of a backup replace those of the cluster, and which do not. */
+import { restoreMessages } from '../../../messages/en/restore.ts'
+import type { Message } from '../../../messages/message.ts'
+import type { ClusterState } from '../../state/machine/state.ts'
+import { isUnusedFirstUser } from '../../state/machine/users.ts'
+import type { Sealer } from '../../traffic/certificates/seal.ts'
+import type { BackupContent } from './content.ts'
+import { naming } from './omissions.ts'
+import type { RestorePlan } from './plan.ts'
+
+/**
+ * The backup's user who replaces the unused first administrator. An unused account cannot call the API, so it is never
+ * that of the person who restores. It is replaced only by an administrator who can sign in.
+ */
+export function firstUserOf(
+  { users, secondFactors }: BackupContent,
+  state: ClusterState,
+  sealer: Sealer,
+): string | undefined {
+  const saved = users.find(({ name }) => isUnusedFirstUser(state.user(name)))
+  if (saved?.role !== 'administrator' || saved.external !== undefined || isUnusedFirstUser(saved)) return undefined
+  const factor = secondFactors.find(({ user }) => user === saved.name)
+  const isFactorLost = factor !== undefined && !sealer.open({ secondFactor: saved.name }, factor.sealedSecret)?.length
+  return isFactorLost ? undefined : saved.name
+}
+
+export function credentialOmissions(
+  { secondFactors }: BackupContent,
+  { users }: RestorePlan,
+  state: ClusterState,
+): Message[] {
+  const namesOf = (wanted: string): string[] =>
+    users.filter(({ action }) => action === wanted).map(({ user }) => user.name)
+  const unprotected = [...namesOf('kept'), ...namesOf('same')].filter(
+    (name) => state.secondFactor(name) === undefined && secondFactors.some(({ user }) => user === name),
+  )
+  return [...naming(restoreMessages.passwords, namesOf('kept')), ...naming(restoreMessages.secondFactors, unprotected)]
+}

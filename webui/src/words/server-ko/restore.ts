@@ -1,0 +1,43 @@
+/** Korean messages of a restore. */
+import type { restoreMessages } from '../../../../messages/en/restore.ts'
+import type { Translation } from '../../../../messages/message.ts'
+
+export const restore: Translation<typeof restoreMessages> = {
+  auditSchedules: '예약된 변경: {{names}}',
+  auditRecords: '레코드: {{names}}',
+  firstUser: '백업에 있는 {{name}}의 비밀번호와 2단계 인증(일회용 비밀번호를 대체)',
+  schedule: '예약된 변경 {{name}}, 예정 시각 {{time}}',
+  refusedSchedule: '예약된 변경 {{name}}, 거부됨으로 표시',
+  acmeAccounts: 'ACME 계정: {{count}}개',
+  monitorDays: '모니터의 일별 가용성 기록: {{count}}개',
+  bans: '수동 차단: {{count}}개',
+  machines: '저장된 장비 시스템 설정: {{count}}개',
+  managers: '객체의 관리 도구: {{count}}개',
+  cookieSecrets: '세션 유지 쿠키의 비밀 값',
+  overdue: '백업을 복원할 때 예정 시각이 이미 지났습니다',
+  notRebased: '백업 전에 이루어진 다른 변경과 합칠 수 없습니다',
+  scheduleStopped: '예약된 변경 {{name}}은(는) 실행되지 않습니다: {{cause}}. 필요하면 다시 예약하십시오.',
+  scheduleInvalid: '이 릴리스에서 유효하지 않은 구성입니다',
+  noRoom: '일부 레코드를 저장할 공간이 없습니다({{what}}). 사용하지 않는 항목을 삭제한 뒤 다시 복원하십시오.',
+  needsUpgrade:
+    '업그레이드 중에는 복원할 수 없습니다: {{what}}. `haechi upgrade finish`를 실행한 뒤 다시 복원하십시오.',
+  olderBackup:
+    '이 백업을 만든 릴리스는 예약된 변경, 수동 차단, ACME 계정, 시스템 설정, API 토큰을 저장하지 않았습니다. 필요한 항목을 다시 만드십시오.',
+  unreadable: '백업할 때 복호화하지 못한 비밀 값: {{names}}. 다시 입력하십시오.',
+  passwords: '기존 사용자의 비밀번호와 권한: {{names}}. 이 클러스터의 비밀번호로 로그인하십시오.',
+  secondFactors: '기존 사용자의 2단계 인증: {{names}}. 해당 사용자는 2단계 인증을 다시 설정해야 합니다.',
+  apiTokens: 'API 토큰: {{names}}. `haechi token create`로 새로 만들고 해당 팀 권한에 추가하십시오.',
+  registrations:
+    '{{names}} 풀에 자체 등록한 서버. `haechi token create --pool`로 만든 새 토큰으로 등록할 때까지 트래픽을 받지 않습니다.',
+  members:
+    '노드와 위트니스: {{names}}. 대체 장비를 클러스터에 추가한 뒤 `failover.preferredNode`, `bgp`, VIP의 인터페이스를 확인하십시오.',
+  identity: '클러스터 CA, 가입 토큰, 로그인 세션. API 클라이언트에 새 CA 인증서를 배포하고 다시 로그인하십시오.',
+  history: '이전 리비전과 인증서 버전, 감사 로그, 트래픽·경보·훈련·업데이트 이력. 내보낸 자료가 있으면 보관하십시오.',
+  sessions: '세션 테이블. 세션 유지 쿠키가 없는 클라이언트는 멤버가 한 번 바뀔 수 있습니다.',
+  watches: '감시 중이거나 확정되지 않은 리비전 {{names}}의 자동 롤백. 변경 내용은 복원되므로 직접 확인하십시오.',
+  silences: '{{names}} 경보의 알림 중지 설정. 필요하면 다시 설정하십시오.',
+  settingsOffered:
+    '{{names}}의 시스템 설정은 저장만 되고 적용되지 않습니다. 시스템 페이지나 `haechi system restore`로 각 대체 장비에 적용하십시오.',
+  settingsMissing:
+    '어플라이언스가 아니거나 설정을 보고한 적이 없는 장비의 시스템 설정: {{names}}. 대체 장비를 직접 설정하십시오.',
+}
