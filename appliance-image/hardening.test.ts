@@ -1,5 +1,5 @@
 /**
- * The units and settings of `root/` against docs/operations/hardening.md, against systemd itself, and against what the product
+ * The units and settings of `root/` against docs/reference/appliance-security.md, against systemd itself, and against what the product
  * opens.
  */
 import { execFile } from 'node:child_process'
@@ -16,7 +16,7 @@ const run = promisify(execFile)
 const root = fileURLToPath(new URL('./root', import.meta.url))
 const unitFolder = join(root, 'usr/lib/systemd/system')
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
-const docs = readFileSync(fileURLToPath(new URL('../docs/operations/hardening.md', import.meta.url)), 'utf8')
+const docs = readFileSync(fileURLToPath(new URL('../docs/reference/appliance-security.md', import.meta.url)), 'utf8')
 const units = globSync(join(unitFolder, '*.{service,socket,mount,slice}'))
 const services = globSync(join(unitFolder, '*.service'))
 /** Cells of the rows of a table in the docs, by its first heading. */
@@ -72,7 +72,7 @@ test('every unit runs as the docs say, and nothing as root without a reason ther
     const name = basename(file, '.service')
     const user = /^User=(.*)$/m.exec(readFileSync(file, 'utf8'))?.[1] ?? 'root'
     const row = told.get(name)
-    t.truthy(row, `${name} is not in docs/operations/hardening.md`)
+    t.truthy(row, `${name} is not in docs/reference/appliance-security.md`)
     t.is(/^`?([\w-]+)/.exec(row?.user ?? '')?.[1], user, name)
     t.true((row?.why ?? '').length > 20, `${name}: why?`)
   }

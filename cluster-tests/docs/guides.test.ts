@@ -32,10 +32,14 @@ test('every command and option in the guides exists', (t) => {
   }
 })
 
-test('the firewall table has the default ports, and every port that the appliance opens', (t) => {
-  const opened = [...read('operations/hardening.md').matchAll(/^\| (\d+) \|/gm)].map(([, port]) => port)
+test('the firewall tables have the default ports, and every port that the appliance opens', (t) => {
+  const opened = [...read('reference/appliance-security.md').matchAll(/^\| (\d+) \|/gm)].map(([, port]) => port)
   t.true(opened.includes('179'))
-  for (const file of ['guides/firewall.md', 'guides/firewall.ko.md'])
+  for (const ending of ['.md', '.ko.md'])
     for (const port of [apiPort, nodePort, fieldMetadata['/gslb/sites/[]/port'].default, ...opened])
-      t.regex(read(file), new RegExp(`(TCP|UDP) ${port}\\b`), file)
+      t.regex(
+        read(`guides/firewall${ending}`) + read(`reference/ports${ending}`),
+        new RegExp(`(TCP|UDP) ${port}\\b`),
+        ending,
+      )
 })

@@ -1,5 +1,5 @@
 /**
- * Which ports answer from outside: those that docs/operations/hardening.md lists, and no others. The same for what runs as root.
+ * Which ports answer from outside: those that docs/reference/appliance-security.md lists, and no others. The same for what runs as root.
  */
 import { readFileSync } from 'node:fs'
 import type { Case } from '../case.ts'
@@ -12,7 +12,7 @@ import { Watch } from '../watch.ts'
 /** What a node with one listener has open. */
 const documented = [`${ports.listener}/tcp`, `${ports.consensus}/tcp`, `${ports.api}/tcp`]
 
-/** As docs/operations/hardening.md says below its table. */
+/** As docs/reference/appliance-security.md says below its table. */
 const systemdItself = ['init', 'systemd-journald', 'systemd-udevd', 'systemd-logind']
 
 /** Units that have a process of root now, such as `haechi-shell@`. Threads of the kernel are in none. */
@@ -28,7 +28,7 @@ async function unitsOfRoot(shell: Shell): Promise<string[]> {
 export const openPortsCase: Case = {
   name: 'open-ports',
   about:
-    'a scan from outside finds only the ports that docs/operations/hardening.md lists, and only what it names runs as root',
+    'a scan from outside finds only the ports that docs/reference/appliance-security.md lists, and only what it names runs as root',
   async run({ lab, log }) {
     await startBackend()
     const cluster = new ImageCluster(lab)
@@ -53,12 +53,14 @@ export const openPortsCase: Case = {
     const missing = documented.filter((port) => !found.includes(port))
     if (missing.length > 0) throw new Error(`documented, but not open: ${missing.join(', ')}`)
     const ofRoot = await unitsOfRoot(await Shell.open(cluster.machine('node1').serial))
-    const page = readFileSync(new URL('../../../docs/operations/hardening.md', import.meta.url), 'utf8')
+    const page = readFileSync(new URL('../../../docs/reference/appliance-security.md', import.meta.url), 'utf8')
     const unexplained = ofRoot.filter(
       (unit) => !systemdItself.includes(unit) && !page.includes(`| \`${unit}\` | root |`),
     )
     if (unexplained.length > 0)
-      throw new Error(`runs as root without a reason in docs/operations/hardening.md: ${unexplained.join(', ')}`)
+      throw new Error(
+        `runs as root without a reason in docs/reference/appliance-security.md: ${unexplained.join(', ')}`,
+      )
     return `open: ${[...new Set(found)].join(', ')}; as root: ${ofRoot.join(', ')}`
   },
 }

@@ -25,27 +25,31 @@ const ban = FilterField(
       description:
         'The statuses that count as errors, whether a member or Haechi responds with them. A container registry’s 404 to HEAD does not count, and authentication challenges count only above an allowance.',
     }),
-    per: Duration('1m', 'Period to which `requests` and `errors` apply.'),
+    per: Duration(
+      '1m',
+      'Period to which `requests` and `errors` apply. Both are token buckets that refill over it, so a client may use the whole number in one burst.',
+    ),
     banTime: Duration('10m', 'Duration of a ban.'),
     exempt: Networks(
       'Addresses and prefixes whose requests are not counted. Those of a listener are also never refused on it.',
     ),
   },
-  'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply.',
+  'Temporarily bans client addresses (IPv6: the /64) from the listener, on all nodes. Without `requests` and `errors`, only manual bans apply. Each node counts separately. The listener’s `trustedSources`, the trusted proxies of `clientAddress`, proxies that send PROXY headers, nodes and witnesses are never banned.',
   { level: 5, guard: 'connection' },
 )
 
 const challenge = FilterField(
   {
     requests: Count(
-      'Only a client that sends more requests than this per `per` is challenged. Left out: every client is.',
+      'Only a client that sends more requests than this per `per` is challenged. Each node counts separately, and requests with a valid cookie do not count. Left out: every client is.',
     ),
     per: Duration('1m', 'Period to which `requests` applies.'),
     difficulty: Type.Integer({
       minimum: 8,
       maximum: 24,
       default: 18,
-      description: 'Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work.',
+      description:
+        'Leading zero bits of the SHA-256 hash that a browser must find. Each bit doubles the work. 18 bits take about 260,000 hashes on average.',
     }),
     clearanceTime: Duration('1h', 'How long a solved challenge is valid.'),
     exempt: Networks('Addresses and prefixes that are never challenged.'),

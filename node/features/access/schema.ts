@@ -32,7 +32,7 @@ const access = FilterField(
         pattern: namePattern,
         maxLength: 63,
         description:
-          'For a route with exact `hosts`: name of the CA that must have issued the client certificate. Only clients of these hosts are asked for one. Left out: none.',
+          'For a route with exact `hosts`: name of the CA that must have issued the client certificate. Only clients of these hosts are asked for one. Routes for the same host cannot name different CAs. A request without TLS counts as one without a certificate, unless the route is a redirect. Left out: none.',
       }),
       { refersTo: 'authority' },
     ),
@@ -43,7 +43,7 @@ const access = FilterField(
     subjectRegex: Type.Optional(
       TextLine(
         512,
-        'With `clientAuthority`: regular expression that the subject must match, written as in RFC 4514: `CN=alice,O=Example`. Left out: any subject.',
+        'With `clientAuthority`: regular expression that the subject must match, written as in RFC 4514: `CN=alice,O=Example`. Other subjects get 403. Left out: any subject.',
       ),
     ),
   },

@@ -48,12 +48,18 @@ const JwtProvider = Type.Object(
   {
     name: Name,
     jwksUrl: Type.Optional(
-      AuthUrl('URL of the JSON Web Key Set. Exactly one of `jwksUrl`, `publicKeys` and `secret` is required.'),
+      AuthUrl(
+        'URL of the JSON Web Key Set. Use https; redirects are not followed. Unsupported keys are skipped, and a key’s `alg` narrows its algorithms. Exactly one of `jwksUrl`, `publicKeys` and `secret` is required.',
+      ),
     ),
     authority: Authority,
     jwksRefresh: Duration('10m', 'How often each node fetches the key set.'),
     jwksMaxStale: Duration('24h', 'How long the last keys stay in use after a refresh was due and has not succeeded.'),
-    publicKeys: Type.Array(PublicKey, { maxItems: 16, default: [], description: 'Static public keys.' }),
+    publicKeys: Type.Array(PublicKey, {
+      maxItems: 16,
+      default: [],
+      description: 'Static public keys. Unsupported types and sizes are refused.',
+    }),
     secret: Type.Optional(AuthSecret('Shared secret for HS256, HS384 and HS512, at least 32 bytes.')),
     algorithms: Type.Array(Algorithm, {
       maxItems: 13,
@@ -70,11 +76,17 @@ const JwtProvider = Type.Object(
     claims: ClaimRules('Claims that every token must have. A token without them gets 403.'),
     claimHeaders: ClaimHeaders,
     tokenHeader: Type.Optional(
-      HeaderName('Header that carries the token, with or without `Bearer`. Left out: Authorization, with `Bearer`.'),
+      HeaderName(
+        'Header that carries the token, with or without `Bearer`. A request that repeats this header or `tokenCookie` is refused. Left out: Authorization, with `Bearer`.',
+      ),
     ),
     tokenCookie: Type.Optional(HeaderName('Cookie that carries the token if the header does not. Left out: none.')),
   },
-  { ...closed, description: 'Verifies JSON Web Tokens.' },
+  {
+    ...closed,
+    description:
+      'Verifies JSON Web Tokens. A token must be signed and have `exp`. Encrypted tokens, `crit`, and keys that a token itself names (`jku`, `jwk`, `x5c`) are not supported.',
+  },
 )
 export type JwtProvider = Static<typeof JwtProvider>
 
@@ -84,10 +96,14 @@ const BasicUser = Type.Object(
     name: annotated(Type.String({ pattern: userPattern, maxLength: 128, description: 'User name; the claim `sub`.' }), {
       hidden: true,
     }),
-    password: Type.Optional(AuthSecret('The password. Exactly one of `password` and `passwordHash` is required.')),
+    password: Type.Optional(
+      AuthSecret(
+        'The password. Exactly one of `password` and `passwordHash` is required. A hash or a variable is refused; for a password that really has such a form, use `passwordHash`.',
+      ),
+    ),
     passwordHash: Type.Optional(
       AuthSecret(
-        'Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt, yescrypt, `{SHA}` or `{SSHA}`.',
+        'Hash of the password: bcrypt, apr1, MD5-crypt, SHA-256-crypt, SHA-512-crypt, yescrypt, `{SHA}` or `{SSHA}`. DES-crypt is refused.',
       ),
     ),
     groups: Type.Array(Text('A group.'), { maxItems: 32, default: [], description: 'The claim `groups`.' }),
@@ -129,12 +145,16 @@ const LdapProvider = Type.Object(
     }),
     cacheLifetime: Duration(
       '1m',
-      'How long valid credentials are accepted without asking the directory again. 0s: every request is checked.',
+      'How long valid credentials are accepted without asking the directory again. An outage does not extend it, failures are not cached, and a change to the provider empties the cache. 0s: every request is checked.',
     ),
     realm: Realm,
     claimHeaders: ClaimHeaders,
   },
-  { ...closed, description: 'HTTP Basic authentication against LDAP or Active Directory.' },
+  {
+    ...closed,
+    description:
+      'HTTP Basic authentication against LDAP or Active Directory. Credentials are UTF-8, and a name has at most 256 bytes. The claim `sub` is the name as the directory spells it. `groups` has DNs with ASCII letters in lower case and no spaces around commas; a route’s `claims` must use that spelling, while `requiredGroups` accepts any.',
+  },
 )
 export type LdapProvider = Static<typeof LdapProvider>
 
@@ -145,7 +165,11 @@ const SigningKey = Type.Object(
 
 const SignedUrlProvider = Type.Object(
   { name: Name, keys: Type.Array(SigningKey, { maxItems: 16, description: 'Accepted keys; several for rotation.' }) },
-  { ...closed, description: 'Verifies signed URLs that expire.' },
+  {
+    ...closed,
+    description:
+      'Verifies signed URLs that expire. A URL ends with `expires` (seconds since 1970), `key` and `signature`, in this order. The signature is the HMAC-SHA256, in lower-case hexadecimal, of the method, a space, the host in lower case without its port, and the target before `&signature`, percent-encoded as the client sends it. A signature for GET also covers HEAD.',
+  },
 )
 export type SignedUrlProvider = Static<typeof SignedUrlProvider>
 
@@ -163,7 +187,7 @@ const AuthProviders = <Others extends TProperties>(others: Others) =>
     {
       ...closed,
       description:
-        'Providers for the `auth` of listeners and routes, by type. Names are unique across all types. Only administrators can change them. Left out: none.',
+        'Providers for the `auth` of listeners and routes, by type. Names are unique across all types. Variables in secrets are not expanded, and are refused. Only administrators can change them. Left out: none.',
     },
   )
 

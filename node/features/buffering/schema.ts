@@ -20,15 +20,15 @@ const requestBuffering = FilterField(
       1,
       tebibyte,
       bufferBytes.bodyDefault,
-      'The largest body that is buffered. `requestBuffers.maxDiskBytes` also limits it.',
+      'The largest body that is buffered. `requestBuffers.maxDiskBytes` also limits it. So does `maxRequestBodyBytes`. The console’s switch sets 4 GiB.',
     ),
     oversizedBody: OneOf(['reject', 'stream'], {
       default: 'reject',
       description:
-        'reject: a larger body gets 413. stream: it is forwarded as it arrives, and no length is added; the disk is not used, and `maxBytes` is at most 64 MiB.',
+        'reject: a larger body gets 413. stream: it is forwarded as it arrives, and no length is added; the disk is not used, and `maxBytes` is at most 64 MiB. Use it only for members that read chunked bodies.',
     }),
   },
-  'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. gRPC calls and WebSockets are not buffered.',
+  'Reads a request body into memory or onto disk before a member is chosen, and sends it with Content-Length. gRPC calls and WebSockets are not buffered. Haechi itself responds to `Expect: 100-continue`, and drops request trailers. `clientIdleTimeout` and `timeouts.request` apply while the body is read. A failed connection is retried with the whole body; once it is sent, `retries.maxBodyBytes` applies.',
   { level: 7, guard: false },
 )
 
@@ -50,7 +50,7 @@ const RequestBuffers = Type.Object(
       0,
       tebibyte,
       bufferDefaults.maxDiskBytes,
-      'The total size of the bodies on the disk of one node. At the limit, uploads get 503. 0: the disk is not used.',
+      'The total size of the bodies on the disk of one node. At the limit, uploads get 503. A single body above it gets 413. 0: the disk is not used.',
     ),
     minFreeBytes: OptionalField(
       Type.Integer({

@@ -31,7 +31,7 @@ export const DiskCache = Type.Object(
       Bytes(
         minIndexBytes,
         2047 * mebibyte,
-        'The most memory for the keys and headers of the responses on disk. A change empties the disk cache. Left out: 256 MiB.',
+        'The most memory for the keys and headers of the responses on disk. It is in addition to `cacheStore.maxBytes`. Allow 0.5 to 1 KiB per response, and at least 1 KiB with 32 or more workers. Eviction begins at about 85% of it. A change empties the disk cache. Left out: 256 MiB.',
       ),
       { unit: 'bytes', implied: diskDefaults.indexBytes },
     ),
@@ -40,7 +40,7 @@ export const DiskCache = Type.Object(
         pattern: directoryPattern,
         maxLength: 1024,
         description:
-          'Only administrators can set it. A change empties the disk cache. Left out: `cache` in the data directory; for `haechi run`, `$CACHE_DIRECTORY` or `~/.cache/haechi`.',
+          'Only administrators can set it. One process uses it at a time, and a second one waits. A process of another cluster, or with another `haechi run --config` path, deletes the files. `$XDG_CACHE_HOME` replaces `~/.cache` if it is set. A change empties the disk cache. Left out: `cache` in the data directory; for `haechi run`, `$CACHE_DIRECTORY` or `~/.cache/haechi`.',
       }),
       {
         administratorOnly: {
@@ -50,5 +50,9 @@ export const DiskCache = Type.Object(
       },
     ),
   },
-  { ...closed, description: 'A second tier on disk, which survives restarts and takes large bodies. Left out: none.' },
+  {
+    ...closed,
+    description:
+      'A second tier on disk, which survives restarts and takes large bodies. Removing it, or the last `cache`, deletes the files of a running node. Left out: none.',
+  },
 )

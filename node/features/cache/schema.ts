@@ -26,11 +26,18 @@ const Key = Type.Object(
       printablePattern,
       'Only these query parameters are part of the key; `[]`: none. The others are removed from requests that use the cache, unless a rewrite sets the query or a script uses it. A name that ends in `*` is a prefix. Left out: all.',
     ),
-    ignoreQuery: Names(printablePattern, 'Query parameters that are not part of the key, such as `utm_*`.'),
+    ignoreQuery: Names(
+      printablePattern,
+      'Query parameters that are not part of the key, such as `utm_*`. The member still gets the whole query.',
+    ),
     headers: Names(headerNamePattern, 'Request headers whose values are part of the key.'),
     cookies: Names(headerNamePattern, 'Cookies whose values are part of the key.'),
   },
-  { ...closed, description: 'Changes the cache key, which is the listener, route, scheme, host, path and query.' },
+  {
+    ...closed,
+    description:
+      'Changes the cache key, which is the listener, route, scheme, host, path and query. The path and query count as they were before any rewrite. The port counts too, and behind a trusted proxy X-Forwarded-Proto, -Host and -Port. `Vary` compares headers as the member got them.',
+  },
 )
 
 const TtlRule = ClosedObject({
@@ -57,19 +64,20 @@ const cache = FilterField(
     ttl: Type.Optional(
       Type.Array(TtlRule, {
         maxItems: 32,
-        description: 'Freshness by status, for responses that state none. The first matching rule applies.',
+        description:
+          'Freshness by status, for responses that state none. The first matching rule applies. Without one, a `public` response is fresh for a tenth of the time since its `Last-Modified`, at most 24 hours.',
       }),
     ),
     heuristicFreshness: OptionalField(
       Type.Boolean({
         description:
-          'true: a response without a lifetime is stored even if it is not `public`, and is fresh for a tenth of the time since its `Last-Modified`, at most 24 hours. All clients share it, so do not use this behind a login by cookie or signed URL. Left out: false.',
+          'true: a response without a lifetime is stored even if it is not `public`, and is fresh for a tenth of the time since its `Last-Modified`, at most 24 hours. All clients share it, so do not use this behind a login by cookie or signed URL. It covers the heuristically cacheable statuses of RFC 9110, such as 200, 301 and 404. Once it is turned off, its entries are no longer served. Left out: false.',
       }),
       { implied: false, level: 8 },
     ),
     staleWhileRevalidate: Duration(
       '0s',
-      'How long an expired response is served while it is refreshed in the background, unless the response has that directive.',
+      'How long an expired response is served while it is refreshed in the background, unless the response has that directive. Like `staleIfError`, it does not apply to a response with `s-maxage` or without any freshness. `must-revalidate`, `proxy-revalidate` and `no-cache` forbid all stale responses.',
     ),
     staleIfError: Duration(
       '1m',
@@ -85,7 +93,7 @@ const cache = FilterField(
         'true: authenticated requests use the cache too. Their responses are stored only with `public` or `s-maxage`, and are shared by all users.',
     }),
   },
-  'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members.',
+  'Caches responses in memory (RFC 9111). `{}` follows the Cache-Control of the members. A valid CDN-Cache-Control (RFC 9213) replaces Cache-Control and Expires.',
   { level: 5, guard: false },
 )
 
@@ -96,7 +104,8 @@ const CacheStore = Type.Object(
         minimum: mebibyte,
         // Native copies and writes take positions of 32 bits with a sign.
         maximum: 2047 * mebibyte,
-        description: 'Memory of the cache on each node. A change empties the cache. Left out: 256 MiB.',
+        description:
+          'Memory of the cache on each node. It includes the index, and is used only as the cache fills. A change empties the cache. Left out: 256 MiB.',
       }),
       { unit: 'bytes', implied: cacheStoreDefaults.maxBytes },
     ),
@@ -114,7 +123,7 @@ const CacheStore = Type.Object(
         minimum: 0,
         maximum: 10_000,
         description:
-          'Cache warming: each node fetches this many of the public objects that the other nodes serve most often. Left out: 0, which is off.',
+          'Cache warming: each node fetches this many of the public objects that the other nodes serve most often. Each `Vary` variant counts. Left out: 0, which is off.',
       }),
       { implied: 0, level: 6 },
     ),
@@ -122,7 +131,8 @@ const CacheStore = Type.Object(
       Type.Integer({
         minimum: 1,
         maximum: 500,
-        description: 'The most requests per second that cache warming sends from one node to members. Left out: 20.',
+        description:
+          'The most requests per second that cache warming sends from one node to members. At most 8 run at a time. Left out: 20.',
       }),
       { implied: defaultWarmRequestsPerSecond, level: 6 },
     ),

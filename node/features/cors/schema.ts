@@ -15,7 +15,12 @@ const cors = FilterField(
         maxLength: 300,
         description: '`https://app.example.com`, `https://*.example.com` for all subdomains, or `*` for any origin.',
       }),
-      { maxItems: 256, default: [], description: 'Origins that may read responses. Required if enabled.' },
+      {
+        maxItems: 256,
+        default: [],
+        description:
+          'Origins that may read responses. `*.` stands for subdomains of any depth, but not for the domain itself. Unless the list has `*`, every response gets `Vary: Origin`. Required if enabled.',
+      },
     ),
     methods: Type.Array(Type.String({ pattern: methodPattern, description: 'A method.' }), {
       maxItems: 32,
@@ -25,7 +30,7 @@ const cors = FilterField(
     allowHeaders: Type.Array(HeaderName('A header name, or `*` for any.'), {
       maxItems: 64,
       default: ['Authorization', 'Content-Type'],
-      description: 'Request headers that a preflight allows.',
+      description: 'Request headers that a preflight allows. `*` allows all that it asks for.',
     }),
     exposeHeaders: Type.Array(HeaderName('A header name.'), {
       maxItems: 64,
@@ -38,7 +43,7 @@ const cors = FilterField(
     }),
     preflightMaxAge: Duration('10m', 'How long a browser may cache the result of a preflight.'),
   },
-  'Cross-origin resource sharing. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener.',
+  'Cross-origin resource sharing. Its headers replace all `Access-Control-*` headers of the member, and are also added to local replies such as 401, 403 and 429. Left out: preflights and CORS headers pass unchanged, or for a route the setting of the listener.',
   { level: 5, guard: false },
 )
 

@@ -15,11 +15,13 @@ const Text = (description: string, maxLength = 1024) => NonEmptyText(maxLength, 
 export const ldapFields = {
   servers: Type.Array(Type.String({ pattern: urlPattern, maxLength: 270, description: 'URL of a server.' }), {
     maxItems: 4,
-    description: 'Replicas of one directory. `ldaps://` uses TLS, and `ldap://` requires StartTLS.',
+    description:
+      'Replicas of one directory. `ldaps://` uses TLS, and `ldap://` requires StartTLS. The certificate must match the host, and there is no fallback to plain text.',
   }),
   type: OneOf(['ldap', 'active-directory'], {
     default: 'ldap',
-    description: 'The kind of directory. It selects the attributes that are searched.',
+    description:
+      'The kind of directory. It selects the attributes that are searched. For sign-in to Haechi itself, Active Directory also takes the user principal name, and a name after a domain and a backslash, where the domain is ignored.',
   }),
   authority: OptionalField(
     Text(
@@ -38,8 +40,16 @@ export const ldapFields = {
       description: 'The attribute with the user name. Left out: `uid`, or `sAMAccountName` in Active Directory.',
     }),
   ),
-  userFilter: Type.Optional(Text('An LDAP filter that users must also match, such as `(employeeType=staff)`.')),
-  groupBaseDn: Type.Optional(Text('Groups are searched below this DN. Left out: `baseDn`.')),
+  userFilter: Type.Optional(
+    Text(
+      'An LDAP filter that users must also match, such as `(employeeType=staff)`. Disabled accounts are recognized without it by `userAccountControl`, `accountExpires`, `nsAccountLock` and a permanent `pwdAccountLockedTime`, if the service account can read them.',
+    ),
+  ),
+  groupBaseDn: Type.Optional(
+    Text(
+      'Groups are searched below this DN. They are found by `member`, `uniqueMember` and `memberUid`, including nested ones, up to 2,000 for a user. Left out: `baseDn`.',
+    ),
+  ),
   serverTimeout: Duration(
     '3s',
     'Time that a server has for each step, before the next server is tried. LDAP allows at most 30s.',
@@ -57,7 +67,10 @@ const RadiusServer = Type.Object(
 
 const Radius = Type.Object(
   {
-    servers: Type.Array(RadiusServer, { maxItems: 4, description: 'Servers with the same users.' }),
+    servers: Type.Array(RadiusServer, {
+      maxItems: 4,
+      description: 'Servers with the same users. One that fails is tried last for a minute. An Access-Reject is final.',
+    }),
     secret: Secret('directory-secret', 'The shared secret.'),
     nasIdentifier: Type.String({
       minLength: 1,
@@ -67,22 +80,27 @@ const Radius = Type.Object(
     }),
     groupAttribute: OneOf(['Filter-Id', 'Class'], {
       default: 'Filter-Id',
-      description: 'The attribute of an Access-Accept whose values are the user’s groups.',
+      description:
+        'The attribute of an Access-Accept whose values are the user’s groups. Each attribute is one group and is not split. Binary values are skipped.',
     }),
     serverTimeout: Duration(
       '3s',
-      'Time that a server has to respond, before the next server is tried. Push approval needs 60s or more.',
+      'Time that a server has to respond, before the next server is tried. Push approval needs 60s or more. A request is sent up to three times within it. The console and the CLI wait for all servers, and a request that nobody approves may prompt again at the next one.',
     ),
     newUsers: OptionalField(
       Type.Array(Text('A user name, or `*` if the servers accept no aliases.', 100), {
         maxItems: 1000,
         description:
-          'Once a RADIUS user has TOTP, only these names can sign in for the first time, because others may be aliases. Left out: none.',
+          'Once a RADIUS user has TOTP, only these names can sign in for the first time, because others may be aliases. The audit log names refused ones. List `*` if the servers accept no aliases. `kim` and `kim@example.com` are separate users, and once one has TOTP, those without it cannot sign in. Left out: none.',
       }),
       { level: 7 },
     ),
   },
-  { ...closed, description: 'RADIUS with PAP. Responses must have a Message-Authenticator.' },
+  {
+    ...closed,
+    description:
+      'RADIUS with PAP. Responses must have a Message-Authenticator. RADIUS over TLS, CHAP and EAP are not supported. A password has 1 to 128 bytes of UTF-8; a longer one is refused, never truncated.',
+  },
 )
 export type RadiusSettings = Static<typeof Radius>
 
@@ -101,7 +119,10 @@ const Directory = Type.Object(
       { administrator: Groups('administrator'), operator: Groups('operator'), viewer: Groups('viewer') },
       { ...closed, description: 'A user gets the highest role that matches. Users without a role cannot sign in.' },
     ),
-    recheckInterval: Duration('1m', 'LDAP: time between checks for removed, disabled and demoted users.'),
+    recheckInterval: Duration(
+      '1m',
+      'LDAP: time between checks for removed, disabled and demoted users. A change of the settings also starts a check.',
+    ),
     maxUnverifiedTime: Duration(
       '4h',
       'How long sessions and API tokens work while LDAP is unreachable. With RADIUS, the lifetime of a session.',
@@ -110,7 +131,7 @@ const Directory = Type.Object(
   {
     ...closed,
     description:
-      'Sign-in to the console, the API and the CLI by either `ldap` or `radius`. Only administrators can change it. Left out: off.',
+      'Sign-in to the console, the API and the CLI by either `ldap` or `radius`. User names have up to 100 ASCII letters, digits, apostrophes and `. _ + @ -`, in any case. An API token with topics can neither change nor test it. Only administrators can change it. Left out: off.',
   },
 )
 export type Directory = Static<typeof Directory>

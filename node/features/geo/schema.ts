@@ -18,17 +18,18 @@ const Database = (description: string) => Type.Optional(NameOf(description))
 const geo = FilterField(
   {
     allowCountries: Countries(
-      'ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`.',
+      'ISO 3166-1 codes such as `KR`. With an allow list, a client must be in this one or in `allowAsns`. Either letter case and `XK` for Kosovo are accepted; `UK` and `EU` are not.',
     ),
     denyCountries: Countries('Countries that are denied, even if an allow list has the client.'),
     allowAsns: Asns('Autonomous system numbers, without `AS`.'),
     denyAsns: Asns('Autonomous systems that are denied, even if an allow list has the client.'),
     allowPrivate: Type.Boolean({
       default: false,
-      description: 'true: admits private, loopback and link-local addresses, which have no country or ASN.',
+      description:
+        'true: admits private, loopback and link-local addresses, which have no country or ASN. Private means 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 100.64.0.0/10 and fc00::/7.',
     }),
   },
-  'Allows and denies clients by country and autonomous system. Needs `geoDatabases`.',
+  'Allows and denies clients by country and autonomous system. Needs `geoDatabases`. On a layer 4 listener, it applies to new connections and sessions. The route tester does not apply it.',
   { level: 5 },
 )
 
@@ -58,10 +59,16 @@ export const geoSchema = {
     geoDatabases: OptionalField(
       Type.Object(
         {
-          country: Database('Name of an uploaded MMDB file with countries.'),
+          country: Database(
+            'Name of an uploaded MMDB file with countries. If a MaxMind record has no country, as for anycast networks, its registered country is used.',
+          ),
           asn: Database('Name of an uploaded MMDB file with autonomous systems; it can be the same file.'),
         },
-        { ...closed, description: 'The databases of country and ASN rules.' },
+        {
+          ...closed,
+          description:
+            'The databases of country and ASN rules. A new database also applies to open HTTP connections. An unknown address, or one with a damaged record, matches neither `match.countries` nor `match.asns`, and has empty `$geo_country` and `$geo_asn`.',
+        },
       ),
       { level: 5 },
     ),

@@ -29,7 +29,14 @@ const clientIdPattern = '^[ -~]{1,255}$'
 const ForwardProvider = Type.Object(
   {
     name: Name,
-    pool: annotated({ ...Name, description: 'The pool of the authentication service.' }, { refersTo: 'pool' }),
+    pool: annotated(
+      {
+        ...Name,
+        description:
+          'The pool of the authentication service. Its balancing, health checks, TLS and circuit breaker apply, but not its queue. Verdicts are not cached.',
+      },
+      { refersTo: 'pool' },
+    ),
     path: Type.String({
       pattern: targetPattern,
       maxLength: 2000,
@@ -106,15 +113,24 @@ const OidcProvider = Type.Object(
       default: ['openid', 'profile', 'email'],
       description: 'Requested scopes. `openid` is always requested.',
     }),
-    callbackPath: OwnPath('/.haechi/callback', 'Path of the redirect URI, on each host that uses the provider.'),
-    logoutPath: OwnPath('/.haechi/logout', 'Path that ends the session, on each host that uses the provider.'),
+    callbackPath: OwnPath(
+      '/.haechi/callback',
+      'Path of the redirect URI, on each host that uses the provider. Like `logoutPath`, it is served whichever route it matches, and providers may share it.',
+    ),
+    logoutPath: OwnPath(
+      '/.haechi/logout',
+      'Path that ends the session, on each host that uses the provider. It deletes the cookies and continues to the provider’s `end_session_endpoint`, if any. A session with a refresh token ends on all nodes, and the token is revoked at the `revocation_endpoint`. A request from another site gets 403.',
+    ),
     postLogoutUrl: Type.Optional(
       AuthUrl('Where users go after a logout. Register it at the provider. Left out: a page that confirms the logout.'),
     ),
-    sessionLifetime: Duration('8h', 'How long a session is valid after its login or its last refresh.'),
+    sessionLifetime: Duration(
+      '8h',
+      'How long a session is valid after its login or its last refresh. A shorter value also applies to existing sessions.',
+    ),
     useRefreshTokens: Switch(
       true,
-      'Whether a refresh token from the provider is used to extend the session and to check the user again.',
+      'Whether a refresh token from the provider is used to extend the session and to check the user again. Set it to false if several `haechi run` processes serve one host, because they do not coordinate.',
       { level: 6 },
     ),
     maxSessionLifetime: OptionalField(

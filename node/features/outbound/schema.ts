@@ -12,7 +12,12 @@ const OutboundProxy = Type.Object(
   {
     // Hidden, because people paste URLs that contain a password.
     url: annotated(
-      Type.String({ pattern: urlPattern, maxLength: 300, description: 'The proxy, as `http://HOST:PORT`.' }),
+      Type.String({
+        pattern: urlPattern,
+        maxLength: 300,
+        description:
+          'The proxy, as `http://HOST:PORT`. https uses a CONNECT tunnel, in which the node verifies the destination’s certificate; http is an ordinary proxy request. NTLM, Kerberos, SOCKS and PAC files are not supported.',
+      }),
       { hidden: true },
     ),
     user: Type.Optional(
@@ -23,13 +28,13 @@ const OutboundProxy = Type.Object(
       Type.Array(Type.String({ maxLength: 255, description: 'A domain, an address or a network.' }), {
         maxItems: 256,
         description:
-          'Destinations that are called directly. A domain includes its subdomains. Addresses and networks match only URLs that contain an address.',
+          'Destinations that are called directly. A domain includes its subdomains. It matches any port, and may begin with `.` or `*.`. `localhost` and loopback addresses are always exceptions. Addresses and networks match only URLs that contain an address.',
       }),
     ),
     allowUnresolved: OptionalField(
       Type.Boolean({
         description:
-          'Passes names that the node cannot resolve to the proxy, without checking their addresses. Left out: false.',
+          'Passes names that the node cannot resolve to the proxy, without checking their addresses. The node tries for a second. Without this, such requests fail. Left out: false.',
       }),
       { implied: false },
     ),
@@ -37,7 +42,7 @@ const OutboundProxy = Type.Object(
   {
     ...closed,
     description:
-      'An HTTP proxy for requests to ACME CAs, OCSP responders, identity providers, webhooks and S3. Only administrators can change it. Left out: direct connections.',
+      'An HTTP proxy for requests to ACME CAs, OCSP responders, identity providers, webhooks and S3. It applies from the next request on. DNS, members, health checks, monitors, LDAP, RADIUS, forward auth, mail, syslog, SNMP, tracing, SFTP, Consul, Kubernetes, other nodes and GSLB sites are always reached directly. Only administrators can change it. Left out: direct connections.',
   },
 )
 export type OutboundProxy = Static<typeof OutboundProxy>

@@ -7,11 +7,15 @@ import { replaceMessages } from './messages/en.ts'
 const mediaRangePattern = '^(\\*/\\*|[a-z0-9.+-]+/(\\*|[a-z0-9.+-]+))$'
 
 const Rule = ClosedObject({
-  find: NonEmptyText(256, 'The literal text to find, in UTF-8.'),
+  find: NonEmptyText(
+    256,
+    'The literal text to find, in UTF-8. It matches across chunks, and the earliest match applies.',
+  ),
   with: Type.String({
     maxLength: 4096,
     default: '',
-    description: 'The replacement. It may contain variables; `$$` is a dollar sign.',
+    description:
+      'The replacement. It may contain variables; `$$` is a dollar sign. Variables are escaped for the type of the response.',
   }),
 })
 
@@ -32,7 +36,7 @@ export const replaceSchema = {
         once: Type.Boolean({ default: false, description: 'true: each rule replaces only its first match.' }),
         ignoreCase: Type.Boolean({ default: false, description: 'Whether ASCII letters match in either case.' }),
       },
-      'Replaces text in response bodies. Members are asked for uncompressed responses.',
+      'Replaces text in response bodies. Members are asked for uncompressed responses. A searched response loses Content-Length, ETag, Last-Modified, Accept-Ranges and digests. The cache stores the original, and each hit is edited. Fixed responses, error pages and gRPC are not edited.',
       { level: 6, guard: false },
     ),
   },

@@ -9,7 +9,7 @@ import { scriptDeclarations } from './declarations.ts'
 
 const docs = join(import.meta.dirname, '../../../docs')
 const page = readFileSync(join(docs, 'filters/scripts.md'), 'utf8')
-const tenants = /```ts\n([^`]*)/.exec(page)![1]!
+const tenants = /```ts\n([^`]*)/.exec(readFileSync(join(docs, 'reference/scripts.md'), 'utf8'))![1]!
 const terminal = processTerminal()
 
 async function haechi(args: string[], files: Record<string, string> = {}): Promise<{ code: number; text: string }> {
@@ -30,7 +30,7 @@ test('script types prints the declarations', async (t) => {
 })
 
 test("the manual's samples pass, also with a BOM and CRLF", async (t) => {
-  const [source, samples] = [tenants, /```yaml\n(pools:[^`]*)/.exec(page)![1]!].map(
+  const [source, samples] = [tenants, /```yaml other\n(pools:[^`]*)/.exec(page)![1]!].map(
     (text) => `\ufeff${text.replaceAll('\n', '\r\n')}`,
   )
   t.deepEqual(await scriptTest(source, samples), { code: 0, text: 'ok   a European tenant\nok   no tenant\n' })

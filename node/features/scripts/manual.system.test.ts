@@ -14,7 +14,7 @@ import { startServiceProxy, type ServiceProxy } from '../../services/testing/ser
 import { scriptDeclarations } from './declarations.ts'
 
 const root = join(import.meta.dirname, '../../..')
-const page = readFileSync(join(root, 'docs/filters/scripts.md'), 'utf8').split('\n## Examples\n')[1]!
+const page = readFileSync(join(root, 'docs/reference/scripts.md'), 'utf8').split('\n## Examples\n')[1]!
 const examples = new Map(
   [...page.matchAll(/^### (.+)\n[^]*?```ts\n([^]*?)```/gm)].map(([, title, source]) => [title!, source!]),
 )

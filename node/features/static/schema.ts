@@ -21,17 +21,21 @@ const MimeType = ClosedObject({
 
 const StaticFiles = Type.Object(
   {
-    directory: Path('The root directory, on each node. Only administrators can set it.'),
+    directory: Path(
+      'The root directory, on each node. Only administrators can set it. The same holds for its `dotFiles`, and for renaming or removing its route.',
+    ),
     archive: Type.Optional(
       Type.String({
         pattern: namePattern,
-        description: 'The name of an uploaded ZIP or tar archive, instead of `directory`.',
+        description:
+          'The name of an uploaded ZIP or tar archive, instead of `directory`. An archive with symbolic links, devices, absolute paths or `..` is refused. One with an `.mmdb` file, `crs-setup.conf`, `rules/*.conf` or `plugins/*.conf` is taken for a database or a WAF rule set.',
       }),
     ),
     index: Type.Array(Type.String({ pattern: fileNamePattern, maxLength: 255 }), {
       maxItems: 8,
       default: ['index.html'],
-      description: 'The files to look for when a directory is requested, in order.',
+      description:
+        'The files to look for when a directory is requested, in order. A directory without its trailing slash gets a 301 redirect. One without an index file gets 403, or the pool or `fallback` if the route has no `tryFiles`.',
     }),
     tryFiles: Type.Optional(
       Type.Array(Type.String({ pattern: candidatePattern, minLength: 1, maxLength: 1024 }), {
@@ -52,7 +56,7 @@ const StaticFiles = Type.Object(
     maintenance: Type.Boolean({
       default: false,
       description:
-        'true: the files are a maintenance page, served only while the route’s pool is in maintenance or has no available member.',
+        'true: the files are a maintenance page, served only while the route’s pool is in maintenance or has no available member. Its assets get 200, and other requests the page with the pool’s Retry-After. Both have `Cache-Control: no-store`.',
     }),
     dotFiles: Type.Boolean({
       default: false,
@@ -67,7 +71,11 @@ const StaticFiles = Type.Object(
       description: 'The Content-Type of a file with an unknown extension.',
     }),
   },
-  { ...closed, description: 'Serves files. If the route also has a pool, requests that find no file go to the pool.' },
+  {
+    ...closed,
+    description:
+      'Serves files. If the route also has a pool, requests that find no file go to the pool. A listener with `normalizePath: off` cannot serve files.',
+  },
 )
 
 export const staticSchema = {

@@ -1,4 +1,4 @@
-/** The built-in profiles, as data: kinds of requests, and what each is allowed. docs/filters/waf.md lists them. */
+/** The built-in profiles, as data: kinds of requests, and what each is allowed. docs/reference/waf.md lists them. */
 
 /** An allowance applies to a request that meets all of its conditions. */
 export interface Allowance {

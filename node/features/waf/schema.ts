@@ -36,7 +36,7 @@ export const WafExclusion = Type.Object(
         pattern: wafProfilePattern,
         maxLength: 63,
         description:
-          'Instead of `rule`: an application profile. Built in: `git`, `registry`, `s3`, `rest`. Others, such as `wordpress`, come from the rule set.',
+          'Instead of `rule`: an application profile. Built in: `git`, `registry`, `s3`, `rest`. Others, such as `wordpress`, come from the rule set. CRS 3 includes them; in CRS 4, `plugins/NAME-rule-exclusions-before.conf` is the profile `NAME`. An unknown profile is refused, or with a `ruleSet` reported in the status and the log.',
       }),
       { level: 8 },
     ),
@@ -45,14 +45,14 @@ export const WafExclusion = Type.Object(
         pattern: wafFieldPattern,
         maxLength: 136,
         description:
-          'Instead of `rule`: no rule inspects the value of `arg:NAME`, `header:NAME` or `cookie:NAME`, or its copy in the raw request. `*` stands for one array index or id.',
+          'Instead of `rule`: no rule inspects the value of `arg:NAME`, `header:NAME` or `cookie:NAME`, or its copy in the raw request. `*` stands for one array index or id. An id is a number, or 8 to 64 characters that are hexadecimal or include a digit. `arg:` covers query parameters, form and multipart fields and JSON strings, but not XML, and letter case counts. The name is still inspected, and the value counts against `maxInspectedBytes`.',
       }),
       { level: 8 },
     ),
     files: OptionalField(
       Type.Boolean({
         description:
-          'Instead of `rule`: with `true`, bodies are files of any type and size, and are not inspected, not even forms or JSON. The request line and headers still are.',
+          'Instead of `rule`: with `true`, bodies are files of any type and size, and are not inspected, not even forms or JSON. The request line and headers still are. A PUT may have any file extension.',
       }),
       { implied: false, level: 8 },
     ),
@@ -61,14 +61,15 @@ export const WafExclusion = Type.Object(
         pattern: pathPattern,
         maxLength: 512,
         description:
-          'Only for this path and the paths below it, however the client percent-encodes them. Left out: every path.',
+          'Only for this path and the paths below it, however the client percent-encodes them. `*` is refused, or logged if it is already stored. A request with `..` or `%25` in its path gets no exclusion that has a path. Left out: every path.',
       }),
     ),
     pathPattern: OptionalField(
       Type.String({
         pattern: pathPattern,
         maxLength: 512,
-        description: 'Instead of `path`: the same, but a segment `*` matches any one segment.',
+        description:
+          'Instead of `path`: the same, but a segment `*` matches any one segment. That segment must have no `;`, backslash, or encoded `/`, `?` or `#`. Only a final `*` matches a script, such as `login.php`.',
       }),
       { level: 8 },
     ),
@@ -77,14 +78,15 @@ export const WafExclusion = Type.Object(
         pattern: wafTargetPattern,
         maxLength: 136,
         description:
-          'The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. Left out: the rule is off.',
+          'The rule skips only this part of the request: `arg:NAME`, `header:NAME` or `cookie:NAME`; without a name, all of that kind. JSON values have names such as `json.user.name`. Left out: the rule is off.',
       }),
     ),
     host: OptionalField(
       Type.String({
         pattern: wafHostPattern,
         maxLength: 253,
-        description: 'Only for requests to this host, in any letter case and with any port. Left out: every host.',
+        description:
+          'Only for requests to this host, in any letter case and with any port. A trailing dot and X-Forwarded-Host are ignored. Clients choose the host, so this separates sites only if routes or members tell them apart by it. Left out: every host.',
       }),
       { level: 8 },
     ),
@@ -99,14 +101,15 @@ export const Waf = FilterField(
   {
     mode: OneOf(['detect', 'block'], {
       default: 'block',
-      description: '`block`: an attack gets 403. `detect`: it is recorded, and no request is refused.',
+      description:
+        '`block`: an attack gets 403. `detect`: it is recorded, and no request is refused. The console starts a new WAF in `detect`.',
     }),
     ruleSet: Type.Optional(
       Type.String({
         pattern: namePattern,
         maxLength: 63,
         description:
-          'Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. Left out: the rule set installed on the node.',
+          'Name of an uploaded Core Rule Set archive, or of a rule file that adds to the installed rule set. At most four can be in use. From an archive, `crs-setup.conf` or `crs-setup.conf.example`, `plugins/*.conf` and `rules/*.conf` are loaded; it may have 64 MiB unpacked, 8 MiB of rules and 2 MiB of data files. The installed set is `/etc/modsecurity/crs/crs-setup.conf` with `/usr/share/modsecurity-crs/rules`. Left out: the rule set installed on the node.',
       }),
     ),
     paranoiaLevel: Type.Integer({
@@ -165,7 +168,7 @@ const WafEngine = Type.Object(
       maximum: 64,
       default: wafEngineDefaults.processes,
       description:
-        'Engine processes per node and rule set. Half of them, rounded down, run only under load. Each uses at most one core.',
+        'Engine processes per node and rule set. Half of them, rounded down, run only under load. Each uses at most one core. Set 3 or more to keep two ready.',
     }),
     screen: OptionalField(
       Type.Boolean({
@@ -203,7 +206,9 @@ export const wafSchema = {
   },
   route: {
     wafExclusions: OptionalField(
-      Exclusions("WAF exclusions only for this route, in addition to those of its own or the listener's `waf`."),
+      Exclusions(
+        "WAF exclusions only for this route, in addition to those of its own or the listener's `waf`. An ambiguous path gets 400 if it would gain those of another route to the same pool.",
+      ),
       { level: 8 },
     ),
   },
