@@ -205,7 +205,7 @@ test("ownAddress must be an interface's address, and a route's gateway must be i
 
 test('the examples of docs/install/seed.md are valid', (t) => {
   const text = readFileSync(new URL('../../docs/install/seed.md', import.meta.url), 'utf8')
-  const examples = [...text.matchAll(/```yaml\n([\s\S]*?)```/g)].map(([, yaml]) => yaml!)
+  const examples = [...text.matchAll(/```yaml seed\n([\s\S]*?)```/g)].map(([, yaml]) => yaml!)
   t.is(examples.length, 3)
   for (const example of examples) t.deepEqual(problems(example), [])
 })

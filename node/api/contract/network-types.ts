@@ -1,4 +1,4 @@
-/** The network settings of an appliance, as the API and the console see them. docs/install/seed.md describes the fields. */
+/** The network settings of an appliance, as the API and the console see them. docs/reference/seed.md describes the fields. */
 import type { InterfaceRole, ManagementService } from '../../config/values/appliance-network.ts'
 
 export interface InterfaceAddressing {

@@ -11,7 +11,7 @@ const AlarmThresholds = Type.Object(
       Type.Integer({
         minimum: 0,
         maximum: 100,
-        description: `Percentage of server errors in the last minute that raises an alarm; 0 disables it. Left out: ${thresholdDefaults.errorRatePercent}.`,
+        description: `Percentage of server errors in the last minute that raises an alarm; 0 disables it. The last 5 s must reach it too, and the minute needs 5 errors, or \`minRequests\` if that is lower. A pool’s value also covers its listeners, unless they set their own. Left out: ${thresholdDefaults.errorRatePercent}.`,
       }),
     ),
     latencyMs: Type.Optional(

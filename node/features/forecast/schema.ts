@@ -11,7 +11,8 @@ const ForecastSettings = Type.Object(
       Type.Integer({
         minimum: 1,
         maximum: 10_000_000,
-        description: 'The load that one member can serve. Left out: no member count is recommended.',
+        description:
+          'The load that one member can serve. Choose it from the pool’s traffic chart, which leaves out shed requests. Left out: no member count is recommended.',
       }),
     ),
     headroomPercent: annotated(

@@ -108,7 +108,7 @@ const Monitor = Type.Object(
     verify: Type.Boolean({ default: true, description: 'Verifies the chain, host name and dates of certificates.' }),
     authority: annotated(
       Reference(
-        'The CA in the certificate store to trust. Left out: the public CAs, or the private CA of the certificate that `listener` has.',
+        'The CA in the certificate store to trust. Set it to check that a private chain reaches your root; otherwise it is verified against the stored chain. A certificate counts as private if it has no Certificate Transparency timestamps. Left out: the public CAs, or the private CA of the certificate that `listener` has.',
       ),
       { refersTo: 'authority' },
     ),
@@ -116,18 +116,20 @@ const Monitor = Type.Object(
       Type.Integer({
         minimum: 1,
         maximum: 365,
-        description: 'Warns when a certificate expires in fewer days. Left out: no warning.',
+        description:
+          'Warns when a certificate expires in fewer days. The warning is not downtime. Left out: no warning.',
       }),
     ),
     secrets: Entries(
       { name: Name, secret: Secret('monitor-secret', 'A password or token.') },
       'A named secret.',
-      'Secrets that headers, forms and bodies use as `${NAME}`.',
+      'Secrets that headers, forms and bodies use as `${NAME}`. Like captured values, they are escaped for their place, such as a form, JSON or XML. `$${` is a literal `${`.',
     ),
     steps: Type.Array(Step, {
       maxItems: 10,
       default: [],
-      description: 'Requests that run in order and share cookies. Empty: one GET of `url`.',
+      description:
+        'Requests that run in order and share cookies. They use HTTP/1.1 on the origin of `url`, with the User-Agent `haechi-monitor`. Assertions apply to the last response after redirects, and the first failure ends the run. Empty: one GET of `url`.',
     }),
   },
   { ...closed, description: 'Tests a service as a client sees it.' },

@@ -26,7 +26,8 @@ export const Tracing = Type.Object(
     endpoint: Type.String({
       pattern: endpointPattern,
       maxLength: 2000,
-      description: 'URL of the OTLP/HTTP receiver, usually on port 4318. A URL without a path gets `/v1/traces`.',
+      description:
+        'URL of the OTLP/HTTP receiver, usually on port 4318. A URL without a path gets `/v1/traces`. Loopback is allowed; link-local, multicast and cloud metadata addresses are refused. Redirects are not followed.',
     }),
     serviceName: Type.Optional(NonEmptyText(255, 'The `service.name` of the spans. Left out: haechi.')),
     headers: Type.Optional(

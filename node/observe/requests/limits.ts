@@ -1,4 +1,4 @@
-/** The limits of the top lists and the live request view. docs/monitoring/requests.md states them. */
+/** The limits of the top lists and the live request view. docs/reference/logs.md states them. */
 
 /** Longer paths and host names are truncated, in characters. */
 export const maxPathLength = 200

@@ -23,7 +23,7 @@ interface AgentSettings extends Pick<NetworkView, 'problems' | 'trialRemainingMs
 const networkOptions = {
   additionalProperties: true,
   description:
-    'The `network` section of haechi.yaml: cards, bonds, vlans, allowedSources, dns and search (docs/install/seed.md).',
+    'The `network` section of haechi.yaml: cards, bonds, vlans, allowedSources, dns and search (docs/reference/seed.md).',
 }
 
 const response = {

@@ -35,7 +35,7 @@ export const RequestId = Type.Object(
       default: 'X-Request-Id',
       pattern: plainHeaderNamePattern,
       maxLength: 64,
-      description: 'Header that carries the request id to the member.',
+      description: 'Header that carries the request id to the member. `headers` cannot rewrite it.',
     }),
     trust: Type.Boolean({
       default: false,
@@ -44,7 +44,8 @@ export const RequestId = Type.Object(
     }),
     respond: Type.Boolean({
       default: false,
-      description: 'Whether to return the request id to the client in a response header.',
+      description:
+        'Whether to return the request id to the client in a response header. This includes 101 responses, redirects, maintenance pages and errors.',
     }),
   },
   {
@@ -65,7 +66,7 @@ export const Trace = Type.Object(
   {
     ...closed,
     description:
-      'http: trace propagation (W3C Trace Context). A request with a valid `traceparent` header continues its trace; any other request starts a new one. With `tracing`, sampled requests are exported. Left out: trace headers from the client are forwarded unchanged.',
+      'http: trace propagation (W3C Trace Context). A request with a valid `traceparent` header continues its trace; any other request starts a new one, whose id is the request id. `headers` cannot rewrite `traceparent`. With `tracing`, sampled requests are exported. Left out: trace headers from the client are forwarded unchanged.',
   },
 )
 export type Trace = Static<typeof Trace>
