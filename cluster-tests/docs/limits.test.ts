@@ -16,7 +16,7 @@ const maxItems = (field: string): number => fields.find(({ path }) => path === f
 const units: Readonly<Record<string, number>> = { KiB: 1024, MiB: 1024 * 1024 }
 
 test('the table of size limits has the values of the code', (t) => {
-  const page = readFileSync(new URL('../../docs/listeners/limits.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../docs/reference/limits.md', import.meta.url), 'utf8')
   const section = page.split('\n## ').find((text) => text.startsWith('Size limits'))!
   const rows = [...section.matchAll(/^\| (.+) \| ([\d,]+) ?(\w*) \|$/gm)].map(([, what, digits, unit]) => [
     what,

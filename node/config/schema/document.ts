@@ -182,7 +182,7 @@ export const Member = Type.Object(
       maximum: 65535,
       default: 0,
       description:
-        'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own.',
+        'Port of the server. 0: the port that the client connected to; the health check then needs a port of its own. With `forward: nat`, 0 also needs `memberPort: same` on the listener.',
     }),
     weight: Weight('Relative share of the traffic; 0: none.'),
     state: OneOf(['enabled', 'drain', 'disabled'], {
@@ -252,7 +252,7 @@ export const Pool = Type.Object(
     }),
     retryDelay: annotated(
       optionalDuration(
-        'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. Does not apply to udp. Left out: each member is tried once.',
+        'When a connection fails and no other member is left to try, the remaining retries go to the same member, each after this delay. This works for every method and for tcp. There is no delay after `connectTimeout`, and no such retry after a failed TLS handshake. The wait can be 0.1 s longer, and counts toward `maxConnections` and the route’s request timeout. If the member goes down or is removed meanwhile, the request gets another, or 503. Does not apply to udp. Left out: each member is tried once.',
       ),
       { level: 8 },
     ),
@@ -284,7 +284,11 @@ export const Listener = Type.Object(
   {
     name: Name,
     description: Description,
-    enabled: Switch(true, 'false: the port is closed, and no other listener can use it.', { level: 7 }),
+    enabled: Switch(
+      true,
+      'false: the port is closed, and no other listener can use it. The listener is still validated and keeps its certificates and pools, which are still checked. If an administrator-only setting depends on it, only an administrator can switch it.',
+      { level: 7 },
+    ),
     vip: Type.Optional(
       Type.String({ maxLength: 63, description: 'Name of the VIP to listen on. Either this or `address`.' }),
     ),
@@ -292,7 +296,8 @@ export const Listener = Type.Object(
       Type.String({
         maxLength: 45,
         format: 'ip-address',
-        description: 'Address on which every node listens. Either this or `vip`.',
+        description:
+          'Address on which every node listens. `0.0.0.0` or `::` can share a proxied TCP port with listeners on specific addresses, and gets the other connections. Either this or `vip`.',
       }),
     ),
     port: Port('Port to listen on.'),
@@ -305,12 +310,13 @@ export const Listener = Type.Object(
       maxItems: 10_000,
       default: [],
       description:
-        'http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts`, `match.alpn` and `match.notTls`. tcp: matched by source, destination port and, with `tls`, `hosts`.',
+        'http, https: evaluated in order; the first match is used, otherwise `pool`. tls-passthrough: matched by `hosts`, `match.alpn` and `match.notTls`. tcp: matched by source, destination port and, with `tls`, `hosts`. A tcp route has `pool` or `pools`, and may set `timeouts.tunnel`, `priority` and `rateLimit`. A tls-passthrough route has `pool`, and may also set `timeouts.serverIdle`.',
     }),
     pool: Type.Optional(
       Type.String({
         maxLength: 63,
-        description: 'Default pool, for traffic that matches no route. Without it, such a request gets 404.',
+        description:
+          'Default pool, for traffic that matches no route. Without it, such a request gets 404. A tcp connection is reset.',
       }),
     ),
     requestHeadTimeout: Duration(

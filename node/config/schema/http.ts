@@ -51,7 +51,9 @@ const RewriteResponse = Type.Object(
     location: replacements(
       'Replaces a prefix of the URL in Location, Content-Location and Refresh. `from` and `to` can have variables, such as `$scheme://$http_host/`.',
     ),
-    cookieDomain: replacements('Replaces the Domain attribute of Set-Cookie; an empty `to` removes it.'),
+    cookieDomain: replacements(
+      'Replaces the Domain attribute of Set-Cookie; an empty `to` removes it. Case and a leading dot are ignored.',
+    ),
     cookiePath: replacements('Replaces a prefix of the Path attribute of Set-Cookie.'),
     cookieSecure: Type.Optional(
       Type.Boolean({
@@ -98,7 +100,11 @@ const ErrorPage = Type.Object(
       description: 'The page, at most 64 KiB in UTF-8.',
     }),
   },
-  { ...closed, description: 'A custom page for errors that Haechi generates.' },
+  {
+    ...closed,
+    description:
+      'A custom page for errors that Haechi generates. The status, X-Haechi-Error, Retry-After and WWW-Authenticate stay. It does not replace a pool’s maintenance page, the challenge page or a forward auth service’s response.',
+  },
 )
 export type ErrorPage = Static<typeof ErrorPage>
 
@@ -108,7 +114,7 @@ const bodyLimit = (description: string) =>
 export const listenerHttpFields = {
   via: Switch(
     false,
-    'http: adds a Via header with the name of the node to requests and responses. nginx members do not compress responses to such requests by default.',
+    'http: adds a Via header with the name of the node to requests and responses. nginx members do not compress responses to such requests by default. An incoming Via header is passed on unless `headers.removeRequest` names it.',
     { appliesTo: httpProtocols },
   ),
   keepDestinationScheme: OptionalField(
@@ -119,7 +125,9 @@ export const listenerHttpFields = {
     { appliesTo: httpProtocols, implied: false, level: 6 },
   ),
   maxRequestBodyBytes: annotated(
-    bodyLimit('http: largest request body; a larger one gets 413. 0 or left out: no limit.'),
+    bodyLimit(
+      'http: largest request body; a larger one gets 413. With Content-Length, no member is contacted; a chunked body is cut off, so the member never gets a complete request. 0 or left out: no limit.',
+    ),
     { appliesTo: httpProtocols, unit: 'bytes', implied: 0, guard: 'request' },
   ),
   rewriteResponse: OptionalField(RewriteResponse, { appliesTo: httpProtocols }),
@@ -140,7 +148,7 @@ export const routeHttpFields = {
   rewriteRedirects: OptionalField(
     Type.Boolean({
       description:
-        'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Left out: false.',
+        'Whether a redirect to a member’s own address or port gets the scheme, host and port of the request instead. Location, Content-Location and Refresh are compared with the addresses, DNS names and ports of the current members that have a `port`. A matching `rewriteResponse.location` takes precedence. Two redirects stay, because they would loop: one to https after a plain HTTP request, and one that sends a GET or HEAD to its own path and query without setting a cookie. Left out: false.',
     }),
     { implied: false, level: 8 },
   ),
@@ -150,7 +158,7 @@ export const poolHttpFields = {
   connectionReuse: OptionalField(
     OneOf(['safe', 'retryable', 'always', 'never'], {
       description:
-        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. never: none. Left out: safe.',
+        'http: which requests may use an idle connection to a member. safe: all, except a request that cannot be retried (such as POST) and is the first on its client connection. retryable: only requests that can be retried. always: all. A request that cannot be retried then gets 502 `member-closed` if the member has just closed the connection. never: none. Left out: safe.',
     }),
     { implied: 'safe' },
   ),

@@ -15,7 +15,7 @@ export const listenerHttp2Fields = {
         cleartext: Type.Optional(
           Type.Boolean({
             description:
-              'http: also accepts HTTP/2 without TLS from clients with prior knowledge (h2c), such as gRPC clients. Left out: false.',
+              'http: also accepts HTTP/2 without TLS from clients with prior knowledge (h2c), such as gRPC clients. `Upgrade: h2c` is ignored. Left out: false.',
           }),
         ),
         maxConcurrentStreams: OptionalField(
@@ -37,7 +37,7 @@ export const poolHttp2Fields = {
   protocol: OptionalField(
     OneOf(['http1', 'http2', 'auto'], {
       description:
-        'http: the HTTP version used to members. http2: over TLS or cleartext; required for gRPC. auto: negotiated with each member by ALPN; requires `tls`. Left out: http1.',
+        'http: the HTTP version used to members. http2: over TLS or cleartext; required for gRPC. auto: negotiated with each member by ALPN; requires `tls`. A member that chose HTTP/1.1 is offered HTTP/2 again after a minute. Left out: http1.',
     }),
     { implied: 'http1', level: 5 },
   ),

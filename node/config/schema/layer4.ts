@@ -41,7 +41,7 @@ export const listenerLayer4Fields = {
   forward: OptionalField(
     OneOf(['proxy', 'nat', 'direct'], {
       description:
-        'tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. direct: direct server return; the kernel passes the client’s packets to a member that has the VIP on its loopback interface and responds straight to the client. Left out: proxy.',
+        'tcp, udp: forwarding mode. proxy: Haechi relays between two connections. nat: the kernel forwards one connection from client to member, which survives a VIP failover; members see the VIP as the source address. direct: direct server return; the kernel passes the client’s packets to a member that has the VIP on its loopback interface and responds straight to the client. Changing from proxy to nat closes the connections; changing back does not. Left out: proxy.',
     }),
     { appliesTo: ['tcp', 'udp'], implied: 'proxy' },
   ),
@@ -50,13 +50,13 @@ export const listenerLayer4Fields = {
     Type.Integer({
       minimum: 1,
       maximum: 65535,
-      description: `Last port of a range that begins at \`port\`; at most ${portLimits.range} ports, or any number with \`forward: nat\` or \`direct\`. Left out: \`port\` alone.`,
+      description: `Last port of a range that begins at \`port\`; at most ${portLimits.range} ports, or any number with \`forward: nat\` or \`direct\`. The ports share counters and limits. A port that another program has is reported and retried every two seconds, while the others are served. Left out: \`port\` alone.`,
     }),
   ),
   memberPort: OptionalField(
     OneOf(['member', 'same'], {
       description:
-        'tcp, tls-passthrough, udp: destination port on the server. member: the member’s port. same: the port that the client connected to; the member’s port is then used for health checks. Left out: member.',
+        'tcp, tls-passthrough, udp: destination port on the server. member: the member’s port. same: the port that the client connected to; the member’s port is then used for health checks. The port in a PROXY header is not used. Left out: member.',
     }),
     { appliesTo: ['tcp', 'tls-passthrough', 'udp'], implied: 'member' },
   ),
@@ -64,7 +64,7 @@ export const listenerLayer4Fields = {
   trustedSources: OptionalField(TrustedSources, { appliesTo: streamProtocols }),
   transparent: Switch(
     false,
-    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. Needs CAP_NET_ADMIN.',
+    'Transparent mode: members see the client’s address as the source. They must send their responses through Haechi, with a VIP on their network as the gateway. With `haechi run`, the gateway is the host’s address. Only `forward: nat` also keeps the client’s port. Needs CAP_NET_ADMIN.',
     { level: 5 },
   ),
   udpTimeout: annotated(
@@ -92,13 +92,13 @@ export const listenerLayer4Fields = {
   natHelper: OptionalField(
     OneOf(['none', 'ftp', 'tftp'], {
       description:
-        'With `forward: nat`: the kernel’s conntrack helper that forwards the protocol’s data connections. ftp: active and passive FTP without TLS, on a tcp listener. tftp: on a udp listener. Left out: none.',
+        'With `forward: nat`: the kernel’s conntrack helper that forwards the protocol’s data connections. ftp: active and passive FTP without TLS, on a tcp listener. tftp: on a udp listener. Without its kernel module, the listener refuses clients. Counters and `maxConnections` do not include data connections. Left out: none.',
     }),
     { appliesTo: ['tcp', 'udp'], implied: 'none', level: 7 },
   ),
   drainTimeout: annotated(
     optionalDuration(
-      `How long existing connections stay open after the listener is removed or moved to another address. Left out: ${defaultListenerDrain}. 0s: no limit.`,
+      `How long existing connections stay open after the listener is removed or moved to another address. They keep their old settings, and HTTP connections close after the current request. UDP sessions end at once if another listener takes their port. A change of ports keeps the connections. Left out: ${defaultListenerDrain}. 0s: no limit.`,
     ),
     { implied: defaultListenerDrain },
   ),
@@ -108,7 +108,7 @@ export const poolLayer4Fields = {
   sendProxyProtocol: OptionalField(
     OneOf(['off', 'v1', 'v2', 'v2-tls'], {
       description:
-        'Sends a PROXY protocol header with the client address on each connection to a member. v2-tls: version 2 with the details of the client’s TLS connection. Connections are then not shared between clients. Health checks send a header without a client address, unless they have their own address or port. Left out: off.',
+        'Sends a PROXY protocol header with the client address on each connection to a member. v2-tls: version 2 with the details of the client’s TLS connection. These are the version, cipher suite (except for HTTP/3), SNI, ALPN, whether a client certificate was verified, and its common name if it has exactly one; details from an inbound header are not passed on. The header precedes any TLS. With any version, connections are not shared between clients. Health checks send a header without a client address, unless they have their own address or port. Left out: off.',
     }),
     { implied: 'off' },
   ),

@@ -65,7 +65,7 @@ const Regex = (description: string) =>
     pattern: linePattern,
     minLength: 1,
     maxLength: 512,
-    description: `${description} Matches anywhere unless anchored with \`^\` and \`$\`; syntax in docs/listeners/routing.md.`,
+    description: `${description} Matches anywhere unless anchored with \`^\` and \`$\`; syntax in docs/reference/variables.md.`,
   })
 /** The new path or prefix of a redirect or rewrite. */
 const CleanPath = (description: string) => Type.String({ pattern: cleanPathPattern, maxLength: 2048, description })
@@ -92,7 +92,10 @@ const CookieRule = Type.Object(
   { ...closed, description: 'A condition on a cookie.' },
 )
 const QueryRule = Type.Object(
-  { name: TextLine(128, 'Name of the query parameter, decoded.'), ...valueRules },
+  {
+    name: TextLine(128, 'Name of the query parameter, decoded. It is case-sensitive, and `+` is a space.'),
+    ...valueRules,
+  },
   { ...closed, description: 'A condition on a query parameter, after percent-decoding.' },
 )
 export type ValueRule = Static<typeof QueryRule>
@@ -172,7 +175,7 @@ const Match = Type.Object(
     ),
     notTls: Switch(
       false,
-      'tls-passthrough: true matches the connections that do not begin with TLS, or send nothing within `requestHeadTimeout`. Without such a route, they are refused.',
+      'tls-passthrough: true matches the connections that do not begin with TLS, or send nothing within `requestHeadTimeout`. Without such a route, they are refused. Any client can reach this pool by waiting, whatever it sends later.',
       { level: 8 },
     ),
     ...ofFeatures('match'),
@@ -240,7 +243,11 @@ const Redirect = Type.Object(
       description: 'Whether to preserve the query string. A `location` with `?` has its own query instead.',
     }),
   },
-  { ...closed, description: 'Responds with a redirect.' },
+  {
+    ...closed,
+    description:
+      'Responds with a redirect. One that always loops to its own route is refused; loops through `location`, DNS or port mappings are not detected.',
+  },
 )
 export type Redirect = Static<typeof Redirect>
 
@@ -273,12 +280,17 @@ const Mirror = Type.Object(
         minimum: 0,
         maximum: 65_536,
         default: 0,
-        description: 'Maximum body size of a mirrored request, in bytes. 0: only requests without a body are mirrored.',
+        description:
+          'Maximum body size of a mirrored request, in bytes. Chunk framing counts. 0: only requests without a body are mirrored.',
       }),
       { unit: 'bytes' },
     ),
   },
-  { ...closed, description: 'Mirrors a percentage of requests to another pool, without affecting the client.' },
+  {
+    ...closed,
+    description:
+      'Mirrors a percentage of requests to another pool, without affecting the client. A copy has the same headers, and is sent once the original has a connection slot. Its failures affect only the health of the mirror’s members, and its PROXY header has no client address. Mirroring is skipped for upgrades, beyond 64 copies in flight per worker, and while the pool is in maintenance, is full or has an open circuit.',
+  },
 )
 
 const Rewrite = Type.Object(
@@ -311,22 +323,26 @@ const Rewrite = Type.Object(
     ),
     decodeSlashes: Switch(
       false,
-      'true: `%2F` in the path becomes `/`. With `regex`, it applies only to paths that match.',
+      'true: `%2F` in the path becomes `/`. It needs path normalization. With `regex`, it applies only to paths that match.',
       { level: 7 },
     ),
     last: Switch(
       false,
-      'true: the route is selected again for the rewritten request, at most 10 times. The route then needs no pool; its pool gets the requests that `regex` does not match.',
+      'true: the route is selected again for the rewritten request, at most 10 times. The route then needs no pool; its pool gets the requests that `regex` does not match. Authentication and the WAF run on each route that has them, each rate limit counts once, and a signed URL stays valid for the same provider. Header edits, timeouts, the body limit, the cache and metrics are those of the last route; purge by the rewritten URL. Logs keep the client’s target. A WebDAV COPY or MOVE to such a route is refused.',
       { level: 6 },
     ),
   },
-  { ...closed, description: 'Rewrites the request before it is sent to the member.' },
+  {
+    ...closed,
+    description:
+      'Rewrites the request before it is sent to the member. `prefix` and `regex` work on the normalized path and keep the query.',
+  },
 )
 
 const Timeouts = Type.Object(
   {
     request: optionalDuration(
-      'http: maximum time from the request headers to the end of the response, including retries. Left out: no limit. Not for tunnels.',
+      'http: maximum time from the request headers to the end of the response, including retries. The client then gets 504 `route-timeout`, or is disconnected if the response has begun. Left out: no limit. Not for tunnels.',
     ),
     serverIdle: optionalDuration("Overrides the pool's `serverIdleTimeout`."),
     tunnel: optionalDuration("Overrides the listener's `tunnelTimeout`."),
@@ -363,30 +379,39 @@ const Retries = Type.Object(
         maximum: 65_536,
         default: 0,
         description:
-          'Maximum request body size buffered for a retry, in bytes. 0: requests with a body are not retried.',
+          'Maximum request body size buffered for a retry, in bytes. Chunk framing counts. 0: requests with a body are not retried.',
       }),
       { unit: 'bytes' },
     ),
     ...retryGrpcFields,
   },
-  { ...closed, description: 'Retry policy: when a request is retried on another member.' },
+  {
+    ...closed,
+    description:
+      'Retry policy: when a request is retried on another member. The idempotent methods are GET, HEAD, PUT, DELETE, OPTIONS and TRACE. If no other member is left, the client gets the last response.',
+  },
 )
 
 export const Route = Type.Object(
   {
     name: Name,
     description: Description,
-    enabled: Switch(true, 'false: the route matches nothing, so later routes get its requests.', { level: 7 }),
+    enabled: Switch(
+      true,
+      'false: the route matches nothing, so later routes get its requests. It is still validated. If an administrator-only setting depends on it, only an administrator can switch it.',
+      { level: 7 },
+    ),
     hosts: Type.Array(Type.String({ pattern: routeHostPattern, maxLength: 253 }), {
       maxItems: 256,
       default: [],
-      description: 'Host names (without port): exact, or `*.` and a suffix. Empty: every host.',
+      description:
+        'Host names (without port): exact, or `*.` and a suffix. Case is ignored. A wildcard matches one or more labels, but not the suffix alone. Empty: every host.',
     }),
     paths: Type.Array(Type.String({ pattern: pathPattern, maxLength: 2048 }), {
       maxItems: 256,
       default: [],
       description:
-        'Path prefixes, by whole segments: `/api` matches `/api` and `/api/x`, not `/apix`. Empty: every path.',
+        'Path prefixes, by whole segments: `/api` matches `/api` and `/api/x`, not `/apix`. `/café` is stored as `/caf%C3%A9`; write a space as `%20`. Empty: every path.',
     }),
     match: Type.Optional(Match),
     pool: Type.Optional(
@@ -397,12 +422,13 @@ export const Route = Type.Object(
     pools: Type.Optional(
       Type.Array(WeightedPool, {
         maxItems: 16,
-        description: 'Splits requests between pools by weight, for canary or blue-green deployments.',
+        description:
+          'Splits requests between pools by weight, for canary or blue-green deployments. Each worker follows the weights exactly, and changing them is atomic and drops no connection. Persistence applies within the selected pool.',
       }),
     ),
     poolMap: OptionalField(
       NameOf(
-        'Name of a map whose value names the pool. If the value is empty, `pool` or `pools` is used; without them, the response is 404.',
+        'Name of a map whose value names the pool. Each value must be a literal pool name, or empty. If the value is empty, `pool` or `pools` is used; without them, the response is 404.',
       ),
       { level: 6 },
     ),
@@ -414,7 +440,7 @@ export const Route = Type.Object(
     ),
     passthrough: Switch(
       false,
-      'https: true forwards TLS connections for `hosts` to `pool` without decryption, by server name (SNI). The route can have no other fields.',
+      'https: true forwards TLS connections for `hosts` to `pool` without decryption, by server name (SNI). The route can have no other fields. Requests for these hosts on a terminated connection or over HTTP/3 get 421. The route is refused if it would bypass a listener setting such as `auth`, `waf`, `rateLimit` or `tls.clientAuth`; set guards on the other routes instead.',
       { level: 6 },
     ),
     redirect: Type.Optional(Redirect),
@@ -438,7 +464,7 @@ export const listenerRouteFields = {
   normalizePath: OptionalField(
     OneOf(['match', 'forward', 'off'], {
       description:
-        'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path.',
+        'http: normalization of ambiguous paths. `match` (the default): routes match the canonical path (`%41` as `A`, `%3A` as `:`, `//` as `/`; `/a` also matches `/a;x` and `/a%2Fx`), and members receive the original path; if routes match on paths, a path with a `.` or `..` segment gets 400. `forward`: members receive the normalized path, with `.` and `..` resolved. `off`: routes match the original path. Use `off` only if members make no decisions by path.',
     }),
     { appliesTo: httpProtocols, implied: 'match' },
   ),

@@ -1,6 +1,6 @@
 /**
  * Service templates: pool and listener settings for common services, for the console's setup and `haechi template`.
- * docs/listeners/templates.md gives the reasons. Data only.
+ * docs/reference/templates.md gives the reasons. Data only.
  */
 import type { HealthCheck, Listener, Pool } from '../schema/document.ts'
 import { webCheckTiming } from './pools.ts'

@@ -2,7 +2,7 @@
 import { configMessages } from '../../../messages/en/config.ts'
 import type { Message } from '../../../messages/message.ts'
 
-/** Short values that are kept until the response. docs/listeners/variables.md says what each variable holds. */
+/** Short values that are kept until the response. docs/reference/variables.md says what each variable holds. */
 const variableNames = [
   'client_ip',
   'client_port',

@@ -72,7 +72,11 @@ export const AcmeAccount = Type.Object(
       ),
     ),
   },
-  { ...closed, description: 'An account at an ACME CA. The cluster creates its key and registers it.' },
+  {
+    ...closed,
+    description:
+      'An account at an ACME CA. The cluster creates its key and registers it. Changing `name`, `directory` or `keyId` creates a new account. A removed account’s key is kept for 30 days.',
+  },
 )
 export type AcmeAccount = Static<typeof AcmeAccount>
 
@@ -85,7 +89,9 @@ export const AcmeDnsProvider = Type.Object(
     }),
     server: Type.Optional(NonEmptyText(253, 'rfc2136: IP address or host name of the primary name server.')),
     port: OptionalField(Port('rfc2136: port of the name server. Left out: 53.'), { implied: 53 }),
-    zone: DnsName('rfc2136: the zone that is updated, such as `example.com`.'),
+    zone: DnsName(
+      'rfc2136: the zone that is updated, such as `example.com`. The hosts must be in it. If the challenge’s name is a CNAME, also through a wildcard, the record is created at its target, which must be in the zone too; for another zone, use a webhook.',
+    ),
     keyName: DnsName('rfc2136: name of the TSIG key.'),
     algorithm: OptionalField(
       OneOf(['hmac-sha256', 'hmac-sha384', 'hmac-sha512'], {
@@ -112,13 +118,17 @@ export const AcmeDnsProvider = Type.Object(
       'Minimum time between creating the records and their validation. The leader also waits until the authoritative name servers have them.',
     ),
   },
-  { ...closed, description: 'Creates the TXT records of DNS-01 challenges.' },
+  {
+    ...closed,
+    description:
+      'Creates the TXT records of DNS-01 challenges. The outbound proxy carries requests to the CA, but not DNS.',
+  },
 )
 export type AcmeDnsProvider = Static<typeof AcmeDnsProvider>
 
 const Challenge = OneOf(['http-01', 'tls-alpn-01', 'dns-01'], {
   description:
-    'How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Left out: dns-01 with `dnsProvider` or a wildcard, otherwise chosen from the listeners.',
+    'How the CA validates the hosts. http-01: an http listener that the CA reaches on port 80. tls-alpn-01: an https listener that it reaches on port 443. dns-01: a TXT record; required for wildcards. Without a listener on port 80 or 443, the default is another http listener, or else an https one, because a router may forward to it. A challenge that nothing could respond to is refused. Left out: dns-01 with `dnsProvider` or a wildcard, otherwise chosen from the listeners.',
 })
 export type AcmeChallengeType = Static<typeof Challenge>
 
@@ -140,7 +150,11 @@ export const AcmeCertificate = Type.Object(
     }),
     managedBy: annotated(managedFields.managedBy, { level: 6 }),
   },
-  { ...closed, description: 'A managed certificate. It is kept in the certificate store under its name.' },
+  {
+    ...closed,
+    description:
+      'A managed certificate. It is kept in the certificate store under its name. Listeners and `console.certificate` can name it before it exists, pools and `tracing` afterwards. Changing `hosts` or `keyType` renews it. If removed from this list, it stays in the store and is no longer renewed.',
+  },
 )
 export type AcmeCertificate = Static<typeof AcmeCertificate>
 

@@ -16,7 +16,7 @@ export const MapEntry = Type.Object(
     prefix: Type.Optional(Text('Matches a key that starts with this text.', 1)),
     suffix: Type.Optional(Text('Matches a key that ends with this text.', 1)),
     regex: Type.Optional(
-      TextLine(512, 'Matches a key in which this regular expression is found; syntax in docs/listeners/routing.md.'),
+      TextLine(512, 'Matches a key in which this regular expression is found; syntax in docs/reference/variables.md.'),
     ),
     network: Type.Optional(Text('Matches a key that is an IP address in this network (CIDR), or this address.', 1)),
     value: Text('The result. With `regex`, `$0` to `$9` are its captures and `$$` is a dollar sign.'),
@@ -29,7 +29,10 @@ export const NamedMap = Type.Object(
   {
     name: Name,
     key: Type.Optional(
-      TextLine(1024, 'What is looked up: a text with variables, such as `$host`. Left out: only scripts use the map.'),
+      TextLine(
+        1024,
+        'What is looked up: a text with variables, such as `$host`. With `$path`, `$host`, `$host$path` or `$tls_server_name`, entries are normalized as in routes, and the first of two equal ones wins. With `$client_ip` or `$server_ip`, an IPv6 address can have any spelling. Left out: only scripts use the map.',
+      ),
     ),
     default: Type.Optional(Text('The result if no entry matches. Left out: an empty text.')),
     ignoreCase: Switch(
@@ -47,7 +50,11 @@ export const NamedMap = Type.Object(
     // Keep it last: the canonical text of a map is written and parsed in steps.
     entries: Type.Array(MapEntry, { maxItems: mapLimits.entries, default: [], description: 'Keys and their values.' }),
   },
-  { ...closed, description: 'A table from a key to a value.' },
+  {
+    ...closed,
+    description:
+      'A table from a key to a value. Regular expressions are tried one by one; other entries are in a hash table. In a script’s lookup, captures are expanded, but other variables are not.',
+  },
 )
 export type NamedMap = Static<typeof NamedMap>
 

@@ -4,7 +4,7 @@ import { closed, httpProtocols, Name, OneOf, OptionalField, plainHeaderNamePatte
 
 export const ProxyProtocol = OneOf(['off', 'accept'], {
   description:
-    'accept: each connection must start with a PROXY protocol header (version 1 or 2), which supplies the client addresses. The header must arrive within `requestHeadTimeout`. Left out: off.',
+    'accept: each connection must start with a PROXY protocol header (version 1 or 2), which supplies the client addresses. The header must arrive within `requestHeadTimeout`. It precedes any TLS and has at most 536 bytes (version 1: 107), and its checksum is verified. Its address is used for X-Forwarded-For, logs, hashing, persistence, access lists and limits. LOCAL, UNKNOWN and UNIX headers keep the connection’s address. A health check that sends nothing is not an error. Left out: off.',
 })
 
 export const TrustedSources = Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), {
@@ -20,12 +20,13 @@ export const ClientAddress = Type.Object(
       maxLength: 64,
       default: 'X-Forwarded-For',
       description:
-        'Header with the client address, read from the right: `X-Forwarded-For`, `Forwarded` (RFC 7239), or another such as `CF-Connecting-IP`.',
+        'Header with the client address, read from the right: `X-Forwarded-For`, `Forwarded` (RFC 7239), or another such as `CF-Connecting-IP`. At most 32 addresses are read, across all its lines. Ports, and text to the left of the client, are ignored.',
     }),
     trusted: Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), {
       maxItems: 1024,
       default: [],
-      description: 'Addresses and prefixes of the proxies. The header of any other source is ignored.',
+      description:
+        'Addresses and prefixes of the proxies. The header of any other source is ignored. With the PROXY protocol, the source is the address in the PROXY header.',
     }),
     trustedLists: Type.Array(Name, {
       maxItems: 32,
@@ -38,7 +39,8 @@ export const ClientAddress = Type.Object(
     }),
     recursive: Type.Boolean({
       default: true,
-      description: 'true: the client is the last address that is not a trusted proxy. false: it is the last address.',
+      description:
+        'true: the client is the last address that is not a trusted proxy. If all are, it is the first. false: it is the last address.',
     }),
   },
   {

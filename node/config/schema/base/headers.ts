@@ -15,15 +15,17 @@ const SetHeader = Type.Object(
     variables: Type.Optional(
       Type.Boolean({
         description:
-          'true: the value can have variables, such as `$client_ip` (docs/listeners/variables.md). Left out: the value is literal text.',
+          'true: the value can have variables, such as `$client_ip` (docs/reference/variables.md). Left out: the value is literal text.',
       }),
     ),
     append: Switch(
       false,
-      'true: the header is added, and existing headers of that name stay. The name may then be repeated in the list.',
+      'true: the header is added, and existing headers of that name stay. The name may then be repeated in the list. In the console, start the line with `+`.',
       { level: 6 },
     ),
-    omitEmpty: Switch(false, 'true: the header is not added if its value is empty.', { level: 6 }),
+    omitEmpty: Switch(false, 'true: the header is not added if its value is empty. In the console: `Name?: value`.', {
+      level: 6,
+    }),
   },
   { ...closed, description: 'A header to set. Without `append`, it replaces all existing headers of that name.' },
 )
@@ -32,13 +34,14 @@ const SetResponseHeader = Type.Object(
     ...SetHeader.properties,
     membersOnly: Switch(
       false,
-      'true: redirects, errors and other responses that Haechi generates do not get the header.',
+      'true: redirects, errors and other responses that Haechi generates do not get the header. In the console: `[members] Name: value`.',
       { level: 7 },
     ),
     statuses: OptionalField(
       Type.Array(Type.String({ pattern: statusPattern, maxLength: 3 }), {
         maxItems: 32,
-        description: 'Status codes or classes that get the header, such as `301` or `2xx`. Left out: every status.',
+        description:
+          'Status codes or classes that get the header, such as `301` or `2xx`. Of several entries that replace a header, the first that applies is used. In the console: `[2xx 301] Name: value`. Left out: every status.',
       }),
       { level: 6 },
     ),
@@ -49,7 +52,7 @@ const NamePatterns = (subject: string) =>
   OptionalField(
     Type.Array(TextLine(512, ''), {
       maxItems: 16,
-      description: `Case-insensitive regular expressions, such as \`^x-internal-\`. ${subject} with a matching name are removed.`,
+      description: `Case-insensitive regular expressions, such as \`^x-internal-\`. ${subject} with a matching name are removed. The patterns of both listener and route apply. Headers that you set stay.`,
     }),
     { level: 7 },
   )
@@ -61,7 +64,7 @@ export const HeaderEdits = Type.Object(
       maxItems: 32,
       default: [],
       description:
-        'Response headers to set, such as Strict-Transport-Security. They also apply to redirects, errors and other responses that Haechi generates.',
+        'Response headers to set, such as Strict-Transport-Security. They also apply to redirects, errors and other responses that Haechi generates. Those keep their Content-Type and Location, and errors also Cache-Control and Retry-After. A 101 response is edited, but 100 and 103 are not.',
     }),
     removeResponse: Type.Array(FieldName(''), {
       maxItems: 32,
@@ -71,6 +74,10 @@ export const HeaderEdits = Type.Object(
     removeRequestMatching: NamePatterns('Request headers'),
     removeResponseMatching: NamePatterns('Response headers'),
   },
-  { ...closed, description: 'Request and response headers to set or remove.' },
+  {
+    ...closed,
+    description:
+      'Request and response headers to set or remove. An underscore or dot in a name counts as a hyphen, because many servers confuse them. Request trailers with an edited name are removed. Connection, Keep-Alive, Proxy-Connection, Upgrade, Content-Length, Transfer-Encoding and Trailer are reserved; in requests also Host, TE, Expect, X-Forwarded-For, X-Forwarded-Proto and X-Client-Cert-Verified, -Subject and -Fingerprint.',
+  },
 )
 export type HeaderEdits = Static<typeof HeaderEdits>

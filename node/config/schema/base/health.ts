@@ -166,7 +166,7 @@ export const HealthCheck = Type.Object(
     expectBodyPattern: OptionalField(
       TextLine(
         512,
-        'http, https: regular expression for the first 16 KiB of the response body, instead of `expectBody`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/listeners/routing.md.',
+        'http, https: regular expression for the first 16 KiB of the response body, instead of `expectBody`. Matches anywhere unless anchored with `^` and `$`; syntax in docs/reference/variables.md.',
       ),
       { appliesTo: httpChecks },
     ),

@@ -43,7 +43,8 @@ export const AccessList = Type.Object(
     prefixes: Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), {
       maxItems: 150_000,
       default: [],
-      description: 'Addresses and prefixes, IPv4 and IPv6, in any order: `192.0.2.7`, `10.0.0.0/8`, `2001:db8::/32`.',
+      description:
+        'Addresses and prefixes, IPv4 and IPv6, in any order: `192.0.2.7`, `10.0.0.0/8`, `2001:db8::/32`. A prefix with host bits, such as `10.1.2.3/8`, is refused as ambiguous.',
     }),
     ...managedFields,
   },
@@ -84,7 +85,7 @@ export const RateLimit = Type.Object(
   {
     ...closed,
     description:
-      'Token bucket rate limit per key. Requests over the limit get 429 with Retry-After (tcp: the connection is closed). Left out: no limit.',
+      'Token bucket rate limit per key. Requests over the limit get 429 with Retry-After (tcp: the connection is closed). A rejected request takes no token from that limit. For HTTP, the route’s limit is checked first; otherwise the listener’s, on accept. Buckets survive changes unless the listener or route is renamed. Left out: no limit.',
   },
 )
 export type RateLimit = Static<typeof RateLimit>
@@ -112,7 +113,10 @@ export const Queue = Type.Object(
       default: 1000,
       description: 'Maximum queued requests per worker. Beyond it, the client with the most gets 503 `queue-full`.',
     }),
-    timeout: Duration('10s', 'Maximum time in the queue; the request then gets 503 `queue-timeout`.'),
+    timeout: Duration(
+      '10s',
+      'Maximum time in the queue; the request then gets 503 `queue-timeout`. It counts from arrival, and may fire 100 ms late.',
+    ),
     priorityHeader: Type.Optional(
       PlainHeaderName(
         'Header whose value (`high`, `normal`, `low`) overrides the route’s `priority`. Clients can forge it, so use a header that a trusted proxy sets.',
@@ -122,7 +126,7 @@ export const Queue = Type.Object(
   {
     ...closed,
     description:
-      'Queue for requests while all members are at their `maxConnections` limit. Left out: requests get 503 immediately.',
+      'Queue for requests while all members are at their `maxConnections` limit. If no member is available at all, queued requests get 503 at once. Left out: requests get 503 immediately.',
   },
 )
 export type Queue = Static<typeof Queue>
@@ -148,7 +152,7 @@ export const routeLimitFields = {
   priority: Type.Optional(
     OneOf(['high', 'normal', 'low'], {
       description:
-        'Priority in the pool’s queue and under its `concurrencyLimit`, which sheds the lowest priority first. Queued requests of equal priority are served in order of arrival. Left out: normal.',
+        'Priority in the pool’s queue and under its `concurrencyLimit`, which sheds the lowest priority first. Within a priority, clients take turns, and each client’s requests keep their order. Left out: normal.',
     }),
   ),
 }

@@ -24,7 +24,7 @@ const CheckStep = Type.Object(
     contains: bytes('Bytes that the first 16 KiB of the response must contain, in the syntax of `send`.'),
     pattern: line(
       512,
-      'Regular expression that the first 16 KiB of the response must match; syntax in docs/listeners/routing.md.',
+      'Regular expression that the first 16 KiB of the response must match; syntax in docs/reference/variables.md.',
     ),
   },
   { ...closed, description: 'One step of a check: sends, then waits until the response meets all its conditions.' },

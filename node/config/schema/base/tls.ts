@@ -41,13 +41,13 @@ const policyFields = {
   profile: OneOf(tlsProfiles, {
     default: 'compatible',
     description:
-      'modern: TLS 1.3 only. compatible: TLS 1.2 too, with ECDHE and AEAD ciphers only. legacy: also CBC ciphers, and DHE and RSA key exchange. insecure: also TLS 1.0 and 1.1, short keys and weak signatures.',
+      'modern: TLS 1.3 only. compatible: TLS 1.2 too, with ECDHE and AEAD ciphers only. legacy: also CBC ciphers, and DHE and RSA key exchange. insecure: also TLS 1.0 and 1.1, short keys and weak signatures. It also accepts members without secure renegotiation (RFC 5746). SSL 3, RC4 and 3DES are not available, and the system’s openssl.cnf can restrict the choice.',
   }),
   ciphers: OptionalField(
     Type.Array(Type.String({ maxLength: 64 }), {
       maxItems: 64,
       description:
-        'Cipher suites for TLS 1.2 and older, by their OpenSSL names and in order of preference. Left out: those of `profile`.',
+        'Cipher suites for TLS 1.2 and older, by their OpenSSL names and in order of preference. Any suite of `legacy` is accepted, but no keyword such as HIGH. For HTTP/2 clients, put ECDHE with GCM first. CBC and RSA key exchange give a warning, as `insecure` does. Left out: those of `profile`.',
     }),
     { level: 7 },
   ),
@@ -62,12 +62,12 @@ const ClientAuth = Type.Object(
     }),
     authority: StoreName(
       'authority',
-      'Name of the CA that must have issued the client certificate. Its revocation lists (CRLs), if any, are checked.',
+      'Name of the CA that must have issued the client certificate. Its revocation lists (CRLs), if any, are checked. Include the clients’ intermediate CAs, because a session ticket does not record those that only the client sends.',
     ),
     forwardHeaders: Type.Boolean({
       default: false,
       description:
-        'https: members get X-Client-Cert-Verified (SUCCESS or NONE), X-Client-Cert-Subject and X-Client-Cert-Fingerprint (SHA-256, hexadecimal).',
+        'https: members get X-Client-Cert-Verified (SUCCESS or NONE), X-Client-Cert-Subject and X-Client-Cert-Fingerprint (SHA-256, hexadecimal). The subject is percent-encoded outside printable ASCII.',
     }),
   },
   {
@@ -84,7 +84,7 @@ export const ListenerTls = Type.Object(
       maxItems: 4000,
       default: [],
       description:
-        'Names of certificates. The certificate is selected by server name (SNI): an exact match first, then a wildcard, otherwise the first in the list.',
+        'Names of certificates. The certificate is selected by server name (SNI): an exact match first, then a wildcard, otherwise the first in the list. A wildcard matches one label. One that has expired or is not valid yet is used only if no valid one matches. If a replacement is missing or unusable, the listener keeps its current one.',
     }),
     certificateByHost: OptionalField(
       Type.Array(
@@ -121,7 +121,7 @@ export const ListenerTls = Type.Object(
     sessionTickets: Type.Boolean({
       default: true,
       description:
-        'Enables TLS session resumption with tickets. All nodes share the ticket keys, so a client can resume on any node.',
+        'Enables TLS session resumption with tickets. All nodes share the ticket keys, so a client can resume on any node. A session lasts two hours, or until the key rotates: daily, or with `ticket.key` for a standalone proxy.',
     }),
     clientAuth: ClientAuth,
     handshakeTimeout: Duration('10s', 'Timeout for the TLS handshake. Over TCP, the wait for its turn does not count.'),
@@ -133,7 +133,10 @@ export const ListenerTls = Type.Object(
         'Maximum concurrent TLS handshakes per worker; further clients wait, and replace a handshake that has been idle for 3 s.',
     }),
   },
-  { ...closed, description: 'https and tcp: TLS termination. Required for https, optional for tcp.' },
+  {
+    ...closed,
+    description: 'https and tcp: TLS termination. Required for https, optional for tcp. Clients may never renegotiate.',
+  },
 )
 export type ListenerTls = Static<typeof ListenerTls>
 
@@ -158,7 +161,7 @@ export const PoolTls = Type.Object(
     }),
     verifyName: Switch(
       true,
-      'false: any certificate that `authority` has issued is accepted, whatever names it contains.',
+      'false: any certificate that `authority` has issued is accepted, whatever names it contains. This also applies to health checks.',
       { level: 6 },
     ),
     spiffeIds: OptionalField(
@@ -167,15 +170,23 @@ export const PoolTls = Type.Object(
       ),
       { level: 6 },
     ),
-    certificate: StoreName('key-pair', 'Name of the client certificate presented to members (mutual TLS).'),
+    certificate: StoreName(
+      'key-pair',
+      'Name of the client certificate presented to members (mutual TLS). A member may ask for it by renegotiating TLS 1.2 or older, if it keeps its own certificate. With TLS 1.3, it must ask in the first handshake.',
+    ),
     alpn: Alpn('tcp: protocols offered to members (ALPN). http: leave it empty and use the `protocol` of the pool.'),
     sessionReuse: Type.Boolean({
       default: true,
-      description: 'Resumes TLS sessions on new connections, which shortens the handshake.',
+      description:
+        'Resumes TLS sessions on new connections, which shortens the handshake. Sessions and connections are not reused after the TLS settings or certificates change, or a certificate or CRL in `authority` expires.',
     }),
     ...policyFields,
   },
-  { ...closed, description: 'TLS to the members. Left out: none.' },
+  {
+    ...closed,
+    description:
+      'TLS to the members. A handshake that fails or exceeds `connectTimeout` counts as a connection failure. If a named certificate is missing, all handshakes fail. Health checks with TLS use these settings on the traffic port, but have their own `verify`. Left out: none.',
+  },
 )
 export type PoolTls = Static<typeof PoolTls>
 

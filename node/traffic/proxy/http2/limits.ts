@@ -1,4 +1,4 @@
-/** Resource limits of one HTTP/2 connection. `docs/listeners/http2.md` states these limits to operators. */
+/** Resource limits of one HTTP/2 connection. `docs/reference/limits.md` states these limits to operators. */
 
 /** CONTINUATION frames of one field block. */
 export const maxContinuations = 32
