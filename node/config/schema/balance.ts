@@ -28,7 +28,7 @@ export const Balance = OneOf(
   {
     default: 'round-robin',
     description:
-      'Load-balancing algorithm; weights apply. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`. adaptive: by active requests, recent latency at that load, failures and the ORCA load reports of members. single-active: one member for all workers and nodes, without failback; its connections are closed before another member takes over.',
+      'Load-balancing algorithm; all but first-available and single-active use weights. round-robin: each member in turn. least-connections: the member with the fewest active connections or requests, counted exactly across all workers of a node. random-two-choices: the less loaded of two random members. least-response-time: the lowest recent latency multiplied by active requests. hash: the same key always selects the same member, see `hash`. first-available: the first member in the list that is below its `maxConnections`. adaptive: by active requests, recent latency at that load, failures and the ORCA load reports of members. single-active: one member for all workers and nodes, without failback; its connections are closed before another member takes over. At most 128 pools can be single-active, and not with `persistence`, `passiveHealth`, `panicThreshold`, `serveWhenSlow`, `slowStart`, `dynamicWeights`, `minimumMembers`, `rdpRoutingToken`, `xds`, UDP or kernel forwarding.',
   },
 )
 
@@ -37,7 +37,7 @@ const Hash = Type.Object(
     on: OneOf(['source', 'uri', 'path', 'header', 'cookie', 'value'], {
       default: 'source',
       description:
-        'Hash key: the client address, the request target with (uri) or without (path) the query string, a header, a cookie, or the variables in `value`. A request without that header or cookie goes to any member.',
+        'Hash key: the client address, the request target with (uri) or without (path) the query string, a header, a cookie, or the variables in `value`. A request without that header or cookie goes to any member. Listeners without HTTP can hash only the client address.',
     }),
     name: Type.Optional(
       Type.String({
@@ -60,14 +60,14 @@ const Hash = Type.Object(
         maximum: 10000,
         default: 0,
         description:
-          'Bounded load: maximum active requests of a member, as a percentage of its fair share (125: 25% more). Excess requests go to the next member. 0: no limit.',
+          'Bounded load: maximum active requests of a member, as a percentage of its fair share (125: 25% more). Excess requests go to the next member. It must be above 100: 110 balances better, and 200 moves fewer keys. 0: no limit.',
       }),
       { unit: 'percent' },
     ),
     memberKey: OptionalField(
       OneOf(['address-port', 'address'], {
         description:
-          'What identifies a member in the hash table. address: pools with the same member addresses and weights send a key to the same server, whatever their ports. Left out: address-port.',
+          'What identifies a member in the hash table. address: pools with the same member addresses and weights send a key to the same server, whatever their ports. Their listeners need the same `forward` mode, and each pool follows its own health checks. Members with one address are matched in the order of their ports. A change remaps most keys once. `forward: direct` always ignores the port. Left out: address-port.',
       }),
       { implied: 'address-port', level: 7 },
     ),
@@ -84,14 +84,14 @@ export const poolBalanceFields = {
   hash: Type.Optional(Hash),
   dynamicWeights: Switch(
     false,
-    'Reduces the effective weight of members that fail or are slower than the others, down to one eighth. Measured every second.',
+    'Reduces the effective weight of members that fail or are slower than the others, down to one eighth. Measured every second. Refused with hash, first-available and single-active.',
   ),
   minimumMembers: OptionalField(
     Type.Integer({
       minimum: 1,
       maximum: 4096,
       description:
-        'Minimum number of available members. Below it, the next `priority` group also receives traffic. Left out: 1.',
+        'Minimum number of available members. Below it, the next `priority` group also receives traffic. A request that cannot connect to any active member is also tried on later groups and backups, within `retries`. Left out: 1.',
     }),
     { implied: 1 },
   ),

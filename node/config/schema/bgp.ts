@@ -29,7 +29,8 @@ export const BgpNeighbor = Type.Object(
       Type.String({
         maxLength: 45,
         format: 'ip-address',
-        description: 'Address of the router, in a subnet of the nodes. A link-local one needs `interface`, too.',
+        description:
+          'Address of the router, in a subnet of the nodes. A link-local one needs `interface`, too. The router gets the routes of its address family; a link-local one also gets IPv4 routes (RFC 8950).',
       }),
     ),
     interface: Type.Optional(
@@ -37,11 +38,13 @@ export const BgpNeighbor = Type.Object(
         pattern: linkPattern,
         maxLength: 15,
         description:
-          'Without `address`: a BGP unnumbered session with the router on this interface, over IPv6 link-local addresses. The router must initiate the session.',
+          'Without `address`: a BGP unnumbered session with the router on this interface, over IPv6 link-local addresses. The router must initiate the session. It discovers the node by router advertisements with a lifetime of 0.',
       }),
     ),
     remoteAs: AutonomousSystem('AS number of the router.'),
-    password: Type.Optional(CustomSecret('bgp-password', passwordPattern, 177, 'TCP MD5 password (RFC 2385).')),
+    password: Type.Optional(
+      CustomSecret('bgp-password', passwordPattern, 177, 'TCP MD5 password (RFC 2385). BIRD 2 has no TCP-AO.'),
+    ),
     nodes: Type.Optional(
       Type.Array(Type.String({ pattern: namePattern, minLength: 1, maxLength: 63 }), {
         maxItems: 64,
@@ -75,7 +78,7 @@ export const BgpNode = Type.Object(
         minimum: 0,
         maximum: 10,
         description:
-          'AS path prepending: number of extra copies of the node’s AS number. Routers prefer the shortest path. Left out: 0.',
+          'AS path prepending: number of extra copies of the node’s AS number. Routers prefer the shortest path. Refused on a node with an iBGP router, which would discard the route; use `med` there. In a stored revision with both, it applies only to eBGP sessions. Left out: 0.',
       }),
     ),
     localAs: Type.Optional(AutonomousSystem('AS number of this node. Left out: the AS number in `bgp`.')),
@@ -122,7 +125,7 @@ export const Bgp = Type.Object(
   {
     ...closed,
     description:
-      'BGP sessions over which the nodes advertise routes to `active-active` VIPs. Requires BIRD 2 on the nodes.',
+      'BGP sessions over which the nodes advertise routes to `active-active` VIPs. Requires BIRD 2 on the nodes. A node without it reports that and announces nothing. Haechi runs its own instance, as the user `bird`, or as the node’s user if that is not root.',
   },
 )
 export type Bgp = Static<typeof Bgp>

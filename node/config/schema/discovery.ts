@@ -75,7 +75,9 @@ export const DiscoverySource = Type.Object(
         description: 'registration: networks in which registered addresses must lie. Left out: any.',
       }),
     ),
-    weight: Weight('Weight of each member, multiplied by the weight that the source reports; 0: no traffic.'),
+    weight: Weight(
+      'Weight of each member, multiplied by the weight that the source reports; 0: no traffic. The results are scaled down to at most 256.',
+    ),
     state: OneOf(['enabled', 'drain', 'disabled'], {
       default: 'enabled',
       description: 'Administrative state of all members of this source.',
@@ -93,7 +95,8 @@ export const poolDiscoveryFields = {
   discover: OptionalField(
     Type.Array(DiscoverySource, {
       maxItems: 16,
-      description: 'Sources of further members, which change without a new revision. Left out: none.',
+      description:
+        'Sources of further members, which change without a new revision. Not for `forward: nat`. Left out: none.',
     }),
     { level: 5 },
   ),

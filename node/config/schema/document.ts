@@ -156,7 +156,7 @@ export const Vip = Type.Object(
     mode: OneOf(['active-passive', 'active-active'], {
       default: 'active-passive',
       description:
-        'active-passive: one node holds the VIP at a time. active-active: every healthy node serves it, and routers distribute the clients; requires `bgp`.',
+        'active-passive: one node holds the VIP at a time. active-active: every healthy node serves it, and routers distribute the clients; requires `bgp`. Such a VIP is added to the loopback interface and gets no ARP replies: Haechi sets `net.ipv4.conf.all.arp_ignore` to 1 and `arp_announce` to 2.',
     }),
     interface: Type.String({
       default: '',
@@ -221,10 +221,12 @@ const Server = Type.Object(
       minLength: 1,
       maxLength: 253,
       format: 'ip-address-or-name',
-      description: 'IP address of the server, or the DNS name or Unix socket of a member.',
+      description:
+        'IP address of the server, or the DNS name or Unix socket of a member. A DNS name covers all its addresses, also in pools that list them directly. SRV names are refused. All spellings of an IPv6 address are one server.',
     }),
     state: OneOf(['drain', 'disabled'], {
-      description: 'State of all members with this address, including discovered ones, unless their own is stricter.',
+      description:
+        'State of all members with this address, including discovered ones, unless their own is stricter. It also applies to members that appear later, and to pools that a controller manages.',
     }),
   },
   { ...closed, description: 'The state of one machine in all pools.' },
@@ -397,7 +399,7 @@ export const Failover = Type.Object(
     preempt: Type.Boolean({
       default: false,
       description:
-        'Whether the VIPs fail back to the preferred node when it recovers. Otherwise they stay on the current node.',
+        'Whether the VIPs fail back to the preferred node when it recovers. Otherwise they stay on the current node. A manual hand-over away from the preferred node suspends this until that node leads again or restarts, or `failover` changes.',
     }),
     preemptDelay: Duration(
       '30s',
@@ -406,7 +408,7 @@ export const Failover = Type.Object(
     timing: OptionalField(
       OneOf(['fast', 'balanced', 'wan'], {
         description:
-          'Failure detection profile. fast: nodes on one LAN. balanced: between fast and wan. wan: round-trip times of tens of milliseconds. Left out: balanced.',
+          'Failure detection profile. fast: nodes on one LAN. balanced: between fast and wan. wan: round-trip times of tens of milliseconds. fast applies only while a majority responds within 20 ms. Otherwise the leader uses balanced and reports itself degraded, so that it lasts long enough for you to revert the setting. Left out: balanced.',
       }),
       { implied: 'balanced' },
     ),

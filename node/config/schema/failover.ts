@@ -13,7 +13,7 @@ export const vipFields = {
       minimum: 1,
       maximum: 255,
       description:
-        'For networks that ignore gratuitous ARP: gives the VIP a VRRP-style virtual MAC address that moves with it, 00:00:5e:00:01:xx (IPv6: 00:00:5e:00:02:xx), with this number as the last byte. The number must be unused on the network. Left out: the MAC address of the holder.',
+        'For networks that ignore gratuitous ARP: gives the VIP a VRRP-style virtual MAC address that moves with it, 00:00:5e:00:01:xx (IPv6: 00:00:5e:00:02:xx), with this number as the last byte. The number must be unused on the network. A VRRP router with the same number and address is an address conflict, but is not detected if it starts while a node holds the VIP. Left out: the MAC address of the holder.',
     }),
   ),
 }
@@ -30,7 +30,7 @@ export const failoverFields = {
   ),
   resetClients: Switch(
     true,
-    'After a failover, makes the clients of the failed node reconnect at once, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout.',
+    'After a failover, makes the clients of the failed node reconnect at once, even if they are only waiting for data: TCP clients get a tickle ACK, and HTTP/3 clients a stateless reset. false: they notice with their next packet or their own timeout. Connections that were opened while it was false are not covered. Behind a proxy that sends the PROXY protocol, that proxy’s connection is reset.',
     { level: 6 },
   ),
   membersOutOfReach: OptionalField(
@@ -65,7 +65,7 @@ export const failoverPairFields = {
   gateway: Type.Optional(
     NonEmptyText(
       45,
-      'With `pair`: the address that must respond to ARP or neighbour discovery on the VIP network. Left out: the default gateway there (IPv4).',
+      'With `pair`: the address that must respond to ARP or neighbour discovery on the VIP network. Required on an IPv6-only network. Left out: the default gateway there (IPv4).',
     ),
   ),
 }

@@ -18,7 +18,7 @@ export const VipGroup = Type.Object(
     preempt: Type.Boolean({
       default: true,
       description:
-        'Whether the group fails back to the preferred node when it recovers. Otherwise the group stays on the current node.',
+        'Whether the group fails back to the preferred node when it recovers. Otherwise the group stays on the current node. A manual hand-over overrides the preference until the new holder fails, the group is handed over again, or the groups change.',
     }),
     preemptDelay: Duration('30s', 'How long the preferred node must be ready before the group fails back to it.'),
   },
@@ -36,6 +36,9 @@ export const failoverGroupFields = {
     }),
   ),
   spread: Type.Optional(
-    Type.Boolean({ description: 'Groups without a preferred node are spread evenly over the nodes.' }),
+    Type.Boolean({
+      description:
+        'Groups without a preferred node are spread evenly over the nodes. A node that recovers gets its own groups back.',
+    }),
   ),
 }

@@ -73,7 +73,7 @@ export const Persistence = Type.Object(
         minLength: 1,
         maxLength: 128,
         description:
-          'cookie: name of the cookie; left out: `haechi-` and the name of the pool. app-cookie: name of the application’s cookie, such as JSESSIONID.',
+          'cookie: name of the cookie; left out: `haechi-` and the name of the pool. app-cookie: name of the application’s cookie, such as JSESSIONID. Two pools that insert cookies under one host need different names or paths.',
       }),
     ),
     header: Type.Optional(

@@ -112,7 +112,8 @@ const PoolHealthRule = Type.Object(
       minimum: 1,
       maximum: 4096,
       default: 1,
-      description: 'The condition holds while at least this many members are up.',
+      description:
+        'The condition holds while at least this many members are up. Backup members count; draining and ejected ones do not.',
     }),
     not: Type.Boolean({ default: false, description: 'true: the condition holds while fewer members are up.' }),
   },

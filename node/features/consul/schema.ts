@@ -13,7 +13,7 @@ export const ConsulConnection = Type.Object(
     datacenter: Type.Optional(Text('Datacenter to query. Left out: that of the agent.')),
     identity: OptionalField(
       Text(
-        'For sources with `connect`: the service name that Haechi has in the mesh, and that intentions refer to. Left out: haechi.',
+        'For sources with `connect`: the service name that Haechi has in the mesh, and that intentions refer to. It needs no registration in the catalog. For a second identity, add a second connection. Left out: haechi.',
       ),
       { implied: defaultIdentity, level: 6 },
     ),
@@ -37,10 +37,13 @@ export const consulSchema = {
       }),
       { implied: defaultHealth },
     ),
-    catalogWeights: Switch(true, 'consul: multiplies `weight` by the weight of the instance in the catalog.'),
+    catalogWeights: Switch(
+      true,
+      'consul: multiplies `weight` by the weight of the instance in the catalog. That is its `Passing` weight, or its `Warning` weight while a check is not passing.',
+    ),
     connect: Switch(
       false,
-      "consul: joins the service mesh. The members are the service's sidecars, reached with mutual TLS and verified by SPIFFE id.",
+      "consul: joins the service mesh. The members are the service's sidecars, reached with mutual TLS and verified by SPIFFE id. The pool’s `tls` cannot turn that off, and applies to its other members. There are no members until the first certificate arrives. Cannot be combined with `portName`, `sendProxyProtocol`, UDP, TLS passthrough or kernel forwarding.",
       { level: 6 },
     ),
   },

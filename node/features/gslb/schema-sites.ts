@@ -10,13 +10,14 @@ export const GslbSite = Type.Object(
     addresses: Type.Array(Address, {
       maxItems: 16,
       default: [],
-      description: 'Addresses at which the other sites reach this site for reports. Required with several sites.',
+      description:
+        'Addresses at which the other sites reach this site for reports. A node listens on those that are VIPs or its own, or on all addresses if there is none, as behind NAT. Required with several sites.',
     }),
     port: Type.Integer({ minimum: 1, maximum: 65535, default: 7953, description: 'Port for reports.' }),
     state: OneOf(['enabled', 'drain'], {
       default: 'enabled',
       description:
-        'drain: the site gets no clients while another target is up. The other sites learn of it through reports.',
+        'drain: the site gets no clients while another target is up. The other sites learn of it through reports. A drain that is set on another site holds only while they reach that site, and must be ended there.',
     }),
     maxConnections: Type.Optional(
       Type.Integer({

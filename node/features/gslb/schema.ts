@@ -34,7 +34,7 @@ const continentCodes = ['AF', 'AN', 'AS', 'EU', 'NA', 'OC', 'SA'] as const
 
 const ZoneName = (description: string) => Type.String({ pattern: zoneNamePattern, maxLength: 254, description })
 const OwnerName = ZoneName(
-  'Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard.',
+  'Relative to the zone (`www`) or in full (`www.example.com`). `@` is the zone itself, and `*` a wildcard. A wildcard covers the names below it that do not exist otherwise. Case is ignored, and internationalized names are converted to Punycode.',
 )
 
 export const GslbRecord = Type.Object(
@@ -49,7 +49,11 @@ export const GslbRecord = Type.Object(
     ),
     ttl: optionalDuration('Time to live. Left out: `ttl` of the zone.'),
   },
-  { ...closed, description: 'A static record. Repeat the name and type for several values.' },
+  {
+    ...closed,
+    description:
+      'A static record. Repeat the name and type for several values. These need the same TTL. A CNAME is the only record of its name, cannot be at the zone itself, and is followed within the zone. A balanced name can have only TXT records.',
+  },
 )
 export type GslbRecord = Static<typeof GslbRecord>
 

@@ -31,7 +31,7 @@ const { profile, strictSni, sessionTickets, handshakeTimeout, maxHandshakes } = 
 const ListenerPolicy = Type.Object(
   {
     redirectToHttps: Switch(
-      'true: HTTP listeners redirect every request (308) to HTTPS, except those for the path of an ACME HTTP-01 solver.',
+      'true: HTTP listeners redirect every request (308) to HTTPS, except those for the path of an ACME HTTP-01 solver. The target is port 443, or the HTTPS port of a Gateway that has none on 443.',
     ),
     http3: Switch('true: HTTPS listeners also serve HTTP/3.'),
     tls: Type.Optional(
@@ -65,7 +65,8 @@ const ListenerPolicy = Type.Object(
   },
   {
     ...closed,
-    description: 'Settings of the listeners for Ingresses and Gateways, which these objects cannot weaken.',
+    description:
+      'Settings of the listeners for Ingresses and Gateways, which these objects cannot weaken. They take effect with the controller’s next revision, which needs the API server, and also cover objects that are served in their previous version. Each listener counts its limits separately. Remove an access list from the policy first, and delete it in a later change.',
   },
 )
 export type ListenerPolicy = Static<typeof ListenerPolicy>
@@ -130,7 +131,8 @@ export const KubernetesController = Type.Object(
     }),
     ingressAddress: Type.Optional({
       ...Address,
-      description: 'Address of the VIP that all Ingresses share. Left out: an address from `addressPool`.',
+      description:
+        'Address of the VIP that all Ingresses share. It may be outside `addressPool`. Left out: an address from `addressPool`.',
     }),
     members: Type.Union([Type.Literal('pods'), Type.Literal('node-ports')], {
       default: 'pods',
@@ -174,14 +176,15 @@ export const KubernetesController = Type.Object(
     sharedHosts: Level7(
       Type.Array(SharedHost, {
         maxItems: 256,
-        description: 'The most specific entry applies to a host. Left out: each host belongs to one namespace.',
+        description:
+          'The most specific entry applies to a host. The namespace of the oldest Ingress with `tls` supplies the certificate. Canaries and `auth-url` stay within their namespace. When an entry is removed, the namespace of the oldest served Ingress keeps the host. Left out: each host belongs to one namespace.',
       }),
     ),
     sharedCaSecrets: Level7(
       Type.Array(Printable(317), {
         maxItems: 64,
         description:
-          'Secrets, as `NAMESPACE/NAME`, whose `ca.crt` and `ca.crl` any Ingress may use in `auth-tls-secret` and `proxy-ssl-secret`. Left out: none.',
+          'Secrets, as `NAMESPACE/NAME`, whose `ca.crt` and `ca.crl` any Ingress may use in `auth-tls-secret` and `proxy-ssl-secret`. Other namespaces never get their private keys. Left out: none.',
       }),
     ),
     policy: Level6(ListenerPolicy),

@@ -27,7 +27,11 @@ const Xds = Type.Object(
   {
     port: Type.Optional(Port('TCP port with TLS. Requires `certificate`.')),
     certificate: OptionalField(NameOf('Name of the server certificate for `port`.'), { refersTo: 'key-pair' }),
-    plaintextPort: Type.Optional(Port('TCP port without TLS, for trusted networks: tokens are sent in clear.')),
+    plaintextPort: Type.Optional(
+      Port(
+        'TCP port without TLS, for trusted networks: tokens are sent in clear. It can be open together with `port`.',
+      ),
+    ),
     listen: Type.Optional(
       Type.Array(NodeAddress, { maxItems: 64, description: 'A node without an entry listens on its cluster address.' }),
     ),

@@ -8,7 +8,8 @@ const ConcurrencyLimit = Type.Object(
       minimum: 1,
       maximum: 1_000_000,
       default: 4,
-      description: 'Lower bound of the limit: concurrent requests per node.',
+      description:
+        'Lower bound of the limit: concurrent requests per node. A pool with no more than these in flight never counts as overloaded.',
     }),
     maximum: Type.Integer({
       minimum: 1,

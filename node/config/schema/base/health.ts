@@ -99,7 +99,7 @@ export const HealthCheck = Type.Object(
       {
         default: 'tcp',
         description:
-          'Type of health check. http, https: an HTTP request. grpc: the standard gRPC health check. tcp, tls: a connection (and TLS handshake). udp: a datagram. script: runs a program from the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. radius: a Status-Server request, or with `user` an Access-Request. none: members are always considered up.',
+          'Type of health check. http, https: an HTTP request. grpc: the standard gRPC health check. tcp, tls: a connection (and TLS handshake). udp: a datagram. script: runs a program from the checks directory. postgresql, mysql (also MariaDB), redis, smtp, ldap: a short session in that protocol. radius: a Status-Server request, or with `user` an Access-Request. none: members are always considered up. Fields that the type does not use are refused.',
       },
     ),
     path: annotated(
@@ -262,7 +262,7 @@ export const PassiveHealth = Type.Object(
       maximum: 1000,
       default: 5,
       description:
-        'Number of consecutive failures, across all workers of a node, that eject a member. Failures are connection errors, timeouts, invalid responses and the codes in `statuses`.',
+        'Number of consecutive failures, across all workers of a node, that eject a member. Failures are connection errors, timeouts, invalid responses and the codes in `statuses`. With a route’s `retries`, each attempt counts.',
     }),
     statuses: Type.String({
       default: defaultFailures,
@@ -286,11 +286,14 @@ export const PassiveHealth = Type.Object(
       default: 20,
       description: 'For `errorRate`: minimum number of requests in the window before the rate is evaluated.',
     }),
-    ejectionTime: Duration('30s', 'Base ejection time. Each repeated ejection lasts longer by this amount.'),
+    ejectionTime: Duration(
+      '30s',
+      'Base ejection time. Each repeated ejection lasts longer by this amount. Each such period spent healthy shortens the next ejection by one step.',
+    ),
     maxEjectionTime: Duration('5m', 'Maximum ejection time.'),
     maxEjected: Percent(
       { minimum: 1, default: 50 },
-      'Maximum percentage of the pool’s members ejected at the same time. With two or more members, at least one can be ejected. The last serving member is never ejected.',
+      'Maximum percentage of the pool’s members ejected at the same time. With two or more members, at least one can be ejected. The last serving member is never ejected. If active checks take other members down, ejected ones return early.',
     ),
   },
   {
@@ -335,7 +338,7 @@ export const Maintenance = Type.Object(
     enabled: Type.Boolean({
       default: false,
       description:
-        'true: every request gets the maintenance response. false: it is sent only when no member is available.',
+        'true: every request gets the maintenance response. false: it is sent only when no member is available, the circuit is open or queueing fails. `X-Haechi-Error` still names the cause.',
     }),
     status: Type.Integer({ minimum: 200, maximum: 599, default: 503, description: 'Status code of the response.' }),
     contentType: ShortHeaderValue('text/html; charset=utf-8', 'Content-Type of the response.'),
@@ -374,7 +377,7 @@ const AgentCheck = Type.Object(
   {
     ...closed,
     description:
-      'Asks an agent on each member for its state and weight, in the protocol of HAProxy’s `agent-check`. An agent that does not respond changes nothing.',
+      'Asks an agent on each member for its state and weight, in the protocol of HAProxy’s `agent-check`. An agent that does not respond changes nothing. Cannot be combined with `dynamicWeights` or kernel forwarding.',
   },
 )
 
@@ -392,25 +395,25 @@ export const poolHealthFields = {
   ),
   serveWhenSlow: Switch(
     false,
-    'While no member passes its health check, members that accept the check’s connection but respond too late stay up. Does not apply to udp, radius and script checks. Cannot be combined with a check of a `role`.',
+    'While no member passes its health check, members that accept the check’s connection but respond too late stay up. Does not apply to udp, radius and script checks. Cannot be combined with a check of a `role`. They keep their persistent clients, count as up for tracking pools, and go down when any member passes, even a backup. Requests to one that hangs wait for `serverIdleTimeout`. Members that are slow for all nodes move no VIP. The API shows them with `slow: true`.',
     { level: 8 },
   ),
   slowStart: optionalDuration(
-    'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. Left out: the full weight applies immediately.',
+    'Time over which a member’s weight ramps up from one eighth to its full value after it comes up. After a node starts, members whose first result is up skip it. Refused with first-available and single-active. Left out: the full weight applies immediately.',
   ),
   drainTimeout: optionalDuration(
-    'How long a draining member keeps its existing connections before they are closed. Left out or 0s: no limit.',
+    'How long a draining member keeps its existing connections before they are closed. Requests that still await a response then get 503 `member-drained`, and partial responses and tunnels are aborted. Also applies to disabled and removed members. Pooled connections are closed at once. Left out or 0s: no limit.',
   ),
   closeOnDown: Switch(
     false,
-    'Whether the open connections of a member are closed when its health check marks it down.',
+    'Whether the open connections of a member are closed when its health check marks it down. Ejected and draining members keep theirs. Cannot be combined with `panicThreshold` or `forward: nat`.',
     { level: 5 },
   ),
   circuitBreaker: Type.Optional(CircuitBreaker),
   maintenance: Type.Optional(Maintenance),
   unavailableOnConnectFailure: Switch(
     false,
-    'http: true sends 503 or the `maintenance` page, instead of 502 or 504, when connecting to the members fails.',
+    'http: true sends 503 or the `maintenance` page, instead of 502 or 504, when connecting to the members fails. A failed TLS handshake counts too.',
     { level: 7 },
   ),
   additionalChecks: OptionalField(
@@ -421,7 +424,8 @@ export const poolHealthFields = {
       }),
       {
         maxItems: 7,
-        description: 'Health checks that run beside `healthCheck`, each with its own interval and thresholds.',
+        description:
+          'Health checks that run beside `healthCheck`, each with its own interval and thresholds. When one is added, members keep their health until it has a result. The console’s test of a member does not run them.',
       },
     ),
     { level: 7 },
@@ -436,7 +440,7 @@ export const poolHealthFields = {
   ),
   trackPool: OptionalField(
     NameOf(
-      'Name of a pool whose health this one follows: a member is up only while the member with its address is up there. The pool’s own checks apply too, unless `healthCheck.type` is `none`.',
+      'Name of a pool whose health this one follows: a member is up only while the member with its address is up there. The pool’s own checks apply too, unless `healthCheck.type` is `none`. If several members have the address, the port decides. A member drains with the tracked one, is down if that is disabled or missing, and gets no traffic until that is checked. Ejection is not followed. The tracked pool cannot have a `trackPool` itself.',
     ),
     { level: 7, refersTo: 'pool' },
   ),

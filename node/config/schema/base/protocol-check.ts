@@ -37,7 +37,8 @@ export const protocolCheckFields = {
   steps: OptionalField(
     Type.Array(CheckStep, {
       maxItems: 16,
-      description: 'tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`.',
+      description:
+        'tcp, tls: send/expect steps, run in order on one connection, in place of `send` and `expect`. They share one `timeout`. A step without `send` examines the same response as the one before. A step passes as soon as it matches, so match up to the end of a response that may arrive in pieces.',
     }),
     { appliesTo: ['tcp', 'tls'], level: 5 },
   ),
@@ -62,14 +63,15 @@ export const protocolCheckFields = {
   }),
   role: OptionalField(
     OneOf(['primary', 'replica'], {
-      description: 'postgresql, mysql, redis: only a member with this replication role is healthy. Left out: any role.',
+      description:
+        'postgresql, mysql, redis: only a member with this replication role is healthy. A member gets no traffic before its first probe has passed. Left out: any role.',
     }),
     { appliesTo: databaseChecks, level: 5 },
   ),
   tls: OptionalField(
     Type.Boolean({
       description:
-        'grpc, postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. Left out: false, except that a grpc check uses TLS if the pool does.',
+        'grpc, postgresql, mysql, redis, smtp, ldap: whether the check uses TLS. postgresql and mysql negotiate it, and fail if the server does not offer it; redis, smtp and ldap begin with the handshake (no STARTTLS). On the traffic port of a pool with TLS, it is required, and all begin with the handshake. For a CA or client certificate that only the check uses, set the pool’s `tls` with `enabled: false`. Left out: false, except that a grpc check uses TLS if the pool does.',
     }),
     { appliesTo: [...protocolCheckTypes, 'grpc'], level: 5 },
   ),
