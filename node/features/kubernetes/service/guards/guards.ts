@@ -1,4 +1,4 @@
-/** Translates the guard annotations of ingress-nginx (docs/pools/ingress-guards.md). What it does not read blocks. */
+/** Translates the guard annotations of ingress-nginx (docs/pools/ingress.md#restrict-access). What it does not read blocks. */
 import { MessageError } from '../../../../../messages/message.ts'
 import { kubernetesGuardMessages } from '../../messages/guards-en.ts'
 import { objectName } from '../model/names.ts'
