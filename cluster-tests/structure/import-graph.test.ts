@@ -238,6 +238,15 @@ test('there are no import cycles between folders, type imports included', (t) =>
   t.is(found.length, 0, found.join('\n'))
 })
 
+test('the files of the HAProxy importer form no import cycle, type imports included', (t) => {
+  const own = imports.filter(({ from }) => from.startsWith('node/changes/import/haproxy/'))
+  t.true(own.length > 0)
+  t.deepEqual(
+    cycles(own, (file) => file),
+    [],
+  )
+})
+
 test('node/main.ts and node/heart.ts together have at most 500 lines', (t) => {
   const linesOf = (file: string): number => readFileSync(join(root, file), 'utf8').split('\n').length - 1
   const lines = linesOf('node/main.ts') + linesOf('node/heart.ts')

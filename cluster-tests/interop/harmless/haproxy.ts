@@ -10,7 +10,7 @@ import {
 } from '../../../node/changes/import/haproxy/directives.ts'
 import { lostSettings, processSettings } from '../../../node/changes/import/haproxy/global.ts'
 import * as rules from '../../../node/changes/import/haproxy/rules.ts'
-import * as server from '../../../node/changes/import/haproxy/server.ts'
+import * as server from '../../../node/changes/import/haproxy/server-options.ts'
 import type { Subject } from './table.ts'
 
 export const haproxy: Subject = {

@@ -3,29 +3,22 @@ import { haproxyMessages } from '../../../../messages/en/haproxy.ts'
 import { importsMessages } from '../../../../messages/en/imports.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { addressOf, hostAndPort, whole, type Draft, type Part } from '../draft/draft.ts'
-import { resolvePath, wordsFrom, type Globals } from './global.ts'
+import { resolvePath, wordsFrom } from './global.ts'
 import { TlsOptions } from './tls-options.ts'
-import { protoOf, type Proto } from './http2.ts'
+import { protoOf } from './http2.ts'
 import { wordSet, type Line } from './lines.ts'
-import { block, isFailure, noteHarmless, noteUnsupported, readList, unsupported, type Context } from './model.ts'
-
-export interface Bind {
-  readonly source: Line
-  readonly address: string
-  readonly port: number
-  readonly portEnd: number | undefined
-  readonly tls: Part | undefined
-  readonly clientAuth: string
-  readonly proto: Proto | undefined
-  readonly isQuic: boolean
-  /** A QUIC bind of the frontend has the same address and port. */
-  readonly http3?: true
-  readonly acceptProxy: boolean
-  readonly isV6Only: boolean
-  readonly maxConnections: number | undefined
-  /** It has an option that may restrict clients and cannot be translated. */
-  readonly isBlocked: boolean
-}
+import {
+  block,
+  isFailure,
+  noteHarmless,
+  noteUnsupported,
+  readList,
+  unsupported,
+  type Context,
+  type Bind,
+  type Globals,
+  type Proto,
+} from './model.ts'
 
 export const harmlessFlags = wordSet(
   'tfo v4v6 defer-accept transparent prefer-client-ciphers allow-0rtt no-ca-names quic-force-retry',

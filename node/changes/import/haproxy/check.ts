@@ -3,7 +3,7 @@ import { haproxyMessages } from '../../../../messages/en/haproxy.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { addressOf, given, headerFault, patternFault, type Draft, type Part } from '../draft/draft.ts'
 import { wordSet, type Line } from './lines.ts'
-import { block, noteHarmless, noteUnsupported, unsupported } from './model.ts'
+import { block, noteHarmless, noteUnsupported, unsupported, type CheckVersion } from './model.ts'
 
 export const checkOptions =
   wordSet(`httpchk tcp-check ssl-hello-chk mysql-check pgsql-check redis-check smtpchk ldap-check
@@ -16,12 +16,6 @@ interface Connect {
   port?: number
   address?: string
   sni?: string
-}
-
-/** The options that select the HTTP version of a check. */
-export interface CheckVersion {
-  proto?: string | undefined
-  alpn?: string
 }
 
 /** `protocol` of a health check; undefined: the options select none. ALPN needs TLS. */

@@ -4,29 +4,7 @@ import type { Message } from '../../../../messages/message.ts'
 import { addressOf, hostAndPort, whole, type Draft } from '../draft/draft.ts'
 import { timeMs, valueAfter, wordSet, type Line, type Section } from './lines.ts'
 import { readLog } from './log.ts'
-import { block, bounded, boundedTime, noteUnsupported, unsupported } from './model.ts'
-
-/** A word of a `bind` or `server` line, with the line that has it: defaults come from other lines. */
-export interface Word {
-  readonly text: string
-  readonly line: Line
-}
-
-export interface Globals {
-  maxConnections: number | undefined
-  /** The stream limit of an HTTP/2 connection from a client. */
-  maxConcurrentStreams: number | undefined
-  /** `no-quic`: HAProxy ignores its QUIC binds. */
-  disablesQuic: boolean
-  /** A line that is unknown and may be an access rule for all frontends. */
-  blockedBy: Line | undefined
-  /** `crt-base`, `key-base` and `ca-base`. */
-  readonly bases: Map<string, string>
-  readonly bindOptions: Word[]
-  readonly serverOptions: Word[]
-  /** The files of `crt-store` sections, by `@store/name`. */
-  readonly stored: Map<string, { readonly file: string; readonly keyFile: string | undefined }>
-}
+import { block, bounded, boundedTime, noteUnsupported, unsupported, type Globals, type Word } from './model.ts'
 
 /** Settings of the process, its logs and its administration. */
 export const processSettings =

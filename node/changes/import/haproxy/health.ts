@@ -2,9 +2,8 @@
 import { haproxyMessages } from '../../../../messages/en/haproxy.ts'
 import { isHostName } from '../../../config/values/host-name.ts'
 import { given, type Part } from '../draft/draft.ts'
-import type { Context, Scope } from './model.ts'
+import type { Context, Scope, Server } from './model.ts'
 import { compare, type Test, type Tested } from './patterns.ts'
-import type { Server } from './server.ts'
 
 /** @returns undefined: it cannot be translated */
 export function healthTest(

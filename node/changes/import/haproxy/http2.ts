@@ -1,12 +1,8 @@
 /** `alpn`, `no-alpn` and `proto` of HAProxy as the HTTP/2 settings of listeners and pools. Pure. */
 import { haproxyMessages } from '../../../../messages/en/haproxy.ts'
 import { given, type Draft, type Part } from '../draft/draft.ts'
-import type { Bind } from './bind.ts'
 import type { Line } from './lines.ts'
-import { noteUnsupported, type Scope } from './model.ts'
-
-/** The HTTP version that a `proto` option forces. */
-export type Proto = 'h1' | 'h2'
+import { noteUnsupported, type Scope, type Proto, type Bind } from './model.ts'
 
 /** @returns undefined after a note */
 export function protoOf(name: string, line: Line, draft: Draft): Proto | undefined {

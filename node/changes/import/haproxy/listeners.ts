@@ -8,7 +8,7 @@ import { Draft, duration, given, Names, type Part } from '../draft/draft.ts'
 import { transparentOf } from '../draft/transparent.ts'
 import { accessOf, denyAll, testsOnlySources, type Access } from './access.ts'
 import { banOf } from './bans.ts'
-import { bindsWithHttp3, withoutTwins, type Bind } from './bind.ts'
+import { bindsWithHttp3, withoutTwins } from './bind.ts'
 import { clientAddressOf } from './client-address.ts'
 import { cannotCombine } from './conditions.ts'
 import { setByHaechi } from './edits.ts'
@@ -30,6 +30,7 @@ import {
   type Proxy,
   type Rate,
   type Scope,
+  type Bind,
 } from './model.ts'
 import { backendWithoutTls, readsHello } from './passthrough.ts'
 import { entriesOf, only, withPhases } from './routes.ts'

@@ -5,12 +5,8 @@ import type { Message } from '../../../../messages/message.ts'
 import { notTranslated } from '../draft/counterparts.ts'
 import { duration, type Draft, type Part, type Source } from '../draft/draft.ts'
 import { cannotRead, type Files, type IncludedFile } from '../draft/files.ts'
-import type { Bind } from './bind.ts'
-import type { Globals } from './global.ts'
 import type { Line, Section } from './lines.ts'
 import type { Marks } from './marks.ts'
-import type { PoolDraft } from './pool.ts'
-import type { Setter } from './variables.ts'
 import type { RouteMatch } from '../draft/route-match.ts'
 
 /** The rule sets of a proxy, in the order in which HAProxy evaluates them. `allow` and `accept` end only their own. */
@@ -37,16 +33,123 @@ export interface Rule {
   readonly jwtProvider?: string
 }
 
+export interface PlacedRule extends Rule {
+  readonly proxy: Proxy
+}
+
+/** The rule that set a variable last; null: none did. */
+export type Setter = PlacedRule | null
+
 export interface Page {
   readonly line: Line
   readonly contentType: string
   readonly body: string
 }
 
+/** A word of a `bind` or `server` line, with the line that has it: defaults come from other lines. */
+export interface Word {
+  readonly text: string
+  readonly line: Line
+}
+
+export interface Globals {
+  maxConnections: number | undefined
+  /** The stream limit of an HTTP/2 connection from a client. */
+  maxConcurrentStreams: number | undefined
+  /** `no-quic`: HAProxy ignores its QUIC binds. */
+  disablesQuic: boolean
+  /** A line that is unknown and may be an access rule for all frontends. */
+  blockedBy: Line | undefined
+  /** `crt-base`, `key-base` and `ca-base`. */
+  readonly bases: Map<string, string>
+  readonly bindOptions: Word[]
+  readonly serverOptions: Word[]
+  /** The files of `crt-store` sections, by `@store/name`. */
+  readonly stored: Map<string, { readonly file: string; readonly keyFile: string | undefined }>
+}
+
+/** The HTTP version that a `proto` option forces. */
+export type Proto = 'h1' | 'h2'
+
+export interface Bind {
+  readonly source: Line
+  readonly address: string
+  readonly port: number
+  readonly portEnd: number | undefined
+  readonly tls: Part | undefined
+  readonly clientAuth: string
+  readonly proto: Proto | undefined
+  readonly isQuic: boolean
+  /** A QUIC bind of the frontend has the same address and port. */
+  readonly http3?: true
+  readonly acceptProxy: boolean
+  readonly isV6Only: boolean
+  readonly maxConnections: number | undefined
+  /** It has an option that may restrict clients and cannot be translated. */
+  readonly isBlocked: boolean
+}
+
+/** The options that select the HTTP version of a check. */
+export interface CheckVersion {
+  proto?: string | undefined
+  alpn?: string
+}
+
+export interface Server {
+  readonly line: Line
+  readonly name: string
+  /** Fields of the member, except its name. */
+  readonly member: Part
+  /** The options without a value that are on, such as `check` and `ssl`. */
+  readonly flags: ReadonlySet<string>
+  /** Fields of the health check. */
+  readonly probe: Part
+  /** Fields of the pool's `tls`, if traffic or checks use TLS. */
+  readonly tls: Part | undefined
+  /** Other fields of the pool. */
+  readonly pool: Part
+  /** The `protocol` of the pool, if HTTP listeners use it. */
+  readonly protocol: 'http2' | 'auto' | undefined
+  /** Fields of `agentCheck`, which count only with the flag `agent-check`. */
+  readonly agent: Part
+  /** The server that it follows, as `BACKEND/SERVER`. */
+  readonly track: string | undefined
+  checkPort?: number
+  checkSni?: string
+  /** `check-proto` and `check-alpn`. */
+  readonly checkVersion: CheckVersion
+  /** Whether its own `source` option uses the client's address; undefined: it has none. */
+  usesClientAddress?: boolean
+  /** The fixed address of its own `source` option. */
+  sourceAddress?: string | undefined
+  /** Why the server must not get traffic: an option that controls this was not translated. */
+  lost?: Message
+}
+
+/** The server-side settings of a section and its defaults. `pool.ts` implements it. */
+export interface BackendPool {
+  readonly timeouts: Map<string, { readonly ms: number; readonly line: Line }>
+  readonly hasServerLines: boolean
+  readonly hasMembers: boolean
+  readonly usesHttp2: boolean
+  /** After `finish`: every server has become a member, and none is locked. */
+  readonly isComplete: boolean
+  /** For each server, the line that makes it see the client's address, if there is one. */
+  readonly clientSources: (Line | undefined)[]
+  /** A server by its name in the file, with the name of its member. Call it after all lines are read. */
+  find(serverName: string): { readonly name: string; readonly server: Server } | undefined
+  /** Whether `nbsrv` and the number of members that are up agree on reaching every count up to this one. */
+  countsAlike(count: number): boolean
+  /** Reads a line. Returns false if it is not about servers. */
+  take(line: Line, context: Context): boolean
+  /** The pool, which must have members. `isHttp`: only HTTP listeners use it. */
+  finish(proxy: Proxy, isHttp: boolean, context: Context): Part
+}
+
 /** A frontend, backend or listen section, with its defaults. */
 export interface Proxy {
   readonly section: Section
-  readonly pool: PoolDraft
+  readonly pool: BackendPool
   readonly acls: Map<string, Line[]>
   readonly binds: Bind[]
   readonly rules: Record<Phase, Rule[]>

@@ -1,11 +1,7 @@
 /** The rules that HAProxy evaluates before a given one, and what they may have changed. Pure. */
 import type { Source } from '../draft/draft.ts'
 import { includesHeader, removedPattern } from './header-patterns.ts'
-import { phases, type Proxy, type Rule, type Scope } from './model.ts'
-
-export interface PlacedRule extends Rule {
-  readonly proxy: Proxy
-}
+import { phases, type Rule, type Scope, type PlacedRule } from './model.ts'
 
 /** The request rules before a line of `scope.proxy`. All of them precede `use_backend` and response rules. */
 export function rulesBefore(source: Source, scope: Scope): PlacedRule[] {

@@ -7,7 +7,7 @@ import { duration, given, Names, type Draft, type Part } from '../draft/draft.ts
 import { checkAtLevel } from '../draft/check-timing.ts'
 import { fixedSource } from '../draft/source-address.ts'
 import { checkOptions, checkProtocolOf, readCheck, type Check } from './check.ts'
-import { wordsFrom, type Word } from './global.ts'
+import { wordsFrom } from './global.ts'
 import type { Line } from './lines.ts'
 import {
   block,
@@ -16,15 +16,19 @@ import {
   keepaliveField,
   noteHarmless,
   noteUnsupported,
+  type BackendPool,
   type Context,
   type Proxy,
+  type Word,
+  type Server,
 } from './model.ts'
 import { persistenceOf } from './persistence.ts'
 import { fits, maxReplyBytes } from './replies.ts'
-import { isClientSource, readServer, type Server } from './server.ts'
+import { readServer } from './server.ts'
 import { sourceAddressesOf } from './source.ts'
 import { agentCheckOf, trackPoolOf } from './health.ts'
 import { serverChoiceOf } from './single-active.ts'
+import { isClientSource } from './server-options.ts'
 
 const balances: ReadonlyMap<string, string> = new Map([
   ['', 'round-robin'],
@@ -45,10 +49,9 @@ const placeOf = ({ member }: Server): string => `${member['address']} ${member['
 const memberName = (server: string, names: Names): string => names.fresh(server.slice(0, 40), 'member')
 
 /** The server-side settings of a section and its defaults. */
-export class PoolDraft {
+export class PoolDraft implements BackendPool {
   readonly timeouts = new Map<string, { readonly ms: number; readonly line: Line }>()
   hasServerLines = false
-  /** After `finish`: every server has become a member, and none is locked. */
   isComplete = false
   #hasUnreadServers = false
   #byName: Map<string, { readonly name: string; readonly server: Server }> | undefined
@@ -68,7 +71,6 @@ export class PoolDraft {
     return this.#servers[0]?.protocol !== undefined
   }
 
-  /** For each server, the line that makes it see the client's address, if there is one. */
   get clientSources(): (Line | undefined)[] {
     const shared = this.#settings.get('source')
     return this.#servers.map(({ line, usesClientAddress }) =>
@@ -76,7 +78,6 @@ export class PoolDraft {
     )
   }
 
-  /** A server by its name in the file, with the name of its member. Call it after all lines are read. */
   find(serverName: string): { readonly name: string; readonly server: Server } | undefined {
     if (this.#byName === undefined) {
       this.#byName = new Map()
@@ -89,7 +90,6 @@ export class PoolDraft {
     return this.#byName.get(serverName)
   }
 
-  /** Whether `nbsrv` and the number of members that are up agree on reaching every count up to this one. */
   countsAlike(count: number): boolean {
     const servers = this.#servers
     if (servers.some(({ member }) => member['weight'] === 0)) return false
@@ -99,7 +99,6 @@ export class PoolDraft {
     )
   }
 
-  /** Takes a line. @returns false: it is not about servers */
   take(line: Line, context: Context): boolean {
     const [keyword = '', first = ''] = line.words
     if (keyword === 'server' || keyword === 'server-template') {
@@ -125,7 +124,6 @@ export class PoolDraft {
     return true
   }
 
-  /** The pool, which must have members. `isHttp`: only HTTP listeners use it. */
   finish(proxy: Proxy, isHttp: boolean, context: Context): Part {
     const { draft } = context
     const { name, head, lines } = proxy.section

@@ -1,8 +1,7 @@
 /** The ways in which an HAProxy backend keeps all clients on one server. Pure. */
 import { haproxyMessages } from '../../../../messages/en/haproxy.ts'
 import { valueAfter, type Line } from './lines.ts'
-import { block, noteUnsupported, type Context } from './model.ts'
-import type { Server } from './server.ts'
+import { block, noteUnsupported, type Context, type Server } from './model.ts'
 
 /** Keys that are the same for all clients of a listener. */
 const commonKey = /^(dst|dst_port|[bf]e_(id|name)|always_(true|false)|(int|str|bool|ipv[46])\([^)]*\))$/

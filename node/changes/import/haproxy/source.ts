@@ -2,8 +2,7 @@
 import type { Draft } from '../draft/draft.ts'
 import { appliesTo, fixedSource, noteSource } from '../draft/source-address.ts'
 import type { Line } from './lines.ts'
-import { noteUnsupported } from './model.ts'
-import type { Server } from './server.ts'
+import { noteUnsupported, type Server } from './model.ts'
 
 /** @param shared the section's `source` line. @returns undefined unless every server has an address */
 export function sourceAddressesOf(

@@ -6,11 +6,8 @@
 import type { Part, Source } from '../draft/draft.ts'
 import { everything, type RouteMatch } from '../draft/route-match.ts'
 import { both } from './join.ts'
-import type { Entry, Proxy, Rule, Scope } from './model.ts'
-import { rulesBefore, type PlacedRule } from './order.ts'
-
-/** The rule that set a variable last; null: none did. */
-export type Setter = PlacedRule | null
+import type { Entry, Proxy, Rule, Scope, Setter, PlacedRule } from './model.ts'
+import { rulesBefore } from './order.ts'
 
 /** An item of `RouteMatch.values`. */
 interface Placeholder extends Part {
