@@ -40,9 +40,10 @@ export function Review({ opened, close }: { readonly opened: boolean; readonly c
   /** Counts the closed reviews. The response to an apply can arrive after its review was closed. */
   const closedCount = useRef(0)
   const ownCount = closedCount.current
-  const applied = (made: ApplyResult | ScheduleView) => {
-    if (closedCount.current === ownCount) setResult(made)
-    else notify('dueEpochMs' in made ? t('schedule.doneTitle') : t('review.committed', { revision: made.revision }))
+  const applied = (outcome: ApplyResult | ScheduleView) => {
+    if (closedCount.current === ownCount) setResult(outcome)
+    else
+      notify('dueEpochMs' in outcome ? t('schedule.doneTitle') : t('review.committed', { revision: outcome.revision }))
   }
   const leave = () => {
     closedCount.current++
@@ -85,7 +86,6 @@ export function ReviewBody({
   const { t } = useTranslation()
   const { draft, current, problems, validation, validationFailure, newestRevision, retry } = useEditing()
   const effects = useDraftEffects()
-  const maySchedule = useMay('operator')
   const [comment, setComment] = useState('')
   const [watch, setWatch] = useState(noWatch)
   const [view, setView] = useState('list')
@@ -112,20 +112,20 @@ export function ReviewBody({
     )
   }
   const dueEpochMs = due === undefined ? undefined : new Date(due).getTime()
-  const isOver = dueEpochMs !== undefined && !(dueEpochMs > now)
+  const isInPast = dueEpochMs !== undefined && !(dueEpochMs > now)
   const apply = async () => {
     setBusy(true)
     setFailure(undefined)
     try {
       if (dueEpochMs !== undefined) {
-        const made = await call<ScheduleView>(
+        const outcome = await call<ScheduleView>(
           'POST',
           `/config/schedules?dueEpochMs=${dueEpochMs}&comment=${encodeURIComponent(comment.trim())}`,
           { body: draft.document, baseRevision: draft.base.revision },
         )
         invalidate('schedules', 'audit')
         if (latestDraft()?.document === draft.document) discardDraft()
-        return applied(made)
+        return applied(outcome)
       }
       const path = `/config?comment=${encodeURIComponent(comment.trim())}${watchQuery(watch, effects.data?.replay?.refusals === true)}`
       const result = await call<ApplyResult>('PUT', path, { body: draft.document, baseRevision: draft.base.revision })
@@ -140,7 +140,6 @@ export function ReviewBody({
       setBusy(false)
     }
   }
-  const refused = failure instanceof ApiFailure && failure.status === 422 ? (failure.problem?.problems ?? []) : []
   return (
     <DialogForm submit={() => void apply()}>
       <Group justify="space-between">
@@ -185,18 +184,7 @@ export function ReviewBody({
       </div>
       <Warnings warnings={validation?.warnings} />
       {validation?.valid === true && <DraftEffects query={effects} />}
-      {failure !== undefined && refused.length === 0 && <FailureNote error={failure} />}
-      {refused.length > 0 && (
-        <Callout kind="bad" title={t('review.refused')} role="alert">
-          <ul className="h-problems">
-            {refused.map((problem) => (
-              <li key={`${problem.field} ${problem.message}`}>
-                <ProblemLink field={problem.field} close={close} />: {localize(problem.message, problem.messageCoded)}
-              </li>
-            ))}
-          </ul>
-        </Callout>
-      )}
+      {failure !== undefined && <ApplyFailure failure={failure} close={close} />}
       <TextInput
         label={t('review.comment')}
         description={t('review.commentHint')}
@@ -206,6 +194,54 @@ export function ReviewBody({
         data-autofocus
         data-testid="comment"
       />
+      <ScheduleFields due={due} setDue={setDue} isInPast={isInPast} />
+      <WatchFields value={watch} onChange={setWatch} isScheduled={due !== undefined} />
+      <DialogActions close={close} closeLabel={t('review.back')}>
+        <Button
+          type="submit"
+          loading={busy}
+          disabled={validation?.valid !== true || effects.isPending || problems.length > 0 || isInPast}
+          data-testid="apply"
+        >
+          {due === undefined ? t('review.apply') : t('schedule.action')}
+        </Button>
+      </DialogActions>
+    </DialogForm>
+  )
+}
+
+/** Why the change was not applied, with links to the fields that the node has refused. */
+function ApplyFailure({ failure, close }: { readonly failure: unknown; readonly close: () => void }) {
+  const { t } = useTranslation()
+  const refused = failure instanceof ApiFailure && failure.status === 422 ? (failure.problem?.problems ?? []) : []
+  if (refused.length === 0) return <FailureNote error={failure} />
+  return (
+    <Callout kind="bad" title={t('review.refused')} role="alert">
+      <ul className="h-problems">
+        {refused.map((problem) => (
+          <li key={`${problem.field} ${problem.message}`}>
+            <ProblemLink field={problem.field} close={close} />: {localize(problem.message, problem.messageCoded)}
+          </li>
+        ))}
+      </ul>
+    </Callout>
+  )
+}
+
+/** The choice between applying now and at the time `due`. */
+function ScheduleFields({
+  due,
+  setDue,
+  isInPast,
+}: {
+  readonly due: string | undefined
+  readonly setDue: (due: string | undefined) => void
+  readonly isInPast: boolean
+}) {
+  const { t } = useTranslation()
+  const maySchedule = useMay('operator')
+  return (
+    <>
       <Group gap="sm" align="flex-end">
         <div>
           <Text fw={500} mb={2} id="apply-when">
@@ -214,7 +250,7 @@ export function ReviewBody({
           <SegmentedControl
             aria-labelledby="apply-when"
             value={due === undefined ? 'now' : 'later'}
-            onChange={(value) => setDue(value === 'now' ? undefined : tonight())}
+            onChange={(value) => setDue(value === 'now' ? undefined : defaultDueTime())}
             data={[
               { value: 'now', label: t('schedule.now') },
               { value: 'later', label: t('schedule.later'), disabled: !maySchedule },
@@ -228,7 +264,7 @@ export function ReviewBody({
             label={t('schedule.at')}
             value={due}
             onChange={(event) => setDue(event.currentTarget.value)}
-            error={isOver && t('schedule.over')}
+            error={isInPast && t('schedule.over')}
             data-testid="schedule-at"
           />
         )}
@@ -238,18 +274,7 @@ export function ReviewBody({
           {t('schedule.zone')} {t('schedule.text')}
         </Hint>
       )}
-      <WatchFields value={watch} onChange={setWatch} isScheduled={due !== undefined} />
-      <DialogActions close={close} closeLabel={t('review.back')}>
-        <Button
-          type="submit"
-          loading={busy}
-          disabled={validation?.valid !== true || effects.isPending || problems.length > 0 || isOver}
-          data-testid="apply"
-        >
-          {due === undefined ? t('review.apply') : t('schedule.action')}
-        </Button>
-      </DialogActions>
-    </DialogForm>
+    </>
   )
 }
 
@@ -300,7 +325,7 @@ function DraftDiff({ isSplit }: { readonly isSplit: boolean }) {
 }
 
 /** The next 02:00, as a `datetime-local` value. */
-function tonight(): string {
+function defaultDueTime(): string {
   const next = new Date()
   if (next.getHours() >= 2) next.setDate(next.getDate() + 1)
   const pad = (value: number): string => String(value).padStart(2, '0')
@@ -341,12 +366,12 @@ function Applied({ result, close }: { readonly result: ApplyResult; readonly clo
       <table className="h-plain">
         <tbody>
           {nodes.map((node) => {
-            const inForce = (node.report?.revisionInForce ?? 0) >= result.revision
+            const isApplied = (node.report?.revisionInForce ?? 0) >= result.revision
             return (
               <tr key={node.id}>
                 <th scope="row">{node.id}</th>
                 <td>
-                  {inForce ? (
+                  {isApplied ? (
                     <Status kind="ok">{t('review.inForce')}</Status>
                   ) : !node.reachable ? (
                     <Status kind="bad">{t('review.unreachable')}</Status>

@@ -4,7 +4,12 @@
 import { useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button, Group, Stack, Text } from '@mantine/core'
-import type { MachineNetwork, NetworkView } from '../../../node/api/contract/network-types.ts'
+import type {
+  BondInterface,
+  MachineNetwork,
+  NetworkView,
+  VlanInterface,
+} from '../../../node/api/contract/network-types.ts'
 import { ApiFailure, call } from '../api/client.ts'
 import { queries, useGet } from '../api/queries.ts'
 import { type Column, DataTable } from '../display/DataTable.tsx'
@@ -77,70 +82,6 @@ export function NetworkPanel() {
     }
   }
 
-  const configured = interfacesOf(network)
-  const unconfigured = cardNumbers.filter((card) => !network.cards.some((one) => one.card === card))
-  const rows: Interface[] = [...configured, ...unconfigured.map((card) => ({ card, ...unaddressed }))].toSorted(
-    (a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }),
-  )
-  const bondOf = (entry: Interface) =>
-    network.bonds?.find(({ cards }) => 'card' in entry && cards.includes(entry.card!))
-  const stateOf = (entry: Interface) => view.interfaces.find(({ name }) => name === nameOf(entry))
-  const kindOf = (entry: Interface): string => {
-    if (isBond(entry)) return t('kind.bond', { mode: t(`modes.${entry.mode}`) })
-    if (isVlan(entry)) return t('kind.vlan', { id: entry.id, parent: entry.parent })
-    const bond = bondOf(entry)
-    return bond === undefined ? t('kind.card') : t('kind.port', { bond: nameOf(bond) })
-  }
-  const columns: Column<Interface>[] = [
-    { title: t('column.name'), width: 130, cell: (entry) => <strong>{nameOf(entry)}</strong> },
-    { title: t('column.kind'), width: 200, cell: kindOf },
-    { title: t('role'), width: 120, cell: ({ role }) => (role === undefined ? '–' : t(`roles.${role}`)) },
-    {
-      title: t('column.link'),
-      width: 130,
-      cell: (entry) => {
-        const hasLink = stateOf(entry)?.hasLink
-        if (hasLink === undefined) return <Status kind="off">{t('link.absent')}</Status>
-        return <Status kind={hasLink ? 'ok' : 'warn'}>{t(hasLink ? 'link.up' : 'link.down')}</Status>
-      },
-    },
-    {
-      title: t('column.addresses'),
-      cell: (entry) => {
-        const shown = entry.dhcp === true ? ['DHCP', ...(stateOf(entry)?.addresses ?? [])] : entry.addresses
-        return <span className="h-mono">{shown.join(' ') || '–'}</span>
-      },
-    },
-    {
-      title: t('column.gateways'),
-      cell: (entry) => <span className="h-mono">{gatewaysOf(entry).join(' ') || '–'}</span>,
-    },
-    {
-      title: t('column.actions'),
-      width: 170,
-      cell: (entry) =>
-        (bondOf(entry) === undefined || configured.includes(entry)) && (
-          <Group gap="xs" wrap="nowrap">
-            <PanelButton
-              disabled={isOnTrial}
-              aria-label={t('editOf', { name: nameOf(entry) })}
-              onClick={() => setEditing({ network, entry, isNew: false })}
-            >
-              {t('edit')}
-            </PanelButton>
-            {(isBond(entry) || isVlan(entry)) && (
-              <PanelButton
-                disabled={isOnTrial}
-                aria-label={t('removeOf', { name: nameOf(entry) })}
-                onClick={() => change(without(network, entry))}
-              >
-                {t('remove')}
-              </PanelButton>
-            )}
-          </Group>
-        ),
-    },
-  ]
   const add = (label: 'addVlan' | 'addBond', entry: Interface) => (
     <PanelButton disabled={isOnTrial} onClick={() => setEditing({ network, entry, isNew: true })}>
       {t(label)}
@@ -159,7 +100,14 @@ export function NetworkPanel() {
   const title = t('title', { node: view.node })
   return (
     <Panel title={title} actions={actions} flush testId="network">
-      <DataTable caption={title} columns={columns} rows={rows} rowKey={nameOf} minWidth={1020} />
+      <InterfaceTable
+        title={title}
+        view={view}
+        network={network}
+        cardNumbers={cardNumbers}
+        edit={(entry) => setEditing({ network, entry, isNew: false })}
+        remove={(entry) => change(without(network, entry))}
+      />
       <Stack gap="xs" p="md">
         {managementServices.map((service) => {
           const sources = network.allowedSources?.[service]?.join(', ')
@@ -217,4 +165,89 @@ export function NetworkPanel() {
       {isEditingSources && <SourcesDialog network={network} done={change} close={() => setEditingSources(false)} />}
     </Panel>
   )
+}
+
+/** The interfaces of `network`, which may have pending edits, with their live state from `view`. */
+function InterfaceTable({
+  title,
+  view,
+  network,
+  cardNumbers,
+  edit,
+  remove,
+}: {
+  readonly title: string
+  readonly view: NetworkView
+  readonly network: MachineNetwork
+  readonly cardNumbers: readonly number[]
+  readonly edit: (entry: Interface) => void
+  readonly remove: (entry: BondInterface | VlanInterface) => void
+}) {
+  const { t } = useTranslation('network')
+  const isOnTrial = view.trialRemainingMs !== null
+  const configured = interfacesOf(network)
+  const unconfigured = cardNumbers.filter((card) => !network.cards.some((one) => one.card === card))
+  const rows: Interface[] = [...configured, ...unconfigured.map((card) => ({ card, ...unaddressed }))].toSorted(
+    (a, b) => nameOf(a).localeCompare(nameOf(b), 'en', { numeric: true }),
+  )
+  const bondOf = (entry: Interface) =>
+    network.bonds?.find(({ cards }) => 'card' in entry && cards.includes(entry.card!))
+  const stateOf = (entry: Interface) => view.interfaces.find(({ name }) => name === nameOf(entry))
+  const kindOf = (entry: Interface): string => {
+    if (isBond(entry)) return t('kind.bond', { mode: t(`modes.${entry.mode}`) })
+    if (isVlan(entry)) return t('kind.vlan', { id: entry.id, parent: entry.parent })
+    const bond = bondOf(entry)
+    return bond === undefined ? t('kind.card') : t('kind.port', { bond: nameOf(bond) })
+  }
+  const columns: Column<Interface>[] = [
+    { title: t('column.name'), width: 130, cell: (entry) => <strong>{nameOf(entry)}</strong> },
+    { title: t('column.kind'), width: 200, cell: kindOf },
+    { title: t('role'), width: 120, cell: ({ role }) => (role === undefined ? '–' : t(`roles.${role}`)) },
+    {
+      title: t('column.link'),
+      width: 130,
+      cell: (entry) => {
+        const hasLink = stateOf(entry)?.hasLink
+        if (hasLink === undefined) return <Status kind="off">{t('link.absent')}</Status>
+        return <Status kind={hasLink ? 'ok' : 'warn'}>{t(hasLink ? 'link.up' : 'link.down')}</Status>
+      },
+    },
+    {
+      title: t('column.addresses'),
+      cell: (entry) => {
+        const shown = entry.dhcp === true ? ['DHCP', ...(stateOf(entry)?.addresses ?? [])] : entry.addresses
+        return <span className="h-mono">{shown.join(' ') || '–'}</span>
+      },
+    },
+    {
+      title: t('column.gateways'),
+      cell: (entry) => <span className="h-mono">{gatewaysOf(entry).join(' ') || '–'}</span>,
+    },
+    {
+      title: t('column.actions'),
+      width: 170,
+      cell: (entry) =>
+        (bondOf(entry) === undefined || configured.includes(entry)) && (
+          <Group gap="xs" wrap="nowrap">
+            <PanelButton
+              disabled={isOnTrial}
+              aria-label={t('editOf', { name: nameOf(entry) })}
+              onClick={() => edit(entry)}
+            >
+              {t('edit')}
+            </PanelButton>
+            {(isBond(entry) || isVlan(entry)) && (
+              <PanelButton
+                disabled={isOnTrial}
+                aria-label={t('removeOf', { name: nameOf(entry) })}
+                onClick={() => remove(entry)}
+              >
+                {t('remove')}
+              </PanelButton>
+            )}
+          </Group>
+        ),
+    },
+  ]
+  return <DataTable caption={title} columns={columns} rows={rows} rowKey={nameOf} minWidth={1020} />
 }

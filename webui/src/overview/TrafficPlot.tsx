@@ -54,7 +54,7 @@ interface Latest {
 const plotHeight = 150
 const daySeconds = 86_400
 /** Tick intervals of the time axis, in seconds. */
-const steps = [
+const timeSteps = [
   1,
   5,
   10,
@@ -74,10 +74,10 @@ const steps = [
   5 * daySeconds,
 ]
 /** A selection narrower than this many pixels counts as a click. */
-const leastMark = 6
+const minSelectionPixels = 6
 
 /** Shortens `2026-11-24 08:51:44` to the label for ticks that are `step` seconds apart. */
-function mark(instant: string, step: number): string {
+function tickLabel(instant: string, step: number): string {
   if (step < 60) return instant.slice(11)
   return step >= daySeconds || instant.slice(11, 16) === '00:00' ? instant.slice(5, 10) : instant.slice(11, 16)
 }
@@ -85,7 +85,7 @@ function mark(instant: string, step: number): string {
 const binarySteps = Array.from({ length: 50 }, (_, power) => 2 ** power)
 
 /** Finds isolated values between two gaps. No line reaches them, so they are drawn as points. */
-function alone(values: ArrayLike<number | null | undefined>): number[] {
+function isolatedIndexes(values: ArrayLike<number | null | undefined>): number[] {
   return Array.from(values).flatMap((value, at) =>
     value != null && values[at - 1] == null && values[at + 1] == null ? [at] : [],
   )
@@ -108,13 +108,108 @@ function drawEvents(plot: uPlot, events: readonly ChartEvent[], color: (name: st
   ctx.restore()
 }
 
+/** The settings whose change requires a new plot. */
+interface PlotStyle {
+  /** The colour names of the lines, separated by commas. */
+  readonly colors: string
+  readonly leastTop: number
+  readonly isForecast: boolean
+}
+
+/** The options of uPlot, with the colours of the current theme. */
+function plotOptions(
+  box: HTMLElement,
+  { colors, leastTop, isForecast }: PlotStyle,
+  latest: { readonly current: Latest },
+  setCursorIndex: (index: number | null) => void,
+): uPlot.Options {
+  const style = getComputedStyle(document.documentElement)
+  const color = (name: string) => style.getPropertyValue(name).trim()
+  const font = `11px ${style.getPropertyValue('--mantine-font-family')}`
+  const axis = {
+    stroke: color('--mantine-color-dimmed'),
+    font,
+    grid: { stroke: color('--h-plot-grid'), width: 1 },
+    ticks: { show: false },
+  }
+  return {
+    width: Math.max(120, box.clientWidth),
+    height: plotHeight,
+    padding: [8, 16, 0, 0],
+    legend: { show: false },
+    cursor: {
+      // Synchronize the cursor between plots, but not the selection.
+      sync: { key: 'traffic', filters: { pub: (type) => type === 'mousemove' || type === 'mouseleave' } },
+      y: false,
+      drag: { x: latest.current.zoom !== undefined, y: false, setScale: false, dist: minSelectionPixels },
+      points: { size: 6 },
+    },
+    hooks: {
+      draw: [(self) => drawEvents(self, latest.current.events, color)],
+      setCursor: [(self) => setCursorIndex(self.cursor.idx ?? null)],
+      setSelect: [
+        (self) => {
+          const { left, width } = self.select
+          if (width < minSelectionPixels) return
+          self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false)
+          latest.current.zoom?.(self.posToVal(left, 'x') * 1000, self.posToVal(left + width, 'x') * 1000)
+        },
+      ],
+    },
+    scales: {
+      x: { time: true, range: () => latest.current.range },
+      y: { range: (_self, _low, high) => [0, Math.max(leastTop, (high ?? 0) * 1.1)] },
+    },
+    axes: [
+      {
+        ...axis,
+        size: 22,
+        space: 70,
+        values: (_self, splits, _axis, _space, step) =>
+          splits.map((split) => tickLabel(latest.current.instant(split * 1000), step)),
+        incrs: timeSteps,
+      },
+      {
+        ...axis,
+        size: 66,
+        space: 34,
+        // Binary tick intervals, so that memory labels are round numbers.
+        ...(latest.current.format(2 ** 20).unit === 'MiB' ? { incrs: binarySteps } : {}),
+        values: (_self, splits) =>
+          splits.map((split) => {
+            const { value, unit } = latest.current.format(split)
+            return `${value} ${unit}`
+          }),
+      },
+    ],
+    bands: isForecast ? [{ series: [4, 3], fill: `${color(colors.split(',')[1]!)}33` }] : [],
+    series: [
+      {},
+      ...colors
+        .split(',')
+        .map((name, index) => ({
+          stroke: color(name),
+          width: 1.5,
+          points: {
+            show: false,
+            size: 4,
+            filter: (self: uPlot, series: number) => isolatedIndexes(self.data[series] ?? []),
+          },
+          ...(index === 0 ? { fill: `${color(name)}1f` } : {}),
+          ...(isForecast && index === 1 ? { dash: [6, 4] } : {}),
+          ...(isForecast && index > 1 ? { stroke: `${color(name)}33` } : {}),
+        })),
+    ],
+  }
+}
+
 export default function TrafficPlot(props: TrafficPlotProps) {
   const { t } = useTranslation()
   const format = useFormat()
   const scheme = useComputedColorScheme('light')
-  const place = useRef<HTMLDivElement>(null)
+  const container = useRef<HTMLDivElement>(null)
   const plot = useRef<uPlot>(undefined)
-  const [at, setAt] = useState<number | null>(null)
+  const [cursorIndex, setCursorIndex] = useState<number | null>(null)
   const { lines, data: given, leastTop, isForecast = false } = props
   const data = useMemo<uPlot.AlignedData>(
     () => [
@@ -144,94 +239,18 @@ export default function TrafficPlot(props: TrafficPlotProps) {
   const colors = lines.map((line) => line.color).join()
 
   useEffect(() => {
-    const box = place.current
+    const box = container.current
     if (box === null) return
-    const style = getComputedStyle(document.documentElement)
-    const color = (name: string) => style.getPropertyValue(name).trim()
-    const font = `11px ${style.getPropertyValue('--mantine-font-family')}`
-    const axis = {
-      stroke: color('--mantine-color-dimmed'),
-      font,
-      grid: { stroke: color('--h-plot-grid'), width: 1 },
-      ticks: { show: false },
-    }
-    const made = new uPlot(
-      {
-        width: Math.max(120, box.clientWidth),
-        height: plotHeight,
-        padding: [8, 16, 0, 0],
-        legend: { show: false },
-        cursor: {
-          // Synchronize the cursor between plots, but not the selection.
-          sync: { key: 'traffic', filters: { pub: (type) => type === 'mousemove' || type === 'mouseleave' } },
-          y: false,
-          drag: { x: latest.current.zoom !== undefined, y: false, setScale: false, dist: leastMark },
-          points: { size: 6 },
-        },
-        hooks: {
-          draw: [(self) => drawEvents(self, latest.current.events, color)],
-          setCursor: [(self) => setAt(self.cursor.idx ?? null)],
-          setSelect: [
-            (self) => {
-              const { left, width } = self.select
-              if (width < leastMark) return
-              self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false)
-              latest.current.zoom?.(self.posToVal(left, 'x') * 1000, self.posToVal(left + width, 'x') * 1000)
-            },
-          ],
-        },
-        scales: {
-          x: { time: true, range: () => latest.current.range },
-          y: { range: (_self, _low, high) => [0, Math.max(leastTop, (high ?? 0) * 1.1)] },
-        },
-        axes: [
-          {
-            ...axis,
-            size: 22,
-            space: 70,
-            values: (_self, splits, _axis, _space, step) =>
-              splits.map((split) => mark(latest.current.instant(split * 1000), step)),
-            incrs: steps,
-          },
-          {
-            ...axis,
-            size: 66,
-            space: 34,
-            // Binary tick intervals, so that memory labels are round numbers.
-            ...(latest.current.format(2 ** 20).unit === 'MiB' ? { incrs: binarySteps } : {}),
-            values: (_self, splits) =>
-              splits.map((split) => {
-                const { value, unit } = latest.current.format(split)
-                return `${value} ${unit}`
-              }),
-          },
-        ],
-        bands: isForecast ? [{ series: [4, 3], fill: `${color(colors.split(',')[1]!)}33` }] : [],
-        series: [
-          {},
-          ...colors
-            .split(',')
-            .map((name, index) => ({
-              stroke: color(name),
-              width: 1.5,
-              points: { show: false, size: 4, filter: (self: uPlot, series: number) => alone(self.data[series] ?? []) },
-              ...(index === 0 ? { fill: `${color(name)}1f` } : {}),
-              ...(isForecast && index === 1 ? { dash: [6, 4] } : {}),
-              ...(isForecast && index > 1 ? { stroke: `${color(name)}33` } : {}),
-            })),
-        ],
-      },
-      latest.current.data,
-      box,
-    )
-    plot.current = made
+    const options = plotOptions(box, { colors, leastTop, isForecast }, latest, setCursorIndex)
+    const chart = new uPlot(options, latest.current.data, box)
+    plot.current = chart
     const observer = new ResizeObserver(() =>
-      made.setSize({ width: Math.max(120, box.clientWidth), height: plotHeight }),
+      chart.setSize({ width: Math.max(120, box.clientWidth), height: plotHeight }),
     )
     observer.observe(box)
     return () => {
       observer.disconnect()
-      made.destroy()
+      chart.destroy()
       plot.current = undefined
     }
   }, [scheme, colors, leastTop, isForecast])
@@ -243,8 +262,8 @@ export default function TrafficPlot(props: TrafficPlotProps) {
   const newest = isForecast
     ? given.values[lines[1]!.quantity]!.findIndex((value) => value !== null)
     : first.findLastIndex((value) => value !== null)
-  const shownAt = at === null || at >= given.atEpochMs.length ? newest : at
-  const isNow = given.isLive && at === null && newest === first.length - 1
+  const shownAt = cursorIndex === null || cursorIndex >= given.atEpochMs.length ? newest : cursorIndex
+  const isNow = given.isLive && cursorIndex === null && newest === first.length - 1
   const instant = format.instant(given.atEpochMs[shownAt] ?? given.untilEpochMs)
   const time = isNow
     ? t('traffic.now')
@@ -275,7 +294,7 @@ export default function TrafficPlot(props: TrafficPlotProps) {
         </span>
       </div>
       <div
-        ref={place}
+        ref={container}
         className="h-plot-canvas"
         role="img"
         aria-label={t('traffic.spoken', { title: props.title, range: props.range, at: time, values: spoken })}

@@ -18,9 +18,9 @@ import { listenerOf } from './service.ts'
 import { StepPanel, type StepProps } from './StepPanel.tsx'
 
 /** How long to retry. The VIP is acquired and the servers are probed within seconds of the change. */
-const patienceMs = 20_000
-const againMs = 1000
-const kept = 6
+const retryForMs = 20_000
+const retryEveryMs = 1000
+const maxShownResponses = 6
 
 export function TestStep({ plan, go }: StepProps) {
   const { t } = useTranslation('setup')
@@ -65,9 +65,51 @@ export function TestStep({ plan, go }: StepProps) {
   )
 }
 
+/** Sends requests through the listener `name` until one succeeds or the time is up. A new `round` starts again. */
+function useTestRequests(name: string, isHttp: boolean, round: { readonly path: string }) {
+  const [responses, setResponses] = useState<readonly TestRequestView[]>([])
+  const [latest, setLatest] = useState<TestRequestView>()
+  const [failure, setFailure] = useState<unknown>()
+  const [busy, setBusy] = useState(true)
+
+  useEffect(() => {
+    const ended = new AbortController()
+    const sendRequests = async () => {
+      const untilMs = performance.now() + retryForMs
+      setBusy(true)
+      setFailure(undefined)
+      for (;;) {
+        try {
+          const response = await call<TestRequestView>('POST', '/try/request', {
+            body: { listener: name, ...(isHttp ? { path: round.path } : {}) },
+            signal: ended.signal,
+          })
+          setLatest(response)
+          if (response.ok) setResponses((before) => [response, ...before].slice(0, maxShownResponses))
+          if (response.ok || performance.now() > untilMs) break
+        } catch (error) {
+          if (ended.signal.aborted) return
+          // The responding node may not have applied the new revision yet.
+          if (!(error instanceof ApiFailure && error.status === 404) || performance.now() > untilMs) {
+            setFailure(error)
+            break
+          }
+        }
+        await new Promise((resolve) => setTimeout(resolve, retryEveryMs))
+        if (ended.signal.aborted) return
+      }
+      setBusy(false)
+    }
+    void sendRequests()
+    return () => ended.abort()
+  }, [name, isHttp, round])
+  return { responses, latest, failure, busy }
+}
+
 function Requests(props: {
   readonly name: string
-  /** The listener binds all addresses of the nodes. */ readonly isEverywhere: boolean
+  /** The listener binds all addresses of the nodes. */
+  readonly isEverywhere: boolean
   readonly isHttp: boolean
   /** The test request is no gRPC call, so any response of a server proves the route. */
   readonly isGrpc: boolean
@@ -83,42 +125,7 @@ function Requests(props: {
   const [path, setPath] = useState(props.path)
   /** Each new value restarts the test. */
   const [round, setRound] = useState({ path: props.path })
-  const [answers, setAnswers] = useState<readonly TestRequestView[]>([])
-  const [latest, setLatest] = useState<TestRequestView>()
-  const [failure, setFailure] = useState<unknown>()
-  const [busy, setBusy] = useState(true)
-
-  useEffect(() => {
-    const ended = new AbortController()
-    const ask = async () => {
-      const untilMs = performance.now() + patienceMs
-      setBusy(true)
-      setFailure(undefined)
-      for (;;) {
-        try {
-          const answer = await call<TestRequestView>('POST', '/try/request', {
-            body: { listener: name, ...(isHttp ? { path: round.path } : {}) },
-            signal: ended.signal,
-          })
-          setLatest(answer)
-          if (answer.ok) setAnswers((before) => [answer, ...before].slice(0, kept))
-          if (answer.ok || performance.now() > untilMs) break
-        } catch (error) {
-          if (ended.signal.aborted) return
-          // The responding node may not have applied the new revision yet.
-          if (!(error instanceof ApiFailure && error.status === 404) || performance.now() > untilMs) {
-            setFailure(error)
-            break
-          }
-        }
-        await new Promise((resolve) => setTimeout(resolve, againMs))
-        if (ended.signal.aborted) return
-      }
-      setBusy(false)
-    }
-    void ask()
-    return () => ended.abort()
-  }, [name, isHttp, round])
+  const { responses, latest, failure, busy } = useTestRequests(name, isHttp, round)
 
   // An older node does not report the member.
   const memberOf = ({ member }: TestRequestView) => (member === '' ? t('test.someServer') : member)
@@ -127,7 +134,7 @@ function Requests(props: {
     latest === undefined
       ? ''
       : urlOf(isWeb ? 'http' : 'tcp', props.isEverywhere ? window.location.hostname : latest.address, latest.port)
-  const isFine =
+  const hasPassed =
     latest?.ok === true &&
     (isGrpc || latest.status === 0 || latest.status < 400 || (props.acceptsDenial && latest.status === 403))
   return (
@@ -137,7 +144,7 @@ function Requests(props: {
         role="status"
         className="h-setup-result"
         data-testid="setup-result"
-        data-result={busy ? 'busy' : isFine ? 'ok' : 'bad'}
+        data-result={busy ? 'busy' : hasPassed ? 'ok' : 'bad'}
       >
         {failure !== undefined ? (
           <FailureNote error={failure} />
@@ -145,7 +152,7 @@ function Requests(props: {
           <Status kind="busy">
             {latest === undefined ? t('test.waiting') : t('test.waitingFor', { advice: adviceOf(latest) })}
           </Status>
-        ) : latest === undefined ? null : isFine ? (
+        ) : latest === undefined ? null : hasPassed ? (
           <Status kind="ok">{isHttp ? t('test.ok', { member: memberOf(latest) }) : t('test.okTcp')}</Status>
         ) : latest.ok ? (
           <Callout kind="warn" title={t('test.status', { status: latest.status })}>
@@ -159,33 +166,9 @@ function Requests(props: {
           </Callout>
         )}
       </div>
-      {isWeb && isFine && <Text c="dimmed">{t('test.plain')}</Text>}
-      {isGrpc && isFine && <Text c="dimmed">{t('test.grpc')}</Text>}
-      {answers.length > 0 && (
-        <table className="h-plain" data-testid="setup-answers">
-          <thead>
-            <tr>
-              <th scope="col">{t('test.answer')}</th>
-              {isHttp && <th scope="col">{t('test.member')}</th>}
-              {isHttp && <th scope="col">{t('test.through')}</th>}
-              <th scope="col">{t('test.time')}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {answers.map((answer, at) => (
-              // New rows are added on top, so keys count from the bottom.
-              <tr key={answers.length - at}>
-                <td>{answer.status === 0 ? t('test.connected') : answer.status}</td>
-                {isHttp && <td className="h-mono">{answer.member}</td>}
-                {isHttp && <td>{answer.answeredBy}</td>}
-                <td>
-                  <Unit value={answer.durationMs.toFixed(1)} unit="ms" />
-                </td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      )}
+      {isWeb && hasPassed && <Text c="dimmed">{t('test.plain')}</Text>}
+      {isGrpc && hasPassed && <Text c="dimmed">{t('test.grpc')}</Text>}
+      {responses.length > 0 && <ResponseTable responses={responses} isHttp={isHttp} />}
       <div className="h-setup-row">
         {isWeb && (
           <LiteralInput
@@ -206,7 +189,7 @@ function Requests(props: {
           {t('test.again')}
         </Button>
       </div>
-      {isFine && (
+      {hasPassed && (
         <div>
           <Text fw={600}>{t('test.more')}</Text>
           <ul className="h-steps">
@@ -233,5 +216,40 @@ function Requests(props: {
         </Button>
       </div>
     </StepPanel>
+  )
+}
+
+function ResponseTable({
+  responses,
+  isHttp,
+}: {
+  readonly responses: readonly TestRequestView[]
+  readonly isHttp: boolean
+}) {
+  const { t } = useTranslation('setup')
+  return (
+    <table className="h-plain" data-testid="setup-answers">
+      <thead>
+        <tr>
+          <th scope="col">{t('test.answer')}</th>
+          {isHttp && <th scope="col">{t('test.member')}</th>}
+          {isHttp && <th scope="col">{t('test.through')}</th>}
+          <th scope="col">{t('test.time')}</th>
+        </tr>
+      </thead>
+      <tbody>
+        {responses.map((response, at) => (
+          // New rows are added on top, so keys count from the bottom.
+          <tr key={responses.length - at}>
+            <td>{response.status === 0 ? t('test.connected') : response.status}</td>
+            {isHttp && <td className="h-mono">{response.member}</td>}
+            {isHttp && <td>{response.answeredBy}</td>}
+            <td>
+              <Unit value={response.durationMs.toFixed(1)} unit="ms" />
+            </td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
   )
 }

@@ -1,5 +1,6 @@
 /** The form that adds a certificate to the store, or replaces one. */
 import { useState } from 'react'
+import type { TFunction } from 'i18next'
 import { useTranslation } from 'react-i18next'
 import {
   Button,
@@ -31,7 +32,7 @@ export function refresh(): void {
   invalidate('certificates', 'certificate-requests', 'audit', 'validate')
 }
 
-type Form = 'pem' | 'pkcs12' | 'authority'
+type Format = 'pem' | 'pkcs12' | 'authority'
 
 export function PutForm({
   known,
@@ -49,7 +50,7 @@ export function PutForm({
 }) {
   const { t } = useTranslation()
   const [name, setName] = useState(known?.name ?? '')
-  const [form, setForm] = useState<Form>(kind === 'authority' ? 'authority' : 'pem')
+  const [format, setFormat] = useState<Format>(kind === 'authority' ? 'authority' : 'pem')
   const [texts, setTexts] = useState<{ readonly [field: string]: string }>({})
   const [passphrase, setPassphrase] = useState('')
   const [file, setFile] = useState<File>()
@@ -67,48 +68,34 @@ export function PutForm({
     value: text(field),
     onChange: (value: string) => set(field, value),
   })
-  const nameFault =
-    known !== undefined || name === ''
-      ? undefined
-      : !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)
-        ? t('certificate.nameRule')
-        : taken.includes(name)
-          ? t('check.duplicateName', { value: name })
-          : undefined
+  const nameError = known === undefined ? nameErrorOf(t, name, taken) : undefined
   const ocspFields = {
     ...(ocspFetch === (known?.ocspFetch ?? true) ? {} : { ocspFetch }),
     ...(response === undefined ? {} : { ocspResponse: response }),
   }
   const replaces =
-    form === 'pkcs12' ? file !== undefined : text(form === 'authority' ? 'certificates' : 'certificate') !== ''
+    format === 'pkcs12' ? file !== undefined : text(format === 'authority' ? 'certificates' : 'certificate') !== ''
   // For a stored certificate, changing only the OCSP stapling is enough.
   const complete =
     replaces ||
-    (known?.kind === 'key-pair' && form === 'pem' && text('key') === '' && Object.keys(ocspFields).length > 0)
-  const given = (...fields: string[]) =>
-    Object.fromEntries(fields.flatMap((field) => (text(field).trim() === '' ? [] : [[field, text(field)]])))
-  const send = (body: object, dryRun: boolean, ifMatch: number | undefined) =>
-    call<CertificateResult>('PUT', `/certificates/${encodeURIComponent(name)}${dryRun ? '?dryRun=true' : ''}`, {
-      body,
-      ...(ifMatch === undefined ? {} : { ifMatch }),
-    })
+    (known?.kind === 'key-pair' && format === 'pem' && text('key') === '' && Object.keys(ocspFields).length > 0)
   const run = () =>
     attempt(async () => {
       const body =
-        form === 'authority'
-          ? { kind: 'authority', ...given('certificates', 'revocations') }
+        format === 'authority'
+          ? { kind: 'authority', ...filledFields(texts, 'certificates', 'revocations') }
           : {
               kind: 'key-pair',
               ...(passphrase === '' ? {} : { passphrase }),
-              ...(form === 'pkcs12' ? { pkcs12: await base64Of(file) } : given('certificate', 'key')),
+              ...(format === 'pkcs12' ? { pkcs12: await base64Of(file) } : filledFields(texts, 'certificate', 'key')),
               ...ocspFields,
             }
       if (plan === undefined && replaces) {
-        const next = await send(body, true, known?.version)
+        const next = await putCertificate(name, body, true, known?.version)
         // The change takes effect at once, so only a new certificate without findings skips the preview.
         if (known !== undefined || next.warnings.length > 0) return setPlan(next)
       }
-      await send(body, false, known?.version ?? 0)
+      await putCertificate(name, body, false, known?.version ?? 0)
       refresh()
       notify(t('certificate.stored', { name }))
       onStored?.(name)
@@ -116,52 +103,34 @@ export function PutForm({
     })
   if (plan !== undefined) {
     return (
-      <Stack gap="sm">
-        <CertificateChange known={known} plan={plan} />
-        {known !== undefined && (
-          <Hint>
-            {t('certificate.atOnce')} {!plan.isFinal && t('certificate.kept')}
-          </Hint>
-        )}
-        {failure !== undefined && <FailureNote error={failure} />}
-        <Group justify="flex-end" gap="xs">
-          <Button variant="default" onClick={() => setPlan(undefined)} autoFocus>
-            {t('certificate.back')}
-          </Button>
-          <Button loading={busy} onClick={() => void run()} data-testid="certificate-confirm">
-            {known === undefined ? t('certificate.add') : t('certificate.replaceNow')}
-          </Button>
-        </Group>
-      </Stack>
+      <ChangePreview
+        known={known}
+        plan={plan}
+        busy={busy}
+        failure={failure}
+        back={() => setPlan(undefined)}
+        confirm={() => void run()}
+      />
     )
   }
   return (
-    <DialogForm submit={() => complete && name !== '' && nameFault === undefined && void run()}>
+    <DialogForm submit={() => complete && name !== '' && nameError === undefined && void run()}>
       {known === undefined && (
         <LiteralInput
           label={t('column.name')}
           description={t('certificate.nameHint')}
           value={name}
-          error={nameFault}
+          error={nameError}
           onChange={setName}
           data-autofocus
           data-testid="certificate-name"
         />
       )}
       {kind !== 'authority' && (
-        <SegmentedControl
-          aria-label={t('certificate.form')}
-          value={form}
-          onChange={(value) => setForm(value as Form)}
-          data={[
-            { value: 'pem', label: t('certificate.pem') },
-            { value: 'pkcs12', label: t('certificate.pkcs12') },
-            ...(kind === undefined ? [{ value: 'authority', label: t('certificate.authority') }] : []),
-          ]}
-        />
+        <FormatChoice format={format} offersAuthority={kind === undefined} onChange={setFormat} />
       )}
-      {form === 'pem' && <PemField {...pemProps('certificate', 'chain')} testId="certificate-pem" />}
-      {form === 'pem' && (
+      {format === 'pem' && <PemField {...pemProps('certificate', 'chain')} testId="certificate-pem" />}
+      {format === 'pem' && (
         <PemField
           label={t('certificate.key')}
           hint={known === undefined ? t('certificate.keyHint') : t('certificate.keyStays')}
@@ -170,15 +139,8 @@ export function PutForm({
           testId="certificate-key"
         />
       )}
-      {form === 'pkcs12' && (
-        <Group gap="xs" align="center">
-          <FileChooser accept=".p12,.pfx,application/x-pkcs12" onChange={(chosen) => setFile(chosen ?? undefined)}>
-            {t('certificate.chooseFile')}
-          </FileChooser>
-          <Text c={file === undefined ? 'dimmed' : 'inherit'}>{file?.name ?? t('certificate.noFile')}</Text>
-        </Group>
-      )}
-      {form !== 'authority' && (
+      {format === 'pkcs12' && <Pkcs12File file={file} setFile={setFile} />}
+      {format !== 'authority' && (
         <PasswordInput
           label={t('certificate.passphrase')}
           description={t('certificate.passphraseHint')}
@@ -188,56 +150,171 @@ export function PutForm({
           visibilityToggleButtonProps={{ 'aria-label': t('signIn.show') }}
         />
       )}
-      {form !== 'authority' && (
-        <Group justify="space-between" align="center">
-          <Switch
-            label={t('certificate.fetch')}
-            description={t('certificate.fetchHint')}
-            checked={ocspFetch}
-            onChange={(event) => setOcspFetch(event.currentTarget.checked)}
-            data-testid="certificate-ocsp-fetch"
-          />
-          <FileButton
-            onChange={(chosen) => chosen !== null && void base64Of(chosen).then(setResponse)}
-            accept=".der,.ocsp,application/ocsp-response"
-          >
-            {(button) => (
-              <Button
-                {...button}
-                variant="default"
-                size="compact-sm"
-                leftSection={
-                  response === undefined ? (
-                    <IconFileUpload size={14} aria-hidden />
-                  ) : (
-                    <IconCheck size={14} aria-hidden />
-                  )
-                }
-              >
-                {t('certificate.response')}
-              </Button>
-            )}
-          </FileButton>
-        </Group>
+      {format !== 'authority' && (
+        <OcspFields ocspFetch={ocspFetch} setOcspFetch={setOcspFetch} response={response} setResponse={setResponse} />
       )}
-      {form === 'authority' && (
+      {format === 'authority' && (
         <PemField {...pemProps('certificates', 'authorities')} testId="certificate-authorities" />
       )}
-      {form === 'authority' && (
+      {format === 'authority' && (
         <PemField {...pemProps('revocations', 'revocations')} testId="certificate-revocations" />
       )}
-      {form !== 'authority' && <Hint>{t('certificate.keyNote')}</Hint>}
+      {format !== 'authority' && <Hint>{t('certificate.keyNote')}</Hint>}
       <DialogActions close={close} failure={failure}>
         <Button
           type="submit"
           loading={busy}
-          disabled={!complete || name === '' || nameFault !== undefined}
+          disabled={!complete || name === '' || nameError !== undefined}
           data-testid="certificate-put"
         >
           {known === undefined ? t('certificate.add') : t(replaces ? 'certificate.look' : 'certificate.replace')}
         </Button>
       </DialogActions>
     </DialogForm>
+  )
+}
+
+function nameErrorOf(t: TFunction, name: string, taken: readonly string[]): string | undefined {
+  if (name === '') return undefined
+  if (!/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)) return t('certificate.nameRule')
+  return taken.includes(name) ? t('check.duplicateName', { value: name }) : undefined
+}
+
+/** The request's fields for the texts that are not blank. */
+function filledFields(texts: Readonly<Record<string, string>>, ...fields: string[]): Record<string, string> {
+  return Object.fromEntries(fields.flatMap((field) => (texts[field]?.trim() ? [[field, texts[field]]] : [])))
+}
+
+function putCertificate(
+  name: string,
+  body: object,
+  dryRun: boolean,
+  ifMatch: number | undefined,
+): Promise<CertificateResult> {
+  return call<CertificateResult>('PUT', `/certificates/${encodeURIComponent(name)}${dryRun ? '?dryRun=true' : ''}`, {
+    body,
+    ...(ifMatch === undefined ? {} : { ifMatch }),
+  })
+}
+
+function ChangePreview({
+  known,
+  plan,
+  busy,
+  failure,
+  back,
+  confirm,
+}: {
+  readonly known: CertificateView | undefined
+  readonly plan: CertificateResult
+  readonly busy: boolean
+  readonly failure: unknown
+  readonly back: () => void
+  readonly confirm: () => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <Stack gap="sm">
+      <CertificateChange known={known} plan={plan} />
+      {known !== undefined && (
+        <Hint>
+          {t('certificate.atOnce')} {!plan.isFinal && t('certificate.kept')}
+        </Hint>
+      )}
+      {failure !== undefined && <FailureNote error={failure} />}
+      <Group justify="flex-end" gap="xs">
+        <Button variant="default" onClick={back} autoFocus>
+          {t('certificate.back')}
+        </Button>
+        <Button loading={busy} onClick={confirm} data-testid="certificate-confirm">
+          {known === undefined ? t('certificate.add') : t('certificate.replaceNow')}
+        </Button>
+      </Group>
+    </Stack>
+  )
+}
+
+function FormatChoice({
+  format,
+  offersAuthority,
+  onChange,
+}: {
+  readonly format: Format
+  readonly offersAuthority: boolean
+  readonly onChange: (format: Format) => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <SegmentedControl
+      aria-label={t('certificate.form')}
+      value={format}
+      onChange={(value) => onChange(value as Format)}
+      data={[
+        { value: 'pem', label: t('certificate.pem') },
+        { value: 'pkcs12', label: t('certificate.pkcs12') },
+        ...(offersAuthority ? [{ value: 'authority', label: t('certificate.authority') }] : []),
+      ]}
+    />
+  )
+}
+
+function Pkcs12File({
+  file,
+  setFile,
+}: {
+  readonly file: File | undefined
+  readonly setFile: (file: File | undefined) => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <Group gap="xs" align="center">
+      <FileChooser accept=".p12,.pfx,application/x-pkcs12" onChange={(chosen) => setFile(chosen ?? undefined)}>
+        {t('certificate.chooseFile')}
+      </FileChooser>
+      <Text c={file === undefined ? 'dimmed' : 'inherit'}>{file?.name ?? t('certificate.noFile')}</Text>
+    </Group>
+  )
+}
+
+function OcspFields({
+  ocspFetch,
+  setOcspFetch,
+  response,
+  setResponse,
+}: {
+  readonly ocspFetch: boolean
+  readonly setOcspFetch: (isOn: boolean) => void
+  readonly response: string | undefined
+  readonly setResponse: (base64: string) => void
+}) {
+  const { t } = useTranslation()
+  return (
+    <Group justify="space-between" align="center">
+      <Switch
+        label={t('certificate.fetch')}
+        description={t('certificate.fetchHint')}
+        checked={ocspFetch}
+        onChange={(event) => setOcspFetch(event.currentTarget.checked)}
+        data-testid="certificate-ocsp-fetch"
+      />
+      <FileButton
+        onChange={(chosen) => chosen !== null && void base64Of(chosen).then(setResponse)}
+        accept=".der,.ocsp,application/ocsp-response"
+      >
+        {(button) => (
+          <Button
+            {...button}
+            variant="default"
+            size="compact-sm"
+            leftSection={
+              response === undefined ? <IconFileUpload size={14} aria-hidden /> : <IconCheck size={14} aria-hidden />
+            }
+          >
+            {t('certificate.response')}
+          </Button>
+        )}
+      </FileButton>
+    </Group>
   )
 }
 

@@ -39,7 +39,7 @@ import { LiteralInput } from '../../display/Form.tsx'
 const NetworkPanel = lazy(async () => ({ default: (await import('../../network/NetworkPanel.tsx')).NetworkPanel }))
 
 /** A lag of fewer log entries than this is normal replication. */
-const worthNoticing = 100
+const normalLagEntries = 100
 
 export function Nodes() {
   const { t } = useTranslation()
@@ -56,7 +56,7 @@ export function Nodes() {
       </PageHead>
       <AnchorNotice view={status.data} />
       <Panel flush>
-        {status.data !== undefined ? <List overview={status.data} /> : <QueryFallback query={status} />}
+        {status.data !== undefined ? <NodeTable overview={status.data} /> : <QueryFallback query={status} />}
       </Panel>
       {status.data !== undefined && <Takeovers overview={status.data} />}
       {status.data !== undefined && <Consensus overview={status.data} />}
@@ -108,14 +108,11 @@ function TransportName({ transport }: { readonly transport: NonNullable<NodeRepo
   )
 }
 
-function List({ overview }: { readonly overview: ClusterOverview }) {
+/** The columns for a node's name, role, connectivity and replication. */
+function useConsensusColumns(overview: ClusterOverview): Column<NodeView>[] {
   const { t } = useTranslation()
   const format = useFormat()
-  const mayRemove = useMay('administrator')
-  const [removing, setRemoving] = useState<NodeView>()
-  const { t: tNodes } = useTranslation('nodes')
-  const memory = (bytes = 0) => (bytes === 0 ? '–' : <Unit {...format.memory(bytes)} />)
-  const columns: Column<NodeView>[] = [
+  return [
     {
       title: t('word.node'),
       cell: (node) => (
@@ -190,7 +187,7 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
           <>
             {format.count(at)}
             {lag !== null && (
-              <div className={lag > worthNoticing ? 'h-status-warn' : 'h-dim'}>
+              <div className={lag > normalLagEntries ? 'h-status-warn' : 'h-dim'}>
                 {t('node.behindBy', { count: lag })}
               </div>
             )}
@@ -198,6 +195,16 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         )
       },
     },
+  ]
+}
+
+/** The columns for a node's memory, event-loop delay, uptime and version. */
+function useProcessColumns(): Column<NodeView>[] {
+  const { t } = useTranslation()
+  const format = useFormat()
+  const { t: tNodes } = useTranslation('nodes')
+  const memory = (bytes = 0) => (bytes === 0 ? '–' : <Unit {...format.memory(bytes)} />)
+  return [
     {
       title: (
         <Tooltip label={t('node.memoryHint')}>
@@ -240,6 +247,18 @@ function List({ overview }: { readonly overview: ClusterOverview }) {
         </>
       ),
     },
+  ]
+}
+
+function NodeTable({ overview }: { readonly overview: ClusterOverview }) {
+  const { t } = useTranslation()
+  const mayRemove = useMay('administrator')
+  const [removing, setRemoving] = useState<NodeView>()
+  const consensusColumns = useConsensusColumns(overview)
+  const processColumns = useProcessColumns()
+  const columns: Column<NodeView>[] = [
+    ...consensusColumns,
+    ...processColumns,
     actionsColumn('auto', (node) => (
       <Group gap={2} wrap="nowrap" justify="flex-end">
         {!node.self && node.apiAddress !== '' && node.role === 'node' && (

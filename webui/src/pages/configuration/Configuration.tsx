@@ -168,27 +168,21 @@ function parse(text: string): Parsed {
   }
 }
 
-function Editor({ edited }: { readonly edited: EditedText }) {
-  const { t } = useTranslation()
-  const [text, setText] = useState(edited.text)
-  const [settled, setSettled] = useState(edited.text)
-  /** Conflicts with changes made to the draft since text editing began. */
-  const [overlaps, setOverlaps] = useState<readonly Overlap[]>([])
-  const [choices, setChoices] = useState<ReadonlyMap<string, Side>>(new Map())
-  const area = useRef<HTMLTextAreaElement>(null)
-  const numbers = useRef<HTMLPreElement>(null)
+/** Validates the text when typing pauses: its syntax in the browser, and its values on the node. */
+function useTextValidation(text: string, baseRevision: number) {
+  const [debouncedText, setDebouncedText] = useState(text)
   useEffect(() => {
-    const timer = setTimeout(() => setSettled(text), 350)
+    const timer = setTimeout(() => setDebouncedText(text), 350)
     return () => clearTimeout(timer)
   }, [text])
-  const parsed = useMemo(() => parse(settled), [settled])
+  const parsed = useMemo(() => parse(debouncedText), [debouncedText])
   const validation = useQuery({
-    queryKey: ['validate-text', settled],
+    queryKey: ['validate-text', debouncedText],
     queryFn: async ({ signal }): Promise<ValidateResult> => {
       try {
         return await call<ValidateResult>('POST', '/config/validate?document=true&replay=false', {
-          yaml: settled,
-          baseRevision: edited.base.revision,
+          yaml: debouncedText,
+          baseRevision,
           signal,
         })
       } catch (error) {
@@ -197,7 +191,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
         throw error
       }
     },
-    enabled: parsed.problems.length === 0 && settled.trim() !== '',
+    enabled: parsed.problems.length === 0 && debouncedText.trim() !== '',
     gcTime: 0,
   })
   const problems: TextProblem[] = [
@@ -209,12 +203,24 @@ function Editor({ edited }: { readonly edited: EditedText }) {
     })),
   ]
   const canonical = validation.data?.document
-  const ready = text === settled && canonical !== undefined
-  const take = (chosen?: ReadonlyMap<string, Side>) => {
+  const ready = text === debouncedText && canonical !== undefined
+  return { validation, problems, canonical, ready }
+}
+
+function Editor({ edited }: { readonly edited: EditedText }) {
+  const { t } = useTranslation()
+  const [text, setText] = useState(edited.text)
+  /** Conflicts with changes made to the draft since text editing began. */
+  const [overlaps, setOverlaps] = useState<readonly Overlap[]>([])
+  const [choices, setChoices] = useState<ReadonlyMap<string, Side>>(new Map())
+  const area = useRef<HTMLTextAreaElement>(null)
+  const lineNumbers = useRef<HTMLPreElement>(null)
+  const { validation, problems, canonical, ready } = useTextValidation(text, edited.base.revision)
+  const mergeIntoDraft = (chosen?: ReadonlyMap<string, Side>) => {
     if (canonical !== undefined) setOverlaps(takeText(edited, completed(canonical), chosen))
   }
   const lines = text.split('\n').length
-  const goTo = (line: number) => {
+  const selectLine = (line: number) => {
     const field = area.current
     if (field === null) return
     const start =
@@ -237,7 +243,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
           disabled={!ready}
           onClick={() => {
             setChoices(new Map())
-            take()
+            mergeIntoDraft()
           }}
           data-testid="take-over"
         >
@@ -251,7 +257,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
         size="lg"
         disabled={choices.size < overlaps.length}
         close={() => setOverlaps([])}
-        run={async () => take(choices)}
+        run={async () => mergeIntoDraft(choices)}
       >
         <Text>{t('yaml.overlapText')}</Text>
         <Overlaps
@@ -269,7 +275,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
       <div className="h-columns h-columns-text">
         <Panel title="YAML" flush>
           <div className="h-editor">
-            <pre ref={numbers} aria-hidden>
+            <pre ref={lineNumbers} aria-hidden>
               {Array.from({ length: lines }, (_, at) => at + 1).join('\n')}
             </pre>
             <textarea
@@ -284,7 +290,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
                 keepText({ ...edited, text: event.currentTarget.value })
               }}
               onScroll={(event) => {
-                if (numbers.current !== null) numbers.current.scrollTop = event.currentTarget.scrollTop
+                if (lineNumbers.current !== null) lineNumbers.current.scrollTop = event.currentTarget.scrollTop
               }}
               data-testid="yaml-text"
             />
@@ -298,7 +304,7 @@ function Editor({ edited }: { readonly edited: EditedText }) {
                 <ul className="h-problems">
                   {problems.slice(0, 50).map((problem) => (
                     <li key={`${problem.line} ${problem.field} ${problem.text}`}>
-                      <button type="button" className="h-link" onClick={() => goTo(problem.line)}>
+                      <button type="button" className="h-link" onClick={() => selectLine(problem.line)}>
                         {t('yaml.line', { line: problem.line })}
                       </button>{' '}
                       {problem.field !== '' && <code>{problem.field}</code>} {localize(problem.text, problem.textCoded)}

@@ -4,6 +4,7 @@ import { useTranslation } from 'react-i18next'
 import { Anchor, Group, NumberInput, Text } from '@mantine/core'
 import { IconRestore } from '@tabler/icons-react'
 import { useSearchParams } from 'wouter'
+import type { ConfigView } from '../../../../node/api/contract/types.ts'
 import { useConfig, useDiff, useRevision } from '../../api/queries.ts'
 import { RoleButton } from '../../display/Allowed.tsx'
 import { ChangeList, UnifiedDiff } from '../../display/Changes.tsx'
@@ -23,7 +24,7 @@ import { useMay } from '../../api/session.ts'
 
 export function RevisionPage({ revision }: { readonly revision: number }) {
   const { t } = useTranslation()
-  const { t: words } = useTranslation('watch')
+  const { t: tWatch } = useTranslation('watch')
   const watch = useWatches().data?.find((one) => one.revision === revision)
   const [search, setSearch] = useSearchParams()
   const config = useConfig()
@@ -38,7 +39,7 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
   const diff = useDiff(newer, older)
   const [view, setView] = useState('unified')
   /** Fixed when the dialog opens, so that a newer revision cannot change what the user confirms. */
-  const [asking, setAsking] = useState<{
+  const [pendingRollback, setPendingRollback] = useState<{
     readonly revision: number
     readonly current: number
     readonly undone: boolean
@@ -63,7 +64,7 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
             onClick={() => setSearch({ undo: '' }, { replace: true })}
             testId="revert"
           >
-            {words('revert.button')}
+            {tWatch('revert.button')}
           </RoleButton>
         )}
         <RoleButton
@@ -72,7 +73,7 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
           blocked={
             target === 0 ? t('revision.alreadyCurrent') : config.data === undefined ? t('state.loading') : undefined
           }
-          onClick={() => setAsking({ revision: target, current, undone: isCurrent })}
+          onClick={() => setPendingRollback({ revision: target, current, undone: isCurrent })}
           testId="roll-back"
         >
           {isCurrent ? t('effect.undo') : t('revision.rollBack')}
@@ -83,30 +84,10 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
         {shown.error !== null || shown.data === undefined ? (
           <QueryFallback query={shown} lines={2} />
         ) : (
-          <dl className="h-facts">
-            <Fact label={t('column.when')}>
-              <Instant at={shown.data.atEpochMs} />
-            </Fact>
-            <Fact label={t('column.who')}>{shown.data.author}</Fact>
-            <Fact label={t('column.comment')}>
-              {shown.data.comment === '' ? <span className="h-dim">{t('live.noComment')}</span> : shown.data.comment}
-            </Fact>
-            <Fact label={t('revision.contents')}>
-              {t('revision.counts', {
-                vips: shown.data.document.vips.length,
-                listeners: shown.data.document.listeners.length,
-                pools: shown.data.document.pools.length,
-              })}
-            </Fact>
-            <Fact label={t('revision.hash')} className="h-mono" title={shown.data.hash}>
-              {shown.data.hash.slice(0, 16)}…
-            </Fact>
-            {watch !== undefined && (
-              <Fact label={words('result')}>
-                {localize(watch.reason, watch.reasonCoded) || words('state.watching')}
-              </Fact>
-            )}
-          </dl>
+          <RevisionFacts
+            view={shown.data}
+            watchResult={watch && (localize(watch.reason, watch.reasonCoded) || tWatch('state.watching'))}
+          />
         )}
       </Panel>
       <Panel
@@ -164,14 +145,41 @@ export function RevisionPage({ revision }: { readonly revision: number }) {
       />
       {current > 0 && target > 0 && (
         <RollBack
-          opened={asking !== undefined || isUndoing}
-          {...(asking ?? { revision: target, current, undone: isCurrent })}
+          opened={pendingRollback !== undefined || isUndoing}
+          {...(pendingRollback ?? { revision: target, current, undone: isCurrent })}
           close={() => {
-            setAsking(undefined)
+            setPendingRollback(undefined)
             if (isUndoing) setSearch({}, { replace: true })
           }}
         />
       )}
     </>
+  )
+}
+
+function RevisionFacts({ view, watchResult }: { readonly view: ConfigView; readonly watchResult: string | undefined }) {
+  const { t } = useTranslation()
+  const { t: tWatch } = useTranslation('watch')
+  return (
+    <dl className="h-facts">
+      <Fact label={t('column.when')}>
+        <Instant at={view.atEpochMs} />
+      </Fact>
+      <Fact label={t('column.who')}>{view.author}</Fact>
+      <Fact label={t('column.comment')}>
+        {view.comment === '' ? <span className="h-dim">{t('live.noComment')}</span> : view.comment}
+      </Fact>
+      <Fact label={t('revision.contents')}>
+        {t('revision.counts', {
+          vips: view.document.vips.length,
+          listeners: view.document.listeners.length,
+          pools: view.document.pools.length,
+        })}
+      </Fact>
+      <Fact label={t('revision.hash')} className="h-mono" title={view.hash}>
+        {view.hash.slice(0, 16)}…
+      </Fact>
+      {watchResult !== undefined && <Fact label={tWatch('result')}>{watchResult}</Fact>}
+    </dl>
   )
 }

@@ -74,11 +74,13 @@ export function ListenerPage({ name }: { readonly name: string }) {
         const set: ListenerPart['set'] = (field, change) =>
           edit(field === '' ? '' : `${pointer}/${field}`, changeListener(name, change))
         // The key keeps the panel's state and focus when the protocol changes to or from dns.
-        const place = <Place key="place" listener={listener} pointer={pointer} set={set} document={document} />
+        const place = (
+          <AddressAndProtocol key="place" listener={listener} pointer={pointer} set={set} document={document} />
+        )
         if (listener.protocol === 'dns')
           return (
             <>
-              <Now name={name} isProxy={false} />
+              <LiveStatus name={name} isProxy={false} />
               {place}
               <Slot name="dnsListener" listener={listener} pointer={pointer} set={set} />
               <Limits listener={listener} pointer={pointer} set={set} />
@@ -87,10 +89,10 @@ export function ListenerPage({ name }: { readonly name: string }) {
           )
         return (
           <>
-            <Now name={name} isProxy />
+            <LiveStatus name={name} isProxy />
             <Http3Status name={name} />
             <DirectStatus name={name} />
-            <Past name={name} />
+            <TrafficHistory name={name} />
             <Errors name={name} />
             <GrpcCalls name={name} />
             {place}
@@ -158,7 +160,7 @@ export function ListenerPage({ name }: { readonly name: string }) {
   )
 }
 
-function Now({ name, isProxy }: { readonly name: string; readonly isProxy: boolean }) {
+function LiveStatus({ name, isProxy }: { readonly name: string; readonly isProxy: boolean }) {
   const { t } = useTranslation()
   const format = useFormat()
   const live = useOverviewPart((overview) => overview.listeners.find((listener) => listener.name === name))
@@ -198,7 +200,7 @@ function Now({ name, isProxy }: { readonly name: string; readonly isProxy: boole
 }
 
 /** The listener's traffic plots, shown once it is applied. */
-function Past({ name }: { readonly name: string }) {
+function TrafficHistory({ name }: { readonly name: string }) {
   const isApplied = useOverviewPart((overview) => overview.listeners.some((listener) => listener.name === name))
   return isApplied === true && <Traffic series={`listener/${name}`} />
 }
@@ -241,7 +243,7 @@ function Errors({ name }: { readonly name: string }) {
 const noPool = ''
 
 /** Labels of the fields that a protocol change can remove. Others are shown by their name in the document. */
-const lostWords = {
+const removableFieldLabels = {
   pool: 'word.pool',
   headers: 'route.headerFields',
   normalizePath: 'route.normalizePath',
@@ -274,7 +276,8 @@ const lostWords = {
   forwardedHeaders: 'listener.forwarded',
   tunnelTimeout: 'listener.tunnelTimeout',
 } as const satisfies Partial<Record<keyof Listener, string>>
-const hasLostWord = (field: string): field is keyof typeof lostWords => field in lostWords
+const hasRemovableFieldLabel = (field: string): field is keyof typeof removableFieldLabels =>
+  field in removableFieldLabels
 
 const isHttp = ({ protocol }: Listener): boolean => protocol === 'http' || protocol === 'https'
 const hasRoutes = (listener: Listener): boolean =>
@@ -282,7 +285,12 @@ const hasRoutes = (listener: Listener): boolean =>
   listener.protocol === 'tls-passthrough' ||
   (listener.protocol === 'tcp' && offers(listener, 'routes'))
 
-function Place({ listener, pointer, set, document }: ListenerPart & { readonly document: ConfigurationDocument }) {
+function AddressAndProtocol({
+  listener,
+  pointer,
+  set,
+  document,
+}: ListenerPart & { readonly document: ConfigurationDocument }) {
   const { t } = useTranslation()
   const text = useFeatureText()
   const filterTitles = new Map(filterForms().map(({ name, texts }) => [name, text(`${texts}.title`)]))
@@ -358,8 +366,8 @@ function Place({ listener, pointer, set, document }: ListenerPart & { readonly d
               names: lostFields(listener, next).map((field) =>
                 field === 'routes'
                   ? `${t('route.title')} (${routes.join(', ')})`
-                  : hasLostWord(field)
-                    ? t(lostWords[field])
+                  : hasRemovableFieldLabel(field)
+                    ? t(removableFieldLabels[field])
                     : (filterTitles.get(field) ?? field),
               ),
             })
@@ -429,46 +437,23 @@ const inRow = /\/routes\/\d+\/(name|hosts|paths|pool)(\/\d+)?$/
 const routeSearchText = ({ route }: { readonly route: Route }): string =>
   [route.name, route.description, ...route.hosts, ...route.paths, ...poolsOfRoute(route)].join(' ')
 
-function Routes({ listener, pointer, set, document }: ListenerPart & { readonly document: ConfigurationDocument }) {
+interface RouteRow {
+  readonly route: Route
+  readonly at: number
+}
+
+/** The columns that edit a route's name, hosts, paths and pool. */
+function useRouteColumns(
+  { listener, pointer }: Pick<ListenerPart, 'listener' | 'pointer'>,
+  document: ConfigurationDocument,
+  change: (at: number, field: keyof Route, value: Route[keyof Route]) => void,
+): Column<RouteRow>[] {
   const { t } = useTranslation()
-  const { mayEdit, problems } = useEditing()
-  const problemOf = useProblem()
-  const requests = isHttp(listener)
+  const servesHttp = isHttp(listener)
   const isTcp = listener.protocol === 'tcp'
   const showsHosts = !isTcp || listener.tls !== undefined || listener.routes.some(({ hosts }) => hosts.length > 0)
-  const [{ search, route: linked }] = useUrlFilter(['search', 'route'])
-  /** The route whose details are shown: its index, -1: none. A problem that the row cannot show opens them. */
-  const [chosen, setOpen] = useState(() => listener.routes.findIndex(({ name }) => name === linked))
-  const [reveal, setReveal] = useState<{ readonly index: number }>()
-  const invalid = invalidIndexes(problems, `${pointer}/routes`)
-  const detailProblems = problems.filter(({ field }) => /\/routes\/\d+\//.test(field) && !inRow.test(field))
-  const invalidDetails = invalidIndexes(detailProblems, `${pointer}/routes`)
-  const hidden = listener.routes.findIndex((_, at) => invalidDetails.has(at))
   const poolChoices = document.pools.map(({ name }) => ({ value: name, label: name }))
-  const open = chosen < 0 ? hidden : chosen
-  const put = (field: string, routes: readonly Route[]) => set(field, (old) => ({ ...old, routes: [...routes] }))
-  const change = (at: number, field: keyof Route, value: Route[keyof Route]) =>
-    put(
-      `routes/${at}/${field}`,
-      listener.routes.map((route, index) => (index === at ? { ...route, [field]: value } : route)),
-    )
-  const move = (at: number, by: number) => {
-    const routes = [...listener.routes]
-    const [moved] = routes.splice(at, 1)
-    if (moved !== undefined) routes.splice(at + by, 0, moved)
-    put('', routes)
-    setReveal({ index: at + by })
-    if (open === at) setOpen(at + by)
-    else if (open === at + by) setOpen(at)
-  }
-  const remove = (at: number) => {
-    put('', listener.routes.toSpliced(at, 1))
-    if (open >= at) setOpen(open === at ? -1 : open - 1)
-  }
-  const opened = listener.routes[open]
-  const rows = listener.routes.map((route, at) => ({ route, at }))
-  type Row = (typeof rows)[number]
-  const columns: Column<Row>[] = [
+  return [
     { title: t('route.order'), width: 52, numeric: true, cell: ({ at }) => at + 1 },
     {
       title: t('column.name'),
@@ -487,12 +472,12 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
       ? [
           {
             title: t('route.hosts'),
-            cell: ({ route, at }: Row) => (
+            cell: ({ route, at }: RouteRow) => (
               <ListField
                 inTable
                 pointer={`${pointer}/routes/${at}/hosts`}
                 label={t('route.hostsOf', { name: route.name })}
-                placeholder={requests || isTcp ? t('route.anyHost') : 'www.example.com'}
+                placeholder={servesHttp || isTcp ? t('route.anyHost') : 'www.example.com'}
                 values={route.hosts}
                 onChange={(value) => change(at, 'hosts', value)}
               />
@@ -500,12 +485,14 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
           },
         ]
       : []),
-    ...(isTcp ? [{ title: t('route.sources'), cell: ({ route }: Row) => route.match?.sources.join(', ') || '–' }] : []),
-    ...(requests
+    ...(isTcp
+      ? [{ title: t('route.sources'), cell: ({ route }: RouteRow) => route.match?.sources.join(', ') || '–' }]
+      : []),
+    ...(servesHttp
       ? [
           {
             title: t('route.paths'),
-            cell: ({ route, at }: Row) => (
+            cell: ({ route, at }: RouteRow) => (
               <ListField
                 inTable
                 pointer={`${pointer}/routes/${at}/paths`}
@@ -545,6 +532,46 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
         </>
       ),
     },
+  ]
+}
+
+function Routes({ listener, pointer, set, document }: ListenerPart & { readonly document: ConfigurationDocument }) {
+  const { t } = useTranslation()
+  const { mayEdit, problems } = useEditing()
+  const problemOf = useProblem()
+  const [{ search, route: linked }] = useUrlFilter(['search', 'route'])
+  /** The route whose details are shown: its index, -1: none. A problem that the row cannot show opens them. */
+  const [chosen, setOpen] = useState(() => listener.routes.findIndex(({ name }) => name === linked))
+  const [reveal, setReveal] = useState<{ readonly index: number }>()
+  const invalid = invalidIndexes(problems, `${pointer}/routes`)
+  const detailProblems = problems.filter(({ field }) => /\/routes\/\d+\//.test(field) && !inRow.test(field))
+  const invalidDetails = invalidIndexes(detailProblems, `${pointer}/routes`)
+  const firstInvalid = listener.routes.findIndex((_, at) => invalidDetails.has(at))
+  const open = chosen < 0 ? firstInvalid : chosen
+  const put = (field: string, routes: readonly Route[]) => set(field, (old) => ({ ...old, routes: [...routes] }))
+  const change = (at: number, field: keyof Route, value: Route[keyof Route]) =>
+    put(
+      `routes/${at}/${field}`,
+      listener.routes.map((route, index) => (index === at ? { ...route, [field]: value } : route)),
+    )
+  const move = (at: number, by: number) => {
+    const routes = [...listener.routes]
+    const [moved] = routes.splice(at, 1)
+    if (moved !== undefined) routes.splice(at + by, 0, moved)
+    put('', routes)
+    setReveal({ index: at + by })
+    if (open === at) setOpen(at + by)
+    else if (open === at + by) setOpen(at)
+  }
+  const remove = (at: number) => {
+    put('', listener.routes.toSpliced(at, 1))
+    if (open >= at) setOpen(open === at ? -1 : open - 1)
+  }
+  const opened = listener.routes[open]
+  const rows = listener.routes.map((route, at) => ({ route, at }))
+  const fieldColumns = useRouteColumns({ listener, pointer }, document, change)
+  const columns: Column<RouteRow>[] = [
+    ...fieldColumns,
     {
       title: <span className="h-hidden">{t('route.tools')}</span>,
       width: 144,
@@ -563,14 +590,12 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
                 icon={IconArrowUp}
                 label={t('route.upOf', { name: route.name })}
                 disabled={at === 0}
-
                 onClick={() => move(at, -1)}
               />
               <IconButton
                 icon={IconArrowDown}
                 label={t('route.downOf', { name: route.name })}
                 disabled={at === listener.routes.length - 1}
-
                 onClick={() => move(at, 1)}
               />
               <RemoveButton label={t('route.removeOf', { name: route.name })} onClick={() => remove(at)} />
@@ -580,21 +605,17 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
       ),
     },
   ]
+  const addRoute = () => {
+    setReveal({ index: listener.routes.length })
+    if (listener.protocol === 'tcp') setOpen(listener.routes.length)
+    const name = freeName(`route-${listener.routes.length + 1}`, listener.routes)
+    put('', [...listener.routes, newRoute(name, listener.pool ?? document.pools[0]?.name ?? '')])
+  }
   const add = (
     <AddButton
       compact
       blocked={document.pools.length === 0 ? t('route.poolFirst') : undefined}
-      onClick={() => {
-        setReveal({ index: listener.routes.length })
-        if (isTcp) setOpen(listener.routes.length)
-        put('', [
-          ...listener.routes,
-          newRoute(
-            freeName(`route-${listener.routes.length + 1}`, listener.routes),
-            listener.pool ?? document.pools[0]?.name ?? '',
-          ),
-        ])
-      }}
+      onClick={addRoute}
       testId="add-route"
     >
       {t('route.add')}
@@ -612,7 +633,7 @@ function Routes({ listener, pointer, set, document }: ListenerPart & { readonly 
         <EmptyState
           title={t('route.none')}
           next={
-            !requests
+            !isHttp(listener)
               ? t('route.noneForConnections')
               : listener.pool === undefined
                 ? t('route.none404')

@@ -84,15 +84,15 @@ export function RouteDetails({ protocol, ...props }: Part & Pick<Listener, 'prot
         />
       </FieldGrid>
       {protocol.startsWith('http') ? (
-        <OfRequests {...props} />
+        <HttpRoute {...props} />
       ) : (
-        <OfConnections {...props} isTcp={protocol === 'tcp'} />
+        <ConnectionRoute {...props} isTcp={protocol === 'tcp'} />
       )}
     </div>
   )
 }
 
-function OfConnections({ isTcp, ...props }: Part & { readonly isTcp: boolean }) {
+function ConnectionRoute({ isTcp, ...props }: Part & { readonly isTcp: boolean }) {
   const { t } = useTranslation()
   const { route, pointer, onChange } = props
   return (
@@ -113,7 +113,7 @@ function OfConnections({ isTcp, ...props }: Part & { readonly isTcp: boolean }) 
   )
 }
 
-function OfRequests(props: Part) {
+function HttpRoute(props: Part) {
   const { t } = useTranslation()
   const { route, pointer, document, onChange } = props
   const isHttps = document.listeners[Number(pointer.split('/')[2])]?.protocol === 'https'
@@ -225,7 +225,7 @@ function OfRequests(props: Part) {
         </Box>
       )}
       {route.pools !== undefined && <Weights {...props} />}
-      {(kind === 'pool' || kind === 'pools' || kind === 'static') && <OnTheWay {...props} />}
+      {(kind === 'pool' || kind === 'pools' || kind === 'static') && <ProxySettings {...props} />}
       <EdgeFilters
         owner={route}
         listener={document.listeners[Number(pointer.split('/')[2])]!}
@@ -533,24 +533,26 @@ function RouteTimeouts({
   ))
 }
 
-function OnTheWay({ route, pointer, document, onChange }: Part) {
+/** The settings of a route that sends requests to a pool. */
+function ProxySettings(props: Part) {
+  return (
+    <>
+      <RewriteSettings {...props} />
+      <BodyLimitSettings {...props} />
+      <TimeoutAndRetrySettings {...props} />
+      <MirrorSettings {...props} />
+    </>
+  )
+}
+
+function RewriteSettings({ route, pointer, onChange }: Part) {
   const { t } = useTranslation()
-  const { rewrite, timeouts, mirror, retries } = route
+  const { rewrite } = route
   const putRewrite = (field: keyof Rewrite, value: Rewrite[keyof Rewrite]) => {
     const next = withOptional(rewrite ?? {}, field, value)
     onChange(`rewrite/${field}`, withOptional(route, 'rewrite', Object.keys(next).length === 0 ? undefined : next))
   }
-  const putRetries = <K extends keyof Retries>(field: K, value: Retries[K]) =>
-    onChange(`retries/${field}`, { ...route, retries: { ...newRetries, ...retries, [field]: value } })
-  const after = retries?.after ?? newRetries.after
   const bindRewrite = bindFields<Rewrite>(`${pointer}/rewrite`, rewrite ?? {}, putRewrite)
-  const bindRoute = bindFields(pointer, route, (key, value) => onChange(key, withOptional(route, key, value)))
-  const bindMirror =
-    mirror &&
-    bindFields(`${pointer}/mirror`, mirror, (key, value) =>
-      onChange(`mirror/${key}`, { ...route, mirror: { ...mirror, [key]: value } }),
-    )
-  const bindRetries = bindFields(`${pointer}/retries`, retries ?? newRetries, putRetries)
   return (
     <>
       <FoldingPart
@@ -608,112 +610,137 @@ function OnTheWay({ route, pointer, document, onChange }: Part) {
           onChange={(value) => onChange('rewriteResponse', withOptional(route, 'rewriteResponse', value))}
         />
       </FoldingPart>
-      <FoldingPart
-        title={t('http.body')}
-        pointers={[`${pointer}/maxRequestBodyBytes`]}
-        holds={[route.maxRequestBodyBytes !== undefined && t('http.bodyLimit')]}
-        columns={4}
-      >
-        <BodyLimitField
-          pointer={`${pointer}/maxRequestBodyBytes`}
-          hint={t('http.routeBodyLimitHint')}
-          value={route.maxRequestBodyBytes}
-          onChange={(value) => onChange('maxRequestBodyBytes', withOptional(route, 'maxRequestBodyBytes', value))}
-        />
-      </FoldingPart>
-      <FoldingPart
-        title={t('route.timeoutsAndRetries')}
-        pointers={[`${pointer}/timeouts`, `${pointer}/retries`]}
-        holds={[
-          ...(['request', 'serverIdle', 'tunnel'] as const).map(
-            (field) => timeouts?.[field] !== undefined && t(`route.${field}Time`),
-          ),
-          retries !== undefined && t('route.retries'),
-        ]}
-        columns={4}
-      >
-        <RouteTimeouts
-          route={route}
-          pointer={pointer}
-          onChange={onChange}
-          fields={['request', 'serverIdle', 'tunnel']}
-        />
-        <SwitchField {...bindRoute.toggle('retries', newRetries)} textKey="route.retries" testId="route-retries" />
-        {retries !== undefined && (
-          <>
-            <SchemaField {...bindRetries.field('attempts')} label={t('route.attempts')} />
-            {(['connect-failure', 'reset', 'timeout'] as const).map((reason) => (
-              <SwitchField
-                key={reason}
-                pointer={`${pointer}/retries/after/${reason}`}
-                label={t(`route.${reason}`)}
-                value={after.includes(reason)}
-                onChange={(value) =>
-                  putRetries('after', value ? [...after, reason] : after.filter((one) => one !== reason))
-                }
-              />
-            ))}
-            <ListField
-              pointer={`${pointer}/retries/statuses`}
-              textKey="route.statuses"
-              placeholder="503"
-              values={retries.statuses.map(String)}
-              onChange={(values) =>
-                putRetries(
-                  'statuses',
-                  values.map((value) => numberOf(value) ?? 0),
-                )
-              }
-            />
-            <GrpcStatusesField
-              pointer={`${pointer}/retries/grpcStatuses`}
-              value={retries.grpcStatuses}
-              onChange={(value) =>
-                onChange('retries/grpcStatuses', { ...route, retries: withOptional(retries, 'grpcStatuses', value) })
-              }
-            />
-            <SchemaField {...bindRetries.field('budgetPercent')} textKey="route.budget" />
-            <SchemaField {...bindRetries.field('maxBodyBytes')} textKey="route.keptBody" />
-          </>
-        )}
-      </FoldingPart>
-      <FoldingPart
-        title={t('route.mirror')}
-        pointers={[`${pointer}/mirror`]}
-        holds={[mirror !== undefined && `${mirror.pool} ${mirror.percent} %`]}
-        columns={4}
-      >
-        <ChoiceField
-          searchable
-          pointer={`${pointer}/mirror/pool`}
-          label={t('route.mirrorPool')}
-          hint={t('route.mirrorHint')}
-          value={mirror?.pool ?? ''}
-          choices={['', ...namesOf(document.pools)]}
-          onChange={(pool) =>
-            onChange(
-              'mirror',
-              withOptional(
-                route,
-                'mirror',
-                pool === '' ? undefined : withDefaults('/listeners/[]/routes/[]/mirror', { ...mirror, pool }),
-              ),
-            )
-          }
-          emptyLabel={t('route.noMirror')}
-        />
-        {bindMirror !== undefined && (
-          <>
-            <SchemaField {...bindMirror.field('percent')} label={t('route.share')} />
-            <SchemaField
-              {...bindMirror.field('maxBodyBytes')}
-              label={t('route.keptBody')}
-              hint={t('route.mirrorBodyHint')}
-            />
-          </>
-        )}
-      </FoldingPart>
     </>
+  )
+}
+
+function BodyLimitSettings({ route, pointer, onChange }: Part) {
+  const { t } = useTranslation()
+  return (
+    <FoldingPart
+      title={t('http.body')}
+      pointers={[`${pointer}/maxRequestBodyBytes`]}
+      holds={[route.maxRequestBodyBytes !== undefined && t('http.bodyLimit')]}
+      columns={4}
+    >
+      <BodyLimitField
+        pointer={`${pointer}/maxRequestBodyBytes`}
+        hint={t('http.routeBodyLimitHint')}
+        value={route.maxRequestBodyBytes}
+        onChange={(value) => onChange('maxRequestBodyBytes', withOptional(route, 'maxRequestBodyBytes', value))}
+      />
+    </FoldingPart>
+  )
+}
+
+function TimeoutAndRetrySettings({ route, pointer, onChange }: Part) {
+  const { t } = useTranslation()
+  const { timeouts, retries } = route
+  const putRetries = <K extends keyof Retries>(field: K, value: Retries[K]) =>
+    onChange(`retries/${field}`, { ...route, retries: { ...newRetries, ...retries, [field]: value } })
+  const after = retries?.after ?? newRetries.after
+  const bindRoute = bindFields(pointer, route, (key, value) => onChange(key, withOptional(route, key, value)))
+  const bindRetries = bindFields(`${pointer}/retries`, retries ?? newRetries, putRetries)
+  return (
+    <FoldingPart
+      title={t('route.timeoutsAndRetries')}
+      pointers={[`${pointer}/timeouts`, `${pointer}/retries`]}
+      holds={[
+        ...(['request', 'serverIdle', 'tunnel'] as const).map(
+          (field) => timeouts?.[field] !== undefined && t(`route.${field}Time`),
+        ),
+        retries !== undefined && t('route.retries'),
+      ]}
+      columns={4}
+    >
+      <RouteTimeouts route={route} pointer={pointer} onChange={onChange} fields={['request', 'serverIdle', 'tunnel']} />
+      <SwitchField {...bindRoute.toggle('retries', newRetries)} textKey="route.retries" testId="route-retries" />
+      {retries !== undefined && (
+        <>
+          <SchemaField {...bindRetries.field('attempts')} label={t('route.attempts')} />
+          {(['connect-failure', 'reset', 'timeout'] as const).map((reason) => (
+            <SwitchField
+              key={reason}
+              pointer={`${pointer}/retries/after/${reason}`}
+              label={t(`route.${reason}`)}
+              value={after.includes(reason)}
+              onChange={(value) =>
+                putRetries('after', value ? [...after, reason] : after.filter((one) => one !== reason))
+              }
+            />
+          ))}
+          <ListField
+            pointer={`${pointer}/retries/statuses`}
+            textKey="route.statuses"
+            placeholder="503"
+            values={retries.statuses.map(String)}
+            onChange={(values) =>
+              putRetries(
+                'statuses',
+                values.map((value) => numberOf(value) ?? 0),
+              )
+            }
+          />
+          <GrpcStatusesField
+            pointer={`${pointer}/retries/grpcStatuses`}
+            value={retries.grpcStatuses}
+            onChange={(value) =>
+              onChange('retries/grpcStatuses', { ...route, retries: withOptional(retries, 'grpcStatuses', value) })
+            }
+          />
+          <SchemaField {...bindRetries.field('budgetPercent')} textKey="route.budget" />
+          <SchemaField {...bindRetries.field('maxBodyBytes')} textKey="route.keptBody" />
+        </>
+      )}
+    </FoldingPart>
+  )
+}
+
+function MirrorSettings({ route, pointer, document, onChange }: Part) {
+  const { t } = useTranslation()
+  const { mirror } = route
+  const bindMirror =
+    mirror &&
+    bindFields(`${pointer}/mirror`, mirror, (key, value) =>
+      onChange(`mirror/${key}`, { ...route, mirror: { ...mirror, [key]: value } }),
+    )
+  return (
+    <FoldingPart
+      title={t('route.mirror')}
+      pointers={[`${pointer}/mirror`]}
+      holds={[mirror !== undefined && `${mirror.pool} ${mirror.percent} %`]}
+      columns={4}
+    >
+      <ChoiceField
+        searchable
+        pointer={`${pointer}/mirror/pool`}
+        label={t('route.mirrorPool')}
+        hint={t('route.mirrorHint')}
+        value={mirror?.pool ?? ''}
+        choices={['', ...namesOf(document.pools)]}
+        onChange={(pool) =>
+          onChange(
+            'mirror',
+            withOptional(
+              route,
+              'mirror',
+              pool === '' ? undefined : withDefaults('/listeners/[]/routes/[]/mirror', { ...mirror, pool }),
+            ),
+          )
+        }
+        emptyLabel={t('route.noMirror')}
+      />
+      {bindMirror !== undefined && (
+        <>
+          <SchemaField {...bindMirror.field('percent')} label={t('route.share')} />
+          <SchemaField
+            {...bindMirror.field('maxBodyBytes')}
+            label={t('route.keptBody')}
+            hint={t('route.mirrorBodyHint')}
+          />
+        </>
+      )}
+    </FoldingPart>
   )
 }
 

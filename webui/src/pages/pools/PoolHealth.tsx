@@ -60,6 +60,17 @@ type TargetTexts = Readonly<
   >
 >
 
+/** The texts that differ between the check of a pool and that of a balanced name. */
+function useCheckTexts(targetTexts: TargetTexts | undefined) {
+  const { t } = useTranslation()
+  const textOf = (key: Exclude<keyof TargetTexts, 'roleHint'>): string => targetTexts?.[key] ?? t(`probe.${key}`)
+  const labelled = (key: 'version' | 'address' | 'port' | 'interval') => ({
+    label: t(`probe.${key}`),
+    hint: textOf(`${key}Hint`),
+  })
+  return { textOf, labelled }
+}
+
 /** The form of an active health check, of a pool or of a balanced name. */
 export function HealthCheckPanel({
   probe,
@@ -87,20 +98,16 @@ export function HealthCheckPanel({
   const { t } = useTranslation()
   const put = <K extends keyof HealthCheck>(field: K, value: HealthCheck[K] | undefined) =>
     change(`${pointer}/${field}`, (before) => withOptional(before, field, value))
-  const http = probe.type === 'http' || probe.type === 'https'
+  const isHttp = probe.type === 'http' || probe.type === 'https'
   const tlsByDefault = probe.type === 'grpc' && hasTls
-  const secure =
+  const usesTls =
     probe.type === 'https' || probe.type === 'tls' || (probeUses(probe.type, 'tls') && (probe.tls ?? tlsByDefault))
-  const bytes = probe.type === 'tcp' || probe.type === 'tls' || probe.type === 'udp'
+  const sendsRawBytes = probe.type === 'tcp' || probe.type === 'tls' || probe.type === 'udp'
   const bind = bindFields(pointer, probe, put)
   const types = probeTypes(targetTexts === undefined ? 'member' : 'target').filter(
     (type) => title === undefined || type !== 'none',
   )
-  const textOf = (key: Exclude<keyof TargetTexts, 'roleHint'>): string => targetTexts?.[key] ?? t(`probe.${key}`)
-  const labelled = (key: 'version' | 'address' | 'port' | 'interval') => ({
-    label: t(`probe.${key}`),
-    hint: textOf(`${key}Hint`),
-  })
+  const { textOf, labelled } = useCheckTexts(targetTexts)
   return (
     <Panel
       title={title ?? t('pool.check')}
@@ -118,7 +125,7 @@ export function HealthCheckPanel({
             change(`${pointer}/type`, (before) => withProbeType(before, value as HealthCheck['type']))
           }
         />
-        {http ? (
+        {isHttp ? (
           <TextField mono {...bind.field('path')} textKey="probe.path" />
         ) : probe.type === 'grpc' ? (
           <TextField mono {...bind.optionalTrimmed('service')} textKey="probe.service" />
@@ -127,10 +134,10 @@ export function HealthCheckPanel({
         ) : (
           <span />
         )}
-        {(http || probe.type === 'grpc') && (
+        {(isHttp || probe.type === 'grpc') && (
           <TextField mono {...bind.field('host')} textKey="probe.host" placeholder={textOf('hostDefault')} />
         )}
-        {http && <TextField mono {...bind.field('expectStatus')} textKey="probe.status" />}
+        {isHttp && <TextField mono {...bind.field('expectStatus')} textKey="probe.status" />}
         <ProtocolFields
           roleHint={targetTexts?.roleHint ?? t('protocolCheck.roleHint')}
           tlsByDefault={tlsByDefault}
@@ -138,7 +145,7 @@ export function HealthCheckPanel({
           pointer={pointer}
           change={change}
         />
-        {bytes && (probe.steps ?? []).length === 0 && (
+        {sendsRawBytes && (probe.steps ?? []).length === 0 && (
           <>
             <TextField mono {...bind.optional('send')} textKey="probe.send" />
             <TextField
@@ -149,7 +156,7 @@ export function HealthCheckPanel({
             />
           </>
         )}
-        {secure && (
+        {usesTls && (
           <>
             <TextField mono {...bind.optionalTrimmed('sni')} textKey="probe.sni" />
             <SwitchField {...bind.toggle('verify', true)} value={probe.verify === true} textKey="probe.verify" />
@@ -165,87 +172,7 @@ export function HealthCheckPanel({
         )}
       </FieldGrid>
       {probe.type !== 'none' && (
-        <FoldingPart
-          title={t('probe.further')}
-          testId="health-check-further"
-          pointers={[
-            'protocol',
-            'method',
-            'expectBody',
-            'expectBodyPattern',
-            'downInterval',
-            'fastInterval',
-            'connectTimeout',
-            'maxLatency',
-            'address',
-            'port',
-            'headers',
-          ].map((field) => `${pointer}/${field}`)}
-          holds={[
-            probe.protocol !== undefined && t('probe.version'),
-            probe.method !== undefined && t('probe.method'),
-            probe.expectBody !== undefined && t('probe.body'),
-            probe.expectBodyPattern !== undefined && t('probe.bodyPattern'),
-            probe.downInterval !== undefined && t('probe.downInterval'),
-            probe.fastInterval !== undefined && t('probe.fastInterval'),
-            probe.connectTimeout !== undefined && t('probe.connectTimeout'),
-            probe.maxLatency !== undefined && t('probe.latency'),
-            probe.address !== undefined && t('probe.address'),
-            probe.port !== undefined && t('probe.port'),
-            probe.headers !== undefined && t('probe.headers'),
-          ]}
-        >
-          <FieldGrid columns={2}>
-            {http && (
-              <>
-                <ChoiceField
-                  pointer={`${pointer}/protocol`}
-                  {...labelled('version')}
-                  value={probe.protocol ?? 'default'}
-                  choices={[
-                    { value: 'default', label: t('probe.versionDefault') },
-                    { value: 'http1', label: 'HTTP/1.1' },
-                    { value: 'http2', label: 'HTTP/2' },
-                    ...(probe.type === 'https' ? [{ value: 'auto', label: 'ALPN' }] : []),
-                  ]}
-                  onChange={(value) =>
-                    put('protocol', value === 'default' ? undefined : (value as HealthCheck['protocol']))
-                  }
-                />
-                <ChoiceField
-                  pointer={`${pointer}/method`}
-                  textKey="probe.method"
-                  value={probe.method ?? 'GET'}
-                  choices={[...new Set([...methods, probe.method ?? 'GET'])]}
-                  onChange={(value) => put('method', value === 'GET' ? undefined : value)}
-                />
-                <TextField {...bind.optional('expectBody')} textKey="probe.body" />
-                <TextField mono {...bind.optional('expectBodyPattern')} textKey="probe.bodyPattern" />
-              </>
-            )}
-            <DurationField {...bind.optional('downInterval')} textKey="probe.downInterval" />
-            <DurationField {...bind.optional('fastInterval')} textKey="probe.fastInterval" />
-            {!['udp', 'radius', 'script'].includes(probe.type) && (
-              <DurationField {...bind.optional('connectTimeout')} textKey="probe.connectTimeout" />
-            )}
-            <DurationField {...bind.optional('maxLatency')} textKey="probe.latency" />
-            <TextField mono {...bind.optionalTrimmed('address')} {...labelled('address')} />
-            <TextField
-              mono
-              pointer={`${pointer}/port`}
-              {...labelled('port')}
-              value={String(probe.port ?? '')}
-              onChange={(value) => put('port', portOf(value))}
-            />
-          </FieldGrid>
-          {probeUses(probe.type, 'headers') && (
-            <ProbeHeaders
-              pointer={`${pointer}/headers`}
-              headers={probe.headers ?? []}
-              onChange={(headers) => put('headers', headers.length === 0 ? undefined : headers)}
-            />
-          )}
-        </FoldingPart>
+        <AdvancedCheckFields probe={probe} pointer={pointer} targetTexts={targetTexts} put={put} />
       )}
       {probeUses(probe.type, 'steps') && <CheckSteps check={probe} pointer={pointer} change={change} />}
       {probe.type !== 'none' && children}
@@ -255,6 +182,106 @@ export function HealthCheckPanel({
         </Group>
       )}
     </Panel>
+  )
+}
+
+function AdvancedCheckFields({
+  probe,
+  pointer,
+  targetTexts,
+  put,
+}: {
+  readonly probe: HealthCheck
+  readonly pointer: string
+  readonly targetTexts: TargetTexts | undefined
+  readonly put: <K extends keyof HealthCheck>(field: K, value: HealthCheck[K] | undefined) => void
+}) {
+  const { t } = useTranslation()
+  const { labelled } = useCheckTexts(targetTexts)
+  const isHttp = probe.type === 'http' || probe.type === 'https'
+  const bind = bindFields(pointer, probe, put)
+  return (
+    <FoldingPart
+      title={t('probe.further')}
+      testId="health-check-further"
+      pointers={[
+        'protocol',
+        'method',
+        'expectBody',
+        'expectBodyPattern',
+        'downInterval',
+        'fastInterval',
+        'connectTimeout',
+        'maxLatency',
+        'address',
+        'port',
+        'headers',
+      ].map((field) => `${pointer}/${field}`)}
+      holds={[
+        probe.protocol !== undefined && t('probe.version'),
+        probe.method !== undefined && t('probe.method'),
+        probe.expectBody !== undefined && t('probe.body'),
+        probe.expectBodyPattern !== undefined && t('probe.bodyPattern'),
+        probe.downInterval !== undefined && t('probe.downInterval'),
+        probe.fastInterval !== undefined && t('probe.fastInterval'),
+        probe.connectTimeout !== undefined && t('probe.connectTimeout'),
+        probe.maxLatency !== undefined && t('probe.latency'),
+        probe.address !== undefined && t('probe.address'),
+        probe.port !== undefined && t('probe.port'),
+        probe.headers !== undefined && t('probe.headers'),
+      ]}
+    >
+      <FieldGrid columns={2}>
+        {isHttp && (
+          <>
+            <ChoiceField
+              pointer={`${pointer}/protocol`}
+              {...labelled('version')}
+              value={probe.protocol ?? 'default'}
+              choices={[
+                { value: 'default', label: t('probe.versionDefault') },
+                { value: 'http1', label: 'HTTP/1.1' },
+                { value: 'http2', label: 'HTTP/2' },
+                ...(probe.type === 'https' ? [{ value: 'auto', label: 'ALPN' }] : []),
+              ]}
+              onChange={(value) =>
+                put('protocol', value === 'default' ? undefined : (value as HealthCheck['protocol']))
+              }
+            />
+            <ChoiceField
+              pointer={`${pointer}/method`}
+              textKey="probe.method"
+              value={probe.method ?? 'GET'}
+              choices={[...new Set([...methods, probe.method ?? 'GET'])]}
+              onChange={(value) => put('method', value === 'GET' ? undefined : value)}
+            />
+            <TextField {...bind.optional('expectBody')} textKey="probe.body" />
+            <TextField mono {...bind.optional('expectBodyPattern')} textKey="probe.bodyPattern" />
+          </>
+        )}
+        <DurationField {...bind.optional('downInterval')} textKey="probe.downInterval" />
+        <DurationField {...bind.optional('fastInterval')} textKey="probe.fastInterval" />
+        {!['udp', 'radius', 'script'].includes(probe.type) && (
+          <DurationField {...bind.optional('connectTimeout')} textKey="probe.connectTimeout" />
+        )}
+        <DurationField {...bind.optional('maxLatency')} textKey="probe.latency" />
+        <TextField mono {...bind.optionalTrimmed('address')} {...labelled('address')} />
+        <TextField
+          mono
+          pointer={`${pointer}/port`}
+          {...labelled('port')}
+          value={String(probe.port ?? '')}
+          onChange={(value) => put('port', portOf(value))}
+        />
+      </FieldGrid>
+      {probeUses(probe.type, 'headers') && (
+        <ProbeHeaders
+          pointer={`${pointer}/headers`}
+          headers={probe.headers ?? []}
+          onChange={(headers) => put('headers', headers.length === 0 ? undefined : headers)}
+        />
+      )}
+    </FoldingPart>
   )
 }
 

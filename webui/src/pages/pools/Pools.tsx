@@ -2,7 +2,7 @@
 import { useMemo, useState } from 'react'
 import { useTranslation } from 'react-i18next'
 import { useLocation } from 'wouter'
-import type { Pool } from '../../../../node/api/contract/types.ts'
+import type { ConfigurationDocument, Pool } from '../../../../node/api/contract/types.ts'
 import { useOverview } from '../../api/queries.ts'
 import { AddButton } from '../../display/Allowed.tsx'
 import { byName, DataTable, ExpandButton, type Column } from '../../display/DataTable.tsx'
@@ -28,7 +28,6 @@ import { ManagerMark } from '../../draft/ManagerMark.tsx'
 export function Pools() {
   const { t } = useTranslation()
   const format = useFormat()
-  const text = useFeatureText()
   const { edit, current, document: edited } = useEditing()
   const users = useMemo(() => (edited === undefined ? undefined : usersByPool(edited)), [edited])
   const [, navigate] = useLocation()
@@ -72,50 +71,19 @@ export function Pools() {
           {
             title: t('pool.health'),
             cell: (pool) => {
-              const now = live.get(pool.name)
-              return now === undefined ? (
+              const livePool = live.get(pool.name)
+              return livePool === undefined ? (
                 <Status kind="off">{t('state.notApplied')}</Status>
               ) : (
-                <LivePoolState pool={now} />
+                <LivePoolState pool={livePool} />
               )
             },
           },
           { title: t('pool.balance'), cell: (pool) => t(`balance.${pool.balance}`) },
-          {
-            title: t('pool.check'),
-            cell: (pool) => {
-              const probe = pool.healthCheck
-              if (probe.type === 'none') return <span className="h-dim">{t('probe.none')}</span>
-              const what =
-                probe.type === 'http' || probe.type === 'https'
-                  ? probe.path
-                  : probe.type === 'script'
-                    ? (probe.script ?? '')
-                    : ''
-              return `${t(`probe.${probe.type}`)} ${what} · ${t('probe.every', { interval: probe.interval })}`
-            },
-          },
+          { title: t('pool.check'), cell: (pool) => <CheckSummary probe={pool.healthCheck} /> },
           {
             title: t('pool.usedBy'),
-            cell: (pool) => {
-              const names = [
-                ...(users?.get(pool.name) ?? []).map((name) => ({ name, href: `/listeners/${name}` })),
-                ...(edited === undefined ? [] : featureUsersOfPool(edited, pool.name)).map((user) => ({
-                  name: text(user.label, { name: user.name }),
-                  href: placeOf(user.pointer, edited).href,
-                })),
-              ]
-              return names.length === 0 ? (
-                <span className="h-dim">{t('pool.unused')}</span>
-              ) : (
-                names.map(({ name, href }, at) => (
-                  <span key={name}>
-                    {at > 0 && ', '}
-                    <PageLink href={href}>{name}</PageLink>
-                  </span>
-                ))
-              )
-            },
+            cell: (pool) => <PoolUsers pool={pool} listeners={users?.get(pool.name) ?? []} edited={edited} />,
           },
           { title: t('column.active'), numeric: true, cell: (pool) => format.count(live.get(pool.name)?.active ?? 0) },
           {
@@ -154,8 +122,13 @@ export function Pools() {
                   pageSize={25}
                   below={({ name }) => {
                     if (!opened.has(name)) return false
-                    const [inForce, now] = [current?.document.pools.find((pool) => pool.name === name), live.get(name)]
-                    return inForce !== undefined && now !== undefined && <MemberSteps pool={inForce} live={now} />
+                    const [applied, livePool] = [
+                      current?.document.pools.find((pool) => pool.name === name),
+                      live.get(name),
+                    ]
+                    return (
+                      applied !== undefined && livePool !== undefined && <MemberSteps pool={applied} live={livePool} />
+                    )
                   }}
                   testId="pool-list"
                 />
@@ -179,5 +152,44 @@ export function Pools() {
         )
       }}
     </WithDocument>
+  )
+}
+
+function CheckSummary({ probe }: { readonly probe: Pool['healthCheck'] }) {
+  const { t } = useTranslation()
+  if (probe.type === 'none') return <span className="h-dim">{t('probe.none')}</span>
+  const target =
+    probe.type === 'http' || probe.type === 'https' ? probe.path : probe.type === 'script' ? (probe.script ?? '') : ''
+  return `${t(`probe.${probe.type}`)} ${target} · ${t('probe.every', { interval: probe.interval })}`
+}
+
+/** Links to the listeners and features that use a pool. */
+function PoolUsers({
+  pool,
+  listeners,
+  edited,
+}: {
+  readonly pool: Pool
+  readonly listeners: readonly string[]
+  readonly edited: ConfigurationDocument | undefined
+}) {
+  const { t } = useTranslation()
+  const text = useFeatureText()
+  const names = [
+    ...listeners.map((name) => ({ name, href: `/listeners/${name}` })),
+    ...(edited === undefined ? [] : featureUsersOfPool(edited, pool.name)).map((user) => ({
+      name: text(user.label, { name: user.name }),
+      href: placeOf(user.pointer, edited).href,
+    })),
+  ]
+  return names.length === 0 ? (
+    <span className="h-dim">{t('pool.unused')}</span>
+  ) : (
+    names.map(({ name, href }, at) => (
+      <span key={name}>
+        {at > 0 && ', '}
+        <PageLink href={href}>{name}</PageLink>
+      </span>
+    ))
   )
 }

@@ -22,6 +22,31 @@ function refusedText(t: TFunction<'console'>): string {
     : t('signIn.refused.failed')
 }
 
+/** The label of the identity provider; empty if there is none. */
+function useProviderLabel(): string {
+  const [provider, setProvider] = useState('')
+  useEffect(() => {
+    // If this request fails, the password form is still shown.
+    call<ProviderOffer>('GET', '/session/provider').then(
+      ({ label }) => setProvider(label ?? ''),
+      () => undefined,
+    )
+  }, [])
+  return provider
+}
+
+/** The seconds that remain, and a function that starts the countdown. */
+function useCountdown(): [number, (seconds: number) => void] {
+  const [waitSeconds, setWaitSeconds] = useState(0)
+  const waiting = waitSeconds > 0
+  useEffect(() => {
+    if (!waiting) return
+    const timer = setInterval(() => setWaitSeconds((seconds) => seconds - 1), 1000)
+    return () => clearInterval(timer)
+  }, [waiting])
+  return [waitSeconds, setWaitSeconds]
+}
+
 export function SignIn({ ended }: { readonly ended: boolean }) {
   const { t } = useTranslation()
   const failureText = useFailureText()
@@ -33,14 +58,7 @@ export function SignIn({ ended }: { readonly ended: boolean }) {
   const [failure, setFailure] = useState<unknown>()
   /** The password was right, and the second step is next. */
   const [asksCode, setAsksCode] = useState(false)
-  const [provider, setProvider] = useState('')
-  useEffect(() => {
-    // If this request fails, the password form is still shown.
-    call<ProviderOffer>('GET', '/session/provider').then(
-      ({ label }) => setProvider(label ?? ''),
-      () => undefined,
-    )
-  }, [])
+  const provider = useProviderLabel()
   // Clear the provider's error after a successful sign-in.
   useEffect(
     () => () => {
@@ -48,16 +66,11 @@ export function SignIn({ ended }: { readonly ended: boolean }) {
     },
     [],
   )
-  const [waitSeconds, setWaitSeconds] = useState(0)
+  const [waitSeconds, setWaitSeconds] = useCountdown()
   const waiting = waitSeconds > 0
   useEffect(() => {
     document.title = `${t('signIn.title')} · Haechi`
   }, [t])
-  useEffect(() => {
-    if (!waiting) return
-    const timer = setInterval(() => setWaitSeconds((seconds) => seconds - 1), 1000)
-    return () => clearInterval(timer)
-  }, [waiting])
 
   const submit = async (event: SyntheticEvent) => {
     event.preventDefault()
