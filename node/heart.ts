@@ -3,7 +3,6 @@
  * heartbeat or a lease renewal. The parts are in `cluster/control-process/` and `cluster/failover/`. A witness is a
  * heart without a child.
  */
-import type { ConsensusHooks } from '../consensus/contract/consensus.ts'
 import { maxProductLength, spokenProtocols } from '../consensus/contract/versions.ts'
 import { CredentialStore } from '../consensus/identity/credential-store.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
@@ -17,6 +16,7 @@ import { Peers } from './cluster/failover/peers.ts'
 import { ChildChannel, type ChildLink } from './cluster/control-process/child-channel.ts'
 import { routeMessage } from './cluster/control-process/child-messages.ts'
 import { ChildSupervisor } from './cluster/control-process/child-supervisor.ts'
+import { consensusHooks } from './cluster/control-process/consensus-hooks.ts'
 import { CredentialExchange } from './cluster/control-process/credentials.ts'
 import { endLeftoverChildren } from './cluster/control-process/leftover.ts'
 import { raisePriority } from './cluster/control-process/priority.ts'
@@ -108,43 +108,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
 
   // A witness is never ready, and consensus moves the leadership away from it.
   const checkReadiness = (): void => void (witness || policy.checkReadiness())
-  const hooks: ConsensusHooks = {
-    committed: (entries) => channel.committed(entries),
-    restore: (meta, chunks) => channel.restore(meta, chunks),
-    // The names in a lease are VIP addresses here.
-    lease: (lease) => node.vips?.lease(lease === null ? null : { ...lease, only: lease.names }),
-    settled: () => node.vips?.settled() ?? Promise.resolve(),
-    promised: (holders) => node.groups?.promised(holders),
-    leaving: () => control.finishRequests(),
-    closeFence: () => node.vips?.close() ?? Promise.resolve(),
-    transferRequested: (to, why, group) => {
-      if (why === 'asked') return policy.byOperator(to, group)
-      return why === 'storage' ? policy.fromBadDisk() : policy.toPreferred(to)
-    },
-    changed: (consensus) => {
-      const { role, term, leader } = consensus
-      // Not deferred: a node that is behind must stop being ready before it gets a lease.
-      if (!witness && node.consensus !== undefined) own.catchUp.update(consensus)
-      node.groups?.follow(leader, term)
-      if (role === 'leader' && term > own.standbyTerm) own.standbyTerm = -1
-      // Deferred, because consensus must not be re-entered from its own hook.
-      if (role === 'leader') setImmediate(checkReadiness)
-      status.queue()
-    },
-    gossip: (from, message) => {
-      const [tag, data] = [message[0], message.subarray(1)]
-      if (tag === gossipTag.readiness) peers.heard(from, data)
-      else if (tag === gossipTag.measurement) {
-        if (comparer.heard(from, data)) compareNodes()
-      } else if (tag === gossipTag.portProbes) comparer.prober?.heard(Buffer.from(data).toString())
-      else if (tag === gossipTag.groups) node.groups?.heard(data)
-      else if (tag === gossipTag.drains) node.vips?.drainMessage(from, data)
-      else if (tag === gossipTag.storage) storage.heard(from, data)
-      else if (tag === gossipTag.certificates) credentials.heard(from, data)
-      else if (tag === gossipTag.child) channel.offer({ type: 'gossip', from, data })
-    },
-    ...(witness ? {} : { join: channel.join.bind(channel) }),
-  }
+  const hooks = consensusHooks({ ...recipients, storage, status, checkReadiness }, witness)
   const tick = (): void => {
     if (!witness) own.catchUp.update()
     storage.tick()

@@ -22,19 +22,12 @@ import { unknownFiles } from '../services/files/references.ts'
 import type { FileDescription } from '../state/files.ts'
 import { createLog, type Log } from '../observe/log.ts'
 import { forProxy } from '../traffic/forward/shared/listeners.ts'
-import { noMaterial, withCertificates, type Certificates, type TlsMaterial } from '../traffic/proxy/tls/material.ts'
-import {
-  readCertificates,
-  readCertificatesInSteps,
-  withoutStale,
-  type CertificatesRead,
-  type ParsedPairs,
-} from './commands/config/certificate-directory.ts'
+import { readCertificates, type ParsedPairs } from './commands/config/certificate-directory.ts'
+import { serveCertificates } from './run-certificates.ts'
 import type { StandaloneState } from './run-metrics.ts'
 import { deferReloads, onReopenSignals } from './run-signals.ts'
 import { persistenceSecret } from '../state/sessions/keys.ts'
 import { raiseThisThread } from '../traffic/proxy/worker/thread-priority.ts'
-import { inSlices } from '../base/slices/slices.ts'
 
 export interface RunOptions {
   readonly file: string
@@ -68,10 +61,8 @@ const maxLoggedMembers = 1000
 
 /** How long connections may finish after SIGTERM, milliseconds. */
 const drainMs = 30_000
-/** Interval between checks for expired OCSP responses. */
-const staleEveryMs = 60_000
 
-function describe(file: string, problems: readonly Problem[]): string {
+function describeProblems(file: string, problems: readonly Problem[]): string {
   return problems
     .map(({ line, column, field, message }) => {
       const place = line === undefined ? file : `${file}:${line}${column === undefined ? '' : `:${column}`}`
@@ -93,10 +84,12 @@ export async function readConfiguration(
     return { error: `${file} cannot be read: ${(error as Error).message}` }
   }
   const result = await readDocument(text, active)
-  if (!result.ok) return { error: describe(file, result.problems) }
+  if (!result.ok) return { error: describeProblems(file, result.problems) }
   const problems = standaloneErrors(result.document)
   if (files !== undefined) problems.push(...unknownFiles(result.document, files))
-  return problems.length === 0 ? { document: result.document } : { error: describe(file, withLines(text, problems)) }
+  return problems.length === 0
+    ? { document: result.document }
+    : { error: describeProblems(file, withLines(text, problems)) }
 }
 
 /** The document and the files that it names are loaded together or not at all. */
@@ -107,7 +100,63 @@ async function readWithFiles(options: RunOptions, active?: ConfigurationDocument
   return 'error' in read ? read : { ...read, ...directory }
 }
 
-/** Resolves when it serves; then runs until a signal ends it. A file that is not valid ends the process with code 1. */
+function exitWithError(message: string): never {
+  process.stderr.write(`${message}\n`)
+  process.exit(1)
+}
+
+/** Ends the process if the file is unreadable or too short. */
+function readSecret(file: string): Buffer {
+  let secret: Buffer
+  try {
+    secret = readFileSync(file)
+  } catch (error) {
+    exitWithError(`${file} cannot be read: ${(error as Error).message}`)
+  }
+  if (secret.length < minSecretBytes)
+    exitWithError(
+      `${file} is too short for a secret: it has ${secret.length} bytes, and ${minSecretBytes} are required`,
+    )
+  return secret
+}
+
+/** Logs the state of each listener. `served` lists those that need no cluster. */
+function reportListeners(
+  document: ConfigurationDocument,
+  served: ConfigurationDocument['listeners'],
+  failures: readonly { readonly listener: string; readonly error: string }[],
+  log: Log,
+): Applied {
+  for (const { name, forward } of document.listeners.filter((listener) => !served.includes(listener))) {
+    log('error', `listener ${name} is inactive: \`forward: ${forward}\` needs a cluster; remove it to use the proxy`)
+  }
+  for (const { listener, error } of failures) log('error', `listener ${listener} does not listen: ${error}`)
+  const failed = new Set(failures.map((failure) => failure.listener))
+  const listening = served.filter((listener) => !failed.has(listener.name))
+  for (const listener of listening) {
+    const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)?.address ?? ''
+    log(
+      'info',
+      `listener ${listener.name}: ${listener.protocol} on ${address.includes(':') ? `[${address}]` : address}:${listener.port}${listener.portEnd === undefined ? '' : `-${listener.portEnd}`}`,
+    )
+  }
+  for (const { name } of disabledListenersOf(document)) log('info', `listener ${name}: disabled`)
+  return { listening: listening.length, failed: document.listeners.length - listening.length }
+}
+
+/** Ends the process if the address cannot be bound. */
+async function startMetrics(options: Parameters<typeof import('./run-metrics.ts').serveMetrics>[0]): Promise<void> {
+  const { serveMetrics } = await import('./run-metrics.ts')
+  const { formatHostPort } = await import('../../consensus/transport/address.ts')
+  try {
+    const address = await serveMetrics(options)
+    options.log('info', `metrics and health on http://${formatHostPort(address)}`)
+  } catch (error) {
+    exitWithError(`--metrics: cannot listen on ${formatHostPort(options.address)}: ${(error as Error).message}`)
+  }
+}
+
+/** Resolves once the proxy serves, which it does until a signal ends it. An invalid file ends the process with code 1. */
 export async function runStandalone(options: RunOptions): Promise<void> {
   const onReload = deferReloads()
   configureHeap()
@@ -115,30 +164,12 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   let onLogLine: ((line: string) => void) | undefined = undefined
   const log = options.log ?? createLog('haechi', { also: (line) => onLogLine?.(line) })
   const first = await readWithFiles(options)
-  if ('error' in first) {
-    process.stderr.write(`${first.error}\n`)
-    process.exit(1)
-  }
+  if ('error' in first) exitWithError(first.error)
   const parsedPairs: ParsedPairs = new Map()
   const certificates =
     options.certificates === undefined ? undefined : readCertificates(options.certificates, Date.now(), parsedPairs)
-  if (certificates !== undefined && 'error' in certificates) {
-    process.stderr.write(`${certificates.error}\n`)
-    process.exit(1)
-  }
-  let secret: Buffer | undefined
-  try {
-    secret = options.secretFile === undefined ? undefined : readFileSync(options.secretFile)
-  } catch (error) {
-    process.stderr.write(`${options.secretFile} cannot be read: ${(error as Error).message}\n`)
-    process.exit(1)
-  }
-  if (secret !== undefined && secret.length < minSecretBytes) {
-    process.stderr.write(
-      `${options.secretFile} is too short for a secret: it has ${secret.length} bytes, and ${minSecretBytes} are required\n`,
-    )
-    process.exit(1)
-  }
+  if (certificates !== undefined && 'error' in certificates) exitWithError(certificates.error)
+  const secret = options.secretFile === undefined ? randomBytes(minSecretBytes) : readSecret(options.secretFile)
   const nodeId =
     hostname()
       .toLowerCase()
@@ -148,7 +179,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   const plane: DataPlane = createDataPlane({
     nodeId,
     log,
-    secret: persistenceSecret(secret ?? randomBytes(minSecretBytes), ''),
+    secret: persistenceSecret(secret, ''),
     sealer: undefined,
     cluster: undefined,
     configurationFile: resolve(options.file),
@@ -198,32 +229,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
     },
   })
   await plane.start()
-  let inUse: TlsMaterial | undefined
-  let svid: Certificates = noMaterial
-  const useCertificates = ({ material, warnings }: Exclude<CertificatesRead, { error: string }>): Promise<void> => {
-    for (const warning of warnings) log('warn', warning)
-    inUse = withCertificates(material, svid)
-    return plane.useCertificates(inUse)
-  }
-  if (certificates !== undefined) await useCertificates(certificates)
-  if (options.svid !== undefined) {
-    const { followSvid } = await import('./run-svid.ts')
-    await followSvid(options.svid, log, (renewed) => {
-      svid = renewed
-      return useCertificates({ material: inUse ?? noMaterial, warnings: [] })
-    })
-  }
-  setInterval(() => {
-    if (inUse === undefined) return
-    const current = withoutStale(inUse, Date.now())
-    if (current === inUse) return
-    log(
-      'warn',
-      `OCSP responses in ${options.certificates} have expired and are no longer stapled: replace them, then send SIGHUP`,
-    )
-    inUse = current
-    void plane.useCertificates(current)
-  }, staleEveryMs).unref()
+  const tls = await serveCertificates(plane, options, certificates, parsedPairs, log)
   let active = first.document
   const apply = (document: ConfigurationDocument): Promise<Applied> => {
     const warnings = [...warningsOf(document), ...services.get(MemoryService).warningsOf(document)]
@@ -242,21 +248,7 @@ export async function runStandalone(options: RunOptions): Promise<void> {
       .filter(({ error }) => error !== '')
     const failures = [...report.failures, ...closed.map(({ name, error }) => ({ listener: name, error }))]
     await applyHealthChecks(document)
-    for (const { name, forward } of document.listeners.filter((listener) => !served.includes(listener))) {
-      log('error', `listener ${name} is inactive: \`forward: ${forward}\` needs a cluster; remove it to use the proxy`)
-    }
-    for (const { listener, error } of failures) log('error', `listener ${listener} does not listen: ${error}`)
-    const failed = new Set(failures.map((failure) => failure.listener))
-    const listening = served.filter((listener) => !failed.has(listener.name))
-    for (const listener of listening) {
-      const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)?.address ?? ''
-      log(
-        'info',
-        `listener ${listener.name}: ${listener.protocol} on ${address.includes(':') ? `[${address}]` : address}:${listener.port}${listener.portEnd === undefined ? '' : `-${listener.portEnd}`}`,
-      )
-    }
-    for (const { name } of disabledListenersOf(document)) log('info', `listener ${name}: disabled`)
-    return { listening: listening.length, failed: document.listeners.length - listening.length }
+    return reportListeners(document, served, failures, log)
   }
   // Listeners accept clients before this has finished, so signals must drain from now on.
   const starting = apply(first.document)
@@ -275,56 +267,38 @@ export async function runStandalone(options: RunOptions): Promise<void> {
   process.on('SIGTERM', () => void stop())
   process.on('SIGINT', () => void stop())
   const started = await starting
-  if (started.listening === 0 && started.failed > 0) {
-    process.stderr.write('No listener could be started (see above).\n')
-    process.exit(1)
-  }
+  if (started.listening === 0 && started.failed > 0) exitWithError('No listener could be started (see above).')
 
   let reading: Promise<void> = Promise.resolve()
   onReopenSignals(() => proxy.reopenAccessLog())
   process.on('SIGUSR2', () => {
     void services.wait('emptyCache').then(() => log('info', 'cache emptied'))
   })
-  const reloadCertificates = async (): Promise<void> => {
-    if (options.certificates === undefined) return
-    const fresh = await inSlices(readCertificatesInSteps(options.certificates, Date.now(), parsedPairs))
-    if ('error' in fresh) log('error', `${fresh.error}; the previous certificates stay active`)
-    else void useCertificates(fresh).then(() => log('info', 'certificates read again'))
-  }
   onReload(() => {
     // Reloads are serialized, so that a slow reload cannot overwrite a later one.
     reading = reading
-      .then(reloadCertificates)
+      .then(tls.reload)
       .then(() => readWithFiles(options, active))
-      .then(async (again) => {
-        if ('error' in again) {
+      .then(async (reloaded) => {
+        if ('error' in reloaded) {
           const message = `${options.file} was not loaded; the previous configuration stays active`
-          return log('error', message, { problems: again.error })
+          return log('error', message, { problems: reloaded.error })
         }
         // Files that are gone stay until the previous rules, which may need them, are replaced.
-        fileService.use([...again.files, ...files])
-        const { failed } = await apply(again.document)
-        fileService.use((files = again.files))
+        fileService.use([...reloaded.files, ...files])
+        const { failed } = await apply(reloaded.document)
+        fileService.use((files = reloaded.files))
         if (failed === 0) log('info', `configuration reloaded from ${options.file}`, { revision })
         else log('warn', `configuration partly reloaded from ${options.file}: listeners failed`, { revision, failed })
       })
   })
 
   if (options.metricsAddress === undefined) return
-  const { serveMetrics } = await import('./run-metrics.ts')
-  const { formatHostPort } = await import('../../consensus/transport/address.ts')
   const state = (): StandaloneState => ({
     revision,
     draining: stopping,
-    certificates: inUse,
+    certificates: tls.active(),
     discovery: discovery.sources,
   })
-  try {
-    const address = await serveMetrics({ address: options.metricsAddress, nodeId, plane, state, log })
-    log('info', `metrics and health on http://${formatHostPort(address)}`)
-  } catch (error) {
-    const place = formatHostPort(options.metricsAddress)
-    process.stderr.write(`--metrics: cannot listen on ${place}: ${(error as Error).message}\n`)
-    process.exit(1)
-  }
+  await startMetrics({ address: options.metricsAddress, nodeId, plane, state, log })
 }

@@ -11,12 +11,12 @@ import { describeOAuthError } from '../../base/http-client/oauth-error.ts'
 
 /** The timeout of one request to the provider. */
 const timeoutS = 10
-const maxAnswerBytes = 1024 * 1024
+const maxResponseBytes = 1024 * 1024
 /** How long the provider's metadata is cached. */
-const freshMs = 3600_000
+const metadataCacheMs = 3600_000
 
 /** The values of an authorization request that the callback must match. */
-export interface Journey {
+export interface PendingSignIn {
   readonly state: string
   readonly nonce: string
   readonly verifier: string
@@ -37,9 +37,9 @@ export class ProviderClient {
     | undefined
 
   /** Returns the authorization URL for the browser. Rejects if OpenID discovery fails. */
-  async begin(access: Access, redirectUri: string): Promise<{ readonly url: string; readonly journey: Journey }> {
+  async begin(access: Access, redirectUri: string): Promise<{ readonly url: string; readonly pending: PendingSignIn }> {
     const configuration = await this.#configuration(access)
-    const journey = {
+    const pending = {
       state: oidc.randomState(),
       nonce: oidc.randomNonce(),
       verifier: oidc.randomPKCECodeVerifier(),
@@ -48,18 +48,18 @@ export class ProviderClient {
     const url = oidc.buildAuthorizationUrl(configuration, {
       redirect_uri: redirectUri,
       scope: access.settings.scopes,
-      state: journey.state,
-      nonce: journey.nonce,
-      code_challenge: await oidc.calculatePKCECodeChallenge(journey.verifier),
+      state: pending.state,
+      nonce: pending.nonce,
+      code_challenge: await oidc.calculatePKCECodeChallenge(pending.verifier),
       code_challenge_method: 'S256',
     })
-    return { url: url.href, journey }
+    return { url: url.href, pending }
   }
 
   /** Exchanges the callback's `query` for the user's claims. Rejects if any check fails. */
   async finish(
     access: Access,
-    { state, nonce, verifier, redirectUri }: Journey,
+    { state, nonce, verifier, redirectUri }: PendingSignIn,
     query: string,
   ): Promise<Readonly<Record<string, unknown>> & { readonly iss: string; readonly sub: string }> {
     const configuration = await this.#configuration(access)
@@ -94,7 +94,7 @@ export class ProviderClient {
     const key = JSON.stringify(access)
     if (this.#known?.key === key && this.#known.untilMs > performance.now()) return this.#known.configuration
     const configuration = discover(access)
-    const known = { key, untilMs: performance.now() + freshMs, configuration }
+    const known = { key, untilMs: performance.now() + metadataCacheMs, configuration }
     this.#known = known
     // Do not cache a failed discovery.
     configuration.catch(() => {
@@ -145,7 +145,7 @@ function fetchTrusting(authorities: string | undefined): oidc.CustomFetch {
       ca: authorities,
     })
     const tooLarge = (): Error => new MessageError(usersMessages.providerResponseTooLarge())
-    const bytes = await readBody(response.body, maxAnswerBytes, tooLarge)
+    const bytes = await readBody(response.body, maxResponseBytes, tooLarge)
     const { status } = response
     const fields = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)])
     return new Response([204, 205, 304].includes(status) ? null : new Uint8Array(bytes), { status, headers: fields })

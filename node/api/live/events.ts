@@ -59,107 +59,8 @@ interface Stream {
 }
 
 export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits: EventLimits = eventLimits): void {
-  const { context, now, log } = options
-  const streams = new Set<Stream>()
-  let lastMs = -Infinity
-  let soon: NodeJS.Timeout | undefined
-  let every: NodeJS.Timeout | undefined
-  let unsubscribe: (() => void) | undefined
-
-  function write(stream: Stream, text: string): void {
-    if (text === '' || !isOpen(stream)) return
-    stream.raw.write(text)
-    stream.wroteMs = now()
-  }
-
-  function end(stream: Stream): void {
-    streams.delete(stream)
-    if (streams.size === 0) stop()
-  }
-
-  /** Sends the revisions that the client has not received, oldest first. */
-  function sendRevisions(stream: Stream): void {
-    const { revision } = context.state()
-    if (revision <= stream.revision) return
-    const missed = context
-      .state()
-      .revisions(undefined, Math.min(maxMissed, revision - stream.revision))
-      .filter((one) => one.revision > stream.revision)
-    for (const one of missed.toReversed()) write(stream, eventText(stream, 'revision', revisionOf(one), one.revision))
-    stream.revision = revision
-  }
-
-  function look(): void {
-    clearTimeout(soon)
-    soon = undefined
-    lastMs = now()
-    for (const stream of streams) {
-      if (isStillAuthenticated(stream.identity, options) && now() - stream.sinceMs <= limits.maxMs) continue
-      if (stream.isWriting) stream.raw.destroy()
-      else stream.raw.end()
-    }
-    void update([...streams].filter((stream) => isOpen(stream) && !stream.isWriting))
-  }
-
-  /** Brings streams up to date. Those that know the same state share one comparison. Never rejects. */
-  async function update(due: readonly Stream[]): Promise<void> {
-    if (due.length === 0) return
-    for (const stream of due) stream.isWriting = true
-    try {
-      const state = eventStateOf(await context.overviewInSlices(false), context.alarms())
-      for (const stream of due) sendRevisions(stream)
-      for (const [known, group] of Map.groupBy(due, (stream) => stream.known)) {
-        const events = await inSlices(eventsBetween(known, state))
-        for (const stream of group) void writeEvents(stream, events, state)
-      }
-    } catch (error) {
-      log('error', `event streams: ${(error as Error).message}`, { stack: (error as Error).stack })
-      for (const stream of due) stream.raw.destroy()
-    }
-  }
-
-  async function writeEvents(stream: Stream, events: readonly StateEvent[], state: EventState): Promise<void> {
-    for (let at = 0; (await waitForRoom(stream)) && at < events.length; at += eventsPerTurn) {
-      if (at > 0) await nextTurn()
-      const texts = events.slice(at, at + eventsPerTurn).map(({ type, data }) => eventText(stream, type, data))
-      write(stream, texts.join(''))
-    }
-    if (stream.known === emptyEventState) write(stream, eventText(stream, 'ready', { revision: stream.revision }))
-    // Proxies on the way close a silent connection.
-    if (now() - stream.wroteMs > commentEveryMs) write(stream, ':\n\n')
-    stream.known = state
-    stream.isWriting = false
-  }
-
-  /** Resolves with whether the stream is still open. Ends one that stays behind. */
-  async function waitForRoom(stream: Stream): Promise<boolean> {
-    const sinceMs = now()
-    while (isOpen(stream) && stream.raw.writableLength > limits.maxBufferedBytes) {
-      if (now() - sinceMs <= maxBehindMs) await sleep(limits.leastMs)
-      else {
-        log('info', 'a stream of events did not keep up and was ended', { bufferedBytes: stream.raw.writableLength })
-        stream.raw.destroy()
-      }
-    }
-    return isOpen(stream)
-  }
-
-  function changed(): void {
-    if (soon === undefined) soon = setTimeout(look, Math.max(0, lastMs + limits.leastMs - now()))
-  }
-
-  function start(): void {
-    every = setInterval(look, limits.everyMs)
-    unsubscribe = context.onChange(changed)
-  }
-
-  function stop(): void {
-    clearInterval(every)
-    clearTimeout(soon)
-    soon = undefined
-    unsubscribe?.()
-    unsubscribe = undefined
-  }
+  const { context, now } = options
+  const streams = new EventStreams(options, limits)
 
   app.get<{ Querystring: Static<typeof EventsQuery> }>(
     '/events',
@@ -181,7 +82,7 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
     },
     (request, reply) => {
       const client = `${identityOfRequest(request).name} ${clientAddress(request)}`
-      const own = [...streams].filter((stream) => stream.client === client).length
+      const own = streams.countOf(client)
       if (streams.size >= limits.maxStreams || own >= limits.maxStreamsOfClient) {
         return problem(
           reply,
@@ -202,7 +103,7 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
         'x-accel-buffering': 'no',
       })
       const { revision } = context.state()
-      const stream: Stream = {
+      streams.add({
         raw,
         client,
         identity: identityOfRequest(request),
@@ -212,20 +113,156 @@ export function eventRoutes(app: FastifyInstance, options: RouteOptions, limits:
         revision: knownRevision(request, revision),
         known: emptyEventState,
         isWriting: false,
-      }
-      raw.on('error', (error) => log('debug', 'a stream of events failed', { reason: error.message }))
-      raw.on('close', () => end(stream))
-      if (streams.size === 0) start()
-      streams.add(stream)
-      void update([stream])
+      })
       return undefined
     },
   )
 
-  app.addHook('onClose', async () => {
-    stop()
-    for (const stream of streams) stream.raw.destroy()
-  })
+  app.addHook('onClose', async () => streams.close())
+}
+
+/** Sends events to the open streams. Its timers run only while a stream is open. */
+class EventStreams {
+  readonly #options: RouteOptions
+  readonly #limits: EventLimits
+  readonly #streams = new Set<Stream>()
+  #lastCheckMs = -Infinity
+  #changeTimer: NodeJS.Timeout | undefined
+  #intervalTimer: NodeJS.Timeout | undefined
+  #unsubscribe: (() => void) | undefined
+
+  constructor(options: RouteOptions, limits: EventLimits) {
+    this.#options = options
+    this.#limits = limits
+  }
+
+  get size(): number {
+    return this.#streams.size
+  }
+
+  countOf(client: string): number {
+    return [...this.#streams].filter((stream) => stream.client === client).length
+  }
+
+  add(stream: Stream): void {
+    const { raw } = stream
+    raw.on('error', (error) => this.#options.log('debug', 'a stream of events failed', { reason: error.message }))
+    raw.on('close', () => this.#remove(stream))
+    if (this.#streams.size === 0) this.#start()
+    this.#streams.add(stream)
+    void this.#update([stream])
+  }
+
+  close(): void {
+    this.#stop()
+    for (const stream of this.#streams) stream.raw.destroy()
+  }
+
+  #write(stream: Stream, text: string): void {
+    if (text === '' || !isOpen(stream)) return
+    stream.raw.write(text)
+    stream.wroteMs = this.#options.now()
+  }
+
+  #remove(stream: Stream): void {
+    this.#streams.delete(stream)
+    if (this.#streams.size === 0) this.#stop()
+  }
+
+  /** Sends the revisions that the client has not received, oldest first. */
+  #sendRevisions(stream: Stream): void {
+    const { revision } = this.#options.context.state()
+    if (revision <= stream.revision) return
+    const missed = this.#options.context
+      .state()
+      .revisions(undefined, Math.min(maxMissed, revision - stream.revision))
+      .filter((one) => one.revision > stream.revision)
+    for (const one of missed.toReversed())
+      this.#write(stream, eventText(stream, 'revision', revisionOf(one), one.revision))
+    stream.revision = revision
+  }
+
+  #checkStreams(): void {
+    clearTimeout(this.#changeTimer)
+    this.#changeTimer = undefined
+    this.#lastCheckMs = this.#options.now()
+    for (const stream of this.#streams) {
+      if (
+        isStillAuthenticated(stream.identity, this.#options) &&
+        this.#options.now() - stream.sinceMs <= this.#limits.maxMs
+      )
+        continue
+      if (stream.isWriting) stream.raw.destroy()
+      else stream.raw.end()
+    }
+    void this.#update([...this.#streams].filter((stream) => isOpen(stream) && !stream.isWriting))
+  }
+
+  /** Brings streams up to date. Those that know the same state share one comparison. Never rejects. */
+  async #update(due: readonly Stream[]): Promise<void> {
+    if (due.length === 0) return
+    for (const stream of due) stream.isWriting = true
+    try {
+      const state = eventStateOf(await this.#options.context.overviewInSlices(false), this.#options.context.alarms())
+      for (const stream of due) this.#sendRevisions(stream)
+      for (const [known, group] of Map.groupBy(due, (stream) => stream.known)) {
+        const events = await inSlices(eventsBetween(known, state))
+        for (const stream of group) void this.#writeEvents(stream, events, state)
+      }
+    } catch (error) {
+      this.#options.log('error', `event streams: ${(error as Error).message}`, { stack: (error as Error).stack })
+      for (const stream of due) stream.raw.destroy()
+    }
+  }
+
+  async #writeEvents(stream: Stream, events: readonly StateEvent[], state: EventState): Promise<void> {
+    for (let at = 0; (await this.#waitForDrain(stream)) && at < events.length; at += eventsPerTurn) {
+      if (at > 0) await nextTurn()
+      const texts = events.slice(at, at + eventsPerTurn).map(({ type, data }) => eventText(stream, type, data))
+      this.#write(stream, texts.join(''))
+    }
+    if (stream.known === emptyEventState) this.#write(stream, eventText(stream, 'ready', { revision: stream.revision }))
+    // Proxies on the way close a silent connection.
+    if (this.#options.now() - stream.wroteMs > commentEveryMs) this.#write(stream, ':\n\n')
+    stream.known = state
+    stream.isWriting = false
+  }
+
+  /** Resolves with whether the stream is still open. Ends one that stays behind. */
+  async #waitForDrain(stream: Stream): Promise<boolean> {
+    const sinceMs = this.#options.now()
+    while (isOpen(stream) && stream.raw.writableLength > this.#limits.maxBufferedBytes) {
+      if (this.#options.now() - sinceMs <= maxBehindMs) await sleep(this.#limits.leastMs)
+      else {
+        this.#options.log('info', 'a stream of events did not keep up and was ended', {
+          bufferedBytes: stream.raw.writableLength,
+        })
+        stream.raw.destroy()
+      }
+    }
+    return isOpen(stream)
+  }
+
+  #scheduleCheck(): void {
+    if (this.#changeTimer === undefined)
+      this.#changeTimer = setTimeout(
+        () => this.#checkStreams(),
+        Math.max(0, this.#lastCheckMs + this.#limits.leastMs - this.#options.now()),
+      )
+  }
+
+  #start(): void {
+    this.#intervalTimer = setInterval(() => this.#checkStreams(), this.#limits.everyMs)
+    this.#unsubscribe = this.#options.context.onChange(() => this.#scheduleCheck())
+  }
+
+  #stop(): void {
+    clearInterval(this.#intervalTimer)
+    clearTimeout(this.#changeTimer)
+    this.#changeTimer = undefined
+    this.#unsubscribe?.()
+    this.#unsubscribe = undefined
+  }
 }
 
 /** The last revision that the client has. Without a valid Last-Event-ID, only the newest one is sent. */

@@ -3,7 +3,7 @@
  * every new revision; browsers report presence. An overview is serialized once for all sockets, or sent as changes on
  * request. A slow socket loses messages, then its connection, so that it cannot fill the node's memory.
  */
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import type { WebSocket } from 'ws'
 import { apiMessages } from '../../../messages/en/api.ts'
@@ -55,47 +55,115 @@ interface Client {
   readonly wantsChanges: boolean
   /** The overview that the client has after the messages sent so far; undefined before the first. */
   known: ClusterOverview | undefined
-  answered: boolean
-  notices: number
+  hasSentPong: boolean
+  messagesSincePing: number
   behindSinceMs: number | undefined
 }
 
+interface LiveRoute {
+  Querystring: Static<typeof LiveQuery>
+}
+
 export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: LiveLimits = liveLimits): void {
-  const { context, now, log } = options
-  const clients = new Set<Client>()
+  const clients = new LiveClients(options, limits)
+  app.get<LiveRoute>(
+    '/live',
+    {
+      websocket: true,
+      config: { access: 'viewer' },
+      schema: { tags: ['cluster'], summary: 'WebSocket: overview and revisions, live', querystring: LiveQuery },
+    },
+    (socket, request) => clients.accept(socket, request),
+  )
+
+  app.addHook('preHandler', async (request, reply) =>
+    request.headers.upgrade === undefined ? problem(reply, 'upgrade-required', apiMessages.webSocketOnly()) : undefined,
+  )
+  app.addHook('onClose', async () => clients.stop())
+}
+
+/** Sends updates to the connected clients. Its timers run only while a client is connected. */
+class LiveClients {
+  readonly #options: RouteOptions
+  readonly #limits: LiveLimits
+  readonly #clients = new Set<Client>()
   /** Overviews are serialized in slices, one after the other. */
-  let queue = Promise.resolve()
-  let isBroadcastQueued = false
-  let turn = 0
-  let revision = 0
-  let lastMs = -Infinity
-  let soon: NodeJS.Timeout | undefined
-  let every: NodeJS.Timeout | undefined
-  let ping: NodeJS.Timeout | undefined
-  let unsubscribe: (() => void) | undefined
+  #queue = Promise.resolve()
+  #isBroadcastQueued = false
+  #broadcastCount = 0
+  #revision = 0
+  #lastBroadcastMs = -Infinity
+  #changeTimer: NodeJS.Timeout | undefined
+  #intervalTimer: NodeJS.Timeout | undefined
+  #pingTimer: NodeJS.Timeout | undefined
+  #unsubscribe: (() => void) | undefined
+
+  constructor(options: RouteOptions, limits: LiveLimits) {
+    this.#options = options
+    this.#limits = limits
+  }
+
+  accept(socket: WebSocket, request: FastifyRequest<LiveRoute>): void {
+    if (this.#clients.size >= this.#limits.maxSockets) {
+      socket.close(tryAgainLater, 'too many live connections')
+      return
+    }
+    const client: Client = {
+      socket,
+      identity: identityOfRequest(request),
+      address: identityOfRequest(request).via === 'cookie' ? clientAddress(request) : undefined,
+      wantsChanges: request.query.changes === true,
+      known: undefined,
+      hasSentPong: true,
+      messagesSincePing: 0,
+      behindSinceMs: undefined,
+    }
+    const { name } = identityOfRequest(request)
+    socket.on('pong', () => (client.hasSentPong = true))
+    socket.on('message', (data) => {
+      if (++client.messagesSincePing > this.#limits.maxNotices)
+        return socket.close(policyViolation, 'too many messages')
+      // Ignore unknown messages: they may come from a newer console.
+      const person = readPerson(String(data), name)
+      if (person !== undefined) this.#options.context.people.set(client, person)
+    })
+    socket.on('error', (error) => this.#options.log('debug', 'a live connection failed', { reason: error.message }))
+    socket.on('close', () => {
+      this.#clients.delete(client)
+      this.#options.context.people.delete(client)
+      if (this.#clients.size === 0) this.stop()
+    })
+    if (this.#clients.size === 0) this.#start()
+    this.#clients.add(client)
+    this.#enqueue(() => this.#sendFirstOverview())
+  }
 
   /** Closes a connection that has been behind for too long. */
-  function canTakeMore(client: Client): boolean {
+  #canTakeMore(client: Client): boolean {
     const { socket } = client
     if (socket.readyState !== socket.OPEN) return false
-    if (socket.bufferedAmount <= limits.maxBufferedBytes) {
+    if (socket.bufferedAmount <= this.#limits.maxBufferedBytes) {
       client.behindSinceMs = undefined
       return true
     }
-    client.behindSinceMs ??= now()
-    if (now() - client.behindSinceMs <= limits.maxBehindMs) return false
-    log('info', 'a live connection did not keep up and was closed', { bufferedBytes: socket.bufferedAmount })
-    clients.delete(client)
+    client.behindSinceMs ??= this.#options.now()
+    if (this.#options.now() - client.behindSinceMs <= this.#limits.maxBehindMs) return false
+    this.#options.log('info', 'a live connection did not keep up and was closed', {
+      bufferedBytes: socket.bufferedAmount,
+    })
+    this.#clients.delete(client)
     socket.terminate()
     return false
   }
 
-  function enqueue(work: () => Promise<void>): void {
-    queue = queue.then(work).catch(({ message, stack }: Error) => log('error', `live updates: ${message}`, { stack }))
+  #enqueue(work: () => Promise<void>): void {
+    this.#queue = this.#queue
+      .then(work)
+      .catch(({ message, stack }: Error) => this.#options.log('error', `live updates: ${message}`, { stack }))
   }
 
   /** @param before what all `receivers` know; undefined: they get the whole overview */
-  async function sendOverview(
+  async #sendOverview(
     receivers: readonly Client[],
     overview: ClusterOverview,
     before?: ClusterOverview,
@@ -103,7 +171,7 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
     const message: LiveMessage =
       before === undefined
         ? { type: 'overview', overview }
-        : { type: 'changes', overview: changesSince(before, overview, turn) }
+        : { type: 'changes', overview: changesSince(before, overview, this.#broadcastCount) }
     const bytes = await inSlices(jsonBytes(message))
     for (const client of receivers) {
       client.known = overview
@@ -112,143 +180,109 @@ export function liveRoutes(app: FastifyInstance, options: RouteOptions, limits: 
   }
 
   /** Clients that connect at the same time share one message. */
-  async function greetNewClients(): Promise<void> {
-    const receivers = [...clients].filter(({ known }) => known === undefined)
-    if (receivers.length > 0) await sendOverview(receivers, withoutCounters(await context.overviewInSlices(true)))
-    for (const client of receivers) void sendPass(client)
+  async #sendFirstOverview(): Promise<void> {
+    const receivers = [...this.#clients].filter(({ known }) => known === undefined)
+    if (receivers.length > 0)
+      await this.#sendOverview(receivers, withoutCounters(await this.#options.context.overviewInSlices(true)))
+    for (const client of receivers) void this.#sendPass(client)
   }
 
-  function signedOut(client: Client): boolean {
-    if (isStillAuthenticated(client.identity, options)) return false
-    if (canTakeMore(client)) client.socket.send(text({ type: 'signed-out' }))
+  #closeIfSignedOut(client: Client): boolean {
+    if (isStillAuthenticated(client.identity, this.#options)) return false
+    if (this.#canTakeMore(client)) client.socket.send(serialize({ type: 'signed-out' }))
     client.socket.close(signedOutCode, 'signed out')
-    clients.delete(client)
+    this.#clients.delete(client)
     return true
   }
 
-  function broadcast(): void {
-    clearTimeout(soon)
-    soon = undefined
-    lastMs = now()
-    if (!isBroadcastQueued) enqueue(updateClients)
-    isBroadcastQueued = true
+  #broadcast(): void {
+    clearTimeout(this.#changeTimer)
+    this.#changeTimer = undefined
+    this.#lastBroadcastMs = this.#options.now()
+    if (!this.#isBroadcastQueued) this.#enqueue(() => this.#updateClients())
+    this.#isBroadcastQueued = true
   }
 
-  async function updateClients(): Promise<void> {
-    isBroadcastQueued = false
-    const overview = withoutCounters(await context.overviewInSlices(false))
-    const receivers = [...clients].filter(
-      (client) => !signedOut(client) && client.known !== undefined && canTakeMore(client),
+  async #updateClients(): Promise<void> {
+    this.#isBroadcastQueued = false
+    const overview = withoutCounters(await this.#options.context.overviewInSlices(false))
+    const receivers = [...this.#clients].filter(
+      (client) => !this.#closeIfSignedOut(client) && client.known !== undefined && this.#canTakeMore(client),
     )
     if (receivers.length === 0) return
-    const current = context.state().current
-    if (current !== undefined && current.revision !== revision) {
-      revision = current.revision
-      const announcement = text({ type: 'revision', revision, author: current.author, comment: current.comment })
+    const current = this.#options.context.state().current
+    if (current !== undefined && current.revision !== this.#revision) {
+      this.#revision = current.revision
+      const announcement = serialize({
+        type: 'revision',
+        revision: this.#revision,
+        author: current.author,
+        comment: current.comment,
+      })
       for (const { socket } of receivers) socket.send(announcement)
     }
-    turn++
+    this.#broadcastCount++
     const groups = Map.groupBy(receivers, ({ wantsChanges, known }) =>
       wantsChanges && known?.revision === overview.revision ? known : undefined,
     )
-    for (const [before, group] of groups) await sendOverview(group, overview, before)
+    for (const [before, group] of groups) await this.#sendOverview(group, overview, before)
   }
 
   /** Broadcasts now, or after the minimum interval, so that a burst of changes causes one message. */
-  function changed(): void {
-    if (soon !== undefined || clients.size === 0) return
-    soon = setTimeout(broadcast, Math.max(0, lastMs + limits.leastMs - now()))
+  #scheduleBroadcast(): void {
+    if (this.#changeTimer !== undefined || this.#clients.size === 0) return
+    this.#changeTimer = setTimeout(
+      () => this.#broadcast(),
+      Math.max(0, this.#lastBroadcastMs + this.#limits.leastMs - this.#options.now()),
+    )
   }
 
-  function pingAll(): void {
-    for (const client of clients) {
-      if (!client.answered) {
+  #pingAll(): void {
+    for (const client of this.#clients) {
+      if (!client.hasSentPong) {
         client.socket.terminate()
         continue
       }
-      client.answered = false
-      client.notices = 0
+      client.hasSentPong = false
+      client.messagesSincePing = 0
       client.socket.ping()
-      void sendPass(client)
+      void this.#sendPass(client)
     }
   }
 
   /** Sends a pass, with which the browser can continue its session on another node if this one fails. */
-  async function sendPass(client: Client): Promise<void> {
+  async #sendPass(client: Client): Promise<void> {
     const { session } = client.identity
     if (session === undefined || client.address === undefined) return
-    const pass = await options.sessions.pass(session, client.address)
+    const pass = await this.#options.sessions.pass(session, client.address)
     const { socket } = client
-    if (pass !== undefined && socket.readyState === socket.OPEN && socket.bufferedAmount <= limits.maxBufferedBytes)
-      socket.send(text({ type: 'pass', pass }))
+    if (
+      pass !== undefined &&
+      socket.readyState === socket.OPEN &&
+      socket.bufferedAmount <= this.#limits.maxBufferedBytes
+    )
+      socket.send(serialize({ type: 'pass', pass }))
   }
 
-  function start(): void {
+  #start(): void {
     // The timers may still run if the previous client was dropped while its connection was closing.
-    stop()
-    revision = context.state().revision
-    every = setInterval(broadcast, limits.everyMs)
-    ping = setInterval(pingAll, limits.pingEveryMs)
-    unsubscribe = context.onChange(changed)
+    this.stop()
+    this.#revision = this.#options.context.state().revision
+    this.#intervalTimer = setInterval(() => this.#broadcast(), this.#limits.everyMs)
+    this.#pingTimer = setInterval(() => this.#pingAll(), this.#limits.pingEveryMs)
+    this.#unsubscribe = this.#options.context.onChange(() => this.#scheduleBroadcast())
   }
 
-  function stop(): void {
-    clearInterval(every)
-    clearInterval(ping)
-    clearTimeout(soon)
-    soon = undefined
-    unsubscribe?.()
-    unsubscribe = undefined
+  stop(): void {
+    clearInterval(this.#intervalTimer)
+    clearInterval(this.#pingTimer)
+    clearTimeout(this.#changeTimer)
+    this.#changeTimer = undefined
+    this.#unsubscribe?.()
+    this.#unsubscribe = undefined
   }
-
-  app.get<{ Querystring: Static<typeof LiveQuery> }>(
-    '/live',
-    {
-      websocket: true,
-      config: { access: 'viewer' },
-      schema: { tags: ['cluster'], summary: 'WebSocket: overview and revisions, live', querystring: LiveQuery },
-    },
-    (socket, request) => {
-      if (clients.size >= limits.maxSockets) {
-        socket.close(tryAgainLater, 'too many live connections')
-        return
-      }
-      const client: Client = {
-        socket,
-        identity: identityOfRequest(request),
-        address: identityOfRequest(request).via === 'cookie' ? clientAddress(request) : undefined,
-        wantsChanges: request.query.changes === true,
-        known: undefined,
-        answered: true,
-        notices: 0,
-        behindSinceMs: undefined,
-      }
-      const { name } = identityOfRequest(request)
-      socket.on('pong', () => (client.answered = true))
-      socket.on('message', (data) => {
-        if (++client.notices > limits.maxNotices) return socket.close(policyViolation, 'too many messages')
-        // Ignore unknown messages: they may come from a newer console.
-        const person = readPerson(String(data), name)
-        if (person !== undefined) context.people.set(client, person)
-      })
-      socket.on('error', (error) => log('debug', 'a live connection failed', { reason: error.message }))
-      socket.on('close', () => {
-        clients.delete(client)
-        context.people.delete(client)
-        if (clients.size === 0) stop()
-      })
-      if (clients.size === 0) start()
-      clients.add(client)
-      enqueue(greetNewClients)
-    },
-  )
-
-  app.addHook('preHandler', async (request, reply) =>
-    request.headers.upgrade === undefined ? problem(reply, 'upgrade-required', apiMessages.webSocketOnly()) : undefined,
-  )
-  app.addHook('onClose', async () => stop())
 }
 
-function text(message: LiveMessage): string {
+function serialize(message: LiveMessage): string {
   return JSON.stringify(message)
 }

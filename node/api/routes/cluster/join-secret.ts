@@ -29,7 +29,7 @@ import { submit } from '../../core/change.ts'
 import { actorOf, clientAddress } from '../../auth/guard.ts'
 import { Pace } from '../../auth/rate-limit.ts'
 import { problem } from '../../contract/problems.ts'
-import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
+import { type RouteOptions, type Routes, routesOf } from '../../core/route-kit.ts'
 import {
   JoinSecretMade,
   JoinSecretView,
@@ -71,22 +71,29 @@ class SecretRecord {
     }
     return this
   }
-}
 
-export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: RouteOptions): void {
-  const routes = routesOf(app, 'cluster')
-  const record = new SecretRecord()
-  // A machine asks every few seconds, and several may come from one address.
-  const perAddress = new Pace(10, 1000)
-  const together = new Pace(50, 200)
-
-  const clusterId = (): string => context.heart()?.consensus.clusterId ?? context.state().clusterId
-  const untilEpochMs = (): number => {
-    const { seedEpochMs = 0, invitationsEpochMs } = record.follow(context.state())
+  /** When the last valid secret expires; 0 if none is valid. */
+  openUntilEpochMs(state: AuditReader): number {
+    const { seedEpochMs = 0, invitationsEpochMs } = this.follow(state)
     const until = Math.max(seedEpochMs, invitationsEpochMs)
     return until > Date.now() ? until : 0
   }
+}
 
+function clusterIdOf(context: RouteOptions['context']): string {
+  return context.heart()?.consensus.clusterId ?? context.state().clusterId
+}
+
+export function joinSecretRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const routes = routesOf(app, 'cluster')
+  const record = new SecretRecord()
+  addSecretRoutes(routes, options, record)
+  addJoinRoute(routes, options, record)
+}
+
+/** Routes that create, show and revoke secrets. */
+function addSecretRoutes(routes: Routes, { context, log }: RouteOptions, record: SecretRecord): void {
+  const untilEpochMs = (): number => record.openUntilEpochMs(context.state())
   const ownAddress = (): string => {
     const { voters, learners } = context.state().membership
     return [...voters, ...learners].find(({ id }) => id === context.selfId)?.apiAddress ?? ''
@@ -113,7 +120,7 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       })
       if ((await submit(context, { kind: 'audit', actor, action: joinSecretInvites, ...detail }, reply)) === undefined)
         return reply
-      await keepInvitation(context.directory, secret, clusterId(), times)
+      await keepInvitation(context.directory, secret, clusterIdOf(context), times)
       log('info', joinSecretInvites, { user: actor.name, from: actor.from })
       const made: JoinSecretMadeType = { secret, address: ownAddress(), untilEpochMs: times.untilEpochMs }
       return reply.code(201).send(made)
@@ -149,6 +156,13 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       return reply.code(204).send()
     },
   )
+}
+
+/** The route at which a machine exchanges a secret for a join token. */
+function addJoinRoute(routes: Routes, { context, log, now }: RouteOptions, record: SecretRecord): void {
+  // A machine asks every few seconds, and several may come from one address.
+  const perAddress = new Pace(10, 1000)
+  const allAddresses = new Pace(50, 200)
 
   routes.post(
     '/nodes/secret/join',
@@ -163,14 +177,15 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
     },
     async (request, reply) => {
       const from = clientAddress(request)
-      const waitMs = perAddress.take(placeOf(from), now()) || together.take('', now())
+      const waitMs = perAddress.take(placeOf(from), now()) || allAddresses.take('', now())
       if (waitMs > 0) return problem(reply, 'too-many-requests', apiMessages.tooManyJoins(), { retryAfterMs: waitMs })
       const keys = activeKeys()
       if (keys.length === 0) {
-        const isStarting = record.seedEpochMs === undefined && keptJoinKey(context.directory, clusterId()) !== undefined
+        const isStarting =
+          record.seedEpochMs === undefined && keptJoinKey(context.directory, clusterIdOf(context)) !== undefined
         return isStarting
           ? problem(reply, 'not-ready', apiMessages.nodeStarting(), { retryAfterMs: 1000 })
-          : closed(reply)
+          : refuseAsClosed(reply)
       }
       const { body } = request
       const key = keys.find((one) => hasSecret(one, body))
@@ -195,7 +210,7 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
       if (!result.ok) return refused(reply, result.refusal)
       log('info', 'a machine with the secret of the seed may join', { name: body.name, role: body.role, from })
       const { caFingerprint, addresses } = context.joinAnchor()
-      const token = encodeJoinToken({ clusterId: clusterId(), caFingerprint, secret, addresses })
+      const token = encodeJoinToken({ clusterId: clusterIdOf(context), caFingerprint, secret, addresses })
       return { sealed: sealToken(key, body, token) }
     },
   )
@@ -204,10 +219,10 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
   function activeKeys(): readonly Buffer[] {
     const { seedEpochMs, invitationsEpochMs, endedEpochMs } = record.follow(context.state())
     const keys: Buffer[] = []
-    const seed = (seedEpochMs ?? 0) > Date.now() ? keptJoinKey(context.directory, clusterId()) : undefined
+    const seed = (seedEpochMs ?? 0) > Date.now() ? keptJoinKey(context.directory, clusterIdOf(context)) : undefined
     if (seed !== undefined) keys.push(seed)
     else if (seedEpochMs !== undefined && seedEpochMs <= Date.now()) forgetJoinKey(context.directory)
-    const invitation = keptInvitation(context.directory, clusterId())
+    const invitation = keptInvitation(context.directory, clusterIdOf(context))
     if (invitation === undefined) return keys
     if (invitation.untilEpochMs <= Date.now() || invitation.madeEpochMs <= endedEpochMs)
       forgetInvitation(context.directory)
@@ -216,11 +231,11 @@ export function joinSecretRoutes(app: FastifyInstance, { context, log, now }: Ro
     return keys
   }
 
-  function closed(reply: FastifyReply): FastifyReply {
+  function refuseAsClosed(reply: FastifyReply): FastifyReply {
     return problem(
       reply,
       'joining-closed',
-      untilEpochMs() === 0 ? apiMessages.joiningClosed() : apiMessages.secretElsewhere(),
+      record.openUntilEpochMs(context.state()) === 0 ? apiMessages.joiningClosed() : apiMessages.secretElsewhere(),
     )
   }
 }

@@ -72,24 +72,26 @@ import { planChange, type ChangePlan, type Harmful, type Refusal } from '../../.
 
 /** The size limit of a document in a request. */
 export const maxDocumentBytes = documentLimits.bytes
-/** For the OpenAPI document. */
+/** The media types of a document, as the OpenAPI description lists them. */
 const bodyTypes = ['application/json', 'application/yaml']
 const maxSummaries = 1000
 const maxDiffs = 10
 /** The longest diff that is cached, in characters. */
-const maxKeptDiff = 1_000_000
+const maxCachedDiffLength = 1_000_000
 
 export function configRoutes(app: FastifyInstance, options: RouteOptions): void {
-  const routes = routesOf(app, 'configuration')
-  const changeRoutes = changeRoutesOf(app, options.context)
-  const { context } = options
-  const summaries = new Summaries()
-  const diffs = new Diffs()
-  const state = () => context.state()
-
   app.addContentTypeParser([...yamlTypes], { parseAs: 'buffer' }, (_request, body: Buffer, done) =>
     done(null, new YamlText(body)),
   )
+  addDocumentRoutes(app, options)
+  addRevisionRoutes(app, options)
+}
+
+function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const routes = routesOf(app, 'configuration')
+  const changeRoutes = changeRoutesOf(app, options.context)
+  const { context } = options
+  const state = () => context.state()
 
   routes.get(
     '/config',
@@ -166,6 +168,15 @@ export function configRoutes(app: FastifyInstance, options: RouteOptions): void 
     async (request, reply) =>
       (await loadBase(reply, context)) ? validateDraft(request, request.query, context) : reply,
   )
+}
+
+function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const routes = routesOf(app, 'configuration')
+  const changeRoutes = changeRoutesOf(app, options.context)
+  const { context } = options
+  const summaries = new SummaryCache()
+  const diffs = new DiffCache()
+  const state = () => context.state()
 
   routes.get(
     '/config/revisions',
@@ -436,27 +447,27 @@ function wantsYaml(accept: string | undefined): boolean {
 }
 
 /** Caches recent diffs, which are costly for large documents and never change. */
-class Diffs {
-  readonly #made = new Map<string, DiffViewType>()
+class DiffCache {
+  readonly #cache = new Map<string, DiffViewType>()
 
   async of(key: string, make: () => Promise<DiffViewType>): Promise<DiffViewType> {
-    const known = this.#made.get(key)
+    const known = this.#cache.get(key)
     if (known !== undefined) return known
     const view = await make()
-    if (view.unified.length > maxKeptDiff) return view
-    this.#made.set(key, view)
-    if (this.#made.size > maxDiffs) this.#made.delete(this.#made.keys().next().value!)
+    if (view.unified.length > maxCachedDiffLength) return view
+    this.#cache.set(key, view)
+    if (this.#cache.size > maxDiffs) this.#cache.delete(this.#cache.keys().next().value!)
     return view
   }
 }
 
-/** Summaries of revisions never change: each is made once. */
-class Summaries {
-  readonly #made = new Map<string, RevisionSummaryType>()
+/** Caches the summaries of revisions, which never change. */
+class SummaryCache {
+  readonly #cache = new Map<string, RevisionSummaryType>()
 
   async of(revision: Revision, state: ClusterState): Promise<RevisionSummaryType> {
     const key = `${revision.revision} ${revision.hash}`
-    const known = this.#made.get(key)
+    const known = this.#cache.get(key)
     if (known !== undefined) return known
     const { hash, author, from, atEpochMs, comment, rolledBackTo, manager } = revision
     const changes =
@@ -475,8 +486,8 @@ class Summaries {
       summary: changes.map(({ text }) => text),
       ...(changes.length === 0 ? {} : { summaryCoded: [...changes] }),
     }
-    this.#made.set(key, summary)
-    if (this.#made.size > maxSummaries) this.#made.delete(this.#made.keys().next().value!)
+    this.#cache.set(key, summary)
+    if (this.#cache.size > maxSummaries) this.#cache.delete(this.#cache.keys().next().value!)
     return summary
   }
 }

@@ -18,7 +18,8 @@ import { clientAddress, identityOfRequest } from '../../auth/guard.ts'
 import { Pace } from '../../auth/rate-limit.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
-import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
+import type { NodeContext } from '../../core/context.ts'
+import { type RouteOptions, type Routes, routesOf } from '../../core/route-kit.ts'
 import {
   TestRequestBody,
   TestRequestView,
@@ -39,7 +40,7 @@ import { isUnixAddress } from '../../../config/values/unix-address.ts'
 import { addressMessages } from '../../../../messages/en/address.ts'
 import { hasRole } from '../../../changes/authorization/principal.ts'
 
-/** By listener protocol. */
+/** Why a listener cannot be tested, by its protocol. */
 const notTestable: Record<string, Message> = Object.assign(
   { udp: apiMessages.udpNotTestable() },
   ...featureRules.map((rules) => rules.notTestable),
@@ -49,24 +50,32 @@ const notTestable: Record<string, Message> = Object.assign(
 const burst = 30
 const everyMs = 500
 /** The most concurrent tests on this node, for all users. */
-const maxAtOnce = 16
+const maxConcurrentTests = 16
 /** The timeout of one test. */
-const limitMs = 5000
+const testTimeoutMs = 5000
 
-export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOptions): void {
+/** Runs a test within the rate and concurrency limits. Undefined if an error response was sent. */
+type TestLimiter = <T>(
+  request: FastifyRequest,
+  reply: FastifyReply,
+  what: string,
+  run: () => Promise<T>,
+) => Promise<T | undefined>
+
+export function tryRoutes(app: FastifyInstance, options: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
-  const pace = new Pace(burst, everyMs)
-  let running = 0
+  const runLimited = createTestLimiter(options)
+  addMemberTest(routes, options.context, runLimited)
+  addVipAddressTest(routes, options.context, runLimited)
+  addRequestTest(routes, options.context, runLimited)
+}
 
-  /** Runs a test within the rate and concurrency limits. Undefined if an error response was sent. */
-  async function inTurn<T>(
-    request: FastifyRequest,
-    reply: FastifyReply,
-    what: string,
-    run: () => Promise<T>,
-  ): Promise<T | undefined> {
+function createTestLimiter({ log, now }: RouteOptions): TestLimiter {
+  const rateLimit = new Pace(burst, everyMs)
+  let running = 0
+  return async (request, reply, what, run) => {
     const { name } = identityOfRequest(request)
-    const waitMs = running >= maxAtOnce ? 1000 : pace.take(name, now())
+    const waitMs = running >= maxConcurrentTests ? 1000 : rateLimit.take(name, now())
     if (waitMs > 0) {
       problem(reply, 'too-many-requests', apiMessages.tooManyTrials(), { retryAfterMs: waitMs })
       return undefined
@@ -79,7 +88,9 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       running--
     }
   }
+}
 
+function addMemberTest(routes: Routes, context: NodeContext, runLimited: TestLimiter): void {
   routes.post(
     '/try/member',
     {
@@ -112,7 +123,7 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
         return problem(reply, 'forbidden', addressMessages.socketForbidden())
       const { healthCheck } = pool
       const what = `${healthCheck.type} ${healthCheck.address ?? member.address} port ${member.checkPort ?? healthCheck.port ?? member.port}`
-      const result = await inTurn(request, reply, what, () => context.tryMember(pool, member, limitMs))
+      const result = await runLimited(request, reply, what, () => context.tryMember(pool, member, testTimeoutMs))
       if (result === undefined) return reply
       return {
         node: context.selfId,
@@ -122,7 +133,9 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       }
     },
   )
+}
 
+function addVipAddressTest(routes: Routes, context: NodeContext, runLimited: TestLimiter): void {
   routes.post(
     '/try/vip-address',
     {
@@ -134,10 +147,10 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       response: { 200: VipAddressView },
     },
     async (request, reply): Promise<VipAddressViewType | FastifyReply> => {
-      const around = surroundings()
+      const inUse = addressesInUse(context)
       const view = {
         node: context.selfId,
-        networks: networksFor(around),
+        networks: networksFor(inUse),
         interface: '',
         obstacle: '',
         by: '',
@@ -154,9 +167,9 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
           apiMessages.expected({ expected: messageAt(read, 'expected') }),
         )
       const { address } = read
-      const judged = judgeVipAddress(address, around)
-      if (judged.obstacle !== '' || around.onLoopback) return { ...view, ...judged }
-      const claimed = await inTurn(request, reply, `who has ${address}`, () => claimant(address, judged.interface))
+      const judged = judgeVipAddress(address, inUse)
+      if (judged.obstacle !== '' || inUse.onLoopback) return { ...view, ...judged }
+      const claimed = await runLimited(request, reply, `who has ${address}`, () => claimant(address, judged.interface))
       if (claimed === undefined) return reply
       return {
         ...view,
@@ -166,7 +179,9 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       }
     },
   )
+}
 
+function addRequestTest(routes: Routes, context: NodeContext, runLimited: TestLimiter): void {
   routes.post(
     '/try/request',
     {
@@ -192,31 +207,39 @@ export function tryRoutes(app: FastifyInstance, { context, log, now }: RouteOpti
       if (detail !== undefined) {
         return invalidField(reply, detail, '/listener', apiMessages.hasProtocol({ protocol: listener.protocol }))
       }
-      const result = await inTurn(request, reply, `a request through listener ${name}`, () =>
-        sendTestRequest({ address, listener, host, path, memberQuestion: context.memberQuestion, timeoutMs: limitMs }),
+      const result = await runLimited(request, reply, `a request through listener ${name}`, () =>
+        sendTestRequest({
+          address,
+          listener,
+          host,
+          path,
+          memberQuestion: context.memberQuestion,
+          timeoutMs: testTimeoutMs,
+        }),
       )
       return result === undefined ? reply : { node: context.selfId, address, port: listener.port, ...result }
     },
   )
+}
 
-  function surroundings(): Surroundings {
-    const { vips } = context.state().document
-    const members = context
-      .overview(false)
-      .nodes.map(({ id, address }) => ({ id, address: parseHostPort(address)?.host ?? '' }))
-    const own = Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
-      addresses.flatMap(({ address, cidr }) => {
-        // With a label (`eth0:1`) the interface is what stands before the colon.
-        const found = {
-          interface: name.replace(/:.*/, ''),
-          address: address.replace(/%.*/, ''),
-          prefixLength: Number(cidr?.split('/')[1]),
-        }
-        return cidr === null || vips.some((vip) => vip.address === found.address) ? [] : [found]
-      }),
-    )
-    const self = members.find(({ id }) => id === context.selfId)?.address ?? ''
-    const read = readAddress(self)
-    return { own, members, vips, onLoopback: read.ok && kindOf(read.address) === 'loopback' }
-  }
+/** The addresses of this machine, the cluster's nodes and its VIPs. */
+function addressesInUse(context: NodeContext): Surroundings {
+  const { vips } = context.state().document
+  const members = context
+    .overview(false)
+    .nodes.map(({ id, address }) => ({ id, address: parseHostPort(address)?.host ?? '' }))
+  const own = Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
+    addresses.flatMap(({ address, cidr }) => {
+      // With a label (`eth0:1`) the interface is what stands before the colon.
+      const found = {
+        interface: name.replace(/:.*/, ''),
+        address: address.replace(/%.*/, ''),
+        prefixLength: Number(cidr?.split('/')[1]),
+      }
+      return cidr === null || vips.some((vip) => vip.address === found.address) ? [] : [found]
+    }),
+  )
+  const self = members.find(({ id }) => id === context.selfId)?.address ?? ''
+  const read = readAddress(self)
+  return { own, members, vips, onLoopback: read.ok && kindOf(read.address) === 'loopback' }
 }

@@ -15,14 +15,14 @@ import { clientAddress, identityOfRequest, sessionCookie } from '../../auth/guar
 import { hashPassword, passwordProblem, PasswordsBusy } from '../../auth/password.ts'
 import { paceForOneself } from '../../auth/rate-limit.ts'
 import { invalidField, problem } from '../../contract/problems.ts'
-import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
+import { type RouteOptions, type Routes, routesOf } from '../../core/route-kit.ts'
 import { PassBody, PasswordBody, SessionInfo, SignInBody } from '../../contract/schemas/users.ts'
 import { clientName, endSession } from './sign-ins.ts'
 import type { Session, SignedSessions } from '../../auth/signed-session.ts'
 import type { SessionInfo as SessionInfoType } from '../../contract/types.ts'
 
 /** The last instant that a Date can hold: a session without an end. */
-const never = 8_640_000_000_000_000
+const noExpiryEpochMs = 8_640_000_000_000_000
 
 /** Starts sessions for authenticated users. */
 export class SessionStart {
@@ -55,26 +55,26 @@ export class SessionStart {
 
 export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void {
   const routes = routesOf(app, 'session')
-  const { context, log, record, sessions, secondFactors, signInAudit, signInLimit, now } = options
-  const start = new SessionStart(options)
-  const pace = paceForOneself()
+  addSignInRoute(routes, options)
+  addContinueRoute(routes, options)
+  addOwnSessionRoutes(routes, options)
+  addPasswordRoute(routes, options)
+}
 
-  const isConsole = (page: string): boolean => {
-    const { voters, learners } = context.state().membership
-    if (!URL.canParse(page)) return false
-    const { protocol, origin } = new URL(page)
-    return [...voters, ...learners].some(
-      ({ id, apiAddress }) => id !== context.selfId && apiAddress !== '' && originOf(apiAddress, protocol) === origin,
-    )
-  }
+/** Starts a session, or sends an error if this node has not caught up with the cluster. */
+async function startSession(
+  options: RouteOptions,
+  user: StoredUser,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<SessionInfoType | FastifyReply> {
+  const session = await new SessionStart(options).begin(user, request, reply)
+  return session ?? problem(reply, 'not-ready', usersMessages.notCaughtUp(), { retryAfterMs: 1000 })
+}
 
-  const begin = async (
-    user: StoredUser,
-    request: FastifyRequest,
-    reply: FastifyReply,
-  ): Promise<SessionInfoType | FastifyReply> =>
-    (await start.begin(user, request, reply)) ??
-    problem(reply, 'not-ready', usersMessages.notCaughtUp(), { retryAfterMs: 1000 })
+function addSignInRoute(routes: Routes, options: RouteOptions): void {
+  const { context, secondFactors, signInAudit, signInLimit, now } = options
+  const rateLimit = paceForOneself()
 
   routes.post(
     '/session',
@@ -95,7 +95,7 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
       if (!permit.ok) {
         return problem(reply, 'too-many-requests', usersMessages.signInBlocked(), { retryAfterMs: permit.retryAfterMs })
       }
-      const verdict = await verified(options, check, password, address, reply)
+      const verdict = await verifyPassword(options, check, password, address, reply)
       if (verdict === undefined) return reply
       if (verdict.result === 'rejected') {
         signInAudit.failed(context.accessState().user(name)?.name, address, verdict.cause)
@@ -113,12 +113,24 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
         }
       }
       signInLimit.succeeded(address, name)
-      const retryAfterMs = pace.take(name, now())
+      const retryAfterMs = rateLimit.take(name, now())
       if (retryAfterMs > 0)
         return problem(reply, 'too-many-requests', usersMessages.signInRateLimit(), { retryAfterMs })
-      return begin(user, request, reply)
+      return startSession(options, user, request, reply)
     },
   )
+}
+
+function addContinueRoute(routes: Routes, options: RouteOptions): void {
+  const { context, sessions } = options
+  const isPeerConsole = (page: string): boolean => {
+    const { voters, learners } = context.state().membership
+    if (!URL.canParse(page)) return false
+    const { protocol, origin } = new URL(page)
+    return [...voters, ...learners].some(
+      ({ id, apiAddress }) => id !== context.selfId && apiAddress !== '' && originOf(apiAddress, protocol) === origin,
+    )
+  }
 
   routes.post(
     '/session/continue',
@@ -132,21 +144,24 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
     },
     async (request, reply) => {
       // Prevent login CSRF: a user could send others a link with a pass, so that they work in that user's session.
-      if (!isConsole(request.body.from)) return problem(reply, 'not-signed-in', usersMessages.notFromConsole())
+      if (!isPeerConsole(request.body.from)) return problem(reply, 'not-signed-in', usersMessages.notFromConsole())
       const found = await sessions.proceed(request.body.pass, clientAddress(request))
       if (found === undefined) return problem(reply, 'not-signed-in', usersMessages.passExpired())
       setSessionCookie(reply, found, options.tls)
       return infoOf(found.user, found.session, sessions)
     },
   )
+}
 
+function addOwnSessionRoutes(routes: Routes, options: RouteOptions): void {
+  const { context, log, record, sessions } = options
   routes.get(
     '/session',
     { access: 'session', summary: 'Who is signed in', response: { 200: SessionInfo } },
     (request): SessionInfoType => {
       const identity = identityOfRequest(request)
       const user = { name: identity.name, role: identity.role, mustChangePassword: identity.mustChangePassword }
-      if (identity.session === undefined) return { user, csrfToken: '', expiresEpochMs: never }
+      if (identity.session === undefined) return { user, csrfToken: '', expiresEpochMs: noExpiryEpochMs }
       return { user, csrfToken: sessions.csrfToken(identity.session), expiresEpochMs: identity.session.expiresEpochMs }
     },
   )
@@ -173,7 +188,10 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
         .send()
     },
   )
+}
 
+function addPasswordRoute(routes: Routes, options: RouteOptions): void {
+  const { context } = options
   routes.post(
     '/session/password',
     {
@@ -203,7 +221,7 @@ export function sessionRoutes(app: FastifyInstance, options: RouteOptions): void
         user: changed,
       })
       if (outcome === undefined) return reply
-      return begin(context.accessState().user(user.name) ?? changed, request, reply)
+      return startSession(options, context.accessState().user(user.name) ?? changed, request, reply)
     },
   )
 }
@@ -233,7 +251,7 @@ export async function confirmedUser(
     problem(reply, 'too-many-requests', usersMessages.tooManyWrongPasswords(), { retryAfterMs: permit.retryAfterMs })
     return undefined
   }
-  const verdict = await verified(options, check, password, address, reply)
+  const verdict = await verifyPassword(options, check, password, address, reply)
   if (verdict === undefined) return undefined
   // The check may find that the name now belongs to another person, or has another role.
   if (verdict.result === 'accepted' && verdict.user.name === name && verdict.user.generation === user.generation) {
@@ -248,7 +266,7 @@ export async function confirmedUser(
 }
 
 /** Checks a password within a permitted attempt. Undefined: it could not be checked, and the response has been sent. */
-async function verified(
+async function verifyPassword(
   { signInLimit }: RouteOptions,
   check: PasswordCheck,
   password: string,

@@ -14,9 +14,15 @@ interface PasswordOptions {
 }
 
 export function addUserCommands(program: Command, context: CommandContext): void {
-  const { terminal } = context
   const user = program.command('user').description('users of API and console')
+  addAccountCommands(user, context)
+  addPasswordCommand(user, context)
+  addSessionCommands(user, context)
+  addRemovalCommands(user, context)
+}
 
+function addAccountCommands(user: Command, context: CommandContext): void {
+  const { terminal } = context
   user
     .command('list')
     .description('all users')
@@ -56,8 +62,8 @@ export function addUserCommands(program: Command, context: CommandContext): void
             'Change the password with haechi user passwd, the role with haechi user role.',
           )
         }
-        const password = await givenOrGenerated(name, options, terminal)
-        const added = await put(api, name, {
+        const password = await readOrGeneratePassword(name, options, terminal)
+        const added = await putUser(api, name, {
           role: options.role,
           password,
           mustChangePassword: options.keepPassword !== true,
@@ -78,11 +84,14 @@ export function addUserCommands(program: Command, context: CommandContext): void
     .action(async (name: string, role: string, _options: unknown, command: Command) => {
       if (!roles.includes(role as UserRole)) throw new Failure(`${role} is not a role: ${roles.join(', ')}`, exit.usage)
       const api = await context.connect(command)
-      await existing(api, name)
-      const changed = await put(api, name, { role })
+      await requireUser(api, name)
+      const changed = await putUser(api, name, { role })
       context.print(command, changed, () => `${name} is ${role} now.\n`)
     })
+}
 
+function addPasswordCommand(user: Command, context: CommandContext): void {
+  const { terminal } = context
   user
     .command('passwd')
     .description('change your password, or set a temporary password for another user')
@@ -102,7 +111,9 @@ export function addUserCommands(program: Command, context: CommandContext): void
             'Name a user: haechi user passwd NAME',
           )
         const [current = '', next = ''] =
-          options.passwordStdin === true ? (await terminal.readInput()).split('\n') : await askBoth(terminal)
+          options.passwordStdin === true
+            ? (await terminal.readInput()).split('\n')
+            : await askCurrentAndNewPassword(terminal)
         await changeOwnPassword(api, current.replace(/\r$/, ''), next.replace(/\r$/, ''), terminal)
         context.print(
           command,
@@ -111,16 +122,19 @@ export function addUserCommands(program: Command, context: CommandContext): void
         )
         return
       }
-      await existing(api, name)
-      const password = await givenOrGenerated(name, options, terminal)
-      await put(api, name, { password })
+      await requireUser(api, name)
+      const password = await readOrGeneratePassword(name, options, terminal)
+      await putUser(api, name, { password })
       context.print(command, { user: name, ...(options.passwordStdin === true ? {} : { password }) }, () =>
         options.passwordStdin === true
           ? `${name} has a new one-time password.\n`
           : `${name} has a new first password: ${password}\n`,
       )
     })
+}
 
+function addSessionCommands(user: Command, context: CommandContext): void {
+  const { terminal } = context
   user
     .command('sessions')
     .description('list your sessions; administrators see those of all users')
@@ -150,8 +164,8 @@ export function addUserCommands(program: Command, context: CommandContext): void
     .action(async (name: string, { session }: { session?: string }, command: Command) => {
       const api = await context.connect(command)
       if (session === undefined) {
-        await existing(api, name)
-        await put(api, name, {})
+        await requireUser(api, name)
+        await putUser(api, name, {})
       } else await api.call('DELETE', `/sign-ins/${encodeURIComponent(session)}`)
       context.print(command, { user: name, session: session ?? 'all' }, () =>
         session === undefined
@@ -159,7 +173,9 @@ export function addUserCommands(program: Command, context: CommandContext): void
           : 'The session has ended.\n',
       )
     })
+}
 
+function addRemovalCommands(user: Command, context: CommandContext): void {
   user
     .command('reset-second-factor')
     .description("remove a user's lost second factor; the password alone then signs in")
@@ -183,17 +199,17 @@ export function addUserCommands(program: Command, context: CommandContext): void
     })
 }
 
-function put(api: Connection, name: string, body: object): Promise<UserView> {
+function putUser(api: Connection, name: string, body: object): Promise<UserView> {
   return api.call<UserView>('PUT', `/users/${encodeURIComponent(name)}`, { body })
 }
 
-async function existing(api: Connection, name: string): Promise<void> {
+async function requireUser(api: Connection, name: string): Promise<void> {
   const users = await api.call<UserView[]>('GET', '/users')
   if (!users.some((user) => user.name === name))
     throw new Failure(`there is no user ${name}`, exit.error, 'See haechi user list; add one with haechi user add.')
 }
 
-async function givenOrGenerated(name: string, options: PasswordOptions, terminal: Terminal): Promise<string> {
+async function readOrGeneratePassword(name: string, options: PasswordOptions, terminal: Terminal): Promise<string> {
   if (options.passwordStdin !== true) return generatePassword()
   const password = (await terminal.readInput()).replace(/\r?\n$/, '')
   const fault = passwordProblem(password, name)?.text
@@ -201,7 +217,7 @@ async function givenOrGenerated(name: string, options: PasswordOptions, terminal
   return password
 }
 
-async function askBoth(terminal: Terminal): Promise<[string, string]> {
+async function askCurrentAndNewPassword(terminal: Terminal): Promise<[string, string]> {
   if (!terminal.interactive)
     throw new Failure(
       'there is no terminal to ask for the password',

@@ -94,14 +94,27 @@ export function addConfigCommands(
   context: CommandContext,
   formats: Readonly<Record<string, ConfigFormat>>,
 ): void {
+  const config = program.command('config').description('the configuration document and its revisions')
+  addGetCommand(config, context, formats)
+  addCheckCommand(config, context, fileHelp)
+  addFileCommands(config, context)
+  addHistoryCommands(config, context)
+  addRevertCommands(config, context)
+  addManagerCommands(config, context)
+  addWatchCommands(config, context, parseRevision)
+}
+
+function addGetCommand(
+  config: Command,
+  context: CommandContext,
+  formats: Readonly<Record<string, ConfigFormat>>,
+): void {
   const { terminal } = context
   const formatNames = ['yaml', 'json', ...Object.keys(formats)]
   const parseFormat = (text: string): string => {
     if (!formatNames.includes(text)) throw new InvalidArgumentError(`Expected one of ${formatNames.join(', ')}.`)
     return text
   }
-  const config = program.command('config').description('the configuration document and its revisions')
-
   config
     .command('get')
     .description('print the configuration')
@@ -132,9 +145,9 @@ export function addConfigCommands(
           : `# revision ${view.revision}\n${toYaml(view.document, { omitDefaults: options.full !== true })}`,
       )
     })
+}
 
-  addCheckCommand(config, context, fileHelp)
-
+function addFileCommands(config: Command, context: CommandContext): void {
   const applyCommand = config
     .command('apply')
     .description('show the changes, then apply the configuration from files')
@@ -159,7 +172,10 @@ export function addConfigCommands(
     .action((file: string | undefined, options: ExportOptions, command: Command) =>
       exportTo(file, options, command, context),
     )
+}
 
+function addHistoryCommands(config: Command, context: CommandContext): void {
+  const { terminal } = context
   config
     .command('diff')
     .description('show the changes in a revision, between two revisions, or between the current revision and a file')
@@ -209,7 +225,9 @@ export function addConfigCommands(
         ),
       )
     })
+}
 
+function addRevertCommands(config: Command, context: CommandContext): void {
   config
     .command('rollback')
     .description('apply an earlier revision as a new revision')
@@ -224,7 +242,7 @@ export function addConfigCommands(
       const current = await api.call<ConfigView>('GET', '/config')
       const target = await api.call<ConfigView>('GET', `/config/revisions/${revision}`)
       const next = await compare(api, current, withoutManaged(target.document), basedOn(current.revision))
-      if (!(await agreed(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
+      if (!(await confirmChange(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
       const result = await api.change<ApplyResult>(
         'POST',
         `/config/rollback${options.strict === true ? '?strict=true' : ''}`,
@@ -247,8 +265,6 @@ export function addConfigCommands(
       undo(revision, options, command, context),
     )
   addWatchOptions(undoCommand.addOption(managerOption()))
-  addManagerCommands(config, context)
-  addWatchCommands(config, context, parseRevision)
 }
 
 async function undo(
@@ -271,7 +287,7 @@ async function undo(
     )
   const headers = { ...basedOn(preview.revision), ...managerHeader(options) }
   const next = await compare(api, current, preview.document, headers)
-  if (!(await agreed(current, next, `Revert revision ${revision}?`, options, command, context))) return
+  if (!(await confirmChange(current, next, `Revert revision ${revision}?`, options, command, context))) return
   const result = await api.change<ApplyResult>('POST', `${path}?${query}${reviewQuery(options, next.replay)}`, {
     headers,
   })
@@ -282,7 +298,7 @@ async function apply(options: ApplyOptions, command: Command, context: CommandCo
   const { terminal } = context
   const api = await context.connect(command)
   const query = await changeQuery(api, options)
-  const { current, document, headers, next } = await readNext(api, options, terminal)
+  const { current, document, headers, next } = await previewFiles(api, options, terminal)
   if (options.expectRevision !== undefined && options.expectRevision !== current.revision) {
     throw new Failure(
       `the current revision is ${current.revision}, not ${options.expectRevision}; nothing was changed`,
@@ -290,7 +306,7 @@ async function apply(options: ApplyOptions, command: Command, context: CommandCo
       'See what has changed: haechi config history',
     )
   }
-  if (!(await agreed(current, next, 'Apply this?', options, command, context))) return
+  if (!(await confirmChange(current, next, 'Apply this?', options, command, context))) return
   const applied = await api.change<ApplyResult>('PUT', `/config?${query}${reviewQuery(options, next.replay)}`, {
     body: document,
     headers:
@@ -313,12 +329,12 @@ export async function applyDocument(
   const query = new URLSearchParams({ comment: options.comment, ...(options.strict === true && { strict: 'true' }) })
   const headers = basedOn(current.revision)
   const next = await compare(api, current, document, headers)
-  if (!(await agreed(current, next, 'Apply this?', options, command, context))) return
+  if (!(await confirmChange(current, next, 'Apply this?', options, command, context))) return
   const applied = await api.change<ApplyResult>('PUT', `/config?${query}`, { body: document, headers })
   context.print(command, applied, resultText)
 }
 
-interface Next {
+interface Preview {
   readonly changes: readonly Change[]
   readonly plan: Plan
   /** The effects on current traffic. */
@@ -328,7 +344,7 @@ interface Next {
 }
 
 /** Reads the document from the files, and compares it with the active configuration. */
-async function readNext(
+async function previewFiles(
   api: Connection,
   options: FileOptions,
   terminal: Terminal,
@@ -336,7 +352,7 @@ async function readNext(
   readonly current: ConfigView
   readonly document: ConfigurationDocument
   readonly headers: Record<string, string>
-  readonly next: Next
+  readonly next: Preview
 }> {
   const { file, part, prune } = options
   if (prune !== undefined && part !== true)
@@ -364,7 +380,7 @@ async function compare(
   document: ConfigurationDocument,
   headers: Record<string, string>,
   locate: (problems: readonly Problem[]) => readonly FileProblem[] = (problems) => problems,
-): Promise<Next> {
+): Promise<Preview> {
   const {
     valid,
     problems,
@@ -393,10 +409,10 @@ function invalid(problems: readonly FileProblem[]): Failure {
   return new Failure(`${problemLines(problems)}\nNothing was changed.`)
 }
 
-/** Shows what would change and asks; false when there is nothing (more) to do. */
-async function agreed(
+/** Shows what would change and asks for confirmation. Returns false for a dry run, or if nothing would change. */
+async function confirmChange(
   { revision }: ConfigView,
-  { changes, plan, effects, replay, warnings }: Next,
+  { changes, plan, effects, replay, warnings }: Preview,
   question: string,
   options: PlanOptions,
   command: Command,
@@ -477,8 +493,12 @@ async function revisionDiff(api: Connection, from: number | undefined, to: numbe
   return api.call('GET', `/config/revisions/${to ?? revision}/diff?against=${from}`)
 }
 
-async function fileDiff(api: Connection, options: FileOptions, terminal: Terminal): Promise<DiffView & Partial<Next>> {
-  const { current, next } = await readNext(api, options, terminal)
+async function fileDiff(
+  api: Connection,
+  options: FileOptions,
+  terminal: Terminal,
+): Promise<DiffView & Partial<Preview>> {
+  const { current, next } = await previewFiles(api, options, terminal)
   return {
     from: current.revision,
     to: current.revision + 1,
@@ -506,7 +526,7 @@ export function changeLines(terminal: Terminal, changes: readonly Pick<Change, '
     .join('')
 }
 
-function diffText(terminal: Terminal, view: DiffView & Partial<Next>): string {
+function diffText(terminal: Terminal, view: DiffView & Partial<Preview>): string {
   if (view.changes.length === 0) return 'No difference.\n'
   return (
     removalLines(terminal, view.effects) +
@@ -530,8 +550,8 @@ const parseRevision = positiveInteger(Infinity, 'a revision number')
 
 function parseNames(text: string): readonly string[] {
   const names = text.split(',').filter((name) => name !== '')
-  const odd = names.find((name) => !/^[a-z0-9-]*\*?$/.test(name))
-  if (odd !== undefined || names.length === 0)
+  const invalidName = names.find((name) => !/^[a-z0-9-]*\*?$/.test(name))
+  if (invalidName !== undefined || names.length === 0)
     throw new InvalidArgumentError(
       'Expected names separated by commas, such as shop-a,shop-b; shop-* matches a prefix (put it in quotation marks).',
     )
