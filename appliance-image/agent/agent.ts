@@ -42,25 +42,95 @@ export interface AgentOptions extends ResetPlaces {
   readonly log: (text: string) => void
 }
 
-/** `isConsole`: for the socket of the machine's own screen. */
+/** `isConsole` is true for the socket that the local menu uses. */
 export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly Route[] {
-  const { data, release, bootId, run, updates, settings, find = findSeed, now, log } = options
+  const { data, run, updates, settings, now, log } = options
   const directory = join(data, 'appliance')
   const nodeSocket = join(data, 'haechi', 'api.sock')
   const isMember = (): boolean => existsSync(join(data, 'haechi', 'identity.json'))
   const rollbackOptions = { ...options, directory, isDataLost: isDataLost(options) }
   const rollback = new Rollback(rollbackOptions)
+  const status = statusReader(options, directory, rollback)
+  const support = {
+    run,
+    directory,
+    nodeSocket,
+    status: async () => ({ ...(await status()), settings: await settings.view() }),
+    now,
+  }
 
+  /** Refused while the other slot is being written: GRUB would skip the partial release, but the work is lost. */
+  async function shutDown(verb: 'reboot' | 'poweroff'): Promise<{ readonly status: number }> {
+    if (updates.isInstalling) throw new Refusal('busy', 'A release is being installed. Wait until that is done.')
+    // The response must be sent before the sockets close.
+    const { code, errors } = await run('/usr/bin/systemctl', ['--no-block', verb])
+    if (code !== 0) throw new Refusal('failed', `The machine could not shut down: ${errors.trim()}.`)
+    log(`${verb}, requested by ${isConsole ? 'the local menu' : 'the node'}`)
+    return { status: 202 }
+  }
+
+  return [
+    { method: 'GET', path: '/status', run: async () => ({ body: await status() }) },
+    ...settingsRoutes(options, isConsole, isMember),
+    ...bundleRoutes(updates),
+    ...releaseRoutes({ ...rollbackOptions, rollback, reboot: () => shutDown('reboot') }),
+    { method: 'POST', path: '/reboot', run: () => shutDown('reboot') },
+    { method: 'POST', path: '/power-off', run: () => shutDown('poweroff') },
+    {
+      method: 'POST',
+      path: '/factory-reset',
+      console: true,
+      run: async () => {
+        if (updates.isInstalling) throw new Refusal('busy', 'A release is being installed. Wait until that is done.')
+        await demandFactoryReset(options)
+        try {
+          return await shutDown('reboot')
+        } catch (error) {
+          await withdrawFactoryReset(options)
+          throw error
+        }
+      },
+    },
+    {
+      method: 'POST',
+      path: '/password-reset',
+      console: true,
+      fields: { user: { type: 'string', default: '', pattern: /^[^\p{C}/]{1,128}$/u } },
+      run: async ({ body }) => ({ body: await resetPassword(nodeSocket, body['user'] as string) }),
+    },
+    {
+      method: 'PUT',
+      path: '/serve-alone',
+      console: true,
+      fields: { enabled: { type: 'boolean' } },
+      run: async ({ body }) => ({ body: await setServeAlone(nodeSocket, body['enabled'] as boolean) }),
+    },
+    ...shellRoutes(options),
+    ...membershipRoutes(options, isMember),
+    {
+      method: 'POST',
+      path: '/support-bundle',
+      fields: { save: { type: 'boolean', default: false } },
+      run: async ({ body }) =>
+        body['save'] === true
+          ? { body: await saveSupportBundle(support) }
+          : { stream: supportBundle(support), headers: { 'content-type': 'application/gzip' } },
+    },
+  ]
+}
+
+function statusReader(options: AgentOptions, directory: string, rollback: Rollback): () => Promise<AgentStatus> {
+  const { data, release, bootId, run, updates, settings } = options
   /** RAUC's status, cached until the next installation: only that changes it, and a query costs a CPU second. */
-  let said: { readonly after: AgentStatus['installation']; readonly slots: Slots } | undefined
+  let cached: { readonly after: AgentStatus['installation']; readonly slots: Slots } | undefined
   async function slotsAfter(installation: AgentStatus['installation']): Promise<Slots> {
-    if (said !== undefined && (installation === said.after || installation.state === 'running')) return said.slots
+    if (cached !== undefined && (installation === cached.after || installation.state === 'running')) return cached.slots
     const found = await slots(run)
-    if (found.booted !== '') said = { after: installation, slots: found }
+    if (found.booted !== '') cached = { after: installation, slots: found }
     return found
   }
 
-  async function status(): Promise<AgentStatus> {
+  return async () => {
     // Read this before the record: a finished installation has already written its record.
     const { installation } = updates
     // Read the record before the slow RAUC query.
@@ -97,23 +167,11 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       settingsTrialRemainingMs: settings.trialRemainingMs,
     }
   }
-  const support = {
-    run,
-    directory,
-    nodeSocket,
-    status: async () => ({ ...(await status()), settings: await settings.view() }),
-    now,
-  }
+}
 
-  /** Refused while the other slot is being written: GRUB would skip the partial release, but the work is lost. */
-  async function goDown(verb: 'reboot' | 'poweroff'): Promise<{ readonly status: number }> {
-    if (updates.isInstalling) throw new Refusal('busy', 'A release is being installed. Wait until that is done.')
-    // The response must be sent before the sockets close.
-    const { code, errors } = await run('/usr/bin/systemctl', ['--no-block', verb])
-    if (code !== 0) throw new Refusal('failed', `The machine could not shut down: ${errors.trim()}.`)
-    log(`${verb}, requested by ${isConsole ? 'the local menu' : 'the node'}`)
-    return { status: 202 }
-  }
+/** Routes for the machine's settings, interfaces and logs. */
+function settingsRoutes(options: AgentOptions, isConsole: boolean, isMember: () => boolean): Route[] {
+  const { run, settings, find = findSeed } = options
   /** Concurrent requests share one search, because a volume is mounted only once. */
   let seed: Promise<SeedView> | undefined
   async function memberSeed(): Promise<SeedView> {
@@ -128,11 +186,7 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
     )
     return seed
   }
-  const sha256 = { type: 'string', pattern: /^[\da-f]{64}$/ } as const
-  const allowDowngrade = { type: 'boolean', default: false } as const
-
   return [
-    { method: 'GET', path: '/status', run: async () => ({ body: await status() }) },
     { method: 'GET', path: '/settings', run: async () => ({ body: await settings.view() }) },
     ...systemRoutes(settings, isMember),
     ...['journal', 'kernel'].map((name): Route => ({
@@ -150,6 +204,14 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
     { method: 'POST', path: '/settings/seed', console: true, run: async () => ({ body: await memberSeed() }) },
     { method: 'POST', path: '/settings/confirm', run: async () => ({ body: await settings.confirm() }) },
     { method: 'POST', path: '/settings/revert', run: async () => ({ body: await settings.revert() }) },
+  ]
+}
+
+/** Routes that receive, check and install a release. */
+function bundleRoutes(updates: Updates): Route[] {
+  const sha256 = { type: 'string', pattern: /^[\da-f]{64}$/ } as const
+  const allowDowngrade = { type: 'boolean', default: false } as const
+  return [
     {
       method: 'PUT',
       path: '/updates/bundle',
@@ -183,38 +245,11 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
       },
     },
     { method: 'POST', path: '/updates/withdraw', run: async () => (await updates.withdraw(), {}) },
-    ...releaseRoutes({ ...rollbackOptions, rollback, reboot: () => goDown('reboot') }),
-    { method: 'POST', path: '/reboot', run: () => goDown('reboot') },
-    { method: 'POST', path: '/power-off', run: () => goDown('poweroff') },
-    {
-      method: 'POST',
-      path: '/factory-reset',
-      console: true,
-      run: async () => {
-        if (updates.isInstalling) throw new Refusal('busy', 'A release is being installed. Wait until that is done.')
-        await demandFactoryReset(options)
-        try {
-          return await goDown('reboot')
-        } catch (error) {
-          await withdrawFactoryReset(options)
-          throw error
-        }
-      },
-    },
-    {
-      method: 'POST',
-      path: '/password-reset',
-      console: true,
-      fields: { user: { type: 'string', default: '', pattern: /^[^\p{C}/]{1,128}$/u } },
-      run: async ({ body }) => ({ body: await resetPassword(nodeSocket, body['user'] as string) }),
-    },
-    {
-      method: 'PUT',
-      path: '/serve-alone',
-      console: true,
-      fields: { enabled: { type: 'boolean' } },
-      run: async ({ body }) => ({ body: await setServeAlone(nodeSocket, body['enabled'] as boolean) }),
-    },
+  ]
+}
+
+function shellRoutes({ run, settings, log }: AgentOptions): Route[] {
+  return [
     {
       method: 'PUT',
       path: '/shell',
@@ -244,6 +279,13 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
         return { status: 202 }
       },
     },
+  ]
+}
+
+/** Routes that join a cluster, or change this node's address in it. */
+function membershipRoutes(options: AgentOptions, isMember: () => boolean): Route[] {
+  const { data, run, settings } = options
+  return [
     {
       method: 'POST',
       path: '/join',
@@ -272,15 +314,6 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
         await moveNode({ address: body['address'] as string, peers }, join(data, 'haechi'), run)
         return { status: 202 }
       },
-    },
-    {
-      method: 'POST',
-      path: '/support-bundle',
-      fields: { save: { type: 'boolean', default: false } },
-      run: async ({ body }) =>
-        body['save'] === true
-          ? { body: await saveSupportBundle(support) }
-          : { stream: supportBundle(support), headers: { 'content-type': 'application/gzip' } },
     },
   ]
 }

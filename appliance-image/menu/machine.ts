@@ -62,69 +62,13 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
   const caller = (): object => ({ terminal, user: machine?.needsSignIn === true ? signedInUser : '' })
   let facts: Facts | undefined
 
-  async function nodeFacts(identity: Identity | undefined): Promise<NodeFacts> {
-    if (identity === undefined) return { state: 'joining', why: readText(join(directory, 'join-status')) }
-    const { id, role } = identity
-    if (role === 'witness') {
-      const { isRunning, why } = await serviceState()
-      return { state: 'witness', id, isRunning, why }
-    }
-    try {
-      const told: Told = await askNode(apiSocket)
-      return { state: 'up', id, ...told, ...(await askQuorum(apiSocket, told)) }
-    } catch {
-      const { why, isStarting } = await serviceState()
-      return { state: 'silent', id, why, isStarting }
-    }
-  }
-
-  /** The initial password, while it is still valid. */
-  async function firstPassword(isUp: boolean): Promise<Facts['firstPassword']> {
-    const file = join(directory, 'first-password.json')
-    const madeMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs
-    const first = madeMs === undefined ? undefined : readJson<{ user: string; password: string }>(file)
-    if (first === undefined || madeMs === undefined || memory.passwordChangedMs() === madeMs) return null
-    // Only the node knows whether the password is still valid, and signing in needs the node anyway.
-    if (!isUp) return null
-    try {
-      if (await mustChangePassword(apiSocket, first.user)) return first
-      memory.rememberPasswordChanged(madeMs)
-    } catch {
-      // The next poll retries.
-    }
-    return null
-  }
-
-  /** Cards of an appliance have their numbers in their names. */
+  /** The name of an interface contains its number, as in `card1`. */
   const placeOf = (name: string): Place => {
     const at = facts?.cards.findIndex((card) => card.name === name) ?? -1
     return { index: Number(/^card(\d+)$/.exec(name)?.[1] ?? at + 1), mac: facts?.cards[at]?.mac ?? '' }
   }
 
-  /** The APIs that can check a sign-in. A witness has no users, so it asks the nodes. */
-  function apis(): readonly Target[] {
-    const identity = readJson<Identity>(join(directory, 'identity.json'))
-    if (identity?.role !== 'witness') return identity === undefined ? [] : [{ socketPath: apiSocket }]
-    const members = readMembersFile(directory) ?? identity.membership
-    return members === undefined ? [] : apisOf(members, readText(join(directory, 'ca.pem')))
-  }
-
-  async function keptNetwork(): Promise<Outcome> {
-    const { problems } = await agent.ask<SettingsView>('POST', '/settings/confirm')
-    const now = await look(false)
-    if (hasLostAddress(now) && !isNew(now)) return { kind: 'address-lost', facts: now, problems }
-    const isAnew = hasLostAddress(now) && isNew(now)
-    if (!isAnew) return { kind: 'kept', problems }
-    try {
-      await agent.ask('POST', '/join', {})
-      return { kind: 'kept', isAnew, problems }
-    } catch (error) {
-      // The new address is stored despite the error.
-      return { kind: 'kept', problems: [...problems, (error as Error).message] }
-    }
-  }
-
-  async function attempt(task: Task): Promise<Outcome> {
+  async function runTask(task: Task): Promise<Outcome> {
     switch (task.kind) {
       case 'read-network':
         return { kind: 'card', choice: await agent.card(task.card, placeOf(task.card)) }
@@ -146,7 +90,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         return until === null ? { kind: 'settings', problems } : { kind: 'trial', untilEpochMs: until }
       }
       case 'keep-network':
-        return keptNetwork()
+        return confirmNetwork(agent, look)
       case 'revert-network':
         await agent.ask('POST', '/settings/revert')
         return { kind: 'reverted' }
@@ -193,7 +137,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         await agent.ask('POST', '/shell', { terminal })
         return { kind: 'under-way' }
       case 'sign-in': {
-        const answer = await checkAdministrator(apis(), task.user, task.password, task.code)
+        const answer = await checkAdministrator(signInApis(directory, apiSocket), task.user, task.password, task.code)
         if (answer === 'yes') signedInUser = task.user
         return answer === 'yes' ? { kind: 'signed-in' } : { kind: 'failed', text: answer.why }
       }
@@ -216,7 +160,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
         if (failures > 2) machineFault = (error as Error).message
       }
     }
-    const node = await nodeFacts(identity)
+    const node = await nodeFacts(directory, apiSocket, identity)
     const vips = new Set(node.state === 'up' ? node.vips.map(({ address }) => address) : [])
     const port = Number(/:(\d+)$/.exec(identity?.apiAddress ?? '')?.[1])
     facts = {
@@ -225,7 +169,7 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
       cards: readCards(vips),
       consolePort: Number.isInteger(port) ? port : null,
       nodeAddress: parseHostPort(identity?.address ?? '')?.host ?? '',
-      firstPassword: await firstPassword(node.state === 'up'),
+      firstPassword: await readFirstPassword(directory, apiSocket, memory, node.state === 'up'),
       node,
       machine,
       machineFault,
@@ -241,11 +185,73 @@ export function openMachine({ directory, agentSocket, releaseFile, terminal }: P
     look,
     async carryOut(task) {
       try {
-        return await attempt(task)
+        return await runTask(task)
       } catch (error) {
         return { kind: 'failed', text: (error as Error).message }
       }
     },
+  }
+}
+
+async function nodeFacts(directory: string, apiSocket: string, identity: Identity | undefined): Promise<NodeFacts> {
+  if (identity === undefined) return { state: 'joining', why: readText(join(directory, 'join-status')) }
+  const { id, role } = identity
+  if (role === 'witness') {
+    const { isRunning, why } = await serviceState()
+    return { state: 'witness', id, isRunning, why }
+  }
+  try {
+    const status: Told = await askNode(apiSocket)
+    return { state: 'up', id, ...status, ...(await askQuorum(apiSocket, status)) }
+  } catch {
+    const { why, isStarting } = await serviceState()
+    return { state: 'silent', id, why, isStarting }
+  }
+}
+
+/** The initial password, while it is still valid. */
+async function readFirstPassword(
+  directory: string,
+  apiSocket: string,
+  memory: Memory,
+  isUp: boolean,
+): Promise<Facts['firstPassword']> {
+  const file = join(directory, 'first-password.json')
+  const createdMs = statSync(file, { throwIfNoEntry: false })?.mtimeMs
+  const first = createdMs === undefined ? undefined : readJson<{ user: string; password: string }>(file)
+  if (first === undefined || createdMs === undefined || memory.passwordChangedMs() === createdMs) return null
+  // Only the node knows whether the password is still valid, and signing in needs the node anyway.
+  if (!isUp) return null
+  try {
+    if (await mustChangePassword(apiSocket, first.user)) return first
+    memory.rememberPasswordChanged(createdMs)
+  } catch {
+    // The next poll retries.
+  }
+  return null
+}
+
+/** The APIs that can check a sign-in. A witness has no users, so it asks the nodes. */
+function signInApis(directory: string, apiSocket: string): readonly Target[] {
+  const identity = readJson<Identity>(join(directory, 'identity.json'))
+  if (identity?.role !== 'witness') return identity === undefined ? [] : [{ socketPath: apiSocket }]
+  const members = readMembersFile(directory) ?? identity.membership
+  return members === undefined ? [] : apisOf(members, readText(join(directory, 'ca.pem')))
+}
+
+/** Confirms the network settings that are on trial. */
+async function confirmNetwork(agent: Agent, look: Machine['look']): Promise<Outcome> {
+  const { problems } = await agent.ask<SettingsView>('POST', '/settings/confirm')
+  const now = await look(false)
+  if (hasLostAddress(now) && !isNew(now)) return { kind: 'address-lost', facts: now, problems }
+  const isAnew = hasLostAddress(now) && isNew(now)
+  if (!isAnew) return { kind: 'kept', problems }
+  try {
+    await agent.ask('POST', '/join', {})
+    return { kind: 'kept', isAnew, problems }
+  } catch (error) {
+    // The new address is stored despite the error.
+    return { kind: 'kept', problems: [...problems, (error as Error).message] }
   }
 }
 

@@ -21,7 +21,7 @@ import { planRollback } from '../../../operations/updates/rollback-plan.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { actorOf } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'
-import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
+import { type RouteOptions, type Routes, routesOf } from '../../core/route-kit.ts'
 import { BundleParameter, UpdateBody, UpdateRollbackBody, WitnessBody } from '../../contract/schemas/cluster.ts'
 import { UpdateBundle, UpdatesView } from '../../../operations/updates/schemas.ts'
 import type { UpdatesView as View } from '../../contract/types.ts'
@@ -32,21 +32,40 @@ const statusValidMs = 5000
 
 type AgentView = Omit<View, 'job' | 'machines'>
 
-export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteOptions): void {
+interface UpdateStatus {
+  /** The status of this machine's appliance agent. */
+  ownAgent(): Promise<AgentView>
+  /** Drops the cached status of the agent. */
+  invalidate(): void
+  view(): Promise<View>
+}
+
+export function updateRoutes(app: FastifyInstance, options: RouteOptions): void {
   const routes = routesOf(app, 'updates')
   // A release is streamed, not buffered.
   app.addContentTypeParser('application/octet-stream', (_request, payload, done) => done(null, payload))
-  let known: { readonly answer: Promise<AgentView>; readonly atMs: number } | undefined
+  const status = updateStatusOf(options.context)
+  routes.get(
+    '/updates',
+    { access: 'viewer', summary: 'Releases of the machines, and the rolling update', response: { 200: UpdatesView } },
+    () => status.view(),
+  )
+  addUploadRoute(routes, options, status)
+  addJobRoutes(routes, options, status)
+  addPeerRoutes(routes, options)
+}
 
-  /** The status of this machine's appliance agent. */
+function updateStatusOf(context: NodeContext): UpdateStatus {
+  let cached: { readonly status: Promise<AgentView>; readonly atMs: number } | undefined
+
   function ownAgent(): Promise<AgentView> {
-    if (known !== undefined && performance.now() - known.atMs < statusValidMs) return known.answer
-    const answer = askAgent<AgentStatus>('GET', '/status').then(
+    if (cached !== undefined && performance.now() - cached.atMs < statusValidMs) return cached.status
+    const status = askAgent<AgentStatus>('GET', '/status').then(
       ({ bundle }) => ({ obstacle: '', bundle }),
       (error: Error) => ({ ...coded('obstacle', causeOf(error)), bundle: null }),
     )
-    known = { answer, atMs: performance.now() }
-    return answer
+    cached = { status, atMs: performance.now() }
+    return status
   }
 
   async function view(): Promise<View> {
@@ -62,12 +81,10 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
     }
   }
 
-  routes.get(
-    '/updates',
-    { access: 'viewer', summary: 'Releases of the machines, and the rolling update', response: { 200: UpdatesView } },
-    () => view(),
-  )
+  return { ownAgent, view, invalidate: () => void (cached = undefined) }
+}
 
+function addUploadRoute(routes: Routes, { context, log }: RouteOptions, status: UpdateStatus): void {
   routes.put(
     '/updates/bundle',
     {
@@ -105,7 +122,7 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
           bytes,
           timeoutMs: 120_000,
         })
-        known = undefined
+        status.invalidate()
         const actor = actorOf(request, context)
         log('info', 'update.upload', { user: actor.name, from: actor.from, version: bundle.version })
         return bundle
@@ -114,7 +131,10 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
       }
     },
   )
+}
 
+/** Routes that start or cancel a rolling update or rollback. */
+function addJobRoutes(routes: Routes, { context }: RouteOptions, { ownAgent, view }: UpdateStatus): void {
   routes.post(
     '/updates',
     {
@@ -201,9 +221,10 @@ export function updateRoutes(app: FastifyInstance, { context, log, now }: RouteO
         : reply
     },
   )
+}
 
-  // Routes that cluster nodes call with their own credentials
-
+/** Routes that cluster nodes call with their own credentials. */
+function addPeerRoutes(routes: Routes, { context, now }: RouteOptions): void {
   routes.get(
     '/updates/challenge',
     {
