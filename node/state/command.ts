@@ -153,6 +153,16 @@ export function decodeCommand(data: Uint8Array, supportedLevel: number = command
   }
 }
 
+/** The fields that every command has. */
+interface CommonFields {
+  readonly id: string
+  readonly actor: Actor
+  readonly atEpochMs: number
+  readonly level: number
+}
+
+type KindsLike<Pattern> = Extract<Command['kind'], Pattern>
+
 function readCommand(fields: Fields, level: number): ReadCommand {
   const base = {
     id: fields.text('id', commandLimits.id, 1),
@@ -162,15 +172,80 @@ function readCommand(fields: Fields, level: number): ReadCommand {
   }
   const kind = fields.text('kind', 32, 1) as Command['kind']
   switch (kind) {
+    case 'config-apply':
+    case 'config-edit':
+    case 'config-rollback':
+      return readConfigCommand(kind, fields, base)
+    case 'user-put':
+    case 'user-delete':
+    case 'grant-put':
+    case 'grant-delete':
+    case 'api-token-create':
+    case 'api-token-revoke':
+    case 'api-token-used':
+    case 'provider-put':
+    case 'second-factor-put':
+    case 'second-factor-remove':
+    case 'second-factor-use':
+      return readAccountCommand(kind, fields, base)
     case 'init':
+    case 'token-create':
+    case 'token-consume':
+    case 'raise-level':
+    case 'update-start':
+    case 'update-step':
+    case 'update-cancel':
+      return readClusterCommand(kind, fields, base)
+    case 'certificate-put':
+    case 'certificate-remove':
+    case 'certificate-rollback':
+    case 'ocsp-put':
+    case 'ticket-keys':
+      return readCertificateCommand(kind, fields, base)
+    case 'schedule-put':
+    case 'schedule-apply':
+    case 'schedule-refuse':
+    case 'schedule-cancel':
+      return readScheduleCommand(kind, fields, base)
+    case 'records':
+      return readRecordsCommand(kind, fields, base)
+    case 'restore':
+      return readRestoreCommand(kind, fields, base)
+    case 'managers-put':
+      requireLevel(level, managersLevel)
+      return { ...base, ...readManagersCommand(fields) }
+    case 'watch-progress':
+    case 'watch-end':
+    case 'watch-dismiss':
+      requireLevel(level, watchLevel)
+      return { ...base, ...readWatchCommand(kind, fields) }
+    case 'audit':
       return {
         ...base,
         kind,
-        clusterId: fields.text('clusterId', commandLimits.name, 1),
-        user: readUser(fields.fields('user'), level),
-        secrets: readSecrets(fields.fields('secrets')),
-        document: fields.any('document'),
+        action: fields.text('action', commandLimits.name, 1),
+        detail: fields.prose('detail'),
+        ...fields.message('detailCoded'),
       }
+    case 'sessions':
+      return { ...base, kind, entries: readSessions(fields.any('entries')) }
+    case 'discovery':
+      requireLevel(level, discoveryLevel)
+      return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
+    case 'file-chunk':
+    case 'file-abort':
+    case 'file-put':
+    case 'file-remove':
+      requireLevel(level, filesLevel)
+      return { ...base, ...readFileCommand(kind, fields) }
+    default:
+      throw new FormatError(`there is no command ${JSON.stringify(kind satisfies never)}`)
+  }
+}
+
+function readConfigCommand(kind: KindsLike<`config-${string}`>, fields: Fields, base: CommonFields): ReadCommand {
+  const { level } = base
+  switch (kind) {
     case 'config-apply':
       return {
         ...base,
@@ -206,20 +281,16 @@ function readCommand(fields: Fields, level: number): ReadCommand {
         toRevision: fields.number('toRevision'),
         comment: fields.prose('comment'),
       }
-    case 'managers-put':
-      requireLevel(level, managersLevel)
-      return { ...base, ...readManagersCommand(fields) }
-    case 'grant-put':
-      requireLevel(level, grantsLevel)
-      return { ...base, kind, grant: readGrant(fields.fields('grant')) }
-    case 'grant-delete':
-      requireLevel(level, grantsLevel)
-      return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
-    case 'watch-progress':
-    case 'watch-end':
-    case 'watch-dismiss':
-      requireLevel(level, watchLevel)
-      return { ...base, ...readWatchCommand(kind, fields) }
+  }
+}
+
+function readAccountCommand(
+  kind: KindsLike<`${'user' | 'grant' | 'api-token' | 'provider' | 'second-factor'}-${string}`>,
+  fields: Fields,
+  base: CommonFields,
+): ReadCommand {
+  const { level } = base
+  switch (kind) {
     case 'user-put': {
       const hasGeneration = level >= providerLevel && (fields.any('expectGeneration') ?? undefined) !== undefined
       const isNew =
@@ -234,6 +305,60 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     }
     case 'user-delete':
       return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
+    case 'grant-put':
+      requireLevel(level, grantsLevel)
+      return { ...base, kind, grant: readGrant(fields.fields('grant')) }
+    case 'grant-delete':
+      requireLevel(level, grantsLevel)
+      return { ...base, kind, name: fields.text('name', commandLimits.name, 1) }
+    case 'api-token-create':
+      requireLevel(level, fields.fields('token').any('pool') === undefined ? apiTokenLevel : poolTokenLevel)
+      return { ...base, kind, token: readApiToken(fields.fields('token')) }
+    case 'api-token-revoke':
+    case 'api-token-used':
+      requireLevel(level, apiTokenLevel)
+      return { ...base, kind, token: fields.text('token', commandLimits.id, 1) }
+    case 'provider-put':
+      requireLevel(level, providerLevel)
+      return {
+        ...base,
+        kind,
+        provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
+        ...((fields.any('expect') ?? undefined) === undefined
+          ? {}
+          : { expect: fields.text('expect', commandLimits.id, 1) }),
+        ...((fields.any('summary') ?? undefined) === undefined
+          ? {}
+          : { summary: fields.prose('summary'), ...fields.message('summaryCoded') }),
+      }
+    case 'second-factor-put':
+      requireLevel(level, secondFactorLevel)
+      return { ...base, kind, factor: readSecondFactor(fields.fields('factor')) }
+    case 'second-factor-remove':
+      requireLevel(level, secondFactorLevel)
+      return { ...base, kind, user: fields.text('user', commandLimits.name, 1) }
+    case 'second-factor-use':
+      requireLevel(level, secondFactorLevel)
+      return { ...base, kind, user: fields.text('user', commandLimits.name, 1), ...readSecondFactorUse(fields) }
+  }
+}
+
+function readClusterCommand(
+  kind: KindsLike<'init' | `token-${string}` | 'raise-level' | `update-${string}`>,
+  fields: Fields,
+  base: CommonFields,
+): ReadCommand {
+  const { level } = base
+  switch (kind) {
+    case 'init':
+      return {
+        ...base,
+        kind,
+        clusterId: fields.text('clusterId', commandLimits.name, 1),
+        user: readUser(fields.fields('user'), level),
+        secrets: readSecrets(fields.fields('secrets')),
+        document: fields.any('document'),
+      }
     case 'token-create':
       return {
         ...base,
@@ -254,42 +379,25 @@ function readCommand(fields: Fields, level: number): ReadCommand {
       }
     case 'raise-level':
       return { ...base, kind, to: fields.number('to'), support: fields.list('support', maxMembers).map(readSupport) }
-    case 'audit':
-      return {
-        ...base,
-        kind,
-        action: fields.text('action', commandLimits.name, 1),
-        detail: fields.prose('detail'),
-        ...fields.message('detailCoded'),
-      }
-    case 'sessions':
-      return { ...base, kind, entries: readSessions(fields.any('entries')) }
-    case 'discovery':
-      requireLevel(level, discoveryLevel)
-      return { ...base, kind, updates: fields.list('updates', maxDiscoveryUpdates).map(readDiscoveryUpdate) }
-    case 'records':
-      if (fields.any('table') === 'monitors') requireLevel(level, monitorRecordsLevel)
-      if (fields.any('table') === 'consul') requireLevel(level, consulRecordsLevel)
-      if (fields.any('table') === 'syslog') requireLevel(level, syslogRecordsLevel)
-      if (fields.any('table') === 'active-members') requireLevel(level, activeMemberRecordsLevel)
-      if (fields.any('table') === 'backups') requireLevel(level, backupRecordsLevel)
-      if (fields.any('table') === 'persistence') requireLevel(level, persistenceRecordsLevel)
-      if (fields.any('table') === 'authority') requireLevel(level, authorityRecordsLevel)
-      if (fields.any('table') === 'signing-requests') requireLevel(level, signingRequestsLevel)
-      if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
-      requireLevel(level, recordsLevel)
-      return {
-        ...base,
-        kind,
-        table: fields.choice('table', recordTables),
-        writes: fields.list('writes', recordLimits.writes).map(readRecordWrite),
-      }
-    case 'file-chunk':
-    case 'file-abort':
-    case 'file-put':
-    case 'file-remove':
-      requireLevel(level, filesLevel)
-      return { ...base, ...readFileCommand(kind, fields) }
+    case 'update-start':
+      requireLevel(level, updateLevel)
+      return { ...base, kind, ...readUpdateStart(fields) }
+    case 'update-step':
+      requireLevel(level, updateLevel)
+      return { ...base, kind, ...readUpdateStep(fields) }
+    case 'update-cancel':
+      requireLevel(level, updateLevel)
+      return { ...base, kind, updateId: readUpdateId(fields) }
+  }
+}
+
+function readCertificateCommand(
+  kind: KindsLike<`certificate-${string}` | 'ocsp-put' | 'ticket-keys'>,
+  fields: Fields,
+  base: CommonFields,
+): ReadCommand {
+  const { level } = base
+  switch (kind) {
     case 'certificate-put':
       requireLevel(level, certificateLevel)
       return {
@@ -325,35 +433,12 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'ticket-keys':
       requireLevel(level, certificateLevel)
       return { ...base, kind, expectGeneration: fields.number('expectGeneration'), sealed: readSealed(fields) }
-    case 'api-token-create':
-      requireLevel(level, fields.fields('token').any('pool') === undefined ? apiTokenLevel : poolTokenLevel)
-      return { ...base, kind, token: readApiToken(fields.fields('token')) }
-    case 'api-token-revoke':
-    case 'api-token-used':
-      requireLevel(level, apiTokenLevel)
-      return { ...base, kind, token: fields.text('token', commandLimits.id, 1) }
-    case 'provider-put':
-      requireLevel(level, providerLevel)
-      return {
-        ...base,
-        kind,
-        provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
-        ...((fields.any('expect') ?? undefined) === undefined
-          ? {}
-          : { expect: fields.text('expect', commandLimits.id, 1) }),
-        ...((fields.any('summary') ?? undefined) === undefined
-          ? {}
-          : { summary: fields.prose('summary'), ...fields.message('summaryCoded') }),
-      }
-    case 'second-factor-put':
-      requireLevel(level, secondFactorLevel)
-      return { ...base, kind, factor: readSecondFactor(fields.fields('factor')) }
-    case 'second-factor-remove':
-      requireLevel(level, secondFactorLevel)
-      return { ...base, kind, user: fields.text('user', commandLimits.name, 1) }
-    case 'second-factor-use':
-      requireLevel(level, secondFactorLevel)
-      return { ...base, kind, user: fields.text('user', commandLimits.name, 1), ...readSecondFactorUse(fields) }
+  }
+}
+
+function readScheduleCommand(kind: KindsLike<`schedule-${string}`>, fields: Fields, base: CommonFields): ReadCommand {
+  const { level } = base
+  switch (kind) {
     case 'schedule-put':
       requireLevel(level, scheduleLevel)
       return {
@@ -386,56 +471,64 @@ function readCommand(fields: Fields, level: number): ReadCommand {
     case 'schedule-cancel':
       requireLevel(level, scheduleLevel)
       return { ...base, kind, scheduleId: readScheduleId(fields) }
-    case 'update-start':
-      requireLevel(level, updateLevel)
-      return { ...base, kind, ...readUpdateStart(fields) }
-    case 'update-step':
-      requireLevel(level, updateLevel)
-      return { ...base, kind, ...readUpdateStep(fields) }
-    case 'update-cancel':
-      requireLevel(level, updateLevel)
-      return { ...base, kind, updateId: readUpdateId(fields) }
-    case 'restore':
-      requireLevel(level, certificateLevel)
-      return {
-        ...base,
-        kind,
-        expectRevision: fields.number('expectRevision'),
-        document: fields.any('document'),
-        comment: fields.prose('comment'),
-        certificates: fields.list('certificates', certificateLimitsAt(level).count).map((item) => {
-          const one = new Fields(item, 'certificate')
-          return { ...readCertificate(one), expect: one.number('expect') }
-        }),
-        users: fields.list('users', stateLimits.users).map((item) => readUser(new Fields(item, 'user'), level)),
-        secondFactors: fields
-          .list('secondFactors', stateLimits.users)
-          .map((item) => readSecondFactor(new Fields(item, 'secondFactor'))),
-        ...(level < filesLevel || fields.any('files') === undefined
-          ? {}
-          : {
-              files: fields.list('files', fileLimits.files).map((item) => readFinishedUpload(new Fields(item, 'file'))),
-            }),
-        provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
-        ...(level < persistenceRecordsLevel || fields.any('cookieSecrets') === undefined
-          ? {}
-          : { cookieSecrets: fields.text('cookieSecrets', 1024) }),
-        ...(level < activeMemberRecordsLevel || fields.any('activeMembers') === undefined
-          ? {}
-          : { activeMembers: fields.list('activeMembers', recordLimits.writes).map(readRecordWrite) }),
-        ...(level < signingRequestsLevel || fields.any('signingRequests') === undefined
-          ? {}
-          : { signingRequests: fields.list('signingRequests', recordLimits.records).map(readRecordWrite) }),
-        ...(level < managersLevel || fields.any('managers') === undefined
-          ? {}
-          : { managers: readManagerRecords(fields) }),
-        ...(level < grantsLevel || fields.any('grants') === undefined ? {} : { grants: readGrants(fields) }),
-        ...(level >= fullRestoreLevel && readFullRestore(fields)),
-        summary: fields.prose('summary'),
-        ...fields.message('summaryCoded'),
-      }
-    default:
-      throw new FormatError(`there is no command ${JSON.stringify(kind satisfies never)}`)
+  }
+}
+
+function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields): ReadCommand {
+  const { level } = base
+  if (fields.any('table') === 'monitors') requireLevel(level, monitorRecordsLevel)
+  if (fields.any('table') === 'consul') requireLevel(level, consulRecordsLevel)
+  if (fields.any('table') === 'syslog') requireLevel(level, syslogRecordsLevel)
+  if (fields.any('table') === 'active-members') requireLevel(level, activeMemberRecordsLevel)
+  if (fields.any('table') === 'backups') requireLevel(level, backupRecordsLevel)
+  if (fields.any('table') === 'persistence') requireLevel(level, persistenceRecordsLevel)
+  if (fields.any('table') === 'authority') requireLevel(level, authorityRecordsLevel)
+  if (fields.any('table') === 'signing-requests') requireLevel(level, signingRequestsLevel)
+  if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
+  requireLevel(level, recordsLevel)
+  return {
+    ...base,
+    kind,
+    table: fields.choice('table', recordTables),
+    writes: fields.list('writes', recordLimits.writes).map(readRecordWrite),
+  }
+}
+
+function readRestoreCommand(kind: 'restore', fields: Fields, base: CommonFields): ReadCommand {
+  const { level } = base
+  requireLevel(level, certificateLevel)
+  return {
+    ...base,
+    kind,
+    expectRevision: fields.number('expectRevision'),
+    document: fields.any('document'),
+    comment: fields.prose('comment'),
+    certificates: fields.list('certificates', certificateLimitsAt(level).count).map((item) => {
+      const one = new Fields(item, 'certificate')
+      return { ...readCertificate(one), expect: one.number('expect') }
+    }),
+    users: fields.list('users', stateLimits.users).map((item) => readUser(new Fields(item, 'user'), level)),
+    secondFactors: fields
+      .list('secondFactors', stateLimits.users)
+      .map((item) => readSecondFactor(new Fields(item, 'secondFactor'))),
+    ...(level < filesLevel || fields.any('files') === undefined
+      ? {}
+      : { files: fields.list('files', fileLimits.files).map((item) => readFinishedUpload(new Fields(item, 'file'))) }),
+    provider: (fields.any('provider') ?? null) === null ? null : readProvider(fields.fields('provider')),
+    ...(level < persistenceRecordsLevel || fields.any('cookieSecrets') === undefined
+      ? {}
+      : { cookieSecrets: fields.text('cookieSecrets', 1024) }),
+    ...(level < activeMemberRecordsLevel || fields.any('activeMembers') === undefined
+      ? {}
+      : { activeMembers: fields.list('activeMembers', recordLimits.writes).map(readRecordWrite) }),
+    ...(level < signingRequestsLevel || fields.any('signingRequests') === undefined
+      ? {}
+      : { signingRequests: fields.list('signingRequests', recordLimits.records).map(readRecordWrite) }),
+    ...(level < managersLevel || fields.any('managers') === undefined ? {} : { managers: readManagerRecords(fields) }),
+    ...(level < grantsLevel || fields.any('grants') === undefined ? {} : { grants: readGrants(fields) }),
+    ...(level >= fullRestoreLevel && readFullRestore(fields)),
+    summary: fields.prose('summary'),
+    ...fields.message('summaryCoded'),
   }
 }
 
