@@ -9,7 +9,7 @@ import { systemMessages } from '../../../messages/en/system.ts'
 import { messageAt } from '../../../messages/message.ts'
 import { actorOf } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
-import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
+import { type RouteOptions, type Routes, routesOf } from '../../api/core/route-kit.ts'
 import {
   CaptureRequest,
   type Diagnostic,
@@ -41,13 +41,31 @@ const toolSummaries: Readonly<Record<Tool, string>> = {
 
 const nameOf = (request: FastifyRequest): string => (request.params as { machine: string }).machine
 
-export function systemRoutes(app: FastifyInstance, options: RouteOptions): void {
-  const { context, log } = options
-  const routes = routesOf(app, 'system')
-  const params = Type.Object({ machine: Type.String({ description: 'The name of a node or witness.' }) })
-  const common = { access: 'administrator', params } as const
-  const response = { 200: SystemView }
+const params = Type.Object({ machine: Type.String({ description: 'The name of a node or witness.' }) })
+const common = { access: 'administrator', params } as const
+const response = { 200: SystemView }
 
+type RunTask = (request: FastifyRequest, task: Task, values?: object) => Promise<Outcome>
+
+/** Runs tasks on the machine that a request names. `values` go into the audit entry. */
+interface MachineTasks {
+  readonly machines: WeakMap<FastifyRequest, Peer>
+  readonly run: (request: FastifyRequest, task: Task) => Promise<Outcome>
+  readonly auditAndRun: RunTask
+  readonly change: RunTask
+}
+
+export function systemRoutes(app: FastifyInstance, options: RouteOptions): void {
+  const routes = routesOf(app, 'system')
+  const tasks = machineTasksOf(app, options)
+  addSettingsRoutes(routes, options, tasks)
+  addPowerRoutes(routes, options, tasks)
+  addDiagnosticRoutes(routes, tasks)
+}
+
+/** Also adds the hook that refuses requests for an unknown machine. */
+function machineTasksOf(app: FastifyInstance, options: RouteOptions): MachineTasks {
+  const { context, log } = options
   const machines = new WeakMap<FastifyRequest, Peer>()
   app.addHook('preHandler', async (request, reply) => {
     const { voters, learners } = context.state().membership
@@ -84,6 +102,10 @@ export function systemRoutes(app: FastifyInstance, options: RouteOptions): void 
     return outcome
   }
 
+  return { machines, run, auditAndRun, change }
+}
+
+function addSettingsRoutes(routes: Routes, { context }: RouteOptions, { machines, run, change }: MachineTasks): void {
   routes.get(
     '/system/:machine',
     { ...common, routine: true, summary: 'Settings, uptime and clock of a machine', response },
@@ -168,7 +190,9 @@ export function systemRoutes(app: FastifyInstance, options: RouteOptions): void 
       sendValue(reply, await change(request, { kind })),
     )
   }
+}
 
+function addPowerRoutes(routes: Routes, { context }: RouteOptions, { run, auditAndRun }: MachineTasks): void {
   for (const [kind, summary] of [
     ['restart', 'Restart an appliance'],
     ['power-off', 'Power off an appliance'],
@@ -195,7 +219,9 @@ export function systemRoutes(app: FastifyInstance, options: RouteOptions): void 
       },
     )
   }
+}
 
+function addDiagnosticRoutes(routes: Routes, { auditAndRun }: MachineTasks): void {
   for (const [tool, summary] of Object.entries(toolSummaries)) {
     routes.post(
       `/system/:machine/diagnostics/${tool}`,
