@@ -27,7 +27,7 @@ import { statusEveryMs, StatusReporter } from './cluster/control-process/status.
 import { supervise } from './cluster/control-process/systemd.ts'
 import { VipControl } from './cluster/control-process/vip-control.ts'
 import { aliveEveryMs, type ToHeart } from './base/ipc/link.ts'
-import { createLog } from './observe/log.ts'
+import { createLog } from './observe/node-log/log.ts'
 import { commandLevel } from './state/level.ts'
 import { probeWrite, StorageWatch } from './state/disk-stalls/watch.ts'
 import { version } from './operations/support/version.ts'

@@ -16,7 +16,7 @@ import { initNode } from './cli/commands/cluster/init.ts'
 import { openLog } from '../consensus/storage/level.ts'
 import { loadIdentity } from '../consensus/identity/identity.ts'
 import { commandLevel } from './state/level.ts'
-import { encodeCommand } from './state/command.ts'
+import { encodeCommand } from './state/encoding/command.ts'
 import { skipIf, whyNoRoot } from '../vip/testing/prerequisites.ts'
 import { freePort } from '../testing/ports.ts'
 

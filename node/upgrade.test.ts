@@ -6,7 +6,7 @@ import type { Versions } from '../consensus/contract/versions.ts'
 import type { HeartStatus } from './base/ipc/link.ts'
 import { upgradeView } from './api/routes/cluster/upgrade.ts'
 import { LevelError } from './state/level.ts'
-import { encodeCommand } from './state/command.ts'
+import { encodeCommand } from './state/encoding/command.ts'
 import { ClusterState } from './state/machine/state.ts'
 import type { Command, Outcome } from './state/types.ts'
 

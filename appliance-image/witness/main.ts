@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { loadIdentity } from '../../consensus/identity/identity.ts'
-import { createLog } from '../../node/observe/log.ts'
+import { createLog } from '../../node/observe/node-log/log.ts'
 import { WitnessTasks } from '../../node/operations/system/witness-tasks.ts'
 import { WitnessUpdates } from '../../node/operations/updates/witness.ts'
 

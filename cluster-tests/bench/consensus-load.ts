@@ -7,7 +7,7 @@ import { connect } from 'node:net'
 import type { ProposeResult } from '../../consensus/contract/consensus.ts'
 import { Link, type ToHeart } from '../../node/base/ipc/link.ts'
 import { SessionBatch } from '../../node/state/sessions/batch.ts'
-import { encodeCommand } from '../../node/state/command.ts'
+import { encodeCommand } from '../../node/state/encoding/command.ts'
 import { EtcdConnection } from './etcd.ts'
 import { closedLoop, Latencies, type Summary } from './proxy/latencies.ts'
 

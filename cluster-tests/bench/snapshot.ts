@@ -21,7 +21,7 @@ import {
   loadIdentity,
 } from '../../consensus/identity/identity.ts'
 import { heartEnvironment, heartFlags } from '../../node/cluster/control-process/settings.ts'
-import { encodeCommand } from '../../node/state/command.ts'
+import { encodeCommand } from '../../node/state/encoding/command.ts'
 import { ClusterState } from '../../node/state/machine/state.ts'
 import type { SnapshotAnswer, SnapshotQuestion } from './snapshot-member.ts'
 import { freePort } from '../../testing/ports.ts'

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { metricsText } from '../../node/observe/metrics.ts'
+import { metricsText } from '../../node/observe/metrics/metrics.ts'
 import { metricsInput } from '../release/metrics-input.ts'
 
 export interface Declaration {

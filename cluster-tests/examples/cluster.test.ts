@@ -172,7 +172,7 @@ test.serial(
     )
     t.true(wanted.length >= groups.flatMap(({ rules }) => rules).length)
     for (const { alert, name, label } of wanted) {
-      // These need a router, a circuit breaker, a database or a fault; node/observe/monitoring.test.ts checks them.
+      // These need a router, a circuit breaker, a database or a fault; node/observe/metrics/monitoring.test.ts checks them.
       if (/^haechi_(bgp_|pool_circuit|member_slow|member_standby|alarm$)/.test(name)) continue
       await until(`${alert}: ${name}{${label}} is there`, async () =>
         (await pages())

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 import { TestNode } from '../../node/api/testing/node.ts'
 import { conditions } from '../../node/observe/conditions.ts'
-import { metricsText } from '../../node/observe/metrics.ts'
+import { metricsText } from '../../node/observe/metrics/metrics.ts'
 import { scratchDirectory, testWith } from './programs.ts'
 import { rulesFile, startPrometheus } from './prometheus.ts'
 

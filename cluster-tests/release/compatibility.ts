@@ -23,7 +23,7 @@ import type {
 } from '../../node/api/contract/types.ts'
 import { request } from '../../node/cli/core/client.ts'
 import { TestAuthority } from '../../node/traffic/proxy/testing/certificates.ts'
-import { isController } from '../../node/state/controller-changes.ts'
+import { isController } from '../../node/state/revisions/controller-changes.ts'
 import type { Actor } from '../../node/state/types.ts'
 import { commandLevel } from '../../node/state/level.ts'
 import { skipIf } from '../../vip/testing/prerequisites.ts'

@@ -1,9 +1,9 @@
 /** An input for the metrics page in which every metric has a sample. A metric without one is left off the page. */
 import type { NodeReport } from '../../node/api/contract/types.ts'
 import type { HeartStatus } from '../../node/base/ipc/link.ts'
-import { bucketCount, type Histogram } from '../../node/observe/histogram.ts'
-import type { MetricsInput } from '../../node/observe/metrics.ts'
-import type { TrafficCounters } from '../../node/observe/traffic.ts'
+import { bucketCount, type Histogram } from '../../node/observe/traffic/histogram.ts'
+import type { MetricsInput } from '../../node/observe/metrics/metrics.ts'
+import type { TrafficCounters } from '../../node/observe/traffic/traffic.ts'
 
 /** The value of every label that comes from the input. Other label values are constants of the product. */
 export const placeholder: string = 'placeholder'

@@ -326,7 +326,7 @@
   replace: "topic !== registrationTopic"
   tests: [node/api/auth/guard.test.ts]
 - name: every token inherits its owner's grants
-  file: node/state/grants.ts
+  file: node/state/accounts/grants.ts
   find: "token.inheritsGrants === true && isUsers(grant)"
   replace: "isUsers(grant)"
   tests: [node/api/auth/guard.test.ts]

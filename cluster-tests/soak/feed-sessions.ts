@@ -13,7 +13,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Consensus } from '../../consensus/contract/consensus.ts'
 import { openConsensus } from '../../consensus/open.ts'
 import { SessionBatch } from '../../node/state/sessions/batch.ts'
-import { encodeCommand } from '../../node/state/command.ts'
+import { encodeCommand } from '../../node/state/encoding/command.ts'
 
 const [directory = '', count = ''] = process.argv.slice(2)
 const sessions = Number(count)

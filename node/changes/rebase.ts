@@ -4,7 +4,7 @@ import { pointerIn } from '../config/change/objects.ts'
 import { conflictsOf, hasSameUserObjects, mergeDocuments, userChanges } from '../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { checkDocument, type ValidationResult } from '../config/validate.ts'
-import { controllerActorName } from '../state/controller-changes.ts'
+import { controllerActorName } from '../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
 
 /** The revision that a writer has read. */

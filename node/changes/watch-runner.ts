@@ -2,7 +2,7 @@
 import { clauses } from '../../messages/en/common.ts'
 import { watchMessages } from '../../messages/en/watch.ts'
 import { coded, messageAt, type Message } from '../../messages/message.ts'
-import type { Log } from '../observe/log.ts'
+import type { Log } from '../observe/node-log/log.ts'
 import type { Actor } from '../state/types.ts'
 import { watchLevel, type Watch } from '../state/watches.ts'
 import { WatchService } from './guarded-apply/service.ts'

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { provisionalActors, provisionalRefusal } from '../api/auth/provisional.ts'
 import { endsSession, signedOut, signOutDetail } from '../api/auth/session-record.ts'
-import { encodeCommand } from '../state/command.ts'
+import { encodeCommand } from '../state/encoding/command.ts'
 import { ClusterState } from '../state/machine/state.ts'
 import { Access } from './access.ts'
 

@@ -6,7 +6,7 @@ import { causeOf, textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
 import type { ApiListenOptions, NodeContext } from '../api/core/context.ts'
 import { type Api, createApi } from '../api/server.ts'
-import type { Log } from '../observe/log.ts'
+import type { Log } from '../observe/node-log/log.ts'
 import { isLoopback } from '../config/values/address.ts'
 import type { DataPlane } from './data-plane.ts'
 

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { encodeCommand } from '../state/command.ts'
+import { encodeCommand } from '../state/encoding/command.ts'
 import { ClusterState } from '../state/machine/state.ts'
 import { HistoryCompressor } from './history-compressor.ts'
 

@@ -7,7 +7,7 @@ import type { Entry } from '../../consensus/core/types.ts'
 import { signedOut } from '../api/auth/session-record.ts'
 import { inSlices } from '../base/slices/slices.ts'
 import type { Steps } from '../base/slices/steps.ts'
-import { decodeCommand } from '../state/command.ts'
+import { decodeCommand } from '../state/encoding/command.ts'
 import { LevelError } from '../state/level.ts'
 import { ClusterState } from '../state/machine/state.ts'
 

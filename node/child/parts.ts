@@ -1,6 +1,6 @@
 /** The names and types of what `../main.ts` creates. No object has this type: each module picks what it needs. */
 import type { Identity } from '../../consensus/identity/identity.ts'
-import type { Log } from '../observe/log.ts'
+import type { Log } from '../observe/node-log/log.ts'
 import type { Access } from './access.ts'
 import type { HeartClient } from './heart-client.ts'
 import type { Proposals } from './proposals.ts'

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { deflateRawSync } from 'node:zlib'
-import { decodeCommand, encode } from '../state/command.ts'
+import { decodeCommand, encode } from '../state/encoding/command.ts'
 import { Proposals } from './proposals.ts'
 
 const document = { pools: Array.from({ length: 5000 }, (_, n) => ({ name: `pool-${n}`, balance: 'round-robin' })) }

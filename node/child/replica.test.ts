@@ -1,6 +1,6 @@
 import test from 'ava'
 import { until } from '../../testing/until.ts'
-import { encodeCommand } from '../state/command.ts'
+import { encodeCommand } from '../state/encoding/command.ts'
 import { Replica } from './replica.ts'
 
 const pools = Array.from({ length: 2000 }, (_, n) => ({ name: `p${n}` }))

@@ -1,6 +1,6 @@
 /** The certificates of `haechi run`: those of a directory, which SIGHUP reloads, and a rotating SVID. */
 import type { DataPlane } from '../child/data-plane.ts'
-import type { Log } from '../observe/log.ts'
+import type { Log } from '../observe/node-log/log.ts'
 import { noMaterial, withCertificates, type Certificates, type TlsMaterial } from '../traffic/proxy/tls/material.ts'
 import {
   readCertificatesInSteps,

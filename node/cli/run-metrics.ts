@@ -7,8 +7,13 @@ import { residentBytes } from '../../libc/last-known.ts'
 import type { HostPort } from '../../consensus/transport/address.ts'
 import type { DataPlane } from '../child/data-plane.ts'
 import { withHealthFlags } from '../child/probe-results.ts'
-import type { Log } from '../observe/log.ts'
-import { metricsContentType, metricsPage, type CertificateExpiry, type MetricsInput } from '../observe/metrics.ts'
+import type { Log } from '../observe/node-log/log.ts'
+import {
+  metricsContentType,
+  metricsPage,
+  type CertificateExpiry,
+  type MetricsInput,
+} from '../observe/metrics/metrics.ts'
 import { watchLoopDelay } from '../observe/scrape/loop-delay.ts'
 import { Scrapes } from '../observe/scrape/scrapes.ts'
 import type { TlsMaterial } from '../traffic/proxy/tls/material.ts'

@@ -1,7 +1,7 @@
 /** `haechi run --svid DIR`: keeps the key pair `svid` and the authority `svid-bundle` current. */
 import { isDeepStrictEqual } from 'node:util'
 import { followSvidDirectory, readSvidDirectory, type SvidFiles } from '../traffic/certificates/svid-directory.ts'
-import type { Log } from '../observe/log.ts'
+import type { Log } from '../observe/node-log/log.ts'
 import type { Certificates } from '../traffic/proxy/tls/material.ts'
 
 /** Resolves when the first SVID is in use. Without one, the process ends with code 1. */

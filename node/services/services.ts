@@ -1,7 +1,7 @@
 /** Creates the services of a node, and calls their hooks. */
 import { hkdfSync } from 'node:crypto'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
-import { Page } from '../observe/metrics.ts'
+import { Page } from '../observe/metrics/metrics.ts'
 import type { RouteTable } from '../traffic/proxy/route/table.ts'
 import type { ClusterServiceContext, Service, ServiceContext } from './context.ts'
 import type { Steps } from '../base/slices/steps.ts'

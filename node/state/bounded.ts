@@ -4,7 +4,7 @@ import type { OutcomeCode } from './types.ts'
 export const stateLimits = {
   /** Command ids kept to detect duplicates. Frequent automatic commands get a separate set, so they evict no others. */
   commandIds: 10_000,
-  /** This and the next limit apply to each class of entries (`retention.ts`). */
+  /** This and the next limit apply to each class of entries (`revisions/retention.ts`). */
   auditEntries: 50_000,
   /** The total length of the text of all audit entries, in UTF-16 code units. */
   auditCharacters: 32 * 1024 * 1024,

@@ -3,7 +3,7 @@ import test from 'ava'
 import { createHash } from 'node:crypto'
 import { stateLimits } from './bounded.ts'
 import { certificateLimitsAt, CertificateStore } from './certificates.ts'
-import { encode, encodeCommand } from './command.ts'
+import { encode, encodeCommand } from './encoding/command.ts'
 import { ClusterState } from './machine/state.ts'
 import type { CertificateContent, Command, Outcome } from './types.ts'
 

@@ -1,7 +1,7 @@
 /** Discovery results in the replicated state. */
 import test from 'ava'
 import type { DiscoveryUpdate } from './discovery.ts'
-import { encodeCommand } from './command.ts'
+import { encodeCommand } from './encoding/command.ts'
 import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'
 

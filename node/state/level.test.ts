@@ -1,7 +1,7 @@
 /** Tests command levels: which versions refuse which commands, and that no entry is skipped. */
 import test from 'ava'
 import type { Entry } from '../../consensus/core/types.ts'
-import { encode, encodeCommand } from './command.ts'
+import { encode, encodeCommand } from './encoding/command.ts'
 import { commandLevel, LevelError, type Support } from './level.ts'
 import { ClusterState } from './machine/state.ts'
 import type { Command, Outcome } from './types.ts'

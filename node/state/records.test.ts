@@ -1,6 +1,6 @@
 import test from 'ava'
 import { recordLimits, RecordStore } from './records.ts'
-import { encodeCommand } from './command.ts'
+import { encodeCommand } from './encoding/command.ts'
 import { ClusterState } from './machine/state.ts'
 
 function run(state: ClusterState, body: object) {

@@ -20,7 +20,7 @@ export type UserRole = 'viewer' | 'operator' | 'administrator'
 
 export type Right = 'members' | 'maintenance' | 'canary' | 'purge'
 
-/** Rights on sites and pools, and who holds them (`grants.ts`). Command level 7. */
+/** Rights on sites and pools, and who holds them (`accounts/grants.ts`). Command level 7. */
 export interface GrantContent {
   readonly name: string
   readonly rights: readonly Right[]
@@ -76,7 +76,7 @@ export type Command = Base &
         readonly document: ConfigurationDocument
         readonly comment: string
       })
-    /** Like `config-apply`, but carries only the changed part of the document's text (`edit.ts`). Command level 2. */
+    /** Like `config-apply`, but carries only the changed part of the document's text (`revisions/edit.ts`). Command level 2. */
     | (WatchFields & {
         readonly kind: 'config-edit'
         readonly manager?: string
@@ -166,7 +166,7 @@ export type Command = Base &
     | { readonly kind: 'second-factor-put'; readonly factor: StoredSecondFactor }
     | { readonly kind: 'second-factor-remove'; readonly user: string }
     /**
-     * Sets the identity provider, or removes it (`null`). `expect`: the version to replace (`provider.ts`); absent:
+     * Sets the identity provider, or removes it (`null`). `expect`: the version to replace (`accounts/provider.ts`); absent:
      * any. `summary` goes into the audit log, and must not contain the secret. Command level 2.
      */
     | {

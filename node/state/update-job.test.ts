@@ -1,7 +1,7 @@
 /** Tests the rolling update in the replicated state: one update, and one machine, at a time. */
 import test from 'ava'
 import type { Command, Outcome } from './types.ts'
-import { encodeCommand } from './command.ts'
+import { encodeCommand } from './encoding/command.ts'
 import { ClusterState } from './machine/state.ts'
 import { updateLevel, type UpdateStep } from './update-job.ts'
 

@@ -6,8 +6,7 @@ import { storedAt } from './audit-content.ts'
 import { auditMessages } from '../../messages/en/audit.ts'
 import { coded, type Coded, textOf, type Message } from '../../messages/message.ts'
 import { Fields } from './codec/fields.ts'
-import type { ReadCommand } from './command.ts'
-import type { Actor, OutcomeCode } from './types.ts'
+import type { Actor, Command, OutcomeCode } from './types.ts'
 
 /** The cluster command level (replication format version, see `level.ts`) that introduced rolling updates. */
 export const updateLevel = 2
@@ -69,7 +68,7 @@ export interface UpdateJob {
   readonly machines: readonly UpdateMachine[]
 }
 
-export type UpdateCommand = Extract<ReadCommand, { kind: 'update-start' | 'update-step' | 'update-cancel' }>
+export type UpdateCommand = Extract<Command, { kind: 'update-start' | 'update-step' | 'update-cancel' }>
 
 /**
  * A rollback is an update without a bundle. It has no field of its own, because a machine finishes its turn on the

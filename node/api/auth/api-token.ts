@@ -3,8 +3,8 @@
  * fast hash of it is safe to store. Tokens are in the replicated state.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
-import type { Log } from '../../observe/log.ts'
-import { apiTokenLevel } from '../../state/api-tokens.ts'
+import type { Log } from '../../observe/node-log/log.ts'
+import { apiTokenLevel } from '../../state/accounts/api-tokens.ts'
 import type { StoredApiToken, StoredUser } from '../../state/types.ts'
 import type { AuthContext } from './context.ts'
 import { externalRefusal } from './external-accounts.ts'

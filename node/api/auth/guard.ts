@@ -25,7 +25,7 @@ import type { SignInAudit } from './sign-in-audit.ts'
 import type { SignInLimit } from './sign-in-limit.ts'
 import type { Session, SignedSessions } from './signed-session.ts'
 import { hasRole, type UserPrincipal } from '../../changes/authorization/principal.ts'
-import { grantsOf } from '../../state/grants.ts'
+import { grantsOf } from '../../state/accounts/grants.ts'
 
 /** `public`: no sign-in. `session`: anyone signed in, even before the first password change. A role: at least that.
  *  `member`: only another machine of the cluster, in its own name (`../../operations/updates/member.ts`).

@@ -1,6 +1,6 @@
 /** Reads the identity provider's settings, and maps its claims to a user name and role. Pure. */
-import { roleRanks } from '../../state/api-tokens.ts'
-import { providerLevel } from '../../state/command.ts'
+import { roleRanks } from '../../state/accounts/api-tokens.ts'
+import { providerLevel } from '../../state/encoding/command.ts'
 import type { StoredProvider, UserRole } from '../../state/types.ts'
 import type { ProviderSettings } from '../contract/types.ts'
 

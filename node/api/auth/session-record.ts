@@ -5,7 +5,7 @@
 import { auditMessages } from '../../../messages/en/audit.ts'
 import type { Coded } from '../../../messages/message.ts'
 import { codedEntry, contentOf, entryDetail } from '../../state/audit-content.ts'
-import { AuditFollower, type AuditReader } from '../../state/audit-follower.ts'
+import { AuditFollower, type AuditReader } from '../../state/audit/audit-follower.ts'
 import { placeOf } from './sign-in-limit.ts'
 import type { Session } from './signed-session.ts'
 

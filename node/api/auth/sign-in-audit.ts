@@ -6,7 +6,7 @@
 import { auditMessages } from '../../../messages/en/audit.ts'
 import { clauses } from '../../../messages/en/common.ts'
 import { coded, textOf, type Message } from '../../../messages/message.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { AuthContext } from './context.ts'
 import { type SignIn, signedIn, signInDetail } from './session-record.ts'
 

@@ -10,7 +10,7 @@ import { clauses, verbatim } from '../../../messages/en/common.ts'
 import { causeOf, coded, type Message } from '../../../messages/message.ts'
 import { fieldProblem, problemText } from './coded.ts'
 import type { Problem } from '../../config/schema/document.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { ApiProblem } from './types.ts'
 import { type AjvError, toProblem } from './validation.ts'
 

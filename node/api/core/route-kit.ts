@@ -1,7 +1,7 @@
 /** Declares routes, and defines the dependencies that every route module receives. */
 import type { FastifyContextConfig, FastifyInstance, FastifyReply, FastifyRequest, FastifySchema } from 'fastify'
 import type { Static, TSchema } from 'typebox'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { ApiTokens } from '../auth/api-token.ts'
 import type { NodeContext } from './context.ts'
 import type { SecondFactors } from '../auth/second-factors.ts'

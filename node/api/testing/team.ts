@@ -1,6 +1,6 @@
 /** A cluster with several sites, and a team whose token has all rights on `shop.test` and on the pool `jobs`. */
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { allRights } from '../../state/grants.ts'
+import { allRights } from '../../state/accounts/grants.ts'
 import { commandLevel } from '../../state/level.ts'
 import type { ApiTokenMade } from '../contract/types.ts'
 import { call, listener, pool, type World } from './api.ts'

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { validateDocument } from '../../config/validate.ts'
-import { allRights } from '../../state/grants.ts'
+import { allRights } from '../../state/accounts/grants.ts'
 import { authorize, authorizePurge } from './authorize.ts'
 import { hostsOfRoute, scopeOf, siteOfHost } from './grant-scope.ts'
 

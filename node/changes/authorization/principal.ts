@@ -1,5 +1,5 @@
 /** The principal: whose rights a request or a configuration change uses. */
-import { roleRanks } from '../../state/api-tokens.ts'
+import { roleRanks } from '../../state/accounts/api-tokens.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Actor, GrantContent, StoredApiToken, UserRole } from '../../state/types.ts'
 

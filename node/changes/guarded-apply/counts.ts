@@ -2,7 +2,7 @@
 import { configuredNameOf } from '../../config/values/host-name.ts'
 import type { ListenerCounters, MemberCounters, RouteCounters, ServiceCounters } from '../../observe/counters.ts'
 import type { NodeReport } from '../../observe/report.ts'
-import { serviceKey } from '../../observe/services.ts'
+import { serviceKey } from '../../observe/rates/services.ts'
 import { errorCodes, errorKinds, type ErrorCode } from '../../traffic/proxy/shared/error-codes.ts'
 
 export type Report = Pick<

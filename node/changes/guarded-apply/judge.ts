@@ -17,7 +17,7 @@ import {
 } from './counts.ts'
 import type { Check, GuardPlan } from './plan.ts'
 import { formatDuration } from '../../config/values/duration.ts'
-import { slowLimitsMs } from '../../observe/histogram.ts'
+import { slowLimitsMs } from '../../observe/traffic/histogram.ts'
 import type { MonitorState } from '../../services/context.ts'
 import { MonitorWatch } from './monitors.ts'
 import { Shortfall, silentSamples } from './shortfall.ts'

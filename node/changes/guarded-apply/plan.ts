@@ -17,7 +17,7 @@ import {
   type Subject,
 } from './counts.ts'
 import type { Touched } from './scope.ts'
-import { slowLimitsMs } from '../../observe/histogram.ts'
+import { slowLimitsMs } from '../../observe/traffic/histogram.ts'
 import type { IntendedRefusals } from '../review/outlook.ts'
 import { acceptedShares, intendedShares, type Expectations } from './expectations.ts'
 import type { Pace } from './shortfall.ts'

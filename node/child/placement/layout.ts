@@ -1,7 +1,7 @@
 /** The listeners and pools of each VIP group, and the services that they stand for. Pure. */
 import { activeActiveScope } from '../../base/ipc/measurements.ts'
 import { numbersOf, type ListenerServices } from '../../base/ipc/services.ts'
-import { serviceKey, type ServiceKind } from '../../observe/services.ts'
+import { serviceKey, type ServiceKind } from '../../observe/rates/services.ts'
 import type { Services } from './services.ts'
 import { baselineOf, type Baseline } from './symptoms.ts'
 import type { NodeTraffic } from './traffic.ts'

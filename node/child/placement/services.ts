@@ -3,7 +3,7 @@ import { scopeOf } from '../../base/ipc/measurements.ts'
 import type { ListenerServices, ServiceList } from '../../base/ipc/services.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
-import { allPoolsOfListener } from '../../observe/serving-pools.ts'
+import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
 
 export interface Service {
   readonly vip: string

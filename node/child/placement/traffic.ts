@@ -5,7 +5,7 @@
 import type { ListenerCounters, ServiceCounters } from '../../observe/counters.ts'
 import type { NodeReport } from '../../observe/report.ts'
 import { diffRows } from '../../observe/rows/diff.ts'
-import { serviceKey } from '../../observe/services.ts'
+import { serviceKey } from '../../observe/rates/services.ts'
 
 export type TrafficReport = Pick<
   NodeReport,

@@ -8,7 +8,7 @@ import { holdText, readHeld, readHeldIfPresent } from '../../../consensus/storag
 import { certificatesMessages } from '../../../messages/en/certificates.ts'
 import { coded, type Message, messageAt, textOf } from '../../../messages/message.ts'
 import type { CertificateAnnouncement, MemberCertificates } from '../../base/ipc/link.ts'
-import type { Page } from '../../observe/metrics.ts'
+import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../../services/context.ts'
 import { authorityRecordsLevel, type StoredRecord } from '../../state/records.ts'

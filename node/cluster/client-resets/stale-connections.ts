@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { listConnections, resetConnections } from '../../../vip/handover/connections.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 
 /** At most 5,000 per second, because the members have to close their ends while they serve the new holder. */
 const connectionsPerStep = 100

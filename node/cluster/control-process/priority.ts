@@ -1,7 +1,7 @@
 /** Scheduling priority and out-of-memory protection of the heart and its child. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { setPriority } from 'node:os'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 
 /** The `nice` value of the control process. */
 export const heartPriority: number = -15

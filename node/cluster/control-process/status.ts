@@ -2,7 +2,7 @@
 import { residentBytes } from '../../../libc/last-known.ts'
 import type { LocalNode } from '../failover/local-node.ts'
 import type { HeartStatus, PairStatus, ServeAloneStatus } from '../../base/ipc/link.ts'
-import { droppedLogLines } from '../../observe/log-sink.ts'
+import { droppedLogLines } from '../../observe/node-log/log-sink.ts'
 import { LoopDelay } from '../../observe/scrape/loop-delay.ts'
 import type { ChildChannel } from './child-channel.ts'
 

@@ -2,7 +2,7 @@
  * Sends systemd readiness and watchdog messages (sd_notify(3)). When they stop, systemd kills and restarts the heart
  * (`WatchdogSec=`). Not loaded without systemd. A message is one non-blocking system call.
  */
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 
 /** During a slow start, such as a log repair, the start timeout is repeatedly extended by this much. */
 const startExtensionMs = 60_000

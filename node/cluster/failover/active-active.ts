@@ -27,7 +27,7 @@ import { durationMs } from '../../config/values/duration.ts'
 import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
 import { activeActiveScope, type Comparison, type Withdrawal } from '../../base/ipc/measurements.ts'
 import type { ListenerCounters } from '../../observe/counters.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 
 /** Time between setting the GRACEFUL_SHUTDOWN community and withdrawing the routes, for routers to move traffic. */
 const leavingMs = 1000

@@ -1,7 +1,7 @@
 /** The services that the components of the control process share. */
 import type { Consensus } from '../../../consensus/contract/consensus.ts'
 import type { VipManager } from '../../../vip/kernel/types.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { StorageWatch } from '../../state/disk-stalls/watch.ts'
 import type { Groups } from './groups.ts'
 

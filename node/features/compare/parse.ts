@@ -1,5 +1,5 @@
 /** Reads a request from one line of an access log or URL list. Each character of a line is one byte. */
-import { maxTargetBytes } from '../../observe/access-line.ts'
+import { maxTargetBytes } from '../../observe/access-log/access-line.ts'
 import { parseJson } from '../../base/json/parse.ts'
 import { jsonFieldsOf } from './json-fields.ts'
 import { maxLineBytes } from './lines.ts'

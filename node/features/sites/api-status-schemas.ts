@@ -1,7 +1,7 @@
 /** Schemas of the traffic and the certificates of a site. */
 import { Type } from 'typebox'
 import { CertificateView } from '../../traffic/certificates/schemas.ts'
-import { byFigure } from '../../observe/route-totals.ts'
+import { byFigure } from '../../observe/traffic/route-totals.ts'
 import { List, type Shape } from '../../observe/schema-kit.ts'
 import { figureTexts } from './figures.ts'
 

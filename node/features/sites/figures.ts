@@ -1,5 +1,5 @@
 /** The metric and the meaning of each figure of a site. */
-import type { Figure } from '../../observe/route-totals.ts'
+import type { Figure } from '../../observe/traffic/route-totals.ts'
 
 export const figureTexts: Readonly<Record<Figure, readonly [metric: string, description: string]>> = {
   requests: ['haechi_site_requests_total', 'Finished requests.'],

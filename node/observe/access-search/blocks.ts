@@ -1,7 +1,7 @@
 /** Reads the access log and its rotated files backwards, in blocks of whole lines. */
 import { constants } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
-import { oldFiles } from '../access-log.ts'
+import { oldFiles } from '../access-log/access-log.ts'
 import type { Position } from './schemas.ts'
 
 /** Several times the longest line, and a few milliseconds of parsing. */

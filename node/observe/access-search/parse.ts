@@ -1,4 +1,4 @@
-/** Parses the lines that `../access-line.ts` writes. One file can mix all formats. */
+/** Parses the lines that `../access-log/access-line.ts` writes. One file can mix all formats. */
 import type { AccessEntry } from './schemas.ts'
 
 export type ParsedLine = Omit<AccessEntry, 'node'>

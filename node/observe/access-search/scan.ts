@@ -1,5 +1,5 @@
 /** Searches this node's access log from its newest line backwards, until a limit of matches, bytes or time. */
-import { maxLineBytes } from '../access-line.ts'
+import { maxLineBytes } from '../access-log/access-line.ts'
 import { blocksBefore } from './blocks.ts'
 import { AccessMatcher } from './matcher.ts'
 import { parseAccessLine } from './parse.ts'

@@ -6,7 +6,7 @@ import { isCondition } from '../conditions.ts'
 import type { NodeReport } from '../report.ts'
 import type { ClusterOverview, NodeView } from '../schemas.ts'
 import { deadNetworks } from '../takeover/networks.ts'
-import { usageOf } from '../usage.ts'
+import { usageOf } from '../usage/usage.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 
 const maxEntriesBehind = 10_000

@@ -6,7 +6,7 @@ import type { Reason } from '../../../messages/reason.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Pool } from '../../config/schema/document.ts'
 import type { ListenerView, MemberView, PoolView, ServiceView } from '../schemas.ts'
-import { type Usage, usageOf } from '../usage.ts'
+import { type Usage, usageOf } from '../usage/usage.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 import { checkServers, failedMembers, hasSameHealth, isBroken, isPoolEmpty, lastToFail, serverOf } from './servers.ts'
 

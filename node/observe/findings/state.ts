@@ -2,7 +2,7 @@
 import { scopeOf, weightOf } from '../../base/ipc/measurements.ts'
 import type { Listener } from '../../config/schema/document.ts'
 import { type OverviewState, redundancyReasons, trafficReasons } from '../schemas.ts'
-import { allPoolsOfListener } from '../serving-pools.ts'
+import { allPoolsOfListener } from '../usage/serving-pools.ts'
 import { brokenServices } from './faults.ts'
 import type { Evidence, Finding } from './finding.ts'
 import { listenersOn, vipsHeldBy } from './listeners.ts'

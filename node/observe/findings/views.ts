@@ -9,7 +9,7 @@ import {
   type FindingView,
   maxListed,
 } from '../finding-schemas.ts'
-import { type Usage, usageOf } from '../usage.ts'
+import { type Usage, usageOf } from '../usage/usage.ts'
 import { catalogue, describe, remedyOf } from './catalogue.ts'
 import type { Evidence, Finding, Incident, Scope } from './finding.ts'
 

@@ -3,7 +3,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import test from 'ava'
 import { pack, unpack } from 'msgpackr'
 import { maxGossipBytes } from '../../../consensus/transport/wire.ts'
-import { Rates } from '../rates.ts'
+import { Rates } from '../rates/rates.ts'
 import { ReportReader, ReportWriter } from './gossip.ts'
 
 const times = (length, make) => Array.from({ length }, (_, at) => make(at))

@@ -11,7 +11,7 @@ import type { AlarmHistoryPage, NodeAlarms, NodeTrouble } from '../../observe/re
 import { openPassword, openUrl } from '../../traffic/certificates/passwords.ts'
 import { type ResponderRule, responderRule } from '../../base/http-client/responder-address.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import type { Assessment } from '../../observe/findings/assess.ts'
 import { atLeast, type Condition, isCondition } from '../../observe/conditions.ts'

@@ -5,7 +5,7 @@ import type { Affected } from '../../observe/finding-schemas.ts'
 import type { Assessment } from '../../observe/findings/assess.ts'
 import { type Finding, type Incident, keyOf } from '../../observe/findings/finding.ts'
 import { affectedBy } from '../../observe/findings/views.ts'
-import { usageOf } from '../../observe/usage.ts'
+import { usageOf } from '../../observe/usage/usage.ts'
 
 /** Further alarms appear as these end. */
 export const maxAlarms = 200

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile } from '../../../consensus/storage/durable-file.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { AlarmHistory } from './history.ts'
 
 const fileName = 'alarm-history.json'

@@ -1,7 +1,7 @@
 /** Reads acknowledgements and silences from the audit log, which is replicated and so survives a failover. */
 import type { AlarmSilence } from './schemas.ts'
 import { contentOf } from '../../state/audit-content.ts'
-import { AuditFollower, type AuditReader } from '../../state/audit-follower.ts'
+import { AuditFollower, type AuditReader } from '../../state/audit/audit-follower.ts'
 import type { AuditEntry } from '../../state/types.ts'
 import { type Alarm, keyOf } from './tracker.ts'
 

@@ -2,7 +2,7 @@
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { RecordTable } from '../../state/records.ts'
-import type { Parts } from '../../state/snapshot.ts'
+import type { Parts } from '../../state/encoding/snapshot.ts'
 
 export type Omission =
   | 'apiTokens'

@@ -13,9 +13,9 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { checkSteps } from '../../config/validate.ts'
 import { stateLimits } from '../../state/bounded.ts'
 import { Fields } from '../../state/codec/fields.ts'
-import { readActor } from '../../state/command.ts'
+import { readActor } from '../../state/encoding/command.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
-import { instantText, readDue, readScheduleId, Schedules } from '../../state/schedules.ts'
+import { instantText, readDue, readScheduleId, Schedules } from '../../state/revisions/schedules.ts'
 import type { Schedule } from '../../state/types.ts'
 
 /** Its document has secrets in clear, and is not validated. */

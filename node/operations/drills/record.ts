@@ -5,7 +5,7 @@
 import type { Message } from '../../../messages/message.ts'
 import type { DrillKind, DrillReport, DrillsView } from './schemas.ts'
 import { contentOf } from '../../state/audit-content.ts'
-import { AuditFollower, type AuditReader } from '../../state/audit-follower.ts'
+import { AuditFollower, type AuditReader } from '../../state/audit/audit-follower.ts'
 import type { AuditEntry } from '../../state/types.ts'
 import type { DrillPlan } from './plan.ts'
 

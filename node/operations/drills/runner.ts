@@ -9,7 +9,7 @@ import { causeOf, messageAt, MessageError, textOf, type Message } from '../../..
 import { isMessage, type Reason } from '../../../messages/reason.ts'
 import type { Submission, SubmitResult } from '../../state/types.ts'
 import type { DrillKind, DrillReport } from './schemas.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import { codedEntry } from '../../state/audit-content.ts'
 import { observe, type ObservedNode, type Figures } from './observation.ts'
 import { DrillRecord, ended, strike, type RunningDrill } from './record.ts'

@@ -1,7 +1,7 @@
 /** The witness's side of `witness-queue.ts`: polls every node, runs its tasks, and sends back the outcomes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Peer } from '../../../consensus/core/types.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import { askMember, jsonOf } from '../updates/member.ts'
 import { nodesOf } from '../updates/witness.ts'
 import { clockState } from './clock.ts'

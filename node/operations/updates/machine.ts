@@ -6,7 +6,7 @@ import { reasonOfUpdate } from './facts.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import { causeOf, messageAt, textOf } from '../../../messages/message.ts'
 import { updatesMessages } from '../../../messages/en/updates.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import {
   hasTurn,
   isAtEnd,

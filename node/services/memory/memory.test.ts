@@ -1,7 +1,7 @@
 /** Readings of the kernel's files, and what the service does about them. */
 import test from 'ava'
 import { validateDocument } from '../../config/validate.ts'
-import { Page } from '../../observe/metrics.ts'
+import { Page } from '../../observe/metrics/metrics.ts'
 import { ServiceChannels } from '../../traffic/proxy/control/channels.ts'
 import { readMemoryUsage, type MemoryUsage } from './usage.ts'
 import { memoryWarnings } from './fit.ts'

@@ -2,7 +2,7 @@
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
-import type { Page } from '../../observe/metrics.ts'
+import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../../observe/report.ts'
 import { hasAgent } from '../../operations/updates/agent.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'

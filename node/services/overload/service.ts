@@ -1,7 +1,7 @@
 /** Reports workers that cannot keep up with their clients. The node does not become degraded, and no VIP moves. */
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded } from '../../../messages/message.ts'
-import type { Page } from '../../observe/metrics.ts'
+import type { Page } from '../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../observe/report.ts'
 import type { Service, ServiceContext } from '../context.ts'
 

@@ -6,7 +6,7 @@ import { MessageError, type Message } from '../../../messages/message.ts'
 import type { VipStatus } from '../../../vip/kernel/types.ts'
 import { hasHttp3 } from '../../config/rules/http3.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Page } from '../../observe/metrics.ts'
+import type { Page } from '../../observe/metrics/metrics.ts'
 import { loadQuicAddon } from '../../traffic/proxy/transport/quic/load.ts'
 import {
   Steering,

@@ -1,6 +1,6 @@
 /** Carries the usage of rate limits with `scope: cluster` between this node's workers and the other nodes. */
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-import type { Page } from '../../observe/metrics.ts'
+import type { Page } from '../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
 import {
   maxBatchKeys,

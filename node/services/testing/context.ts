@@ -1,5 +1,5 @@
 /** For tests: the context of a service that has no workers, no peers and no cluster, unless `more` gives it some. */
-import { byFigure } from '../../observe/route-totals.ts'
+import { byFigure } from '../../observe/traffic/route-totals.ts'
 import { ServiceChannels } from '../../traffic/proxy/control/channels.ts'
 import type { ServiceContext } from '../context.ts'
 import { Peers } from '../peers.ts'

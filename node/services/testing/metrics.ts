@@ -1,5 +1,5 @@
 /** For tests: the metrics of one service. */
-import { Page } from '../../observe/metrics.ts'
+import { Page } from '../../observe/metrics/metrics.ts'
 
 export function metricsOf(service: { metrics(page: Page): void }): string {
   const page = new Page()

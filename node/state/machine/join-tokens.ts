@@ -3,8 +3,8 @@ import { auditMessages, roleName } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { done, verdict } from '../audit-content.ts'
 import { stateLimits } from '../bounded.ts'
-import type { CommandOf } from '../command.ts'
-import type { Parts, StoredToken } from '../snapshot.ts'
+import type { CommandOf } from '../encoding/command.ts'
+import type { Parts, StoredToken } from '../encoding/snapshot.ts'
 import type { Applied, Verdict } from '../types.ts'
 
 type TokenParts = Pick<Parts, 'tokens' | 'membership' | 'level'>

@@ -3,9 +3,9 @@ import { auditMessages, lines } from '../../../messages/en/audit.ts'
 import { clusterMessages } from '../../../messages/en/cluster.ts'
 import { clauses } from '../../../messages/en/common.ts'
 import { done, verdict } from '../audit-content.ts'
-import type { CommandOf } from '../command.ts'
+import type { CommandOf } from '../encoding/command.ts'
 import { lacking, supportText } from '../level.ts'
-import type { Parts } from '../snapshot.ts'
+import type { Parts } from '../encoding/snapshot.ts'
 import type { Applied, Verdict } from '../types.ts'
 
 type LevelParts = Pick<Parts, 'level' | 'membership'>

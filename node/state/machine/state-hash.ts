@@ -1,6 +1,6 @@
 /** The hash by which nodes compare their replicated state. Every release must compute the same value. */
 import { certificateLevel } from '../certificates.ts'
-import type { Parts } from '../snapshot.ts'
+import type { Parts } from '../encoding/snapshot.ts'
 
 /**
  * Hashes what nodes must agree on: the cluster, revision and document, membership, users, unused join tokens,

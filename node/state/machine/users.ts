@@ -4,12 +4,12 @@ import { clusterMessages } from '../../../messages/en/cluster.ts'
 import type { Message } from '../../../messages/message.ts'
 import { done, verdict } from '../audit-content.ts'
 import { stateLimits } from '../bounded.ts'
-import type { CommandOf } from '../command.ts'
-import type { Parts } from '../snapshot.ts'
+import type { CommandOf } from '../encoding/command.ts'
+import type { Parts } from '../encoding/snapshot.ts'
 import type { Applied, StoredUser } from '../types.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import { same } from '../../config/values/same.ts'
-import { dropRemovedHolders } from '../grants.ts'
+import { dropRemovedHolders } from '../accounts/grants.ts'
 
 type UserParts = Pick<Parts, 'users' | 'retiredGeneration' | 'apiTokens' | 'secondFactors' | 'grants'>
 

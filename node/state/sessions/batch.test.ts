@@ -1,6 +1,6 @@
 /** Batches of session updates: bounds, order, coalescing, lifetimes. */
 import test from 'ava'
-import { encodeCommand } from '../command.ts'
+import { encodeCommand } from '../encoding/command.ts'
 import { SessionBatch } from './batch.ts'
 
 const limits = { entries: 3, bytes: 1000, waitMs: 50, pending: 5 }

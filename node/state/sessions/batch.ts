@@ -17,7 +17,7 @@ export interface BatchLimits {
 
 export const defaultBatchLimits: BatchLimits = { entries: 2000, bytes: 192 * 1024, waitMs: 50, pending: 100_000 }
 
-/** The most that encoding adds to an update: two lengths, a member index and a lifetime (state/session-block.ts). */
+/** The most that encoding adds to an update: two lengths, a member index and a lifetime (state/session-store/session-block.ts). */
 const overheadBytes = 14
 
 interface Pending {

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { untilWith } from '../../../testing/until.ts'
-import { encodeCommand } from '../command.ts'
+import { encodeCommand } from '../encoding/command.ts'
 import { ClusterState } from '../machine/state.ts'
 import type { SessionUpdate } from '../types.ts'
 import { ClusterSessions } from './cluster.ts'

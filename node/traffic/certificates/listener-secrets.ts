@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { withSecrets } from '../../config/schema/secrets.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import { openPassword } from './passwords.ts'
 import type { Sealer } from './seal.ts'
 

@@ -3,7 +3,7 @@
  * response is verified, replicated, and refreshed after half of its validity.
  */
 import { X509Certificate } from 'node:crypto'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { summariesOf } from '../../base/x509/summary.ts'
 import { certificatesOf } from './facts.ts'

@@ -1,7 +1,7 @@
 /** The effective, expanded document that one node serves. Logs discovery changes, and reports when to expand again. */
 import { networkInterfaces } from 'node:os'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import type { DiscoveryView } from '../../observe/schemas.ts'
 import { effectiveDocument, withServerStates } from '../../config/schema/effective.ts'
 import { serverStatesOf } from './server-states.ts'

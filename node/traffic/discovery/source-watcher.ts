@@ -8,7 +8,7 @@ import { sourceDefaults, type DiscoverySource } from '../../config/schema/discov
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { same } from '../../config/values/same.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import {
   maxDiscoveryUpdates,
   type DiscoveryResult,

@@ -1,7 +1,7 @@
 /** Discovery for `haechi run`: keeps the results in memory, and applies them. */
 import { discoveryKeysOf } from '../../config/rules/discovery.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import type { Log } from '../../observe/log.ts'
+import type { Log } from '../../observe/node-log/log.ts'
 import { withUpdates, type DiscoveryResults, type DiscoveryUpdate } from '../../state/discovery.ts'
 import type { ActiveMembers } from './active-members.ts'
 import type { Expansion } from './expand.ts'

@@ -9,7 +9,7 @@ import type { ConfigurationDocument, HealthCheck, Pool } from '../../config/sche
 import type { MemberHealth } from '../../observe/counters.ts'
 import { diffRows } from '../../observe/rows/diff.ts'
 import { MemberMap } from '../../observe/rows/member-map.ts'
-import { allPoolsOfListener } from '../../observe/serving-pools.ts'
+import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
 
 /** One node's verdict on a member. */
 export interface Verdict {

@@ -1,7 +1,7 @@
 /** Schemas of the grants of application teams. */
 import { Type } from 'typebox'
 import { ClosedObject, List, type Shape } from '../../../observe/schema-kit.ts'
-import { allRights, grantLimits } from '../../../state/grants.ts'
+import { allRights, grantLimits } from '../../../state/accounts/grants.ts'
 import { ProblemSchema } from './common.ts'
 import { userNamePattern } from './users.ts'
 

@@ -23,7 +23,7 @@ import {
   tokenSecretFor,
 } from '../../../cluster/membership/join-secret.ts'
 import { contentOf, codedEntry } from '../../../state/audit-content.ts'
-import { AuditFollower, type AuditReader } from '../../../state/audit-follower.ts'
+import { AuditFollower, type AuditReader } from '../../../state/audit/audit-follower.ts'
 import { refused } from '../../contract/refusal.ts'
 import { submit } from '../../core/change.ts'
 import { actorOf, clientAddress } from '../../auth/guard.ts'

@@ -6,8 +6,14 @@ import { PassThrough } from 'node:stream'
 import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
-import { accessLine, type LogFilter, type LogLine, logMatcher, readLogLine } from '../../../observe/log-line.ts'
-import { linesOf } from '../../../observe/recent-log.ts'
+import {
+  accessLine,
+  type LogFilter,
+  type LogLine,
+  logMatcher,
+  readLogLine,
+} from '../../../observe/node-log/log-line.ts'
+import { linesOf } from '../../../observe/node-log/recent-log.ts'
 import type { NodeContext } from '../../core/context.ts'
 import { identityOfRequest, isStillAuthenticated } from '../../auth/guard.ts'
 import { problem } from '../../contract/problems.ts'

@@ -18,7 +18,7 @@ import { ProviderBeginQuery, ProviderOffer } from '../../contract/schemas/users.
 import { SessionStart } from './session.ts'
 import type { ProviderOffer as ProviderOfferType, ProviderSettings } from '../../contract/types.ts'
 import { same } from '../../../config/values/same.ts'
-import { grantedGroups, grantsLevel } from '../../../state/grants.ts'
+import { grantedGroups, grantsLevel } from '../../../state/accounts/grants.ts'
 import { type ConfiguredProvider, configuredProvider, reasonOf, signInPath } from './provider-access.ts'
 import { addProviderSettingsRoutes } from './provider-settings.ts'
 

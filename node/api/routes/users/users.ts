@@ -2,7 +2,7 @@
 import type { FastifyInstance } from 'fastify'
 import { Type } from 'typebox'
 import { usersMessages } from '../../../../messages/en/users.ts'
-import { newUserLevel, providerLevel, suspensionLevel } from '../../../state/command.ts'
+import { newUserLevel, providerLevel, suspensionLevel } from '../../../state/encoding/command.ts'
 import type { StoredUser } from '../../../state/types.ts'
 import { submitAsCaller } from '../../core/change.ts'
 import { beyondTopics, untouchable } from '../../auth/guard.ts'
@@ -12,7 +12,7 @@ import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { UserBody, userNamePattern, UserParameter, UserView } from '../../contract/schemas/users.ts'
 import { checked } from './session.ts'
 import type { UserView as UserViewType } from '../../contract/types.ts'
-import { grantsLevel } from '../../../state/grants.ts'
+import { grantsLevel } from '../../../state/accounts/grants.ts'
 
 /** Names that the audit log gives to something other than a user. */
 const reservedNames: ReadonlySet<string> = new Set(['local', 'system', 'unknown', 'join-token'])

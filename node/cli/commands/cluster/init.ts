@@ -39,7 +39,7 @@ const emptyDocument: ConfigurationDocument = { haechi: 1, vips: [], pools: [], l
 export async function initNode(options: InitOptions): Promise<{ readonly password: string }> {
   // Loaded when needed: the database and the certificates are large, and most commands are only requests.
   const { initCluster, newClusterId } = await import('../../../../consensus/identity/identity.ts')
-  const { encodeCommand } = await import('../../../state/command.ts')
+  const { encodeCommand } = await import('../../../state/encoding/command.ts')
   const password = options.password ?? generatePassword()
   const passwordHash = await hashPassword(password)
   const clusterId = newClusterId()

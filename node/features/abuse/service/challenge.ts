@@ -1,7 +1,7 @@
 /** Gives the challenge filter its signing key, which is the same on all nodes, and collects its counters. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import { challengeResults, type ChallengeChannel } from '../filter/channels.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'
 

@@ -5,7 +5,7 @@ import { maxJobs } from './manager.ts'
 import type { Failure, FailureKind } from './protocol/types.ts'
 import { maxChecksPerTick } from './rotation.ts'
 import { backoffMs } from './schedule.ts'
-import { Page } from '../../../observe/metrics.ts'
+import { Page } from '../../../observe/metrics/metrics.ts'
 import { acmeMetrics, AcmeTroubles } from './status.ts'
 import { reason, World } from '../testing/world.ts'
 

@@ -1,5 +1,5 @@
 /** Connects managed certificates to the replicated state, the proxy and the node's report. */
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeReport, NodeTrouble } from '../../../observe/report.ts'
 import type { ClusterServiceContext, Service, ServiceCluster } from '../../../services/context.ts'
 import { ChallengeFeed } from './challenge-feed.ts'

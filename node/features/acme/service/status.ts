@@ -2,7 +2,7 @@
 import { acmeMessages } from '../messages/en.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
 import { expiryOf } from '../../../traffic/certificates/expiry.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import { inSlices } from '../../../base/slices/slices.ts'
 import { mapSteps } from '../../../base/slices/steps.ts'

@@ -1,6 +1,6 @@
 /** Runs `hash-thread.ts` while passwords are being checked. Each proxy worker has at most one job here. */
 import { Thread } from '../../../base/threads/thread.ts'
-import type { Log } from '../../../observe/log.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
 import type { HashJob } from './hash-thread.ts'
 
 const idleMs = 60_000

@@ -3,7 +3,7 @@ import { causeOf, textOf } from '../../../../messages/message.ts'
 import type { JwtProvider } from '../schema.ts'
 import { durationMs } from '../../../config/values/duration.ts'
 import { sendRequest } from '../../../base/http-client/request.ts'
-import type { Log } from '../../../observe/log.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
 import type { VerificationKey } from '../filter/channel.ts'
 import { readKeySet } from './keys.ts'
 

@@ -1,6 +1,6 @@
 /** Counts the results of all authentication providers, whatever their type. */
 import type { ProviderEntry } from '../schema-providers.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import { results, type ResultsChannel } from '../filter/core/results.ts'
 

@@ -5,7 +5,7 @@ import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { providersOf } from '../schema-providers.ts'
 import type { BasicProvider, JwtProvider, LdapProvider, SignedUrlProvider } from '../schema.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import {
   authChannel,

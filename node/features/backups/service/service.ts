@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { rm } from 'node:fs/promises'
 import { coded, textOf } from '../../../../messages/message.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { backupRecordsLevel, type RecordWrite } from '../../../state/records.ts'

@@ -1,5 +1,5 @@
 /** Counts hits, misses and saved bytes for the route of a finished request. */
-import { Saving } from '../../../observe/route-totals.ts'
+import { Saving } from '../../../observe/traffic/route-totals.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import type { FilterContext, ObservedExchange } from '../../../traffic/proxy/http/filter.ts'
 import { Method } from '../../../traffic/proxy/http/message/head.ts'

@@ -1,5 +1,5 @@
 /** Compresses responses with zstd, brotli or gzip. See README.md. */
-import { Saving } from '../../../observe/route-totals.ts'
+import { Saving } from '../../../observe/traffic/route-totals.ts'
 import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { Method } from '../../../traffic/proxy/http/message/head.ts'

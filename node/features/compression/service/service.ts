@@ -1,7 +1,7 @@
 /** Gives the workers shared counters for compression, and reports them as metrics. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import { Counter, countersPerWorker, encodings, type CompressionChannel } from '../filter/counters.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'

@@ -1,7 +1,7 @@
 /** The states, alarms and metrics of Consul Connect. Pure. */
 import { coded, type Message } from '../../../../messages/message.ts'
 import { meshCertificateName } from '../../../config/rules/discovery.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { MeshView } from '../api-schemas.ts'
 import { consulMessages } from '../messages/en.ts'

@@ -1,7 +1,7 @@
 /** Provides the Consul source. The code of Consul Connect is loaded when the first source uses it. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { Sources } from '../../../traffic/discovery/source/source.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
 import type { MeshView } from '../api-schemas.ts'

@@ -11,7 +11,7 @@ import type { Directory } from '../schema.ts'
 import type { Check, DirectoryUser, Step } from './check.ts'
 import { LdapDirectory } from './ldap-directory.ts'
 import { RadiusDirectory } from './radius-client.ts'
-import { grantedGroups } from '../../../state/grants.ts'
+import { grantedGroups } from '../../../state/accounts/grants.ts'
 
 /** Begins `external` of every directory user. That of an OpenID user begins with a URL. */
 export const externalPrefix = 'directory '

@@ -1,11 +1,11 @@
 /** Writes what the directory says of a user into the replicated state. */
 import { type Message, messageAt } from '../../../../messages/message.ts'
 import type { ServiceCluster } from '../../../services/context.ts'
-import { newUserLevel, suspensionLevel } from '../../../state/command.ts'
+import { newUserLevel, suspensionLevel } from '../../../state/encoding/command.ts'
 import type { Actor, StoredUser, Submission } from '../../../state/types.ts'
 import type { Grant } from './source.ts'
 import { same } from '../../../config/values/same.ts'
-import { grantsLevel } from '../../../state/grants.ts'
+import { grantsLevel } from '../../../state/accounts/grants.ts'
 
 /** Whether the stored user is up to date. @param grant undefined: the user has no access */
 export function matches(user: StoredUser, grant: Grant | undefined): boolean {

@@ -1,7 +1,7 @@
 /** Keeps the records of refused and failed requests of all nodes, and finds them by reference id or by filter. */
 import { coded } from '../../../../messages/message.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import { nodeTagOf, readReference } from '../../../traffic/proxy/telemetry/reference.ts'
 import {
   fixedResponse,

@@ -1,6 +1,6 @@
 /** Prometheus metrics of the pools that have `forecast` settings. Pure. */
 import type { ForecastSettings } from '../schema.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import { leadSteps } from './recommend.ts'
 import type { ForecastView } from '../api-schemas.ts'
 

@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { Pool } from '../../../config/schema/document.ts'
 import { minutesKeptMs } from '../../../observe/history/series.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
 import { Forecaster } from './forecaster.ts'
 import { forecastMetrics } from './metrics.ts'

@@ -1,6 +1,6 @@
 /** Keeps the databases that the document names in shared memory, once per node, and looks up addresses for the API. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import { GeoDatabase } from '../../../traffic/proxy/geo/database.ts'
 import { Locator, type GeoChannel, type GeoMemory } from '../../../traffic/proxy/geo/locator.ts'
 import type { ServiceContext, Service } from '../../../services/context.ts'

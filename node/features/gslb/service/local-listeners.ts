@@ -1,5 +1,5 @@
 /** Whether this site's listeners can serve clients, from its nodes' reports. Pure, apart from the times it keeps. */
-import { allPoolsOfListener } from '../../../observe/serving-pools.ts'
+import { allPoolsOfListener } from '../../../observe/usage/serving-pools.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import type { ListenerCounters, MemberCounters } from '../../../observe/counters.ts'
 import { disabledListenersOf, isDisabled } from '../../../config/schema/effective.ts'

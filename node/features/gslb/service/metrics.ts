@@ -1,5 +1,5 @@
 /** The Prometheus metrics of global load balancing. */
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { DnsCounters, DnsListenerStatus } from './server/types.ts'
 import type { NamedTarget } from './settings.ts'
 import type { SiteView, TargetView } from './site-views.ts'

@@ -1,6 +1,6 @@
 /** Gives the workers the compiled maps, and reports their sizes and lookups. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import { compileMap } from '../../../traffic/proxy/maps/compile.ts'
 import { Counter, type MapData } from '../../../traffic/proxy/maps/layout.ts'
 import type { MapsChannel } from '../../../traffic/proxy/runtime/maps.ts'

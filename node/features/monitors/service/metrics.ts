@@ -1,5 +1,5 @@
 /** Prometheus metrics of the monitors. A value that is not known has no sample. Pure. */
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { MonitorView } from '../api-schemas.ts'
 
 export function monitorMetrics(page: Page, views: readonly MonitorView[]): void {

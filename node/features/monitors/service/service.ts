@@ -7,7 +7,7 @@ import { coded, messageAt } from '../../../../messages/message.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { durationMs } from '../../../config/values/duration.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import { effectiveMonitors } from './disabled-targets.ts'
 import type { ClusterServiceContext, MonitorState, Service } from '../../../services/context.ts'
@@ -20,7 +20,7 @@ import { monitorMetrics } from './metrics.ts'
 import { privateAnchors } from './private-trust.ts'
 import { runMonitor } from './run.ts'
 import { holds, runnerOf } from './runner.ts'
-import { maintenanceIn } from '../../../observe/maintenance.ts'
+import { maintenanceIn } from '../../../observe/usage/maintenance.ts'
 
 const maxConcurrentRuns = 32
 const maxStartsPerSecond = 20

@@ -1,7 +1,7 @@
 /** Gives the workers shared counters for text replacement, and reports them as metrics. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { usesOf } from '../../../config/schema/filter-settings.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
 import { Result, type ReplaceChannel } from '../filter/channel.ts'

@@ -1,8 +1,8 @@
 /** Gives the workers the compiled scripts, and turns their reports into log lines, metrics and an alarm. */
 import { coded } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Log } from '../../../observe/log.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'

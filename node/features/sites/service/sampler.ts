@@ -1,5 +1,5 @@
 /** Turns the running totals of routes into what each site has counted since the last sample. */
-import { figures } from '../../../observe/route-totals.ts'
+import { figures } from '../../../observe/traffic/route-totals.ts'
 import type { Proxy } from '../../../traffic/proxy/control/proxy.ts'
 import type { RoutePlan } from '../../../traffic/proxy/route/plan.ts'
 import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'

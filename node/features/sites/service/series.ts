@@ -1,5 +1,5 @@
 /** The recent counts of one site, in one buffer of fixed size with a ring of cells for each range. Pure. */
-import { byFigure, figures, type Figure } from '../../../observe/route-totals.ts'
+import { byFigure, figures, type Figure } from '../../../observe/traffic/route-totals.ts'
 
 /** One number for each of `figures`. Older versions send only the first `baseFigures`. */
 export type Counts = readonly number[]

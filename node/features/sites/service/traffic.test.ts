@@ -1,5 +1,5 @@
 import test from 'ava'
-import { byFigure, figures } from '../../../observe/route-totals.ts'
+import { byFigure, figures } from '../../../observe/traffic/route-totals.ts'
 import { FakeProxy } from '../../../traffic/proxy/testing/fake-transport.ts'
 import { Peers } from '../../../services/peers.ts'
 import { maxSites, SiteHistory } from './history.ts'

@@ -1,8 +1,8 @@
 /** Samples the traffic of sites, for this node's metrics and the cluster's history. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
-import { byFigure, figures } from '../../../observe/route-totals.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
+import { byFigure, figures } from '../../../observe/traffic/route-totals.ts'
 import type { RouteTable } from '../../../traffic/proxy/route/table.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
 import type { SiteTraffic } from '../api-status-schemas.ts'

@@ -2,7 +2,7 @@
 import { textOf, type Message } from '../../../../messages/message.ts'
 import type { VipStatus } from '../../../../vip/kernel/types.ts'
 import type { ConfigurationDocument, Pool } from '../../../config/schema/document.ts'
-import type { Page, Sample } from '../../../observe/metrics.ts'
+import type { Page, Sample } from '../../../observe/metrics/metrics.ts'
 import { isHostAddress } from '../../../traffic/proxy/pool/host-addresses.ts'
 import { SourceState, type SourceAddress } from '../../../traffic/proxy/route/source-plan.ts'
 import type { PoolPlan, RouteTable } from '../../../traffic/proxy/route/table.ts'

@@ -1,6 +1,6 @@
 /** Keeps the archives that routes name in shared memory, once per node, and reports the workers' counters. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
 import { FileService } from '../../../services/file-service.ts'

@@ -1,6 +1,6 @@
 /** The thread that reads log lines from the rings, and passes them to a sender for each collector. */
 import { parentPort, workerData } from 'node:worker_threads'
-import { LineRing } from '../../../observe/line-ring.ts'
+import { LineRing } from '../../../observe/rings/line-ring.ts'
 import { lowerThisThread } from '../../../traffic/proxy/worker/thread-priority.ts'
 import { syslogMessages } from '../messages/en.ts'
 import { endpointOf } from '../values.ts'

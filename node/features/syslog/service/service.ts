@@ -1,7 +1,7 @@
 /** Applies `syslog`, and reports the collectors' state to the API, the metrics and the alarms. */
 import { coded, messageAt } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'
 import { noMaterial, type TlsMaterial } from '../../../traffic/proxy/tls/material.ts'

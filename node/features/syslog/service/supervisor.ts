@@ -1,7 +1,7 @@
 /** Starts, feeds, restarts and stops the sending thread. Without a collector there is no thread. */
 import type { Reason } from '../../../../messages/reason.ts'
 import { Thread } from '../../../base/threads/thread.ts'
-import { allocateRing, LineRing } from '../../../observe/line-ring.ts'
+import { allocateRing, LineRing } from '../../../observe/rings/line-ring.ts'
 import type { ServiceContext } from '../../../services/context.ts'
 import type { AuditEntry } from '../../../state/types.ts'
 import { syslogMessages } from '../messages/en.ts'

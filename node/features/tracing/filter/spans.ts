@@ -1,7 +1,7 @@
 /** Writes each sampled request to the exporter's queue when it ends. `request-id.ts` decides on sampling. */
 import { performance } from 'node:perf_hooks'
-import { LineRing } from '../../../observe/line-ring.ts'
-import { spanCount, TraceCounters, type RequestRecord } from '../../../observe/span-queue.ts'
+import { LineRing } from '../../../observe/rings/line-ring.ts'
+import { spanCount, TraceCounters, type RequestRecord } from '../../../observe/rings/span-queue.ts'
 import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 
 export const spans: FilterFactory = ({ runtime, listener, route }) => {

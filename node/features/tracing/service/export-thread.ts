@@ -1,6 +1,6 @@
 /** The entry point of the thread that exports spans. */
 import { parentPort, workerData } from 'node:worker_threads'
-import type { ExporterData, FromExporter, ToExporter } from '../../../observe/span-queue.ts'
+import type { ExporterData, FromExporter, ToExporter } from '../../../observe/rings/span-queue.ts'
 import { lowerThisThread } from '../../../traffic/proxy/worker/thread-priority.ts'
 import { Exporter } from './exporter.ts'
 

@@ -1,12 +1,12 @@
 /** Takes batches of records from the workers' rings and sends them to the collector, one batch at a time. */
 import { isDeepStrictEqual } from 'node:util'
-import { LineRing } from '../../../observe/line-ring.ts'
+import { LineRing } from '../../../observe/rings/line-ring.ts'
 import {
   TraceCounters,
   type CollectorSettings,
   type ExporterData,
   type RequestRecord,
-} from '../../../observe/span-queue.ts'
+} from '../../../observe/rings/span-queue.ts'
 import { Collector } from './collector.ts'
 import { sourceOf, spansOf, type Span } from './spans.ts'
 

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type { ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer'
 import { grpcStatusNames } from '../../../config/values/grpc.ts'
-import type { RequestRecord } from '../../../observe/span-queue.ts'
+import type { RequestRecord } from '../../../observe/rings/span-queue.ts'
 import { version } from '../../../operations/support/version.ts'
 import { isUnixAddress } from '../../../config/values/unix-address.ts'
 

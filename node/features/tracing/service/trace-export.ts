@@ -2,7 +2,7 @@
 import { Thread } from '../../../base/threads/thread.ts'
 import { openPassword } from '../../../traffic/certificates/passwords.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { Tracing } from '../schema.ts'
 import {
   allocateSpanQueue,
@@ -12,7 +12,7 @@ import {
   type FromExporter,
   type SpanQueue,
   type ToExporter,
-} from '../../../observe/span-queue.ts'
+} from '../../../observe/rings/span-queue.ts'
 import type { ListenerPlan, RouteTable } from '../../../traffic/proxy/route/table.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
 import type { Service, ServiceContext } from '../../../services/context.ts'

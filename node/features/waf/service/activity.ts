@@ -1,5 +1,5 @@
 /** What the WAF has done on this node: counts since the start. */
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { Result, WorkerEvent } from '../filter/protocol.ts'
 
 /** Rule ids with a series of their own. */

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { wafMessages } from '../messages/en.ts'
 import { coded, type Message } from '../../../../messages/message.ts'
-import type { Log } from '../../../observe/log.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
 import type { RuleSetState } from '../filter/protocol.ts'
 import { isStorageStalled } from '../../../state/disk-stalls/disk-access.ts'
 import type { NodeFile } from '../../../services/file-service.ts'

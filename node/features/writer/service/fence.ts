@@ -7,7 +7,7 @@
  */
 import * as nft from '../../../../vip/fence/nftables.ts'
 import { Netlink, NETLINK_NETFILTER, refusalIn } from '../../../../vip/kernel/syscalls.ts'
-import type { Log } from '../../../observe/log.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
 
 /** Several nodes can share a network namespace, as in `haechi dev`. */
 const table = `haechi-active-${process.pid}`

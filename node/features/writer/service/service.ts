@@ -2,7 +2,7 @@
 import { coded, type Message } from '../../../../messages/message.ts'
 import { poolsOfRoutes } from '../../../config/rules/pool-maps.ts'
 import type { ConfigurationDocument, Member, Pool } from '../../../config/schema/document.ts'
-import type { Page, Sample } from '../../../observe/metrics.ts'
+import type { Page, Sample } from '../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../observe/report.ts'
 import type { AppliedPools, Service, ServiceContext } from '../../../services/context.ts'
 import { preferredBy, serverOf, type Selections } from '../../../state/active-members.ts'

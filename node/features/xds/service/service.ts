@@ -1,7 +1,7 @@
 /** Loads and runs the xDS server while the configuration has `xds`, and reports on it. */
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Page } from '../../../observe/metrics.ts'
+import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { TlsMaterial } from '../../../traffic/proxy/tls/material.ts'
 import type { AppliedPools, ClusterServiceContext, Service } from '../../../services/context.ts'
 import type { BootstrapRequest, XdsNode, XdsView } from '../api-schemas.ts'

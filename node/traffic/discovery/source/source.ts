@@ -2,7 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { Discovery, DiscoverySource } from '../../../config/schema/discovery.ts'
 import type { Server } from '../../../base/http-client/request.ts'
-import type { Log } from '../../../observe/log.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
 import type { Records, RecordWrite } from '../../../state/records.ts'
 
 export interface SourceEndpoint {

@@ -3,7 +3,7 @@
  * kernel has no socket for a direct flow and would reset it then. This table outlives the process and drops instead.
  */
 import { tableExists } from '../../../../vip/fence/exists.ts'
-import type { Log } from '../../../observe/log.ts'
+import type { Log } from '../../../observe/node-log/log.ts'
 import { commit } from '../nat/kernel.ts'
 import type { Endpoint } from './program/types.ts'
 

@@ -18,14 +18,14 @@ import type {
   PoolCircuit,
   TransportReport,
 } from '../../../observe/counters.ts'
-import { AccessLog } from '../../../observe/access-log.ts'
+import { AccessLog } from '../../../observe/access-log/access-log.ts'
 import { AuthorityExpiry } from '../tls/authority-expiry.ts'
 import { AbsentWorkers } from './absent-workers.ts'
 import { ServiceChannels } from './channels.ts'
 import { ConcurrencyLimits } from './concurrency-limits.ts'
 import { CounterReader } from './counters/reader.ts'
 import { defaultWorkers } from './default-workers.ts'
-import type { TrafficReport } from '../../../observe/traffic.ts'
+import type { TrafficReport } from '../../../observe/traffic/traffic.ts'
 import { KeptFilterMemory } from './filter-memory.ts'
 import { withHashSeeds } from './hash-seeds.ts'
 import { Http3Statuses } from './http3-status.ts'

@@ -4,7 +4,7 @@
  */
 import type { Coded, Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import type { Traffic, TrafficReport } from '../../../observe/traffic.ts'
+import type { Traffic, TrafficReport } from '../../../observe/traffic/traffic.ts'
 import type {
   ConcurrencyCounters,
   ListenerCounters,

@@ -2,8 +2,8 @@
  * The request id and the W3C trace context (Trace Context Level 1, §3.2). A client's values are kept if they are
  * trusted and valid; missing ones are generated.
  */
-import type { RequestNote } from '../../../observe/access-line.ts'
-import { TraceCounters, type TraceOrigin } from '../../../observe/span-queue.ts'
+import type { RequestNote } from '../../../observe/access-log/access-line.ts'
+import { TraceCounters, type TraceOrigin } from '../../../observe/rings/span-queue.ts'
 import type { FilterExchange, FilterFactory, ObservedExchange } from '../http/filter.ts'
 import { ascii, copy } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'

@@ -7,8 +7,8 @@
  * affects the request, the attempt and the response together. Decisions that need no phase belong in other files.
  */
 import { performance } from 'node:perf_hooks'
-import type { RequestNote } from '../../../observe/access-line.ts'
-import { statusClass } from '../../../observe/traffic.ts'
+import type { RequestNote } from '../../../observe/access-log/access-line.ts'
+import { statusClass } from '../../../observe/traffic/traffic.ts'
 import { Attempts, type QueueOwner } from '../pool/attempts.ts'
 import { preferMember } from '../pool/rebase.ts'
 import { takeReportFromHead, takeReportFromTrailers } from '../pool/load-report-fields.ts'

@@ -1,5 +1,5 @@
 /** What a filter is, and what it may do with an exchange. See `../filters/README.md`. */
-import type { RequestNote } from '../../../observe/access-line.ts'
+import type { RequestNote } from '../../../observe/access-log/access-line.ts'
 import type { Attempts } from '../pool/attempts.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { Matcher } from '../route/matcher.ts'

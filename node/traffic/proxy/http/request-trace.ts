@@ -1,6 +1,6 @@
 /** The record of a sampled request in progress. `../../../features/tracing/filter/spans.ts` exports it at the end. */
 import { performance } from 'node:perf_hooks'
-import type { AttemptRecord, RequestRecord } from '../../../observe/span-queue.ts'
+import type { AttemptRecord, RequestRecord } from '../../../observe/rings/span-queue.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import type { Finished } from '../telemetry/observer.ts'

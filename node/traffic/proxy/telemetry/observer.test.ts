@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
-import { countOf } from '../../../observe/histogram.ts'
+import { countOf } from '../../../observe/traffic/histogram.ts'
 import { Backend, TestProxy, until } from '../testing/proxy.ts'
 
 interface Line {

@@ -2,10 +2,10 @@
  * Records each finished request and session: counts and histograms by listener, route, pool and member, and an
  * access-log line if enabled. There is one object per listener and table.
  */
-import { AccessLines, RequestNote, type AccessRecord } from '../../../observe/access-line.ts'
-import { bucketOf } from '../../../observe/histogram.ts'
-import { LineRing, type LogRings } from '../../../observe/line-ring.ts'
-import type { Traffic } from '../../../observe/traffic.ts'
+import { AccessLines, RequestNote, type AccessRecord } from '../../../observe/access-log/access-line.ts'
+import { bucketOf } from '../../../observe/traffic/histogram.ts'
+import { LineRing, type LogRings } from '../../../observe/rings/line-ring.ts'
+import type { Traffic } from '../../../observe/traffic/traffic.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import type { ListenerPlan } from '../route/table.ts'

@@ -1,5 +1,5 @@
 /** Copies what the access log needs of a request head into a pooled record. */
-import { maxFieldBytes, maxTargetBytes, RequestNote } from '../../../observe/access-line.ts'
+import { maxFieldBytes, maxTargetBytes, RequestNote } from '../../../observe/access-log/access-line.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
 

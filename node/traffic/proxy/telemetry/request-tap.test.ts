@@ -1,6 +1,6 @@
 /** The top lists and the live filters of a running proxy without an access log. */
 import test, { type ExecutionContext } from 'ava'
-import { RequestNote } from '../../../observe/access-line.ts'
+import { RequestNote } from '../../../observe/access-log/access-line.ts'
 import type { RequestFilter } from '../../../observe/requests/schemas.ts'
 import { Backend, TestProxy, until } from '../testing/proxy.ts'
 import { pathOf, pathStartsWith } from './request-text.ts'

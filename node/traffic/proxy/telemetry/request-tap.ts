@@ -2,7 +2,7 @@
  * A worker's part of the top lists and the live request view. A request that is neither sampled nor watched costs a
  * countdown and a few comparisons. Only samples and matches become objects, and both are limited per second.
  */
-import type { RequestNote } from '../../../observe/access-line.ts'
+import type { RequestNote } from '../../../observe/access-log/access-line.ts'
 import type { Watch, WatchMatches } from '../../../observe/requests/feed.ts'
 import { liveRequestsPerSecond } from '../../../observe/requests/limits.ts'
 import type { RequestFilter } from '../../../observe/requests/schemas.ts'

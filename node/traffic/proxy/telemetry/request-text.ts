@@ -2,7 +2,7 @@
  * The method, host and path of a request as the top lists and the live view show them: visible ASCII only, truncated,
  * and without the query string or path parameters, which can hold secrets.
  */
-import type { RequestNote } from '../../../observe/access-line.ts'
+import type { RequestNote } from '../../../observe/access-log/access-line.ts'
 import { maxHostLength, maxPathLength } from '../../../observe/requests/limits.ts'
 
 const maxMethodLength = 16

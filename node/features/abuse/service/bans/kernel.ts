@@ -1,7 +1,7 @@
 /** Keeps the kernel's ban table equal to the node's, with one run of nft at a time. */
 import { abuseMessages } from '../../messages/en.ts'
 import type { Message } from '../../../../../messages/message.ts'
-import type { Log } from '../../../../observe/log.ts'
+import type { Log } from '../../../../observe/node-log/log.ts'
 import type { Nftables } from '../../../../services/context.ts'
 import { banTable, removeTable, replaceTable, updateElements, type KernelListener } from './ruleset.ts'
 import { keyOf, type BanEntry, type BanTable } from './table.ts'

@@ -1,5 +1,5 @@
 /** The state of the disk tier, for the API and the metrics. */
-import type { Page } from '../../../../observe/metrics.ts'
+import type { Page } from '../../../../observe/metrics/metrics.ts'
 import { Phase, Signal } from '../../filter/disk/protocol.ts'
 import { Control, Counter } from '../../filter/store/blocks.ts'
 import { diskStates } from '../../values.ts'

@@ -1,6 +1,6 @@
 /** Cache warming: tells the other nodes what this one serves, and has a worker fetch what they serve most often. */
 import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
-import type { Page } from '../../../../observe/metrics.ts'
+import type { Page } from '../../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../../traffic/proxy/control/channels.ts'
 import type { Service, ServiceContext } from '../../../../services/context.ts'
 import type { Outcome, WarmingChannel } from '../../filter/warming/channel.ts'

@@ -2,7 +2,7 @@
 import { Thread } from '../../../../base/threads/thread.ts'
 import { proxyMessages } from '../../../../../messages/en/proxy.ts'
 import type { Message } from '../../../../../messages/message.ts'
-import type { Log } from '../../../../observe/log.ts'
+import type { Log } from '../../../../observe/node-log/log.ts'
 import { explainBindFailure } from '../../../../traffic/proxy/listener/bind-failure.ts'
 import { counter, createCounters, readCounters } from './counters.ts'
 import type { FromThread, ThreadListener, ToThread } from './thread-messages.ts'

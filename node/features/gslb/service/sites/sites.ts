@@ -2,7 +2,7 @@
 import { networkInterfaces } from '../../../../../libc/last-known.ts'
 import type { Message } from '../../../../../messages/message.ts'
 import type { Peers } from '../../../../services/peers.ts'
-import type { Log } from '../../../../observe/log.ts'
+import type { Log } from '../../../../observe/node-log/log.ts'
 import { connectCheck, Probes, type ProbeOptions, type ProbeSettings } from './probes.ts'
 import { RemoteSite } from './remote-site.ts'
 import { ReportServer } from './report-server.ts'

@@ -10,7 +10,7 @@ import type { ConfigurationDocument } from '../../../../config/schema/document.t
 import { same } from '../../../../config/values/same.ts'
 import { inSlices } from '../../../../base/slices/slices.ts'
 import { certificateLevel, sizeProblem } from '../../../../state/certificates.ts'
-import { controllerActorName } from '../../../../state/controller-changes.ts'
+import { controllerActorName } from '../../../../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../../../../state/machine/state.ts'
 import type { Actor, Outcome as CommandOutcome, Submission } from '../../../../state/types.ts'
 import type { KubernetesClient } from '../client/types.ts'

@@ -7,7 +7,7 @@ import { controllersOf, isManagedCertificate } from '../../../../config/change/m
 import { certificateNamesOf } from '../../../../config/schema/certificate-names.ts'
 import type { KubernetesConnection } from '../../schema.ts'
 import { same } from '../../../../config/values/same.ts'
-import type { Page } from '../../../../observe/metrics.ts'
+import type { Page } from '../../../../observe/metrics/metrics.ts'
 import type { NodeTrouble } from '../../../../observe/report.ts'
 import type { ClusterOverview } from '../../../../observe/schemas.ts'
 import { validNamesIn } from '../../../../changes/effects/uncovered-hosts.ts'

@@ -1,11 +1,11 @@
 /** From the workers' counters to the overview, with more pools than fit into the adjacent traffic rows. */
 import { isDeepStrictEqual } from 'node:util'
 import test from 'ava'
-import { bucketOf } from '../../../../observe/histogram.ts'
-import { poolLatencies } from '../../../../observe/latency.ts'
-import { PoolViews } from '../../../../observe/pool-views.ts'
-import { Rates } from '../../../../observe/rates.ts'
-import { ServiceReporter } from '../../../../observe/services.ts'
+import { bucketOf } from '../../../../observe/traffic/histogram.ts'
+import { poolLatencies } from '../../../../observe/traffic/latency.ts'
+import { PoolViews } from '../../../../observe/overview/pool-views.ts'
+import { Rates } from '../../../../observe/rates/rates.ts'
+import { ServiceReporter } from '../../../../observe/rates/services.ts'
 import { allocate, Factor, MemberField, Shared } from '../../shared/memory.ts'
 import { CounterReader } from './reader.ts'
 

@@ -3,10 +3,10 @@
  * members keep their unchanged rows, so that those cause no garbage and no further work.
  */
 import { coded, type Coded, messageAt } from '../../../../../messages/message.ts'
-import type { AccessLog } from '../../../../observe/access-log.ts'
+import type { AccessLog } from '../../../../observe/access-log/access-log.ts'
 import type { ListenerCounters, MemberCounters, PoolCircuit, RouteCounters } from '../../../../observe/counters.ts'
 import { isSameData } from '../../../../observe/rows/diff.ts'
-import type { TrafficReport } from '../../../../observe/traffic.ts'
+import type { TrafficReport } from '../../../../observe/traffic/traffic.ts'
 import { sixteenths } from '../../pool/balance/weights.ts'
 import type { MemberPlan, PoolPlan, RouteTable } from '../../route/table.ts'
 import { errorCodes } from '../../shared/error-codes.ts'
