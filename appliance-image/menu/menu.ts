@@ -291,7 +291,9 @@ function chosen(model: Model, action: Action | UpdateAction): Step {
     return { model: { ...model, language }, task: { kind: 'language', language } }
   }
   const { facts } = model
-  if (facts?.machine?.needsSignIn === true && model.signedInUntilEpochMs <= model.nowEpochMs) {
+  // Only the agent knows whether a sign-in is needed. The home page reports that it does not respond.
+  if (facts === undefined || facts.machine === null) return show(home)
+  if (facts.machine.needsSignIn && model.signedInUntilEpochMs <= model.nowEpochMs) {
     return show({
       kind: 'sign-in',
       wanted: action,
@@ -312,10 +314,10 @@ function chosen(model: Model, action: Action | UpdateAction): Step {
   }
   if (action === 'signingKey') return show({ kind: 'signing-key', form: formOf([{ name: 'fingerprint', value: '' }]) })
   const { updates } = wordsOf(model)
-  const obstacle = facts?.machine?.update.rollbackObstacle ?? ''
+  const obstacle = facts.machine.update.rollbackObstacle
   if (action === 'rollback' && obstacle !== '')
     return show({ kind: 'notice', title: updates.noRollback, isBad: true, texts: [updates.obstacle(obstacle)] })
-  if (action === 'nodeAddress') return show({ kind: 'node-address', form: nodeAddressForm(facts!) })
+  if (action === 'nodeAddress') return show({ kind: 'node-address', form: nodeAddressForm(facts) })
   if (action === 'seed') return begin(model, { kind: 'read-seed' })
   if (action === 'shell' && facts?.machine?.isShellEnabled !== true)
     return show({ kind: 'confirm', what: 'allowShell', typed: '' })

@@ -462,3 +462,8 @@ test('another signing key needs its whole fingerprint, and a sign-in where chang
   const locked = start({ ...well, machine: { ...machine, needsSignIn: true } })
   for (const key of 'rk') t.is(press(locked, '3', key).page.kind, 'sign-in')
 })
+
+test('bug: an open updates page allows no key change or rollback without a sign-in when the agent stops responding', (t) => {
+  const open = press(start({ ...well, machine: { ...machine, needsSignIn: true } }), '3')
+  for (const key of 'rk') t.is(press({ ...open, facts: { ...well, machine: null } }, key).page.kind, 'home')
+})
