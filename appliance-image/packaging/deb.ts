@@ -4,9 +4,8 @@ import { join } from 'node:path'
 import { architecture } from '../build/architecture.ts'
 import { run } from '../build/programs.ts'
 import { epochOf } from '../build/release.ts'
-import { dataDirectory, settingsPath } from '../deb/contents.ts'
 import { description, type PackageJob, packageVersion, summary } from './format.ts'
-import { activate, createUser, reload, services, stop } from './scripts.ts'
+import { activate, createUser, purge, reload, services, stop } from './scripts.ts'
 import { put } from './tree.ts'
 
 const controlFile = (version: string, installedBytes: number): string => `Package: haechi
@@ -32,9 +31,7 @@ ${activate}`,
 ${stop}`,
   postrm: `${reload}
 [ "$1" = purge ] || exit 0
-if [ -x /usr/bin/deb-systemd-helper ]; then for unit in ${services}; do deb-systemd-helper purge "$unit" >/dev/null; done; fi
-# A purge also deletes the keys, so this node cannot return to its cluster.
-rm -rf ${dataDirectory} ${settingsPath}`,
+${purge}`,
 }
 
 export async function writeDeb({ tree, release, output, fast }: PackageJob): Promise<string> {

@@ -29,3 +29,13 @@ if [ ! -e ${dataDirectory}/identity.json ]; then
 elif [ -d /run/systemd/system ] && ! systemctl --quiet is-active haechi.service; then
   echo "Haechi is installed and not running. To start it with the data in ${dataDirectory}: systemctl start haechi"
 fi`
+
+/** Runs when the deb is purged, which may be long after its removal. */
+export const purge = `# The package's own files are gone by now, so this one belongs to the tar.
+if [ -e /usr/lib/haechi/bin/node ]; then
+  echo "Haechi is also installed from the tar, so ${dataDirectory} is kept."
+  exit 0
+fi
+if [ -x /usr/bin/deb-systemd-helper ]; then for unit in ${services}; do deb-systemd-helper purge "$unit" >/dev/null; done; fi
+# A purge also deletes the keys, so this node cannot return to its cluster.
+rm -rf ${dataDirectory} ${settingsPath}`
