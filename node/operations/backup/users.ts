@@ -10,7 +10,8 @@ import type { RestorePlan } from './plan.ts'
 
 /**
  * The backup's user who replaces the unused first administrator. An unused account cannot call the API, so it is never
- * that of the person who restores. It is replaced only by an administrator who can sign in.
+ * that of the person who restores. It is replaced only by an administrator who can sign in, and has chosen a
+ * password: an appliance's screen shows its own one-time password until no change is due.
  */
 export function firstUserOf(
   { users, secondFactors }: BackupContent,
@@ -18,7 +19,7 @@ export function firstUserOf(
   sealer: Sealer,
 ): string | undefined {
   const saved = users.find(({ name }) => isUnusedFirstUser(state.user(name)))
-  if (saved?.role !== 'administrator' || saved.external !== undefined || isUnusedFirstUser(saved)) return undefined
+  if (saved?.role !== 'administrator' || saved.external !== undefined || saved.mustChangePassword) return undefined
   const factor = secondFactors.find(({ user }) => user === saved.name)
   const isFactorLost = factor !== undefined && !sealer.open({ secondFactor: saved.name }, factor.sealedSecret)?.length
   return isFactorLost ? undefined : saved.name

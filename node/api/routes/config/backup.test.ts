@@ -430,7 +430,7 @@ test('bug: a restored schedule runs and keeps later changes, unless it is overdu
 async function withUnusedAdmin(
   world: World,
   level: number,
-  { role = 'administrator', purpose = 'admin' } = {},
+  { role = 'administrator', purpose = 'admin', mustChangePassword = false, generation = 1 } = {},
 ): Promise<Buffer> {
   const { node } = world
   const sealer = await ready(node, level)
@@ -446,7 +446,7 @@ async function withUnusedAdmin(
   const sealedSecret = sealer.seal({ secondFactor: purpose }, Buffer.from('secret'))
   const factor = { user: 'admin', sealedSecret, recoveryHashes: [], usedStep: 7, sinceEpochMs: 1 }
   const source = Object.defineProperties(ClusterState.restore(node.state().snapshot()), {
-    users: { value: [{ ...user, role, passwordHash: 'own', mustChangePassword: false }] },
+    users: { value: [{ ...user, role, passwordHash: 'own', mustChangePassword, generation }] },
     secondFactor: { value: () => factor },
   })
   await cancelSchedules(node)
@@ -475,6 +475,7 @@ test('bug: the unused first administrator, schedules and unexpired bans are rest
 
 for (const [title, saved] of Object.entries({
   'has chosen a password here': undefined,
+  'has a one-time password from a reset in the backup': { mustChangePassword: true, generation: 3 },
   'is a viewer in the backup': { role: 'viewer' },
   'has an unreadable second factor in the backup': { purpose: 'other' },
 }))
