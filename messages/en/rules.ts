@@ -296,6 +296,8 @@ export const rulesMessages = defineMessages('rules', {
   passthroughNeedsHosts: 'expected at least one host: a tls-passthrough listener routes by server name (SNI)',
   passthroughRequestTimeout:
     'has no meaning on a listener of protocol tls-passthrough, which does not see where a request ends; `tunnel` ends idle connections',
+  redirectSkipsGuards:
+    'sends clients to "{{listener}}", which lacks guards of this listener ({{guards}}); unless that is intended, move them and their routes there',
   rewriteReachesGuard:
     'can lead to paths that "{{route}}" guards with `{{guard}}`; unless that is intended, set `rewrite.last` or guard those paths here too',
   fileReachesGuard:

@@ -6,6 +6,7 @@ import { prependProblems } from '../rules/bgp.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
 import { reachableGuards } from './reachable-guards.ts'
+import { redirectedGuards } from './redirected-guards.ts'
 import { pathProblems } from './route-paths.ts'
 import { coded } from '../../../messages/message.ts'
 import { olderTlsWarnings } from '../rules/tls-policy.ts'
@@ -52,7 +53,8 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     return isNew ? { field, ...coded('message', fault) } : []
   })
   const ofFeatures = featureRules.flatMap((rules) => rules.warnings?.(document) ?? [])
-  return [...errors, ...variables, ...ofFeatures, ...reachableGuards(document), ...olderTlsWarnings(document)].slice(
+  const ofGuards = [...reachableGuards(document), ...redirectedGuards(document)]
+  return [...errors, ...variables, ...ofFeatures, ...ofGuards, ...olderTlsWarnings(document)].slice(
     0,
     ProblemList.limit,
   )

@@ -1,0 +1,27 @@
+import test from 'ava'
+import { validateDocument } from '../validate.ts'
+import { warningsOf } from './submission.ts'
+
+const routes = [
+  { name: 'admin', paths: ['/admin'], respond: { status: 403 } },
+  { name: 'login', paths: ['/login'], pool: 'shop', rateLimit: { requests: 10, per: '1m' } },
+]
+
+function warningsWith(plain, secure) {
+  const shared = { address: '192.0.2.1', pool: 'shop' }
+  const { document } = validateDocument({
+    pools: [{ name: 'shop', members: [{ name: 'a', address: '192.0.2.2', port: 80 }] }],
+    listeners: [
+      { name: 'web', ...shared, port: 80, redirectToHttps: 443, ...plain },
+      { name: 'secure', ...shared, port: 443, protocol: 'https', tls: { certificates: ['www'] }, ...secure },
+    ],
+  })
+  return warningsOf(document).map(({ field, message }) => `${field} ${message}`)
+}
+
+test('bug: a redirect to an HTTPS listener that lacks the guards of the HTTP listener gets a warning', (t) => {
+  t.regex(warningsWith({ routes }, {}).join(), /^\/listeners\/0\/redirectToHttps .*"secure".*\(rateLimit, respond\)/)
+  t.deepEqual(warningsWith({ routes }, { routes }), [])
+  t.deepEqual(warningsWith({}, { routes }), [])
+  t.deepEqual(warningsWith({ routes }, { address: '192.0.2.3' }), [])
+})
