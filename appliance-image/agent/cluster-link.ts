@@ -15,6 +15,7 @@ const maxEntries = 100
 const updatingValidMs = 30_000
 
 interface Stored {
+  readonly clusterId: string
   readonly commandLevel: number
   readonly entries: readonly MenuAudit[]
 }
@@ -48,11 +49,13 @@ export class ClusterLink {
   }
 
   /** Resolves with the audit entries that are still waiting. */
-  async sync({ commandLevel, isUpdating, recorded }: ClusterNote): Promise<readonly MenuAudit[]> {
+  async sync({ clusterId, commandLevel, isUpdating, recorded }: ClusterNote): Promise<readonly MenuAudit[]> {
     this.#updatingUntilMs = isUpdating ? performance.now() + updatingValidMs : 0
-    const next = await this.#change(({ entries }) => ({
-      commandLevel,
-      entries: entries.filter(({ id }) => id !== recorded),
+    const next = await this.#change((stored) => ({
+      clusterId,
+      // A cluster's level never falls, but a witness may hear an earlier one from a node that is replaying its log.
+      commandLevel: Math.max(commandLevel, stored.clusterId === clusterId ? stored.commandLevel : 0),
+      entries: stored.entries.filter(({ id }) => id !== recorded),
     }))
     return next.entries
   }
@@ -61,7 +64,7 @@ export class ClusterLink {
     try {
       return JSON.parse(await readFile(join(this.#directory, file), 'utf8')) as Stored
     } catch {
-      return { commandLevel: 0, entries: [] }
+      return { clusterId: '', commandLevel: 0, entries: [] }
     }
   }
 

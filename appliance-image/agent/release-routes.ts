@@ -53,7 +53,12 @@ export function releaseRoutes(options: ReleaseRouteOptions): Route[] {
     {
       method: 'POST',
       path: '/cluster-sync',
-      fields: { commandLevel: { type: 'number' }, isUpdating: { type: 'boolean' }, recorded: { type: 'string' } },
+      fields: {
+        clusterId: { type: 'string' },
+        commandLevel: { type: 'number' },
+        isUpdating: { type: 'boolean' },
+        recorded: { type: 'string' },
+      },
       run: async ({ body }) => ({ body: await cluster.sync(body as unknown as ClusterNote) }),
     },
   ]

@@ -25,8 +25,8 @@ const rollBack = (agent: TestAgent, version = agent.slots.B): Promise<unknown> =
   askAgent('POST', '/updates/rollback', { body: { version } }, agent.consoleSocket)
 const trust = (socket: string): Promise<unknown> =>
   askAgent('PUT', '/updates/key', { body: { fingerprint, terminal: 'ttyS0', user: 'admin' } }, socket)
-const report = (agent: TestAgent, level: number, isUpdating: boolean): Promise<void> =>
-  new AgentSync(async () => true, agent.socket).tick(level, isUpdating)
+const report = (agent: TestAgent, level: number, isUpdating: boolean, clusterId = 'a'): Promise<void> =>
+  new AgentSync(async () => true, agent.socket).tick({ clusterId, level }, isUpdating)
 
 test('a rollback is refused with its reason, and changes no slot', async (t) => {
   const agent = await agentWith(t, '')
@@ -74,17 +74,17 @@ test('only the menu changes the key; the change is audited once, and lasts until
   const entries: MenuAudit[] = []
   let hasQuorum = false
   const sync = new AgentSync(async (entry) => hasQuorum && entries.push(entry) > 0, agent.socket)
-  await sync.tick(8, false, 0)
+  await sync.tick({ clusterId: 'a', level: 8 }, false, 0)
   await t.throwsAsync(trust(agent.socket), { message: /on the screen or the serial port/ })
   const bundle = releaseOf('0.7.0')
   await askAgent('PUT', '/updates/bundle', { stream: Readable.from([bundle]), bytes: bundle.length }, agent.socket)
   await trust(agent.consoleSocket)
-  await sync.tick(8, false, 1000)
+  await sync.tick({ clusterId: 'a', level: 8 }, false, 1000)
   await rollBack(agent)
   await agent.boot()
   t.like(await status(agent), { release: { version: '0.5.0' }, signingKey: fingerprint, bundle: null })
   hasQuorum = true
-  for (const nowMs of [20_000, 40_000]) await sync.tick(8, false, nowMs)
+  for (const nowMs of [20_000, 40_000]) await sync.tick({ clusterId: 'a', level: 8 }, false, nowMs)
   t.deepEqual(
     entries.map(({ action }) => action),
     ['update.trust-key', 'update.rollback'],
@@ -96,4 +96,12 @@ test('only the menu changes the key; the change is audited once, and lasts until
   await erase(agent.data)
   await agent.boot()
   t.is((await status(agent)).signingKey, original)
+})
+
+test('bug: an outdated command level does not allow a rollback again, but that of another cluster does', async (t) => {
+  const agent = await agentWith(t, '0.4.0')
+  for (const level of [8, 7]) await report(agent, level, false)
+  await t.throwsAsync(rollBack(agent), { message: /the cluster is at level 8/ })
+  await report(agent, 7, false, 'b')
+  t.is((await status(agent)).rollback.obstacle, '')
 })

@@ -14,6 +14,7 @@ export interface MenuAudit {
 }
 
 export interface ClusterNote {
+  readonly clusterId: string
   readonly commandLevel: number
   /** A rolling update or rollback is running, and the cluster has the quorum to cancel it. */
   readonly isUpdating: boolean
@@ -41,7 +42,11 @@ export class AgentSync {
   }
 
   /** Never rejects: a later call retries. `nowMs` is monotonic. */
-  async tick(commandLevel: number, isUpdating: boolean, nowMs: number = performance.now()): Promise<void> {
+  async tick(
+    { clusterId, level: commandLevel }: { readonly clusterId: string; readonly level: number },
+    isUpdating: boolean,
+    nowMs: number = performance.now(),
+  ): Promise<void> {
     const note = `${commandLevel} ${isUpdating}`
     const isRepeat = (isUpdating || this.#hasFailed) && nowMs - this.#sentMs >= repeatMs
     const hasEntries = !this.#hasFailed && existsSync(auditMarkerOf(this.#socket))
@@ -49,7 +54,8 @@ export class AgentSync {
     this.#isBusy = true
     this.#sent = note
     this.#sentMs = nowMs
-    this.#hasFailed = !(await this.#exchange({ commandLevel, isUpdating, recorded: '' }).catch(() => false))
+    const body = { clusterId, commandLevel, isUpdating, recorded: '' }
+    this.#hasFailed = !(await this.#exchange(body).catch(() => false))
     this.#isBusy = false
   }
 

@@ -111,7 +111,7 @@ export class NodeUpdates {
 
   /** Call once a second. */
   tick(): void {
-    const { update, level } = this.#context.state()
+    const { update, clusterId, level } = this.#context.state()
     const own = update?.machines.find(({ id }) => id === this.#context.selfId)
     // The agent exits when idle, so query it only at startup and when this machine's step changes.
     const seen = `${update?.id ?? ''} ${own?.step ?? ''}`
@@ -135,6 +135,6 @@ export class NodeUpdates {
     if (leaving !== this.#leaving) this.#tellHeart((this.#leaving = leaving))
     void this.#machine.tick()
     if (this.#facts !== undefined)
-      void this.#sync.tick(level, update?.state === 'running' && this.#context.overview(false).quorum)
+      void this.#sync.tick({ clusterId, level }, update?.state === 'running' && this.#context.overview(false).quorum)
   }
 }

@@ -83,18 +83,21 @@ export class WitnessUpdates {
   readonly #options: WitnessOptions
   readonly #machine: UpdatingMachine
   readonly #sync: AgentSync
+  readonly #clusterId: string
   #last: Instructions | undefined
   #facts: MachineFacts | undefined
 
   constructor(options: WitnessOptions) {
     this.#options = options
     const { directory, agent, log } = options
+    const { id, clusterId } = loadIdentity(directory)
+    this.#clusterId = clusterId
     this.#sync = new AgentSync(async ({ action, detail }) => {
       const { isTaken } = await askNodes(directory, { machine: await this.#machineFacts(), audit: { action, detail } })
       return isTaken
     }, agent)
     this.#machine = new UpdatingMachine({
-      id: loadIdentity(directory).id,
+      id,
       ...(agent === undefined ? {} : { agent }),
       log,
       job: () => this.#last?.job ?? undefined,
@@ -136,7 +139,10 @@ export class WitnessUpdates {
     // Query the installed releases again, because they may have changed.
     if (this.isBusy) this.#facts = undefined
     this.#last = await askNodes(this.#options.directory, { machine: await this.#machineFacts() })
-    await this.#sync.tick(this.#last.level ?? 0, this.isBusy && this.#last.isHeard)
+    await this.#sync.tick(
+      { clusterId: this.#clusterId, level: this.#last.level ?? 0 },
+      this.isBusy && this.#last.isHeard,
+    )
     await this.#machine.tick()
   }
 }
