@@ -7,7 +7,7 @@ import { fastTier, randomizedTests } from './fast-tier.ts'
 import { featureTests } from './feature-tests.ts'
 import { schedule } from './schedule.ts'
 import { inOrder, inParallel, type CommandStep, type Group, type Step } from './steps.ts'
-import { integrationFiles, matchesAny, testFiles, tierOf } from './test-files.ts'
+import { gateIntegrationFiles, integrationFiles, matchesAny, testFiles, tierOf } from './test-files.ts'
 
 export interface Shard {
   readonly name: string
@@ -30,6 +30,7 @@ export const gate: readonly Shard[] = [
       'node/api/{access,core/document,routes/config/config,routes/users/session}.test.ts',
       'node/traffic/proxy/{http/{exchange,strictness},pool/persistence}.test.ts',
       'consensus/driver/driver.test.ts',
+      ...gateIntegrationFiles,
     ],
   },
   {

@@ -16,11 +16,19 @@ const systemFiles: readonly string[] = [
   'consensus/recovery/{recovery,repair}.test.ts',
 ]
 
+/** The integration tests that the gate runs besides those of the API, the proxy and consensus. */
+export const gateIntegrationFiles: readonly string[] = [
+  'node/{child/history-compressor,cli/commands/cluster/recover,config/parts}.test.ts',
+  'node/features/{acme/service/manager,backups/service/transfer}.test.ts',
+  'cluster-tests/docs/manual.test.ts',
+]
+
 /**
  * Integration tests need only Node and run like the fast tier. They are in the system tier because each takes several
  * CPU-seconds, for real workers, API servers or Raft logs.
  */
 export const integrationFiles: readonly string[] = [
+  ...gateIntegrationFiles,
   'node/cli/{cli,run}.test.ts',
   'node/changes/every-writer.test.ts',
   'node/config/skipped-parts.test.ts',
