@@ -38,20 +38,52 @@ async function assertRefused(t: ExecutionContext, port: number, name: string): P
   return sender
 }
 
-const replying = (reply: (socket: Socket) => void): Server =>
-  createServer((socket) => socket.on('error', () => undefined).once('data', () => reply(socket)))
+const replying = (reply: (socket: Socket, data: Buffer) => void): Server =>
+  createServer((socket) => socket.on('error', () => undefined).once('data', (data) => reply(socket, data)))
+
+async function listen(t: ExecutionContext, server: Server): Promise<number> {
+  await once(server.listen(0, host), 'listening')
+  t.teardown(() => void server.close())
+  return (server.address() as AddressInfo).port
+}
 
 for (const [title, server, message] of [
-  ['a TLS server of Node.js', createTlsServer(), 'syslogClosed'],
+  ['a TLS server of Node.js', createTlsServer(), 'syslogNeedsTls'],
   ['a TLS alert', replying((socket) => socket.write(Buffer.from([21, 3, 3, 0, 2, 2, 70]))), 'syslogNeedsTls'],
-  ['a close', replying((socket) => socket.end()), 'syslogClosed'],
   ['a reset', replying((socket) => socket.resetAndDestroy()), 'syslogClosed'],
 ] as const)
   test.serial(`plain messages that meet ${title} are reported as refused`, async (t) => {
-    await once(server.listen(0, host), 'listening')
-    t.teardown(() => void server.close())
-    await assertRefused(t, (server.address() as AddressInfo).port, message)
+    await assertRefused(t, await listen(t, server), message)
   })
+
+test.serial('a port that closes every connection is reported as refusing', async (t) => {
+  const server = createServer((socket) =>
+    socket
+      .on('error', () => undefined)
+      .end()
+      .resume(),
+  )
+  t.like(await notify(await listen(t, server)), { ok: false, textCoded: { code: 'connection.syslogClosed' } })
+})
+
+test.serial('a collector that closes after reading gets each message once, and one handshake', async (t) => {
+  const received: string[] = []
+  const server = replying((socket, data) => {
+    received.push(data[0] === 22 ? 'handshake' : /A test|line \d|config.apply/.exec(String(data))![0])
+    socket.end()
+  })
+  const port = await listen(t, server)
+  t.like(await notify(port), { ok: true })
+  const sender = new Sender('n1', { ...withDefaults({ name: 'a', host, port }), tls: {}, missing: undefined })
+  t.teardown(() => sender.stop())
+  for (const line of [1, 2]) {
+    sender.add(accessBatch(Buffer.from(`line ${line}\n`), 0))
+    await until('the line is sent', () => sender.status().access.sent === line)
+  }
+  await until('the idle connection is open', () => sender.status().isConnected)
+  t.is(await sender.deliver([entry]), '')
+  t.deepEqual(received, ['A test', 'handshake', 'line 1', 'line 2', 'config.apply'])
+})
 
 test.serial('two datagrams to a closed port are reported as refused', async (t) => {
   t.like(await notify(5515, 'udp'), { ok: false, textCoded: { code: 'connection.refused' } })
@@ -65,6 +97,9 @@ skipIf(test.serial, whyNoRsyslog())('what the TLS port of rsyslog refuses arrive
   await until('rsyslog listens', () => once(connect(6514, host).end().resume(), 'close'))
   const sender = await assertRefused(t, 6514, 'syslogClosed')
   const { ca, certificate: cert, key } = rsyslog.pem
+  sender.configure({ ...sender.target, transport: 'tls', tls: { ca } })
+  await until('the line has a result', () => sender.status().error !== '' || sender.status().access.sent > 0)
+  t.like(sender.status().access, { sent: 0, waiting: 1 }, 'without the client certificate')
   sender.configure({ ...sender.target, transport: 'tls', tls: { ca, cert, key } })
   await until('the line is sent', () => sender.status().access.sent === 1)
   t.is(await sender.deliver([entry]), '')

@@ -14,7 +14,7 @@ export const connectionMessages = defineMessages('connection', {
   handshakeRefused:
     'the server ended the TLS handshake ({{cause}}); check that this port uses TLS with current ciphers, and whether it needs a client certificate',
   mayNeedTls: 'the server sent no valid response ({{cause}}); if this port expects TLS, connect with TLS',
-  syslogNeedsTls: 'the collector replied with a TLS alert; set `transport: tls`',
+  syslogNeedsTls: 'this port of the collector expects TLS; set `transport: tls`',
   syslogClosed:
     'the collector closed the connection after the first bytes; if this port expects TLS, set `transport: tls`, otherwise check `framing` and the senders that it allows',
   syslogClosedTls:

@@ -44,8 +44,8 @@ export function syslog({
       )
       const startedMs = performance.now()
       await onConnection(host, port, transport === 'tls', way, async (socket) => {
-        await writeFirstMessages(socket, framed, performance.now() - startedMs)
-        await finish(socket)
+        await writeFirstMessages(socket, framed, performance.now() - startedMs, isIP(host) ? {} : { servername: host })
+        if (!socket.readableEnded) await finish(socket)
       })
       return answerOf(true, alarmsMessages.sent({ address: `${host}:${port}`, transport }))
     } catch (error) {

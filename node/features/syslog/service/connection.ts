@@ -2,7 +2,7 @@
 import { createSocket, type Socket as DatagramSocket } from 'node:dgram'
 import { connect as connectTcp, isIP, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { connect as connectTls } from 'node:tls'
+import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import { MessageError, type Message } from '../../../../messages/message.ts'
 import { checkHost, collectorRule, ruledLookup } from '../../../base/http-client/responder-address.ts'
 import { writeFirstMessages } from '../../../base/http-client/syslog-refusal.ts'
@@ -42,12 +42,16 @@ export class Connection {
     this.#connectMs = performance.now() - startedMs
   }
 
+  get #tlsOptions(): ConnectionOptions {
+    const { host, tls } = this.target
+    return { ...(isIP(host) === 0 && { servername: host.replace(/\.$/, '') }), ...tls }
+  }
+
   #openStream(done: () => void): void {
-    const { host, port, transport, tls } = this.target
-    const name = isIP(host) === 0 ? { servername: host.replace(/\.$/, '') } : {}
+    const { host, port, transport } = this.target
     const socket: Socket =
       transport === 'tls'
-        ? connectTls({ host, port, lookup, ...name, ...tls }, done)
+        ? connectTls({ host, port, lookup, ...this.#tlsOptions }, done)
         : connectTcp({ host, port, lookup }, done)
     this.#stream = socket
     const fail = (error?: Error): void => {
@@ -75,6 +79,11 @@ export class Connection {
     return this.#firstMessages === 'pending'
   }
 
+  /** Whether the collector has closed the stream. Some do so after each message. */
+  get hasEnded(): boolean {
+    return this.#stream?.readableEnded === true
+  }
+
   /** Resolves when the kernel has taken the messages. A stream's first ones also wait for a possible refusal. */
   async send(messages: readonly string[]): Promise<void> {
     if (this.#stream === undefined) return this.#sendDatagrams(messages)
@@ -89,7 +98,9 @@ export class Connection {
   async #sendFirst(data: Buffer): Promise<void> {
     await this.#within(stallSeconds, syslogMessages.stalled, (done) => {
       this.#firstMessages = 'pending'
-      writeFirstMessages(this.#stream!, data, this.#connectMs).then(done, (error: Error) => this.close(error))
+      writeFirstMessages(this.#stream!, data, this.#connectMs, this.#tlsOptions).then(done, (error: Error) =>
+        this.close(error),
+      )
     })
     this.#firstMessages = 'accepted'
   }
@@ -112,7 +123,7 @@ export class Connection {
   /** Ends a stream, and waits for the collector to end it too. One that closes with unread data sends a reset. */
   finish(): Promise<void> {
     return this.#within(stallSeconds, syslogMessages.stalled, (done) =>
-      this.#stream!.prependListener('end', done).end(),
+      this.hasEnded ? done() : this.#stream!.prependListener('end', done).end(),
     )
   }
 

@@ -101,6 +101,7 @@ export class Sender {
       }
       if (batch !== undefined) this.#queues[batch.log].markSent(batch)
       this.#error = ''
+      if (connection.hasEnded) return
     }
   }
 

@@ -15,7 +15,7 @@ export const connection: Translation<typeof connectionMessages> = {
   handshakeRefused:
     '서버가 TLS 핸드셰이크를 중단했습니다({{cause}}). 이 포트가 최신 암호의 TLS를 사용하는지, 클라이언트 인증서가 필요한지 확인하십시오.',
   mayNeedTls: '서버가 올바른 응답을 보내지 않았습니다({{cause}}). TLS 포트라면 TLS로 연결하십시오.',
-  syslogNeedsTls: '수집 서버가 TLS 경고로 응답했습니다. `transport: tls`를 설정하십시오.',
+  syslogNeedsTls: '수집 서버의 이 포트에는 TLS가 필요합니다. `transport: tls`를 설정하십시오.',
   syslogClosed:
     '수집 서버가 첫 데이터를 받은 뒤 연결을 닫았습니다. TLS 포트라면 `transport: tls`를 설정하고, 아니라면 `framing`과 수집 서버가 허용하는 송신자를 확인하십시오.',
   syslogClosedTls:
