@@ -14,6 +14,7 @@ const host = '127.43.3.2'
 const port = 8080
 const cluster = new LoopbackCluster('127.43.3.1')
 let member: Backend
+let protectedMember: Backend
 
 interface Response {
   readonly status: number
@@ -54,6 +55,10 @@ const bansOn = async (node: string): Promise<string> =>
 
 test.before(async () => {
   member = await Backend.answering('ok')
+  protectedMember = await Backend.start((socket, data) => {
+    const status = /^authorization:/im.test(String(data)) ? '200 OK' : '401 No\r\nWWW-Authenticate: Basic realm="a"'
+    socket.write(`HTTP/1.1 ${status}\r\nContent-Length: 0\r\n\r\n`)
+  })
   await cluster.create()
   const route = (name: string, more: object) => ({ name, paths: [`/${name}`], pool: 'web', ...more })
   const rateLimit = { requests: 10, per: '24h' }
@@ -61,10 +66,14 @@ test.before(async () => {
     route('shared', { rateLimit: { ...rateLimit, scope: 'cluster' } }),
     route('local', { rateLimit }),
     route('login', { ban: { requests: 2, per: '24h', banTime: '1h' } }),
+    route('private', { pool: 'private', ban: { errors: 2, per: '24h' } }),
     route('search', { challenge: { difficulty: 8 } }),
   ]
-  const members = [{ name: 'm', address: '127.0.0.1', port: member.port }]
-  const pools = [{ name: 'web', healthCheck: { type: 'none' }, members }]
+  const pools = Object.entries({ web: member, private: protectedMember }).map(([name, backend]) => ({
+    name,
+    healthCheck: { type: 'none' },
+    members: [{ name: 'm', address: '127.0.0.1', port: backend.port }],
+  }))
   const listeners = [{ name: 'web', address: host, port, pool: 'web', via: true, clientKeepAlive: '10m', routes }]
   await until('the configuration is accepted', async () => {
     const { revision, document } = (await cluster.api('node1', 'GET', '/config')).body as ConfigView
@@ -73,7 +82,7 @@ test.before(async () => {
     return (await apiRequest(socket, 'PUT', '/config', { ...document, pools, listeners }, options)).status === 200
   })
 })
-test.after.always(() => Promise.all([cluster.destroy(), member.close()]))
+test.after.always(() => Promise.all([cluster.destroy(), member.close(), protectedMember.close()]))
 
 test.serial('a limit with scope cluster counts the requests of both nodes, and the default does not', async (t) => {
   const [one, two] = [await connectionTo('node1', '127.43.4.1'), await connectionTo('node2', '127.43.4.1')]
@@ -127,3 +136,35 @@ test.serial(
     t.like(await cluster.haechi('node1', 'bans', 'add', '127.43.3.1'), { code: 1 }, 'a node cannot be banned')
   },
 )
+
+/** Sends each request on the next of enough connections to node2 to reach both of its workers. */
+async function acrossWorkers(from: string): Promise<Get> {
+  const connections = await Promise.all(Array.from({ length: 15 }, () => connectionTo('node2', from)))
+  let next = 0
+  return (...args) => connections[next++ % connections.length]!(...args)
+}
+
+async function challengesUntilBan(from: string, prefix: string): Promise<{ count: number; seconds: number }> {
+  const get = await acrossWorkers(from)
+  const startedMs = performance.now()
+  let count = 0
+  while (count < 1000 && (await get(prefix + count)).status === 401) count++
+  return { count, seconds: (performance.now() - startedMs) / 1000 }
+}
+
+test.serial('the workers of a node share the allowances for challenges', async (t) => {
+  // A worker counts an error after its response, so the other one may admit a few more requests.
+  const late = 5
+  const query = await challengesUntilBan('127.43.4.5', '/private?password=')
+  t.true(query.count >= 35 && query.count <= 35 + late, JSON.stringify(query))
+  const path = await challengesUntilBan('127.43.4.6', '/private/')
+  t.true(path.count >= 303 && path.count <= 303 + late + 2 * path.seconds, JSON.stringify(path))
+})
+
+test.serial('a client that answers its challenges on another worker is not banned', async (t) => {
+  const get = await acrossWorkers('127.43.4.7')
+  for (let i = 0; i < 800; i++) {
+    const [first, second] = [await get(`/private/${i}`), await get(`/private/${i}`, { authorization: 'Basic YTpi' })]
+    t.deepEqual([first.status, second.status], [401, 200])
+  }
+})

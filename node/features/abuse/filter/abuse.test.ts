@@ -1,4 +1,5 @@
 /** The ban and challenge filters on fakes. The test plays their services. */
+import { mock } from 'node:test'
 import { runInNewContext } from 'node:vm'
 import test from 'ava'
 import { validateDocument } from '../../../config/validate.ts'
@@ -379,6 +380,57 @@ test('a guesser who answers every challenge with a valid account is banned at th
     exchange([`GET /?guess=${i}`, account], '200 X')
   })
   t.is(rounds, 1 + 300 + 2 + 1)
+})
+
+/** Runs `use` with a clock that only `advance` moves. */
+function withStoppedClock<T>(use: (advance: (ms: number) => void) => T): T {
+  let nowMs = performance.now()
+  const clock = mock.method(performance, 'now', () => nowMs)
+  try {
+    return use((ms) => void (nowMs += ms))
+  } finally {
+    clock.mock.restore()
+  }
+}
+
+for (const [place, guess, expected] of [
+  ['the path', (i) => [`GET /login/${i}`], 300 + 2 + 1],
+  ['a standard header', (i) => ['GET /login', `User-Agent: ${i}\r\n`], 300 + 2 + 1],
+  ['the path, with a constant cookie', (i) => [`GET /login/${i}`, 'Cookie: path=1\r\n'], 1 + 300 + 2 + 1],
+] as [string, (index: number) => string[], number][])
+  test(`bug: challenged guesses in ${place} lead to a ban, even for a client with an account`, (t) => {
+    const { exchange, roundsUntilBan } = authenticating()
+    const rounds = withStoppedClock(() => {
+      exchange(['GET /own'], basic)
+      return roundsUntilBan(310, (i) => {
+        exchange(['GET /own', account], '200 X')
+        exchange(guess(i), basic)
+      })
+    })
+    t.is(rounds, expected)
+  })
+
+test('parallel challenges that a client answers never lead to a ban', (t) => {
+  const { exchange, roundsUntilBan } = authenticating()
+  const fetch = (i: number): void => {
+    for (let job = 0; job < 20; job++) exchange([`GET /${i % 2}.git`], basic)
+    exchange([`GET /${i % 2}.git`, account], '200 X')
+  }
+  t.is(
+    withStoppedClock(() => roundsUntilBan(20, fetch)),
+    undefined,
+  )
+})
+
+test('a monitor that gets a challenge twice a second is not banned', (t) => {
+  const { exchange, roundsUntilBan } = authenticating()
+  const rounds = withStoppedClock((advance) =>
+    roundsUntilBan(320, () => {
+      exchange(['GET /v2/'], basic)
+      advance(500)
+    }),
+  )
+  t.is(rounds, undefined)
 })
 
 test('git is not banned even if another node gets its authenticated requests', (t) => {

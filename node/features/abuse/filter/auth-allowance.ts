@@ -1,7 +1,8 @@
 /**
  * Limits the authentication challenges that a ban forgives. A challenge may be the rejection of a password that Haechi
  * cannot recognize, so a client gets few until it has answered one. It then gets more, but still a limited number,
- * because a guesser may have an account or an anonymous token.
+ * because a guesser may have an account or an anonymous token. Even a plain request may carry a guess in its path, so
+ * its challenge uses a third allowance until the client answers it.
  */
 import { sharedClockMs } from '../../../traffic/proxy/shared/clock.ts'
 import { openBuckets, type RateBuckets, type RateMemory } from '../../../traffic/proxy/shared/pooled-rate-table.ts'
@@ -14,17 +15,21 @@ const unconfirmedBurst = 32
 const confirmedPerError = 30
 const minConfirmed = 300
 const maxKnownInputs = 4096
+/** A monitor that expects a challenge never answers it, so this allowance refills at least twice a second. */
+const maxUnansweredIntervalMs = 500
 
 /** A flag is a bucket of one token, and is set until that has refilled. */
 const challengedFlag: Rate = { intervalMs: 120_000, burst: 1 }
 const confirmedFlag: Rate = { intervalMs: 3_600_000, burst: 1 }
+/** The number of a target's unanswered challenges is a flag of several tokens. */
+const unansweredCount: Rate = { intervalMs: 60_000, burst: 60 }
 /** Taking a token at this rate returns the time that a flag has left, and does not change it. */
 const readFlag: Rate = { intervalMs: 0, burst: 1, maxDebtMs: confirmedFlag.intervalMs }
 /** A read stores its own time, which another worker's earlier clock reading must not take for a flag. */
 const minFlagMs = 5000
 
 /** These values derive further keys from a client's key. */
-const salts = { unconfirmed: 1, confirmed: 2, challenged: 3 } as const
+const salts = { unconfirmed: 1, confirmed: 2, challenged: 3, unanswered: 4 } as const
 
 /** The inputs with which confirmed clients were recently challenged on this worker. */
 const knownInputs = new Set<number>()
@@ -36,6 +41,7 @@ export class AuthAllowance {
   readonly #flags: RateBuckets
   readonly #unconfirmed: Rate
   readonly #confirmed: Rate
+  readonly #unanswered: Rate
 
   constructor({ rate: { intervalMs, burst }, table }: Threshold, flags: RateMemory) {
     const confirmed = Math.max(minConfirmed, confirmedPerError * burst)
@@ -43,6 +49,7 @@ export class AuthAllowance {
     this.#flags = openBuckets(flags)
     this.#unconfirmed = { intervalMs, burst: unconfirmedBurst }
     this.#confirmed = rateOf(confirmed, intervalMs * burst, confirmed)
+    this.#unanswered = { intervalMs: Math.min(maxUnansweredIntervalMs, this.#confirmed.intervalMs), burst: confirmed }
   }
 
   /**
@@ -52,11 +59,11 @@ export class AuthAllowance {
   forgives({ high, low }: Client, target: number, input: number | undefined, nowMs: number): boolean {
     const atMs = sharedClockMs(nowMs)
     this.#flags.charge(challengedFlag, high ^ salts.challenged, low ^ target, 1, atMs)
-    if (input === noInput) return true
+    if (input === noInput) return this.#takeUnanswered(high, low, target, atMs)
     if (!this.#isSet(high, low, atMs))
       return this.#buckets.take(this.#unconfirmed, high, low ^ salts.unconfirmed, atMs) === 0
     // A browser sends the same cookies with every request, which is no new guess.
-    if (input !== undefined && isRepeated(input ^ low)) return true
+    if (input !== undefined && isRepeated(input ^ low)) return this.#takeUnanswered(high, low, target, atMs)
     return this.#buckets.take(this.#confirmed, high, low ^ salts.confirmed, atMs) === 0
   }
 
@@ -66,6 +73,21 @@ export class AuthAllowance {
     if (!this.#isSet(high ^ salts.challenged, low ^ target, atMs)) return
     if (!this.#isSet(high, low, atMs)) this.#buckets.refill(high, low ^ salts.unconfirmed)
     this.#flags.charge(confirmedFlag, high, low, 1, atMs)
+    this.#refundUnanswered(high, low, target, atMs)
+  }
+
+  #takeUnanswered(high: number, low: number, target: number, atMs: number): boolean {
+    if (this.#buckets.take(this.#unanswered, high, low ^ salts.unanswered, atMs) > 0) return false
+    this.#flags.charge(unansweredCount, high ^ salts.unanswered, low ^ target, 1, atMs)
+    return true
+  }
+
+  #refundUnanswered(high: number, low: number, target: number, atMs: number): void {
+    const leftMs = this.#flags.take(readFlag, high ^ salts.unanswered, low ^ target, atMs)
+    const count = Math.ceil((leftMs - minFlagMs) / unansweredCount.intervalMs)
+    if (count <= 0) return
+    this.#flags.charge(unansweredCount, high ^ salts.unanswered, low ^ target, -count, atMs)
+    this.#buckets.charge(this.#unanswered, high, low ^ salts.unanswered, -count, atMs)
   }
 
   #isSet(high: number, low: number, atMs: number): boolean {

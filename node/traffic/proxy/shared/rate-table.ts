@@ -58,7 +58,7 @@ export class RateTable {
     return next >= 0 ? 0 : -next
   }
 
-  /** Removes tokens that another node has taken at `takenMs`, even if the bucket goes into debt. */
+  /** Removes tokens that another node has taken at `takenMs`, even into debt. A negative number returns tokens. */
   charge(rate: Rate, high: number, low: number, tokens: number, takenMs: number): void {
     const set = low & (sets - 1)
     lock(this.#locks, set, held)
