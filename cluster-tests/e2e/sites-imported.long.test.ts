@@ -3,6 +3,7 @@ import test from 'ava'
 import type { ConfigView } from '../../node/api/contract/types.ts'
 import { convert } from '../../node/changes/import/import.ts'
 import { routesOf, withField } from '../../node/features/sites/console/page/model.ts'
+import { switchedRoutes } from '../../node/features/sites/console/page/shared-routes.ts'
 import { startServer, visit } from '../../node/features/sites/testing/visits.ts'
 import { freePort } from '../../testing/ports.ts'
 import { until } from './dev-cluster.ts'
@@ -51,6 +52,19 @@ async function onlyGuardedGet(path: string, reply: string): Promise<void> {
   await allGet(neighbor, '/admin', served)
 }
 
+/** Does what the switch on a site's page does. */
+async function switchAccess(host: string, access: object | undefined): Promise<void> {
+  const { document } = await configOn('node2')
+  const { inherited } = (await cluster.api('node2', 'GET', `/sites/${host}/settings`)).body
+  const routes = switchedRoutes(document, routesOf(document, host), inherited, host)
+  await change(
+    'node2',
+    'PUT',
+    '/config',
+    withField(document, routes, 'access', () => access),
+  )
+}
+
 test('site edits hold for unknown hosts through the loss of the leader, and the other node can undo them', async (t) => {
   t.timeout(400_000)
   t.teardown(() => Promise.all([cluster.destroy(), www.close(), blog.close()]))
@@ -81,12 +95,12 @@ test('site edits hold for unknown hosts through the loss of the leader, and the 
   t.deepEqual((await configOn('node2')).document, original)
 
   const access = { allowSources: ['10.0.0.0/8'] }
-  await change(
-    'node2',
-    'PUT',
-    '/config',
-    withField(original, routesOf(original, 'www.test'), 'access', () => access),
-  )
+  await switchAccess('news.test', access)
+  for (const path of ['/', '/blog']) await allGet(neighbor, path, '403')
+  await allGet(['www.test'], '/admin', served)
+  await switchAccess('news.test', undefined)
+  await onlyGuardedGet('/admin', served)
+  await switchAccess('www.test', access)
   const { revision } = await configOn('node2')
   cluster.start('node1')
   await until('node1 has caught up', async () => (await configOn('node1')).revision === revision)

@@ -32,7 +32,8 @@ import { overlaps, takesAllPrefixesOf } from './route-paths.ts'
 export const unknownHost = 'haechi-probe.invalid'
 
 /** The filters that decide who may reach a site. */
-const extendedFilters = ['maintenance', 'access', 'auth', 'geo', 'spiffe'] as const
+const restrictions = ['access', 'auth', 'geo', 'spiffe'] as const
+const extendedFilters = ['maintenance', ...restrictions] as const
 
 export interface EditedSite {
   /** One of its names after the edit. Undefined: the site is removed. */
@@ -212,23 +213,29 @@ class Exposure {
       (overlaps(one, path) || contains(route, one)) &&
       !front.some((earlier) => !isDenyRoute(earlier) && contains(earlier, one)) &&
       this.#sharesServers(one, [...this.#own, ...former]) &&
-      !this.#isCommon(one)
+      !this.#isCommon(one, (other) => isDenyRoute(other) && contains(other, route))
     const target = this.#unknown.find((one) => one.name === formerTarget || isTarget(one))
     return target === undefined ? [] : [{ target, route, fields: ['respond'] }]
   }
 
   /** The target gets the filters of the site's routes for the same requests and servers, unless it has its own. */
   #filters(target: Route, guards: Guards): Extension[] {
+    // Maintenance restricts nobody, so it never closes a common service.
+    const restricts =
+      (field: string) =>
+      (other: Route): boolean =>
+        field !== 'maintenance' && contains(other, target) && restrictions.some((name) => isEnabled(other[name]))
     const fields = extendedFilters.filter(
       (field) =>
         guards.has(field) &&
+        !this.#isCommon(target, restricts(field)) &&
         !(field === 'maintenance' ? isInMaintenance(this.#listener, target) : isEnabled(target[field])),
     )
     if (fields.length === 0 || !isServing(target)) return []
     const filtersOf = (route: Route | undefined): Partial<Route> =>
       Object.fromEntries(fields.filter((field) => isEnabled(route?.[field])).map((field) => [field, route![field]]))
     const sharing = this.#own.filter((route) => this.#sharesServers(target, [route]))
-    if (sharing.length === 0 || this.#isCommon(target)) return []
+    if (sharing.length === 0) return []
     const whole = sharing.find((route) => contains(route, target))
     const front = this.#unknown.slice(0, this.#unknown.indexOf(target))
     const parts = sharing
@@ -274,13 +281,18 @@ class Exposure {
     return !serversOf(this.#document, [target]).isDisjointFrom(serversOf(this.#document, routes))
   }
 
-  /** Whether a route leads to a service that several sites have in common, such as `/api` for all hosts. */
-  #isCommon(target: Route): boolean {
+  /**
+   * Whether a route leads to a service that another site offers without a guard, such as `/api` for all hosts. Closing
+   * it for unknown hosts would protect nothing, and could cut off a site that has only the default pool.
+   */
+  #isCommon(target: Route, isGuard: (route: Route) => boolean): boolean {
+    const isOpenFor = (name: string): boolean =>
+      reachedRoutes(this.#listener, name).find((route) => route === target || isGuard(route)) === target
     return (
       !isUnconditional(target) &&
       target.match?.hostRegex === undefined &&
       !this.#sharesServers(target, this.#own.filter(isCatchAll)) &&
-      this.#neighborsAt(target).length > 0
+      this.#neighborsAt(target).some(isOpenFor)
     )
   }
 

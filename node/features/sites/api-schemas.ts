@@ -197,7 +197,21 @@ export const SiteSettings = Type.Object({
   inherited: Type.Optional(
     List(
       Type.Object(
-        { listener: Type.String(), route: Nullable(Type.String()) },
+        {
+          listener: Type.String(),
+          route: Nullable(Type.String()),
+          copies: Type.Optional(
+            List(
+              Type.Object(
+                { name: Type.String(), hosts: List(Type.String()) },
+                {
+                  description:
+                    'A copy to insert before the route. The last one takes the filters of the site; the others keep nested sites unchanged.',
+                },
+              ),
+            ),
+          ),
+        },
         { description: 'A route that gets requests of the site without listing it. Null: the default pool.' },
       ),
     ),

@@ -7,7 +7,8 @@ import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../../../w
 import { Callout } from '../../../../webui/src/display/Status.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { Slot } from '../../../../webui/src/features/Slot.tsx'
-import { inheritedRoutes, routesOf } from './page/model.ts'
+import { routesOf } from './page/model.ts'
+import { inheritedRoutes, switchedRoutes } from './page/shared-routes.ts'
 import { SiteCertificates } from './page/SiteCertificates.tsx'
 import { SiteFilters } from './page/SiteFilters.tsx'
 import { SitePools, SiteRoutes } from './page/SiteRoutes.tsx'
@@ -32,13 +33,16 @@ export function SitePage() {
   const applied = useMemo(() => (current === undefined ? [] : routesOf(current.document, host)), [current, host])
   const isApplied = applied.length > 0
   const settings = useSiteSettings(host, isApplied ? current?.revision : undefined)
-  if (routes === undefined) return failure === null ? <Waiting /> : <FailureNote error={failure} retry={retry} />
+  if (document === undefined || routes === undefined)
+    return failure === null ? <Waiting /> : <FailureNote error={failure} retry={retry} />
   const site = settings && { host, settings }
-  const inherited = document && settings ? inheritedRoutes(document, settings, t('edit.defaultPool')) : []
+  const shared = settings?.inherited ?? []
+  const inherited = inheritedRoutes(document, shared, t('edit.defaultPool'))
   const all = [...routes, ...inherited.filter(({ id }) => !routes.some((one) => one.id === id))].sort((a, b) =>
     a.pointer.localeCompare(b.pointer, 'en', { numeric: true }),
   )
-  const unfiltered = inherited
+  const uncopied = shared.filter(({ copies }) => copies === undefined)
+  const unfiltered = inheritedRoutes(document, uncopied, t('edit.defaultPool'))
     .filter(({ route }) => (route.redirect ?? route.respond) === undefined)
     .map(({ id }) => id)
   const isEditable = site !== undefined && routes.every(({ listener }) => listener.managedBy === undefined)
@@ -91,7 +95,9 @@ export function SitePage() {
           {t('edit.inheritedFilters', { routes: unfiltered.join(', ') })}
         </Callout>
       )}
-      {routes.length > 0 && <SiteFilters routes={routes} />}
+      {routes.length > 0 && (settings !== undefined || !isApplied) && (
+        <SiteFilters routes={switchedRoutes(document, routes, shared, host)} />
+      )}
     </div>
   )
 }

@@ -10,6 +10,7 @@ import { validateInput } from '../../../config/typed.ts'
 import { maintenanceScopeOf } from '../../../config/schema/maintenance.ts'
 import type { EditBody, RemovalQuery, PublishBody } from '../api-schemas.ts'
 import { routesOf, withField } from '../console/page/model.ts'
+import { switchedRoutes } from '../console/page/shared-routes.ts'
 import { Findings } from '../publish/findings.ts'
 import { publish } from '../publish/publish.ts'
 import { setCanary } from './canary.ts'
@@ -410,13 +411,70 @@ test('a grant closes unknown hosts only on its default server, and cannot alter 
   t.false(isGranted(shop, guarded, withoutExtensions(guarded)))
 })
 
-for (const [field, value] of Object.entries({ access, auth: { provider: 'staff' } })) {
+/** The console's draft after a filter switch of a site. `draft` defaults to the applied document. */
+function filtered(applied: ConfigurationDocument, host: string, settings: object | undefined, draft = applied) {
+  const { inherited } = settingsOf(SiteDraft.of(applied, host, store)!)
+  return withField(draft, switchedRoutes(draft, routesOf(draft, host), inherited, host), 'access', () => settings)
+}
+const restricted = (document: ConfigurationDocument, host: string) =>
+  valid(withRequestedExtensions(valid(filtered(document, host, access))))
+const accessIn = (document: ConfigurationDocument) =>
+  routesIn(withoutExtensions(document)).map(
+    (one) => `${one.hosts.join()} ${one.pool} ${one.access ? 'closed' : 'open'}`,
+  )
+
+test("bug: a filter switch covers the site's hostless routes and default pool, but no shared ACME client", (t) => {
+  const certbot = { name: 'certbot', paths: ['/.well-known/acme-challenge'], pool: 'old' }
+  const before = withRoutes([certbot, api, blog], { pool: 'shop' })
+  const after = restricted(before, shop)
+  t.deepEqual(accessIn(after), [
+    ' old open',
+    `${shop} old closed`,
+    ' old open',
+    `${shop} old closed`,
+    `${shop} shop closed`,
+  ])
+  t.deepEqual(restricted(after, shop), after)
+  t.deepEqual(filtered(before, shop, undefined, filtered(before, shop, access)), before)
+})
+
+test('a filter switch of a wildcard site leaves the sites below it unchanged', (t) => {
+  const before = withRoutes([api, main, { name: 'all', hosts: ['*.a.test'], pool: 'shop' }])
+  t.like(accessIn(restricted(before, '*.a.test')), [`${shop} old open`, '*.a.test old closed', ' old open'])
+})
+
+test('bug: unknown hosts lose a common service once every site guards it', (t) => {
+  const before = withRoutes([api, main, neighbor])
+  const withRefusal = (document: ConfigurationDocument, host: string) =>
+    changed(document, (draft) => atOnce(editSite(draft, { rules: [{ path: '/api/admin', status: 403 }] })), host)
+  for (const [guard, extension] of [
+    [restricted, { pool: 'old', access }],
+    [withRefusal, { paths: ['/api/admin'], respond: { status: 403 } }],
+  ]) {
+    t.deepEqual(extensionsIn(guard(before, shop)), [])
+    t.like(extensionsIn(guard(guard(before, shop), www)), [extension])
+  }
+})
+
+const restrictions = {
+  access,
+  auth: { provider: 'staff' },
+  geo: { allowCountries: ['KR'] },
+  spiffe: { allow: ['spiffe://a.test/shop'] },
+}
+for (const [field, value] of Object.entries(restrictions)) {
   test(`bug: the console's ${field} switch also applies to unknown hosts, until it is turned off`, (t) => {
     const routes = [{ name: 'up', hosts: [shop], redirect: { scheme: 'https' } }]
     const before = valid({
       authProviders: { forward: [{ name: 'staff', pool: 'old' }] },
+      geoDatabases: { country: 'countries' },
       listeners: [
-        { ...https, pool: 'shop', routes: [main] },
+        {
+          ...https,
+          tls: { ...https.tls, clientAuth: { mode: 'optional', authority: 'ca' } },
+          pool: 'shop',
+          routes: [main],
+        },
         { name: 'plain', vip: 'main', port: 80, pool: 'shop', routes },
       ],
     })

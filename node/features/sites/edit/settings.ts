@@ -2,12 +2,12 @@
 import type { Route } from '../../../config/schema/document.ts'
 import { isInMaintenance } from '../../../config/schema/maintenance.ts'
 import { reachedRoutes } from '../../../config/sites/reach.ts'
-import { listsAny } from '../../../config/sites/route-hosts.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import { percentOf } from './canary.ts'
 import { tlsListenersOf } from './certificates.ts'
 import type { PlacedRoute, SiteDraft } from './draft.ts'
+import { inheritedOf } from './inherited.ts'
 import { maintainedRoutes } from './maintenance.ts'
 import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serverText } from './servers.ts'
@@ -27,12 +27,7 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
   return {
     hosts,
     sharedWith: [],
-    inherited: reached
-      .filter(({ route }) => !listsAny(route, [draft.host]))
-      .map(({ listener, route }) => ({
-        listener: listener.name,
-        route: listener.routes.includes(route) ? route.name : null,
-      })),
+    inherited: inheritedOf(draft),
     tls: tlsListenersOf(draft).length > 0,
     pool: pool?.name ?? null,
     servers: pool?.members.map((member) => serverText(pool, member)) ?? [],

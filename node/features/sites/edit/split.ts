@@ -12,7 +12,7 @@ const maxRouteHosts = 256
 export const notFound = { status: 404, contentType: 'text/plain; charset=utf-8', body: '' }
 
 /** Makes copies of a route for some hosts, under names that the listener does not have. */
-function copierFor({ routes }: Listener): (route: Route, hosts: readonly string[]) => Route[] {
+export function copierFor({ routes }: Listener): (route: Route, hosts: readonly string[]) => Route[] {
   const taken = new Set(routes.map(({ name }) => name))
   return (route, all) =>
     Array.from({ length: Math.ceil(all.length / maxRouteHosts) }, (_, part) => {

@@ -3,7 +3,8 @@ import type { ConfigurationDocument, Listener, Route } from '../../../../api/con
 import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
-import type { SiteSettings, SiteTraffic } from '../../api-schemas.ts'
+import type { SiteTraffic } from '../../api-schemas.ts'
+import { type Split, withCopies } from './shared-routes.ts'
 import { withPlaceholder } from './unknown-hosts.ts'
 
 export interface SiteRoute {
@@ -14,6 +15,8 @@ export interface SiteRoute {
   readonly pointer: string
   /** What else the route serves: host names, and a regular expression. */
   readonly otherHosts: readonly string[]
+  /** Set if the route is the site's copy of a shared one. */
+  readonly split?: Split
 }
 
 interface FilterKind {
@@ -37,26 +40,6 @@ export function routesOf({ listeners }: ConfigurationDocument, host: string): Si
         otherHosts,
       }
     })
-  })
-}
-
-/** The routes that get requests of the site without listing it. A default pool is shown as a route named `defaultName`. */
-export function inheritedRoutes(
-  { listeners }: ConfigurationDocument,
-  { inherited = [] }: SiteSettings,
-  defaultName: string,
-): SiteRoute[] {
-  return inherited.flatMap((one) => {
-    const i = listeners.findIndex(({ name }) => name === one.listener)
-    const listener = listeners[i]
-    if (listener === undefined) return []
-    const { pool, routes } = listener
-    const k = one.route === null ? routes.length : routes.findIndex(({ name }) => name === one.route)
-    const route: Route | undefined =
-      one.route === null && pool !== undefined ? { name: defaultName, hosts: [], paths: [], pool } : routes[k]
-    if (route === undefined) return []
-    const otherHosts = route.hosts.length > 0 ? route.hosts : [route.match?.hostRegex ?? '*']
-    return { listener, route, id: `${listener.name}/${route.name}`, pointer: `/listeners/${i}/routes/${k}`, otherHosts }
   })
 }
 
@@ -113,7 +96,8 @@ export function withField(
     const own = new Map(routes.filter((one) => one.listener.name === listener.name).map((one) => [one.route.name, one]))
     const change = (route: Route): Route =>
       own.has(route.name) ? withOptional(route, field as keyof Route, valueOf(own.get(route.name)!) as never) : route
-    return own.size === 0 ? listener : { ...listener, routes: listener.routes.map(change) }
+    const splits = [...own.values()].flatMap(({ split }) => split ?? [])
+    return own.size === 0 ? listener : { ...listener, routes: withCopies(listener, splits, change) }
   })
   const first = routes[0]!
   const host = first.route.hosts.find((name) => !first.otherHosts.includes(name))!
