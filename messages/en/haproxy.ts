@@ -29,6 +29,7 @@ export const haproxyMessages = defineMessages('haproxy', {
     '{{file}} seems to be a directory: upload each of its certificates and list them all in `tls.certificates`',
   sniFilters: 'a certificate is chosen by its own names; SNI filters are not read',
   verifyNeedsCaFile: 'client certificates cannot be verified without `ca-file`',
+  certificateNeedsSsl: 'without `ssl`, the port has no TLS and does not use {{file}}',
   caFileNeedsVerify: 'without `verify` clients are not asked for certificates',
   acceptsHttp1: 'the listener accepts HTTP/1.1 as well as HTTP/2',
   prefersHttp2: 'a client that offers both versions gets HTTP/2',

@@ -74,6 +74,8 @@ export const nginxMessages = defineMessages('nginx', {
   noExpiresHeader: 'Cache-Control is set, but Expires is not',
   noInternalRedirects: 'internal redirects are not supported',
   filesFallBack: 'the files of this location are not served, so all requests go to {{location}}',
+  noDefaultRoot:
+    'a path that no location matches gets 404; without `root`, nginx serves its built-in directory with the welcome page',
   noFiles: 'the files of this location are not served',
   locationWithoutAction: 'the location has no proxy_pass, return or files that can be served, so it responds with 404',
   rewriteMayBypass: 'the rewritten path may lead to a rule that depends on `set` or on the original URI',

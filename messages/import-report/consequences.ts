@@ -41,7 +41,7 @@ const names: Readonly<Record<string, Partial<Record<Consequence, string>>>> = {
   nginx: {
     refuses: `noFiles locationWithoutAction fallbackLost unsupportedVariableInTarget noProxyPass noUsableTarget badMember
       denyWins encodedSlashRefused upgradesRefused wildcardConflict emptyKeyLimited authorizationRemoved
-      onlySniRouting variableTarget largeBodiesRefused`,
+      onlySniRouting variableTarget largeBodiesRefused noDefaultRoot`,
     protection: 'oneTlsTarget serverAssumed unsupportedConnectionKey revocationLists chainDepth cookieFlagsLost',
     failure: 'retryConditionsLost retriesLimited checkLost checkTestLost optionOfFirstServer queueNeedsLimit',
     minor: `stockFileAssumed staplingAutomatic metricsReplace insideSkippedBlock listenerAccessLog

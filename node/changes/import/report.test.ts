@@ -54,6 +54,7 @@ for (const [difference, format, text, expected] of [
   ['relative redirects to a directory', 'nginx', 'server { listen 80; root /srv/www; }', /are relative/],
   ['the headers of the cache', 'nginx', proxied('proxy_cache pages;'), /Cache-Status/],
   ['new values of a sticky cookie', 'haproxy', `${listen} cookie a\n mode http\n cookie ID insert`, /new cookie/],
+  ['a missing welcome page', 'nginx', 'server { listen 80; location /a { return 204; } }', /welcome page/],
   ['a missing Expires header', 'nginx', proxied('expires 1d;'), /Expires/],
   [
     'a statistics port that closes',
@@ -71,3 +72,9 @@ for (const [difference, format, text, expected] of [
     t.regex(shown.map(({ note }) => note.why).join('\n'), expected)
   })
 }
+
+test('bug: a certificate on a bind line without ssl needs no upload', (t) => {
+  const result = convert('listen a\n bind :80 crt /a.pem\n server a 192.0.2.1:80', 'haproxy')
+  t.deepEqual(result.certificates, [])
+  t.true(result.notes.some(({ whyCoded }) => whyCoded?.code === 'haproxy.certificateNeedsSsl'))
+})

@@ -92,6 +92,10 @@ export function readBind(line: Line, start: number, context: Context): Bind[] {
   for (let i = 0; i < options.length; i++) {
     const { text: option, line: source } = options[i]!
     const value = (): string => options[++i]?.text ?? ''
+    if (!isSecure && (option === 'crt' || option === 'crt-list')) {
+      draft.note('needless', line, haproxyMessages.certificateNeedsSsl({ file: value() }))
+      continue
+    }
     switch (option) {
       case 'ssl':
         break

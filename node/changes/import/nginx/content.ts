@@ -57,6 +57,9 @@ export function contentEntries(location: Directive, state: State, redirect: Redi
   const isRefused = scope.all('allow')[0]?.name === 'deny' && scope.all('allow')[0]!.args[0] === 'all'
   if (!isRefused && state.file === undefined && location.name === 'location')
     draft.note('skipped', location, nginxMessages.locationWithoutAction())
+  const hasLocations = location.name === 'server' && location.block?.some(({ name }) => name === 'location')
+  if (hasLocations && !isRefused && scope.all('root').length === 0)
+    draft.note('differs', location, nginxMessages.noDefaultRoot())
   return notFound
 }
 

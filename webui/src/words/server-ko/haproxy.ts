@@ -29,6 +29,7 @@ export const haproxy: Translation<typeof haproxyMessages> = {
   certificateDirectory: '{{file}}은(는) 디렉터리로 보입니다. 인증서를 각각 가져온 뒤 모두 지정하십시오.',
   sniFilters: '인증서에 있는 이름으로 인증서를 선택하며 SNI 필터는 읽지 않습니다.',
   verifyNeedsCaFile: 'ca-file이 없으면 클라이언트 인증서를 검증할 수 없습니다.',
+  certificateNeedsSsl: '`ssl`이 없으면 이 포트는 TLS를 쓰지 않으며 {{file}}도 사용하지 않습니다.',
   caFileNeedsVerify: '`verify`가 없으면 클라이언트에 인증서를 요구하지 않습니다.',
   acceptsHttp1: '리스너는 HTTP/2뿐 아니라 HTTP/1.1도 받습니다.',
   prefersHttp2: '두 버전을 모두 제안하는 클라이언트에는 HTTP/2를 사용합니다.',

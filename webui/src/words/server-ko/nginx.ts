@@ -67,6 +67,8 @@ export const nginx: Translation<typeof nginxMessages> = {
   noExpiresHeader: 'Cache-Control만 설정하고 Expires는 설정하지 않습니다',
   noInternalRedirects: '내부 리디렉션은 지원하지 않습니다.',
   filesFallBack: '이 location의 파일은 제공하지 않으므로 모든 요청을 {{location}}에서 처리합니다',
+  noDefaultRoot:
+    '어느 location과도 일치하지 않는 경로는 404를 받습니다. nginx는 `root`가 없으면 환영 페이지가 있는 기본 디렉터리를 제공합니다',
   noFiles: '이 location의 파일은 제공하지 않습니다',
   locationWithoutAction: 'location에 proxy_pass, return 또는 제공할 수 있는 파일이 없어 404로 응답합니다',
   rewriteMayBypass: '재작성된 경로가 `set`이나 원래 URI에 의존하는 규칙으로 이어질 수 있습니다',
