@@ -47,7 +47,12 @@ const updates = new Updates({
   bootId,
   run,
   verify: async (path) =>
-    verifyBundle(path, { run, fingerprint: await signingKey.fingerprint(), keyring: keyringFile }),
+    verifyBundle(path, {
+      run,
+      fingerprint: await signingKey.fingerprint(),
+      authorities: signingKey.authorities,
+      keyring: keyringFile,
+    }),
   now,
   condition: async () => conditionOf(await overviewOf(join(values.data, 'haechi', 'api.sock'))),
 })

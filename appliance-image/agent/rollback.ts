@@ -60,7 +60,7 @@ export class Rollback {
     await updates.selectOtherSlot(version, async () => {
       await this.#allowedTarget(version)
       // The other image may contain a key that has been replaced since.
-      await signingKey.trust(await signingKey.fingerprint())
+      await signingKey.keep()
     })
   }
 

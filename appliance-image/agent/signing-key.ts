@@ -1,8 +1,10 @@
-/** The one key whose releases this machine installs: the image's, unless another was trusted at the menu. */
+/** The key whose releases this machine installs: the image's, unless another was trusted at the menu. */
 import { createHash, X509Certificate } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
+import { authoritiesIn, isSignerOf } from './signing-authorities.ts'
 
 const file = 'signing-key'
 const sha256 = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
@@ -18,11 +20,18 @@ export const hasFingerprint = (certificate: X509Certificate, fingerprint: string
 export class SigningKey {
   readonly #directory: string
   readonly #image: X509Certificate
+  readonly #authorities: readonly X509Certificate[]
 
   /** `directory` is on the data partition. `imageCertificate` is PEM. */
   constructor(directory: string, imageCertificate: string) {
     this.#directory = directory
     this.#image = new X509Certificate(imageCertificate)
+    this.#authorities = authoritiesIn(imageCertificate)
+  }
+
+  /** The image's CAs, whose signers are trusted too until a key is chosen. */
+  get authorities(): readonly X509Certificate[] {
+    return existsSync(join(this.#directory, file)) ? [] : this.#authorities
   }
 
   /** Empty if the stored choice is unreadable: a replaced key must not become trusted again. */
@@ -37,6 +46,11 @@ export class SigningKey {
   /** Whether the trusted key differs from that of the running image. */
   async isReplaced(): Promise<boolean> {
     return !hasFingerprint(this.#image, await this.fingerprint())
+  }
+
+  /** Makes the other image trust the present key. It does so already if a trusted CA has issued that key. */
+  async keep(): Promise<void> {
+    if (!isSignerOf(this.authorities, this.#image)) await this.trust(await this.fingerprint())
   }
 
   /** The choice applies to both slots, until a factory reset. */

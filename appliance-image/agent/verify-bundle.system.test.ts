@@ -12,6 +12,7 @@ import { raucConfiguration } from '../build/rauc.ts'
 import { writeBundle } from '../build/update-bundle.ts'
 import { type Run, run } from './program.ts'
 import type { Refusal } from './refusal.ts'
+import { SigningKey } from './signing-key.ts'
 import { codeSigning, makeIssuer, makeSigner, resign, type TestSigner } from './testing/signers.ts'
 import { verifyBundle } from './verify-bundle.ts'
 
@@ -36,9 +37,9 @@ async function signedBy(signer: TestSigner): Promise<Buffer> {
 }
 
 /** The version, or the message of the refusal. */
-function verdict(bundle: Buffer, fingerprint = company.fingerprint): Promise<string> {
+function verdict(bundle: Buffer, fingerprint = company.fingerprint, authorities = []): Promise<string> {
   writeFileSync(at('upload'), bundle)
-  const options = { run: withSettings, fingerprint, keyring: at('keyring.pem') }
+  const options = { run: withSettings, fingerprint, authorities, keyring: at('keyring.pem') }
   return verifyBundle(at('upload'), options).catch(({ message }: Refusal) => message)
 }
 
@@ -59,6 +60,23 @@ withRauc(`a renewed certificate is accepted, and another key of the same CA is n
   // The trusted certificate is in the signature, but its key has not signed.
   resign(at('signed.raucb'), at('mixed.raucb'), other, [company, issuer])
   t.regex(await verdict(readFileSync(at('mixed.raucb'))), /not signed with the key/)
+})
+
+withRauc(`a CA that b4c5c4df trusted can issue a new signer, until a key is chosen${needs}`, async (t) => {
+  const leaf = ['basicConstraints=CA:FALSE']
+  const first = makeSigner(at('first'), leaf, issuer)
+  const key = new SigningKey(folder, readFileSync(first.certificate, 'utf8'))
+  const judged = (bundle: Buffer) => verdict(bundle, first.fingerprint, key.authorities)
+  const next = await signedBy(makeSigner(at('next'), leaf, issuer))
+  t.is(await judged(next), '1.2.3+deb.1')
+  const server = makeSigner(at('server'), [...leaf, 'extendedKeyUsage=serverAuth'], issuer)
+  for (const signer of [server, makeSigner(at('foreign'), leaf, makeIssuer(at('elsewhere')))])
+    t.regex(await judged(await signedBy(signer)), /not signed with/)
+  resign(at('signed.raucb'), at('mixed.raucb'), server, [issuer])
+  t.regex(await judged(readFileSync(at('mixed.raucb'))), /not signed with/)
+  t.deepEqual(new SigningKey(folder, readFileSync(company.certificate, 'utf8')).authorities, [])
+  await key.trust(first.fingerprint)
+  t.regex(await judged(next), /not signed with/)
 })
 
 withRauc(`damage to the payload, hash tree, manifest or signature is named as damage${needs}`, async (t) => {

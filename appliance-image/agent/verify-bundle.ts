@@ -9,6 +9,7 @@ import { inside, readDer, tags } from '../../node/base/x509/der.ts'
 import type { Run } from './program.ts'
 import { signedManifest } from './rauc.ts'
 import { Refusal } from './refusal.ts'
+import { isSignerOf } from './signing-authorities.ts'
 import { fingerprintOf, hasFingerprint } from './signing-key.ts'
 import { matchesHashTree } from './verity.ts'
 
@@ -25,14 +26,16 @@ export interface VerifyOptions {
   readonly run: Run
   /** The fingerprint of the trusted key. */
   readonly fingerprint: string
+  readonly authorities?: readonly X509Certificate[]
   /** Gets the bundle's certificate for that key, against which RAUC then checks the signature. */
   readonly keyring: string
 }
 
 /** Resolves with the bundle's version. Rejects with a `Refusal` that names the fault. */
-export async function verifyBundle(path: string, { run, fingerprint, keyring }: VerifyOptions): Promise<string> {
+export async function verifyBundle(path: string, options: VerifyOptions): Promise<string> {
+  const { run, keyring } = options
   const { signature, payloadBytes } = await readSignature(path)
-  await writeFile(keyring, trustedCertificate(signature, fingerprint).toString(), { mode: 0o600 })
+  await writeFile(keyring, trustedCertificate(signature, options).toString(), { mode: 0o600 })
   const { version, rootHash, salt, treeBytes } = await signedManifest(run, path, keyring)
   const hashOffset = payloadBytes - treeBytes
   const layout = ['--no-superblock', `--data-blocks=${hashOffset / blockBytes}`, `--salt=${salt}`]
@@ -60,10 +63,12 @@ async function readSignature(path: string): Promise<{ readonly signature: Buffer
   }
 }
 
-function trustedCertificate(signature: Buffer, fingerprint: string): X509Certificate {
+function trustedCertificate(signature: Buffer, { fingerprint, authorities = [] }: VerifyOptions): X509Certificate {
   const certificates = certificatesIn(signature)
   if (certificates.length === 0) throw new Refusal('wrong-bundle', applianceMessages.damagedBundle())
-  const trusted = certificates.find((certificate) => hasFingerprint(certificate, fingerprint))
+  const trusted = certificates.find(
+    (certificate) => hasFingerprint(certificate, fingerprint) || isSignerOf(authorities, certificate),
+  )
   if (trusted !== undefined) return trusted
   const signer = fingerprintOf(certificates.find(({ ca }) => !ca) ?? certificates[0]!)
   throw new Refusal('wrong-signature', applianceMessages.otherKey({ signer, trusted: fingerprint || '?' }))

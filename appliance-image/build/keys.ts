@@ -6,6 +6,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { authoritiesIn } from '../agent/signing-authorities.ts'
 import { keyFolder } from './places.ts'
 import { BuildFailure, run } from './programs.ts'
 
@@ -71,6 +72,12 @@ export async function readSigner(folder: string): Promise<X509Certificate> {
   } catch (error) {
     throw new BuildFailure(`The signing key in ${folder} cannot be used: ${(error as Error).message}`)
   }
+}
+
+/** An image's keyring as PEM: the signer, and those CAs of its chain that the image trusts. */
+export async function keyringOf(signer: X509Certificate): Promise<string> {
+  const authorities = authoritiesIn(await readFile(certificateFile, 'utf8'))
+  return [...new Set([signer, ...authorities].map(String))].join('')
 }
 
 /** Writes `FILE.sig`, to be checked with `openssl dgst -sha256 -verify`. */

@@ -21,7 +21,7 @@ bundle-formats=verity
 path=/etc/rauc/keyring.pem
 # A machine without time servers may have any date.
 use-bundle-signing-time=true
-# The keyring has only the signer's certificate, not its issuers, so no other certificate of that CA can sign.
+# The agent's keyring has only the signer's certificate, not its issuers.
 allow-partial-chain=true
 # The default purpose is S/MIME, which rejects a code-signing certificate.
 check-purpose=any
