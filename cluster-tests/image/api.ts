@@ -7,6 +7,7 @@ import { addressOf, ports, type HostName } from './plan.ts'
 export interface Answer {
   readonly status: number
   readonly body: unknown
+  readonly bytes: Buffer
 }
 
 /** The request headers of a signed-in user. */
@@ -64,9 +65,10 @@ export function ask(
         incoming.on('error', reject)
         incoming.on('end', () => {
           clearTimeout(timer)
-          const text = Buffer.concat(parts).toString()
+          const bytes = Buffer.concat(parts)
+          const text = bytes.toString()
           const json = /json/.test(incoming.headers['content-type'] ?? '') && text !== ''
-          resolve({ status: incoming.statusCode ?? 0, body: json ? JSON.parse(text) : text })
+          resolve({ status: incoming.statusCode ?? 0, body: json ? JSON.parse(text) : text, bytes })
         })
       },
     )

@@ -26,6 +26,8 @@ export interface MachineWish extends Pick<
   readonly name: keyof typeof hostNumbers
   /** `haechi.yaml`, as a value or as text; none: no seed. */
   readonly settings?: object | string
+  /** The last byte of its MAC addresses. Default: that of its IP address. */
+  readonly number?: number
   /** Default 1024. */
   readonly memoryMiB?: number
   readonly diskGiB?: number
@@ -86,7 +88,7 @@ export class ImageLab {
     const seed = settings === undefined ? undefined : await makeSeed(this.directory, name, settings)
     const options: MachineOptions = {
       ...wish,
-      number: hostNumbers[name],
+      number: wish.number ?? hostNumbers[name],
       image: isBlank ? undefined : image,
       moreCards,
       memoryMiB,

@@ -46,6 +46,8 @@ export const imageBoot = (): CommandStep => image('a first start, until the API 
 export const imageCluster = (): CommandStep =>
   image('three machines become a cluster, and the holder loses its power', 'test')
 export const imageBonds = (): CommandStep => image('VIPs on bonds and VLANs', 'test-long', '--case', 'bonds-and-vlans')
+export const imageRestore = (): CommandStep =>
+  image('a backup restores a lost appliance', 'test-long', '--case', 'replacement')
 export const imageUpdate = (from: 'release' | 'bookworm'): CommandStep =>
   image('an appliance of an earlier release updates to this one', 'test-long', '--case', `from-${from}`)
 export const imageRollback = (): CommandStep =>

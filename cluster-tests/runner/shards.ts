@@ -109,6 +109,7 @@ export const shards: readonly Shard[] = [
   },
   { name: 'image-cluster', steps: () => [commands.imageBuild(), commands.imageCluster()] },
   { name: 'image-networks', steps: () => [commands.imageBuild(), commands.imageBonds()] },
+  { name: 'image-restore', steps: () => [commands.imageBuild(), commands.imageRestore()] },
   { name: 'image-update', steps: () => [commands.imageBuild(), commands.imageUpdate('release')] },
   { name: 'image-update-bookworm', steps: () => [commands.imageBuild(), commands.imageUpdate('bookworm')] },
   { name: 'image-rollback', steps: () => [commands.imageBuild(), commands.imageRollback()] },

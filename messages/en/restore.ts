@@ -3,8 +3,11 @@ import { defineMessages } from '../message.ts'
 
 export const restoreMessages = defineMessages('restore', {
   auditSchedules: 'scheduled changes: {{names}}',
+  auditSecondFactors: 'second factors: {{names}}',
   auditRecords: 'records: {{names}}',
   firstUser: 'Password and second factor of {{name}} from the backup, in place of the one-time password',
+  firstUserFactor:
+    'Second factor of {{name}} from the backup. The next sign-in needs its code and the present password. If the device is lost, remove the second factor before you sign out',
   schedule: 'Scheduled change {{name}}, due {{time}}',
   refusedSchedule: 'Scheduled change {{name}}, listed as refused',
   acmeAccounts: 'ACME accounts: {{count}}',

@@ -256,6 +256,8 @@ export type Command = Base &
         readonly grants?: readonly GrantContent[]
         /** The one of `users` who replaces the cluster's unused first administrator. Needs command level 8. */
         readonly firstUser?: string
+        /** The second factor of a first administrator who keeps the present password. Needs command level 8. */
+        readonly firstUserFactor?: StoredSecondFactor
         /** Their `baseRevision` becomes the restored revision. Needs command level 8. */
         readonly schedules?: readonly Schedule[]
         /** Existing records stay as they are. Needs command level 8. */

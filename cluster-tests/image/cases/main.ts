@@ -23,6 +23,7 @@ import { ioUring } from './io-uring.ts'
 import { menu } from './menu.ts'
 import { openPortsCase } from './open-ports.ts'
 import { powerCuts } from './power-cuts.ts'
+import { replacement } from './replacement.ts'
 import { rollback } from './rollback.ts'
 import { tls } from './tls.ts'
 import { brokenUpdate, fallback, refusedUpdates, update } from './update.ts'
@@ -42,6 +43,7 @@ const longCases: readonly Case[] = [
   menu,
   byHand,
   bondsAndVlans,
+  replacement,
   openPortsCase,
   tls,
   ioUring,

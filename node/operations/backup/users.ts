@@ -1,8 +1,10 @@
 /** Which credentials of a backup replace those of the cluster, and which do not. */
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
+import { firstUser } from '../../state/accounts/first-user.ts'
 import type { ClusterState } from '../../state/machine/state.ts'
 import { isUnusedFirstUser } from '../../state/machine/users.ts'
+import type { StoredSecondFactor } from '../../state/types.ts'
 import type { Sealer } from '../../traffic/certificates/seal.ts'
 import type { BackupContent } from './content.ts'
 import { naming } from './omissions.ts'
@@ -21,12 +23,31 @@ export function firstUserOf(
   const saved = users.find(({ name }) => isUnusedFirstUser(state.user(name)))
   if (saved?.role !== 'administrator' || saved.external !== undefined || saved.mustChangePassword) return undefined
   const factor = secondFactors.find(({ user }) => user === saved.name)
-  const isFactorLost = factor !== undefined && !sealer.open({ secondFactor: saved.name }, factor.sealedSecret)?.length
-  return isFactorLost ? undefined : saved.name
+  return factor === undefined || isReadable(factor, sealer) ? saved.name : undefined
 }
 
+/**
+ * The first administrator's second factor from another cluster's backup. The console makes that user choose a password
+ * before a restore. The password stays, but must not be the only protection of an account that had two.
+ */
+export function firstUserFactorOf(
+  { users, secondFactors }: BackupContent,
+  clusterId: string,
+  state: ClusterState,
+  sealer: Sealer,
+): StoredSecondFactor | undefined {
+  const accounts = [state.user(firstUser), users.find(({ name }) => name === firstUser)]
+  const isInUse = accounts.every((user) => user?.mustChangePassword === false && user.external === undefined)
+  if (!isInUse || clusterId === state.clusterId || state.secondFactor(firstUser) !== undefined) return undefined
+  const factor = secondFactors.find(({ user }) => user === firstUser)
+  return factor !== undefined && isReadable(factor, sealer) ? factor : undefined
+}
+
+const isReadable = ({ user, sealedSecret }: StoredSecondFactor, sealer: Sealer): boolean =>
+  Boolean(sealer.open({ secondFactor: user }, sealedSecret)?.length)
+
 export function credentialOmissions(
-  { secondFactors }: BackupContent,
+  secondFactors: readonly StoredSecondFactor[],
   { users }: RestorePlan,
   state: ClusterState,
 ): Message[] {

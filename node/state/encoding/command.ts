@@ -532,10 +532,15 @@ function readRestoreCommand(kind: 'restore', fields: Fields, base: CommonFields)
   }
 }
 
-function readFullRestore(fields: Fields): Pick<CommandOf<'restore'>, 'firstUser' | 'schedules' | 'records'> {
+function readFullRestore(
+  fields: Fields,
+): Pick<CommandOf<'restore'>, 'firstUser' | 'firstUserFactor' | 'schedules' | 'records'> {
   const readOne = (item: unknown) => readSchedule(new Fields(item, 'schedule'), readActor)
   return {
     ...(fields.any('firstUser') !== undefined && { firstUser: fields.text('firstUser', commandLimits.name, 1) }),
+    ...(fields.any('firstUserFactor') !== undefined && {
+      firstUserFactor: readSecondFactor(fields.fields('firstUserFactor')),
+    }),
     ...(fields.any('schedules') !== undefined && {
       schedules: fields.list('schedules', stateLimits.schedules).map(readOne),
     }),

@@ -55,7 +55,11 @@ export function restoreBackup(
     if (refusal !== undefined) return verdict('invalid', clusterMessages.aboutCertificate({ name, reason: refusal }))
     certificates.replace({ ...certificate, index, atEpochMs: command.atEpochMs }, parts.level)
   }
-  const { firstUser, schedules = [] } = command
+  const { firstUser, firstUserFactor, schedules = [] } = command
+  const factorUsers = firstUserFactor === undefined ? [] : [{ name: firstUserFactor.user }]
+  for (const { name } of factorUsers)
+    if (!parts.users.has(name) || parts.secondFactors.has(name))
+      return verdict('user-exists', clusterMessages.userChanged({ user: name }))
   if (firstUser !== undefined && !isUnusedFirstUser(parts.users.get(firstUser)))
     return verdict('user-exists', clusterMessages.userChanged({ user: firstUser }))
   const users = command.users.filter(
@@ -79,7 +83,7 @@ export function restoreBackup(
   const changes = changesOf(configuration.document, candidate.document)
   if (
     changes.length + files.length + managers.length + users.length + command.certificates.length === 0 &&
-    signingRequests.length + activeMembers.length === 0 &&
+    signingRequests.length + activeMembers.length + factorUsers.length === 0 &&
     newGrants.length + schedules.length + tables.length === 0 &&
     command.provider === null &&
     cookieSecrets === undefined
@@ -97,6 +101,7 @@ export function restoreBackup(
   }
   for (const factor of command.secondFactors)
     if (users.some(({ name }) => name === factor.user)) parts.secondFactors.set(factor.user, factor)
+  if (firstUserFactor !== undefined) parts.secondFactors.set(firstUserFactor.user, firstUserFactor)
   if (command.provider !== null) parts.provider = command.provider
   if (cookieSecrets !== undefined)
     parts.records.persistence.write([{ key: restoredSecretsKey, value: cookieSecrets }], index)
@@ -123,6 +128,7 @@ export function restoreBackup(
       signingRequests.map(({ key }) => ({ name: key })),
     ),
     ...namesLine(auditMessages.users, users),
+    ...namesLine(restoreMessages.auditSecondFactors, factorUsers),
     ...namesLine(grantMessages.restored, newGrants),
     ...namesLine(
       restoreMessages.auditSchedules,

@@ -430,7 +430,7 @@ test('bug: a restored schedule runs and keeps later changes, unless it is overdu
 async function withUnusedAdmin(
   world: World,
   level: number,
-  { role = 'administrator', purpose = 'admin', mustChangePassword = false, generation = 1 } = {},
+  { role = 'administrator', purpose = 'admin', mustChangePassword = false, generation = 1, clusterId = '' } = {},
 ): Promise<Buffer> {
   const { node } = world
   const sealer = await ready(node, level)
@@ -448,6 +448,7 @@ async function withUnusedAdmin(
   const source = Object.defineProperties(ClusterState.restore(node.state().snapshot()), {
     users: { value: [{ ...user, role, passwordHash: 'own', mustChangePassword, generation }] },
     secondFactor: { value: () => factor },
+    clusterId: { value: clusterId || node.state().clusterId },
   })
   await cancelSchedules(node)
   const bans = [1, Date.now() + 600_000].map((untilEpochMs, at) => ({
@@ -488,6 +489,20 @@ for (const [title, saved] of Object.entries({
     t.like(await restore(t.context, file), { users: [{ action: 'kept' }], leftOut })
     t.is(node.state().secondFactor('admin'), undefined)
   })
+
+test("bug: a first administrator who has chosen a password gets the second factor of another cluster's backup", async (t) => {
+  const { node } = t.context
+  const file = await withUnusedAdmin(t.context, commandLevel, { clusterId: 'f'.repeat(32) })
+  const user = { ...node.state().user('admin'), passwordHash: 'chosen', mustChangePassword: false }
+  await node.submit({ kind: 'user-put', actor: local, user })
+  const before = node.state().user('admin')
+  const { additions, leftOut } = await restore(t.context, file)
+  t.like(additions, [{ textCoded: { code: 'restore.firstUserFactor' } }])
+  t.false(leftOut!.some(({ textCoded }) => textCoded.code === 'restore.secondFactors'))
+  t.deepEqual(node.state().user('admin'), before)
+  t.like(node.state().secondFactor('admin'), { usedStep: 7 })
+  t.false((await restore(t.context, file)).applied)
+})
 
 test('a restore whose first user, schedule or records are rejected changes nothing', async (t) => {
   const { node } = t.context

@@ -15,7 +15,7 @@ import { planGrants, type RestorePlan } from '../../../operations/backup/plan.ts
 import { planRecords } from '../../../operations/backup/records.ts'
 import { planSchedules } from '../../../operations/backup/schedules.ts'
 import { requestAction } from '../../../operations/backup/signing-requests.ts'
-import { credentialOmissions, firstUserOf } from '../../../operations/backup/users.ts'
+import { credentialOmissions, firstUserFactorOf, firstUserOf } from '../../../operations/backup/users.ts'
 import type { CommandOf } from '../../../state/encoding/command.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import { managersLevel } from '../../../state/managers.ts'
@@ -59,7 +59,8 @@ export async function planAdditions(restoration: Restoration): Promise<Additions
 
 const isAdded = ({ action }: { readonly action: string }): boolean => action === 'added' || action === 'replaced'
 
-function accessPart({ content, plan, state }: Restoration): Part {
+function accessPart({ header, content, plan, state, sealer }: Restoration): Part {
+  const firstUserFactor = firstUserFactorOf(content, header.clusterId, state, sealer)
   const users = plan.users.filter(isAdded).map(({ user }) => user)
   const secondFactors = content.secondFactors.filter(({ user }) => users.some(({ name }) => name === user))
   const planned = planGrants(content.grants, state.grants, plan)
@@ -76,7 +77,11 @@ function accessPart({ content, plan, state }: Restoration): Part {
       provider,
       ...(planned.length > 0 && { grants: planned.map(({ grant, action }) => ({ name: grant.name, action })) }),
     },
-    leftOut: credentialOmissions(content, plan, state),
+    leftOut: credentialOmissions(
+      content.secondFactors.filter((factor) => factor !== firstUserFactor),
+      plan,
+      state,
+    ),
   }
 }
 
@@ -123,6 +128,7 @@ async function fullRestorePart(restoration: Restoration, others: readonly Part[]
   // The clock of a new machine may not be set yet.
   const nowEpochMs = Math.max(Date.now(), header.atEpochMs)
   const firstUser = firstUserOf(content, state, sealer)
+  const firstUserFactor = firstUserFactorOf(content, header.clusterId, state, sealer)
   const { records, ...tables } = planRecords(content.records, state, sealer, nowEpochMs)
   const user = (name: string) => state.user(name) ?? content.users.find((saved) => saved.name === name)
   const { schedules, ...changes } = await inSlices(
@@ -141,13 +147,18 @@ async function fullRestorePart(restoration: Restoration, others: readonly Part[]
   )
   const added = [
     ...(firstUser === undefined ? [] : [restoreMessages.firstUser({ name: firstUser })]),
+    ...(firstUserFactor === undefined ? [] : [restoreMessages.firstUserFactor({ name: firstUserFactor.user })]),
     ...changes.added,
     ...tables.added,
   ]
   const leftOut = [...changes.leftOut, ...tables.leftOut]
   if (state.level < fullRestoreLevel)
     return { leftOut: [...added.map((what) => restoreMessages.needsUpgrade({ what })), ...leftOut] }
-  return { fields: added.length === 0 ? {} : { records, schedules }, added, leftOut }
+  return {
+    fields: added.length === 0 ? {} : { records, schedules, ...(firstUserFactor && { firstUserFactor }) },
+    added,
+    leftOut,
+  }
 }
 
 function omittedPart({ header, content: { inventory, records }, document, state }: Restoration): Part {

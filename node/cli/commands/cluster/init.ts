@@ -6,15 +6,13 @@ import { coded } from '../../../../messages/message.ts'
 import { generatePassword, hashPassword } from '../../../api/auth/password.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { joinSecretBegins, keepJoinKey } from '../../../cluster/membership/join-secret.ts'
+import { firstUser } from '../../../state/accounts/first-user.ts'
 import { commandLevel } from '../../../state/level.ts'
 import { version } from '../../../operations/support/version.ts'
 import { exit, Failure } from '../../core/terminal.ts'
 
 /** Lower UIDs belong to system users (Debian Policy 9.2.2). */
 const firstRegularUid = 1000
-
-/** Name of the first administrator. */
-export const firstUser = 'admin'
 
 export interface InitOptions {
   /** Data directory; must not hold a node yet. */

@@ -336,7 +336,9 @@ function Items({ title, items }: { readonly title: string; readonly items: reado
       <Text fw={600}>{title}</Text>
       <ul className="h-problems">
         {items.map((item) => (
-          <li key={item}>{item}</li>
+          <li key={item}>
+            {item.split('`').map((part, at) => (at % 2 === 0 ? part : <code key={part}>{part}</code>))}
+          </li>
         ))}
       </ul>
     </div>

@@ -4,8 +4,11 @@ import type { Translation } from '../../../../messages/message.ts'
 
 export const restore: Translation<typeof restoreMessages> = {
   auditSchedules: '예약된 변경: {{names}}',
+  auditSecondFactors: '2단계 인증: {{names}}',
   auditRecords: '레코드: {{names}}',
   firstUser: '백업에 있는 {{name}}의 비밀번호와 2단계 인증(일회용 비밀번호를 대체)',
+  firstUserFactor:
+    '백업에 있는 {{name}}의 2단계 인증. 다음 로그인부터 인증 코드와 현재 비밀번호가 필요합니다. 기기를 분실했다면 로그아웃하기 전에 2단계 인증을 해제하십시오',
   schedule: '예약된 변경 {{name}}, 예정 시각 {{time}}',
   refusedSchedule: '예약된 변경 {{name}}, 거부됨으로 표시',
   acmeAccounts: 'ACME 계정: {{count}}개',
