@@ -62,7 +62,7 @@ async function earlier(format: 'tar' | 'rpm'): Promise<string> {
   return writePackage(format, { tree, release: await currentRelease(earlierVersion), output: scratch, fast: true })
 }
 
-/** The settings are removed afterwards, so that a node that lost its data cannot pass by starting anew. */
+/** The settings are removed afterwards, so that a node that lost its data cannot pass by creating a new cluster. */
 async function createCluster(host: Host): Promise<void> {
   const cluster = { ownAddress: '10.79.0.11', create: { secret: '5f1d7c3b9a80e2466f0c1b8d7e92a3c4', configuration } }
   await host.sh(`echo '${JSON.stringify({ appliance: 1, hostname: 'node1', cluster })}' > /etc/haechi/haechi.yaml
