@@ -76,13 +76,14 @@ test.serial('a collector that closes after reading gets each message once, and o
   t.like(await notify(port), { ok: true })
   const sender = new Sender('n1', { ...withDefaults({ name: 'a', host, port }), tls: {}, missing: undefined })
   t.teardown(() => sender.stop())
-  for (const line of [1, 2]) {
-    sender.add(accessBatch(Buffer.from(`line ${line}\n`), 0))
-    await until('the line is sent', () => sender.status().access.sent === line)
-  }
-  await until('the idle connection is open', () => sender.status().isConnected)
-  t.is(await sender.deliver([entry]), '')
-  t.deepEqual(received, ['A test', 'handshake', 'line 1', 'line 2', 'config.apply'])
+  sender.add(accessBatch(Buffer.from('line 1\nline 2\n'), 0))
+  await until('the lines are sent', () => sender.status().access.sent === 2)
+  const delivery = sender.deliver([entry])
+  await until('the entry has arrived', () => received.includes('config.apply'))
+  sender.add(accessBatch(Buffer.from('line 3\n'), 0))
+  t.is(await delivery, '')
+  await until('the last line is sent', () => sender.status().access.sent === 3)
+  t.deepEqual(received, ['A test', 'handshake', 'A test', 'line 1', 'line 2', 'config.apply', 'line 3'])
 })
 
 test.serial('two datagrams to a closed port are reported as refused', async (t) => {

@@ -1,5 +1,5 @@
 /**
- * Syslog over TCP has no acknowledgements, but a collector shows that it cannot read the first messages. A TLS port
+ * Syslog over TCP has no acknowledgements, but a collector shows that it cannot read the first message. A TLS port
  * that gets plain text sends an alert, resets the connection or only closes it, depending on its TLS library. Simple
  * collectors also close after they have read a message, so a second connection finds out what a close means.
  */
@@ -23,12 +23,12 @@ const closingCollectors: Set<string> = new Set()
 type Peer = ConnectionOptions & { readonly host: string; readonly port: number }
 
 /**
- * Writes a connection's first messages, and rejects if the collector refuses them. Do not end the socket meanwhile.
+ * Writes a connection's first message, and rejects if the collector refuses it. Do not end the socket meanwhile.
  * The collector may have closed it when this resolves.
  * @param connectMs how long connecting took, which stands for the round-trip time
  * @param tls the server name and the client certificate of a TLS connection
  */
-export async function writeFirstMessages(
+export async function writeFirstMessage(
   socket: Socket,
   data: Buffer,
   connectMs: number,

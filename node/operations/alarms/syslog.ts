@@ -4,7 +4,7 @@ import { isIP, type Socket } from 'node:net'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { MessageError } from '../../../messages/message.ts'
 import { checkHost, ruledLookup } from '../../base/http-client/responder-address.ts'
-import { writeFirstMessages } from '../../base/http-client/syslog-refusal.ts'
+import { writeFirstMessage } from '../../base/http-client/syslog-refusal.ts'
 import type { AlarmSyslog } from '../../config/schema/alarm.ts'
 import { type Answer, answerOf, type Deliver, failed, onConnection, type Sender, type DialRules } from './connection.ts'
 import { inOneLine, type Notice } from './notices.ts'
@@ -37,16 +37,20 @@ export function syslog({
     const messages = notices.map((notice) => Buffer.from(syslogMessage(notice, facility, sender)))
     try {
       if (transport === 'udp') return await datagrams(messages, host, port, way)
-      const framed = Buffer.concat(
-        messages.flatMap((message) =>
+      const waiting = messages.map((message) =>
+        Buffer.concat(
           framing === 'newline' ? [message, Buffer.from('\n')] : [Buffer.from(`${message.length} `), message],
         ),
       )
-      const startedMs = performance.now()
-      await onConnection(host, port, transport === 'tls', way, async (socket) => {
-        await writeFirstMessages(socket, framed, performance.now() - startedMs, isIP(host) ? {} : { servername: host })
-        if (!socket.readableEnded) await finish(socket)
-      })
+      const name = isIP(host) ? {} : { servername: host }
+      // A collector that closes after a message gets the next one on a new connection.
+      while (waiting.length > 0) {
+        const startedMs = performance.now()
+        await onConnection(host, port, transport === 'tls', way, async (socket) => {
+          await writeFirstMessage(socket, waiting.shift()!, performance.now() - startedMs, name)
+          if (!socket.readableEnded) await finish(socket, Buffer.concat(waiting.splice(0)))
+        })
+      }
       return answerOf(true, alarmsMessages.sent({ address: `${host}:${port}`, transport }))
     } catch (error) {
       return failed(error, transport === 'tcp')
@@ -55,10 +59,10 @@ export function syslog({
 }
 
 /** A collector that closes with unread data sends a reset. Some never close, so this also ends after a wait. */
-function finish(socket: Socket): Promise<void> {
+function finish(socket: Socket, rest: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
     socket.on('error', reject).once('close', () => resolve())
-    socket.end(() => setTimeout(resolve, refusalMs))
+    socket.end(rest, () => setTimeout(resolve, refusalMs))
   })
 }
 

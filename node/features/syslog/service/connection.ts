@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { connect as connectTls, type ConnectionOptions } from 'node:tls'
 import { MessageError, type Message } from '../../../../messages/message.ts'
 import { checkHost, collectorRule, ruledLookup } from '../../../base/http-client/responder-address.ts'
-import { writeFirstMessages } from '../../../base/http-client/syslog-refusal.ts'
+import { writeFirstMessage } from '../../../base/http-client/syslog-refusal.ts'
 import { syslogMessages } from '../messages/en.ts'
 import type { Target } from './thread-messages.ts'
 
@@ -22,7 +22,7 @@ export class Connection {
   #stream: Socket | undefined
   #datagrams: DatagramSocket | undefined
   #connectMs: number = 0
-  #firstMessages: 'unsent' | 'pending' | 'accepted' = 'unsent'
+  #firstMessage: 'unsent' | 'pending' | 'accepted' = 'unsent'
   #failure: Error | undefined
   #reject: ((error: Error) => void) | undefined
 
@@ -55,8 +55,8 @@ export class Connection {
         : connectTcp({ host, port, lookup }, done)
     this.#stream = socket
     const fail = (error?: Error): void => {
-      // `writeFirstMessages` reports a more precise cause.
-      if (!this.hasPendingFirstMessages) this.close(error)
+      // `writeFirstMessage` reports a more precise cause.
+      if (!this.hasPendingFirstMessage) this.close(error)
     }
     socket.on('error', fail)
     // Reading notices a collector's restart at once. Otherwise the next message would be lost.
@@ -74,9 +74,9 @@ export class Connection {
     })
   }
 
-  /** Whether a stream's first messages were written, and the collector has refused them or still may. */
-  get hasPendingFirstMessages(): boolean {
-    return this.#firstMessages === 'pending'
+  /** Whether a stream's first message was written, and the collector has refused it or still may. */
+  get hasPendingFirstMessage(): boolean {
+    return this.#firstMessage === 'pending'
   }
 
   /** Whether the collector has closed the stream. Some do so after each message. */
@@ -84,25 +84,46 @@ export class Connection {
     return this.#stream?.readableEnded === true
   }
 
-  /** Resolves when the kernel has taken the messages. A stream's first ones also wait for a possible refusal. */
+  /** Resolves when the kernel has taken the messages. A stream's first one also waits for a possible refusal. */
   async send(messages: readonly string[]): Promise<void> {
     if (this.#stream === undefined) return this.#sendDatagrams(messages)
+    if (this.#firstMessage === 'unsent' && messages.length > 0) {
+      await this.#sendFirst(this.#framed(messages.slice(0, 1)))
+      return this.hasEnded ? this.#sendSingly(messages.slice(1)) : this.send(messages.slice(1))
+    }
+    await this.#within(stallSeconds, syslogMessages.stalled, (done) =>
+      this.#stream!.write(this.#framed(messages), (error) => (error ? this.close(error) : done())),
+    )
+  }
+
+  #framed(messages: readonly string[]): Buffer {
     const isCounted = this.target.framing === 'octet-counting'
     const text = messages.map((message) => (isCounted ? `${message.length} ${message}` : `${message}\n`)).join('')
-    if (this.#firstMessages === 'unsent') return this.#sendFirst(Buffer.from(text, 'latin1'))
-    await this.#within(stallSeconds, syslogMessages.stalled, (done) =>
-      this.#stream!.write(text, 'latin1', (error) => (error ? this.close(error) : done())),
-    )
+    return Buffer.from(text, 'latin1')
+  }
+
+  /** A collector that closes after a message may read no second one, so each gets a connection. */
+  async #sendSingly(messages: readonly string[]): Promise<void> {
+    for (const message of messages) {
+      this.check()
+      const single = new Connection(this.target)
+      try {
+        await single.open()
+        await single.send([message])
+      } finally {
+        single.close()
+      }
+    }
   }
 
   async #sendFirst(data: Buffer): Promise<void> {
     await this.#within(stallSeconds, syslogMessages.stalled, (done) => {
-      this.#firstMessages = 'pending'
-      writeFirstMessages(this.#stream!, data, this.#connectMs, this.#tlsOptions).then(done, (error: Error) =>
+      this.#firstMessage = 'pending'
+      writeFirstMessage(this.#stream!, data, this.#connectMs, this.#tlsOptions).then(done, (error: Error) =>
         this.close(error),
       )
     })
-    this.#firstMessages = 'accepted'
+    this.#firstMessage = 'accepted'
   }
 
   async #sendDatagrams(messages: readonly string[]): Promise<void> {
@@ -123,7 +144,7 @@ export class Connection {
   /** Ends a stream, and waits for the collector to end it too. One that closes with unread data sends a reset. */
   finish(): Promise<void> {
     return this.#within(stallSeconds, syslogMessages.stalled, (done) =>
-      this.hasEnded ? done() : this.#stream!.prependListener('end', done).end(),
+      this.#stream!.prependListener('end', done).end(),
     )
   }
 

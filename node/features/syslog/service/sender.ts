@@ -72,9 +72,10 @@ export class Sender {
       try {
         await connection.open()
         await this.#sendAll(connection)
+        if (connection.hasEnded) continue
       } catch (error) {
         // A TLS port accepts a plain connection for as long as it is idle.
-        if (connection.hasPendingFirstMessages) this.#isAccepted = false
+        if (connection.hasPendingFirstMessage) this.#isAccepted = false
         // Collectors close idle connections, so only a failure to connect again is reported.
         if (!this.#isAccepted && connection.target === this.#target) this.#error = reasonOf(error)
       }
@@ -119,9 +120,10 @@ export class Sender {
     try {
       await connection.open()
       await connection.send(entries.flatMap((entry) => auditMessagesOf(entry, target)))
-      if (!isUdp) await connection.finish()
+      const closesAfterMessage = connection.hasEnded
+      if (!isUdp && !closesAfterMessage) await connection.finish()
       await sleep(isUdp ? refusalMs : settleMs)
-      watched.check()
+      if (!closesAfterMessage) watched.check()
       return ''
     } catch (error) {
       return reasonOf(error)
