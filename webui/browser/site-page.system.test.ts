@@ -51,3 +51,35 @@ withBrowser('switches edit the routes of a site, and a provider is created in pl
     t.deepEqual(errors, [])
   })
 })
+
+withBrowser('switches copy the shared routes of a site, and leave the settings of those routes alone', async (t) => {
+  await opened({ scene: 'edge' }, async ({ page, errors }) => {
+    const get = async (path: string) => (await page.request.get(`/api/v1${path}`)).json()
+    const { document, revision } = await get('/config')
+    const [{ name: pool }] = document.pools
+    const access = { allowSources: ['10.0.0.0/8'] }
+    const routes = [
+      { name: 'admin', paths: ['/admin'], pool, access },
+      { name: 'blog', hosts: ['news.test'], paths: ['/blog'], pool },
+    ]
+    const listeners = [{ name: 'imported', address: '192.0.2.250', port: 8099, pool, routes }, ...document.listeners]
+    const headers = { 'if-match': `"${revision}"`, 'x-csrf-token': (await get('/session')).csrfToken }
+    const response = await page.request.put('/api/v1/config', { headers, data: { ...document, listeners } })
+    t.is(response.status(), 200, await response.text())
+
+    await page.goto('/sites/news.test')
+    await page.getByText('keep their own access setting').waitFor()
+    for (const name of ['access', 'access', 'rateLimit'])
+      await page.getByTestId(`filter-${name}`).getByRole('switch').first().press('Space')
+    await wholePage(page, 'site-shared-routes')
+    for (const id of ['draft-review', 'apply', 'applied-close']) await page.getByTestId(id).click()
+    const limited = { hosts: ['news.test'], rateLimit: { requests: 100 } }
+    t.like((await get('/config')).document.listeners[0].routes, [
+      { ...limited, paths: ['/admin'], access: { ...access, enabled: undefined } },
+      { name: 'admin', access, rateLimit: undefined },
+      { ...limited, name: 'blog' },
+      { ...limited, name: 'news-test-default', access: undefined },
+    ])
+    t.deepEqual(errors, [])
+  })
+})

@@ -105,7 +105,7 @@ function extendedGuards(
   for (const route of listener?.routes.some(isExtension) ? routesWithDefault(listener).toReversed() : []) {
     const extension = extensionOf(route)
     if (extension === undefined) {
-      target = route.name
+      if (route.hosts.length === 0 || route.match?.hostRegex !== undefined) target = route.name
       continue
     }
     const { host } = edited.find(({ formerHosts }) => formerHosts.includes(extension.host)) ?? extension
@@ -220,7 +220,7 @@ class Exposure {
 
   /** The target gets the filters of the site's routes for the same requests and servers, unless it has its own. */
   #filters(target: Route, guards: Guards): Extension[] {
-    // Maintenance restricts nobody, so it never closes a common service.
+    // Maintenance is not an access restriction, so it never closes a common service.
     const restricts =
       (field: string) =>
       (other: Route): boolean =>

@@ -435,7 +435,14 @@ test("bug: a filter switch covers the site's hostless routes and default pool, b
     `${shop} shop closed`,
   ])
   t.deepEqual(restricted(after, shop), after)
+  t.like(accessIn(filtered(after, shop, undefined)), accessIn(before), 'the copy of /api is removed')
   t.deepEqual(filtered(before, shop, undefined, filtered(before, shop, access)), before)
+})
+
+test("bug: a neighbor's filter switch keeps a refusal on a site's former servers", (t) => {
+  const guarded = edited(withRoutes([main, { ...blog, hosts: [www] }], { pool: 'shop' }), refusal)
+  const moved = edited(guarded, { servers: ['192.0.2.77'] })
+  t.like(extensionsIn(restricted(moved, www)), [{ paths: ['/admin'] }])
 })
 
 test('a filter switch of a wildcard site leaves the sites below it unchanged', (t) => {

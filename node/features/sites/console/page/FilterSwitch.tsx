@@ -37,7 +37,8 @@ export function FilterSwitch({ form, routes }: Props) {
   const put = (field: string, valueOf: (one: SiteRoute) => Settings | undefined): void =>
     edit(field, (old) => withField(old, routes, name, valueOf))
   const turn = (on: boolean): void => {
-    put('', (one) => (on ? turnedOn(one, form, active[0]) : turnedOff(one, form, isValid(one))))
+    const example = active[0] ?? (settingsOf(routes[0]!.route, name) && turnedOn(routes[0]!, form))
+    put('', (one) => (on ? turnedOn(one, form, example) : turnedOff(one, form, isValid(one))))
     setOpen(on)
   }
   const origin = () => {

@@ -1,5 +1,5 @@
 /** The filters of a site as switches. They edit the site's routes in the draft, and never a listener. */
-import { useState } from 'react'
+import { Fragment, useState, type ReactNode } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Select, SimpleGrid, Text } from '@mantine/core'
 import { Panel } from '../../../../../webui/src/display/Panel.tsx'
@@ -11,6 +11,7 @@ import { filterForms } from '../../../../../webui/src/pages/listeners/filters/fo
 import { RateLimitFields } from '../../../../../webui/src/pages/listeners/TrafficLimits.tsx'
 import { FilterSwitch } from './FilterSwitch.tsx'
 import { allEqual, withField, type SiteRoute } from './model.ts'
+import { keepsSharedSetting } from './shared-routes.ts'
 
 const wholeSite = '*'
 
@@ -35,6 +36,20 @@ export function SiteFilters({ routes: all }: { readonly routes: readonly SiteRou
       data-testid="site-scope"
     />
   )
+  const row = (field: string, control: (switched: readonly SiteRoute[]) => ReactNode): ReactNode => {
+    const kept = chosen === undefined ? routes.filter((one) => keepsSharedSetting(one, field)) : []
+    const switched = routes.filter((one) => !kept.includes(one))
+    return (
+      <Fragment key={field}>
+        {switched.length > 0 && control(switched)}
+        {kept.length > 0 && (
+          <Hint px="md" pb="sm">
+            {t('page.keptSetting', { field, routes: kept.map(({ id }) => id).join(', ') })}
+          </Hint>
+        )}
+      </Fragment>
+    )
+  }
   return (
     <Panel
       title={t('filterForms:title')}
@@ -51,12 +66,12 @@ export function SiteFilters({ routes: all }: { readonly routes: readonly SiteRou
         </div>
       )}
       <EditingManaged managedBy={owner}>
-        <RateLimit routes={routes} />
+        {row('rateLimit', (switched) => (
+          <RateLimit routes={switched} />
+        ))}
         {filterForms()
           .filter(({ name }) => name !== 'maintenance')
-          .map((form) => (
-            <FilterSwitch key={form.name} form={form} routes={routes} />
-          ))}
+          .map((form) => row(form.name, (switched) => <FilterSwitch form={form} routes={switched} />))}
       </EditingManaged>
     </Panel>
   )

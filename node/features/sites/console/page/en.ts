@@ -33,6 +33,7 @@ export const page = {
   scope: 'Routes to change',
   allRoutes: 'All {{all}} routes',
   shared: 'Routes are shared, so the figures and filters also cover:',
+  keptSetting: 'These routes keep their own {{field}} setting unless you select them: {{routes}}.',
   inherited: 'Inherited from listener {{listener}}',
   replaces: 'Replaces the settings of listener {{listener}}',
   turnedOff: 'Off here, on for listener {{listener}}',

@@ -35,6 +35,7 @@ export const page: typeof en = {
   scope: '변경할 라우트',
   allRoutes: '라우트 {{all}}개 전체',
   shared: '라우트를 공유하므로 수치와 필터에 다음 호스트도 포함됩니다:',
+  keptSetting: '다음 라우트는 직접 선택하지 않는 한 자체 {{field}} 설정을 유지합니다: {{routes}}.',
   inherited: '{{listener}} 리스너에서 상속',
   replaces: '{{listener}} 리스너의 설정을 대체',
   turnedOff: '여기서는 꺼짐, {{listener}} 리스너에서는 켜짐',

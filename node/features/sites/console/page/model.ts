@@ -82,7 +82,8 @@ export function turnedOff(one: SiteRoute, { name, initial }: FilterKind, isValid
   const own = settingsOf(one.route, name)
   if (effectiveSettings(one, name) === undefined) return own
   const inheritsFrom = isOn(settingsOf(one.listener, name)) ? one.listener : undefined
-  return withMode(name, 'off', isValid ? own : undefined, inheritsFrom, initial)
+  // A copy without settings equals its shared route again, and is removed.
+  return withMode(name, 'off', isValid && one.split === undefined ? own : undefined, inheritsFrom, initial)
 }
 
 /** Sets one field of each of the routes; undefined removes it. */

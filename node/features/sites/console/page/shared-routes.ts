@@ -55,6 +55,10 @@ export function switchedRoutes(
   return [...own.filter(({ id }) => !copied.some((one) => one.id === id)), ...copied]
 }
 
+/** Whether a shared route has its own setting for a filter, which a switch for the whole site must not replace. */
+export const keepsSharedSetting = ({ split }: SiteRoute, field: string): boolean =>
+  split !== undefined && field in split.copies.at(-1)!
+
 function forNoHost(route: Route): Route {
   if (route.match === undefined) return route
   const { hostRegex: _hostRegex, ...match } = route.match
