@@ -21,7 +21,7 @@ const maxUnansweredIntervalMs = 500
 /** A flag is a bucket of one token, and is set until that has refilled. */
 const challengedFlag: Rate = { intervalMs: 120_000, burst: 1 }
 const confirmedFlag: Rate = { intervalMs: 3_600_000, burst: 1 }
-/** The number of a target's unanswered challenges is a flag of several tokens. */
+/** Counts a URL's unanswered challenges. One expires each minute. */
 const unansweredCount: Rate = { intervalMs: 60_000, burst: 60 }
 /** Taking a token at this rate returns the time that a flag has left, and does not change it. */
 const readFlag: Rate = { intervalMs: 0, burst: 1, maxDebtMs: confirmedFlag.intervalMs }
