@@ -4,7 +4,7 @@ import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/
 import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
 import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
 import type { SiteTraffic } from '../../api-schemas.ts'
-import { type Split, withCopies } from './shared-routes.ts'
+import { keepsSharedSetting, type Split, withCopies } from './shared-routes.ts'
 import { withPlaceholder } from './unknown-hosts.ts'
 
 export interface SiteRoute {
@@ -83,7 +83,8 @@ export function turnedOff(one: SiteRoute, { name, initial }: FilterKind, isValid
   if (effectiveSettings(one, name) === undefined) return own
   const inheritsFrom = isOn(settingsOf(one.listener, name)) ? one.listener : undefined
   // A copy without settings equals its shared route again, and is removed.
-  return withMode(name, 'off', isValid && one.split === undefined ? own : undefined, inheritsFrom, initial)
+  if (one.split !== undefined && inheritsFrom === undefined && !keepsSharedSetting(one, name)) return undefined
+  return withMode(name, 'off', isValid ? own : undefined, inheritsFrom, initial)
 }
 
 /** Sets one field of each of the routes; undefined removes it. */
