@@ -13,6 +13,7 @@ export function stepOfTier(tier: Tier, env: NodeJS.ProcessEnv): Group {
       : [
           commands.imageCluster(),
           commands.imageBonds(),
+          commands.imageRestore(),
           commands.imageUpdate('release'),
           commands.imageUpdate('bookworm'),
           commands.imageRollback(),

@@ -7,7 +7,7 @@ export const restoreMessages = defineMessages('restore', {
   auditRecords: 'records: {{names}}',
   firstUser: 'Password and second factor of {{name}} from the backup, in place of the one-time password',
   firstUserFactor:
-    'Second factor of {{name}} from the backup. The next sign-in needs its code and the present password. If the device is lost, remove the second factor before you sign out',
+    'Second factor of {{name}} from the backup. The next sign-in needs its code and the current password. If the device is lost, remove the second factor before you sign out',
   schedule: 'Scheduled change {{name}}, due {{time}}',
   refusedSchedule: 'Scheduled change {{name}}, listed as refused',
   acmeAccounts: 'ACME accounts: {{count}}',

@@ -74,10 +74,11 @@ const served = (): Promise<true> =>
   )
 
 /** Applies the saved settings on trial, and ends the trial with `decision` once the VIP serves. */
-async function trySettings(call: Call, decision: 'confirm' | 'revert'): Promise<void> {
+async function trySettings(call: Call, saved: object, decision: 'confirm' | 'revert'): Promise<void> {
   const { changes } = (await call<SettingsRestoreView>('POST', '/system/node1/restore', {})).body
   ok(changes.length > 0)
   await served()
+  deepStrictEqual(await networkOf(call), saved)
   await call('POST', `/system/node1/${decision}`)
 }
 
@@ -101,9 +102,9 @@ export const replacement: Case = {
     const restored = await call('POST', '/restore', { backup, passphrase }, { 'If-Match': `"${revision}"` })
     match(String(restored.bytes), /restore\.settingsOffered/)
     const bare = await networkOf(call)
-    await trySettings(call, 'revert')
+    await trySettings(call, saved, 'revert')
     deepStrictEqual(await networkOf(call), bare)
-    await trySettings(call, 'confirm')
+    await trySettings(call, saved, 'confirm')
     deepStrictEqual(await networkOf(call), saved)
     log('the settings were tried, reverted, tried again and confirmed')
 

@@ -27,7 +27,7 @@ export function firstUserOf(
 }
 
 /**
- * The first administrator's second factor from another cluster's backup. The console makes that user choose a password
+ * The first administrator's second factor, for a cluster without other users. The console makes that user choose a password
  * before a restore. The password stays, but must not be the only protection of an account that had two.
  */
 export function firstUserFactorOf(
@@ -38,7 +38,8 @@ export function firstUserFactorOf(
 ): StoredSecondFactor | undefined {
   const accounts = [state.user(firstUser), users.find(({ name }) => name === firstUser)]
   const isInUse = accounts.every((user) => user?.mustChangePassword === false && user.external === undefined)
-  if (!isInUse || clusterId === state.clusterId || state.secondFactor(firstUser) !== undefined) return undefined
+  const isNewCluster = clusterId !== state.clusterId && state.users.length === 1
+  if (!isInUse || !isNewCluster || state.secondFactor(firstUser) !== undefined) return undefined
   const factor = secondFactors.find(({ user }) => user === firstUser)
   return factor !== undefined && isReadable(factor, sealer) ? factor : undefined
 }

@@ -490,18 +490,30 @@ for (const [title, saved] of Object.entries({
     t.is(node.state().secondFactor('admin'), undefined)
   })
 
-test("bug: a first administrator who has chosen a password gets the second factor of another cluster's backup", async (t) => {
+test('bug: a first administrator who has chosen a password gets the second factor back, but only in a new cluster', async (t) => {
   const { node } = t.context
   const file = await withUnusedAdmin(t.context, commandLevel, { clusterId: 'f'.repeat(32) })
-  const user = { ...node.state().user('admin'), passwordHash: 'chosen', mustChangePassword: false }
+  const user = {
+    ...node.state().user('admin'),
+    passwordHash: node.state().user('anna').passwordHash,
+    mustChangePassword: false,
+  }
   await node.submit({ kind: 'user-put', actor: local, user })
+  const session = await call(t.context.api, 'POST', '/session', {
+    body: { name: 'admin', password: passwords.administrator },
+  })
+  const asAdmin = { ...t.context, token: async () => session.body.token }
   const before = node.state().user('admin')
-  const { additions, leftOut } = await restore(t.context, file)
+  await restore(t.context, file)
+  t.is(node.state().secondFactor('admin'), undefined)
+  for (const { name } of node.state().users)
+    if (name !== 'admin') await node.submit({ kind: 'user-delete', actor: local, name })
+  const { additions, leftOut } = await restore(asAdmin, file)
   t.like(additions, [{ textCoded: { code: 'restore.firstUserFactor' } }])
   t.false(leftOut!.some(({ textCoded }) => textCoded.code === 'restore.secondFactors'))
   t.deepEqual(node.state().user('admin'), before)
   t.like(node.state().secondFactor('admin'), { usedStep: 7 })
-  t.false((await restore(t.context, file)).applied)
+  t.false((await restore(asAdmin, file)).applied)
 })
 
 test('a restore whose first user, schedule or records are rejected changes nothing', async (t) => {

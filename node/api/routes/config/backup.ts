@@ -100,7 +100,7 @@ export function backupRoutes(app: FastifyInstance, options: RouteOptions): void 
       bodyLimit: maxRestoreBytes,
       summary: 'Restore a backup as one change',
       description:
-        '`dryRun` only reports the changes. The configuration becomes a new revision, which a rollback undoes. Existing files and users are kept, except for a first administrator who still has the one-time password. So are existing certificates, unless `replaceCertificates` is set. The audit log records the user and the backup. If-Match is required, except for a dry run.',
+        '`dryRun` only reports the changes. The configuration becomes a new revision, which a rollback undoes. Existing files and users are kept. So are existing certificates, unless `replaceCertificates` is set. In a new cluster, `admin` gets its second factor back, and its password if it still has the one-time password. The audit log records the user and the backup. If-Match is required, except for a dry run.',
       querystring: RestoreQuery,
       headers: {
         type: 'object',
