@@ -168,10 +168,11 @@ skipIf(test, impossible)('no two servers take writes at once, through failures o
   t.is((await holder.api('PUT', '/pools/renamed/active-member', { member: b })).status, 200)
   await writesReach(b, 'while one disk is stalled')
   for (const node of voters) setHardware(lab, node, { isStalled: true })
-  const change = holder.api('PUT', '/pools/renamed/active-member', { member: a })
+  // The request may time out before the disks recover.
+  const change = Promise.allSettled([holder.api('PUT', '/pools/renamed/active-member', { member: a })])
   await writesReach(b, 'while all disks are stalled, for longer than a lease', nodes, 6000)
   for (const node of voters) setHardware(lab, node, { isStalled: false })
-  await Promise.allSettled([change])
+  await change
   await writesReach(a, 'after the disks have recovered')
   t.is((await holder.api('PUT', '/pools/renamed/active-member', { member: c })).status, 200)
   await writesReach(c, 'after another switch')
