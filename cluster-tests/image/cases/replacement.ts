@@ -104,6 +104,7 @@ export const replacement: Case = {
     const bare = await networkOf(call)
     await trySettings(call, saved, 'revert')
     deepStrictEqual(await networkOf(call), bare)
+    await served()
     await trySettings(call, saved, 'confirm')
     deepStrictEqual(await networkOf(call), saved)
     log('the settings were tried, reverted, tried again and confirmed')
@@ -112,6 +113,8 @@ export const replacement: Case = {
     await machine.cutPower()
     await machine.start()
     await served()
+    // On one emulated processor, the serving node leaves the agent little time to start.
+    deepStrictEqual(await waitFor('the settings after a power cut', () => networkOf(call), patience), saved)
     const shell = await Shell.open(machine.serial)
     for (const [command, wanted] of Object.entries(evidence)) {
       const output = await shell.run(`${command} 2>&1 | cat`)
