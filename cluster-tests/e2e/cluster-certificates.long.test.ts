@@ -169,6 +169,7 @@ scenario(
     const serves = await serveSite(cluster)
     await untilStates(cluster, 'current,current,current')
     const { ca } = loadCredentials(directory)
+    await cluster.until('node2', 'its API reports a quorum', ({ quorum }) => quorum)
 
     await cluster.kill('witness')
     const { notAfterEpochMs } = (await cluster.api<AuthorityView>('node2', 'POST', '/authority/renew')).body
