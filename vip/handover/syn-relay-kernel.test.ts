@@ -52,6 +52,8 @@ for (const virtualMac of [undefined, 0x4d]) {
       // Use long leases: one that expired in a slow test would cause a second move.
       a.lease(1, 60_000)
       await a.reaches('held')
+      // In a cluster, the holder's status reports tell its virtual MAC address from that of a VRRP router.
+      if (virtualMac !== undefined) b.heldElsewhere([v4, v6])
       const servers = [hosts.script('a', server), hosts.script('b', server)]
       for (const host of ['a', 'b'] as const)
         await until(`${host} listens`, async () => (await hosts.in(host, 'ss', '-Htln', 'sport = 7000')).output !== '')
@@ -61,6 +63,7 @@ for (const virtualMac of [undefined, 0x4d]) {
         async () => (await hosts.in('client', 'ss', '-Htan', 'dport = 7000')).output !== '',
       )
       await a.close()
+      b.heldElsewhere([])
       // Long enough for several SYNs to reach a closed fence.
       await delay(60)
       b.lease(2, 60_000)
