@@ -43,7 +43,7 @@ export function SiteFilters({ routes: all }: { readonly routes: readonly SiteRou
       <Fragment key={field}>
         {switched.length > 0 && control(switched)}
         {kept.length > 0 && (
-          <Hint px="md" pb="sm">
+          <Hint px="sm" pb="sm">
             {t('page.keptSetting', { field, routes: kept.map(({ id }) => id).join(', ') })}
           </Hint>
         )}

@@ -46,7 +46,10 @@ export function switchedRoutes(
   const copied = inherited.flatMap((one): SiteRoute[] => {
     const shared = find(document, one, '')
     if (shared === undefined || one.copies === undefined) return []
-    const split = { before: one.route, copies: one.copies.map((names) => ({ ...forNoHost(shared.route), ...names })) }
+    const split = {
+      before: one.route,
+      copies: one.copies.map(({ name, hosts }) => ({ ...forNoHost(shared.route), name, hosts: [...hosts] })),
+    }
     const route = split.copies.at(-1)!
     const id = `${one.listener}/${route.name}`
     const otherHosts = route.hosts.filter((name) => name !== host)
