@@ -32,7 +32,8 @@ export async function startMember(
   t: ExecutionContext,
   respond: RequestListener = report,
 ): Promise<{ server: Server; port: number }> {
-  const server = createServer({ keepAliveTimeout: 60_000 }, respond).listen(0, '127.0.0.1')
+  // Each concurrent stream becomes a connection, and thousands would overflow the default backlog.
+  const server = createServer({ keepAliveTimeout: 60_000 }, respond).listen(0, '127.0.0.1', 4096)
   await once(server, 'listening')
   t.teardown(() => server.close().closeAllConnections())
   return { server, port: (server.address() as AddressInfo).port }

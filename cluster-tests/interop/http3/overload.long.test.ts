@@ -47,7 +47,7 @@ testWith(
     t.deepEqual(new Set([200, ...outcomes]), new Set([200, 'TimeoutError']))
 
     for (const response of (await uploads).flatMap(({ responses }) => responses)) {
-      t.like(response, { status: 200, code: noError })
+      t.like(response, { status: 200, code: noError }, String(response.body))
       t.is(JSON.parse(response.body).sha256, sha256(body))
     }
     t.is(await page.evaluate(`fetch('/after').then((response) => response.status)`), 200)
