@@ -16,7 +16,7 @@ test('bug: a node that catches up from a snapshot stops serving purged responses
   const member = createServer((_request, response) => response.setHeader('Cache-Control', 'max-age=600').end(content))
   await once(member.listen(0, '127.0.0.1'), 'listening')
   let state = ClusterState.empty()
-  const cluster = { state: () => state, isLeader: () => false } as ServiceCluster
+  const cluster = { state: () => state, isLeader: () => false, isCurrent: () => true } as ServiceCluster
   const { test: proxy, services, stop } = await startServiceProxy(1, { cluster })
   t.teardown(async () => {
     await stop()
