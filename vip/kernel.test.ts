@@ -109,8 +109,9 @@ for (const asOnOldKernels of [false, true]) {
         t.log(`last answer ${Math.round(answers.at(-1)! - frozenMs)} ms after the freeze`)
         t.true(answers.at(-1)! - frozenMs < leaseMs + eyeMs)
       }
-      // A new lease still works.
-      await held(holder)
+      // A new lease still works. It is long, so that a late renewal cannot close the fence during the pings.
+      holder.lease(1, 30_000)
+      await holder.reaches('held')
       t.true(await hosts.answers(v4, true))
       t.true(await hosts.answers(v6, true))
     },
