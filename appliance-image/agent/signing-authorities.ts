@@ -31,7 +31,10 @@ function maySign({ raw }: X509Certificate): boolean {
   return bits !== 0
 }
 
-/** A CA is no signer: in RAUC's keyring, it would admit certificates of any purpose. */
+/**
+ * Whether one of the CAs issued `signer` for signing. A CA certificate is refused: in RAUC's keyring, it would admit
+ * certificates of any purpose.
+ */
 export const isSignerOf = (authorities: readonly X509Certificate[], signer: X509Certificate): boolean =>
   !signer.ca &&
   hasDefaultPurpose(signer) &&

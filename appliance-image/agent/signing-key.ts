@@ -48,7 +48,7 @@ export class SigningKey {
     return !hasFingerprint(this.#image, await this.fingerprint())
   }
 
-  /** Makes the other image trust the present key. It does so already if a trusted CA has issued that key. */
+  /** Stores the trusted key, so that it still applies after a rollback. A key from a trusted CA needs no entry. */
   async keep(): Promise<void> {
     if (!isSignerOf(this.authorities, this.#image)) await this.trust(await this.fingerprint())
   }
