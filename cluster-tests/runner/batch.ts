@@ -3,6 +3,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import type { HostEvent } from './host.ts'
+import { Leftovers } from './leftovers.ts'
 import { cacheFolder, root } from './paths.ts'
 import type { Report } from './report.ts'
 
@@ -50,6 +51,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
     ...(report.skipsFail ? ['--refuse-only'] : []),
     ...files,
   ]
+  const leftovers = new Leftovers()
   const host = spawn(command, args, {
     cwd: root,
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -57,6 +59,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
       NODE_COMPILE_CACHE: cacheFolder,
       ...process.env,
       ...env,
+      ...leftovers.env,
       // Large buffers always come zeroed from the kernel. Otherwise glibc reuses them, and clears pages that no test
       // touches.
       MALLOC_MMAP_THRESHOLD_: '262144',
@@ -120,6 +123,7 @@ async function runHost({ files, transport, isIsolated, match = [], env }: Batch,
   const [[code, signal]] = await Promise.all([once(host, 'exit'), host.connected && once(host, 'disconnect')])
   clearTimeout(timer)
   if (finishedCount < files.length) {
+    leftovers.kill()
     await Promise.race([once(host, 'close'), new Promise((resolve) => setTimeout(resolve, 1000))])
     const stalled = pending.size > 0 ? 'had no result' : 'left something open, and did not end'
     const cause = hasTimedOut ? `${stalled} for ${limitMs / 1000} s` : `ended its process with ${signal ?? code}`
