@@ -25,6 +25,12 @@ withBrowser('a pool gets one active member and more checks, and its member is sw
     )
 
     await page.goto(`/pools/${pool}`)
+    // These lines load last. They push the field out of the window, which hides its open list.
+    await page.getByText('Too little history for a forecast').waitFor()
+    await page
+      .getByText(/Revision \d+/)
+      .first()
+      .waitFor()
     await choose('Balancing', 'Single active')
     await page.getByRole('button', { name: 'Combined checks' }).click()
     await page.getByTestId('add-check').click()
