@@ -138,11 +138,13 @@ PreferredSource=10.0.0.11
 [Route]
 Destination=0.0.0.0/0
 Gateway=10.0.0.1
+GatewayOnLink=yes
 PreferredSource=10.0.0.11
 
 [Route]
 Destination=10.20.0.0/16
 Gateway=10.0.0.2
+GatewayOnLink=yes
 PreferredSource=10.0.0.11
 
 [Route]

@@ -44,6 +44,24 @@ inDatacenter('two networks with a gateway each: own addresses and VIPs respond b
   await until(async () => (await site.shell('ip route get 10.81.8.1')).includes('dev card2 src 10.81.2.11'))
 })
 
+inDatacenter('bug: interfaces with VIPs keep their gateways through repeated changes', async (t) => {
+  await using site = await openDatacenter()
+  for (let round = 0; round < 40; round++) {
+    const preferred = 1 + (round % 2)
+    await site.configure({ cards: [1, 2].map((card) => ({ ...routed(card), preferGateway: card === preferred })) })
+    let routes = ''
+    const hasGateways = async () => {
+      routes = await site.shell('ip -4 route show table all; ip route get 10.81.8.1')
+      return routes.match(/^default/gm)?.length === 4 && routes.includes(`10.81.8.1 via 10.81.${preferred}.1`)
+    }
+    await until('both gateways in the main table and their own', hasGateways, () => routes)
+    // New VIPs are secondary addresses, which the next change promotes.
+    for (const card of [1, 2])
+      await site.shell(`ip -4 address flush dev card${card} dynamic; ${addVip(`10.81.${card}.100/24`, card)}`)
+  }
+  t.notRegex(await site.shell('cat /run/networkd.log'), /Could not set route/)
+})
+
 inDatacenter('a DHCP management interface responds by the gateway of its lease', async (t) => {
   await using site = await openDatacenter()
   await site.start(

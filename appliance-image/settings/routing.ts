@@ -95,7 +95,7 @@ export class Routing {
       ...listedRoutes(one, family),
     ].map((route: Keys) =>
       section('Route', {
-        ...route,
+        ...withOnLinkGateway(one, route),
         PreferredSource: sourceOf(one, route),
         ...(isDefaultRoute(String(route['Destination'])) && { Metric }),
       }),
@@ -117,7 +117,7 @@ export class Routing {
       ...(hasStaticGateway(one, family) ? [] : [{ Gateway: family === 4 ? '_dhcp4' : '_ipv6ra' }]),
     ]
     return [
-      ...routes.map((route) => section('Route', { ...route, Table })),
+      ...routes.map((route) => section('Route', { ...withOnLinkGateway(one, route), Table })),
       rule(1000 + one.rank, { FirewallMark: mainTableMark, Table: 'main' }),
       ...subnets.map((From) => rule(2000 + one.rank, { From, IncomingInterface: 'lo', Table })),
       isDynamic(one, family) ? rule(3000 + one.rank, { FirewallMark, Table: 'main', SuppressPrefixLength: 0 }) : '',
@@ -156,6 +156,18 @@ function subnetsOf({ addresses }: Addressing, family: Family): string[] {
 function sourceOf({ addresses }: Addressing, route: Keys): string | undefined {
   const target = String(route['Gateway'] ?? route['Destination']).split('/')[0]!
   return familyOf(target) === 4 ? addresses.find((own) => isNeighbour([own], target))?.split('/')[0] : undefined
+}
+
+/**
+ * While an interface with a VIP is reconfigured, systemd-networkd may add a route before that of its gateway's subnet.
+ * Without this flag the kernel refuses it, and the interface stays without the route. This affects systemd 252.
+ */
+function withOnLinkGateway({ addresses }: Addressing, route: Keys): Keys {
+  const gateway = route['Gateway']
+  if (typeof gateway !== 'string' || !ipaddr.IPv4.isValid(gateway)) return route
+  // The kernel refuses the flag for a route through the interface's own address.
+  const isOwn = addresses.some((own) => own.startsWith(`${gateway}/`))
+  return !isOwn && isNeighbour(addresses, gateway) ? { ...route, GatewayOnLink: 'yes' } : route
 }
 
 const linkRoute = (to: string): Keys => ({ Destination: to, Scope: familyOf(to) === 4 ? 'link' : undefined })
