@@ -200,6 +200,11 @@ export const SiteSettings = Type.Object({
         {
           listener: Type.String(),
           route: Nullable(Type.String()),
+          paths: Type.Optional(
+            Type.Array(Type.String(), {
+              description: 'The paths of the copies, if the route also has some for ACME challenges.',
+            }),
+          ),
           copies: Type.Optional(
             List(
               Type.Object(

@@ -439,6 +439,25 @@ test("bug: a filter switch covers the site's hostless routes and default pool, b
   t.deepEqual(filtered(before, shop, undefined, filtered(before, shop, access)), before)
 })
 
+test('bug: a filter switch covers the other paths of a shared route that also serves ACME challenges', (t) => {
+  const mixed = { name: 'mixed', paths: ['/.well-known', '/api'], pool: 'old' }
+  const before = withRoutes([mixed, main])
+  const after = restricted(before, shop)
+  t.like(routesIn(withoutExtensions(after)), [
+    { hosts: [shop], paths: ['/api'], pool: 'old', access },
+    { ...mixed, access: undefined },
+    { ...main, access },
+  ])
+  t.like(extensionsIn(after), [{ paths: ['/api'], pool: 'old', access }])
+  t.deepEqual(restricted(after, shop), after)
+  t.deepEqual(withoutExtensions(filtered(after, shop, undefined)), before)
+  const catchAll = { ...mixed, paths: ['/.well-known', '/'] }
+  t.like(routesIn(restricted(withRoutes([{ ...main, paths: ['/cart'] }, catchAll]), shop)), [
+    { paths: ['/cart'], access },
+    { hosts: [shop], paths: catchAll.paths, access },
+  ])
+})
+
 test("bug: a neighbor's filter switch keeps a refusal on a site's former servers", (t) => {
   const guarded = edited(withRoutes([main, { ...blog, hosts: [www] }], { pool: 'shop' }), refusal)
   const moved = edited(guarded, { servers: ['192.0.2.77'] })

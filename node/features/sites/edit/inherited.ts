@@ -2,16 +2,25 @@
 import type { Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import { conditionsOf } from '../../../config/sites/reach.ts'
-import { isNamedAfter, listsAny, listsOnly } from '../../../config/sites/route-hosts.ts'
+import { isNamedAfter, listsAny, listsOnly, matchesAllPaths } from '../../../config/sites/route-hosts.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import type { SiteDraft } from './draft.ts'
 import { copierFor, nestedSites } from './split.ts'
 
 type Inherited = NonNullable<SiteSettings['inherited']>[number]
 
-/** A site's filter must not keep a certificate authority from the ACME client that all sites share. */
-const takesFilters = (route: Route): boolean =>
-  isServing(route) && route.passthrough !== true && !/acme\\*-challenge|well\\*-known[\\/]*"/.test(conditionsOf(route))
+const namesChallenges = (json: string): boolean => /acme\\*-challenge|well\\*-known[\\/]*"/.test(json)
+
+/**
+ * The part of a route that gets a site's filters, if any. They must not keep a certificate authority from the ACME
+ * client that all sites share, so its paths are left out, unless the route is for all paths anyway.
+ */
+function filteredPart(route: Route): Route | undefined {
+  if (!isServing(route) || route.passthrough === true) return undefined
+  if (matchesAllPaths(route) || !namesChallenges(conditionsOf(route))) return route
+  const part = { ...route, paths: route.paths.filter((path) => !namesChallenges(JSON.stringify(path))) }
+  return part.paths.length === 0 || namesChallenges(conditionsOf(part)) ? undefined : part
+}
 
 export function inheritedOf(draft: SiteDraft): Inherited[] {
   const reached = draft.routes.filter(({ hosts }) => hosts.length > 0)
@@ -19,16 +28,21 @@ export function inheritedOf(draft: SiteDraft): Inherited[] {
     const copy = copierFor(listener)
     const nested = nestedSites(listener, draft.hosts)
     // Of routes with equal conditions, only the first gets requests. It may be an earlier copy of the second.
-    const groups = Map.groupBy(placed, ({ route, hosts }) => conditionsOf(route) + hosts.toSorted().join())
+    const groups = Map.groupBy(
+      placed,
+      ({ route, hosts }) => conditionsOf(filteredPart(route) ?? route) + hosts.toSorted().join(),
+    )
     return [...groups.values()].flatMap(([first, second]): Inherited[] => {
       const own = first!.route
       const isCopied = second !== undefined && listsOnly(own, draft.hosts) && isNamedAfter(own, second.route)
       const { route, hosts } = isCopied ? second : first!
       if (listsAny(route, [draft.host])) return []
       const inherited = { listener: listener.name, route: listener.routes.includes(route) ? route.name : null }
-      if (!takesFilters(route) || listener.managedBy !== undefined) return [inherited]
+      const part = filteredPart(route)
+      if (part === undefined || listener.managedBy !== undefined) return [inherited]
       const copies = isCopied ? [own] : [...copy(route, nested.get(route) ?? []), ...copy(route, hosts)]
-      return [{ ...inherited, copies: copies.map((one) => ({ name: one.name, hosts: [...one.hosts] })) }]
+      const paths = part === route ? {} : { paths: [...part.paths] }
+      return [{ ...inherited, ...paths, copies: copies.map((one) => ({ name: one.name, hosts: [...one.hosts] })) }]
     })
   })
 }

@@ -46,9 +46,10 @@ export function switchedRoutes(
   const copied = inherited.flatMap((one): SiteRoute[] => {
     const shared = find(document, one, '')
     if (shared === undefined || one.copies === undefined) return []
+    const original = { ...forNoHost(shared.route), ...(one.paths && { paths: [...one.paths] }) }
     const split = {
       before: one.route,
-      copies: one.copies.map(({ name, hosts }) => ({ ...forNoHost(shared.route), name, hosts: [...hosts] })),
+      copies: one.copies.map(({ name, hosts }) => ({ ...original, name, hosts: [...hosts] })),
     }
     const route = split.copies.at(-1)!
     const id = `${one.listener}/${route.name}`
