@@ -71,8 +71,8 @@ export class LoopbackCluster {
   }
 
   /**
-   * Creates and starts all members, and waits until they vote. `beforeStart` may add files to the first member's
-   * directory.
+   * Creates and starts all members, and waits until they vote and every node's API responds. `beforeStart` may add files
+   * to the first member's directory.
    */
   async create(beforeStart?: () => void): Promise<void> {
     const [first = '', ...others] = this.#ids
@@ -96,6 +96,9 @@ export class LoopbackCluster {
       this.start(id)
       await this.until(first, `${id} votes`, ({ nodes }) => nodes.some((node) => node.id === id && node.voter))
     }
+    // The control process votes before the data plane, which serves the API, has started.
+    for (const id of others.filter((one) => one !== 'witness'))
+      await this.until(id, 'its API reports a quorum', ({ quorum }) => quorum)
   }
 
   /** `overrides` apply to this run only. */

@@ -68,7 +68,6 @@ testWith('pebble')('DNS-01 uses the zones of the cluster, and the CLI drains its
   t.like(listener, { name: 'dns', protocol: 'dns' })
   t.deepEqual(listener!.problems, [])
 
-  await cluster.until('node2', 'its API reports a quorum', ({ quorum }) => quorum)
   const gslb = async (...args: string[]): Promise<string> => (await cluster.haechi('node2', 'gslb', ...args)).output
   t.regex(await gslb('drain', 'here'), /Site here is drained/)
   await gets('192.0.2.2')
