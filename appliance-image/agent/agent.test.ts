@@ -305,6 +305,19 @@ test('the agent asks RAUC again if it did not know the booted slot yet', async (
   t.is((await status(agent)).slot, 'A')
 })
 
+test('bug: status requests on both sockets share one slow query of RAUC', async (t) => {
+  const agent = await agentOf(t)
+  const slowQuery = Promise.withResolvers<void>()
+  agent.looks = () => slowQuery.promise
+  const sockets = [agent.socket, agent.consoleSocket, agent.socket, agent.consoleSocket]
+  const statuses = Promise.all(sockets.map((socket) => askAgent<AgentStatus>('GET', '/status', {}, socket)))
+  // A socket's connections are accepted in order, so the status requests have arrived by then.
+  for (const socket of sockets) await askAgent('GET', '/settings', {}, socket)
+  slowQuery.resolve()
+  for (const { slot } of await statuses) t.is(slot, 'A')
+  t.is(agent.ran.filter((line) => line.includes('rauc status')).length, 1)
+})
+
 test('unconfirmed network settings are reverted, and the node cannot enable ssh', async (t) => {
   const agent = await agentOf(t)
   const settings = async () =>

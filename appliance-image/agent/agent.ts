@@ -14,7 +14,6 @@ import { moveNode } from './node-address.ts'
 import { resetPassword } from './password-reset.ts'
 import { setServeAlone } from './serve-alone.ts'
 import type { Run } from './program.ts'
-import { type Slots, slots } from './rauc.ts'
 import { currentRecord, readRecord, type Release } from './record.ts'
 import { Refusal } from './refusal.ts'
 import { releaseRoutes } from './release-routes.ts'
@@ -120,21 +119,12 @@ export function agentRoutes(options: AgentOptions, isConsole: boolean): readonly
 }
 
 function statusReader(options: AgentOptions, directory: string, rollback: Rollback): () => Promise<AgentStatus> {
-  const { data, release, bootId, run, updates, settings } = options
-  /** RAUC's status, cached until the next installation: only that changes it, and a query costs a CPU second. */
-  let cached: { readonly after: AgentStatus['installation']; readonly slots: Slots } | undefined
-  async function slotsAfter(installation: AgentStatus['installation']): Promise<Slots> {
-    if (cached !== undefined && (installation === cached.after || installation.state === 'running')) return cached.slots
-    const found = await slots(run)
-    if (found.booted !== '') cached = { after: installation, slots: found }
-    return found
-  }
-
+  const { data, release, bootId, updates, settings } = options
   return async () => {
     // Read this before the record: a finished installation has already written its record.
     const { installation } = updates
     // Read the record before the slow RAUC query.
-    const found = Promise.resolve().then(() => slotsAfter(installation))
+    const found = Promise.resolve().then(() => updates.slotsAfter(installation))
     // After an installation during this boot, no earlier update can still be undecided.
     const running = found.then(({ booted: slot }) => ({ slot, version: release.version, bootId }))
     const [{ booted, otherVersion }, { bsize, blocks, bavail }, update, bundle, { settings: current }] =

@@ -12,7 +12,7 @@ import { applianceMessages } from '../../messages/en/appliance.ts'
 import { replaceFile } from '../../consensus/storage/durable-file.ts'
 import type { AgentStatus, BundleView, UpdateRecord } from '../../node/operations/updates/agent.ts'
 import type { Run } from './program.ts'
-import { install, leave, slots, stay } from './rauc.ts'
+import { install, leave, type Slots, slots, stay } from './rauc.ts'
 import {
   dropRecord,
   prepareRecord,
@@ -61,6 +61,7 @@ export class Updates {
   #installation: AgentStatus['installation'] = { state: 'none', version: '', percent: 0, text: '' }
   #isReceiving = false
   #installingSinceMs = 0
+  #slotsQuery: { readonly after: AgentStatus['installation']; readonly result: Promise<Slots> } | undefined
 
   constructor(options: UpdatesOptions) {
     this.#options = options
@@ -84,6 +85,19 @@ export class Updates {
 
   get installation(): AgentStatus['installation'] {
     return this.#installation
+  }
+
+  /**
+   * RAUC's status, cached until the next installation, which alone changes it. Concurrent callers share one query: it
+   * costs a CPU second, and RAUC works through those of callers that have timed out before it marks a release good.
+   */
+  async slotsAfter(installation: AgentStatus['installation']): Promise<Slots> {
+    if (this.#slotsQuery === undefined || (installation !== this.#slotsQuery.after && installation.state !== 'running'))
+      this.#slotsQuery = { after: installation, result: slots(this.#options.run) }
+    const query = this.#slotsQuery
+    const found = await query.result
+    if (found.booted === '' && this.#slotsQuery === query) this.#slotsQuery = undefined
+    return found
   }
 
   /** Why the last uploaded release was refused; empty if it was accepted. */
