@@ -4,6 +4,7 @@ import type { Case } from '../case.ts'
 import { ImageCluster, startBackend } from '../cluster.ts'
 import type { MemberName } from '../plan.ts'
 import { dilation } from '../../lab/slow-clock.ts'
+import { waitFor } from '../../lab/wait.ts'
 import { tenures, Watch } from '../watch.ts'
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
@@ -19,10 +20,20 @@ export const failover: Case = {
     const cluster = new ImageCluster(lab)
     await cluster.start()
     const watch = await Watch.begin()
-    await watch.answered(600_000)
+    await watch.answered(900_000)
     log(`${since()}: the VIP answers`)
     const holder = await cluster.whole('node1', 600_000)
     log(`${since()}: all three are members, ${holder} holds the VIP`)
+    // A node votes before its data plane has started, and a blackout would include the rest of that start.
+    await waitFor(
+      'intact redundancy',
+      async () => {
+        const redundancy = (await cluster.overview('node1')).state?.redundancy
+        return redundancy?.state === 'redundant' || JSON.stringify(redundancy ?? null)
+      },
+      { timeoutMs: 600_000, everyMs: 4000 },
+    )
+    log(`${since()}: redundancy is intact`)
     await watch.steady(10, 120_000)
 
     const faultMs = monotonicMs()
