@@ -195,7 +195,11 @@ test('in a cluster, the holder of the VIP opens the sealed header and exports un
 
   let traceparent = ''
   await until('the VIP serves', async () => {
-    traceparent = (await fetchOnce('http://127.27.5.2:8080/')).body
+    // The holder opens the port only once it has applied the revision, and has taken the new VIP.
+    const response = await fetchOnce('http://127.27.5.2:8080/').catch((error) => {
+      if (error.code !== 'ECONNREFUSED') throw error
+    })
+    traceparent = response?.body ?? ''
     return traceparent.startsWith('00-')
   })
   const [attempt] = attemptsOf(await spansOf(exports, traceparent))
