@@ -88,8 +88,8 @@ export class Updates {
   }
 
   /**
-   * RAUC's status, cached until the next installation, which alone changes it. Concurrent callers share one query: it
-   * costs a CPU second, and RAUC works through those of callers that have timed out before it marks a release good.
+   * RAUC's status, cached until the next installation, which alone changes it. Concurrent callers share one query.
+   * Each query costs a CPU second, so a queue of them would delay the health gate's call that marks a release good.
    */
   async slotsAfter(installation: AgentStatus['installation']): Promise<Slots> {
     if (this.#slotsQuery === undefined || (installation !== this.#slotsQuery.after && installation.state !== 'running'))

@@ -12,8 +12,8 @@ type Inherited = NonNullable<SiteSettings['inherited']>[number]
 const namesChallenges = (json: string): boolean => /acme\\*-challenge|well\\*-known[\\/]*"/.test(json)
 
 /**
- * The part of a route that gets a site's filters, if any. They must not keep a certificate authority from the ACME
- * client that all sites share, so its paths are left out, unless the route is for all paths anyway.
+ * The part of a route that gets a site's filters, if any. Filters must not block ACME challenges, so their paths are
+ * left out, unless the route matches all paths.
  */
 function filteredPart(route: Route): Route | undefined {
   if (!isServing(route) || route.passthrough === true) return undefined
