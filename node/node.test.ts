@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { createServer as createHttpServer } from 'node:http'
 import { createServer, type AddressInfo, type Server } from 'node:net'
-import { constants, tmpdir } from 'node:os'
+import { constants, getPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect as connectTls } from 'node:tls'
 import { fileURLToPath } from 'node:url'
@@ -210,6 +210,16 @@ test.serial('bug: SIGUSR1 opens no debugger port in either process', async (t) =
     t.regex(readFileSync(`/proc/${pid}/cmdline`, 'utf8'), /--disable-sigusr1/)
   }
   t.is((await node.ready()).quorum, true)
+})
+
+const asRoot = skipIf(test.serial, whyNoRoot())
+
+asRoot("bug: no thread of the control process has a lower priority than the proxy's workers", async (t) => {
+  const node = await make(t)
+  node.start()
+  await node.ready()
+  const priorities = readdirSync(`/proc/${node.process.pid}/task`).map((thread) => getPriority(Number(thread)))
+  t.deepEqual(new Set(priorities), new Set([-15]))
 })
 
 const autogroup = '/proc/self/autogroup'

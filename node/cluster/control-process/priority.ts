@@ -10,11 +10,9 @@ export const heartPriority: number = -15
 export function raisePriority(log: Log): void {
   try {
     setPriority(0, heartPriority)
-    // On Linux that affects only this thread. Every vote and commit also waits for the threads that write the log.
-    for (const thread of readdirSync('/proc/self/task')) {
-      if (readFileSync(`/proc/self/task/${thread}/comm`, 'utf8').startsWith('libuv-worker'))
-        setPriority(Number(thread), heartPriority)
-    }
+    // On Linux that affects only this thread, which also waits for the others: libuv's write the log, and V8's collect
+    // garbage and compile. Even passing a task to V8's threads can block until an earlier one has had a CPU.
+    for (const thread of readdirSync('/proc/self/task')) setPriority(Number(thread), heartPriority)
   } catch {
     log('debug', 'priority not raised: not permitted')
   }
