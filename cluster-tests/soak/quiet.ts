@@ -3,7 +3,6 @@
  * stalls the data plane for 500 ms every 10 s. `loss` drops 5 % of the frames between nodes.
  */
 import { readdirSync, readFileSync } from 'node:fs'
-import { cpus } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { monotonicMs } from '../drills/measure/clock.ts'
@@ -12,6 +11,7 @@ import type { Lab } from '../lab/lab.ts'
 import { runCommand, type LinkLoss } from '../lab/network.ts'
 import { ports } from '../lab/plan.ts'
 import { Clients } from '../drills/clients.ts'
+import { measureCpuUse } from './cpu-use.ts'
 import { calm } from './settle.ts'
 import { Watcher, type HeartFigures } from './watcher.ts'
 
@@ -58,22 +58,6 @@ function inWords({ stdout, stderr }: { readonly stdout: string; readonly stderr:
   const rate = /Requests\/sec:.*/.exec(stdout)?.[0].replaceAll(/\s+/g, ' ') ?? `wrk: ${stderr.trim()}`
   const errors = /Socket errors:.*|Non-2xx.*/.exec(stdout)?.[0]
   return errors === undefined ? rate : `${rate} (${errors.trim()})`
-}
-
-interface Times {
-  readonly busy: number
-  readonly all: number
-}
-
-function processorTimes(): Times {
-  let busy = 0
-  let all = 0
-  for (const { times } of cpus()) {
-    const sum = times.user + times.nice + times.sys + times.irq
-    busy += sum
-    all += sum + times.idle
-  }
-  return { busy, all }
 }
 
 /** Threads of a data-plane process by what they are for. */
@@ -125,7 +109,7 @@ export async function quiet({ lab, minutes, mode, log }: QuietOptions): Promise<
   const watcher = new Watcher(lab.cluster.serving())
   const childrenBefore = [holder, other].map((node) => node.childPid())
   const endMs = monotonicMs() + minutes * 60_000
-  const timesBefore = processorTimes()
+  const cpuUse = measureCpuUse()
   watcher.start()
   if (mode === 'load') {
     // More connections than workers, for as long as it lasts; also through the other node, so that the cores stay full
@@ -185,8 +169,7 @@ export async function quiet({ lab, minutes, mode, log }: QuietOptions): Promise<
     }
   }
   await watcher.stop()
-  const timesAfter = processorTimes()
-  const busy = Math.round((1000 * (timesAfter.busy - timesBefore.busy)) / (timesAfter.all - timesBefore.all)) / 10
+  const busy = cpuUse()
   const moves = watcher.changes.filter((change) => change.holder !== '' && change.holder !== holder.name).length
   const restarted = [holder, other].filter((node, i) => node.childPid() !== childrenBefore[i]).length
   if (watcher.elections > 0) violations.push(`${watcher.elections} elections`)

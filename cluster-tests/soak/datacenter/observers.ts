@@ -9,6 +9,7 @@ import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { LabNode } from '../../lab/cluster.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { matchNodePriority } from '../../lab/priority.ts'
+import { measureCpuUse } from '../cpu-use.ts'
 import type { Anomaly, VisitorReport } from './verdict.ts'
 
 const statusEveryMs = 500
@@ -28,6 +29,7 @@ export class Observers {
   /** Notable stalls of the visitors, each within the second before `atMs`. */
   readonly stalls: { readonly atMs: number; readonly lengthMs: number }[] = []
   readonly anomalies: Anomaly[] = []
+  readonly cpuUse: () => number = measureCpuUse()
   /** When a node was asked for a status that showed served traffic. */
   readonly greenMs: number[] = []
   /** MiB, by process. */
