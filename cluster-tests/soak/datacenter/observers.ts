@@ -7,9 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterOverview } from '../../../node/api/contract/types.ts'
 import { monotonicMs } from '../../drills/measure/clock.ts'
 import type { LabNode } from '../../lab/cluster.ts'
+import { measureCpuUse } from '../../lab/cpu-use.ts'
 import type { Lab } from '../../lab/lab.ts'
 import { matchNodePriority } from '../../lab/priority.ts'
-import { measureCpuUse } from '../cpu-use.ts'
 import type { Anomaly, VisitorReport } from './verdict.ts'
 
 const statusEveryMs = 500
