@@ -1,6 +1,6 @@
 /** V8's heap settings in a data plane. With the defaults, garbage takes most of the memory at the large site. */
 import { setFlagsFromString } from 'node:v8'
-import { trimHeap } from '../services/free-memory.ts'
+import { trimHeap } from '../../libc/free-memory.ts'
 
 /** A start allocates much that stays, so early collections would be wasted. */
 const startMs = 10_000

@@ -1,14 +1,16 @@
 /** Which pages a trim releases, and that the process keeps working. */
 import { readFileSync } from 'node:fs'
+import { mock } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
-import { partsOfProgram, trimWorkingSet } from './working-set.ts'
+import { keepWorkingSetSmall, partsOfProgram, trimWorkingSet } from './working-set.ts'
 
+const statusBytes = (field: string): number =>
+  Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(readFileSync('/proc/self/status', 'utf8'))![1]) * 1024
 /** Resident bytes that are copies of files. */
-function fileBytes(): number {
-  return Number(/^RssFile:\s+(\d+) kB$/m.exec(readFileSync('/proc/self/status', 'utf8'))![1]) * 1024
-}
+const fileBytes = (): number => statusBytes('RssFile')
 
-test('unused code pages are released, but only above the memory limit', async (t) => {
+test.serial('unused code pages are released, but only above the memory limit', async (t) => {
   t.false(await trimWorkingSet(1e12))
   const before = fileBytes()
   t.true(await trimWorkingSet(0))
@@ -16,6 +18,20 @@ test('unused code pages are released, but only above the memory limit', async (t
   t.true(after < before - 16 * 1024 * 1024, `${before} before, ${after} after`)
   // Code whose pages were released still runs.
   t.deepEqual(JSON.parse(JSON.stringify({ a: [1, 'ä'.normalize('NFD')] })), { a: [1, 'ä'.normalize('NFD')] })
+})
+
+test.serial('the memory of a burst is returned although some of its blocks stay in use', async (t) => {
+  const blocks = Array.from({ length: 2048 }, () => new Uint8Array(32 * 1024).fill(1))
+  // Frees a block at once, without a garbage collection.
+  for (const [index, block] of blocks.entries()) if (index % 16 !== 15) block.buffer.transfer(0)
+  const wanted = statusBytes('RssAnon') - 32 * 1024 * 1024
+  mock.timers.enable({ apis: ['setInterval'] })
+  keepWorkingSetSmall('node')
+  mock.timers.tick(30_000)
+  mock.timers.reset()
+  for (let tries = 0; tries < 1000 && statusBytes('RssAnon') > wanted; tries++) await sleep(10)
+  t.true(statusBytes('RssAnon') <= wanted)
+  t.is(blocks.at(-1)![0], 1)
 })
 
 /** As the kernel writes it: `Swap` stands far behind `Anonymous`. */

@@ -1,10 +1,11 @@
 /**
  * Releases pages that the heart has touched but does not use: startup code and constants, and log tables that LevelDB
  * keeps mapped. Both are backed by files in the kernel's cache, so a page that is needed again is remapped within
- * microseconds. Pages with process data are never touched.
+ * microseconds. Pages with process data are never touched. Memory that malloc keeps after a burst is returned too.
  */
 import { readFile } from 'node:fs/promises'
 import { residentBytes } from '../../../libc/last-known.ts'
+import { trimHeap } from '../../../libc/free-memory.ts'
 import { libc } from '../../../libc/libc.ts'
 import { whileUnlocked } from '../../state/disk-stalls/locked-code.ts'
 
@@ -22,6 +23,8 @@ const { madvise } = libc
 const aboveBytes = { node: 72 * 1024 * 1024, witness: 58 * 1024 * 1024 } as const
 const grownBytes = { node: 6 * 1024 * 1024, witness: 2 * 1024 * 1024 } as const
 const everyMs = 5000
+/** malloc itself returns only the end of its heap, so one block in use would keep a burst's memory forever. */
+const trimHeapEveryMs = 30_000
 
 /** Checks every few seconds whether pages should be released. */
 export function keepWorkingSetSmall(role: keyof typeof aboveBytes): void {
@@ -38,6 +41,8 @@ export function keepWorkingSetSmall(role: keyof typeof aboveBytes): void {
       leastBytes = residentBytes()
     }, everyMs / 2).unref()
   }, everyMs).unref()
+  // It fails without glibc.
+  setInterval(() => void trimHeap().catch(() => undefined), trimHeapEveryMs).unref()
 }
 
 interface Mapping {

@@ -1,4 +1,5 @@
 /** Keeps the process within the memory of its machine and cgroups: it limits the cache, and makes workers shed. */
+import { trimHeap } from '../../../libc/free-memory.ts'
 import { alarmsMessages } from '../../../messages/en/alarms.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
@@ -9,7 +10,6 @@ import type { ServiceChannel } from '../../traffic/proxy/control/channels.ts'
 import { thisMachine, type Machine } from '../../traffic/proxy/control/machine.ts'
 import { Pressure, type MemoryChannel } from '../../traffic/proxy/runtime/memory-pressure.ts'
 import type { ServiceContext, Service } from '../context.ts'
-import { trimHeap } from '../free-memory.ts'
 import { idleBytes, memoryWarnings } from './fit.ts'
 import { readMemoryUsage, type MemoryUsage } from './usage.ts'
 

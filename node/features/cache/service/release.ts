@@ -8,7 +8,7 @@ const stepsPerTurn = 32_768
 
 /** Pinned entries stay readable. The memory must have been retired under its lock, so that no pin or chain changes. */
 export async function releaseUnpinned(entries: Entries): Promise<void> {
-  const { discardPages } = await import('../../../services/free-memory.ts')
+  const { discardPages } = await import('../../../../libc/free-memory.ts')
   const { blocks } = entries
   const end = blocks.words[Control.touched]! + 1
   const isPinned = new Uint8Array(end)

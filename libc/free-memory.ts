@@ -1,5 +1,5 @@
 /** Returns memory to the kernel, which JavaScript cannot do. */
-import { addressOf, libc } from '../../libc/libc.ts'
+import { addressOf, libc } from './libc.ts'
 
 /** From <asm-generic/mman-common.h>. */
 const madvDontneed = 4
