@@ -2,7 +2,8 @@
 import { once } from 'node:events'
 import { request, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import { connect as connectHttp2, type ClientHttp2Session } from 'node:http2'
-import { buffer } from 'node:stream/consumers'
+import type { Readable } from 'node:stream'
+import { finished } from 'node:stream/promises'
 import { connect, type SecureContext, type TLSSocket } from 'node:tls'
 import { gunzipSync } from 'node:zlib'
 import type { Site } from './sites.ts'
@@ -18,6 +19,16 @@ export interface Response {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly body: string
+}
+
+/** Cheaper than `buffer` of `node:stream/consumers`, which copies through a Blob. */
+async function readAll(stream: Readable): Promise<Buffer> {
+  const chunks: Buffer[] = []
+  await finished(
+    stream.on('data', (chunk: Buffer) => chunks.push(chunk)),
+    { writable: false },
+  )
+  return Buffer.concat(chunks)
 }
 
 export class Connection {
@@ -71,7 +82,7 @@ export class Connection {
     const all = { ...headers, host: this.#host, connection: 'keep-alive' }
     const outgoing = request({ ...line, headers: all, createConnection: () => this.#socket })
     const [response] = (await once(outgoing.on('error', () => undefined).end(body), 'response')) as [IncomingMessage]
-    return [response.statusCode!, response.headers, await buffer(response)]
+    return [response.statusCode!, response.headers, await readAll(response)]
   }
 
   async #sendHttp2({ method, path, headers, body }: Request): Promise<[number, IncomingHttpHeaders, Buffer]> {
@@ -80,7 +91,7 @@ export class Connection {
     let head: IncomingHttpHeaders | undefined
     stream.once('response', (received) => (head = received))
     if (body !== '') stream.end(body)
-    const bytes = await buffer(stream)
+    const bytes = await readAll(stream)
     if (head === undefined || stream.rstCode !== 0) throw new Error('the stream was reset')
     return [Number(head[':status']), head, bytes]
   }

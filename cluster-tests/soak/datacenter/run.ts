@@ -18,7 +18,7 @@ import { planFaults, type PlannedFault, type Role } from './plan.ts'
 import { reportOf, type DatacenterReport } from './report.ts'
 import { sites, soakDocument } from './sites.ts'
 import { startAuthority, startKubernetes, startMembers } from './surroundings.ts'
-import { maxPauseMs, outageOf, timeoutMs, type Episode } from './verdict.ts'
+import { isExcused, maxPauseMs, outageOf, timeoutMs, type Episode } from './verdict.ts'
 import { Writers } from './writers.ts'
 
 export interface DatacenterOptions {
@@ -133,9 +133,9 @@ async function soak(owner: Owner, options: DatacenterOptions): Promise<Datacente
       const episode = await inject(lab, ...plan.next().value, random)
       episodes.push(episode)
       const recoveryS = ((episode.endMs - episode.beginMs) / 1000).toFixed(0)
-      log(
-        `${episode.name}: outage ${outageOf(episode, observers.anomalies).toFixed(0)} ms, redundant after ${recoveryS} s`,
-      )
+      const outageMs = outageOf(episode, observers.anomalies).toFixed(0)
+      const unexcused = observers.anomalies.filter((anomaly) => !isExcused(anomaly, episodes)).length
+      log(`${episode.name}: outage ${outageMs} ms, redundant after ${recoveryS} s; ${unexcused} bad requests so far`)
       await roundEnd
       const { arp, neighbour, truncated } = await prober.take()
       if (truncated || arp.length === 0 || neighbour.length === 0)

@@ -13,7 +13,8 @@ import { contentOf } from './content.ts'
 import { jwtSecret, sites, userHeader, type Site } from './sites.ts'
 import { maxPauseMs, timeoutMs, type Anomaly, type VisitorReport } from './verdict.ts'
 
-const secureContext = createSecureContext({ ca: process.argv[2]! })
+/** The group that the nodes select. By default a client also computes a second key share, which stays unused. */
+const secureContext = createSecureContext({ ca: process.argv[2]!, ecdhCurve: 'X25519MLKEM768' })
 const requestsPerConnection = 20
 const requestsPerSession = 150
 const attack = `?q=${encodeURIComponent('<script>alert(1)</script>')}`
