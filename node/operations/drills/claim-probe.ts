@@ -39,6 +39,7 @@ export class ClaimProbe {
   readonly failed: Promise<never>
   readonly #ready = Promise.withResolvers<void>()
   #result = Promise.withResolvers<ClaimsSeen>()
+  #failure: Error | undefined
 
   constructor({ changed, periodMs = usualPeriodMs, ...options }: ClaimProbeOptions) {
     const workerData: ClaimThreadOptions = { ...options, periodMs, control: this.#control }
@@ -48,7 +49,8 @@ export class ClaimProbe {
       else this.#result.resolve(message)
     }
     this.failed = new Promise((_, onError) => new Thread(script, { workerData, onMessage, onError }))
-    this.failed.catch(() => {})
+    this.#result.promise.catch(() => {})
+    this.failed.catch((error: Error) => this.#result.reject((this.#failure = error)))
   }
 
   /** Resolves when probing has started. */
@@ -58,9 +60,11 @@ export class ClaimProbe {
 
   /** Returns the claims since the previous call. With `last`, probing stops. */
   async take(last: boolean): Promise<ClaimsSeen> {
+    if (this.#failure !== undefined) throw this.#failure
     this.#result = Promise.withResolvers()
     if (last) Atomics.store(this.#control, 0, -1)
     else Atomics.add(this.#control, 0, 1)
-    return await Promise.race([this.#result.promise, this.failed])
+    // A race with `failed` would keep every result in memory for as long as the probe runs.
+    return await this.#result.promise
   }
 }
