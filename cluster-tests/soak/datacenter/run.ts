@@ -135,7 +135,9 @@ async function soak(owner: Owner, options: DatacenterOptions): Promise<Datacente
       const recoveryS = ((episode.endMs - episode.beginMs) / 1000).toFixed(0)
       const outageMs = outageOf(episode, observers.anomalies).toFixed(0)
       const unexcused = observers.anomalies.filter((anomaly) => !isExcused(anomaly, episodes)).length
-      log(`${episode.name}: outage ${outageMs} ms, redundant after ${recoveryS} s; ${unexcused} bad requests so far`)
+      log(
+        `${episode.name}: outage ${outageMs} ms, redundant after ${recoveryS} s; visitors have seen ${unexcused} violations`,
+      )
       await roundEnd
       const { arp, neighbour, truncated } = await prober.take()
       if (truncated || arp.length === 0 || neighbour.length === 0)
