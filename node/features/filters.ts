@@ -1,6 +1,7 @@
 /** The filters, in the order in which a request passes them. A response passes them in reverse. */
 import type { FilterFactory } from '../traffic/proxy/http/filter.ts'
 import type { ConnectionFilter } from '../traffic/proxy/runtime/connection-filter.ts'
+import type { Preload } from '../traffic/proxy/warm-up/preload.ts'
 import { bannedClients } from './abuse/filter/ban-list.ts'
 import { ban } from './abuse/filter/ban.ts'
 import { challenge } from './abuse/filter/challenge.ts'
@@ -31,13 +32,15 @@ import { requestId } from '../traffic/proxy/filters/request-id.ts'
 import { rewriteResponse } from '../traffic/proxy/filters/response-rewrite.ts'
 import { rewrite } from '../traffic/proxy/filters/rewrite.ts'
 import { rewriteLast } from '../traffic/proxy/filters/rewrite-last.ts'
-import { scriptResponses, scripts } from './scripts/filter/scripts.ts'
+import { preloadScriptEngine, scriptResponses, scripts } from './scripts/filter/scripts.ts'
 import { spans } from './tracing/filter/spans.ts'
 import { spiffe, spiffeHeaders, spiffeSessions } from './spiffe/filter/spiffe.ts'
 import { staticFiles } from './static/filter/static.ts'
 import { stickyCookie } from '../traffic/proxy/filters/sticky-cookie.ts'
 
 export const connectionFilters: readonly ConnectionFilter[] = [bannedClients, spiffeSessions]
+
+export const preloads: readonly Preload[] = [preloadScriptEngine]
 
 /** A filter with settings has the name of its field, by which the route tester finds them. */
 export const filtersByName = {

@@ -24,6 +24,9 @@ const initialHeapBytes = 8 * 1024 * 1024
 
 let preludeBytecode: Buffer | undefined
 
+/** Whether this thread has had a sandbox. The first one takes many times as long as the others. */
+export const isEngineLoaded = (): boolean => preludeBytecode !== undefined
+
 export class Sandbox {
   readonly vm: QuickJS
   /** The exports of the prelude. */

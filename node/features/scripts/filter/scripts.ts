@@ -4,6 +4,9 @@ import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import type { Filter, FilterContext, FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
+import type { Preload } from '../../../traffic/proxy/warm-up/preload.ts'
+import { isEngineLoaded } from '../engine/sandbox.ts'
+import { Script } from '../engine/script.ts'
 import { ScriptedExchange, type RouteScripts } from './scripted-exchange.ts'
 import { workerScriptsOf } from './worker-scripts.ts'
 
@@ -52,14 +55,21 @@ const responseHooks: Filter = {
   onReroute: () => ending,
 }
 
-const usesScripts = new WeakMap<ListenerPlan, boolean>()
+const hasScripts = new WeakMap<ListenerPlan, boolean>()
 
-/** On every route of a listener with scripts, because a script may send its request to any of them. */
-export const scriptResponses: FilterFactory = ({ listener: { plan } }) => {
-  if (!usesScripts.has(plan))
-    usesScripts.set(
+function usesScripts(plan: ListenerPlan): boolean {
+  if (!hasScripts.has(plan))
+    hasScripts.set(
       plan,
       [plan, ...plan.routes].some(({ settings }) => settings.scripts !== undefined),
     )
-  return usesScripts.get(plan) === true ? responseHooks : undefined
+  return hasScripts.get(plan)!
+}
+
+/** On every route of a listener with scripts, because a script may send its request to any of them. */
+export const scriptResponses: FilterFactory = ({ listener }) => (usesScripts(listener.plan) ? responseHooks : undefined)
+
+/** Compiles QuickJS with a script of its own. A configured script takes memory, so it is loaded at its first request. */
+export const preloadScriptEngine: Preload = (listeners) => {
+  if (!isEngineLoaded() && listeners.some(usesScripts)) new Script('warm-up', 'export function onRequest() {}').open()
 }

@@ -1,4 +1,4 @@
-/** When a worker warms up: briefly at its start, and thoroughly while the node is idle. */
+/** When a worker warms up: briefly at its start and soon after its first table, and thoroughly after an idle minute. */
 import { performance } from 'node:perf_hooks'
 import { libc } from '../../../../libc/libc.ts'
 import { collectGarbage } from '../runtime/memory-pressure.ts'
@@ -10,6 +10,10 @@ import { WarmUp, type Pace } from './warm-up.ts'
 interface WarmingWorker {
   /** The requests of all workers since the start. */
   requests(): number
+  /** Whether the active table has an HTTPS listener. */
+  usesHttps(): boolean
+  /** Calls the features' `Preload` functions. */
+  preload(): void
   /** The response is a call of `runIdle`, unless the active table still has these traits. */
   askForTable(warmed: Traits | undefined): void
   /** No table is applied during `work`, whose ports a listener could need. */
@@ -18,9 +22,15 @@ interface WarmingWorker {
 
 /** Enough to compile the code, which would delay the first clients by 10 ms or more. */
 const startPace: Pace = { rounds: 1, clients: 3, requests: 10, pauseMs: 0, timeoutMs: 500 }
+/** The same for TLS and HTTP/2, because a restarted node may take over before its first idle minute. */
+const earlyPace: Pace = { rounds: 3, clients: 4, requests: 16, pauseMs: 100, timeoutMs: 1000 }
 /** Enough requests for V8 to optimize the code. */
 const idlePace: Pace = { rounds: 30, clients: 8, requests: 40, pauseMs: 200, timeoutMs: 1000 }
 const checkMs = 60_000
+/** The early warm-up follows a table after a period of `quietMs` with less than this event loop utilization. */
+const early = { quietMs: 5000, utilization: 0.2 } as const
+/** After this many requests, real traffic has compiled the code. */
+const warmRequests = 1000
 /** Below this, a node is idle: monitors send requests to a standby too. */
 const busyRequestsPerSecond = 50
 /** Event loop utilization, which also reflects TCP and UDP traffic. */
@@ -32,6 +42,9 @@ export class WarmUpSchedule {
   readonly #transport: TransportName
   readonly #worker: WarmingWorker
   #timer: NodeJS.Timeout | undefined
+  #earlyTimer: NodeJS.Timeout | undefined
+  /** Of the warm-up whose table was asked for last. */
+  #pace = idlePace
   /** The last warm-up. It stays referenced, because V8 needs its objects to keep the optimized code. */
   #latest: WarmUp | undefined
   #warmed: Traits | undefined
@@ -50,10 +63,34 @@ export class WarmUpSchedule {
     if (table !== undefined) await new WarmUp(table, this.#transport).run(startPace)
   }
 
+  /** Call it after each table. */
+  scheduleEarly(quietMs: number = early.quietMs): void {
+    if (this.#timer === undefined || this.#earlyTimer !== undefined) return
+    const loop = performance.eventLoopUtilization()
+    this.#earlyTimer = setTimeout(() => {
+      this.#earlyTimer = undefined
+      if (performance.eventLoopUtilization(loop).utilization < early.utilization) this.#startEarly()
+      else this.scheduleEarly(quietMs)
+    }, quietMs).unref()
+  }
+
+  #startEarly(): void {
+    if (process.availableMemory() < minAvailableBytes) return
+    const worker = this.#worker
+    worker.preload()
+    if (this.#latest === undefined && worker.usesHttps() && worker.requests() < warmRequests)
+      this.#askForTable(earlyPace)
+  }
+
+  #askForTable(pace: Pace): void {
+    this.#pace = pace
+    this.#worker.askForTable(this.#warmed)
+  }
+
   #check(): void {
     const { utilization } = performance.eventLoopUtilization(this.#loop)
     this.#loop = performance.eventLoopUtilization()
-    if (!this.#isRunning && this.#hasBeenIdle() && utilization < busyUtilization) this.#worker.askForTable(this.#warmed)
+    if (!this.#isRunning && this.#hasBeenIdle() && utilization < busyUtilization) this.#askForTable(idlePace)
   }
 
   /** Whether the node has been idle since the last call. */
@@ -64,10 +101,10 @@ export class WarmUpSchedule {
   }
 
   /** Ends early when traffic arrives, and is then repeated in the next idle minute. @returns the number of responses */
-  async runIdle(table: RouteTable, traits: Traits, pace = idlePace): Promise<number> {
+  async runIdle(table: RouteTable, traits: Traits, pace = this.#pace): Promise<number> {
     if (this.#isRunning) return 0
     this.#isRunning = true
-    this.#warmed = traits
+    if (pace !== earlyPace) this.#warmed = traits
     this.#latest = new WarmUp(table, this.#transport)
     const responses = await this.#latest.run(pace, (round) =>
       this.#worker.betweenTables(async () => {
@@ -89,6 +126,7 @@ export class WarmUpSchedule {
 
   stop(): void {
     clearInterval(this.#timer)
+    clearTimeout(this.#earlyTimer)
     this.#timer = undefined
     this.interrupt()
   }

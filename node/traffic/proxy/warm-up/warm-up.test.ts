@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import test from 'ava'
 import { keepWarm, warmUpTable } from '../control/warm-up-table.ts'
 import { ListenerField } from '../shared/memory.ts'
@@ -76,6 +77,54 @@ test.serial('real traffic ends a warm-up after its current round', async (t) => 
   t.teardown(() => schedule.stop())
   await schedule.start(warmUpTable())
   t.is(await schedule.runIdle(warmUpTable(), everything, pace), 32)
+})
+
+/** A schedule whose worker records the calls that it gets. */
+async function recordingSchedule(t, { requests = 0, usesHttps = true } = {}) {
+  const calls = []
+  let onPreload
+  const schedule = new WarmUpSchedule(transport, {
+    requests: () => requests,
+    usesHttps: () => usesHttps,
+    preload: () => (calls.push('preload'), onPreload()),
+    askForTable: (warmed) => calls.push({ warmed }),
+    betweenTables: (work) => work(),
+  })
+  // The schedule's own timers do not keep a process running.
+  const timer = setInterval(() => undefined, 1000)
+  t.teardown(() => (schedule.stop(), clearInterval(timer)))
+  await schedule.start(undefined)
+  const afterTable = async () => {
+    schedule.scheduleEarly(20)
+    await new Promise((resolve) => (onPreload = resolve))
+    return calls.splice(0)
+  }
+  return { schedule, afterTable }
+}
+
+test.serial(
+  'a new worker with HTTPS warms up briefly after its first table, and only preloads after later ones',
+  async (t) => {
+    const { schedule, afterTable } = await recordingSchedule(t)
+    t.deepEqual(await afterTable(), ['preload', { warmed: undefined }])
+    const responses = await schedule.runIdle(warmUpTable({ tls: true }), everything)
+    t.true(responses > 0 && responses <= 192, `${responses} responses`)
+    t.deepEqual(await afterTable(), ['preload'])
+  },
+)
+
+test.serial('a worker sends no early warm-up requests without HTTPS, or after real traffic', async (t) => {
+  for (const worker of [{ usesHttps: false }, { requests: 1000 }])
+    t.deepEqual(await (await recordingSchedule(t, worker)).afterTable(), ['preload'])
+})
+
+test.serial('a busy worker postpones the early warm-up', async (t) => {
+  const { afterTable } = await recordingSchedule(t)
+  let isBusy = true
+  const wasBusy = afterTable().then(() => isBusy)
+  for (const untilMs = performance.now() + 100; performance.now() < untilMs;) await setImmediate()
+  isBusy = false
+  t.false(await wasBusy)
 })
 
 test('a worker warms up once for the traits of a table, and not without HTTP listeners', (t) => {

@@ -3,6 +3,7 @@ import { performance } from 'node:perf_hooks'
 import { flushCompileCache } from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import { coded, type Coded, type Message } from '../../../../messages/message.ts'
+import { preloads } from '../../../features/filters.ts'
 import { memberQuestion } from '../../../state/sessions/keys.ts'
 import { postSentinel } from './parent-death.ts'
 import type { FailureLine } from '../telemetry/failure-log.ts'
@@ -123,6 +124,8 @@ class ProxyWorker {
     this.#warmUps = new WarmUpSchedule(name, {
       requests: () =>
         this.#table.listeners.reduce((sum, { slot }) => sum + shared.listenerTotal(slot, ListenerField.requests), 0),
+      usesHttps: () => this.#table.listeners.some(({ protocol, tls }) => protocol === 'http' && tls !== undefined),
+      preload: () => preloads.forEach((preload) => preload(this.#table.listeners)),
       askForTable: (warmed) => post({ type: 'idle', warmed }),
       betweenTables: (work) => {
         const result = this.#applying.then(work)
@@ -206,6 +209,7 @@ class ProxyWorker {
       const failures = await this.#updateListeners(table, held)
       this.#closeIdle(departed)
       post({ type: 'applied', id, failures })
+      this.#warmUps.scheduleEarly()
     })
   }
 
