@@ -1,7 +1,7 @@
 /** The filters, in the order in which a request passes them. A response passes them in reverse. */
 import type { FilterFactory } from '../traffic/proxy/http/filter.ts'
 import type { ConnectionFilter } from '../traffic/proxy/runtime/connection-filter.ts'
-import type { Preload } from '../traffic/proxy/warm-up/preload.ts'
+import type { Preload } from '../traffic/proxy/runtime/preload.ts'
 import { bannedClients } from './abuse/filter/ban-list.ts'
 import { ban } from './abuse/filter/ban.ts'
 import { challenge } from './abuse/filter/challenge.ts'
