@@ -2,10 +2,11 @@ import test from 'ava'
 import { WorkerLoad } from '../../traffic/proxy/control/worker-load.ts'
 import { OverloadService } from './service.ts'
 
-function setUp() {
-  const load = new WorkerLoad()
+/** @param queuedShare of the time in which the worker's thread waits for a CPU. It runs for a tenth of the time. */
+function setUp(queuedShare = 0) {
+  const load = new WorkerLoad(() => [{ isRunnable: true, cpuMs: nowMs / 10, queuedMs: nowMs * queuedShare }])
   const lines: string[] = []
-  const proxy = { workerLoads: () => [load, new WorkerLoad()] }
+  const proxy = { workerLoads: () => [load, new WorkerLoad(() => [])] }
   const service = new OverloadService({ nodeId: 'n1', proxy, log: (_level, text) => lines.push(text) })
   let [nowMs, idleMs, work] = [0, 0, 0]
   load.update(nowMs, idleMs, work)
@@ -16,7 +17,7 @@ function setUp() {
     }
     return service.troubles()
   }
-  return { run, lines }
+  return { run, lines, load }
 }
 
 test('a worker that clients saturate for 10 s is reported as overloaded, until 2 s afterwards', (t) => {
@@ -31,4 +32,16 @@ test('a worker that clients saturate for 10 s is reported as overloaded, until 2
 test('a worker that has idle time, or is busy without clients, is not overloaded', (t) => {
   t.deepEqual(setUp().run(60, 200, 100), [])
   t.deepEqual(setUp().run(60, 0, 0), [])
+})
+
+test('a wait for a CPU counts as busy time, even if the event loop counts it as idle', (t) => {
+  const { run, load } = setUp(0.9)
+  t.like(run(11, 300, 100), [{ condition: 'node-overloaded' }])
+  t.is(load.busyRatio, 1)
+})
+
+test('a worker that waits for a CPU but also has idle time is not overloaded', (t) => {
+  const { run, load } = setUp(0.5)
+  t.deepEqual(run(60, 800, 100), [])
+  t.is(load.busyRatio, 0.6)
 })

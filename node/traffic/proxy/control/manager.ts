@@ -283,7 +283,7 @@ class Manager implements Proxy {
       waiting: new Map(),
       table: emptyTable,
       watchdog: new WorkerWatchdog(threadsNamed(name)),
-      load: new WorkerLoad(),
+      load: new WorkerLoad(threadsNamed(name)),
       dead: false,
     }
     const isSuccessor = this.#threads[index] !== undefined
