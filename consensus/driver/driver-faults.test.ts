@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import test, { type ExecutionContext } from 'ava'
 import { ClassicLevel } from 'classic-level'
 import { initCluster } from '../identity/identity.ts'
@@ -164,3 +165,21 @@ asRoot(
     assertInOrder(t, a)
   },
 )
+
+test.serial('a write during which the process gets no CPU time is no disk stall', async (t) => {
+  const cluster = await Cluster.start(t, ['a'])
+  const a = await cluster.waitForLeader()
+  await until('it holds the lease', () => a.lease !== null)
+  // After the pause, timers run before the write's completion is seen.
+  const written = Promise.withResolvers<void>()
+  beforeBatch = async () => {
+    beforeBatch = async () => undefined
+    stall(1000)
+    await sleep(1)
+    written.resolve()
+  }
+  const proposal = a.consensus.propose(Buffer.from('paused'), 'normal')
+  await written.promise
+  t.notRegex(a.logText, /the disk has not completed a write/)
+  await proposal
+})

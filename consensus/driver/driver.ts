@@ -61,6 +61,7 @@ import { Snapshots } from './snapshots.ts'
 import { StorageError, type LogStorage } from '../storage/storage.ts'
 import { maxGossipBytes } from '../transport/wire.ts'
 import { GrantReports } from './grant-reports.ts'
+import { watchWrite } from './write-watch.ts'
 
 const maxCacheBytes = 2 * 1024 * 1024
 /** Limit on bytes read from disk for one append message. The core asks for less; one larger entry is still read. */
@@ -431,21 +432,17 @@ export class Driver implements AbortableConsensus {
 
   async #persist(batch: WriteBatch): Promise<void> {
     // Report a disk stall repeatedly while the write hangs, because the core forgets it after a time (safety rule 9).
-    let watch: Timer
     const { minElectionMs: limitMs } = atLeastBalanced(this.#raft.timing)
-    const stalled = () => {
-      watch = this.#clock.after(limitMs, stalled)
-      if (this.#storageError === undefined && this.#world.diskWaitsForCpu?.() === true) return
+    const endWatch = watchWrite(this.#world, limitMs, () => {
       this.#reportStorageFault('warn', clusterMessages.diskStalled({ limitMs }))
       this.#raft.diskStalled(this.#clock.now())
       this.#pump()
-    }
-    watch = this.#clock.after(limitMs, stalled)
+    })
     let written = false
     try {
       written = await this.#write(batch)
     } finally {
-      this.#clock.cancel(watch)
+      endWatch()
     }
     if (!written || this.#stopped) return
     const now = this.#clock.now()
