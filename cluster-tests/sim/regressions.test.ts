@@ -9,6 +9,7 @@ for (const [seed, title] of [
     'a leader that receives nothing does not block the next election, with an anchor delay below the wan timeout',
   ],
   [1671371835, 'a name that a leader gives up while it divides its lease never has two holders'],
+  [1867268047, 'a pair returns to normal after an interrupted removal'],
 ]) {
   test(title, (t) => {
     const argv = [join(import.meta.dirname, 'main.ts'), '--seed', String(seed)]

@@ -17,6 +17,12 @@ export function trial(cluster: SimulatedCluster, clients: Clients, members: read
   const { random } = cluster
   const voters = (): readonly NodeId[] =>
     cluster.core(cluster.leader ?? '')?.membership.voters.map(({ id }) => id) ?? []
+  // An interrupted removal marks a node of a pair for 5 s, in which it must refuse to serve alone.
+  cluster.until(
+    () => cluster.core(cluster.leader ?? '')?.membership.leaving === undefined,
+    6000,
+    'the mark of an interrupted removal expires',
+  )
   if (voters().length < 2 || voters().some((id) => !members.includes(id))) return
   cluster.until(
     () => members.every((id) => cluster.core(id)?.membership.anchor === undefined),
