@@ -305,7 +305,10 @@ function chooseOnHello(socket: TLSSocket, tls: ServerTls): void {
       if (chosen !== tls.default) socket.setKeyCert(chosen.context)
       if (OCSPRequest && chosen.ocspResponse !== undefined) {
         handle.setOCSPResponse(chosen.ocspResponse)
-        // Node uses the response up on this ClientHello, even if a HelloRetryRequest follows.
+        // Node uses the response up on this ClientHello, even if a HelloRetryRequest follows. It must be
+        // back before the next read: in the next tick if the ClientHello was passed in as `first`, and after the
+        // poll if Node read it, because ticks then run before Node uses the response.
+        process.nextTick(staple, socket, chosen.ocspResponse)
         setImmediate(staple, socket, chosen.ocspResponse)
       }
       handle.certCbDone()
