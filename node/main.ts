@@ -44,7 +44,7 @@ import { RecentLog } from './observe/node-log/recent-log.ts'
 import { defaultWorkers } from './traffic/proxy/control/default-workers.ts'
 import { raiseThisThread } from './traffic/proxy/worker/thread-priority.ts'
 import { QuicService } from './services/quic-steering/service.ts'
-import { setStorageStalled } from './state/disk-stalls/disk-access.ts'
+import { setStorageStalled } from './base/threads/storage-flag.ts'
 import { lockCode } from './state/disk-stalls/locked-code.ts'
 import { NodeUpdates } from './operations/updates/node.ts'
 
@@ -62,7 +62,7 @@ const recentLog = new RecentLog(join(directory, 'node.log'))
 const log = createLog('node', { also: recentLog.add })
 const identity = loadIdentity(directory)
 const nodeId = identity.id
-holdFiles(directory, ['ca.pem', 'ca.key'])
+holdFiles(directory, ['ca.pem', 'ca.key', 'node.pem', 'node.key'])
 const node = { directory, identity, log }
 
 let stopping = false

@@ -39,6 +39,17 @@ onLab('while all storage is stalled the holder serves, changes fail, and every m
   const children = (): unknown[] => lab.cluster.serving().map((node) => node.childPid())
   const before = children()
 
+  // System tasks block no node, even before its probe has found the stall.
+  const standby = lab.cluster.serving().find((node) => node !== holder)!
+  setHardware(lab, standby, { isStalled: true })
+  const [relayed, own, outgoing] = await Promise.all([
+    holder.api('GET', `/system/${standby.name}`),
+    standby.api('GET', `/system/${standby.name}`),
+    standby.api('GET', `/system/${holder.name}`),
+  ])
+  for (const { body } of [relayed, own]) t.regex(describe(body), /storage.* stalled/)
+  t.is(outgoing.status, 200, describe(outgoing.body))
+
   for (const node of lab.nodes()) setHardware(lab, node, { isStalled: true })
   const change = holder.api('POST', '/nodes/tokens', { role: 'witness', ttlMinutes: 1 }, { timeoutMs: 30_000 })
   await waitFor(

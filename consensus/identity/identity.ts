@@ -12,7 +12,7 @@ import { createPrivateKey, randomUUID, X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, open, readdir, rename, rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
-import { readHeld } from '../storage/held-files.ts'
+import { heldText, readHeld } from '../storage/held-files.ts'
 import { emptyMembership, encodeMembership, find, isMembership } from '../core/membership.ts'
 import type { Entry, Membership, NodeRole, Peer } from '../core/types.ts'
 import type { Credentials, JoinResponse } from '../contract/consensus.ts'
@@ -221,6 +221,8 @@ function textOf(identity: Identity): string {
 /** Reads node.pem, node.key and ca.pem. Throws if one is missing or damaged, or if they do not match. */
 export function loadCredentials(directory: string): Credentials {
   const read = (name: string, check: (text: string) => unknown): string => {
+    const held = heldText(directory, name)
+    if (held !== undefined) return held
     const file = join(directory, name)
     if (!existsSync(file)) throw new Error(`${file} is missing`)
     let text: string

@@ -14,10 +14,14 @@ export function holdText(directory: string, name: string, text: string): void {
   held.set(join(directory, name), text)
 }
 
+/** Undefined unless this process has cached the file. */
+export function heldText(directory: string, name: string): string | undefined {
+  return held.get(join(directory, name))
+}
+
 /** Reads a file from the cache, or else from disk. Throws like `readFileSync`. */
 export function readHeld(directory: string, name: string): string {
-  const path = join(directory, name)
-  return held.get(path) ?? readFileSync(path, 'utf8')
+  return heldText(directory, name) ?? readFileSync(join(directory, name), 'utf8')
 }
 
 /** Like `readHeld`, but returns undefined if the file does not exist. */

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import type { FastifyInstance } from 'fastify'
 import { apiMessages } from '../../../messages/en/api.ts'
-import { fileResponds, isStorageStalled } from '../../state/disk-stalls/disk-access.ts'
+import { dataResponds, fileResponds } from '../../state/disk-stalls/disk-access.ts'
 import { problem } from '../contract/problems.ts'
 
 const limitMs = 3000
@@ -18,7 +18,7 @@ export function addDiskGate(app: FastifyInstance, directory: string, consoleDire
       (dataRoutes.test(url) || (url.includes('/logs') && (request.query as { source?: string }).source === 'access'))
     // The console's files are usually in the page cache, and the console is wanted most during an incident.
     const readsConsole = url === undefined ? !request.url.startsWith('/api') : url.endsWith('*')
-    if (readsData && (isStorageStalled() || !(await fileResponds(join(directory, 'identity.json'), limitMs)))) {
+    if (readsData && !(await dataResponds(directory))) {
       return problem(reply, 'not-ready', detail)
     }
     if (readsConsole && !(await fileResponds(join(consoleDirectory, 'index.html'), limitMs))) {

@@ -43,7 +43,10 @@ export class AuthorityService implements Service {
   async heard(announcement: CertificateAnnouncement): Promise<MemberCertificates | undefined> {
     const { nodeId, cluster, log } = this.#context
     try {
-      if (announcement.from === nodeId) holdText(cluster.directory, 'ca.pem', announcement.ca)
+      if (announcement.from === nodeId) {
+        holdText(cluster.directory, 'ca.pem', announcement.ca)
+        holdText(cluster.directory, 'node.pem', announcement.certificate)
+      }
       const authority = this.#authority()
       if (authority === undefined) return undefined
       this.#announcements.add(announcement, authority.certificate)

@@ -10,7 +10,7 @@ import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { supportBundle } from '../../operations/support/bundle.ts'
 import { Clock } from '../../operations/system/schemas.ts'
 import { decodeOutcome, encodeOutcome, maxOutcomeBytes, type Task } from '../../operations/system/task.ts'
-import { isStorageStalled } from '../../state/disk-stalls/disk-access.ts'
+import { isStorageStalled } from '../../base/threads/storage-flag.ts'
 import { SystemService } from './service/service.ts'
 
 /** Room for 64 ssh keys of the largest size. */
@@ -46,7 +46,7 @@ export function systemRelayRoutes(app: FastifyInstance, options: RouteOptions): 
       if (member!.role !== 'node') return problem(reply, 'forbidden', systemMessages.nodesOnly())
       if (body.kind !== 'status' && body.kind !== 'report')
         options.log('info', 'system.task', { kind: body.kind, from: member!.id })
-      const outcome = await service().local.run(body as Task, () => ownBundle(options))
+      const outcome = await service().runHere(body as Task, () => ownBundle(options))
       return reply.type('application/octet-stream').send(encodeOutcome(outcome))
     },
   )

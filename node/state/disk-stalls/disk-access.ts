@@ -4,24 +4,13 @@
  */
 import { constants } from 'node:fs'
 import { open } from 'node:fs/promises'
-import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads'
+import { join } from 'node:path'
 import { setStallTimeout, threadPool } from '../../../libc/scheduler.ts'
+import { isStorageStalled } from '../../base/threads/storage-flag.ts'
 
-/** 1 while the storage is stalled. Threads inherit the cell, because script checks run in one. */
-const stalled =
-  (getEnvironmentData('storage-stalled') as Int32Array | undefined) ?? new Int32Array(new SharedArrayBuffer(4))
-setEnvironmentData('storage-stalled', stalled)
 /** Reads by path. They run one after the other, so that a stalled disk holds a single thread. */
 const reads = new Map<string, Promise<void>>()
 let queue = Promise.resolve()
-
-/** Records what the heart's write probe (`watch.ts`) has found. */
-export function setStorageStalled(isStalled: boolean): void {
-  Atomics.store(stalled, 0, Number(isStalled))
-}
-
-/** Whether the heart reports this node's storage as stalled. */
-export const isStorageStalled = (): boolean => Atomics.load(stalled, 0) === 1
 
 /** Whether opening and reading the file completes within `limitMs`. An error, such as a missing file, is a response. */
 export function fileResponds(path: string, limitMs: number): Promise<boolean> {
@@ -34,6 +23,13 @@ export function fileResponds(path: string, limitMs: number): Promise<boolean> {
     reads.set(path, read)
   }
   return completesWithin(read, limitMs)
+}
+
+const dataLimitMs: number = 3000
+
+/** Whether the data directory can be read. It tries a file, because the write probe needs seconds to find a stall. */
+export async function dataResponds(directory: string): Promise<boolean> {
+  return !isStorageStalled() && (await fileResponds(join(directory, 'identity.json'), dataLimitMs))
 }
 
 /** Callers that wait, by operation. One that gives up is removed: an operation that hangs collects nothing. */

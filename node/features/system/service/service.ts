@@ -18,7 +18,8 @@ import {
 import { WitnessQueue } from '../../../operations/system/witness-queue.ts'
 import { askMember } from '../../../operations/updates/member.ts'
 import type { ClusterServiceContext, Service } from '../../../services/context.ts'
-import { fileResponds, isStorageStalled } from '../../../state/disk-stalls/disk-access.ts'
+import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
+import { dataResponds, fileResponds } from '../../../state/disk-stalls/disk-access.ts'
 import type { TableWrites } from '../../../state/records.ts'
 import { SettingsCollector } from './collector.ts'
 
@@ -28,15 +29,15 @@ const diskLimitMs = 500
 const validMs = 60_000
 
 export class SystemService implements Service {
-  readonly local: LocalMachine
   readonly settings: SettingsCollector
+  readonly #local: LocalMachine
   readonly #context: ClusterServiceContext
   readonly #queues = new Map<string, WitnessQueue>()
   readonly #clocks = new Map<string, { readonly state: ClockState; readonly atMs: number }>()
 
   constructor(context: ClusterServiceContext) {
     this.#context = context
-    this.local = new LocalMachine(context.cluster.directory)
+    this.#local = new LocalMachine(context.cluster.directory)
     this.settings = new SettingsCollector(context, (machine) => {
       // A witness reports its clock with each poll. One that does not poll would only time out.
       const isSilent = machine.role === 'witness' && !this.#clocks.has(machine.id)
@@ -51,11 +52,7 @@ export class SystemService implements Service {
   /** Never rejects. `bundle` makes this node's support bundle. */
   async run(machine: Peer, task: Task, bundle?: () => Readable): Promise<Outcome> {
     const { nodeId, cluster } = this.#context
-    if (machine.id === nodeId) {
-      // The other tasks may start a program or read a file, which would block the main thread.
-      const isSafe = !isStorageStalled() || task.kind === 'restart' || task.kind === 'power-off'
-      return isSafe ? this.local.run(task, bundle) : failed('machine-unreachable', apiMessages.storageStalled())
-    }
+    if (machine.id === nodeId) return this.runHere(task, bundle)
     if (machine.role === 'witness') return this.queueOf(machine.id).run(task)
     try {
       const options = { body: task, timeoutMs: taskLimitMs(task) }
@@ -64,6 +61,14 @@ export class SystemService implements Service {
     } catch (error) {
       return failed('machine-unreachable', systemMessages.unreachable({ name: machine.id, cause: causeOf(error) }))
     }
+  }
+
+  /** Like `run`, on this machine. */
+  async runHere(task: Task, bundle?: () => Readable): Promise<Outcome> {
+    // The other tasks may start a program or read a file, which would block the main thread on a stalled disk.
+    const needsNoDisk = task.kind === 'restart' || task.kind === 'power-off'
+    if (needsNoDisk || (await dataResponds(this.#context.cluster.directory))) return this.#local.run(task, bundle)
+    return failed('machine-unreachable', apiMessages.storageStalled())
   }
 
   queueOf(witness: string): WitnessQueue {

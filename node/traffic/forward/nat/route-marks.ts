@@ -7,7 +7,8 @@ import { networkInterfaces } from '../../../../libc/last-known.ts'
 import { interfaceFinder } from '../../../../vip/kernel/addresses.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { routeMarksFile } from '../../../config/values/appliance-network.ts'
-import { fileResponds, isStorageStalled } from '../../../state/disk-stalls/disk-access.ts'
+import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
+import { fileResponds } from '../../../state/disk-stalls/disk-access.ts'
 
 /** The mark for each VIP address that needs one. */
 export type RouteMarks = Readonly<Record<string, number>>

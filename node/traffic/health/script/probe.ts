@@ -5,7 +5,8 @@
 import { join } from 'node:path'
 import { healthMessages } from '../../../../messages/en/health.ts'
 import { Thread } from '../../../base/threads/thread.ts'
-import { completesWithin, fileResponds, isStorageStalled } from '../../../state/disk-stalls/disk-access.ts'
+import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
+import { completesWithin, fileResponds } from '../../../state/disk-stalls/disk-access.ts'
 import type { Attempt, ProbeTarget } from '../probe/target.ts'
 import { ended, killGroup, type FromLauncher, type Outcome, type Run } from './run.ts'
 

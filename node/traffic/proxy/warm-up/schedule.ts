@@ -1,6 +1,7 @@
 /** When a worker warms up: briefly at its start and soon after its first table, and thoroughly after an idle minute. */
 import { performance } from 'node:perf_hooks'
 import { libc } from '../../../../libc/libc.ts'
+import { isStorageStalled } from '../../../base/threads/storage-flag.ts'
 import { collectGarbage } from '../runtime/memory-pressure.ts'
 import type { RouteTable } from '../route/table.ts'
 import type { TransportName } from '../transport/names.ts'
@@ -69,7 +70,9 @@ export class WarmUpSchedule {
     const loop = performance.eventLoopUtilization()
     this.#earlyTimer = setTimeout(() => {
       this.#earlyTimer = undefined
-      if (performance.eventLoopUtilization(loop).utilization < early.utilization) this.#startEarly()
+      const isQuiet = performance.eventLoopUtilization(loop).utilization < early.utilization
+      // A preload reads code from disk.
+      if (isQuiet && !isStorageStalled()) this.#startEarly()
       else this.scheduleEarly(quietMs)
     }, quietMs).unref()
   }

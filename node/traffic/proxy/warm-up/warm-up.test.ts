@@ -1,7 +1,8 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
+import { isStorageStalled, setStorageStalled } from '../../../base/threads/storage-flag.ts'
 import { keepWarm, warmUpTable } from '../control/warm-up-table.ts'
 import { ListenerField } from '../shared/memory.ts'
 import { transportWanted } from '../transport/choose.ts'
@@ -125,6 +126,15 @@ test.serial('a busy worker postpones the early warm-up', async (t) => {
   for (const untilMs = performance.now() + 100; performance.now() < untilMs;) await setImmediate()
   isBusy = false
   t.false(await wasBusy)
+})
+
+test.serial('stalled storage postpones the early warm-up', async (t) => {
+  const { afterTable } = await recordingSchedule(t)
+  setStorageStalled(true)
+  const wasStalled = afterTable().then(isStorageStalled)
+  await sleep(100)
+  setStorageStalled(false)
+  t.false(await wasStalled)
 })
 
 test('a worker warms up once for the traits of a table, and not without HTTP listeners', (t) => {
