@@ -3,10 +3,22 @@
 #include <linux/io_uring.h>
 #include <netinet/in.h>
 #include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/uio.h>
 #include <node_api.h>
 #include <uv.h>
+
+/*
+ * Ends the process, also in production, before a bug can corrupt memory or give one connection's bytes to another.
+ * The condition must hold whatever a peer sends, and when memory or descriptors run out.
+ */
+#define INVARIANT(condition) (__builtin_expect(!!(condition), 1) ? (void)0 : invariant_failed(__func__, #condition))
+__attribute__((cold, noreturn)) static inline void invariant_failed(const char *function, const char *condition) {
+	fprintf(stderr, "haechi: invariant failed in %s: %s\n", function, condition);
+	abort();
+}
 
 /* The numbers that ring.ts shares. */
 enum { OP_RECEIVE = 1, OP_SEND, OP_SEND_LAST, OP_CANCEL, OP_CANCEL_RECEIVE, OP_CLOSE, OP_ACCEPT, OP_CONNECT, OP_BARRIER, OP_FINISH, OP_SECURED, OP_SESSION,
