@@ -8,7 +8,7 @@ const root: string = fileURLToPath(new URL('../..', import.meta.url))
 const cacheRoot: string = join(root, 'node_modules/.cache/haechi-release')
 
 /** The released commits, oldest first. */
-export const releases: readonly string[] = ['b65acb7', '637b7df6', 'db377591', 'b4c5c4df']
+export const releases: readonly string[] = ['b65acb7', '637b7df6', 'db377591', 'b4c5c4df', 'a74f7e2a']
 
 /** A source tree that can be run. */
 export interface Checkout {
@@ -16,6 +16,8 @@ export interface Checkout {
   /** Path of the Node.js executable that runs it. */
   readonly node: string
 }
+
+type Runtime = 'any' | 'released'
 
 interface Lockfile {
   readonly packages: Readonly<Record<string, { version?: string; dev?: boolean; optional?: boolean }>>
@@ -34,14 +36,17 @@ export function unavailableReason(commit: string): string | undefined {
 /**
  * Puts the source of `commit` into `directory`, which the caller removes. The cached copy cannot be run in place,
  * because Node.js does not strip types from files under node_modules.
+ * @param runtime `released`: the commit runs on the Node.js that it pins, which needs access to the package registry
  */
-export function checkOut(commit: string, directory: string): Checkout {
+export function checkOut(commit: string, directory: string, runtime: Runtime = 'any'): Checkout {
   const hash = execFileSync('git', ['rev-parse', `${commit}^{commit}`], { cwd: root, encoding: 'utf8' }).trim()
   const source = cached(`${hash}-source`, (draft) => {
     const archive = execFileSync('git', ['archive', hash], { cwd: root, maxBuffer: 1024 ** 3 })
     execFileSync('tar', ['-x', '-C', draft], { input: archive })
   })
-  const installation = hasLockedVersions(source) ? root : cached(`${hash}-modules`, (draft) => install(source, draft))
+  const installation = hasLockedVersions(source, runtime)
+    ? root
+    : cached(`${hash}-modules`, (draft) => install(source, draft))
   cpSync(source, directory, { recursive: true, verbatimSymlinks: true })
   symlinkSync(join(installation, 'node_modules'), join(directory, 'node_modules'))
   const pinnedNode = join(installation, `node_modules/node-${process.platform}-${process.arch}/bin/node`)
@@ -67,10 +72,11 @@ function cached(name: string, fill: (draft: string) => void): string {
 }
 
 /** Whether the working tree has every runtime dependency of `source` installed in the locked version. */
-function hasLockedVersions(source: string): boolean {
+function hasLockedVersions(source: string, runtime: Runtime): boolean {
   const { packages } = JSON.parse(readFileSync(join(source, 'package-lock.json'), 'utf8')) as Lockfile
   return Object.entries(packages).every(([path, { version, dev, optional }]) => {
     if (path === '' || dev === true) return true
+    if (runtime === 'any' && path.startsWith('node_modules/node-linux-')) return true
     const manifest = join(root, path, 'package.json')
     if (!existsSync(manifest)) return optional === true
     return (JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string }).version === version
@@ -79,5 +85,7 @@ function hasLockedVersions(source: string): boolean {
 
 function install(source: string, directory: string): void {
   for (const file of ['package.json', 'package-lock.json', '.npmrc']) cpSync(join(source, file), join(directory, file))
-  execFileSync('npm', ['ci', '--omit=dev', '--ignore-scripts', '--prefix', directory], { cwd: directory })
+  execFileSync('npm', ['ci', '--omit=dev', '--ignore-scripts', '--loglevel=error', '--prefix', directory], {
+    cwd: directory,
+  })
 }

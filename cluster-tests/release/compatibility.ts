@@ -307,7 +307,7 @@ async function provokeSnapshot(): Promise<void> {
 }
 
 async function writeWithRelease(commit: string): Promise<void> {
-  release = checkOut(commit, join(scratch, 'release'))
+  release = checkOut(commit, join(scratch, 'release'), 'released')
   authority = await TestAuthority.create('release')
   const host = loopbackAddress()
   vip = { host, port: await freePort() }

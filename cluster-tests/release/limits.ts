@@ -48,6 +48,9 @@ import { queueBytes } from '../../node/features/syslog/values.ts'
 import { maxOutcomeBytes } from '../../node/operations/system/task.ts'
 import { grantLimits } from '../../node/state/accounts/grants.ts'
 import { maxChain } from '../../node/traffic/certificates/parts.ts'
+import { maxFindings } from '../../node/observe/finding-schemas.ts'
+import { maxAlarms } from '../../node/operations/alarms/candidates.ts'
+import { maxQueuedRequests } from '../../node/traffic/proxy/http/queued-request.ts'
 import { limitFact } from './facts.ts'
 
 const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -98,6 +101,8 @@ const maximums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   selections: selectionLimits,
   syslogQueueBytes: queueBytes,
   system: { resultBytes: maxOutcomeBytes },
+  status: { findings: maxFindings, alarms: maxAlarms },
+  worker: { queuedRequests: maxQueuedRequests },
 }
 
 export function limitFacts(): string[] {

@@ -24,7 +24,7 @@ for (const commit of releases) {
 async function upgrade(t: ExecutionContext, commit: string): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'haechi-upgrade-'))
   t.teardown(() => rmSync(scratch, { recursive: true, force: true }))
-  const release = checkOut(commit, join(scratch, 'release'))
+  const release = checkOut(commit, join(scratch, 'release'), 'released')
   const lab = await createLab({ name: `u${randomBytes(4).toString('hex')}` })
   t.teardown(() => lab.destroy())
   for (const node of lab.nodes()) node.checkout = release
