@@ -132,7 +132,7 @@ export class Level8Data implements FeatureData {
     const path = '/extra'
     const steps = [
       [first, { rules: [{ path, status: 403 }] }, 403],
-      [second, { removeRules: [path] }, 200],
+      [second, { removeRules: [path], bypass: ['intranet-test-extra'] }, 200],
     ] as const
     for (const [node, edit, status] of steps) {
       await node.call('GET', '/config?consistency=linearizable')
