@@ -95,6 +95,8 @@ export class Encoder {
     const idle = this.#encoding === 'gzip' && !this.failed ? (idleGzip[this.#level] ??= []) : undefined
     if (idle === undefined) return void this.#stream.destroy()
     this.#stream.reset()
+    // Node destroys a stream that is reset after incomplete output.
+    if (this.failed) return
     this.#heldLength = 0
     if (idle.push(this) > keptIdle) trimTimer ??= setTimeout(() => Encoder.#trim(), trimAfterMs).unref()
   }
