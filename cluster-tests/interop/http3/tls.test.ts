@@ -171,6 +171,16 @@ test('a ticket resumes at another proxy with the same keys, and allows no early 
   t.like(await connect(second.port, 'one.test', { args }), { status: 200, resumed: false })
 })
 
+test('bug: a ticket resumes only for the name that it was issued for', async (t) => {
+  const { port } = await startTlsSite(t, address)
+  const args = session('named')
+  t.is((await connect(port, 'one.test', { args })).status, 200)
+  const other = await connect(port, 'both.test', { args })
+  t.like(other, { status: 200, resumed: false })
+  t.true(other.shows(pairs.two))
+  t.like(await connect(port, 'both.test', { args }), { status: 200, resumed: true })
+})
+
 test('without session tickets none is sent', async (t) => {
   const { port } = await startTlsSite(t, address, { tls: { sessionTickets: false } })
   const { status, sent } = await connect(port, 'one.test')

@@ -7,7 +7,7 @@
 import type { Runtime } from '../runtime/runtime.ts'
 import { hostAuthorities } from '../tls/client-certificate.ts'
 import { HelloReader, maxHelloBytes } from '../tls/client-hello.ts'
-import type { Connection, ConnectionOwner, Handshake, ServerTls } from '../transport/transport.ts'
+import type { Connection, ConnectionOwner, Handshake, ServerTls, TlsFacts } from '../transport/transport.ts'
 
 const nothing = Buffer.alloc(0)
 /** A ClientHello, and the early data that a client may send with the ticket of another server. */
@@ -26,6 +26,11 @@ export interface HelloOutcome extends Handshake {
 function withNameChecked(tls: ServerTls, serverName: string): ServerTls {
   if (!tls.needsName || serverName === '' || tls.select?.(serverName) === undefined) return tls
   return Object.create(tls, { needsName: { value: false } }) as ServerTls
+}
+
+/** A resumption selects no certificate, so the transport does not notice that the name has lost its own. */
+function resumesRemovedName({ select }: ServerTls, { resumed, serverName }: TlsFacts): boolean {
+  return resumed && serverName !== '' && select !== undefined && select(serverName.toLowerCase()) === undefined
 }
 
 export class HelloHandshake implements ConnectionOwner {
@@ -90,6 +95,10 @@ export class HelloHandshake implements ConnectionOwner {
         if (challenge !== undefined) return this.#closeAfterHandshake(secured)
         // OpenSSL reports no name for a resumed TLS 1.2 session, which would skip the routes of a tcp listener.
         if (secured.tls!.serverName === '') Object.assign(secured.tls!, { serverName: this.#reader.serverName })
+        if (resumesRemovedName(this.#listenerTls, secured.tls!)) {
+          secured.close()
+          return this.#outcome.failed('no certificate for this name', 'name')
+        }
         if (host !== undefined) hostAuthorities.set(secured.tls!, host.authority)
         this.#outcome.secured(secured)
       },

@@ -14,6 +14,8 @@
 /* ../uring/context.cc */
 SSL_CTX *openssl_context(napi_value value);
 int openssl_use_key_pair(napi_env env, SSL *ssl, napi_value certificate);
+void openssl_bind_names(SSL_CTX *context, SSL_client_hello_cb_fn on_hello);
+int openssl_pin_name(SSL *ssl, unsigned char pinned[SHA256_DIGEST_LENGTH], int *alert);
 
 /* OpenSSL allocates whatever length a ClientHello claims, up to 128 KiB, before the client's address is validated. */
 enum { MAX_CLIENT_HELLO_BYTES = 16384, MESSAGE_HEADER_BYTES = 4 };
@@ -33,6 +35,7 @@ struct tls_settings {
 struct handshake {
 	struct tls_settings *settings;
 	SSL *ssl;
+	unsigned char pinned_name[SHA256_DIGEST_LENGTH];
 	ngtcp2_encryption_level read_level, write_level;
 	/* CRYPTO data that OpenSSL has not read yet; valid during `receive_crypto_data` only. */
 	const uint8_t *input;
@@ -75,7 +78,7 @@ static int check_extensions(SSL *ssl, int *alert, void *unused) {
 	size_t length;
 	if (!SSL_client_hello_get0_ext(ssl, NGTCP2_TLSEXT_QUIC_TRANSPORT_PARAMETERS_V1, &data, &length)) *alert = SSL_AD_MISSING_EXTENSION;
 	else if (!SSL_client_hello_get0_ext(ssl, TLSEXT_TYPE_application_layer_protocol_negotiation, &data, &length)) *alert = SSL_AD_NO_APPLICATION_PROTOCOL;
-	else return SSL_CLIENT_HELLO_SUCCESS;
+	else return openssl_pin_name(ssl, session_of(ssl)->handshake->pinned_name, alert);
 	return SSL_CLIENT_HELLO_ERROR;
 }
 
@@ -101,7 +104,7 @@ static SSL_CTX *context_of(napi_env env, napi_value certificate) {
 	napi_value value = property(env, certificate, "context", napi_object);
 	SSL_CTX *context = value == NULL ? NULL : openssl_context(value);
 	if (context == NULL) return NULL;
-	SSL_CTX_set_client_hello_cb(context, check_extensions, NULL);
+	openssl_bind_names(context, check_extensions);
 	SSL_CTX_set_tlsext_servername_callback(context, choose_certificate);
 	SSL_CTX_set_alpn_select_cb(context, select_alpn, NULL);
 	SSL_CTX_set_tlsext_status_cb(context, staple);

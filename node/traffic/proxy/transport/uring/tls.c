@@ -16,6 +16,8 @@
 
 SSL_CTX *openssl_context(napi_value value);
 int openssl_use_key_pair(napi_env env, SSL *ssl, napi_value certificate);
+void openssl_bind_names(SSL_CTX *context, SSL_client_hello_cb_fn on_hello);
+int openssl_pin_name(SSL *ssl, unsigned char pinned[SHA256_DIGEST_LENGTH], int *alert);
 
 struct bytes {
 	char *data;
@@ -63,6 +65,7 @@ struct tls {
 	/* The close has come before the last send has ended: it is told then. */
 	int closed, close_result;
 	char fault[64];
+	unsigned char pinned_name[SHA256_DIGEST_LENGTH];
 	/* Protocols offered (server: in its order), as ALPN has them on the wire; stapled OCSP response; a fresh session. */
 	struct bytes alpn, ocsp, session;
 	/* Server name → { context, ocspResponse }. */
@@ -72,6 +75,19 @@ struct tls {
 static int own_data;
 static BIO_METHOD *method;
 static pthread_once_t once = PTHREAD_ONCE_INIT;
+
+/* NULL if the slot has no TLS. */
+static struct tls *find_tls(const struct ring *ring, int slot) {
+	INVARIANT(slot >= 0 && slot < MAX_SLOTS);
+	struct tls *tls = ring->tls[slot];
+	INVARIANT(tls == NULL || (tls->ring == ring && tls->slot == slot));
+	return tls;
+}
+static struct tls *require_tls(const struct ring *ring, int slot) {
+	struct tls *tls = find_tls(ring, slot);
+	INVARIANT(tls != NULL);
+	return tls;
+}
 
 static int reserve(struct bytes *bytes, size_t capacity) {
 	if (capacity <= bytes->capacity) return 1;
@@ -84,11 +100,14 @@ static int reserve(struct bytes *bytes, size_t capacity) {
 static int append(struct bytes *to, const void *data, size_t length) {
 	size_t needed = to->length + length;
 	if (needed > to->capacity && !reserve(to, needed < 512 ? 1024 : needed * 2)) return 0;
+	INVARIANT(to->length <= to->capacity && length <= to->capacity - to->length);
 	memcpy(to->data + to->length, data, length);
 	to->length += length;
 	return 1;
 }
 static void fit(struct bytes *bytes) {
+	/* With a length of 0, realloc would free the buffer. */
+	INVARIANT(bytes->length > 0);
 	char *smaller = realloc(bytes->data, bytes->length);
 	if (smaller == NULL) return;
 	bytes->data = smaller;
@@ -108,6 +127,7 @@ static int bio_read(BIO *bio, char *to, int wanted) {
 		return -1;
 	}
 	int length = wanted < tls->input_length ? wanted : tls->input_length;
+	INVARIANT(length >= 0 && length <= wanted && length <= tls->input_length);
 	memcpy(to, tls->input, (size_t)length);
 	tls->input += length;
 	tls->input_length -= length;
@@ -131,6 +151,7 @@ static long bio_control(BIO *bio, int command, long number, void *pointer) {
 static void schedule(struct ring *ring, int slot) {
 	for (int i = 0; i < ring->early_count; i++)
 		if (ring->early[i] == slot) return;
+	INVARIANT(ring->early_count < MAX_SLOTS + MAX_EARLY);
 	ring->early[ring->early_count++] = slot;
 }
 
@@ -143,11 +164,16 @@ static struct io_uring_sqe *submission(struct tls *tls, int op) {
 }
 
 /* The descriptor is this connection's until its close is handed to the kernel; then it may be anybody's. */
-static int is_open(const struct tls *tls) { return tls->ring->tables->descriptors[tls->slot] != 0; }
+static int is_open(const struct tls *tls) {
+	int owned = tls->ring->tables->descriptors[tls->slot];
+	INVARIANT(owned == 0 || (owned == tls->fd + 1 && !tls->closed));
+	return owned != 0;
+}
 
 /* Sends ciphertext, unless some is under way. */
 static void push(struct tls *tls) {
 	if (tls->flying.length > 0 || tls->out.length == 0 || !is_open(tls)) return;
+	INVARIANT(!tls->waits);
 	struct bytes empty = tls->flying;
 	tls->flying = tls->out;
 	tls->out = empty;
@@ -261,6 +287,7 @@ static void advance(struct tls *tls) {
 		SSL_set_msg_callback_arg(tls->ssl, tls);
 		ring_event(ring, OP_SECURED, tls->slot, 0, IORING_CQE_F_MORE, 0);
 	}
+	INVARIANT(ring->plain_used >= PLAIN_FROM && ring->plain_used + PLAIN_BYTES <= DATAGRAMS_FROM);
 	char *plain = ring->receive + ring->plain_used;
 	int length = 0;
 	for (;;) {
@@ -268,6 +295,7 @@ static void advance(struct tls *tls) {
 		int got = room > 0 ? SSL_read(tls->ssl, plain + length, room) : 0;
 		if (got > 0) {
 			length += got;
+			INVARIANT(length <= PLAIN_BYTES);
 			/* A read that finds nothing would still allocate and free a record buffer. */
 			if (tls->input_length > 0 || SSL_has_pending(tls->ssl)) continue;
 		}
@@ -294,6 +322,7 @@ static void advance(struct tls *tls) {
 }
 
 static void consume(struct tls *tls, const char *data, int length) {
+	INVARIANT(tls->input_length == 0 && length >= 0 && length <= RECEIVE_BYTES);
 	tls->input = data;
 	tls->input_length = length;
 	advance(tls);
@@ -301,7 +330,7 @@ static void consume(struct tls *tls, const char *data, int length) {
 }
 
 void tls_received(struct ring *ring, int slot, const char *data, int length) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = require_tls(ring, slot);
 	if (!tls->secured && length != -ENOBUFS) {
 		int waits = ring->early_count > 0 || ring->handshakes_ns >= MAX_HANDSHAKES_NS;
 		/* At most one record waits, so that its plaintext and that of a whole read fit into PLAIN_BYTES. */
@@ -313,7 +342,7 @@ void tls_received(struct ring *ring, int slot, const char *data, int length) {
 }
 
 void tls_early(struct ring *ring, int slot) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = find_tls(ring, slot);
 	if (tls == NULL) return;
 	struct bytes early = tls->early;
 	memset(&tls->early, 0, sizeof tls->early);
@@ -329,13 +358,17 @@ void tls_early(struct ring *ring, int slot) {
 
 /* Encrypts all blocks that wait. Its completion is told when the kernel has the last byte. */
 void tls_send(struct ring *ring, int slot, int first, int last_words) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = require_tls(ring, slot);
 	struct tables *tables = ring->tables;
 	int count = 0, plain = tls->carried, skipped = tables->skipped[slot], id = first;
+	/* One send at a time, and none after the close. */
+	INVARIANT(tls->plain < 0 && is_open(tls));
 	tls->carried = 0;
 	tls->is_last = last_words;
 	clear_errors();
 	for (; id >= 0 && count < MAX_PIECES; id = tables->next[id], count++) {
+		INVARIANT(id < SMALL_BLOCKS + LARGE_BLOCKS);
+		INVARIANT(skipped >= 0 && skipped <= tables->filled[id] && tables->filled[id] <= (id < SMALL_BLOCKS ? SMALL_BYTES : LARGE_BYTES));
 		int length = tables->filled[id] - skipped;
 		if (length > 0 && !tls->failed && !encrypt_or_hold(tls, ring_block(ring, id) + skipped, length)) {
 			tls->failed = 1;
@@ -355,7 +388,7 @@ void tls_send(struct ring *ring, int slot, int first, int last_words) {
 
 /* The goodbye of TLS, and then of TCP. */
 void tls_finish(struct ring *ring, int slot) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = find_tls(ring, slot);
 	if (tls == NULL) return;
 	if (!tls->failed && tls->secured && !tls->is_cut) SSL_shutdown(tls->ssl);
 	ERR_clear_error();
@@ -364,9 +397,11 @@ void tls_finish(struct ring *ring, int slot) {
 }
 
 void tls_completed(struct ring *ring, int slot, int op, int result) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = require_tls(ring, slot);
+	INVARIANT(tls->pending > 0);
 	if (op == OP_CIPHER) {
 		if (result > 0) tls->flown += (size_t)result;
+		INVARIANT(tls->flying.length > 0 && tls->flown <= tls->flying.length);
 		if ((result >= 0 || result == -EAGAIN) && tls->flown < tls->flying.length) {
 			if (is_open(tls) && !tls->is_last) {
 				/* It may wait for long, beside thousands of others. */
@@ -416,21 +451,23 @@ void tls_completed(struct ring *ring, int slot, int op, int result) {
 }
 
 void tls_send_more(struct ring *ring, int slot) {
-	const struct tls *tls = ring->tls[slot];
+	const struct tls *tls = require_tls(ring, slot);
 	if (!tls->waits) return;
+	INVARIANT(is_open(tls) && tls->flown < tls->flying.length);
 	ssize_t taken = send(tls->fd, tls->flying.data + tls->flown, tls->flying.length - tls->flown, MSG_NOSIGNAL | MSG_DONTWAIT);
 	tls_completed(ring, slot, OP_CIPHER, taken < 0 ? -errno : (int)taken);
 }
 
 int tls_gives_up(struct ring *ring, int slot) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = require_tls(ring, slot);
 	int waits = tls->waits;
 	tls->waits = 0;
 	return waits;
 }
 
 int tls_closed(struct ring *ring, int slot, int result) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = require_tls(ring, slot);
+	INVARIANT(!tls->closed && !is_open(tls));
 	if (tls->held.length > 0) {
 		drop(&tls->held);
 		if (tls->plain >= 0) ring_event(ring, OP_SEND, slot, -ECANCELED, 0, 0);
@@ -446,7 +483,9 @@ int tls_closed(struct ring *ring, int slot, int result) {
 }
 
 void tls_free(struct ring *ring, int slot) {
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = require_tls(ring, slot);
+	/* Neither OpenSSL nor the kernel still uses its buffers. A closed ring has cancelled all submissions. */
+	INVARIANT(tls->input_length == 0 && (tls->pending == 0 || ring->fd < 0));
 	ring->tls[slot] = NULL;
 	SSL_free(tls->ssl);
 	X509_free(tls->member);
@@ -493,12 +532,19 @@ static int fresh_session(SSL *ssl, SSL_SESSION *session) {
 	return 0;
 }
 
+static int pin_name(SSL *ssl, int *alert, void *nothing) {
+	(void)nothing;
+	struct tls *tls = of(ssl);
+	return tls == NULL ? SSL_CLIENT_HELLO_ERROR : openssl_pin_name(ssl, tls->pinned_name, alert);
+}
+
 /* What a context needs of us. Contexts that connections of `node:tls` use as well must not come here: they have functions of their own there. */
 static void equip(SSL_CTX *context, int is_client) {
 	if (is_client) {
 		SSL_CTX_sess_set_new_cb(context, fresh_session);
 		return;
 	}
+	openssl_bind_names(context, pin_name);
 	SSL_CTX_set_alpn_select_cb(context, select_alpn, NULL);
 	SSL_CTX_set_tlsext_status_cb(context, staple);
 	/* Sessions live in tickets; there is no store to look into. */
@@ -576,17 +622,21 @@ static napi_value js_secure(napi_env env, napi_callback_info info) {
 	int slot = js_number(env, arguments[0]), flags = js_number(env, arguments[2]), is_client = flags & IS_CLIENT;
 	SSL_CTX *context = openssl_context(arguments[3]);
 	if (context == NULL || slot < 0 || slot >= MAX_SLOTS || ring->tls[slot] != NULL) return js_result(env, 0);
+	/* A client can reset while it waits for its handshake. No later close would free this state, and the slot's next connection would get it. */
+	int fd = js_number(env, arguments[1]);
+	if (fd < 0 || ring->tables->descriptors[slot] != fd + 1) return js_result(env, 0);
 	struct tls *tls = calloc(1, sizeof *tls);
 	BIO *bio = BIO_new(method);
 	if (tls != NULL) tls->ssl = SSL_new(context);
 	if (tls == NULL || bio == NULL || tls->ssl == NULL) {
 		BIO_free(bio);
+		if (tls != NULL) SSL_free(tls->ssl);
 		free(tls);
 		return js_result(env, 0);
 	}
 	tls->ring = ring;
 	tls->slot = slot;
-	tls->fd = js_number(env, arguments[1]);
+	tls->fd = fd;
 	tls->flags = flags;
 	tls->plain = -1;
 	BIO_set_data(bio, tls);
@@ -675,7 +725,7 @@ static const char *verify_name(long error) {
 static napi_value js_facts(napi_env env, napi_callback_info info) {
 	napi_value arguments[2], result, value;
 	struct ring *ring = js_arguments(env, info, 2, arguments);
-	struct tls *tls = ring->tls[js_number(env, arguments[0])];
+	struct tls *tls = find_tls(ring, js_number(env, arguments[0]));
 	if (tls == NULL) return NULL;
 	napi_create_object(env, &result);
 	const char *name = SSL_get_servername(tls->ssl, TLSEXT_NAMETYPE_host_name), *version = SSL_get_version(tls->ssl);
@@ -719,7 +769,7 @@ static napi_value js_facts(napi_env env, napi_callback_info info) {
 static napi_value js_session(napi_env env, napi_callback_info info) {
 	napi_value arguments[1], value;
 	struct ring *ring = js_arguments(env, info, 1, arguments);
-	struct tls *tls = ring->tls[js_number(env, arguments[0])];
+	struct tls *tls = find_tls(ring, js_number(env, arguments[0]));
 	void *data;
 	if (tls == NULL || tls->session.length == 0 || napi_create_buffer_copy(env, tls->session.length, tls->session.data, &data, &value) != napi_ok) return NULL;
 	drop(&tls->session);
@@ -739,9 +789,11 @@ static napi_value js_feed(napi_env env, napi_callback_info info) {
 	napi_value arguments[3];
 	struct ring *ring = js_arguments(env, info, 3, arguments);
 	int slot = js_number(env, arguments[0]);
-	struct tls *tls = ring->tls[slot];
+	struct tls *tls = find_tls(ring, slot);
 	if (tls == NULL) return NULL;
-	append(&tls->early, ring->receive + js_number(env, arguments[1]), (size_t)js_number(env, arguments[2]));
+	int start = js_number(env, arguments[1]), length = js_number(env, arguments[2]);
+	INVARIANT(start >= 0 && length > 0 && (size_t)start + (size_t)length <= DATAGRAMS_FROM);
+	append(&tls->early, ring->receive + start, (size_t)length);
 	schedule(ring, slot);
 	return NULL;
 }
@@ -753,13 +805,14 @@ static napi_value js_feed(napi_env env, napi_callback_info info) {
 static napi_value js_write_secure(napi_env env, napi_callback_info info) {
 	napi_value arguments[4];
 	struct ring *ring = js_arguments(env, info, 4, arguments);
-	struct tls *tls = ring->tls[js_number(env, arguments[0])];
+	struct tls *tls = find_tls(ring, js_number(env, arguments[0]));
 	int start = js_number(env, arguments[2]), end = js_number(env, arguments[3]);
 	void *data;
 	size_t length;
 	if (napi_get_buffer_info(env, arguments[1], &data, &length) != napi_ok || start < 0 || end <= start || (size_t)end > length) return js_result(env, -EINVAL);
 	if (tls == NULL || tls->failed) return js_result(env, -EPROTO);
 	if (tls->broken != 0) return js_result(env, tls->broken);
+	INVARIANT(tls->secured && is_open(tls));
 	struct bytes *out = &tls->out;
 	/* Room for the records' headers and tags too, because growing would copy. */
 	reserve(out, out->length + (size_t)(end - start) + 1024);
@@ -776,6 +829,7 @@ static napi_value js_write_secure(napi_env env, napi_callback_info info) {
 		taken = (ssize_t)out->length;
 	}
 	if (taken > 0) {
+		INVARIANT((size_t)taken <= out->length);
 		tls->sent += (uint64_t)taken;
 		out->length -= (size_t)taken;
 		memmove(out->data, out->data + taken, out->length);
