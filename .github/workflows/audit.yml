@@ -1,4 +1,4 @@
-# Known vulnerabilities in the locked npm packages. The console's libraries are development dependencies, so those count too.
+# A newer Node.js, and known vulnerabilities in the locked npm packages. The console's libraries are development dependencies, so those count too.
 name: Audit
 on:
   schedule:
@@ -18,3 +18,13 @@ jobs:
         with:
           persist-credentials: false
       - run: npm audit --package-lock-only --include=dev --audit-level=moderate
+  # A new Node.js must not fail a pull request, and `npm run release` checks for itself.
+  runtime:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: npm run release -- --check-runtime

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { cp, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Material } from './materials.ts'
-import { repository } from './places.ts'
+import { repository, runtimeFolder, runtimePackage } from './places.ts'
 
 type Versions = Readonly<Record<string, string>>
 
@@ -23,17 +23,18 @@ export interface NodeModule extends Material {
   readonly optionalDependencies: Versions
 }
 
-/** The modules that run in production, as package-lock.json pins them. */
-export async function productionModules(): Promise<readonly NodeModule[]> {
+/** The modules that run in production, as package-lock.json pins them, with the Node.js in the folder `runtime`. */
+export async function productionModules(runtime: string = runtimeFolder): Promise<readonly NodeModule[]> {
   const lock = JSON.parse(await readFile(join(repository, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, LockedModule>
   }
+  const node = JSON.parse(await readFile(join(runtime, 'package.json'), 'utf8')) as { version: string }
   return Object.entries(lock.packages)
     .filter(([path, { dev, devOptional }]) => path !== '' && !dev && !devOptional && existsSync(join(repository, path)))
     .map(([path, { version, license, dependencies = {}, optionalDependencies = {} }]) => ({
       path,
       name: path.slice(path.lastIndexOf('node_modules/') + 13),
-      version,
+      version: path === `node_modules/${runtimePackage}` ? node.version : version,
       licence: license,
       dependencies,
       optionalDependencies,

@@ -7,6 +7,9 @@ export const repository = fileURLToPath(new URL('../../', import.meta.url))
 export const imageFolder = `${repository}appliance-image/`
 /** The versions of Debian's packages. A security rebuild has a file of its own. */
 export const lockFile = process.env['HAECHI_IMAGE_LOCK'] ?? `${imageFolder}${architecture.lockFile}`
+export const runtimePackage = `node-linux-${process.arch}`
+/** The Node.js that is shipped. A security rebuild may have a newer one than the pin. */
+export const runtimeFolder = process.env['HAECHI_IMAGE_RUNTIME'] ?? `${repository}node_modules/${runtimePackage}`
 
 /** Images, bundles, checksums; not in git. */
 export const outputFolder = process.env['HAECHI_IMAGE_OUTPUT'] ?? `${imageFolder}dist`

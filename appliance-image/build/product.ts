@@ -4,11 +4,9 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { buildDirectProgram } from './direct-program.ts'
 import { copyModule, productionModules } from './modules.ts'
-import { repository } from './places.ts'
+import { repository, runtimeFolder, runtimePackage } from './places.ts'
 import { BuildFailure, run } from './programs.ts'
 import type { Release } from './release.ts'
-
-const pinnedNode = `node_modules/node-linux-${process.arch}`
 
 /** Binaries for other processors and runtimes, for musl, and for particular versions of Node.js. */
 const ofOtherMachines = new RegExp(
@@ -58,13 +56,13 @@ export async function addProduct(tree: string, release: Release, flags: readonly
   await writeFile(join(product, 'release.json'), `${JSON.stringify(release)}\n`)
 
   for (const module of await productionModules())
-    if (module.path !== pinnedNode) await copyModule(module, product, ofOtherMachines)
+    if (module.name !== runtimePackage) await copyModule(module, product, ofOtherMachines)
 
   for (const { folder, file, purpose, needs } of addons) {
     const { build } = createRequire(import.meta.url)(join(repository, folder, 'build.cjs')) as {
       build(include: string, output: string, more: readonly string[]): string
     }
-    const fault = build(join(repository, pinnedNode, 'include/node'), join(product, folder, file), flags)
+    const fault = build(join(runtimeFolder, 'include/node'), join(product, folder, file), flags)
     if (fault !== '')
       throw new BuildFailure(`The addon for ${purpose} could not be built: ${fault}. It needs ${needs}.`)
   }
@@ -73,7 +71,7 @@ export async function addProduct(tree: string, release: Release, flags: readonly
   if (programFault !== '') throw new BuildFailure(programFault)
 
   const node = join(product, 'bin/node')
-  await run('strip', ['--strip-all', '-o', node, join(repository, pinnedNode, 'bin/node')])
+  await run('strip', ['--strip-all', '-o', node, join(runtimeFolder, 'bin/node')])
   await chmod(node, 0o755)
   const command = join(tree, 'usr/bin/haechi')
   await writeFile(

@@ -13,8 +13,9 @@ import { BuildFailure, run, step } from '../build/programs.ts'
 import { currentRelease, type Release } from '../build/release.ts'
 import { http3Materials } from '../packaging/http3-libraries.ts'
 import { checkCommit, checkKeys, checkSecuritySource } from './checks.ts'
+import { chooseRuntime, installRuntime, pinnedRuntime, type RuntimeOptions } from './runtime.ts'
 
-export interface ReleaseOptions {
+export interface ReleaseOptions extends RuntimeOptions {
   readonly format: readonly Format[]
   readonly securityRebuild?: boolean
   readonly trial?: boolean
@@ -50,13 +51,18 @@ async function buildAppliance(folder: string, version: string, formats: readonly
 }
 
 /** Resolves with the release's folder, or with undefined if a security rebuild would change no package. */
-export async function buildRelease({ format, securityRebuild, trial }: ReleaseOptions): Promise<string | undefined> {
+export async function buildRelease(options: ReleaseOptions): Promise<string | undefined> {
+  const { format, securityRebuild, trial, newestRuntime } = options
+  if (newestRuntime && !securityRebuild)
+    throw new BuildFailure('--newest-runtime needs --security-rebuild. For a release, update the pin in package.json.')
   if (process.getuid?.() !== 0) throw new BuildFailure('Building a release needs root.')
   const release = await currentRelease()
   if (!trial) {
     await checkCommit(repository, release.version)
     await checkKeys(process.env['HAECHI_IMAGE_KEYS'])
   }
+  const pinned = await pinnedRuntime()
+  const runtime = trial && !newestRuntime ? pinned : await chooseRuntime(pinned, options)
   await checkSecuritySource()
   const version = securityRebuild ? rebuildVersion(release.version, new Date()) : release.version
   const target = resolve(outputFolder, `${trial ? 'trial' : 'release'}-${version}`)
@@ -65,17 +71,22 @@ export async function buildRelease({ format, securityRebuild, trial }: ReleaseOp
   const folder = resolve(outputFolder, `incomplete-${process.pid}`)
   await rm(folder, { recursive: true, force: true })
   await mkdir(folder, { recursive: true })
+  const downloads = `${folder}-runtime`
   try {
+    // The image commands inherit the variable.
+    if (runtime !== pinned)
+      process.env['HAECHI_IMAGE_RUNTIME'] = await step(`Node.js ${runtime}`, () => installRuntime(runtime, downloads))
     await copyFile(lockFile, lockIn(folder))
     if (securityRebuild) {
       runImageCommand(folder, 'packages')
-      if ((await readFile(lockFile)).equals(await readFile(lockIn(folder)))) return undefined
+      if (runtime === pinned && (await readFile(lockFile)).equals(await readFile(lockIn(folder)))) return undefined
     } else await buildPackages(folder, release)
     await buildAppliance(folder, version, format)
     await step('checksums of the release', () => writeChecksums(folder))
     await rename(folder, target)
     return target
   } finally {
+    await rm(downloads, { recursive: true, force: true })
     await rm(folder, { recursive: true, force: true })
   }
 }
