@@ -29,6 +29,7 @@ test('routing-actions: redirects, fixed responses, rewrites, header fields', asy
   t.is(stripped.seen?.target, '/x?y')
   t.is(stripped.seen?.headers.host, 'service-a.internal')
   t.is(stripped.seen?.headers['x-service'], 'a')
+  t.is(stripped.seen?.headers['x-api-key'], 'key-of-service-a')
   t.is(stripped.seen?.headers['x-debug'], undefined)
   t.is(stripped.seen?.headers['x-other'], '2')
   t.is(stripped.headers['x-powered-by'], undefined)

@@ -40,6 +40,8 @@ listeners:
         headers:
           setRequest:
             - {name: X-Service, value: a}
+            # A cluster stores a `secret` encrypted.
+            - {name: X-Api-Key, secret: key-of-service-a}
           removeRequest: [X-Debug]
           removeResponse: [X-Powered-By]
         pool: web

@@ -51,6 +51,7 @@ export const configMessages = defineMessages('config', {
   hostOrAddress: 'a host name or an IP address',
   mailAddress: 'an e-mail address',
   alarmSecret: 'a secret of 1 to 200 printable ASCII characters',
+  secretHeaderValue: 'a secret of 1 to 4096 printable ASCII characters, without a space at either end',
   secretText: 'a secret of 1 to 512 characters without control characters',
   userName: 'a name of 1 to 200 printable ASCII characters',
   headerOrCookieName: 'the name of a header field or of a cookie',

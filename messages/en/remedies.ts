@@ -70,6 +70,8 @@ export const remediesMessages = defineMessages('remedies', {
     'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with haechi config dismiss.',
   scheduleRefused:
     'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with haechi schedule cancel.',
+  secretUnreadable:
+    'Enter the secret again. It was sealed by another cluster or is damaged, so whatever uses it fails.',
   kubernetesFailing:
     'The last configuration stays active. Check the API server, the credentials and their permissions.',
   kubernetesRefused: 'See the reasons on the Kubernetes page, and correct the objects.',

@@ -369,6 +369,9 @@ export const rulesMessages = defineMessages('rules', {
   damagedHash: 'is an incomplete or damaged {{method}} hash; copy it again',
   costlyHash: 'would take too long to check: the highest cost for {{method}} is {{max}}',
   hashAsPassword: 'is a password hash, which would become the password itself; put it in `passwordHash`',
+  unreadableSecret:
+    'cannot be decrypted: it was sealed by another cluster or for another field, or is damaged; enter the secret itself, or export the configuration of this cluster again',
+  maskWithoutValue: 'is the mask that viewers see, and no value is stored in this place; enter the real value',
   unexpandedVariable: 'has a variable that Haechi does not expand; replace it with its value',
   checkHasNoConnection: 'a check of type {{type}} opens no TCP connection',
   alpnNotOffered:

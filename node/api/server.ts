@@ -88,6 +88,7 @@ import { upgradeRoutes } from './routes/cluster/upgrade.ts'
 import { grantRoutes } from './routes/users/grants.ts'
 import { userRoutes } from './routes/users/users.ts'
 import { managerRoutes } from './routes/config/managers.ts'
+import { addMasking } from './core/masking.ts'
 
 export interface Api {
   /** Where the API and the console are, such as `https://192.0.2.1:8443`. */
@@ -247,6 +248,7 @@ export async function build(
   if (!options.local) await addDocument(app, options.context.version)
   await addScope(app, '', async (guarded) => {
     addGuard(guarded, options)
+    addMasking(guarded)
     addIdempotency(guarded, options.context)
     if (onRoute !== undefined) guarded.addHook('onRoute', onRoute)
     guarded.addHook('onSend', async (_request, reply) => {

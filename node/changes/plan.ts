@@ -12,6 +12,7 @@ import type { Effect } from './effects/schemas.ts'
 import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
 import type { IntendedRefusals, Outlook } from './review/outlook.ts'
 import { emptyDocument, submissionProblems, unfitHere } from './validation.ts'
+import { newUnreadableSecrets } from './sealed-values.ts'
 
 export interface ChangeRequest extends Draft, EffectOptions {
   readonly principal: Principal
@@ -107,6 +108,9 @@ export function checkChange(context: ClusterContext, request: ChangeRequest): Ch
   const problems =
     changes.length === 0 && request.stores === undefined ? [] : validate(result.document, request, context)
   if (problems.length > 0) return { problems: locate(problems) }
+  // A backup's unreadable secret was unreadable before, and must not prevent the recovery of everything else.
+  const unreadable = request.source === 'backup' ? [] : newUnreadableSecrets(result.document, context)
+  if (unreadable.length > 0) return { problems: locate(unreadable) }
   const overwritten = overwrittenObjects(request, active, document)
   if (overwritten.length > 0) return { conflicts: overwritten }
 

@@ -6,6 +6,7 @@ import type { ConfigurationDocument } from '../config/schema/document.ts'
 import { checkDocument, type ValidationResult } from '../config/validate.ts'
 import { controllerActorName } from '../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
+import { withoutMasks } from './masks.ts'
 
 /** The revision that a writer has read. */
 export interface Base {
@@ -64,7 +65,10 @@ export function madeFrom(
 export function rebase(draft: Draft, state: ClusterState): Rebased {
   const { source, base } = draft
   const active = state.document
-  let merged = mergeUserObjects(draft, state)
+  const unmasked =
+    source === 'written' ? withoutMasks(draft.document, () => [active, originOf(draft, state)]) : undefined
+  if (unmasked?.ok === false) return { result: unmasked, locate: (items) => items }
+  let merged = mergeUserObjects({ ...draft, document: (unmasked ?? draft).document }, state)
   // A repeated rollback or restore overwrites nothing.
   const isRepeated = (): boolean => source !== 'written' && hasSameUserObjects(draft.document, active)
   if (base?.isWhole === true && !hasSameUserObjects(base.document, active) && !isRepeated())
@@ -76,10 +80,16 @@ export function rebase(draft: Draft, state: ClusterState): Rebased {
   return { ...merged, result }
 }
 
+/** The document that a draft was made from. */
+function originOf({ revision, base }: Pick<Draft, 'revision' | 'base'>, state: ClusterState): ConfigurationDocument {
+  if (base === undefined) return state.document
+  return (revision === base.revision ? undefined : documentAt(state, revision)) ?? base.document
+}
+
 function mergeUserObjects({ document: draft, source, revision, base }: Draft, state: ClusterState): Rebased {
   const unmerged: Rebased = { result: { ok: true, document: draft }, locate: (items) => items }
   if (base === undefined || revision === state.revision) return unmerged
-  const origin = (revision === base.revision ? undefined : documentAt(state, revision)) ?? base.document
+  const origin = originOf({ revision, base }, state)
   if (source !== 'written' && hasSameUserObjects(origin, state.document)) return unmerged
   // The merge drops managed objects, so a user's edits to them are found first.
   const isComparable = source === 'written' && (base.isExact || revision !== base.revision)

@@ -25,6 +25,7 @@ import { type Service, servicesOf } from './placement/services.ts'
 import { ProbeResults } from './probe-results.ts'
 import type { Reconciler } from './reconciler.ts'
 import { reportValidMs, startupGraceMs } from './reports.ts'
+import { unreadableSecretFinder } from '../traffic/certificates/unreadable-secrets.ts'
 
 interface Options extends Pick<Parts, 'directory' | 'identity' | 'log' | 'heart' | 'replica' | 'reports'> {
   readonly history: History
@@ -45,6 +46,7 @@ export class Monitoring {
   readonly #events = new ChartEvents()
   readonly #eventFile: EventFile
   readonly #thresholds = new ThresholdWatch((condition, object): boolean => this.alarms.isRaised(condition, object))
+  readonly #findUnreadableSecrets: ReturnType<typeof unreadableSecretFinder>
   readonly #rates = new Rates()
   readonly #views = new PoolViews(this.#rates)
   /** The services of a document, numbered when the status first needs them. */
@@ -65,12 +67,14 @@ export class Monitoring {
     this.#options = options
     this.#history = options.history
     this.#eventFile = new EventFile(join(directory, 'history', 'events.json'), this.#events)
+    const sealer = sealerOf(directory)
+    this.#findUnreadableSecrets = unreadableSecretFinder(sealer)
     this.disk = new DiskWatch(directory)
     this.alarms = new Alarms({
       nodeId: identity.id,
       directory,
       log,
-      sealer: sealerOf(directory),
+      sealer,
       state: () => replica.state,
       assessment: () => this.#recorded ?? atOnce(this.#build(this.#overviewInput(false))),
       told: () => void reports.publish(),
@@ -139,7 +143,8 @@ export class Monitoring {
   }
 
   *#assess(evidence: Evidence): Steps<Assessment> {
-    const assessment = yield* assessSteps(evidence)
+    const unreadableSecrets = yield* this.#findUnreadableSecrets(this.#options.replica.state.document)
+    const assessment = yield* assessSteps({ ...evidence, unreadableSecrets })
     this.state = assessment.overview.state
     this.findings = assessment.overview
     return assessment

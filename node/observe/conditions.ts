@@ -90,6 +90,7 @@ export const advisories = [
   'fence-limited',
   'io-uring-unavailable',
   'software-missing',
+  'secret-unreadable',
 ] as const
 export type Advisory = (typeof advisories)[number]
 export type FindingCode = Condition | Advisory

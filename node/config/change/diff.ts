@@ -17,6 +17,7 @@ import { annotationsOf } from '../schema/base/parts.ts'
 import { schemaFields } from '../schema/fields.ts'
 import { entriesWhere } from '../values/per-part.ts'
 import { commonEnds } from '../values/list-edit.ts'
+import { maskedValue } from '../schema/credentials.ts'
 
 export type ChangeKind = 'added' | 'removed' | 'changed'
 
@@ -120,6 +121,11 @@ class Changes {
     return this.#changes.length < this.#summarized ? summaryOf(what, path, values, label) : undefined
   }
 
+  /** A field's value for a sentence. The audit log's wording cannot change, so it is masked when it is read. */
+  quotable(value: unknown, key: string): unknown {
+    return this.#summarized === 0 ? value : maskedValue(value, key)
+  }
+
   add(change: () => Change): void {
     if (this.#changes.length < this.#limit) this.#changes.push(change())
     else this.#more++
@@ -186,21 +192,22 @@ function addField(
     const before = JSON.stringify(old)
     const after = JSON.stringify(now)
     const summary = found.summaryOf(what, [...path, key], [old, now])
+    const [from, to] = [found.quotable(old, key), found.quotable(now, key)]
     if (old === undefined)
       return {
         path: where,
         kind: 'added',
         after,
-        ...described(who, summary ?? wholeText(what, now, changesMessages.added)),
+        ...described(who, summary ?? wholeText(what, to, changesMessages.added)),
       }
     if (now === undefined)
       return {
         path: where,
         kind: 'removed',
         before,
-        ...described(who, summary ?? wholeText(what, old, changesMessages.removed)),
+        ...described(who, summary ?? wholeText(what, from, changesMessages.removed)),
       }
-    const text = summary ?? changesMessages.changed({ field: what, before: valueText(old), after: valueText(now) })
+    const text = summary ?? changesMessages.changed({ field: what, before: valueText(from), after: valueText(to) })
     return { path: where, kind: 'changed', before, after, ...described(who, text) }
   })
 }

@@ -7,6 +7,7 @@ import type { SchemaNode } from '../schema/complete.ts'
 import { ConfigurationDocument } from '../schema/document.ts'
 import { isFields, type Fields } from '../values/fields.ts'
 import { same } from '../values/same.ts'
+import { holdsCredential } from '../schema/credentials.ts'
 
 type Part = Message | string
 
@@ -59,10 +60,14 @@ function isSecret(schema: SchemaNode | undefined): boolean {
   return schema === undefined || annotationsOf(schema).secret !== undefined
 }
 
+function isUnquoted(owner: Fields, key: string, schema: SchemaNode): boolean {
+  return unquotedFields.has(key) || (annotationsOf(schema).credential === true && holdsCredential(owner))
+}
+
 function writtenFields(value: Fields, { properties }: SchemaNode): [key: string, text: string][] {
   return Object.entries(value).flatMap(([key, field]): [string, string][] => {
     const schema = properties?.[key]
-    if (field === undefined || isSecret(schema) || unquotedFields.has(key)) return []
+    if (field === undefined || isSecret(schema) || isUnquoted(value, key, schema!)) return []
     if (same(field, schema!.default ?? annotationsOf(schema!).implied)) return []
     const text = textOf(field, schema!)
     return text === '' && schema!.default !== undefined ? [] : [[key, text]]
@@ -122,7 +127,7 @@ function entryChange(old: Fields, now: Fields, entry: SchemaNode | undefined): M
   const keys = Object.keys({ ...old, ...now }).filter((key) => !same(old[key], now[key]))
   const parts = firstOf(keys, maxItems, (field) => {
     const [before, after, schema] = [old[field], now[field], entry?.properties?.[field]]
-    if (isSecret(schema) || unquotedFields.has(field)) return changesMessages.modified({ what: field })
+    if (isSecret(schema) || isUnquoted(now, field, schema!)) return changesMessages.modified({ what: field })
     const show = (value: unknown): Part => (value === undefined ? changesMessages.nothing() : textOf(value, schema!))
     const list = Array.isArray(before) && Array.isArray(after) ? listChange(field, before, after, schema!) : undefined
     return list ?? changesMessages.changed({ field, before: show(before), after: show(after) })

@@ -11,6 +11,7 @@ import { compilePattern } from '../values/pattern.ts'
 import { checkHttp2Check } from './http2-check.ts'
 import { checkProtocolCheck } from './protocol-check.ts'
 import type { Pool } from '../schema/document.ts'
+import { checkHeaderSecrets } from './header-secrets.ts'
 
 /** The size limit of a maintenance or fixed response's body, in UTF-8 bytes. */
 const maxBodyBytes = 16 * 1024
@@ -83,6 +84,7 @@ export function checkActiveHealth(pool: Pool, at: string, out: ProblemList): voi
     else if (durationMs(connectTimeout) > durationMs(timeout))
       out.add(`${at}/connectTimeout`, rulesMessages.maxLatency({ timeout, time: connectTimeout }))
   }
+  checkHeaderSecrets(check.headers ?? [], `${at}/headers`, out)
   for (const [index, header] of (check.headers ?? []).entries()) {
     if (ownHeaders.includes(header.name.toLowerCase())) {
       out.add(

@@ -10,6 +10,7 @@ import { compilePattern } from '../values/pattern.ts'
 import type { HeaderEdits } from '../schema/base/headers.ts'
 import type { Route, ValueRule } from '../schema/route.ts'
 import { hasNamedVariables } from '../values/variables.ts'
+import { checkHeaderSecrets } from './header-secrets.ts'
 
 /** The most regular expressions in all routes and health checks. Each takes up to 64 KiB per thread that uses it. */
 export const maxPatterns = 15_000
@@ -162,6 +163,8 @@ function checkMatch(route: Route, field: string, out: ProblemList): void {
 function checkValueRule(rule: Omit<ValueRule, 'name'>, field: string, out: ProblemList): void {
   const given = (['equals', 'prefix', 'regex'] as const).filter((key) => rule[key] !== undefined)
   if (given.length > 1) out.add(`${field}/${given[1]}`, rulesMessages.severalMatchers({ found: quoted(given) }))
+  if (rule.secret !== undefined && given.length > 0)
+    out.add(`${field}/secret`, rulesMessages.eitherOr({ one: given[0]!, other: 'secret' }))
   checkPattern(rule.regex, `${field}/regex`, out)
 }
 
@@ -229,6 +232,7 @@ export function checkHeaderEdits(edits: HeaderEdits, field: string, out: Problem
       seen.add(lower)
     }
   }
+  for (const list of ['setRequest', 'setResponse'] as const) checkHeaderSecrets(edits[list], `${field}/${list}`, out)
   check(
     edits.setRequest.map(({ name }) => name),
     'setRequest',

@@ -82,3 +82,16 @@ export function textFinder(select: Select): (document: ConfigurationDocument) =>
     return texts
   }
 }
+
+/** The JSON pointer of a text, with names in place of indexes where entries have one: `pools/web/healthCheck/password`. */
+export function namedPath(document: ConfigurationDocument, field: string): string {
+  let value: unknown = document
+  const names: string[] = []
+  for (const key of field.split('/').slice(1)) {
+    const isEntry = Array.isArray(value)
+    value = (value as Fields)[key]
+    const { name } = value as Fields
+    names.push(isEntry && typeof name === 'string' ? name : key)
+  }
+  return names.join('/')
+}

@@ -31,6 +31,7 @@ import {
   Switch,
   TextLine,
 } from './base/parts.ts'
+import { headerPurposes, HeaderSecret, MaybeCredential } from './base/secret.ts'
 
 const oneHostPattern = '^[A-Za-z0-9_]([A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?(:[1-9][0-9]{0,4})?$'
 const cidrPattern = '^[0-9A-Fa-f:.]{2,45}(/[0-9]{1,3})?$'
@@ -72,29 +73,32 @@ const CleanPath = (description: string) => Type.String({ pattern: cleanPathPatte
 
 const valueRules = {
   equals: Type.Optional(
-    Type.String({
-      pattern: linePattern,
-      maxLength: 1024,
-      description:
-        'Exact value to match. Set at most one of `equals`, `prefix` and `regex`; with none, only presence is tested.',
-    }),
+    MaybeCredential(
+      Type.String({
+        pattern: linePattern,
+        maxLength: 1024,
+        description:
+          'Exact value to match. Set at most one of `equals`, `prefix` and `regex`; with none, only presence is tested.',
+      }),
+    ),
   ),
-  prefix: Type.Optional(TextLine(1024, 'Prefix that the value must start with.')),
-  regex: Type.Optional(Regex('Regular expression for the value.')),
+  prefix: Type.Optional(MaybeCredential(TextLine(1024, 'Prefix that the value must start with.'))),
+  regex: Type.Optional(MaybeCredential(Regex('Regular expression for the value.'))),
   not: Type.Boolean({ default: false, description: 'true: negates the condition.' }),
 }
+const namedValueRules = { ...valueRules, secret: HeaderSecret(headerPurposes.matched, 'equals') }
 const HeaderRule = Type.Object(
-  { name: FieldName('Name of the header field.'), ...valueRules },
+  { name: FieldName('Name of the header field.'), ...namedValueRules },
   { ...closed, description: 'A condition on a header. If the header occurs several times, one match is enough.' },
 )
 const CookieRule = Type.Object(
-  { name: FieldName('Name of the cookie, case-sensitive.'), ...valueRules },
+  { name: FieldName('Name of the cookie, case-sensitive.'), ...namedValueRules },
   { ...closed, description: 'A condition on a cookie.' },
 )
 const QueryRule = Type.Object(
   {
     name: TextLine(128, 'Name of the query parameter, decoded. It is case-sensitive, and `+` is a space.'),
-    ...valueRules,
+    ...namedValueRules,
   },
   { ...closed, description: 'A condition on a query parameter, after percent-decoding.' },
 )

@@ -11,10 +11,10 @@ export const secretFieldsOf = textFinder(({ secret, secretPart }) => secret !== 
 /** The document with each secret replaced by the result of `change`. */
 export function withSecrets(
   document: ConfigurationDocument,
-  change: (secret: string, purpose: string, part: Annotations['secretPart']) => string,
+  change: (secret: string, purpose: string, part: Annotations['secretPart'], field: string) => string,
 ): ConfigurationDocument {
-  return mapSecrets(document, ({ text, annotations: { secret, secretPart } }) => {
-    const replace = (value: string): string => change(value, secret!, secretPart)
+  return mapSecrets(document, ({ text, field, annotations: { secret, secretPart } }) => {
+    const replace = (value: string): string => change(value, secret!, secretPart, field)
     return secretPart === 'urlPath' ? withUrlPath(text, replace) : replace(text)
   })
 }

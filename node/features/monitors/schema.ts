@@ -16,7 +16,7 @@ import {
   pathPattern,
   statusPattern,
 } from '../../config/schema/base/parts.ts'
-import { Secret } from '../../config/schema/base/secret.ts'
+import { Secret, MaybeCredential } from '../../config/schema/base/secret.ts'
 import { monitorMessages } from './messages/en.ts'
 
 const percentPattern = '^(100|[0-9]{1,2}([.][0-9]{1,3})?)%$'
@@ -41,13 +41,18 @@ const Step = Type.Object(
     headers: Entries(
       {
         name: HeaderName('Header name.'),
-        value: Type.String({ pattern: headerValuePattern, maxLength: 2000, description: 'Header value.' }),
+        value: MaybeCredential(
+          Type.String({ pattern: headerValuePattern, maxLength: 2000, description: 'Header value.' }),
+        ),
       },
       'A request header.',
       'Request headers.',
     ),
     form: Entries(
-      { name: Text('Field name.', 200), value: Type.String({ maxLength: 2000, description: 'Field value.' }) },
+      {
+        name: Text('Field name.', 200),
+        value: MaybeCredential(Type.String({ maxLength: 2000, description: 'Field value.' })),
+      },
       'A form field.',
       'Fields to send as a URL-encoded form.',
     ),

@@ -13,6 +13,9 @@ import { runSamples, sampleProblem, syntaxProblems, withDrafts } from './api-tri
 import { scriptDeclarations } from './declarations.ts'
 import { scriptTrialMessages } from './messages/trial-en.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
+import { visibleTo } from '../../api/core/masking.ts'
+import { withOpenedConditions } from '../../traffic/certificates/listener-secrets.ts'
+import { sealerOf } from '../../traffic/certificates/seal.ts'
 
 /** Tests share a queue with large configuration changes, and must not fill it. */
 const maxPendingTests = 3
@@ -62,8 +65,9 @@ export function scriptRoutes(app: FastifyInstance, { context }: RouteOptions): v
         })
       if (pendingTests >= maxPendingTests)
         throw Object.assign(new MessageError(scriptTrialMessages.busy()), { statusCode: 429, retryAfterMs: 2000 })
+      const document = withOpenedConditions(visibleTo(request, read.document), sealerOf(context.directory))
       pendingTests++
-      const [result] = await runSamples(read.document, listener, [sample]).finally(() => pendingTests--)
+      const [result] = await runSamples(document, listener, [sample]).finally(() => pendingTests--)
       return result
     },
   )

@@ -44,10 +44,12 @@ export function unsupportedInRoute(route: Route): string[] {
   for (const key of Object.keys(route.timeouts ?? {})) if (key !== 'request') fields.push(`timeouts/${key}`)
   if (route.match === undefined) return fields
   for (const key of otherFields(Route.properties.match, route.match, matchFields)) fields.push(`match/${key}`)
-  for (const [at, { name, regex, not }] of route.match.headers.entries()) {
+  for (const [at, { name, regex, secret, not }] of route.match.headers.entries()) {
     // In xDS, a negated condition does not match an absent header, and regular expressions have another syntax.
     if (not) fields.push(`match/headers/${at}/not`)
     if (regex !== undefined) fields.push(`match/headers/${at}/regex`)
+    // Every xDS client would get the value.
+    if (secret !== undefined) fields.push(`match/headers/${at}/secret`)
     if (hiddenHeader.test(name)) fields.push(`match/headers/${at}/name`)
   }
   return fields

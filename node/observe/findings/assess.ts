@@ -12,6 +12,7 @@ import { checkPools, memberCounts } from './pools.ts'
 import { checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
 import { findingsView, withSeverities } from './views.ts'
+import { checkSecrets } from './secrets.ts'
 
 const maxInOverview = 50
 
@@ -37,6 +38,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     ...checkVips(evidence),
     ...checkListeners(evidence, pools.byListener),
     ...checkCertificates(evidence),
+    ...checkSecrets(evidence),
     ...pools.findings,
     ...redundancy.findings,
   ]

@@ -80,6 +80,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'release-given-up': alarm('node', 0, 0),
   'change-failed': alarm('change', 0, 0),
   'schedule-refused': alarm('change', 0, 0),
+  'secret-unreadable': advisory('change'),
   'kubernetes-failing': alarm('kubernetes', 30, 30),
   'kubernetes-refused': alarm('kubernetes', 60, 30),
   'backup-failing': alarm('backup', 0, 0),

@@ -57,6 +57,8 @@ export interface Evidence {
     /** The issuers that are known not to be root CAs. */
     readonly intermediates?: ReadonlySet<string>
   }
+  /** The paths of the stored secrets that cannot be decrypted. */
+  readonly unreadableSecrets?: readonly string[]
   /** The latest result of `ThresholdWatch`. */
   readonly exceeded?: readonly Finding[]
 }

@@ -26,6 +26,7 @@ import type { ClusterState } from '../../state/machine/state.ts'
 import type { StoredCertificate } from '../../state/types.ts'
 import { cleaner, piecesOf, withoutQueries, withoutSecrets } from './cleaned.ts'
 import { diskFacts, fenceFacts, kernelFacts, networkFacts, systemLog } from './machine.ts'
+import { maskedLines } from '../../config/schema/credentials.ts'
 
 /** What a support bundle reads from its node. */
 export interface BundleSources {
@@ -157,7 +158,7 @@ function partsOf(context: BundleSources, configuration: unknown): readonly Part[
           .audit(undefined, auditEntries)
           .map(
             (entry) =>
-              `${JSON.stringify({ ...withoutJson(entry), ...(entry.revision === null ? {} : { detail: '' }) })}\n`,
+              `${JSON.stringify({ ...entry, detail: entry.revision === null ? maskedLines(withoutJson(entry).detail) : '' })}\n`,
           )
           .join(''),
     ],

@@ -4,6 +4,7 @@
  */
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { withSecrets } from '../../config/schema/secrets.ts'
+import { withCredentials } from '../../config/schema/credentials.ts'
 
 const removed = '[removed]'
 /** Shorter secrets are not searched for, because they would match by chance. */
@@ -41,7 +42,7 @@ export function withoutSecrets(document: ConfigurationDocument, found: (secret: 
     return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clean(item, name, list)]))
   }
   const redacted = withSecrets(document, (secret, _purpose, part) => (part === 'urlPath' ? takeParts : take)(secret))
-  return clean(redacted, '', '')
+  return clean(withCredentials(redacted, take), '', '')
 }
 
 /** Chat services have the secret in the path of their addresses. */

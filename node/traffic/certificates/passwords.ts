@@ -8,6 +8,8 @@ import { type Sealer, sealerOf } from './seal.ts'
 
 const prefix = 'sealed:'
 
+export const isSealed = (secret: string): boolean => secret.startsWith(prefix)
+
 /**
  * The document with every secret sealed. An unchanged secret keeps its sealed text, so that applying the same file
  * twice changes nothing.
@@ -19,7 +21,7 @@ export function withSealedPasswords(
   before: ConfigurationDocument,
   directory: string,
 ): ConfigurationDocument {
-  const hasClearSecrets = withSecrets(document, (secret) => (secret.startsWith(prefix) ? secret : prefix)) !== document
+  const hasClearSecrets = withSecrets(document, (secret) => (isSealed(secret) ? secret : prefix)) !== document
   if (!hasClearSecrets) return document
   const sealer = sealerOf(directory)
   if (sealer === undefined) throw new Error('this machine has no key to seal passwords with')
@@ -27,12 +29,12 @@ export function withSealedPasswords(
   // the same file again would replace the second with the first.
   const known = new Map<string, string>()
   withSecrets(before, (sealed, purpose) => {
-    const clear = sealed.startsWith(prefix) ? openPassword(sealed, sealer, purpose) : undefined
+    const clear = isSealed(sealed) ? openPassword(sealed, sealer, purpose) : undefined
     if (clear !== undefined && !known.has(`${purpose}:${clear}`)) known.set(`${purpose}:${clear}`, sealed)
     return sealed
   })
   return withSecrets(document, (secret, purpose) => {
-    if (secret.startsWith(prefix)) return secret
+    if (isSealed(secret)) return secret
     const key = `${purpose}:${secret}`
     const sealed = known.get(key) ?? sealPassword(secret, sealer, purpose)
     known.set(key, sealed)
@@ -50,7 +52,7 @@ export function openPassword(
   sealer: Sealer | undefined,
   purpose: string = 'bgp-password',
 ): string | undefined {
-  if (!password.startsWith(prefix)) return password
+  if (!isSealed(password)) return password
   const opened = sealer?.open(purpose, Buffer.from(password.slice(prefix.length), 'base64url'))
   return opened === undefined ? undefined : Buffer.from(opened).toString()
 }

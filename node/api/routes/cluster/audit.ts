@@ -3,7 +3,7 @@ import { auditMessages, lines as joinLines } from '../../../../messages/en/audit
 import type { Message } from '../../../../messages/message.ts'
 import { Readable } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
-import type { FastifyInstance } from 'fastify'
+import type { FastifyInstance, FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
 import { type AuditFilter, csvHead, csvLine, searchAudit } from '../../../state/audit/audit-search.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
@@ -11,6 +11,8 @@ import type { AuditEntry } from '../../../state/types.ts'
 import { pageOf } from '../../core/paging.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { AuditExportQuery, AuditQuery, AuditView } from '../../contract/schemas/monitoring.ts'
+import { isViewer } from '../../core/masking.ts'
+import { maskedLines } from '../../../config/schema/credentials.ts'
 
 /** Time that one page may spend on comparing stored revisions. Results are cached, so the next request gets further. */
 const compareBudgetMs = 100
@@ -30,7 +32,7 @@ export function auditRoutes(app: FastifyInstance, { context }: RouteOptions): vo
     async (request, reply): Promise<readonly AuditView[]> => {
       const { before, limit = 50, ...filter } = request.query
       const found: AuditEntry[] = []
-      for (const piece of searchAudit(context.state(), filter, before)) {
+      for (const piece of searchAudit(logFor(request, context.state()), filter, before)) {
         found.push(...piece)
         if (found.length > limit) break
         await turn()
@@ -38,6 +40,7 @@ export function auditRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       return withMessages(
         pageOf(found, limit, ({ index }) => ['before', index], request, reply),
         context.state(),
+        isViewer(request),
       )
     },
   )
@@ -58,17 +61,32 @@ export function auditRoutes(app: FastifyInstance, { context }: RouteOptions): vo
       return reply
         .type(format === 'csv' ? 'text/csv; charset=utf-8' : 'application/jsonl; charset=utf-8')
         .header('content-disposition', `attachment; filename="${name}"`)
-        .send(Readable.from(lines(state, filter, format)))
+        .send(Readable.from(lines(logFor(request, state), filter, format)))
     },
   )
 }
 
+/** Entries are masked before they are searched, because a search would reveal a credential letter by letter. */
+function logFor(request: FastifyRequest, state: ClusterState): Parameters<typeof searchAudit>[0] {
+  if (!isViewer(request)) return state
+  return {
+    audit: (before, limit) =>
+      state.audit(before, limit).map((entry) => ({ ...entry, detail: maskedLines(entry.detail) })),
+  }
+}
+
 /** Adds `detailCoded` where a message is kept, or can be derived from the entry's revision. */
-async function withMessages(entries: readonly AuditEntry[], state: ClusterState): Promise<AuditView[]> {
+async function withMessages(
+  entries: readonly AuditEntry[],
+  state: ClusterState,
+  isMasked: boolean,
+): Promise<AuditView[]> {
   const deadlineMs = performance.now() + compareBudgetMs
   const views: AuditView[] = []
   for (const entry of entries) {
     let detailCoded = state.auditMessage(entry.index)
+    if (isMasked && detailCoded !== undefined && maskedLines(detailCoded.text) !== detailCoded.text)
+      detailCoded = undefined
     if (detailCoded === undefined && entry.revision !== null) {
       const isCached = state.summary(entry.revision) !== undefined
       if (isCached || performance.now() < deadlineMs) {

@@ -69,6 +69,7 @@ import { reviewMessages } from '../../../../messages/en/review.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
 import { planChange, type ChangePlan, type Harmful, type Refusal } from '../../../changes/plan.ts'
+import { isViewer, visibleTo } from '../../core/masking.ts'
 
 /** The size limit of a document in a request. */
 export const maxDocumentBytes = documentLimits.bytes
@@ -227,10 +228,15 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (newer === undefined) return noRevision(reply, to)
       const known = from === 0 ? undefined : state().findRevision(from)
       if (from !== 0 && known === undefined) return noRevision(reply, from)
-      return diffs.of(`${from} ${to} ${newer.hash}`, async () => {
+      return diffs.of(`${from} ${to} ${newer.hash} ${isViewer(request)}`, async () => {
         const before = await inTurn(() => known?.document ?? emptyDocument)
         const after = await inTurn(() => newer.document)
-        const { unified } = await renderPlan(before, after, `revision ${from}`, `revision ${to}`)
+        const { unified } = await renderPlan(
+          visibleTo(request, before),
+          visibleTo(request, after),
+          `revision ${from}`,
+          `revision ${to}`,
+        )
         return { from, to, changes: diffDocuments(before, after), unified }
       })
     },
@@ -370,7 +376,12 @@ async function planned(
   reply: FastifyReply,
   { revision, active, document, changes, effects }: ChangePlan,
 ): Promise<FastifyReply> {
-  const plan = await renderPlan(active, document, `revision ${revision}`, 'new')
+  const plan = await renderPlan(
+    visibleTo(reply.request, active),
+    visibleTo(reply.request, document),
+    `revision ${revision}`,
+    'new',
+  )
   const result: ApplyResultType = { revision, changed: false, changes, plan, ...(effects.length > 0 && { effects }) }
   return reply.header('etag', `"${revision}"`).send(result)
 }
@@ -421,7 +432,7 @@ async function sendRevision(
   void reply.header('vary', 'accept').header('etag', etag)
   if (request.headers['if-none-match'] === etag) return reply.code(304).send()
   if (wantsYaml(request.headers.accept)) {
-    const yaml = await renderYaml(revision.document)
+    const yaml = await renderYaml(visibleTo(request, revision.document))
     return reply.type('application/yaml; charset=utf-8').serializer(String).send(yaml)
   }
   const { hash, document, author, atEpochMs, comment } = revision
@@ -433,7 +444,7 @@ async function sendRevision(
   return reply
     .type('application/json; charset=utf-8')
     .serializer(String)
-    .send(`${head},"document":${canonicalText(document)}}`)
+    .send(`${head},"document":${canonicalText(visibleTo(request, document))}}`)
 }
 
 /** Whether Accept lists YAML before JSON. */

@@ -13,6 +13,9 @@ import { RouteTestBody, RouteTestView } from '../../contract/schemas/try.ts'
 import type { RouteTestView as View } from '../../contract/types.ts'
 import { explainClient } from '../../../traffic/proxy/control/explain-client.ts'
 import { testPoolHealth, type PoolHealthTest } from '../../../traffic/proxy/route/pool-health.ts'
+import { withoutMasks } from '../../../changes/masks.ts'
+import { withOpenedConditions } from '../../../traffic/certificates/listener-secrets.ts'
+import { sealerOf } from '../../../traffic/certificates/seal.ts'
 
 export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
@@ -28,13 +31,14 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       response: { 200: RouteTestView },
     },
     async (request, reply): Promise<View | FastifyReply> => {
-      const given =
+      const read =
         request.body.document === undefined
           ? undefined
           : await readDocument(request.body.document, context.state().document)
+      const given = read?.ok === true ? withoutMasks(read.document, () => [context.state().document]) : read
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
-      const { document } = given ?? context.state()
+      const document = withOpenedConditions((given ?? context.state()).document, sealerOf(context.directory))
       const { listener: name, method = 'GET', target = '/', host, headers = [], source = '192.0.2.1' } = request.body
       const listener = document.listeners.find((one) => one.name === name)
       if (listener === undefined)

@@ -19,6 +19,8 @@ import { draftWarnings } from './warnings.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
 import { rebase } from '../../../changes/rebase.ts'
 import { sealSecrets } from '../../../changes/plan.ts'
+import { newUnreadableSecrets } from '../../../changes/sealed-values.ts'
+import { visibleTo } from '../../core/masking.ts'
 
 const maxConflicts = 100
 
@@ -36,19 +38,24 @@ export async function validateDraft(
   const { result: read, conflicts = [], locate } = rebase(draft, context.state())
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
   if (!read.ok) return { valid: false, problems: locate(read.problems), ...common }
-  const unfit = locate(submissionProblems(read.document, context, principal))
+  const unfit = locate([
+    ...submissionProblems(read.document, context, principal),
+    ...newUnreadableSecrets(read.document, context),
+  ])
   if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), ...common }
   const sealed = sealSecrets(read.document, { ...draft, principal, dryRun: true }, context)
-  const plan = query.plan === true ? { plan: await renderPlan(document, sealed, `revision ${revision}`, 'new') } : {}
+  // A comparison with the real credentials would confirm a viewer's guess.
+  const [before, after] = [visibleTo(request, document), visibleTo(request, sealed)]
+  const plan = query.plan === true ? { plan: await renderPlan(before, after, `revision ${revision}`, 'new') } : {}
   const caller = { principal, manager: managerOf(request), wantsReplay: query.replay !== false }
-  const review = await reviewOf(document, sealed, caller, context)
+  const review = await reviewOf(before, after, caller, context)
   return inTurn(() => {
     const warnings = withLines(request.body, locate(draftWarnings(read.document, context)))
     return {
       valid: true,
       problems: [],
       ...common,
-      changes: diffDocuments(document, sealed),
+      changes: diffDocuments(before, after),
       ...review,
       ...(review.effects && { effects: locate(review.effects) }),
       ...(warnings.length > 0 && { warnings }),

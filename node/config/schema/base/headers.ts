@@ -1,17 +1,20 @@
 /** Configuration schema for header edits. */
 import Type, { type Static } from 'typebox'
 import { closed, headerNamePattern, headerValuePattern, OptionalField, Switch, TextLine } from './parts.ts'
+import { headerPurposes, HeaderSecret, MaybeCredential } from './secret.ts'
 
 export const statusPattern = '^[1-5]([0-9]{2}|xx)$'
 
 export const FieldName = (description: string) =>
   Type.String({ pattern: headerNamePattern, minLength: 1, maxLength: 128, description })
-const FieldValue = (description: string) => Type.String({ pattern: headerValuePattern, maxLength: 4096, description })
 
 const SetHeader = Type.Object(
   {
     name: FieldName('Header name.'),
-    value: FieldValue('Header value.'),
+    value: MaybeCredential(
+      Type.String({ default: '', pattern: headerValuePattern, maxLength: 4096, description: 'Header value.' }),
+    ),
+    secret: HeaderSecret(headerPurposes.sent, 'value'),
     variables: Type.Optional(
       Type.Boolean({
         description:

@@ -30,6 +30,7 @@ import {
   TextLine,
 } from './parts.ts'
 import { bytesPattern, protocolCheckFields, protocolCheckTypes } from './protocol-check.ts'
+import { HeaderSecret, MaybeCredential } from './secret.ts'
 
 /** A client can provoke 501 and 505, so they do not count as failures of the member. */
 export const defaultFailures = '500,502-504'
@@ -72,7 +73,10 @@ const sendExpectChecks = ['tcp', 'tls', 'udp']
 const ProbeHeader = Type.Object(
   {
     name: Type.String({ pattern: headerNamePattern, minLength: 1, maxLength: 128, description: 'Header name.' }),
-    value: Type.String({ default: '', pattern: headerValuePattern, maxLength: 1024, description: 'Header value.' }),
+    value: MaybeCredential(
+      Type.String({ default: '', pattern: headerValuePattern, maxLength: 1024, description: 'Header value.' }),
+    ),
+    secret: HeaderSecret('check-password', 'value'),
   },
   { ...closed, description: 'A header sent with health check requests.' },
 )

@@ -103,6 +103,8 @@ export interface Annotations<Value = unknown> {
    * `connection`: it also applies to connections that are not decrypted. Read it through `values/guards.ts`.
    */
   readonly guard?: 'request' | 'connection' | false
+  /** A value in a list of headers or the like. Viewers get a mask if the entry is named like a credential. */
+  readonly credential?: true
   /** Error messages do not quote the value, although it is not sealed. */
   readonly hidden?: true
   /** Only administrators can change the field, and the certificates and pools that it names. */

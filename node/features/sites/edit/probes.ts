@@ -70,7 +70,7 @@ function requestText(host: string, { path, match }: Probe): string {
   const pairs = (kind: 'headers' | 'cookies' | 'query', separator: string): string[] =>
     (match?.[kind] ?? [])
       .filter(({ name, not }) => !not && name.toLowerCase() !== 'host')
-      .map(({ name, equals, prefix }) => `${name}${separator}${equals ?? prefix ?? '1'}`)
+      .map(({ name, equals, secret, prefix }) => `${name}${separator}${equals ?? secret ?? prefix ?? '1'}`)
   return [
     `${match?.methods[0] ?? 'GET'} ${path}?${pairs('query', '=').join('&').replaceAll(' ', '+')} HTTP/1.1`,
     `Host: ${host}`,

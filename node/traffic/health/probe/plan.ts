@@ -91,7 +91,7 @@ export class Planner {
         ...(check.connectTimeout !== undefined && { connectTimeoutMs: durationMs(check.connectTimeout) }),
         ...(maxLatency === undefined ? {} : { maxLatencyMs: durationMs(maxLatency) }),
         ...(method === undefined ? {} : { method }),
-        ...(headers === undefined ? {} : { headers }),
+        ...(headers === undefined ? {} : { headers: headers.map((header) => this.#openHeader(header)) }),
         ...(expectBody === undefined ? {} : { expectBody }),
         ...(expectBodyPattern === undefined ? {} : { expectBodyPattern }),
         ...(verify === undefined ? {} : { verify }),
@@ -105,6 +105,11 @@ export class Planner {
         ...protocolSettings(check, pool, member, (pattern) => pattern, this.#openPassword),
       },
     }
+  }
+
+  #openHeader({ name, value, secret }: NonNullable<Pool['healthCheck']['headers']>[number]) {
+    if (secret === undefined) return { name, value }
+    return { name, value: this.#openPassword === undefined ? secret : (this.#openPassword(secret) ?? '') }
   }
 
   #sharedTrust(tls: NonNullable<Pool['tls']>, verify: boolean): Trust {

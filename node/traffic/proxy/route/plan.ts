@@ -238,8 +238,8 @@ function msOf(duration: string | undefined): number {
 }
 
 function valueRuleOf(rule: Omit<ValueRule, 'name'>, name: string): ValueRulePlan {
-  const { not } = rule
-  if (rule.equals !== undefined) return { name, kind: 'equals', value: rule.equals, not }
+  const { not, equals = rule.secret } = rule
+  if (equals !== undefined) return { name, kind: 'equals', value: equals, not }
   if (rule.prefix !== undefined) return { name, kind: 'prefix', value: rule.prefix, not }
   if (rule.regex !== undefined) return { name, kind: 'regex', value: rule.regex, not }
   return { name, kind: 'present', value: '', not }
@@ -262,5 +262,12 @@ function redirectOf(redirect: Redirect): RedirectPlan {
 /** The header edits of a listener or route; undefined if there are none. */
 export function headerEditsOf(edits: HeaderEdits | undefined): HeaderEditsPlan | undefined {
   if (edits === undefined) return undefined
-  return Object.values(edits).every((list) => list.length === 0) ? undefined : edits
+  if (Object.values(edits).every((list) => list.length === 0)) return undefined
+  const { setRequest, setResponse } = edits
+  if (![setRequest, setResponse].some((list) => list?.some(({ secret }) => secret !== undefined))) return edits
+  return { ...edits, setRequest: setRequest.map(withSecretAsValue), setResponse: setResponse.map(withSecretAsValue) }
+}
+
+function withSecretAsValue({ secret, ...header }: HeaderEdits['setResponse'][number]): typeof header {
+  return { ...header, value: secret ?? header.value }
 }

@@ -70,3 +70,11 @@ test('`[members]` limits a header line to the responses of members', (t) => {
   ])
   t.is(fieldLines(fieldsOf(text)), text)
 })
+
+test('a line that starts with [secret] has a secret in place of its value', (t) => {
+  const fields = [{ name: 'Authorization', value: '', secret: 'a $host' }]
+  t.is(fieldLines(fields), '[secret] Authorization: a $host')
+  t.deepEqual(fieldsOf(fieldLines(fields)), fields)
+  const rules = [{ name: 'X-Api-Key', not: true, secret: 'sealed:abc' }]
+  t.deepEqual(rulesOf(ruleLines(rules)), rules)
+})

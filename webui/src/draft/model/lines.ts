@@ -5,6 +5,7 @@ export type ValueRule = NonNullable<Route['match']>['query'][number]
 export interface NamedValue {
   readonly name: string
   readonly value: string
+  readonly secret?: string
   readonly variables?: boolean
   readonly append?: boolean
   readonly omitEmpty?: boolean
@@ -16,10 +17,11 @@ export interface Replacement {
   readonly to: string
 }
 
-/** `name`, `name = value`, `name ^= prefix`, `name ~ regex`; a leading `!` negates the rule. */
+/** `name`, `name = value`, `name ^= prefix`, `name ~ regex`; a leading `!` negates the rule. `[secret] name = value` is sealed. */
 export function ruleLines(rules: readonly ValueRule[]): string {
   return rules
-    .map(({ name, equals, prefix, regex, not }) => {
+    .map(({ name, equals, prefix, regex, secret, not }) => {
+      if (secret !== undefined) return `[secret] ${not ? '!' : ''}${name} = ${secret}`
       const test =
         equals !== undefined
           ? ` = ${equals}`
@@ -35,8 +37,11 @@ export function ruleLines(rules: readonly ValueRule[]): string {
 
 export function rulesOf(text: string): ValueRule[] {
   return lines(text).map((line) => {
-    const [, not, name = '', operator, value = ''] = /^(!?)\s*(.+?)(?:\s+(=|\^=|~)(?:\s+(.*))?)?$/.exec(line) ?? []
+    const [, secret, not, name = '', operator, value = ''] =
+      /^(\[secret\]\s*)?(!?)\s*(.+?)(?:\s+(=|\^=|~)(?:\s+(.*))?)?$/.exec(line) ?? []
     const rule = { name, not: not === '!' }
+    // With another operator, the empty secret makes validation refuse the line.
+    if (secret !== undefined) return { ...rule, secret: operator === '=' ? value : '' }
     if (operator === '=') return { ...rule, equals: value }
     if (operator === '^=') return { ...rule, prefix: value }
     return operator === '~' ? { ...rule, regex: value } : rule
@@ -54,15 +59,15 @@ export function templateRulesOf(text: string): TemplateRule[] {
   return rulesOf(text).map(({ name, ...rule }) => ({ value: name, ...rule }))
 }
 
-/** `Name: value`, as in a request. With `append`, `membersOnly`, `statuses` and `omitEmpty`: `+ [members 2xx 301] Name?: value`. */
+/** `Name: value`, as in a request. With `append`, `secret`, `membersOnly`, `statuses` and `omitEmpty`: `+ [secret members 2xx] Name?: value`. */
 export function fieldLines(fields: readonly NamedValue[]): string {
   return fields.map(fieldLine).join('\n')
 }
 
-function fieldLine({ name, value, append, statuses = [], omitEmpty, membersOnly }: NamedValue): string {
-  const words = membersOnly === true ? ['members', ...statuses] : statuses
+function fieldLine({ name, value, secret, append, statuses = [], omitEmpty, membersOnly }: NamedValue): string {
+  const words = [...(secret === undefined ? [] : ['secret']), ...(membersOnly === true ? ['members'] : []), ...statuses]
   const condition = words.length === 0 ? '' : `[${words.join(' ')}] `
-  return `${append === true ? '+ ' : ''}${condition}${name}${omitEmpty === true ? '?' : ''}: ${value}`
+  return `${append === true ? '+ ' : ''}${condition}${name}${omitEmpty === true ? '?' : ''}: ${secret ?? value}`
 }
 
 /** A value that names a variable gets `variables: true`. A line that is in `before` keeps what it was, literal or not. */
@@ -73,14 +78,16 @@ export function fieldsOf(text: string, before: readonly NamedValue[] = []): Name
     const [, condition = '', name = '', optional, value = ''] =
       /^(?:\[([^\]]*)\]\s*)?([^:]*?)(\?)?\s*(?::\s*(.*))?$/s.exec(line) ?? []
     const words = condition.split(/[\s,]+/).filter((word) => word !== '')
-    const statuses = words.filter((word) => word !== 'members')
+    const statuses = words.filter((word) => word !== 'members' && word !== 'secret')
+    const isSecret = words.includes('secret')
     const field = {
       name,
-      value,
-      ...((variable.test(value) ||
-        (/\$\d/.test(value) && before.some((other) => other.name === name && other.variables === true))) && {
-        variables: true,
-      }),
+      ...(isSecret ? { value: '', secret: value } : { value }),
+      ...(!isSecret &&
+        (variable.test(value) ||
+          (/\$\d/.test(value) && before.some((other) => other.name === name && other.variables === true))) && {
+          variables: true,
+        }),
       ...(append && { append }),
       ...(optional !== undefined && { omitEmpty: true }),
       ...(words.includes('members') && { membersOnly: true }),

@@ -15,6 +15,7 @@ import { probeTypes, probeUses, withProbeType } from '../../draft/model/probe.ts
 import { CheckPorts, CheckSteps, ProtocolFields } from './ProtocolCheck.tsx'
 import { withDefaults } from '../../draft/model/metadata.ts'
 import { SchemaField } from '../../draft/SchemaField.tsx'
+import { fieldLines, fieldsOf } from '../../draft/model/lines.ts'
 
 type Passive = NonNullable<Pool['passiveHealth']>
 type Breaker = NonNullable<Pool['circuitBreaker']>
@@ -297,10 +298,7 @@ function ProbeHeaders({
 }) {
   const [typed, setTyped] = useState('')
   // Preserve the typed text as long as it parses to the draft's value.
-  const text =
-    JSON.stringify(headersOf(typed)) === JSON.stringify(headers)
-      ? typed
-      : headers.map(({ name, value }) => `${name}: ${value}`).join('\n')
+  const text = JSON.stringify(headersOf(typed)) === JSON.stringify(headers) ? typed : fieldLines(headers)
   return (
     <LongTextField
       mono
@@ -317,17 +315,8 @@ function ProbeHeaders({
   )
 }
 
-function headersOf(text: string): Headers {
-  return text
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-    .map((line) => {
-      const colon = line.indexOf(':')
-      return colon < 0
-        ? { name: line.trim(), value: '' }
-        : { name: line.slice(0, colon).trim(), value: line.slice(colon + 1).trim() }
-    })
-}
+/** A check has no variables, so `$` is literal. */
+const headersOf = (text: string): Headers => fieldsOf(text).map(({ variables: _variables, ...header }) => header)
 
 const circuitKinds: Readonly<Record<'closed' | 'open' | 'half-open', StatusKind>> = {
   closed: 'ok',

@@ -231,7 +231,7 @@ export const pagesEn = {
     bodyPattern: 'Expected pattern',
     bodyPatternHint: 'A regular expression instead of the text.',
     headers: 'Extra headers',
-    headersHint: 'One per line: Name: value.',
+    headersHint: 'One per line: Name: value. [secret] Name: value is stored encrypted.',
     program: 'Program',
     programHint: 'File name in each node’s checks directory.',
     send: 'Send',
@@ -395,7 +395,8 @@ export const pagesEn = {
     headers: 'Headers',
     cookies: 'Cookies',
     query: 'Query parameters',
-    rulesHint: 'One per line: name, name = value, name ^= prefix, name ~ regex, !name.',
+    rulesHint:
+      'One per line: name, name = value, name ^= prefix, name ~ regex, !name. [secret] name = value is stored encrypted.',
     sources: 'Client networks',
     sourcesHint: 'Empty: any client.',
     becomes: 'Action',
@@ -496,7 +497,7 @@ export const pagesEn = {
     byStatusHint:
       'Only for some statuses: [2xx 301] Name: value. Only for responses of members: [members] Name: value.',
     fieldsHint:
-      'One per line: Name: value, with variables such as $client_ip or ${1}. + Name keeps existing headers; Name? omits an empty value.',
+      'One per line: Name: value, with variables such as $client_ip or ${1}. + Name keeps existing headers; Name? omits an empty value; [secret] Name encrypts it.',
     removeHint: 'Header names.',
     removeRequestMatching: 'Remove request headers by pattern',
     removeResponseMatching: 'Remove response headers by pattern',

@@ -230,7 +230,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     bodyPattern: '본문에 있어야 할 패턴',
     bodyPatternHint: '문자열 대신 쓰는 정규식.',
     headers: '추가 헤더',
-    headersHint: '한 줄에 하나씩: 이름: 값',
+    headersHint: '한 줄에 하나씩: 이름: 값. 앞에 [secret]을 붙이면 암호화해 저장합니다.',
     program: '프로그램',
     programHint: '각 노드의 checks 디렉터리에 있는 이름.',
     send: '보낼 내용',
@@ -395,7 +395,8 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     headers: '헤더 필드',
     cookies: '쿠키',
     query: '쿼리 매개변수',
-    rulesHint: '한 줄에 하나: 이름, 이름 = 값, 이름 ^= 앞부분, 이름 ~ 정규식, !이름.',
+    rulesHint:
+      '한 줄에 하나: 이름, 이름 = 값, 이름 ^= 앞부분, 이름 ~ 정규식, !이름. [secret] 이름 = 값은 암호화해 저장합니다.',
     sources: '클라이언트 네트워크',
     sourcesHint: '비우면 모든 클라이언트입니다.',
     becomes: '처리 방법',
@@ -495,7 +496,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
     variablesHint: '값은 콘텐츠 유형에 맞게 이스케이프됩니다.',
     byStatusHint: '특정 상태 코드에만 적용: [2xx 301] 이름: 값. 멤버의 응답에만 적용: [members] 이름: 값.',
     fieldsHint:
-      '한 줄에 하나: 이름: 값. 변수 예: $client_ip, ${1}. 앞에 +를 붙이면 기존 헤더를 유지하고, 이름 뒤에 ?를 붙이면 빈 값을 생략합니다.',
+      '한 줄에 하나: 이름: 값. 변수 예: $client_ip, ${1}. 앞에 +를 붙이면 기존 헤더를 유지하고, 이름 뒤에 ?를 붙이면 빈 값을 생략합니다. 앞에 [secret]을 붙이면 암호화해 저장합니다.',
     removeHint: '필드 이름.',
     removeRequestMatching: '요청에서 패턴으로 삭제',
     removeResponseMatching: '응답에서 패턴으로 삭제',

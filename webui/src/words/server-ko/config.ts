@@ -48,6 +48,7 @@ export const config: Translation<typeof configMessages> = {
   hostOrAddress: '호스트 이름 또는 IP 주소',
   mailAddress: '이메일 주소',
   alarmSecret: '인쇄 가능한 ASCII 문자 1~200자의 비밀 키',
+  secretHeaderValue: '양 끝에 공백이 없는, 인쇄 가능한 ASCII 문자 1~4096자의 비밀 값',
   secretText: '제어 문자가 없는 1~512자의 비밀 값',
   userName: '인쇄 가능한 ASCII 문자 1~200자의 이름',
   headerOrCookieName: '헤더 필드 또는 쿠키 이름',

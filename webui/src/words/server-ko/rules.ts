@@ -346,6 +346,9 @@ export const rules: Translation<typeof rulesMessages> = {
   damagedHash: '불완전하거나 손상된 {{method}} 해시입니다. 다시 복사하십시오.',
   costlyHash: '확인하는 데 너무 오래 걸립니다. {{method}}의 최대 비용은 {{max}}입니다.',
   hashAsPassword: '비밀번호 해시가 그대로 비밀번호가 됩니다. `passwordHash`에 입력하십시오.',
+  unreadableSecret:
+    '복호화할 수 없습니다. 다른 클러스터나 다른 필드에서 암호화했거나 손상된 값입니다. 비밀 값을 직접 입력하거나 이 클러스터의 구성을 다시 내보내십시오.',
+  maskWithoutValue: '가려진 값이며, 이 위치에는 저장된 값이 없습니다. 실제 값을 입력하십시오.',
   unexpandedVariable: 'Haechi는 변수를 치환하지 않습니다. 실제 값을 입력하십시오.',
   checkHasNoConnection: '{{type}} 유형의 검사는 TCP 연결을 열지 않습니다.',
   alpnNotOffered:

@@ -1,0 +1,33 @@
+/** Hides the configuration's credentials from viewers. JSON responses need nothing more than `addMasking`. */
+import type { FastifyInstance, FastifyRequest } from 'fastify'
+import { parseJson } from '../../base/json/parse.ts'
+import { hasRole } from '../../changes/authorization/principal.ts'
+import { maskedDocument, maskedValue } from '../../config/schema/credentials.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import type { Fields } from '../../config/values/fields.ts'
+
+export const isViewer = ({ identity }: FastifyRequest): boolean => identity !== null && !hasRole(identity, 'operator')
+
+/** The document as the caller may read it. A route needs this before it turns a document into text. */
+export const visibleTo = (request: FastifyRequest, document: ConfigurationDocument): ConfigurationDocument =>
+  isViewer(request) ? maskedDocument(document) : document
+
+export function addMasking(app: FastifyInstance): void {
+  app.addHook('preSerialization', (request, _reply, payload, done) =>
+    done(null, isViewer(request) ? maskedValue(payload, '', maskedChange) : payload),
+  )
+}
+
+/** A `Change` has its old and new values as JSON text. */
+function maskedChange(object: Fields): Fields {
+  const { path } = object
+  if (typeof path !== 'string') return object
+  let result = object
+  for (const side of ['before', 'after']) {
+    const text = object[side]
+    const value = typeof text === 'string' ? parseJson(text) : undefined
+    const shown = maskedValue(value, path.split('/').at(-1)!)
+    if (shown !== value) result = { ...result, [side]: JSON.stringify(shown) }
+  }
+  return result
+}
