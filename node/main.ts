@@ -14,6 +14,7 @@ import { holdFiles } from '../consensus/storage/held-files.ts'
 import { closeFenceNow } from '../vip/fence/close.ts'
 import { LeaseMap } from '../vip/fence/lease-map.ts'
 import { loadMailer } from './operations/alarms/mail.ts'
+import { tcpPortAt } from './changes/cluster-endpoints.ts'
 import { Scheduler } from './changes/scheduler.ts'
 import { WatchRunner } from './changes/watch-runner.ts'
 import { AuthorityService } from './cluster/certificate-authority/service.ts'
@@ -62,6 +63,7 @@ const recentLog = new RecentLog(join(directory, 'node.log'))
 const log = createLog('node', { also: recentLog.add })
 const identity = loadIdentity(directory)
 const nodeId = identity.id
+const apiAddress = values.api ?? identity.apiAddress
 holdFiles(directory, ['ca.pem', 'ca.key', 'node.pem', 'node.key'])
 const node = { directory, identity, log }
 
@@ -108,6 +110,7 @@ const plane: ClusterPlane = createClusterPlane({
   reports,
   history,
   workers: values.workers === undefined ? defaultWorkers((text) => log('info', text)) : Number(values.workers),
+  apiAddress,
   sentinel,
   leaseMap,
   appliedRevision,
@@ -123,7 +126,17 @@ recentLog.watch((line) => plane.services.call('useLogLine', line))
 const hasFailedToApply = (): boolean => reconciler.failure !== ''
 const readiness = new Readiness({ ...node, ...cluster, reports, plane, appliedRevision, hasFailedToApply })
 const onSettled = (): void => reports.publishChangeSoon()
-const reconciler = new Reconciler({ log, heart, replica, plane, settings, readiness, isStopping, onSettled })
+const reconciler = new Reconciler({
+  log,
+  heart,
+  replica,
+  plane,
+  settings,
+  readiness,
+  isStopping,
+  onSettled,
+  beforeListening: (document) => api.bindBefore(document, tcpPortAt(apiAddress), nodeId),
+})
 const monitoring = new Monitoring({ ...node, heart, replica, reports, reconciler, plane, history })
 const serveAlone = new ServeAloneRequests({ ...node, ...cluster })
 const context = createContext({ ...node, ...cluster, plane, monitoring, reports, recentLog, ownSummary, serveAlone })
@@ -272,7 +285,7 @@ void monitoring.history.open(Date.now())
 void loadMailer()
 void lockCode('all', log)
 await api.open({
-  address: values.api ?? identity.apiAddress,
+  address: apiAddress,
   consoleDirectory: fileURLToPath(new URL('../webui/dist', import.meta.url)),
   context,
   log,

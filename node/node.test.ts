@@ -19,6 +19,8 @@ import { commandLevel } from './state/level.ts'
 import { encodeCommand } from './state/encoding/command.ts'
 import { skipIf, whyNoRoot } from '../vip/testing/prerequisites.ts'
 import { freePort } from '../testing/ports.ts'
+import type { ConfigurationDocument } from './config/schema/document.ts'
+import { validateDocument } from './config/validate.ts'
 
 const main = fileURLToPath(new URL('./cli/main.ts', import.meta.url))
 
@@ -121,10 +123,16 @@ class TestNode {
   }
 }
 
-async function make(t: ExecutionContext): Promise<TestNode> {
+async function make(t: ExecutionContext, documentOf?: (apiPort: number) => ConfigurationDocument): Promise<TestNode> {
   const directory = await mkdtemp(join(tmpdir(), 'haechi-node-'))
   const [port, apiPort] = [await freePort(), await freePort()]
-  await initNode({ directory, id: 'solo', address: `127.0.0.1:${port}`, apiAddress: `127.0.0.1:${apiPort}` })
+  await initNode({
+    directory,
+    id: 'solo',
+    address: `127.0.0.1:${port}`,
+    apiAddress: `127.0.0.1:${apiPort}`,
+    ...(documentOf && { document: documentOf(apiPort) }),
+  })
   const node = new TestNode(directory, apiPort)
   t.teardown(async () => {
     if (node.process !== undefined) await node.stop()
@@ -272,10 +280,26 @@ test.serial('an API port in use affects only the API, which starts when the port
   node.start()
   await until('it says so', () => (/the API cannot be served: .*EADDRINUSE/.test(node.log) ? true : undefined))
   t.regex(node.log, /fit to serve/)
+  await until('the local socket reports it', async () => /API: .*EADDRINUSE/.test(await node.degraded()) || undefined)
   await new Promise((resolve) => taken.close(resolve))
   await node.ready()
   t.regex(node.log, /API and console at/)
   t.notRegex(node.log, /the child ended/)
+})
+
+test.serial("bug: a stored listener on the API's port gets a finding, and the API starts", async (t) => {
+  const node = await make(t, (port) => {
+    const listeners = [{ name: 'app', address: '0.0.0.0', port, protocol: 'tcp', pool: 'p' }]
+    const read = validateDocument({ haechi: 1, pools: [{ name: 'p' }], listeners })
+    return read.ok ? read.document : t.fail(JSON.stringify(read.problems))
+  })
+  node.start()
+  const finding = await until('the finding', async () =>
+    (await node.status()).findings?.find((one) => JSON.stringify(one).includes('conflicts with the API port')),
+  )
+  t.like(finding, { code: 'listener-down' })
+  t.is((await fetch(`http://127.0.0.1:${node.apiPort}/api/v1/config`)).status, 401)
+  t.notRegex(node.log, /the API cannot be served/)
 })
 
 test.serial('a listener whose port was taken is not reported any more once it listens', async (t) => {

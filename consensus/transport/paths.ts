@@ -77,6 +77,14 @@ export function statusOf(paths: readonly Path[], now: number): PathStatus[] {
     }))
 }
 
+/** This machine's addresses on the networks of these paths, except for the network of its address `main`. */
+export function localEndsOf(paths: readonly PathStatus[], main: string): string[] {
+  if (paths.every(({ name }) => name === paths[0]!.name)) return []
+  return otherNetworks(networkInterfaces(), main)
+    .filter((network) => paths.some(({ name, address }) => name === network.name && isOn(network, address)))
+    .map(({ address }) => address)
+}
+
 interface PathsOptions {
   /** The transport's main listen address. */
   readonly main: HostPort

@@ -164,7 +164,7 @@ export async function createApi(
       local = await build({ ...shared, local: true, tls: false }, listen, limits)
       await listenOnSocket(local, listen.socketPath, listen.isSocketForGroup === true ? 0o660 : 0o600)
     }
-    await remote.listen({ host: listen.host, port: listen.port })
+    await listenOnPort(remote, listen)
     markConsoleSocket(remote.server)
   } catch (error) {
     await Promise.allSettled([remote.close(), local && closeLocal(local)])
@@ -540,6 +540,17 @@ function sessionState(context: NodeContext): ReturnType<ConstructorParameters<ty
     user: (name) => state.user(name),
     hasEnded: (session) => state !== context.state() && endsSession(state, context.state().appliedIndex, session),
     isSuspended: (user, signedInEpochMs) => externalRefusal(context, user, signedInEpochMs) !== undefined,
+  }
+}
+
+async function listenOnPort(app: FastifyInstance, { host, port, shouldRetry }: ApiListenOptions): Promise<void> {
+  for (;;) {
+    try {
+      await app.listen({ host, port })
+      return
+    } catch (error) {
+      if (!(await shouldRetry?.(error as Error))) throw error
+    }
   }
 }
 

@@ -117,6 +117,20 @@ test('every writer refuses a certificate that the cluster lacks, in the same wor
   }
 })
 
+test("bug: every writer refuses a listener on the API's port, but a restore and later changes succeed", async (t) => {
+  const harmful = { ...safe, listeners: [{ ...listener, address: '0.0.0.0', port: 8443 }] }
+  const { routes, others, send } = await writersOf(t.context, harmful)
+  const { restore, ...changes } = routes
+  const { problems } = problemOf(t, await routes.put(), 422, 'invalid-document')
+  t.like(problems, [{ field: '/listeners/0/port' }, undefined])
+  for (const [name, write] of Object.entries(changes)) t.deepEqual((await write()).body.problems, problems, name)
+  t.deepEqual((await send('POST', '/config/validate', harmful)).body.problems, problems)
+  for (const [name, write] of Object.entries(others))
+    t.regex(await outputOf(write), /TCP 192.0.2.1:8443, which n1 uses for the API/, name)
+  t.is((await restore()).status, 200)
+  t.like((await send('PUT', '/config', { ...harmful, pools: [pool] })).body, { changed: true })
+})
+
 test("no writer lets an operator change an administrator's section", async (t) => {
   const harmful = { ...safe, alarms: { syslog: [{ name: 'logs', host: '127.0.0.1', port: 514 }] } }
   const { routes, others } = await writersOf(t.context, harmful, 'operator')

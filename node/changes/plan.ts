@@ -7,6 +7,7 @@ import { withSealedPasswords } from '../traffic/certificates/passwords.ts'
 import { hardEffectsOf, type EffectOptions } from './all-effects.ts'
 import { authorize, type Denial, denialOf } from './authorization/authorize.ts'
 import { isUserWithRole, rightsOf, type Principal } from './authorization/principal.ts'
+import { takenFromCluster } from './cluster-endpoints.ts'
 import type { ChangeContext, ClusterContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import { madeFrom, overwrittenObjects, rebase, type Draft } from './rebase.ts'
@@ -139,7 +140,9 @@ function validate(
 ): Problem[] {
   // A controller validates object by object, so that one fault does not hold back all other objects.
   if (source === 'controller') return []
-  return source === 'written' ? submissionProblems(document, context, principal) : unfitHere(document, context, stores)
+  if (source === 'written') return submissionProblems(document, context, principal)
+  // A backup cannot be edited, and may come from a cluster with other addresses.
+  return [...unfitHere(document, context, stores), ...(source === 'backup' ? [] : takenFromCluster(document, context))]
 }
 
 /** The request that makes the checked change on a later revision. */

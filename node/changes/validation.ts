@@ -9,6 +9,7 @@ import { addressMessages } from '../../messages/en/address.ts'
 import { isManagementSocket } from '../traffic/health/probe/unix-socket.ts'
 import { isUserWithRole, type Principal } from './authorization/principal.ts'
 import { entriesWhere, perPart } from '../config/values/per-part.ts'
+import { takenFromCluster } from './cluster-endpoints.ts'
 import type { ClusterContext } from './context.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 import { fieldLevels, newerFields, type FieldLevel } from '../config/levels.ts'
@@ -40,7 +41,7 @@ export function unfitHere(
   ]
 }
 
-/** Why a newly written document, not yet sealed, is refused. A stored one needs `unfitHere` only. */
+/** Why a newly written document, not yet sealed, is refused. */
 export function submissionProblems(
   document: ConfigurationDocument,
   context: ClusterContext,
@@ -49,7 +50,12 @@ export function submissionProblems(
   // Other roles cannot add sockets, and must not learn which files exist.
   const sockets =
     principal !== undefined && isUserWithRole(principal, 'administrator') ? managementSockets(document) : []
-  return [...unfitHere(document, context), ...submissionErrors(document, context.state().document), ...sockets]
+  return [
+    ...unfitHere(document, context),
+    ...submissionErrors(document, context.state().document),
+    ...takenFromCluster(document, context),
+    ...sockets,
+  ]
 }
 
 const membershipOf = (context: ClusterContext): ClusterState['membership'] =>

@@ -9,6 +9,9 @@ import { type Api, createApi } from '../api/server.ts'
 import type { Log } from '../observe/node-log/log.ts'
 import { isLoopback } from '../config/values/address.ts'
 import type { DataPlane } from './data-plane.ts'
+import { listenerPorts, servicePorts } from '../config/ports.ts'
+import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { sharePort, type PortUse } from '../config/values/port-use.ts'
 
 const retryMs = 2000
 
@@ -30,23 +33,39 @@ export class ApiListener {
   /** Does nothing until the API is open. The heart repeats its announcement of the certificate. */
   useCertificate: Api['useCertificate'] = () => undefined
 
+  readonly #firstAttempt = Promise.withResolvers<void>()
+
+  /** Lets the API bind `own` first if the document opens the same port number. Other documents do not wait. */
+  async bindBefore(document: ConfigurationDocument, own: PortUse | undefined, id: string): Promise<void> {
+    if (this.close !== undefined || own === undefined) return
+    const uses = [...listenerPorts(document), ...servicePorts(document, { id, host: own.address })]
+    if (uses.some((use) => sharePort(use, own))) await this.#firstAttempt.promise
+  }
+
   async open(options: Options): Promise<void> {
     const { context, log } = options
+    const endAttempt = (): void => {
+      this.#firstAttempt.resolve()
+      options.afterAttempt()
+    }
+    const shouldRetry = async (error: Error): Promise<boolean> => {
+      const { message } = error
+      if (message !== textOf(this.failure)) log('error', `the API cannot be served: ${message}; trying again`)
+      this.failure = causeOf(error)
+      endAttempt()
+      await sleep(retryMs)
+      return !options.isStopping()
+    }
     while (!options.isStopping()) {
       try {
-        const api = await createApi(context, listenOptions(options), log)
+        const api = await createApi(context, { ...listenOptions(options), shouldRetry }, log)
         this.close = () => api.close()
         this.useCertificate = (chain) => api.useCertificate(chain)
         this.failure = ''
         log('info', `API and console at ${api.url}`)
-        return
+        return endAttempt()
       } catch (error) {
-        const { message } = error as Error
-        if (message !== textOf(this.failure)) log('error', `the API cannot be served: ${message}; trying again`)
-        this.failure = causeOf(error)
-        await sleep(retryMs)
-      } finally {
-        options.afterAttempt()
+        await shouldRetry(error as Error)
       }
     }
   }

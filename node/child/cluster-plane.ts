@@ -29,6 +29,8 @@ import { WatchService } from '../changes/guarded-apply/service.ts'
 import { createDataPlane, type DataPlane } from './data-plane.ts'
 import type { Parts } from './parts.ts'
 import { VipPlacement } from '../changes/effects/vip-placement.ts'
+import { tcpPortAt } from '../changes/cluster-endpoints.ts'
+import type { PortUse } from '../config/values/port-use.ts'
 
 interface Options extends Pick<
   Parts,
@@ -36,6 +38,8 @@ interface Options extends Pick<
 > {
   readonly history: ServiceCluster['history']
   readonly workers: number
+  /** The host and port that the API listens on. */
+  readonly apiAddress: string
   /** Descriptor of the parent-death pipe (`proxy/worker/parent-death.ts`), if the heart has made one. */
   readonly sentinel: number | undefined
   /** The deadlines that the program of `forward: direct` checks. Undefined where the heart may not use bpf(2). */
@@ -66,6 +70,7 @@ export function createClusterPlane(options: Options) {
     otherNodes: (): string[] => nodes().flatMap(({ id }) => (id === nodeId ? [] : id)),
     broadcast: (data: Uint8Array): void => heart.send({ type: 'gossip', data }),
   }
+  const apiPort = tcpPortAt(options.apiAddress)
   const peers = new Peers(peerLink)
   const plane: DataPlane = createDataPlane({
     nodeId,
@@ -100,6 +105,7 @@ export function createClusterPlane(options: Options) {
     },
     proxy: {
       workers: options.workers,
+      apiPort,
       ...(sentinel === undefined ? {} : { sentinelDescriptor: sentinel }),
       accessLogPath: join(directory, 'access.log'),
       failed: (_text, reason) => options.onProxyFailed(reason),
@@ -148,7 +154,10 @@ export function createClusterPlane(options: Options) {
       changed()
     },
   })
-  const forwarding = new Forwarding({ log, gossip: peerLink.broadcast, changed })
+  const consensus = tcpPortAt(identity.address)
+  const heartbeats: PortUse | undefined = consensus && { ...consensus, transport: 'UDP' }
+  const ownPorts = [apiPort, consensus, heartbeats].filter((use) => use !== undefined)
+  const forwarding = new Forwarding({ log, ownPorts, gossip: peerLink.broadcast, changed })
   const direct: DirectForwarding = new DirectForwarding({
     vipFaultOf: (listener, member) => vipChecks.faultOf(listener, member),
     ...peerLink,

@@ -23,11 +23,11 @@ import { retransmitsTotal } from './retransmits.ts'
 
 /** When another program has had a listener's port for this long, another node should serve. */
 const portTakenMs = 3000
-/** Whether a listener's error, or a part of it, says that another program has the port. */
+/** Whether a listener's error, or a part of it, says that another program or the API has the port. */
 const isPortTaken = (error: Parameter): boolean =>
   typeof error === 'object' &&
   ('code' in error
-    ? error.code === 'proxy.portInUse' || Object.values(error.params).some(isPortTaken)
+    ? ['proxy.portInUse', 'address.portOfNode'].includes(error.code) || Object.values(error.params).some(isPortTaken)
     : error.some(isPortTaken))
 
 interface Options extends Pick<Parts, 'identity' | 'log' | 'heart' | 'replica' | 'proposals' | 'reports'> {

@@ -19,6 +19,8 @@ interface Options extends Pick<Parts, 'log' | 'heart' | 'replica'> {
   readonly settings: FailoverSettings
   readonly readiness: Pick<Readiness, 'announce' | 'confirm' | 'fitness'>
   isStopping(): boolean
+  /** Resolves when the ports of the document may be opened. */
+  beforeListening?(document: ConfigurationDocument): Promise<void>
   /** A queued step has ended, successfully or not. */
   onSettled(): void
 }
@@ -123,6 +125,7 @@ export class Reconciler {
 
   async #apply(revision: number, document: ConfigurationDocument): Promise<void> {
     const { heart, replica, plane, settings, readiness } = this.#options
+    await this.#options.beforeListening?.(document)
     if (revision !== replica.state.revision) return // A newer one is queued behind.
     const { discovery, appliedIndex } = replica.state
     await plane.activeActive.release(document)

@@ -125,6 +125,8 @@ export interface ApiListenOptions {
     /** The currently configured certificate (PEM) for clients that send SNI; undefined: use the one above. */
     readonly named?: () => { readonly chain: string; readonly key: string } | undefined
   }
+  /** Called when the TCP port cannot be opened. True: try again. The unix socket serves meanwhile. */
+  readonly shouldRetry?: (error: Error) => Promise<boolean>
   /** Path of the unix socket for local administration. Absent: there is none. */
   readonly socketPath?: string
   /** Whether the group of this process may use that socket, too. */

@@ -3,6 +3,7 @@ import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem } from '../schema/document.ts'
+import type { ConfiguredPort } from '../values/port-use.ts'
 
 export interface FieldLevel {
   /** JSON pointer; `[]` stands for every entry of a list: `/pools/[]/name`. */
@@ -18,6 +19,12 @@ export interface MemoryNeed {
   /** JSON pointer of the setting that reduces it. */
   readonly field: string
   readonly bytes: number
+}
+
+export interface NodeHost {
+  readonly id: string
+  /** The host of its advertised address. */
+  readonly host: string
 }
 
 /** The problems that a value has as a submitted document. */
@@ -37,6 +44,8 @@ export interface FeatureRules {
   readonly warnings?: (document: ConfigurationDocument) => Problem[]
   /** The memory that its settings take on each node when they are fully used. */
   readonly memory?: (document: ConfigurationDocument, workers: number) => MemoryNeed[]
+  /** The ports that its settings open on a node. A change is refused if they collide with others. */
+  readonly ports?: (document: ConfigurationDocument, node: NodeHost) => ConfiguredPort[]
   /** The settings that `haechi run` refuses, because they need a cluster. */
   readonly standaloneErrors?: (document: ConfigurationDocument) => Problem[]
   /** For each listener protocol of this feature, why the API cannot send a test request to such a listener. */

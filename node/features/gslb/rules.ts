@@ -10,8 +10,23 @@ import { checkSites } from './rules/sites.ts'
 import { checkTargets } from './rules/targets.ts'
 import { ZoneCheck } from './rules/zone.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
+import type { ConfiguredPort } from '../../config/values/port-use.ts'
 
-export const gslbRules: FeatureRules = { check: checkGslb, notTestable: { dns: gslbMessages.notTestable() } }
+export const gslbRules: FeatureRules = {
+  check: checkGslb,
+  ports: reportPorts,
+  notTestable: { dns: gslbMessages.notTestable() },
+}
+
+/** Behind NAT, a node listens on all addresses instead. Only that node can tell, so this is not assumed. */
+function reportPorts({ gslb }: ConfigurationDocument): ConfiguredPort[] {
+  if (gslb === undefined || gslb.sites.length < 2) return []
+  return gslb.sites.flatMap(({ name, addresses, port }, index): ConfiguredPort[] =>
+    name === gslb.site
+      ? addresses.map((address) => ({ field: `/gslb/sites/${index}/port`, transport: 'TCP', address, port }))
+      : [],
+  )
+}
 
 function checkGslb(document: ConfigurationDocument, out: ProblemList): void {
   checkDnsListeners(document, out)

@@ -8,6 +8,11 @@ import { snmpMessages } from './messages/en.ts'
 
 export const snmpRules: FeatureRules = {
   check: checkSnmp,
+  ports({ snmp }, { id, host }) {
+    if (snmp === undefined) return []
+    const address = snmp.listen?.find(({ node }) => node === id)?.address ?? host
+    return [{ field: '/snmp/port', transport: 'UDP', address, port: snmp.port ?? 161 }]
+  },
   standaloneErrors: ({ snmp }) =>
     snmp === undefined ? [] : [{ field: '/snmp', message: snmpMessages.needsCluster().text }],
 }

@@ -16,6 +16,12 @@ const knownWarnings = new WeakMap<ConfigurationDocument, Problem[]>()
 export const xdsRules: FeatureRules = {
   check: checkServer,
   checkInSteps: checkPools,
+  ports({ xds }, { id, host }) {
+    const address = xds?.listen?.find(({ node }) => node === id)?.address ?? host
+    return (['port', 'plaintextPort'] as const).flatMap((key) =>
+      xds?.[key] === undefined ? [] : { field: `/xds/${key}`, transport: 'TCP', address, port: xds[key] },
+    )
+  },
   *prepareSubmission(document) {
     if (!knownWarnings.has(document)) knownWarnings.set(document, yield* findWarnings(document))
   },

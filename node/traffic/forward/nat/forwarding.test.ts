@@ -26,12 +26,13 @@ interface Wanted {
   /** Port of the member. */
   readonly port?: number
   readonly version?: 4 | 6
+  readonly ownPorts?: readonly object[]
   /** Script that the host runs once forwarding is set up. */
   readonly more?: string
 }
 
 /** Applies a document on a host. */
-const forwarding = ({ listener = {}, port = 8000, version = 4, more = '' }: Wanted = {}): string => `
+const forwarding = ({ listener = {}, port = 8000, version = 4, ownPorts = [], more = '' }: Wanted = {}): string => `
   import { validateDocument } from ${file('../../../config/validate.ts')}
   import { Conntrack } from ${file('conntrack.ts')}
   import { Forwarding } from ${file('forwarding.ts')}
@@ -42,7 +43,7 @@ const forwarding = ({ listener = {}, port = 8000, version = 4, more = '' }: Want
   })
   if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
   const log = []
-  const forwarding = new Forwarding({ log: (level, text) => log.push(text), gossip: () => undefined, changed: () => undefined })
+  const forwarding = new Forwarding({ ownPorts: ${JSON.stringify(ownPorts)}, log: (level, text) => log.push(text), gossip: () => undefined, changed: () => undefined })
   await forwarding.apply(checked.document)
   if (log.length > 0) throw new Error(log.join())
   ${more}
@@ -308,3 +309,13 @@ onHosts(
     t.deepEqual(JSON.parse(output), ['', true, true])
   },
 )
+
+onHosts("bug: a listener that would divert the node's own port gets an error and no rules", async (t) => {
+  const { hosts } = t.context
+  const ownPorts = [{ transport: 'TCP', address: vip, port: 8443 }]
+  const more = 'console.log(forwarding.listeners()[0].error)'
+  t.regex(await hosts.script('a', forwarding({ listener: { portEnd: 9000 }, ownPorts, more })), /:8443 conflicts/)
+  t.notRegex((await hosts.in('a', 'nft', 'list', 'ruleset')).output, /dnat/)
+  await hosts.script('a', forwarding({ listener: { portEnd: 8442 }, ownPorts }))
+  t.regex((await hosts.in('a', 'nft', 'list', 'ruleset')).output, /dnat/)
+})

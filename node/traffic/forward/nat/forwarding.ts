@@ -23,9 +23,14 @@ import { decode, Receiver, Sender, vipOf } from './replication.ts'
 import { isWatched, samplesOf } from './return-path.ts'
 import { canReadRouteMarks, readRouteMarks, type RouteMarks } from './route-marks.ts'
 import { isSame, rulesetOf, transaction, type IpVersion, type Ruleset } from './ruleset.ts'
+import { addressMessages } from '../../../../messages/en/address.ts'
+import { joinHostPort } from '../../../config/values/address.ts'
+import { collide, type PortUse } from '../../../config/values/port-use.ts'
 
 export interface ForwardingOptions {
   readonly log: Log
+  /** The node's API and consensus ports. A listener that would divert one of them gets no rules. */
+  readonly ownPorts?: readonly PortUse[]
   /** To all other nodes: authenticated, in order, may be lost. */
   readonly gossip: (data: Uint8Array) => void
   /** Called when the result of `listeners()` or `problems()` has changed. */
@@ -137,7 +142,8 @@ export class Forwarding {
       if (!(failure instanceof SyscallError)) throw failure
       error = proxyMessages.conntrackNotPermitted({ cause: failure.message })
     }
-    error ??= await this.#setRules(await this.#withAvailableHelpers(services))
+    const allowed = services.filter((service) => this.#ownPortError(service) === undefined)
+    error ??= await this.#setRules(await this.#withAvailableHelpers(allowed))
     if (error !== undefined || services.some((service) => this.#helperError(service)))
       this.#retry = setTimeout(() => void this.#refresh(), retryMs)
     if (error !== undefined) return error
@@ -159,6 +165,18 @@ export class Forwarding {
       const { helper, ...plain } = service
       return this.#helpers.get(helper) === false ? { ...plain, places: [] } : service
     })
+  }
+
+  #ownPortError({ vip, protocol, port, portEnd }: Service): Message | undefined {
+    const use: PortUse = {
+      transport: protocol === 'udp' ? 'UDP' : 'TCP',
+      address: vip,
+      port,
+      portEnd,
+      isForwarded: true,
+    }
+    const own = this.#options.ownPorts?.find((one) => collide(use, one))
+    return own && addressMessages.portOfNode({ where: joinHostPort(vip, own.port) })
   }
 
   #helperError({ helper }: Service): Message | undefined {
@@ -425,7 +443,7 @@ export class Forwarding {
         bytesOutTotal: bytes.get(`out-${name}`) ?? 0,
         errorsTotal: {},
         ...(service.transparent ? { transparent: this.#returnPaths.statusOf(name) } : {}),
-        ...coded('error', this.#error ?? this.#helperError(service)),
+        ...coded('error', this.#error ?? this.#ownPortError(service) ?? this.#helperError(service)),
       }
     })
   }

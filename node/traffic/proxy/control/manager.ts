@@ -265,6 +265,7 @@ class Manager implements Proxy {
       transport: this.#transport,
       persistenceSecret: this.#sessions.secret,
       sessions: this.#sessions.buffer,
+      apiPort: this.#options.apiPort,
       sentinelDescriptor,
     }
     const name = `proxy-${index}`

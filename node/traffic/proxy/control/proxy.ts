@@ -22,6 +22,7 @@ import type { TlsMaterial } from '../tls/material.ts'
 import type { SessionKeeper, SessionUpdate } from '../../../state/sessions/keeper.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { WorkerLoad } from './worker-load.ts'
+import type { PortUse } from '../../../config/values/port-use.ts'
 
 /** Makes the kernel deliver members' responses to transparent sockets (`node/traffic/forward/transparent`). */
 export interface Interception {
@@ -58,6 +59,8 @@ export interface ProxyOptions {
   readonly persistenceSecret?: Uint8Array
   /** Called with each session entry that this node has set or refreshed, to send it to the other nodes. */
   readonly replicate?: (update: SessionUpdate) => void
+  /** No listener may bind it, even while the API does not. */
+  readonly apiPort?: PortUse | undefined
   /** For the notifier of `../worker/parent-death.ts`, which the first worker starts before `start` resolves. */
   readonly sentinelDescriptor?: number
   /** New pools or members have session entries: the cluster's entries for them must be passed to `sessions`. */

@@ -1,4 +1,5 @@
 /** The message for a port that could not be bound. */
+import { addressMessages } from '../../../../messages/en/address.ts'
 import { about } from '../../../../messages/en/common.ts'
 import { proxyMessages } from '../../../../messages/en/proxy.ts'
 import type { Message } from '../../../../messages/message.ts'
@@ -6,7 +7,7 @@ import type { Message } from '../../../../messages/message.ts'
 /** Ports named in a message. */
 const maxNamedPorts = 8
 
-/** @param why the code of the system call's error */
+/** @param why the code of the system call's error, or `api-port` */
 export function explainBindFailure(plan: { readonly address: string }, ports: readonly number[], why: string): Message {
   const host = plan.address.includes(':') ? `[${plan.address}]` : plan.address
   const named = `${host}:${ports.slice(0, maxNamedPorts).join(', ')}`
@@ -15,6 +16,8 @@ export function explainBindFailure(plan: { readonly address: string }, ports: re
   switch (why) {
     case 'EADDRINUSE':
       return proxyMessages.portInUse({ where, count: ports.length })
+    case 'api-port':
+      return addressMessages.portOfNode({ where })
     case 'EMFILE':
       return proxyMessages.portsNeedDescriptors({ where })
     case 'EACCES':

@@ -31,6 +31,7 @@ import { UdpPort } from '../udp/port.ts'
 import { explainBindFailure } from './bind-failure.ts'
 import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
 import type { MemberPool } from './upstreams.ts'
+import { collide, type PortUse } from '../../../config/values/port-use.ts'
 
 const backlog = 4096
 /** Other work runs after this many ports of a range have been bound. */
@@ -110,9 +111,10 @@ export class Listening {
    * Listens on every port of the plan, as far as that is possible. If descriptors do not suffice for both the old and
    * the new ports of a moved range, each new port replaces an old one.
    * @param previous holds the old ports
+   * @param apiPort is left to the API
    * @returns why some ports failed, if any did
    */
-  async listen(plan: ListenerPlan, previous: Listening = this): Promise<Message | undefined> {
+  async listen(plan: ListenerPlan, previous: Listening = this, apiPort?: PortUse): Promise<Message | undefined> {
     const { port: first, portEnd: last } = previous.runtime.plan
     const obsolete = [...previous.#ports.keys()].filter(
       (port) => last > first && (previous !== this || port < plan.port || port > plan.portEnd),
@@ -121,6 +123,14 @@ export class Listening {
     const fail = (why: string, port: number): void => void (failed.get(why) ?? failed.set(why, []).get(why)!).push(port)
     for (let port = plan.port; port <= plan.portEnd; port++) {
       if (this.#ports.has(port)) continue
+      if (
+        port === apiPort?.port &&
+        plan.protocol !== 'udp' &&
+        collide({ ...apiPort, address: plan.address }, apiPort)
+      ) {
+        fail('api-port', port)
+        continue
+      }
       // A range must leave descriptors for the clients of all listeners.
       const isShort = port > plan.port && this.#worker.shared.excessDescriptors() > 0
       if (isShort && obsolete.length === 0) {

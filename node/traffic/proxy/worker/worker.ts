@@ -31,6 +31,7 @@ import type { DatagramTransport } from '../transport/datagrams.ts'
 import { chooseTransport } from '../transport/choose.ts'
 import type { TransportName } from '../transport/names.ts'
 import { lowerThisThread, raiseThisThread } from './thread-priority.ts'
+import type { PortUse } from '../../../config/values/port-use.ts'
 
 export interface WorkerData {
   readonly buffers: SharedBuffers
@@ -41,6 +42,7 @@ export interface WorkerData {
   readonly persistenceSecret: Uint8Array
   /** The session table, if there is one by now. */
   readonly sessions: SharedArrayBuffer | undefined
+  readonly apiPort: PortUse | undefined
   /** First worker only: the pipe for the parent-death notifier (`parent-death.ts`). */
   readonly sentinelDescriptor: number | undefined
 }
@@ -116,8 +118,10 @@ class ProxyWorker {
   #quicPorts: QuicPorts | undefined
   #applying: Promise<unknown> = Promise.resolve()
   readonly #table: WorkerTable
+  readonly #apiPort: PortUse | undefined
 
   constructor(data: WorkerData) {
+    this.#apiPort = data.apiPort
     const shared = new Shared(data.buffers, data.worker)
     const { transport, datagrams, name, reason, reasonCoded } = chooseTransport(data.transport, shared)
     post({ type: 'transport', name, reason: reasonCoded ?? reason })
@@ -283,7 +287,7 @@ class ProxyWorker {
         continue
       }
       const old = moving.get(plan.name)
-      const error = await listening.listen(plan, old?.[1])
+      const error = await listening.listen(plan, old?.[1], this.#apiPort)
       if (error !== undefined) failures.push({ listener: plan.name, ...coded('error', error) })
       if (listening.listens) this.#listeners.set(key, listening)
       // If some of its new ports are in use, the listener keeps its old ports and its old table.
