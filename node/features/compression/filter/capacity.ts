@@ -2,6 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import type { Runtime } from '../../../traffic/proxy/runtime/runtime.ts'
 import { Counter, countersPerWorker, type CompressionChannel } from './counters.ts'
+import { Slices } from './slices.ts'
 
 export const maxStreams = 128
 /** Event streams stay open for hours, so they get only a part of the limit. */
@@ -21,6 +22,7 @@ export class Capacity {
   spentMs = 0
   /** The worker's total time without work so far. */
   idleMs = (): number => performance.nodeTiming.idleTime
+  readonly slices = new Slices()
   readonly #runtime: Runtime
   #streams = 0
   #eventStreams = 0

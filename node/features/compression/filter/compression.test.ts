@@ -233,6 +233,34 @@ for (const encoding of encodings) {
   })
 }
 
+test('bug: an aborted gzip response does not break the next one', (t) => {
+  const proxy = proxyWith()
+  ask(proxy, gzipOnly, streamHead('text/html') + chunk(page)).breaks('ECONNRESET')
+  t.is(bodyOf(ask(proxy, gzipOnly, response())), page)
+})
+
+test('bug: 60 downloads take turns, more of them after other work, and arrive whole', async (t) => {
+  const body = page.repeat(50)
+  const proxy = proxyWith({ backOff: false })
+  const capacity = Capacity.of(proxy.runtime)
+  const consumed = (): number => capacity.counters[Counter.inputBytes + encodings.indexOf('gzip')]!
+  let othersMs = 0
+  // Each slice takes 2 ms.
+  capacity.slices.now = () => othersMs + consumed() / 32_768
+  const clients = Array.from({ length: 60 }, () => ask(proxy, gzipOnly, response(html, body)))
+  const slicesPerTurn = []
+  for (const ms of [0, 0, 40]) {
+    const before = consumed()
+    othersMs += ms
+    await new Promise(setImmediate)
+    slicesPerTurn.push((consumed() - before) / 65_536)
+  }
+  t.deepEqual(slicesPerTurn, [1, 1, 10])
+  clients.pop()!.breaks('ECONNRESET')
+  await until('the end of the bodies', () => clients.every(({ sent }) => sent.endsWith('\r\n0\r\n\r\n')))
+  t.true(clients.every((client) => bodyOf(client) === body))
+})
+
 test('HTTP/2 on both sides: a body is compressed, and an empty one and a gRPC call are not', (t) => {
   const proxy = proxyWith({ types: ['text/*'] }, {}, { protocol: 'http2', connectionReuse: 'always' })
   const client = proxy.http2Client()

@@ -141,7 +141,7 @@ export class Compressor {
 
   /**
    * Compresses a whole body, which is needed only during the call. Up to 64 KiB, `done` is called synchronously; a
-   * larger body takes one event loop turn per 64 KiB. `done` gets undefined if the worker has no capacity.
+   * larger body takes several event loop turns. `done` gets undefined if the worker has no capacity.
    */
   compress(encoding: Encoding, body: Buffer, done: (compressed: Buffer | undefined) => void): void {
     if (!this.#capacity.acquire(false, this.#settings.backOff)) return done(undefined)

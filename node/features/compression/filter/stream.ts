@@ -1,15 +1,16 @@
 /**
- * The body stage that compresses. It encodes at most `turnBytes` per event loop turn, and flushes after every turn in
+ * The body stage that compresses. It waits for the others after each `sliceBytes`, and flushes after every turn in
  * which it got data, so a slow response is never held back. A small body takes one call and no further turn.
  */
-import { performance } from 'node:perf_hooks'
 import type { BodyFilter } from '../../../traffic/proxy/http/filter.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
+import { noEntry } from '../../../traffic/proxy/shared/linked-list.ts'
 import type { Capacity } from './capacity.ts'
 import { Counter, encodings, type Encoding } from './counters.ts'
 import { Encoder, Step, type EncoderSink } from './encoder.ts'
+import type { SliceUser } from './slices.ts'
 
-const turnBytes = 64 * 1024
+const sliceBytes = 64 * 1024
 const nothing = Buffer.alloc(0)
 
 /** Whoever writes to the stream. */
@@ -19,11 +20,12 @@ export interface StreamOwner {
   fail(code: 'compression-failed'): void
 }
 
-export class CompressionStream implements BodyFilter, EncoderSink {
+export class CompressionStream implements BodyFilter, EncoderSink, SliceUser {
   readonly sharesHeadWrite = true
   isOpen = true
   /** Input minus output so far. */
   savedBytes = 0
+  sliceMs = 0
   readonly #owner: StreamOwner
   readonly #next: BodyStream
   readonly #capacity: Capacity
@@ -33,7 +35,9 @@ export class CompressionStream implements BodyFilter, EncoderSink {
   readonly #column: number
   /** Copies of input beyond the allowance: at most what the sender had read when it was stopped. */
   readonly #backlog: Buffer[] = []
-  #allowance = turnBytes
+  #allowance = sliceBytes
+  /** Set while it waits for its next slice. */
+  #sliceEntry = noEntry
   #turn: NodeJS.Immediate | undefined
   #needsFlush = false
   /** The next stage has returned false. */
@@ -78,7 +82,7 @@ export class CompressionStream implements BodyFilter, EncoderSink {
 
   drained(): boolean {
     this.#blocked = false
-    if (this.isOpen && this.#backlog.length > 0) this.#scheduleTurn()
+    if (this.isOpen && (this.#backlog.length > 0 || this.#allowance === 0)) this.#scheduleTurn()
     return this.#takesData
   }
 
@@ -86,14 +90,23 @@ export class CompressionStream implements BodyFilter, EncoderSink {
     return !this.#blocked && this.#allowance > 0 && this.#backlog.length === 0
   }
 
+  beginSlice(): void {
+    this.#sliceEntry.remove()
+    this.#sliceEntry = noEntry
+    this.#allowance = sliceBytes
+    this.sliceMs = 0
+    this.#onTurn()
+  }
+
   #scheduleTurn(): void {
-    this.#turn ??= setImmediate(() => this.#onTurn())
+    if (this.#turn !== undefined || this.#sliceEntry !== noEntry) return
+    if (this.#allowance > 0) this.#turn = setImmediate(() => this.#onTurn())
+    else this.#sliceEntry = this.#capacity.slices.wait(this)
   }
 
   #onTurn(): void {
     const backlog = this.#backlog
     this.#turn = undefined
-    this.#allowance = turnBytes
     while (this.isOpen && backlog.length > 0 && !this.#blocked && this.#allowance > 0) {
       const piece = backlog[0]!
       const length = Math.min(piece.length, this.#allowance)
@@ -102,21 +115,23 @@ export class CompressionStream implements BodyFilter, EncoderSink {
       this.#encode(piece, 0, length, this.#ended && backlog.length === 0 ? Step.finish : Step.more)
     }
     if (this.isOpen && this.#needsFlush && backlog.length === 0) this.#encode(nothing, 0, 0, Step.flush)
-    if (!this.isOpen || this.#blocked) {
-      this.#allowance = turnBytes
-    } else if (this.#takesData) this.#owner.resumeResponse()
+    if (!this.isOpen || this.#blocked) return
+    if (this.#takesData) this.#owner.resumeResponse()
     else this.#scheduleTurn()
   }
 
   #encode(bytes: Buffer, start: number, end: number, step: number): void {
     const capacity = this.#capacity
-    const beganMs = performance.now()
+    const beganMs = capacity.slices.now()
     this.#allowance -= end - start
     this.#needsFlush = step === Step.more
     capacity.counters[Counter.inputBytes + this.#column]! += end - start
     this.savedBytes += end - start
     this.#encoder.write(bytes, start, end, step, this)
-    capacity.spentMs += performance.now() - beganMs
+    const elapsedMs = capacity.slices.now() - beganMs
+    capacity.spentMs += elapsedMs
+    capacity.slices.spentMs += elapsedMs
+    this.sliceMs += elapsedMs
     if (!this.isOpen || !this.#encoder.failed) return
     this.close()
     this.#owner.fail('compression-failed')
@@ -136,6 +151,7 @@ export class CompressionStream implements BodyFilter, EncoderSink {
     if (!this.isOpen) return
     this.isOpen = false
     if (this.#turn !== undefined) clearImmediate(this.#turn)
+    this.#sliceEntry.remove()
     this.#encoder.release()
     this.#capacity.release(this.#isEventStream)
   }
