@@ -149,6 +149,20 @@ test('a source with few handshakes goes before one with many', async (t) => {
   t.is(await Promise.race(clients.map((client, index) => client.reply().then(() => index))), 2)
 })
 
+test('bug: a source with many handshakes gets a turn while others keep waiting', async (t) => {
+  const { endpoint, setLimit, beginIdle, enqueue } = await serve(t, { maxHandshakes: 1 })
+  await beginIdle()
+  const first = await enqueue()
+  setLimit(2)
+  await first.reply()
+  let isServed = false
+  const served = (await enqueue()).reply().then(() => (isServed = true))
+  await Promise.all(Array.from({ length: 8 }, (_, index) => enqueue(`127.83.10.${10 + index}`)))
+  setLimit(6)
+  await Promise.race([served, until(() => isServed || endpoint.counters().waitingHandshakes < 5)])
+  t.true(isServed)
+})
+
 test('the newest client goes first once the oldest has waited for a second', async (t) => {
   const { setLimit, beginIdle, enqueue } = await serve(t, { maxHandshakes: 1 })
   await beginIdle()

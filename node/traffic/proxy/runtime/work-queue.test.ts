@@ -33,15 +33,15 @@ function worker(limit = 1000, costMs = 0) {
 
 test('a turn starts handshakes for a millisecond, or for half of the time that other work took', async (t) => {
   const { clock, hello, started, at } = worker(1000, 0.5)
-  for (let n = 0; n < 100; n++) hello(n)
+  for (let n = 0; n < 200; n++) hello(n)
   t.deepEqual(await at(0), [0, 1])
   const perTurn = []
-  for (const othersMs of [0, 8, 1000]) {
+  for (const othersMs of [0, 8, 60, 1000]) {
     clock.exactMs += othersMs
     await setImmediate()
     perTurn.push(started.splice(0).length)
   }
-  t.deepEqual(perTurn, [2, 8, 20])
+  t.deepEqual(perTurn, [2, 8, 60, 100])
 })
 
 test('at the limit, clients wait for a free slot, and one that has left is not started', async (t) => {
@@ -73,13 +73,21 @@ test('silent connections take no slot, and give way to new ones', async (t) => {
   t.deepEqual([queue.shed(), evicted], [true, [1, 2]])
 })
 
-test('a client with many handshakes, also from one /64, waits behind other clients and listeners', async (t) => {
+test('a client with many handshakes, also from one /64, takes turns with other clients and listeners', async (t) => {
   const { hello, listener, at } = worker()
   for (let n = 1; n <= 200; n++) hello(n, `2001:db8::${n}`)
   hello('other client', '2001:db8:0:1::1')
   hello('other listener', '192.0.2.1', listener())
   const order = await at(0)
-  t.deepEqual([order.indexOf('other listener'), order.indexOf('other client'), order.length], [1, 17, 202])
+  t.deepEqual([order.indexOf('other listener'), order.indexOf('other client'), order.length], [1, 32, 202])
+})
+
+test('at the connection limit, only waiting handshakes beyond 128 of one client give way', (t) => {
+  const { clock, queue, hello, evicted } = worker()
+  const tickets = Array.from({ length: 130 }, (_, index) => hello(index + 1))
+  queue.start(tickets[128])
+  clock.nowMs = 1000
+  t.deepEqual([queue.shed(), queue.shed(), evicted], [true, false, [130]])
 })
 
 test('patient clients are served in order, and the newest first once one has given up', async (t) => {

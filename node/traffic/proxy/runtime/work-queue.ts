@@ -1,26 +1,25 @@
 /**
  * Paces a worker's new work: TLS handshakes, which cost as much as dozens of requests, and HTTP requests while the
  * worker is behind. Clients wait here, and each turn of the event loop starts only a few of them.
+ * docs/internals/admission.md explains how they take turns.
  */
 import { parseAddress } from '../shared/address.ts'
 import { LinkedList, noEntry } from '../shared/linked-list.ts'
 import type { KeyHash } from '../shared/rate-table.ts'
+import { WaitingLine } from './waiting-line.ts'
 
 /** A turn gives new work half of the time that other work took before it, within these bounds. */
-const sliceMs = { min: 1, max: 10 } as const
+const sliceMs = { min: 1, max: 50 } as const
 /** While clients keep arriving, they are read for this long first, so that those who have left again cost nothing. */
 const arrivalsMs = 2
-/**
- * For this long after a waiting client has given up, the newest go first. Otherwise all would be served just as they
- * give up. Patient clients are served in order.
- */
-const newestFirstMs = 2000
 /** A client that leaves sooner has not given up because of the wait. */
 export const giveUpMs = 500
 /** At a limit, a connection gives way if it has been idle this long; sooner if its client has the largest share. */
 const idleMs = { usual: 3000, largest: 1000 } as const
-/** A client with this many tickets waits behind those that have fewer. */
-const shareSteps = [16, 128] as const
+/** Beyond these numbers of tickets, a client waits in its own line, and gives way at the connection limit. */
+const shareAbove = { ownLine: 16, sheddable: 128 } as const
+/** Together, the own lines get the part of the starts that they have of the waiting tickets, within these bounds. */
+const ownLinesPart = { min: 1 / 8, max: 1 / 2 } as const
 const clientBuckets = 4096
 
 export interface QueuedWork {
@@ -30,11 +29,16 @@ export interface QueuedWork {
   evict(): void
 }
 
+type Line = WaitingLine<WorkTicket>
+
 export class WorkTicket {
   /** `reading`: the client's first message is not complete. */
   stage: 'reading' | 'waiting' | 'running' = 'reading'
   sinceMs = 0
   entry = noEntry
+  /** These two are set only while it waits. */
+  line: Line | undefined = undefined
+  sheddableEntry = noEntry
   readonly work: QueuedWork
   /** The client's bucket in `WorkScheduler.shares`. */
   readonly client: number
@@ -56,16 +60,22 @@ export class WorkQueue {
   readonly #scheduler: WorkScheduler
   readonly #reading = new LinkedList<WorkTicket>()
   readonly #running = new LinkedList<WorkTicket>()
-  /** By the share of the client, the smallest first. */
-  readonly #waiting = [0, ...shareSteps].map(() => new LinkedList<WorkTicket>())
-  #newestFirstUntilMs = -Infinity
+  readonly #sheddable = new LinkedList<WorkTicket>()
+  readonly #commonLine: Line = new WaitingLine()
+  /** By client, and in the order of their turns. None is empty. */
+  readonly #ownLines = new Map<number, Line>()
+  readonly #ownTurns = new LinkedList<Line>()
+  #waitingCount = 0
+  /** The starts that the own lines have earned. */
+  #ownCredit = 0
 
   constructor(scheduler: WorkScheduler) {
     this.#scheduler = scheduler
   }
 
   hasWaitedSince(sinceMs: number): boolean {
-    return this.#waiting.some(({ first }) => first !== undefined && first.sinceMs <= sinceMs)
+    for (const line of this.#ownTurns) if (line.hasWaitedSince(sinceMs)) return true
+    return this.#commonLine.hasWaitedSince(sinceMs)
   }
 
   enter(work: QueuedWork, address: string): WorkTicket {
@@ -80,7 +90,11 @@ export class WorkQueue {
   /** The client's message has arrived. `start` follows, in a later turn of the event loop. */
   wait(ticket: WorkTicket): void {
     const share = this.#scheduler.shares[ticket.client]!
-    this.#move(ticket, 'waiting', this.#waiting[Number(share > shareSteps[0]) + Number(share > shareSteps[1])]!)
+    const line = share > shareAbove.ownLine ? this.#ownLineOf(ticket.client) : this.#commonLine
+    this.#move(ticket, 'waiting', line.tickets)
+    ticket.line = line
+    this.#waitingCount++
+    if (share > shareAbove.sheddable) ticket.sheddableEntry = this.#sheddable.add(ticket)
     this.#scheduler.hasArrivals = true
     this.wake()
   }
@@ -88,10 +102,10 @@ export class WorkQueue {
   /** Call it once, when the work has ended in any way. */
   leave(ticket: WorkTicket): void {
     const { nowMs } = this.#scheduler.clock
-    if (ticket.stage === 'waiting' && nowMs - ticket.sinceMs >= giveUpMs)
-      this.#newestFirstUntilMs = nowMs + newestFirstMs
+    const waitedMs = nowMs - ticket.sinceMs
+    if (waitedMs >= giveUpMs) ticket.line?.recordGiveUp(nowMs, waitedMs)
     const wasFull = this.#running.size >= this.limit
-    ticket.entry.remove()
+    this.#remove(ticket)
     this.#scheduler.shares[ticket.client]!--
     this.size--
     if (wasFull) this.wake()
@@ -104,16 +118,20 @@ export class WorkQueue {
 
   /** At the connection limit: closes a silent connection, or one of a client with a large share. @returns whether it did */
   shed(): boolean {
-    return this.#evictOldest(this.#reading, idleMs.usual) || this.#evictOldest(this.#waiting.at(-1)!, idleMs.largest)
+    return this.#evictOldest(this.#reading, idleMs.usual) || this.#evictOldest(this.#sheddable, idleMs.largest)
   }
 
   /** @returns false if none waits, or there is no room for it */
   startNext(): boolean {
-    const list = this.#waiting.find(({ size }) => size > 0)
-    if (list === undefined) return false
-    const ticket = this.#scheduler.clock.nowMs < this.#newestFirstUntilMs ? list.last! : list.first!
-    if (!this.#makeRoom(this.#running, ticket)) return false
-    this.start(ticket)
+    const ownLine = this.#ownTurns.first
+    if (ownLine === undefined) return this.#startFrom(this.#commonLine)
+    const commonCount = this.#commonLine.tickets.size
+    if (commonCount === 0) return this.#startFrom(ownLine)
+    const part = Math.min(Math.max(1 - commonCount / this.#waitingCount, ownLinesPart.min), ownLinesPart.max)
+    // At the limit, there can be room for a small client when there is none for a large one.
+    if (this.#ownCredit >= 1 && this.#startFrom(ownLine)) this.#ownCredit--
+    else if (!this.#startFrom(this.#commonLine)) return false
+    if (this.#ownCredit < 1) this.#ownCredit += part
     return true
   }
 
@@ -121,6 +139,39 @@ export class WorkQueue {
   start(ticket: WorkTicket): void {
     this.#move(ticket, 'running', this.#running)
     ticket.work.start()
+  }
+
+  #startFrom(line: Line): boolean {
+    const ticket = line.next(this.#scheduler.clock.nowMs)
+    if (ticket === undefined || !this.#makeRoom(this.#running, ticket)) return false
+    line.turns++
+    if (line !== this.#commonLine) {
+      line.entry.remove()
+      line.entry = this.#ownTurns.add(line)
+    }
+    this.start(ticket)
+    return true
+  }
+
+  #ownLineOf(client: number): Line {
+    let line = this.#ownLines.get(client)
+    if (line === undefined) {
+      this.#ownLines.set(client, (line = new WaitingLine()))
+      line.entry = this.#ownTurns.add(line)
+    }
+    return line
+  }
+
+  #remove(ticket: WorkTicket): void {
+    const { line } = ticket
+    ticket.entry.remove()
+    if (line === undefined) return
+    ticket.line = undefined
+    ticket.sheddableEntry.remove()
+    this.#waitingCount--
+    if (line === this.#commonLine || line.tickets.size > 0) return
+    line.entry.remove()
+    this.#ownLines.delete(ticket.client)
   }
 
   #makeRoom(list: LinkedList<WorkTicket>, ticket: WorkTicket): boolean {
@@ -137,7 +188,7 @@ export class WorkQueue {
   }
 
   #move(ticket: WorkTicket, stage: WorkTicket['stage'], list: LinkedList<WorkTicket>): void {
-    ticket.entry.remove()
+    this.#remove(ticket)
     ticket.entry = list.add(ticket)
     ticket.stage = stage
     ticket.sinceMs = this.#scheduler.clock.nowMs

@@ -12,6 +12,8 @@ static const ngtcp2_duration EVICT_AFTER = 3 * NGTCP2_SECONDS;
 /* Three times a client's first probe timeout (RFC 9002 §6.2.2). */
 static const ngtcp2_duration MIN_SILENCE = 3 * NGTCP2_SECONDS;
 static const ngtcp2_duration SWEEP_INTERVAL = 100 * NGTCP2_MILLISECONDS;
+/* After this many clients have overtaken busier sources, one of those gets a turn. */
+enum { MAX_OVERTAKES = 3 };
 
 static void list_init(struct link *list) { list->next = list->previous = list; }
 static bool is_empty(const struct link *list) { return list->next == list; }
@@ -176,16 +178,43 @@ static bool evict_stalled(struct worker *worker) {
 	return false;
 }
 
+/* The rank's next client that is within the limits, or NULL. */
+static struct waiter *next_of_rank(struct worker *worker, int rank) {
+	struct link *list = &worker->queue.ranks[rank];
+	bool newest_first = !is_empty(list) && worker->now >= waiter_of(list->next)->arrived_at + NEWEST_FIRST_AFTER;
+	for (struct link *link = list; (link = newest_first ? link->previous : link->next) != list;) {
+		struct waiter *waiter = waiter_of(link);
+		if (!is_endpoint_full(waiter->endpoint) && !is_source_full(&worker->queue, waiter->source)) return waiter;
+	}
+	return NULL;
+}
+
+/* A client of a rank after `first` if it is their turn, or NULL. Those ranks rotate, so that none starves. */
+static struct waiter *next_overtaken(struct worker *worker, int first) {
+	struct queue *queue = &worker->queue;
+	for (int step = 1; step <= RANKS; step++) {
+		int rank = (queue->turn_rank + step) % RANKS;
+		if (rank <= first || is_empty(&queue->ranks[rank])) continue;
+		if (queue->overtakes++ < MAX_OVERTAKES) return NULL;
+		struct waiter *waiter = next_of_rank(worker, rank);
+		if (waiter == NULL) continue;
+		queue->turn_rank = rank;
+		queue->overtakes = 0;
+		return waiter;
+	}
+	queue->overtakes = 0;
+	return NULL;
+}
+
 struct waiter *queue_take(struct worker *worker) {
 	struct queue *queue = &worker->queue;
 	if (!is_empty(&queue->ranks[0])) return dequeue(waiter_of(queue->ranks[0].next));
 	bool evicted = queue->total.waiting > 0 && evict_stalled(worker);
-	for (struct link *list = queue->ranks + 1; list < queue->ranks + RANKS && !is_worker_full(queue); list++) {
-		bool newest_first = !is_empty(list) && worker->now >= waiter_of(list->next)->arrived_at + NEWEST_FIRST_AFTER;
-		for (struct link *link = list; (link = newest_first ? link->previous : link->next) != list;) {
-			struct waiter *waiter = waiter_of(link);
-			if (!is_endpoint_full(waiter->endpoint) && !is_source_full(queue, waiter->source)) return dequeue(waiter);
-		}
+	for (int rank = 1; rank < RANKS && !is_worker_full(queue); rank++) {
+		struct waiter *waiter = next_of_rank(worker, rank);
+		if (waiter == NULL) continue;
+		struct waiter *overtaken = next_overtaken(worker, rank);
+		return dequeue(overtaken != NULL ? overtaken : waiter);
 	}
 	queue->changed = evicted;
 	return NULL;

@@ -119,6 +119,8 @@ struct waiter {
 struct queue {
 	/* Waiters, oldest first. Rank 0: handshakes that have begun. Rank n: the source had 2^(n-1) or more handshakes when this one arrived. */
 	struct link ranks[RANKS];
+	/* How many clients in a row have overtaken a later rank, and the later rank that had the last turn. */
+	int overtakes, turn_rank;
 	/* Connections in their handshake, oldest first. */
 	struct link pending;
 	size_t bytes;
