@@ -2,6 +2,7 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { setImmediate } from 'node:timers/promises'
+import { createSecureContext } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
 import { freePort } from '../../../../testing/ports.ts'
 import { skipIf } from '../testing/prerequisites.ts'
@@ -103,4 +104,18 @@ onRing('a series of slow batches does not keep timers and other sockets of the t
   }
   // One before the event loop polls, and one after.
   t.true(Math.max(...perLoopIteration) <= 2, String(perLoopIteration))
+})
+
+onRing('bug: a handshake that starts in the batch of its close leaves no TLS state in the slot', async (t) => {
+  const [first, second] = (await acceptPaused(t, ['a', 'b'])).map(({ connection }) => connection)
+  const { slot } = second
+  const tls = { default: { context: createSecureContext() }, needsName: false, clientCertificate: 'none', alpn: [] }
+  let failures = 0
+  const closed = () => createRingTransport().secure(second, tls, undefined, { secured() {}, failed: () => failures++ })
+  first.owner = { ...noOwner, closed }
+  first.close()
+  second.close()
+  await until('both are released', () => first.slot < 0 && second.slot < 0)
+  t.is(threadRing().native.facts(slot, ''), undefined)
+  t.is(failures, 1)
 })
