@@ -3,6 +3,7 @@ import { chmod, copyFile, cp, mkdir, readFile, writeFile } from 'node:fs/promise
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { buildDirectProgram } from './direct-program.ts'
+import { missingProtections } from './hardening.ts'
 import { copyModule, productionModules } from './modules.ts'
 import { repository, runtimeFolder, runtimePackage } from './places.ts'
 import { BuildFailure, run } from './programs.ts'
@@ -65,6 +66,8 @@ export async function addProduct(tree: string, release: Release, flags: readonly
     const fault = build(join(runtimeFolder, 'include/node'), join(product, folder, file), flags)
     if (fault !== '')
       throw new BuildFailure(`The addon for ${purpose} could not be built: ${fault}. It needs ${needs}.`)
+    const missing = await missingProtections(join(product, folder, file))
+    if (missing.length > 0) throw new BuildFailure(`The addon for ${purpose} was built without: ${missing.join(', ')}.`)
   }
 
   const programFault = buildDirectProgram(product)

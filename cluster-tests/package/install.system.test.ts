@@ -5,6 +5,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
+import { missingProtections } from '../../appliance-image/build/hardening.ts'
 import { shippedModules } from '../../appliance-image/build/modules.ts'
 import { skipIf, whyNoPrograms } from '../../vip/testing/prerequisites.ts'
 import { scratchDirectory } from '../interop/programs.ts'
@@ -87,6 +88,8 @@ withTools(
       t.true(required.includes(name), name)
     for (const name of required) t.true(createRequire(`${dist}/`).resolve(name).startsWith(dist), name)
     t.true(hasAddon(join(prefix, 'lib')))
+    for (const addon of globSync('node/**/*.node', { cwd: dist }))
+      t.deepEqual(await missingProtections(join(dist, addon)), [], addon)
     await assertServes(t, prefix, join(prefix, 'bin/haechi'), addonLoads)
   },
 )

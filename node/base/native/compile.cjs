@@ -10,6 +10,23 @@ var path = require('node:path')
 /** A compiler that hangs must not block an installation or a start. */
 var compileTimeoutMs = 120000
 
+var branchProtection = { x64: ['-fcf-protection=full'], arm64: ['-mbranch-protection=standard'] }
+
+/** Every addon is built with these flags. They need GCC 10 and glibc 2.28, where FORTIFY falls back to level 2. */
+exports.hardening = {
+  compiler: [
+    '-fstack-protector-strong',
+    '-fstack-clash-protection',
+    // Some distributions predefine another level.
+    '-U_FORTIFY_SOURCE',
+    '-D_FORTIFY_SOURCE=3',
+    '-fno-delete-null-pointer-checks',
+    '-fno-strict-aliasing',
+    '-Werror=format-security',
+  ].concat(branchProtection[process.arch] || []),
+  linker: ['-Wl,-z,relro,-z,now,-z,noexecstack'],
+}
+
 /** The inputs of a build, to tell whether its output is up to date: the named files of `folder`, and this file. */
 exports.sourcesIn = function (folder, names) {
   return names.concat(__filename).map(function (name) {
@@ -62,15 +79,18 @@ exports.replace = function (output, write) {
 exports.addon = function (sources, output, flags) {
   return exports.replace(output, function (partial) {
     var common = ['-c', '-O2', '-Wall', '-Wextra', '-Wno-deprecated-declarations', '-fPIC', '-fvisibility=hidden']
-    var all = common.concat('-DSOURCES="' + exports.digest(sources) + '"', flags.all)
+    var all = common.concat(exports.hardening.compiler, '-DSOURCES="' + exports.digest(sources) + '"', flags.all)
+    var c = ['-std=gnu11', '-Werror=implicit-function-declaration', '-Werror=incompatible-pointer-types']
     var cxx = ['-std=c++20', '-fno-exceptions', '-fno-rtti', '-o', 'node.cc.o']
-    var linking = ['-shared', '-static-libgcc', '-static-libstdc++', '-Wl,--build-id=none', '-o', partial]
+    var linking = ['-shared', '-static-libgcc', '-static-libstdc++', '-Wl,--build-id=none', '-o', partial].concat(
+      exports.hardening.linker,
+    )
     var folder = fs.mkdtempSync(path.join(os.tmpdir(), 'haechi-addon-'))
     try {
       return (
         // A clone without an addon tries again at every start, so a missing compiler has to be found at once.
         exports.run(folder, 'c++', ['--version']) ||
-        exports.run(folder, 'cc', ['-std=gnu11'].concat(flags.c, all, endingIn('.c', sources))) ||
+        exports.run(folder, 'cc', c.concat(flags.c, all, endingIn('.c', sources))) ||
         exports.run(folder, 'c++', cxx.concat(all, endingIn('.cc', sources))) ||
         exports.run(folder, 'c++', linking.concat(endingIn('.o', fs.readdirSync(folder).sort()), flags.linker))
       )

@@ -14,8 +14,9 @@ exports.sources = compile.sourcesIn(__dirname, ['build.cjs', 'watchdog.cc'])
 exports.build = function (include, output, more) {
   var compiler = ['-std=c++20', '-O2', '-Wall', '-fPIC', '-fvisibility=hidden', '-fno-exceptions', '-fno-rtti']
   var linker = ['-shared', '-pthread', '-static-libgcc', '-static-libstdc++', '-Wl,--build-id=none']
+  var hardening = compile.hardening.compiler.concat(compile.hardening.linker)
   var files = ['-ffile-prefix-map=' + include + '=.', '-isystem', include, 'watchdog.cc']
   return compile.replace(output, function (partial) {
-    return compile.run(__dirname, 'c++', compiler.concat(linker, files, more || [], '-o', partial))
+    return compile.run(__dirname, 'c++', compiler.concat(linker, hardening, files, more || [], '-o', partial))
   })
 }

@@ -71,10 +71,6 @@ exports.missingHeaders = function (folders) {
 exports.build = function (include, output, more) {
   // The same bytes from every folder.
   var paths = ['-ffile-prefix-map=' + path.dirname(__dirname) + '=.', '-I', include]
-  var flags = {
-    all: ['-fstack-protector-strong'].concat(paths, more || []),
-    c: ['-Werror=implicit-function-declaration', '-Werror=incompatible-pointer-types'],
-    linker: ['-Wl,-z,relro', '-lngtcp2', '-lnghttp3'].concat(more || []),
-  }
+  var flags = { all: paths.concat(more || []), c: [], linker: ['-lngtcp2', '-lnghttp3'].concat(more || []) }
   return exports.missingHeaders() || compile.addon(exports.sources, output, flags)
 }
