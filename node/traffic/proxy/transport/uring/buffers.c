@@ -26,6 +26,8 @@ struct group {
 	unsigned batch_reads, period_reads, peak_reads;
 	/* A stack of the buffers that the kernel does not have, with those of this batch on top. */
 	uint16_t spare[RECEIVE_BUFFERS], spare_count, tail;
+	/* Of each buffer: whether the kernel has it. */
+	uint8_t is_offered[RECEIVE_BUFFERS];
 };
 
 /* Between batches, neither the spare buffers nor the plaintext of TLS are in use. */
@@ -48,9 +50,13 @@ static void adjust_offer(struct ring *ring, struct group *group) {
 }
 
 static void refill(struct ring *ring, struct group *group) {
+	/* Events and relayed sends point into the spare buffers. */
+	INVARIANT(ring->events == 0 && ring->relayed_count == 0);
 	while (group->count - group->spare_count < group->offer) {
 		struct io_uring_buf *buffer = &group->ring->bufs[group->tail++ & (group->count - 1)];
 		buffer->bid = group->spare[--group->spare_count];
+		INVARIANT(buffer->bid < group->count && !group->is_offered[buffer->bid]);
+		group->is_offered[buffer->bid] = 1;
 		buffer->addr = (uintptr_t)ring->receive + group->from + (uintptr_t)buffer->bid * group->bytes;
 		buffer->len = group->bytes;
 	}
@@ -60,11 +66,14 @@ static void refill(struct ring *ring, struct group *group) {
 int buffers_take(struct ring *ring, int op, const struct io_uring_cqe *cqe) {
 	struct group *group = &ring->groups[op == OP_DATAGRAMS ? DATAGRAMS : STREAMS];
 	if (!(cqe->flags & IORING_CQE_F_BUFFER)) {
+		INVARIANT(cqe->res <= 0);
 		/* The offer was too small, even if earlier batches took its buffers. */
 		if (cqe->res == -ENOBUFS) group->batch_reads = (group->batch_reads > group->offer ? group->batch_reads : group->offer) + 1;
 		return 0;
 	}
 	uint16_t id = (uint16_t)(cqe->flags >> IORING_CQE_BUFFER_SHIFT);
+	INVARIANT(id < group->count && group->is_offered[id] && cqe->res <= (int)group->bytes);
+	group->is_offered[id] = 0;
 	group->spare[group->spare_count++] = id;
 	group->batch_reads++;
 	return (int)(group->from + (size_t)id * group->bytes);

@@ -56,14 +56,14 @@ int bulk_due(struct ring *ring, int slot, int result) {
 int bulk_begin(struct ring *ring, int slot) {
 	struct bulk *bulk = ring->bulk;
 	struct epoll_event event = { .events = (uint32_t)WATCHED, .data.u32 = (uint32_t)slot };
-	int failed = epoll_ctl(bulk->epoll, EPOLL_CTL_ADD, ring->tables->descriptors[slot] - 1, &event);
+	int failed = epoll_ctl(bulk->epoll, EPOLL_CTL_ADD, ring_descriptor(ring, slot), &event);
 	bulk->state[slot] = failed ? 0 : BULK_ON;
 	bulk->ready = 1;
 	return !failed;
 }
 
 static void leave(struct ring *ring, int slot) {
-	epoll_ctl(ring->bulk->epoll, EPOLL_CTL_DEL, ring->tables->descriptors[slot] - 1, NULL);
+	epoll_ctl(ring->bulk->epoll, EPOLL_CTL_DEL, ring_descriptor(ring, slot), NULL);
 	ring->bulk->state[slot] = 0;
 }
 
@@ -95,7 +95,7 @@ static ssize_t move(struct bulk *bulk, int from, int to, char *data, ssize_t *le
 		ssize_t got = read(bulk->pipe[0], data + at, (size_t)(*left - at));
 		if (got < 0 && errno == EINTR) continue;
 		/* It has them. What stayed in the pipe would go to somebody else. */
-		if (got <= 0) abort();
+		INVARIANT(got > 0);
 		at += got;
 	}
 	return length;
@@ -105,6 +105,7 @@ static ssize_t move(struct bulk *bulk, int from, int to, char *data, ssize_t *le
 static size_t handle(struct ring *ring, int slot) {
 	struct tables *tables = ring->tables;
 	int from = tables->descriptors[slot] - 1, target = tables->relays[slot] - 1, to = target < 0 ? -1 : tables->descriptors[target] - 1;
+	INVARIANT(ring->plain_used >= PLAIN_FROM && ring->plain_used + BULK_BYTES <= DATAGRAMS_FROM);
 	char *data = ring->receive + ring->plain_used;
 	size_t through = 0;
 	for (int reads = 0; reads < BULK_READS; reads++) {
@@ -153,14 +154,14 @@ int bulk_turn(struct ring *ring) {
 	bulk->ready = 0;
 	int count = epoll_wait(bulk->epoll, ready, most, 0);
 	for (int i = 0; i < count; i++) {
-		int slot = (int)ready[i].data.u32, target = ring->tables->relays[slot] - 1;
+		int slot = (int)ready[i].data.u32, target = ring_relay_target(ring, slot);
 		if (bulk->state[slot] < BULK_ON) continue;
 		if (ready[i].events & EPOLLPRI) {
 			leave(ring, slot);
 			ring_receive(ring, slot, 2);
 			continue;
 		}
-		int from = ring->tables->descriptors[slot] - 1, to = target < 0 ? -1 : ring->tables->descriptors[target] - 1;
+		int from = ring_descriptor(ring, slot), to = target < 0 ? -1 : ring->tables->descriptors[target] - 1;
 		may_wait(from, 0);
 		if (to >= 0) may_wait(to, 0);
 		size_t through = handle(ring, slot);

@@ -49,6 +49,9 @@ struct io_uring_sqe *ring_prepare(struct ring *ring) {
 }
 
 char *ring_block(const struct ring *ring, int id) {
+	INVARIANT((unsigned)id < SMALL_BLOCKS + LARGE_BLOCKS);
+	/* A freed block has a negative length. */
+	INVARIANT((unsigned)ring->tables->filled[id] <= (id < SMALL_BLOCKS ? SMALL_BYTES : LARGE_BYTES));
 	return id < SMALL_BLOCKS ? ring->small + (size_t)id * SMALL_BYTES : ring->large + (size_t)(id - SMALL_BLOCKS) * LARGE_BYTES;
 }
 
@@ -60,13 +63,16 @@ static int gather(const struct ring *ring, int first, int most, int skipped, str
 	const struct tables *tables = ring->tables;
 	int count = 0;
 	*total = 0;
+	INVARIANT(skipped >= 0);
 	for (int id = first, passed = 0; id >= 0 && passed < most; id = tables->next[id], passed++) {
+		char *block = ring_block(ring, id);
 		int length = tables->filled[id] - skipped;
 		if (length <= 0) {
 			skipped = -length;
 			continue;
 		}
-		pieces[count].iov_base = ring_block(ring, id) + skipped;
+		INVARIANT(count < MAX_PIECES);
+		pieces[count].iov_base = block + skipped;
 		pieces[count++].iov_len = (size_t)length;
 		*total += length;
 		skipped = 0;
@@ -80,6 +86,7 @@ static void prepare_send(struct ring *ring, struct io_uring_sqe *sqe, int slot, 
 	struct send *send = &ring->sends[slot];
 	unsigned at = (unsigned)(sqe - ring->sqes);
 	struct iovec *pieces = ring->pieces + (size_t)at * MAX_PIECES;
+	INVARIANT(!send->waits);
 	int count = gather(ring, first, MAX_PIECES, tables->skipped[slot], pieces, &send->total);
 	send->first = first;
 	send->taken = 0;
@@ -110,6 +117,7 @@ static void prepare_datagram(struct ring *ring, struct io_uring_sqe *sqe, int sl
 	struct msghdr *message = &ring->messages[at];
 	char *data = ring_block(ring, block);
 	int skipped = addressed ? ADDRESS_BYTES : 0;
+	INVARIANT(ring->tables->filled[block] >= skipped);
 	memset(message, 0, sizeof *message);
 	if (addressed) {
 		message->msg_name = data;
@@ -143,7 +151,7 @@ void ring_receive(struct ring *ring, int slot, int argument) {
 		ring_event(ring, OP_RECEIVE, slot, -ENOBUFS, 0, 0);
 		return;
 	}
-	sqe->fd = ring->tables->descriptors[slot] - 1;
+	sqe->fd = ring_descriptor(ring, slot);
 	sqe->user_data = tag(OP_RECEIVE, slot);
 	prepare_receive(sqe, argument);
 }
@@ -174,6 +182,7 @@ static int leave(struct ring *ring, int slot) {
 static void submit(struct ring *ring) {
 	struct tables *tables = ring->tables;
 	int count = tables->commands[0];
+	INVARIANT((unsigned)count <= MAX_COMMANDS);
 	tables->commands[0] = 0;
 	for (int i = 0; i < count; i++) {
 		/* A command takes one place or two. Without memory the kernel takes nothing: then it is tried again with the next turn. */
@@ -184,6 +193,9 @@ static void submit(struct ring *ring) {
 		}
 		const int32_t *command = tables->commands + 4 + i * COMMAND_WORDS;
 		int op = command[0], slot = command[1], fd = command[2], argument = command[3];
+		INVARIANT((unsigned)slot < MAX_SLOTS);
+		/* A slot uses only its own descriptor, and not after its close. */
+		INVARIANT(op == OP_BARRIER || fd == tables->descriptors[slot] - 1);
 		if (ring->tls[slot] != NULL && (op == OP_SEND || op == OP_SEND_LAST)) {
 			tls_send(ring, slot, argument, op == OP_SEND_LAST);
 			continue;
@@ -269,6 +281,7 @@ static void submit(struct ring *ring) {
 			sqe->off = ring->addresses[slot].ss_family == AF_INET6 ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in);
 			break;
 		default:
+			INVARIANT(op == OP_BARRIER);
 			sqe->opcode = IORING_OP_NOP;
 		}
 	}
@@ -276,7 +289,8 @@ static void submit(struct ring *ring) {
 }
 
 void ring_event(struct ring *ring, int op, int slot, int result, int flags, int start) {
-	if (ring->events >= MAX_EVENTS) return;
+	INVARIANT(ring->events < MAX_EVENTS);
+	INVARIANT(op != OP_RECEIVE || result <= 0 || (result <= RECEIVE_BYTES && start >= 0 && (size_t)start + (size_t)result <= DATAGRAMS_FROM));
 	int32_t *event = ring->tables->events + ring->events++ * EVENT_WORDS;
 	event[0] = op;
 	event[1] = slot;
@@ -330,7 +344,7 @@ static int relay(struct ring *ring, int slot, int start, int length) {
 	/* One at a time, or the second could overtake what is left of the first. */
 	if (ring->relaying[slot] > 0) settle(ring);
 	if (tables->relays[slot] == 0) return 0;
-	int descriptor = tables->descriptors[tables->relays[slot] - 1] - 1;
+	int descriptor = tables->descriptors[ring_relay_target(ring, slot)] - 1;
 	unsigned tail = __atomic_load_n(ring->cq_tail, __ATOMIC_ACQUIRE);
 	/* A completion that overflows would be seen too late. */
 	struct io_uring_sqe *sqe = descriptor < 0 || tail - *ring->cq_head > COMPLETIONS / 2 ? NULL : ring_prepare(ring);
@@ -346,6 +360,7 @@ static int relay(struct ring *ring, int slot, int start, int length) {
 	sqe->len = (uint32_t)length;
 	sqe->msg_flags = MSG_DONTWAIT | MSG_WAITALL | MSG_NOSIGNAL;
 	sqe->user_data = tag(OP_RELAY, slot);
+	INVARIANT(ring->relayed_count < MAX_EVENTS);
 	if (ring->relayed_count == 0) ring->relayed_from = tail;
 	ring->relayed[ring->relayed_count++] = (struct relayed){ slot, start, length };
 	ring->relaying[slot] = (uint16_t)ring->relayed_count;
@@ -382,6 +397,7 @@ static void sent(struct ring *ring, int slot, int result) {
 	send->total = send->taken;
 	ring_event(ring, OP_SEND, slot, result < 0 && result != -EAGAIN ? result : send->taken, 0, 0);
 	if (!send->closes) return;
+	INVARIANT(descriptor >= 0);
 	send->closes = 0;
 	leave(ring, slot);
 	/* With unread input, close(2) alone would discard the segment that waits for the FIN. */
@@ -397,7 +413,7 @@ void ring_send_more(struct ring *ring, int slot) {
 	struct msghdr message = { .msg_iov = pieces };
 	int total;
 	message.msg_iovlen = (size_t)gather(ring, send->first, ring->tables->sending[slot], ring->tables->skipped[slot] + send->taken, pieces, &total);
-	ssize_t taken = sendmsg(ring->tables->descriptors[slot] - 1, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+	ssize_t taken = sendmsg(ring_descriptor(ring, slot), &message, MSG_NOSIGNAL | MSG_DONTWAIT);
 	sent(ring, slot, taken < 0 ? -errno : (int)taken);
 }
 
@@ -424,6 +440,9 @@ static int take(struct ring *ring) {
 	for (; head != tail && ring->events + 2 * ring->relayed_count <= MAX_EVENTS - EVENTS_OF_ONE && count < MAX_EVENTS; head++, count++) {
 		const struct io_uring_cqe *cqe = &ring->cqes[head & ring->cq_mask];
 		int op = (int)(cqe->user_data >> 32) & 0xff, slot = (int)cqe->user_data, result = cqe->res, flags = (int)cqe->flags, start = 0;
+		INVARIANT((unsigned)slot < MAX_SLOTS);
+		/* TLS state outlives the operations that use its buffers. */
+		INVARIANT(op < OP_CIPHER || ring->tls[slot] != NULL);
 		if (op == OP_RECEIVE || op == OP_DATAGRAMS) start = buffers_take(ring, op, cqe);
 		else if (op == OP_DATAGRAM) start = (int)(cqe->user_data >> 40);
 		if (ring->tls[slot] != NULL) {
@@ -889,7 +908,9 @@ static napi_value js_sender(napi_env env, napi_callback_info info) {
 	napi_value arguments[1];
 	struct ring *ring = js_arguments(env, info, 1, arguments);
 	struct sockaddr_storage address = { 0 };
-	memcpy(&address, ring->receive + js_number(env, arguments[0]), ADDRESS_BYTES);
+	size_t start = (size_t)js_number(env, arguments[0]);
+	INVARIANT(start >= DATAGRAMS_FROM && start <= RECEIVE_SIZE - ADDRESS_BYTES);
+	memcpy(&address, ring->receive + start, ADDRESS_BYTES);
 	return text_of(env, &address);
 }
 

@@ -20,21 +20,16 @@ __attribute__((cold, noreturn)) static inline void invariant_failed(const char *
 	abort();
 }
 
-/* The numbers that ring.ts shares. */
-enum { OP_RECEIVE = 1, OP_SEND, OP_SEND_LAST, OP_CANCEL, OP_CANCEL_RECEIVE, OP_CLOSE, OP_ACCEPT, OP_CONNECT, OP_BARRIER, OP_FINISH, OP_SECURED, OP_SESSION,
-	OP_DATAGRAMS, OP_DATAGRAM, OP_SEND_LATER,
-	/* Never told to JavaScript: what goes on by itself, how that is read, sends and closes that have not been done, and ciphertext. */
-	OP_RELAY, OP_BULK, OP_BULK_ENDED, OP_UNSENT, OP_UNCLOSED, OP_CIPHER, OP_WAKE };
+/* `build.cjs` defines the opcodes and sizes that ring.ts shares, from `constants.json`. */
+_Static_assert(SMALL_BLOCKS > MAX_SLOTS, "each slot has a small block of its own, and all share the rest");
+/* Never told to JavaScript: what goes on by itself, how that is read, sends and closes that have not been done, and ciphertext. */
+enum { OP_RELAY = 128, OP_BULK, OP_BULK_ENDED, OP_UNSENT, OP_UNCLOSED, OP_CIPHER, OP_WAKE };
 enum {
 	SUBMISSIONS = 2048,
 	COMPLETIONS = 16384,
-	MAX_COMMANDS = 8192,
-	COMMAND_WORDS = 4,
 	MAX_EVENTS = 512,
-	EVENT_WORDS = 5,
 	/* One completion can become so many events: secured, a session, data, the end, and that reading has to be begun again; also for input that waited. */
 	EVENTS_OF_ONE = 12,
-	MAX_SLOTS = 65536,
 	/* Threads of the kernel, for what cannot wait otherwise. */
 	MAX_WORKERS = 64,
 	RECEIVE_BUFFERS = 1024,
@@ -47,11 +42,6 @@ enum {
 	ADDRESS_BYTES = sizeof(struct sockaddr_in6),
 	/* A burst waits in the kernel (which may allow less). Bytes. */
 	DATAGRAMS_WAITING = 1024 * 1024,
-	/* Memory that is never used costs nothing. One small block for each slot, and what all share. */
-	SMALL_BLOCKS = MAX_SLOTS + 16384,
-	SMALL_BYTES = 4096,
-	LARGE_BLOCKS = 8192,
-	LARGE_BYTES = 65536,
 	MAX_PIECES = 16,
 	/* Handshakes begun in one turn. */
 	MAX_EARLY = 64,
@@ -156,6 +146,19 @@ struct ring {
 	int inside;
 	napi_async_cleanup_hook_handle cleanup;
 };
+
+/* The descriptor of a slot that must be open. After its close, the number may belong to another connection. */
+static inline int ring_descriptor(const struct ring *ring, int slot) {
+	INVARIANT((unsigned)slot < MAX_SLOTS && ring->tables->descriptors[slot] > 0);
+	return ring->tables->descriptors[slot] - 1;
+}
+
+/* The slot that this one's input is relayed to; -1: none. Relayed bytes are not encrypted. */
+static inline int ring_relay_target(const struct ring *ring, int slot) {
+	int target = ring->tables->relays[slot] - 1;
+	INVARIANT(target == -1 || ((unsigned)target < MAX_SLOTS && ring->tls[target] == NULL));
+	return target;
+}
 
 /* Hands over what was prepared. */
 void ring_flush(struct ring *ring);

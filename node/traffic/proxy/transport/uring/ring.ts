@@ -10,35 +10,18 @@ import { getSystemErrorName } from 'node:util'
 import { withWords } from '../../../../base/bytes/words.ts'
 import { proxyMessages } from '../../../../../messages/en/proxy.ts'
 import { MessageError } from '../../../../../messages/message.ts'
+import constants from './constants.json' with { type: 'json' }
 import { refusalReason } from './refusal.ts'
 
-// Constants shared with ring.c.
-export const Op = {
-  receive: 1,
-  send: 2,
-  sendLast: 3,
-  cancel: 4,
-  cancelReceive: 5,
-  close: 6,
-  accept: 7,
-  connect: 8,
-  barrier: 9,
-  finish: 10,
-  secured: 11,
-  session: 12,
-  datagrams: 13,
-  datagram: 14,
-  /** A send to a full socket, outside TLS. It begins when the socket is writable, and completes as `send`. */
-  sendLater: 15,
-} as const
-const maxCommands = 8192
-const commandWords = 4
-const eventWords = 5
-const maxSlots = 65536
-const smallBlocks = maxSlots + 16384
-const smallBytes = 4096
-export const largeBlocks = 8192
-const largeBytes = 65536
+/**
+ * The operations. `build.cjs` gives the same constants to the C compiler. `sendLater` is a send to a full socket,
+ * outside TLS: it begins when the socket is writable, and completes as `send`.
+ */
+export const Op: Readonly<typeof constants.opcodes> = constants.opcodes
+const { maxCommands, commandWords, eventWords, maxSlots, smallBlocks, smallBytes, largeBytes } = constants.sizes
+export const largeBlocks: number = constants.sizes.largeBlocks
+/** The length of a block that was freed. `ring.c` ends the process rather than send it. */
+const freed = -1
 const largeFrom = smallBlocks * smallBytes
 /** While fewer large blocks than this are free, a connection gets one at a time. */
 const scarceFrom = largeBlocks / 4
@@ -204,6 +187,8 @@ export class Ring {
   }
   /** Frees a slot that has no operations in progress. */
   release(slot: number): void {
+    if (this.#users[slot] === undefined) throw new Error(`ring slot ${slot} is released twice`)
+    if (this.#descriptors[slot] !== 0) throw new Error(`ring slot ${slot} is released with an open descriptor`)
     this.#relays[slot] = 0
     this.#relayed[slot] = 0
     this.#users[slot] = undefined
@@ -260,12 +245,15 @@ export class Ring {
     return id
   }
   freeBlock(id: number): void {
+    if (this.filled[id] === freed) throw new Error(`ring block ${id} is freed twice`)
+    this.filled[id] = freed
     if (id < smallBlocks) this.#small[this.#smallCount++] = id
     else this.#large[this.#largeCount++] = id
   }
   /** Appends as much data as fits to the block. @returns the number of bytes copied */
   fill(id: number, data: Buffer, from: number, to: number): number {
     const filled = this.filled[id]!
+    if (filled === freed) throw new Error(`ring block ${id} is written after it was freed`)
     const room = (id < smallBlocks ? smallBytes : largeBytes) - filled
     const length = Math.min(room, to - from)
     if (length <= 0) return 0

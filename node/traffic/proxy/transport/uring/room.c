@@ -33,12 +33,12 @@ void room_wait(struct ring *ring, int slot, int anew) {
 	if (room->watched[slot] && !anew) return;
 	struct epoll_event event = { .events = (uint32_t)(EPOLLOUT | EPOLLET), .data.u32 = (uint32_t)slot };
 	/* Without memory nobody is told of its room: its owner gives it up in time. */
-	if (epoll_ctl(room->epoll, room->watched[slot] ? EPOLL_CTL_MOD : EPOLL_CTL_ADD, ring->tables->descriptors[slot] - 1, &event) == 0) room->watched[slot] = 1;
+	if (epoll_ctl(room->epoll, room->watched[slot] ? EPOLL_CTL_MOD : EPOLL_CTL_ADD, ring_descriptor(ring, slot), &event) == 0) room->watched[slot] = 1;
 }
 
 void room_leave(struct ring *ring, int slot) {
 	if (!ring->room->watched[slot]) return;
-	epoll_ctl(ring->room->epoll, EPOLL_CTL_DEL, ring->tables->descriptors[slot] - 1, NULL);
+	epoll_ctl(ring->room->epoll, EPOLL_CTL_DEL, ring_descriptor(ring, slot), NULL);
 	ring->room->watched[slot] = 0;
 }
 
