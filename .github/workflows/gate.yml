@@ -13,7 +13,7 @@ jobs:
     container:
       image: node:20-bookworm
       options: --privileged --init --shm-size=2g --volume /lib/modules:/lib/modules:ro
-    timeout-minutes: 45
+    timeout-minutes: 50
     steps:
       - uses: actions/checkout@v5
         with:

@@ -8,6 +8,7 @@ import { findProgram } from '../../testing/find-program.ts'
 import { faketimeLibrary } from '../lab/slow-clock.ts'
 import { bin, root } from './paths.ts'
 import type { CommandStep, Group } from './steps.ts'
+import { gateSanitizedFiles } from './test-files.ts'
 
 export const fastChecks: readonly CommandStep[] = [
   { name: 'lint', argv: [bin('oxlint'), '--quiet'] },
@@ -41,6 +42,10 @@ const image = (name: string, ...args: string[]): CommandStep =>
 export const fixedSeeds: CommandStep = sim('seeds 101 to 2000', '--seeds', '101..2000')
 export const freshSeeds: CommandStep = sim('two minutes of fresh seeds', '--minutes', '2')
 export const mutants: CommandStep = sim('every mutant is caught', '--mutants')
+export const nativeMutants = (): CommandStep => ({
+  ...sim('every mutant of the C is caught', '--mutants', 'node/traffic/proxy/transport/uring/'),
+  needs: ringNeeds(),
+})
 export const imageBuild = (): CommandStep => image('build', 'build', '--any-packages')
 export const imageBoot = (): CommandStep => image('a first start, until the API responds', 'boot')
 export const imageCluster = (): CommandStep =>
@@ -69,6 +74,8 @@ export const hostPackages = (): CommandStep =>
   packages('the tar, deb and rpm build', ['rpmbuild'], 'host-packages', '--fast')
 export const sanitizers = (): CommandStep =>
   script('the data plane under AddressSanitizer and UBSan', 'cluster-tests/sanitized.ts', [], ringNeeds())
+export const transportSanitizers = (): CommandStep =>
+  script('the transport and TLS under the sanitizers', 'cluster-tests/sanitized.ts', gateSanitizedFiles, ringNeeds())
 
 const quicBuild = createRequire(import.meta.url)('../../node/traffic/proxy/transport/quic/build.cjs') as {
   missingHeaders(): string

@@ -1,5 +1,5 @@
 /**
- * Divides the tests into the gate, which CI runs within 30 minutes, and shards of at most 20 minutes each. A system or
+ * Divides the tests into the gate, which CI runs within 35 minutes, and shards of at most 20 minutes each. A system or
  * long test file belongs to the first entry that matches it.
  */
 import * as commands from './commands.ts'
@@ -28,11 +28,12 @@ export const gate: readonly Shard[] = [
     name: 'gate-core',
     files: [
       'node/api/{access,core/document,routes/config/config,routes/users/session}.test.ts',
-      'node/traffic/proxy/{http/{exchange,strictness},pool/persistence}.test.ts',
+      'node/traffic/proxy/{http/{exchange,strictness},pool/persistence,transport/net}.test.ts',
       'consensus/driver/driver.test.ts',
       ...gateIntegrationFiles,
     ],
   },
+  { name: 'gate-sanitizers', steps: () => [commands.transportSanitizers()] },
   {
     name: 'gate-failover',
     files: [
@@ -99,6 +100,7 @@ export const shards: readonly Shard[] = [
   { name: 'simulator', steps: () => [commands.fixedSeeds, commands.freshSeeds, commands.mutants] },
   { name: 'randomized', steps: (env) => [randomizedTests(env)], usesFreshSeed: true },
   { name: 'sanitizers', steps: () => [commands.sanitizers()] },
+  { name: 'native-mutants', steps: () => [commands.nativeMutants()] },
   { name: 'packages', files: ['cluster-tests/image/packages/**'], steps: () => [commands.hostPackages()] },
   { name: 'vagrant', files: ['cluster-tests/image/debian/vagrant.*'], steps: () => [commands.debianPackage()] },
   { name: 'debian', files: ['cluster-tests/image/debian/**'], steps: () => [commands.debianPackage()] },

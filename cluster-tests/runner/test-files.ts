@@ -40,9 +40,15 @@ export const integrationFiles: readonly string[] = [
   'node/traffic/proxy/{connections,member-health,control/proxy,filters/limits,pool/persistence,udp/udp}.test.ts',
   'node/traffic/proxy/http/{application-settings,exchange,real-members,reuse,strictness}.test.ts',
   'node/traffic/proxy/{http2/{node-http2,proxying},tcp/{layer4,proxy-tls},telemetry/{observer,request-tap}}.test.ts',
-  'node/traffic/proxy/{tls/{identity,members,tls},transport/{key-updates,net,uring},worker/{worker,worker-table}}.test.ts',
+  'node/traffic/proxy/{tls/{identity,members,tls},transport/{key-updates,net,ring-safety,uring},worker/{worker,worker-table}}.test.ts',
   'consensus/{driver/{driver,preferred,replaced,snapshots},transport/transport}.test.ts',
   'cluster-tests/{fuzz/api,history/linearizability}.test.ts',
+]
+
+/** The tests that the gate runs on io_uring under the sanitizers, whatever their tier. */
+export const gateSanitizedFiles: readonly string[] = [
+  'node/traffic/proxy/transport/!(choose|keepalive|net|proxy-protocol|wildcard-datagrams).test.ts',
+  'node/traffic/proxy/tls/{identity,members,tls}.test.ts',
 ]
 
 /** The fast tier's one cluster start. */

@@ -20,6 +20,7 @@ export function stepOfTier(tier: Tier, env: NodeJS.ProcessEnv): Group {
           randomizedTests(env),
           commands.freshSeeds,
           commands.mutants,
+          commands.nativeMutants(),
           commands.sanitizers(),
         ]
   const builds = [commands.imageBuild(), commands.debianPackage()]

@@ -174,13 +174,15 @@ async function main(): Promise<number> {
 }
 
 async function mutants(pattern: string, jobs: number): Promise<number> {
-  const { faultsIn, readMutants, tryMutants } = await import('./mutants.ts')
+  const { faultsIn, isNative, readMutants, tryMutants } = await import('./mutants.ts')
   const faults = faultsIn(readMutants())
   if (faults.length > 0) {
     console.error(faults.join('\n'))
     return 2
   }
-  const chosen = readMutants().filter(({ name, file }) => name.includes(pattern) || file.startsWith(pattern))
+  const chosen = readMutants().filter(({ name, file }) =>
+    pattern === '' ? !isNative(file) : name.includes(pattern) || file.startsWith(pattern),
+  )
   const verdicts = await tryMutants(chosen, jobs, ({ name, isCaught, how }) => {
     console.log(`${isCaught ? 'caught    ' : 'NOT CAUGHT'}  ${name}${how === '' ? '' : `: ${how.slice(0, 200)}`}`)
   })

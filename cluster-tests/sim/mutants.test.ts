@@ -1,6 +1,7 @@
 /** The list of mutants is up to date. `npm run sim -- --mutants` runs them. */
 import test from 'ava'
 import { filesByShard, gate } from '../runner/shards.ts'
+import { gateSanitizedFiles, matchesAny } from '../runner/test-files.ts'
 import { faultsIn, readMutants } from './mutants.ts'
 
 const mutants = readMutants()
@@ -14,7 +15,9 @@ test('the tests that catch mutants are in the gate', (t) => {
   const files = filesByShard()
   const inGate = new Set(gate.flatMap((part) => files.get(part) ?? []))
   t.deepEqual(
-    mutants.flatMap(({ tests = [] }) => tests).filter((file) => !inGate.has(file)),
+    mutants
+      .flatMap(({ tests = [] }) => tests)
+      .filter((file) => !inGate.has(file) && !matchesAny(file, gateSanitizedFiles)),
     [],
   )
 })

@@ -1,6 +1,7 @@
 /**
  * `npm run sim -- --mutants`: breaks the code on purpose, in one way at a time (`mutants.yaml`), and checks that the
- * mutant's tests fail, or else the simulator within `seedLimit` seeds. Files are changed only as they are loaded.
+ * mutant's tests fail, or else the simulator within `seedLimit` seeds. Files are changed only as they are loaded or
+ * compiled.
  */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -26,6 +27,8 @@ export interface Mutant extends Edit {
   readonly name: string
   /** The test files that catch it. Absent: the simulator does. */
   readonly tests?: readonly string[]
+  /** Runs only the tests whose titles match this pattern. */
+  readonly match?: string
   /** More places, where one is not enough. */
   readonly also?: readonly Edit[]
 }
@@ -52,16 +55,20 @@ export interface Verdict {
   readonly how: string
 }
 
+/** A mutant of the C is compiled, and its tests run under the sanitizers. */
+export const isNative = (file: string): boolean => file.endsWith('.c')
+
 /** The output of a script whose modules have the mutant's edits. */
 function outputWith(
   { file, find, replace, also = [] }: Mutant,
   script: string,
   args: readonly string[],
 ): Promise<string> {
+  const preload = isNative(file) ? '' : `--import=${new URL('mutate.ts', import.meta.url).href}`
   const env = {
     ...process.env,
     HAECHI_MUTANT: JSON.stringify([{ file, find, replace }, ...also]),
-    NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} --import=${new URL('mutate.ts', import.meta.url).href}`,
+    NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${preload}`,
   }
   return new Promise((resolve) => {
     // A mutant may loop forever. Limit CPU time rather than wall time, because the machine may be busy.
@@ -78,11 +85,20 @@ function outputWith(
   })
 }
 
-/** Only a failed test counts. A file that does not load says nothing about its tests. */
+/** A failed test, a broken invariant or a sanitizer's report counts. A file that does not load or compile does not. */
 async function tryTests(mutant: Mutant, tests: readonly string[]): Promise<Verdict> {
-  const output = await outputWith(mutant, 'cluster-tests/run-tests.ts', tests)
-  const failure = /^not ok +(\S+ › .*)/m.exec(output)?.[1]
-  return { name: mutant.name, isCaught: failure !== undefined, how: failure ?? /^not ok.*/ms.exec(output)?.[0] ?? '' }
+  const script = isNative(mutant.file) ? 'cluster-tests/sanitized.ts' : 'cluster-tests/run-tests.ts'
+  const match = mutant.match === undefined ? [] : ['--match', mutant.match]
+  const output = await outputWith(mutant, script, [...tests, ...match])
+  const failure =
+    /(?<=^not ok +)\S+(?: \S+)? › .*|invariant failed in .*|SUMMARY: AddressSanitizer.*|runtime error: .*|(?<=^ +Error: )ring (slot|block) .*/m.exec(
+      output,
+    )?.[0]
+  return {
+    name: mutant.name,
+    isCaught: failure !== undefined,
+    how: failure ?? /^not ok.*/ms.exec(output)?.[0] ?? output.trim().slice(-200),
+  }
 }
 
 async function trySimulator(mutant: Mutant): Promise<Verdict> {
