@@ -49,7 +49,9 @@ export async function startProcess(product: Product, placement: Placement, confi
   const { host, folder, certificates, cores = 0, workers = 1 } = placement
   const file = join(folder, 'configuration')
   writeFileSync(file, configuration)
-  const haechi = [process.execPath, '--disable-warning=ExperimentalWarning', join(path, 'node/cli/main.ts')]
+  // A baseline runs on the Node.js that it pins.
+  const node = join(path, `node_modules/node-linux-${process.arch}/bin/node`)
+  const haechi = [node, '--disable-warning=ExperimentalWarning', join(path, 'node/cli/main.ts')]
   const argv = {
     haechi: [...haechi, 'run', '--config', file, '--workers', String(workers), '--certificates', certificates],
     haproxy: [path, '-db', '-f', file],
