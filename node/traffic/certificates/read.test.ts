@@ -226,18 +226,10 @@ test('bug: an excessive product of scrypt parameters is refused before the key d
 })
 
 test('bug: an RSA key above 16384 bits is refused', async (t) => {
-  const key = createPrivateKey({
-    format: 'jwk',
-    key: {
-      kty: 'RSA',
-      ...Object.fromEntries(
-        ['n', 'e', 'd', 'p', 'q', 'dp', 'dq', 'qi'].map((name) => [
-          name,
-          Buffer.alloc(2560, 0xff).toString('base64url'),
-        ]),
-      ),
-    },
-  })
+  // A real key of this size takes minutes to generate. Node checks only that the modulus is the product of its factors.
+  const factor = 2n ** 10_240n - 1n
+  const [p, n] = [factor, factor ** 2n].map((number) => Buffer.from(number.toString(16), 'hex').toString('base64url'))
+  const key = createPrivateKey({ format: 'jwk', key: { kty: 'RSA', n, e: 'AQAB', d: p, p, q: p, dp: p, dq: p, qi: p } })
   refused(
     t,
     await read({ certificate: leaf.pem, key: key.export({ type: 'pkcs8', format: 'pem' }) as string }),
