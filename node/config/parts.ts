@@ -1,5 +1,5 @@
 /**
- * The parts of a document are its pools, listeners, routes, access lists and maps. A large document has thousands,
+ * The parts of a document are its pools, listeners, routes, access lists, maps and sites. A large document has thousands,
  * and a change touches few. Revisions share their unchanged parts, so that later stages can skip them by identity.
  * Pure.
  */
@@ -101,12 +101,13 @@ function finder(parts: readonly Fields[]): (name: unknown, index: number) => Fie
  * @param maxParsedLength if more than this would have to be parsed in one step, the result is undefined
  */
 export function* parseSharing(text: string, known: ConfigurationDocument, maxParsedLength = Infinity): Steps<unknown> {
-  const { pools, listeners, accessLists = [], maps = [] } = known
+  const { pools, listeners, accessLists = [], maps = [], sites = [] } = known
   const lists: (readonly { readonly name: string }[])[] = [
     pools,
     listeners,
     accessLists,
     maps,
+    sites,
     ...listeners.map(({ routes }) => routes),
   ]
   const parts = lists[0]!.concat(...lists.slice(1))

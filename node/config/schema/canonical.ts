@@ -9,7 +9,7 @@ import { sha256Hex } from '../values/sha256.ts'
 import { same } from '../values/same.ts'
 
 /** The lists of a document and of a listener whose entries revisions share (`../parts.ts`). */
-export const partLists: readonly string[] = ['pools', 'listeners', 'accessLists', 'maps', 'routes']
+export const partLists: readonly string[] = ['pools', 'listeners', 'accessLists', 'maps', 'sites', 'routes']
 
 /** The texts of frozen parts, which cannot change. */
 const partTexts = new WeakMap<object, string>()

@@ -61,6 +61,7 @@ import {
 import { secretPatternText } from './base/secret.ts'
 import { connectionPatternText } from './base/connection.ts'
 import type { DurationLimits } from './base/feature.ts'
+import { documentSiteFields } from './site.ts'
 import { filterFields, ofFeatures } from './feature-fields.ts'
 import { clientAddressFields } from './base/client-address.ts'
 
@@ -461,6 +462,7 @@ export const ConfigurationDocument = Type.Object(
       }),
       { level: 7 },
     ),
+    ...documentSiteFields,
   },
   { ...closed, $id: 'ConfigurationDocument', title: 'Haechi configuration document' },
 )

@@ -87,7 +87,7 @@ const RewriteResponse = Type.Object(
 )
 export type RewriteResponse = Static<typeof RewriteResponse>
 
-const ErrorPage = Type.Object(
+export const ErrorPage = Type.Object(
   {
     statuses: Type.Array(Type.Integer({ minimum: 400, maximum: 599 }), {
       maxItems: 16,
@@ -108,7 +108,7 @@ const ErrorPage = Type.Object(
 )
 export type ErrorPage = Static<typeof ErrorPage>
 
-const bodyLimit = (description: string) =>
+export const bodyLimit = (description: string) =>
   Type.Optional(Type.Integer({ minimum: 0, maximum: 999_999_999_999_999, description }))
 
 export const listenerHttpFields = {

@@ -7,6 +7,7 @@ import type { ConfigurationDocument, Route } from '../schema/document.ts'
 import { isInMaintenance, isServing } from '../schema/maintenance.ts'
 import { isDenyRoute, isEnabled } from '../values/guards.ts'
 import { same } from '../values/same.ts'
+import { unknownHost } from './derived-guards.ts'
 import { describeExtension, extensionOf, hostExclusions, isExtension, withoutExtensions } from './extensions.ts'
 import {
   aliasesOf,
@@ -28,8 +29,6 @@ import {
   poolsOf,
 } from './route-hosts.ts'
 import { overlaps, takesAllPrefixesOf } from './route-paths.ts'
-
-export const unknownHost = 'haechi-probe.invalid'
 
 /** The filters that decide who may reach a site. */
 const restrictions = ['access', 'auth', 'geo', 'spiffe'] as const

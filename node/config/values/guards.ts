@@ -5,6 +5,15 @@ type GuardName = keyof typeof guardFields
 
 export const guardNames = Object.keys(guardFields) as readonly GuardName[]
 
+type SiteGuardName = Exclude<GuardName, 'clientAddress'> | 'maintenance' | 'deny'
+
+/** The fields of a site or path that can refuse requests. They add up, and only the site's own `except` lifts one. */
+export const siteGuardNames = [
+  'deny',
+  'maintenance',
+  ...guardNames.filter((name) => name !== 'clientAddress'),
+] as readonly SiteGuardName[]
+
 /** Whether the value of a guard's field turns it on. */
 export function isEnabled(value: unknown): boolean {
   return Boolean(value) && (value as { readonly enabled?: boolean }).enabled !== false

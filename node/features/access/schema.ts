@@ -1,15 +1,31 @@
 /** The `access` setting of listeners and routes (docs/filters/access.md). */
 import Type from 'typebox'
 import { FilterField, type FeatureSchema } from '../../config/schema/base/feature.ts'
-import { namePattern, OptionalField, PositiveCount, prefixPattern, TextLine } from '../../config/schema/base/parts.ts'
+import {
+  NameOf,
+  namePattern,
+  OptionalField,
+  PositiveCount,
+  prefixPattern,
+  TextLine,
+} from '../../config/schema/base/parts.ts'
 
 const Networks = (description: string) =>
   Type.Array(Type.String({ pattern: prefixPattern, maxLength: 49 }), { maxItems: 1024, default: [], description })
 
+const Lists = (description: string) =>
+  OptionalField(Type.Array(NameOf('Name of an access list.'), { maxItems: 32, description }), { level: 9 })
+
 const access = FilterField(
   {
-    allowSources: Networks('Client addresses or networks (CIDR). Other clients get 403. Empty: every client.'),
+    allowSources: Networks(
+      'Client addresses or networks (CIDR). Other clients get 403. Empty, and without `allowLists`: every client.',
+    ),
     denySources: Networks('Clients that get 403, even if `allowSources` has them.'),
+    allowLists: Lists(
+      'Access lists whose clients are allowed, in addition to `allowSources`. An empty access list allows nobody.',
+    ),
+    denyLists: Lists('Access lists whose clients get 403, in addition to `denySources`.'),
     authExempt: Networks('Clients that skip `auth`.'),
     limitExempt: Networks(
       'Clients that skip `maxRequestsPerSource` and the route’s `rateLimit`, but not the listener’s.',

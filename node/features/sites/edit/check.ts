@@ -6,7 +6,7 @@ import { isInMaintenance, isServing } from '../../../config/schema/maintenance.t
 import { isExtension } from '../../../config/sites/extensions.ts'
 import { type HttpListener, isHttp, namesOn, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
 import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
-import { unknownHost } from '../../../config/sites/unknown-hosts.ts'
+import { unknownHost } from '../../../config/sites/derived-guards.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
 import { isValidAt } from '../../../traffic/proxy/tls/certificate-choice.ts'

@@ -57,6 +57,11 @@ export class RequestPath {
   }
 }
 
+interface PathConditions extends Pick<RoutePlan, 'paths' | 'exactPaths' | 'pathRegex' | 'ignoreCase'> {
+  readonly respond: { readonly status: number } | undefined
+  readonly rewrite?: RoutePlan['rewrite']
+}
+
 export class PathRules {
   /** The route has no condition on the path. */
   readonly matchesAll: boolean
@@ -68,7 +73,7 @@ export class PathRules {
   readonly #rewritePattern: string
   #rewriteRegex: PathPattern | undefined
 
-  constructor(route: RoutePlan, mode: PathMode, bytes: (text: string) => Uint8Array) {
+  constructor(route: PathConditions, mode: PathMode, bytes: (text: string) => Uint8Array) {
     const { paths, exactPaths, pathRegex, ignoreCase } = route
     const reading = (mode === 'off' ? Reading.verbatim : 0) | (ignoreCase ? Reading.ignoreCase : 0)
     // Most servers serve `/a/b` for `/a%2Fb`, so a route that denies the second denies the first.

@@ -1,0 +1,201 @@
+/**
+ * Derives which sites' guards apply to unknown hosts: the IP address, a missing Host header, and any name that reaches a
+ * site's servers only because a route takes every host. Such a route is an *entrance*. Its *owners* are the names
+ * that are meant to reach its servers. They keep their own policies, and every other host must pass all their guards.
+ * Nothing of this is stored. Pure.
+ */
+import type { Steps } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
+import { isServing } from '../schema/maintenance.ts'
+import type { SitePolicy } from '../schema/site.ts'
+import { isEnabled } from '../values/guards.ts'
+import { routeHostsCovering } from '../values/host-patterns.ts'
+import { perPart } from '../values/per-part.ts'
+import { partsOf, siteGuardsOf } from './policy.ts'
+import { isHttp, listenersOf, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
+import { coveredHosts, isCatchAll, isUnconditional } from './route-hosts.ts'
+import { RouteServers } from './route-servers.ts'
+import { holdsOn, siteIndexOf, type SiteIndex } from './site-index.ts'
+
+/** A name of no site. */
+export const unknownHost = 'haechi-probe.invalid'
+
+/** Bounds the work for one request. With more different policies at one entrance, unknown hosts get 403 there. */
+export const maxDerivedSites = 32
+
+export interface DerivedGuard {
+  /** Names of sites. Of several with equal guards, only the first is listed. */
+  readonly sites: readonly string[]
+  /** The hosts and wildcards that are not unknown here. */
+  readonly owners: ReadonlySet<string>
+  /** There are more than `maxDerivedSites`, and `sites` is empty. */
+  readonly refusesAll: boolean
+}
+
+/** By route name; the default pool has the empty name. */
+export type ListenerGuards = ReadonlyMap<string, DerivedGuard>
+
+export interface DerivedGuards {
+  readonly byListener: ReadonlyMap<string, ListenerGuards>
+  /** Guarded sites that no route lists, and that reach different servers on different listeners. Nothing is derived. */
+  readonly ambiguous: readonly SitePolicy[]
+}
+
+interface Entrance {
+  readonly listener: Listener
+  readonly route: Route
+  readonly owners: Set<string>
+  /** The names that use it as a common service, such as `/api` for all hosts. */
+  readonly users: Set<string>
+}
+
+const nothing: DerivedGuards = { byListener: new Map(), ambiguous: [] }
+const namesPerStep = 64
+const results = new WeakMap<ConfigurationDocument, DerivedGuards>()
+
+/** A text that is equal for sites with the same guards. Empty: it has none. */
+const guardsText = perPart((site: SitePolicy): string => {
+  const guards = partsOf(site).map(siteGuardsOf)
+  if (guards.every((one) => Object.keys(one).length === 0)) return ''
+  return JSON.stringify([guards, site.paths?.map(({ path, except }) => [path, except])])
+})
+
+const restricts = (site: SitePolicy): boolean =>
+  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
+
+const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => {
+  if (listener.redirectToHttps !== undefined && listener.clientAddress === undefined) return []
+  const routes = routesWithDefault(listener).filter(
+    (route) =>
+      (route.hosts.length === 0 || route.match?.hostRegex !== undefined) &&
+      isEnabled(route) &&
+      coveredHosts(route, [unknownHost]).length > 0,
+  )
+  return routes.slice(0, routes.findIndex(isCatchAll) + 1 || routes.length).filter(isServing)
+})
+
+/** @param document an effective document, which must not be modified later */
+export function* derivedGuardsOf(document: ConfigurationDocument): Steps<DerivedGuards> {
+  if (document.sites === undefined || document.sites.length === 0) return nothing
+  if (!results.has(document)) results.set(document, yield* new Derivation(document).run())
+  return results.get(document)!
+}
+
+class Derivation {
+  readonly #document: ConfigurationDocument
+  readonly #sites: SiteIndex
+  readonly #servers: RouteServers
+  readonly #entrances = new Map<Listener, Entrance[]>()
+  readonly #byServer = new Map<string, Entrance[]>()
+  /** The listeners whose pool maps list a host. */
+  readonly #mapped = new Map<string, Listener[]>()
+
+  constructor(document: ConfigurationDocument) {
+    this.#document = document
+    this.#sites = siteIndexOf(document.sites)
+    this.#servers = new RouteServers(document)
+  }
+
+  *run(): Steps<DerivedGuards> {
+    const listeners = this.#document.listeners.filter(isHttp)
+    for (const listener of listeners) yield this.#addEntrances(listener)
+    if (this.#entrances.size === 0) return nothing
+    const unlisted = yield* this.#claimListed(listeners)
+    const ambiguous: SitePolicy[] = []
+    for (const site of unlisted) {
+      if (!this.#claimUnlisted(site) && guardsText(site) !== '') ambiguous.push(site)
+      yield
+    }
+    const byListener = new Map<string, ListenerGuards>()
+    for (const [listener, entrances] of this.#entrances) {
+      const guards = new Map<string, DerivedGuard>()
+      for (const entrance of entrances) {
+        const guard = this.#guardOf(entrance, entrances)
+        if (guard !== undefined) guards.set(listener.routes.includes(entrance.route) ? entrance.route.name : '', guard)
+        yield
+      }
+      if (guards.size > 0) byListener.set(listener.name, guards)
+    }
+    return { byListener, ambiguous }
+  }
+
+  #addEntrances(listener: Listener): void {
+    for (const route of routesForUnknownHosts(listener)) {
+      if (this.#servers.hidesHosts(route)) continue
+      const entrance = { listener, route, owners: new Set<string>(), users: new Set<string>() }
+      append(this.#entrances, listener, entrance)
+      for (const server of this.#servers.of(route, unknownHost)) append(this.#byServer, server, entrance)
+      for (const host of this.#servers.mappedHosts(route)) append(this.#mapped, host, listener)
+    }
+  }
+
+  /** Follows each name on the listeners that list it. @returns the sites of which no name is listed */
+  *#claimListed(listeners: readonly Listener[]): Steps<Set<SitePolicy>> {
+    const document = this.#document
+    const unlisted = new Set(document.sites)
+    const listed = new Set(siteNames(document))
+    const withPatterns = listeners.filter(({ routes }) => routes.some(({ match }) => match?.hostRegex !== undefined))
+    let count = 0
+    for (const name of new Set([...listed, ...this.#mapped.keys(), ...this.#sites.byHost.keys()])) {
+      if (count++ % namesPerStep === 0) yield
+      const homes = routeHostsCovering(name).flatMap((pattern) => [
+        ...(listed.has(pattern) ? listenersOf(document, pattern) : []),
+        ...(this.#mapped.get(pattern) ?? []),
+      ])
+      if (homes.length === 0) homes.push(...withPatterns.filter((listener) => hasPatternFor(listener, name)))
+      if (homes.length > 0) for (const site of this.#sites.covering(name)) unlisted.delete(site)
+      for (const listener of homes) this.#claim(name, listener)
+    }
+    return unlisted
+  }
+
+  /** A site that only default pools serve. @returns false: it is not clear which servers are its own */
+  #claimUnlisted(site: SitePolicy): boolean {
+    const homes = [...this.#entrances].filter(([{ name }]) => holdsOn(site, name))
+    const [first, ...others] = homes
+      .map(([, entrances]) => new Set(entrances.flatMap(({ route }) => this.#servers.of(route, unknownHost))))
+      .filter((servers) => servers.size > 0)
+    if (site.listeners === undefined && others.some((servers) => servers.isDisjointFrom(first!))) return false
+    for (const [listener] of homes) for (const host of site.hosts) this.#claim(host.toLowerCase(), listener)
+    return true
+  }
+
+  #claim(name: string, listener: Listener): void {
+    for (const route of reachedRoutes(listener, name)) {
+      if (!isServing(route) || (route.hosts.length === 0 && this.#servers.hidesHosts(route))) continue
+      const isCommon = route.hosts.length === 0 && route.match?.hostRegex === undefined && !isUnconditional(route)
+      for (const server of this.#servers.of(route, name))
+        for (const entrance of this.#byServer.get(server) ?? []) entrance[isCommon ? 'users' : 'owners'].add(name)
+    }
+  }
+
+  #guardOf(entrance: Entrance, siblings: readonly Entrance[]): DerivedGuard | undefined {
+    const { listener, route } = entrance
+    // A request that is routed again must pass the guards for its first path too.
+    const sources = route.rewrite?.last === true ? siblings : [entrance]
+    const sitesOf = (name: string): SitePolicy[] => this.#sites.covering(name, listener.name)
+    const owners = sources.flatMap((one) => [...one.owners])
+    // A user of a common service is no owner of the default pool, even if that has the same servers.
+    const users = isUnconditional(route) ? [] : [...entrance.users]
+    // Closing a common service protects nothing while another name offers it without a guard.
+    const guarding = owners.length === 0 && users.every((name) => sitesOf(name).some(restricts)) ? users : owners
+    const distinct = Map.groupBy(new Set(guarding.flatMap(sitesOf)), guardsText)
+    distinct.delete('')
+    if (distinct.size === 0) return undefined
+    const refusesAll = distinct.size > maxDerivedSites
+    return {
+      sites: refusesAll ? [] : [...distinct.values()].map(([site]) => site!.name),
+      owners: new Set([...owners, ...users, ...this.#servers.mappedHosts(route)]),
+      refusesAll,
+    }
+  }
+}
+
+/** Whether a `hostRegex` selects the name, as opposed to every host. */
+const hasPatternFor = (listener: Listener, name: string): boolean =>
+  reachedRoutes(listener, name).some((route) => coveredHosts(route, [unknownHost]).length === 0)
+
+function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  if (lists.has(key)) lists.get(key)!.push(item)
+  else lists.set(key, [item])
+}

@@ -1,0 +1,68 @@
+/** The servers behind a route. Members count, because two pools may lead to the same application. Pure. */
+import type { ConfigurationDocument, Pool, Route } from '../schema/document.ts'
+import { routeHostsCovering } from '../values/host-patterns.ts'
+import { perPart } from '../values/per-part.ts'
+import { poolsOf } from './route-hosts.ts'
+
+type PoolMap = NonNullable<ConfigurationDocument['maps']>[number]
+
+const hostVariable = /\$\{?(host\b|tls_server_name|header\.host\b)/i
+const onlyHost = /^\$\{?(host|tls_server_name|header\.host)\}?$/i
+
+const serversOfPool = perPart(({ name, members }: Pool) => [
+  `pool ${name}`,
+  ...members.map(({ address, port }) => `${address}:${port}`),
+])
+
+/** The pools of a map by host or wildcard. False: it does not simply list hosts. */
+const poolsByHost = perPart(({ key = '', entries }: PoolMap): ReadonlyMap<string, string> | false => {
+  if (!onlyHost.test(key) || !entries.every(({ exact, suffix }) => exact !== undefined || suffix?.startsWith('.')))
+    return false
+  return new Map(entries.toReversed().map(({ exact, suffix, value }) => [(exact ?? `*${suffix}`).toLowerCase(), value]))
+})
+
+export class RouteServers {
+  readonly #pools: ReadonlyMap<string, Pool>
+  readonly #maps: ReadonlyMap<string | undefined, PoolMap>
+
+  constructor({ pools, maps = [] }: Pick<ConfigurationDocument, 'pools' | 'maps'>) {
+    this.#pools = new Map(pools.map((pool) => [pool.name, pool]))
+    this.#maps = new Map(maps.map((map) => [map.name, map]))
+  }
+
+  /** Keys for what a route serves to a host. Routes that share a key lead to the same content. */
+  of(route: Route, host: string): string[] {
+    const files = route.static?.directory ?? route.static?.archive
+    const servers = this.#poolsOf(route, host).flatMap((name) => {
+      const pool = this.#pools.get(name)
+      return pool === undefined ? [] : serversOfPool(pool)
+    })
+    return files === undefined ? servers : [...servers, `files ${files}`]
+  }
+
+  /** The hosts that the route's `poolMap` lists. */
+  mappedHosts({ poolMap }: Route): string[] {
+    const map = this.#maps.get(poolMap)
+    return [...((map && poolsByHost(map)) || new Map<string, string>()).keys()]
+  }
+
+  /** Whether conditions or a map select hosts in a way that cannot be listed. */
+  hidesHosts({ match, poolMap }: Route): boolean {
+    const map = this.#maps.get(poolMap)
+    return (
+      match?.headers.some(({ name, not }) => !not && name.toLowerCase() === 'host') === true ||
+      match?.values?.some(({ value, not }) => !not && hostVariable.test(value)) === true ||
+      (map !== undefined && hostVariable.test(map.key ?? '') && poolsByHost(map) === false)
+    )
+  }
+
+  #poolsOf(route: Route, host: string): string[] {
+    const map = this.#maps.get(route.poolMap)
+    if (map === undefined) return poolsOf(route)
+    const byHost = poolsByHost(map)
+    if (byHost === false)
+      return [...new Set(map.entries.map(({ value }) => value)), map.default ?? '', ...poolsOf(route)]
+    const [pool = map.default] = routeHostsCovering(host).flatMap((pattern) => byHost.get(pattern) ?? [])
+    return pool ? [pool] : poolsOf(route)
+  }
+}

@@ -1,0 +1,216 @@
+/** Finds the site policy of a request on one listener, after `Matcher` has chosen its route. Pure. */
+import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
+import type { DerivedGuard, ListenerGuards } from '../../../config/sites/derived-guards.ts'
+import type { PathMatch } from '../../../config/sites/policy.ts'
+import type { SiteIndex } from '../../../config/sites/site-index.ts'
+import { canonicalPath } from '../../../config/values/path.ts'
+import { ascii } from '../http/message/bytes.ts'
+import { maxTargetBytes, type Head } from '../http/message/head.ts'
+import { nameEnd, type Matcher } from './matcher.ts'
+import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
+import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
+import type { RewritePlan, RoutePlan } from './plan.ts'
+import { Policy, type SiteMatch } from './policy.ts'
+import type { ScopeClient } from './request-scope.ts'
+import { rewritesTarget, Rewriting } from './rewriting.ts'
+import { same } from './rules.ts'
+
+/** Undefined: no site applies. `bad-request`: servers disagree on the path, so its guards are not known. */
+export type PolicyResult = Policy | undefined | 'bad-request'
+
+export interface PolicyListener {
+  readonly name: string
+  readonly routes: readonly RoutePlan[]
+  readonly normalizePath: PathMode
+  readonly derivedGuards?: ListenerGuards | undefined
+}
+
+const slash = 0x2f
+const slashPath = Uint8Array.of(slash)
+const noSites: readonly PreparedSite[] = []
+const refusingSite: SitePolicy = { name: 'unknown-hosts', hosts: [], paths: [{ path: '/', deny: true }] }
+
+class PreparedPath {
+  readonly exact: PathMatch
+  readonly otherSpelling: PathMatch
+  readonly rules: PathRules
+  readonly #prefix: Uint8Array
+
+  constructor(path: SitePath) {
+    const prefix = path.path.replace(/\/+$/, '')
+    this.exact = { path, isExact: true }
+    this.otherSpelling = { path, isExact: false }
+    this.#prefix = ascii(prefix)
+    // As broad as a deny route that ignores case.
+    const route = { paths: [prefix], exactPaths: [], pathRegex: '', ignoreCase: true, respond: { status: 403 } }
+    this.rules = new PathRules(route, 'match', ascii)
+  }
+
+  /** Whether a path begins with the prefix byte for byte. */
+  isSpelledIn(path: Uint8Array, start: number, end: number): boolean {
+    const stop = start + this.#prefix.length
+    return stop <= end && (stop === end || path[stop] === slash) && same(path, start, stop, this.#prefix)
+  }
+}
+
+interface PreparedSite extends SiteMatch {
+  /** The shortest first. */
+  readonly paths: readonly PreparedPath[]
+}
+
+const preparedPaths = new WeakMap<SitePolicy, readonly PreparedPath[]>()
+
+function prepare(site: SitePolicy, isDerived: boolean): PreparedSite {
+  if (!preparedPaths.has(site)) {
+    const sorted = (site.paths ?? []).toSorted((a, b) => canonicalPath(a.path).length - canonicalPath(b.path).length)
+    preparedPaths.set(
+      site,
+      sorted.map((path) => new PreparedPath(path)),
+    )
+  }
+  return { site, isDerived, paths: preparedPaths.get(site)! }
+}
+
+/** The host itself, or the most specific wildcard that covers it, if `names` has one. */
+function nameIn(names: { has(name: string): boolean }, host: string): string | undefined {
+  if (names.has(host)) return host
+  for (let dot = host.indexOf('.', 1); dot >= 0; dot = host.indexOf('.', dot + 1)) {
+    const wildcard = `*${host.slice(dot)}`
+    if (names.has(wildcard)) return wildcard
+  }
+  return undefined
+}
+
+export class SiteMatcher {
+  readonly #listener: PolicyListener
+  readonly #index: SiteIndex
+  readonly #empty = new Policy()
+  /** Filled at first use. Its keys are names of sites' hosts, so clients cannot grow it. */
+  readonly #byHost = new Map<string, readonly PreparedSite[]>()
+  readonly #derived = new Map<DerivedGuard, readonly PreparedSite[]>()
+  readonly #rewritings = new Map<RewritePlan, Rewriting>()
+  /** The readings of the latest path; `#readingCount` is 0 until a site needs them. */
+  readonly #readings: RequestPath[] = []
+  #readingCount = 0
+  #scratch: Uint8Array | undefined
+
+  constructor(listener: PolicyListener, index: SiteIndex) {
+    this.#listener = listener
+    this.#index = index
+  }
+
+  /**
+   * The policy for the path as it arrived and as the route rewrites it.
+   * @param matcher has just returned `routeIndex` for `head`
+   * @param earlier the policy of a request that is routed again
+   */
+  match(head: Head, matcher: Matcher, routeIndex: number, client: ScopeClient, earlier?: Policy): PolicyResult {
+    const { buffer, hostStart, hostEnd, targetStart, targetEnd } = head
+    const route = routeIndex < 0 ? undefined : this.#listener.routes[routeIndex]
+    const host = buffer.toString('latin1', hostStart, nameEnd(buffer, hostStart, hostEnd)).toLowerCase()
+    let policy = head.targetEmpty
+      ? this.policyAt(host, route, slashPath, 0, 1)
+      : this.policyAt(host, route, buffer, targetStart, targetEnd)
+    if (policy === undefined || policy === 'bad-request') return policy ?? earlier
+    if (earlier !== undefined) policy = earlier.with(policy)
+    const rewrite = route?.rewrite
+    if (this.#readingCount === 0 || rewrite === undefined || rewrite.last === true || !rewritesTarget(rewrite))
+      return policy
+    if (!this.#rewritings.has(rewrite))
+      this.#rewritings.set(rewrite, new Rewriting(rewrite, this.#listener.normalizePath))
+    const target = this.#rewritings
+      .get(rewrite)!
+      .target(head, buffer, matcher, matcher.scopeOf(head, client, routeIndex))
+    // The rewrite filter reports an error.
+    if (target === undefined || typeof target === 'string') return policy
+    const rewritten = this.policyAt(host, route, target, 0, target.length)!
+    return rewritten === 'bad-request' ? rewritten : policy.with(rewritten)
+  }
+
+  /** The policy for one target, without rewrites. @param host in lower case, without port and trailing dot */
+  policyAt(host: string, route: RoutePlan | undefined, target: Uint8Array, start: number, end: number): PolicyResult {
+    const own = this.#byHost.get(host) ?? this.#sitesOf(host)
+    const derived = this.#derivedFor(host, route)
+    const count = derived.length + own.length
+    this.#readingCount = 0
+    if (count === 0) return undefined
+    let policy = this.#empty
+    for (let i = 0; i < count; i++) {
+      const site = i < derived.length ? derived[i]! : own[i - derived.length]!
+      if (site.isDerived && includesSite(own, site)) continue
+      policy = policy.with(site)
+      if (site.paths.length === 0) continue
+      if (this.#readingCount === 0 && !this.#read(target, start, (end = pathEndOf(target, start, end))))
+        return 'bad-request'
+      for (const path of site.paths) {
+        if (!this.#matches(path.rules)) continue
+        const normal = this.#readings[0]!
+        const isExact =
+          path.isSpelledIn(target, start, end) && path.isSpelledIn(normal.source, normal.start, normal.end)
+        policy = policy.with(isExact ? path.exact : path.otherSpelling)
+      }
+    }
+    return policy
+  }
+
+  #sitesOf(host: string): readonly PreparedSite[] {
+    const { byHost, hasWildcards } = this.#index
+    const name = hasWildcards || byHost.has(host) ? nameIn(byHost, host) : undefined
+    if (name === undefined) return noSites
+    if (!this.#byHost.has(name))
+      this.#byHost.set(
+        name,
+        this.#index.covering(name, this.#listener.name).map((site) => prepare(site, false)),
+      )
+    return this.#byHost.get(name)!
+  }
+
+  #derivedFor(host: string, route: RoutePlan | undefined): readonly PreparedSite[] {
+    const guard = this.#listener.derivedGuards?.get(route?.name ?? '')
+    if (guard === undefined || nameIn(guard.owners, host) !== undefined) return noSites
+    if (!this.#derived.has(guard)) {
+      // A listener that could not be updated may name a site that has been renamed since.
+      const sites = guard.sites.map((name) => this.#index.byName.get(name) ?? refusingSite)
+      this.#derived.set(
+        guard,
+        (guard.refusesAll ? [refusingSite] : sites).map((site) => prepare(site, true)),
+      )
+    }
+    return this.#derived.get(guard)!
+  }
+
+  /** Reads a path in each way that servers do, also where routes take it verbatim. @returns false: it is refused */
+  #read(target: Uint8Array, start: number, end: number): boolean {
+    if (isNormal(target, start, end)) {
+      this.#nextReading().set(target, start, end, undefined)
+      return true
+    }
+    const path = (this.#scratch ??= new Uint8Array(maxTargetBytes))
+    const length = normalize(target, start, end, path, this.#listener.normalizePath === 'forward')
+    if (length < 0) return false
+    const first = this.#nextReading()
+    first.set(path, 0, length, 0)
+    // A bit for each reading that was tried.
+    let tried = 1
+    for (const other of otherReadings) {
+      const reading = other & first.canonical.ambiguities
+      if ((tried & (1 << reading)) === 0) this.#nextReading().set(path, 0, length, reading)
+      tried |= 1 << reading
+    }
+    return true
+  }
+
+  #nextReading(): RequestPath {
+    return (this.#readings[this.#readingCount++] ??= new RequestPath())
+  }
+
+  #matches(rules: PathRules): boolean {
+    for (let i = 0; i < this.#readingCount; i++) if (rules.match(this.#readings[i]!) >= 0) return true
+    return rules.matchesAll
+  }
+}
+
+function includesSite(sites: readonly SiteMatch[], { site }: SiteMatch): boolean {
+  for (const one of sites) if (one.site === site) return true
+  return false
+}
