@@ -2,6 +2,8 @@
 import type { ConfigurationDocument, Listener } from './document.ts'
 import { filterFields } from './feature-fields.ts'
 import { perPart } from '../values/per-part.ts'
+import { sitePartsWith } from './site-parts.ts'
+import type { SitePath, SitePolicy } from './site.ts'
 
 export type FilterName = keyof typeof filterFields
 export type FilterSettings = Pick<Listener, FilterName>
@@ -18,11 +20,23 @@ export function filterSettingsOf(owner: FilterSettings): {
   return settings as ReturnType<typeof filterSettingsOf>
 }
 
-export interface FilterUse<Name extends FilterName> {
+/** Where settings are written. Without a route or path, they are the listener's or the site's own. */
+export type FilterPlace =
+  | {
+      readonly listener: Listener
+      readonly route: Listener['routes'][number] | undefined
+      readonly site?: undefined
+      readonly path?: undefined
+    }
+  | {
+      readonly listener?: undefined
+      readonly route?: undefined
+      readonly site: SitePolicy
+      readonly path: SitePath | undefined
+    }
+
+export type FilterUse<Name extends FilterName> = FilterPlace & {
   readonly settings: SettingsOf<Name>
-  readonly listener: Listener
-  /** Undefined: the settings are the listener's own. */
-  readonly route: Listener['routes'][number] | undefined
   /** JSON pointer of the settings. */
   readonly field: string
 }
@@ -33,9 +47,9 @@ const fieldsOfRoutes = perPart((routes: Listener['routes']) => {
   return names
 })
 
-/** Every listener and route that has its own settings for a filter, and has not turned it off. */
+/** Every listener, route, site and path that has its own settings for a filter, and has not turned it off. */
 export function usesOf<Name extends FilterName>(
-  document: Pick<ConfigurationDocument, 'listeners'>,
+  document: Pick<ConfigurationDocument, 'listeners' | 'sites'>,
   name: Name,
 ): FilterUse<Name>[] {
   const uses: FilterUse<Name>[] = []
@@ -51,5 +65,19 @@ export function usesOf<Name extends FilterName>(
       uses.push({ settings, listener, route, field })
     }
   }
+  for (const { site, path, owner, field } of sitePartsWith(document, name)) {
+    const settings = (owner as FilterSettings)[name]!
+    if (settings.enabled !== false) uses.push({ settings, site, path, field: `${field}/${name}` })
+  }
   return uses
+}
+
+/** The listeners on which the settings at any of these places can apply, in the document's order. */
+export function listenersUsing(
+  { listeners }: Pick<ConfigurationDocument, 'listeners'>,
+  places: readonly FilterPlace[],
+): Listener[] {
+  const names = new Set(places.flatMap(({ listener, site }) => listener?.name ?? site?.listeners ?? []))
+  const isOnAll = places.some(({ site }) => site !== undefined && site.listeners === undefined)
+  return listeners.filter(({ name, protocol }) => names.has(name) || (isOnAll && protocol.startsWith('http')))
 }

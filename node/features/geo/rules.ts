@@ -36,7 +36,7 @@ function checkGeo(document: ConfigurationDocument, out: ProblemList): void {
   }
   for (const { settings, listener, field } of usesOf(document, 'geo')) {
     const { allowCountries, denyCountries, allowAsns, denyAsns } = settings
-    if (listener.forward === 'nat') out.add(field, geoMessages.notWithNat())
+    if (listener?.forward === 'nat') out.add(field, geoMessages.notWithNat())
     if (allowCountries.length + denyCountries.length + allowAsns.length + denyAsns.length === 0)
       out.add(field, geoMessages.noRule())
     checkCountries(allowCountries, `${field}/allowCountries`)

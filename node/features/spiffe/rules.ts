@@ -19,6 +19,7 @@ function checkUse(use: FilterUse<'spiffe'>, trustDomains: Map<string, string>, o
   const { settings, listener, route, field } = use
   const { allow = [] } = settings
   if (allow.length === 0) out.add(`${field}/allow`, spiffeMessages.noIds())
+  if (listener === undefined) return
   if (route !== undefined && listener.protocol !== 'https') return out.add(field, spiffeMessages.needsHttps())
   const authority =
     listener.tls?.clientAuth.authority ??

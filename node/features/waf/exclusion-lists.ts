@@ -1,15 +1,13 @@
 /** The lists of exclusions in a document. */
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
-import { usesOf, type SettingsOf } from '../../config/schema/filter-settings.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { usesOf, type FilterPlace, type SettingsOf } from '../../config/schema/filter-settings.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import type { WafExclusion } from './schema.ts'
 
-export interface ExclusionList {
+export type ExclusionList = FilterPlace & {
   readonly exclusions: readonly WafExclusion[]
   /** JSON pointer of the list. */
   readonly field: string
-  readonly listener: Listener
-  readonly route: Listener['routes'][number] | undefined
   /** The settings that the list is a part of, or adds to. Undefined: the WAF is off there. */
   readonly settings: SettingsOf<'waf'> | undefined
 }

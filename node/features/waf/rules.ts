@@ -55,9 +55,9 @@ function checkExclusion(exclusion: WafExclusion, field: string, out: ProblemList
 
 /** The exclusions whose path has `*`, which is not a wildcard. `key` identifies one across revisions. */
 export function wildcardExclusions(document: ConfigurationDocument): { key: string; field: string; path: string }[] {
-  return exclusionLists(document).flatMap(({ listener, exclusions, field }) =>
+  return exclusionLists(document).flatMap(({ listener, site, exclusions, field }) =>
     exclusions.flatMap(({ path }, index) =>
-      path?.includes('*') === true ? [{ key: `${listener.name} ${path}`, field: `${field}/${index}/path`, path }] : [],
+      path?.includes('*') === true ? [{ key: `${listener?.name ?? `sites/${site!.name}`} ${path}`, field: `${field}/${index}/path`, path }] : [],
     ),
   )
 }
@@ -85,11 +85,11 @@ function unknownProfiles(document: ConfigurationDocument): Problem[] {
 }
 
 function warnings(document: ConfigurationDocument): Problem[] {
-  return exclusionLists(document).flatMap(({ exclusions, field, route, settings }) => {
+  return exclusionLists(document).flatMap(({ exclusions, field, route, site, settings }) => {
     if (settings === undefined && exclusions.length > 0)
       return [{ field, ...coded('message', wafMessages.exclusionsUnused()) }]
     return exclusions.flatMap((exclusion, i) =>
-      mayServe(route?.hosts ?? [], exclusion)
+      mayServe((route ?? site)?.hosts ?? [], exclusion)
         ? []
         : [{ field: `${field}/${i}/host`, ...coded('message', wafMessages.hostNotServed({ host: exclusion.host! })) }],
     )

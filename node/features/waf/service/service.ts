@@ -7,7 +7,7 @@ import { coded, type Message } from '../../../../messages/message.ts'
 import { exclusionLists } from '../exclusion-lists.ts'
 import { wildcardExclusions } from '../rules.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { usesOf } from '../../../config/schema/filter-settings.ts'
+import { listenersUsing, usesOf } from '../../../config/schema/filter-settings.ts'
 import { wafEngineDefaults } from '../values.ts'
 import type { Page } from '../../../observe/metrics/metrics.ts'
 import type { ServiceChannel } from '../../../traffic/proxy/control/channels.ts'
@@ -92,19 +92,20 @@ export class WafService implements Service {
     this.#engine = document.wafEngine ?? wafEngineDefaults
     this.#used = new Map()
     this.#listeners = new Map()
-    for (const { settings, listener } of uses) {
-      const name = settings.ruleSet ?? ''
-      if (!this.#used.has(name)) this.#used.set(name, new Set())
+    for (const [name, ofRuleSet] of Map.groupBy(uses, ({ settings }) => settings.ruleSet ?? '')) {
+      this.#used.set(name, new Set())
       // `detect` neither delays nor refuses requests.
-      if (settings.mode !== 'detect')
-        this.#listeners.set(name, (this.#listeners.get(name) ?? new Set()).add(listener.name))
+      const blocking = ofRuleSet.filter(({ settings }) => settings.mode !== 'detect')
+      if (blocking.length > 0)
+        this.#listeners.set(name, new Set(listenersUsing(document, blocking).map((listener) => listener.name)))
     }
     for (const { exclusions, settings } of exclusionLists(document)) {
       const used = settings && this.#used.get(settings.ruleSet ?? '')
       for (const actions of exclusions.flatMap(actionListsOf)) used?.add(actions)
     }
-    this.#activity.useListeners(uses.map(({ listener }) => listener.name))
-    this.#evidence.useRoutes(hostsByRoute(new Set(uses.map(({ listener }) => listener))))
+    const listeners = listenersUsing(document, uses)
+    this.#activity.useListeners(listeners.map(({ name }) => name))
+    this.#evidence.useRoutes(hostsByRoute(new Set(listeners)))
     this.#warnOfWildcards(document)
     this.#configurePools()
     this.#initial ??= new Set(this.#pools.values())

@@ -4,7 +4,7 @@ import { abuseMessages } from '../../messages/en.ts'
 import type { Message } from '../../../../../messages/message.ts'
 import { hasHttp3 } from '../../../../config/rules/http3.ts'
 import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
-import { usesOf } from '../../../../config/schema/filter-settings.ts'
+import { listenersUsing, usesOf } from '../../../../config/schema/filter-settings.ts'
 import { kindOf, readAddress } from '../../../../config/values/address.ts'
 import { neverBannedOf } from '../../plan.ts'
 import type { KernelListener } from './ruleset.ts'
@@ -33,7 +33,7 @@ export function clusterEndpointsOf(endpoints: readonly string[]): ClusterEndpoin
 }
 
 export function banListenersOf(document: ConfigurationDocument, cluster: ClusterEndpoints): BanListener[] {
-  return [...new Set(usesOf(document, 'ban').map(({ listener }) => listener))].map((listener) => {
+  return listenersUsing(document, usesOf(document, 'ban')).map((listener) => {
     const { name, port, portEnd = port } = listener
     const address = listener.address ?? document.vips.find((vip) => vip.name === listener.vip)!.address
     let proxyOnly: Message | undefined
