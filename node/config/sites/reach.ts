@@ -4,7 +4,7 @@ import { isServing } from '../schema/maintenance.ts'
 import { isWildcard } from '../values/address.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
-import { isExtension } from './extensions.ts'
+import { isExtension } from '../stored-copies/extensions.ts'
 import { contentOf, coveredHosts, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
 
 export type HttpListener = Listener & { readonly protocol: 'http' | 'https' }

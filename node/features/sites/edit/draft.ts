@@ -2,7 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
-import { withoutExtensions } from '../../../config/sites/extensions.ts'
+import { withoutExtensions } from '../../../config/stored-copies/extensions.ts'
 import {
   aliasesOf,
   coveringRoutes,

@@ -1,6 +1,6 @@
 /** The last step of every edit: it updates the routes that extend guards to unknown hosts. Pure. */
-import { isExtension } from '../../../config/sites/extensions.ts'
-import { type EditedSite, withExtensions } from '../../../config/sites/unknown-hosts.ts'
+import { isExtension } from '../../../config/stored-copies/extensions.ts'
+import { type EditedSite, withExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 

@@ -1,7 +1,7 @@
 /** Turns a request to publish a site into the next document. The caller validates and applies it. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { withoutExtensions } from '../../../config/sites/extensions.ts'
-import { withExtensions } from '../../../config/sites/unknown-hosts.ts'
+import { withoutExtensions } from '../../../config/stored-copies/extensions.ts'
+import { withExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
 import { poolAtLevel, webCheckTiming } from '../../../config/templates/pools.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import type { Steps } from '../../../base/slices/steps.ts'

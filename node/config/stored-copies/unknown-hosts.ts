@@ -7,7 +7,7 @@ import type { ConfigurationDocument, Route } from '../schema/document.ts'
 import { isInMaintenance, isServing } from '../schema/maintenance.ts'
 import { isDenyRoute, isEnabled } from '../values/guards.ts'
 import { same } from '../values/same.ts'
-import { unknownHost } from './derived-guards.ts'
+import { unknownHost } from '../sites/derived-guards.ts'
 import { describeExtension, extensionOf, hostExclusions, isExtension, withoutExtensions } from './extensions.ts'
 import {
   aliasesOf,
@@ -18,7 +18,7 @@ import {
   reachedRoutes,
   routesWithDefault,
   siteNames,
-} from './reach.ts'
+} from '../sites/reach.ts'
 import {
   isCatchAll,
   isNamedAfter,
@@ -27,8 +27,8 @@ import {
   matchesAllPaths,
   nameLike,
   poolsOf,
-} from './route-hosts.ts'
-import { overlaps, takesAllPrefixesOf } from './route-paths.ts'
+} from '../sites/route-hosts.ts'
+import { overlaps, takesAllPrefixesOf } from '../sites/route-paths.ts'
 
 /** The filters that decide who may reach a site. */
 const restrictions = ['access', 'auth', 'geo', 'spiffe'] as const
