@@ -181,6 +181,21 @@ export const MaintenanceBody = ClosedObject({
 })
 export type MaintenanceBody = Shape<typeof MaintenanceBody>
 
+const Clients = (description: string) =>
+  Type.Optional(
+    Type.Array(Text('An address, a network (CIDR) or the name of an access list.', 63), { maxItems: 1024, description }),
+  )
+
+export const AccessBody = ClosedObject({
+  path: OptionalText('A path prefix, such as `/admin`. Left out: the whole site.', 2048),
+  allow: Clients('Added to the allowed clients. Once there is one, all others get 403.'),
+  deny: Clients('Added to the clients that get 403.'),
+  removeAllow: Clients('No longer allowed. Removing the last one is refused, because it would admit everybody.'),
+  removeDeny: Clients('No longer denied.'),
+  clear: Type.Optional(Type.Boolean({ description: 'true: first removes all allowed and denied clients.' })),
+})
+export type AccessBody = Shape<typeof AccessBody>
+
 export const CanaryBody = ClosedObject({
   pool: Text('Name of the canary pool.', 63),
   percent: Type.Number({ minimum: 0, maximum: 100, description: 'Its share of the requests, in steps of 0.1.' }),
@@ -193,6 +208,15 @@ export type CanaryBody = Shape<typeof CanaryBody>
 export const SiteSettings = Type.Object({
   revision: Type.Integer(),
   hosts: List(Type.String({ description: 'A name of the site.' })),
+  policy: Nullable(Type.String({ description: 'Name of the site’s own entry in `sites`.' })),
+  canUsePolicy: Type.Boolean({ description: 'false: `sites` needs `haechi upgrade finish` first.' }),
+  adoptable: Type.Integer({ description: 'The number of guards on routes that adoption would move into `sites`.' }),
+  access: List(
+    Type.Object(
+      { path: Type.String(), allow: List(Type.String()), deny: List(Type.String()) },
+      { description: 'The clients that the site’s own entry allows and denies. `/` is the whole site.' },
+    ),
+  ),
   sharedWith: List(Type.String({ description: 'Always empty: a change splits shared routes.' })),
   inherited: Type.Optional(
     List(
@@ -237,6 +261,14 @@ export type SiteSettings = Shape<typeof SiteSettings>
 
 export const EditPreview = Type.Omit(SitePreview, ['url', 'listener'])
 export type EditPreview = Shape<typeof EditPreview>
+
+/** Its steps are the guards that move, and its warnings those that stay on their routes. */
+export const AdoptionPreview = Type.Object({
+  ...Type.Omit(EditPreview, ['host']).properties,
+  host: Type.Optional(Type.String({ description: 'Left out: all sites.' })),
+  adoptable: SiteSettings.properties.adoptable,
+})
+export type AdoptionPreview = Shape<typeof AdoptionPreview>
 
 export const RemovalQuery = ClosedObject({
   keep: Type.Optional(Text('Comma-separated ids of parts to keep, such as `pool/shop`.', 8000)),

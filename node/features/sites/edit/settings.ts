@@ -26,6 +26,10 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
   const isPartial = enabled && !maintained.every((one) => isClosed(one) || one.hosts.length === 0)
   return {
     hosts,
+    policy: draft.document.sites?.find((site) => site.hosts.includes(draft.host))?.name ?? null,
+    canUsePolicy: (draft.level ?? 9) >= 9,
+    adoptable: 0,
+    access: [],
     sharedWith: [],
     inherited: inheritedOf(draft),
     tls: tlsListenersOf(draft).length > 0,
