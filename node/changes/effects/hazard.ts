@@ -5,6 +5,11 @@ export interface Hazard {
   readonly kind:
     | 'route-shadowed'
     | 'guard-disabled'
+    | 'guard-removed'
+    | 'guard-bypassed'
+    | 'access-widened'
+    | 'unknown-hosts-guarded'
+    | 'not-assessed'
     | 'host-without-certificate'
     | 'pool-down'
     | 'vip-without-interface'
@@ -15,6 +20,8 @@ export interface Hazard {
   /** Clients are refused, or a guard does not protect. */
   readonly isHard: boolean
   readonly message: Message
+  /** What tells it from others of its kind and object. Default: its text. */
+  readonly identity?: string
 }
 
 /** For each check. A response has no room for more. */

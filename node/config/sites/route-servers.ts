@@ -21,23 +21,38 @@ const poolsByHost = perPart(({ key = '', entries }: PoolMap): ReadonlyMap<string
   return new Map(entries.toReversed().map(({ exact, suffix, value }) => [(exact ?? `*${suffix}`).toLowerCase(), value]))
 })
 
+const poolsByName = perPart((pools: readonly Pool[]) => {
+  const byName = new Map<string, Pool>()
+  for (const pool of pools) byName.set(pool.name, pool)
+  return byName
+})
+
 export class RouteServers {
   readonly #pools: ReadonlyMap<string, Pool>
   readonly #maps: ReadonlyMap<string | undefined, PoolMap>
 
   constructor({ pools, maps = [] }: Pick<ConfigurationDocument, 'pools' | 'maps'>) {
-    this.#pools = new Map(pools.map((pool) => [pool.name, pool]))
+    this.#pools = poolsByName(pools)
     this.#maps = new Map(maps.map((map) => [map.name, map]))
   }
 
   /** Keys for what a route serves to a host. Routes that share a key lead to the same content. */
-  of(route: Route, host: string): string[] {
+  of(route: Route, host: string): readonly string[] {
+    if (route.pool !== undefined && (route.poolMap ?? route.static) === undefined) return this.#ofPool(route.pool)
     const files = route.static?.directory ?? route.static?.archive
-    const servers = this.#poolsOf(route, host).flatMap((name) => {
-      const pool = this.#pools.get(name)
-      return pool === undefined ? [] : serversOfPool(pool)
-    })
+    const servers = this.#poolsOf(route, host).flatMap((name) => this.#ofPool(name))
     return files === undefined ? servers : [...servers, `files ${files}`]
+  }
+
+  /** The same for any host. */
+  ofAllHosts(route: Route): readonly string[] {
+    if (route.poolMap === undefined) return this.of(route, '')
+    return [...new Set(['', ...this.mappedHosts(route)].flatMap((host) => this.of(route, host)))]
+  }
+
+  #ofPool(name: string): readonly string[] {
+    const pool = this.#pools.get(name)
+    return pool === undefined ? [] : serversOfPool(pool)
   }
 
   /** The hosts that the route's `poolMap` lists. */

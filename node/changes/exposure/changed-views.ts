@@ -1,0 +1,125 @@
+/** Finds the names and listeners whose guards or servers a change may affect. Pure. */
+import type { Steps } from '../../base/slices/steps.ts'
+import type { Listener, Route } from '../../config/schema/document.ts'
+import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { isUnconditional } from '../../config/sites/route-hosts.ts'
+import { guardNames } from '../../config/values/guards.ts'
+import { routeHostCovers } from '../../config/values/host-patterns.ts'
+import { commonEnds } from '../../config/values/list-edit.ts'
+import { same } from '../../config/values/same.ts'
+import { listenerChanges } from '../effects/predecessors.ts'
+import { listedNames, takesOtherNames, type Model } from './model.ts'
+import { defaultRouteOf, type View } from './view.ts'
+
+export interface ViewChange {
+  readonly view: View
+  /** Undefined: the listener is new. */
+  readonly former: View | undefined
+  /** Requests may go elsewhere than before. */
+  readonly isRerouted: boolean
+  /** The changed routes of a name with many, if nothing else has changed. */
+  readonly focus: readonly Route[] | undefined
+}
+
+const manyRoutes = 100
+
+/** The items of both lists that are new, gone, changed or moved. */
+function* changedItems<Item extends { readonly name: string }>(before: readonly Item[] = [], after: readonly Item[] = []): Steps<Item[]> {
+  const { head, tail } = commonEnds(before, after)
+  const old = new Map(before.slice(head, before.length - tail).map((item, at) => [item.name, { item, at }]))
+  const changed: Item[] = []
+  let latest = -1
+  for (const item of after.slice(head, after.length - tail)) {
+    const found = old.get(item.name)
+    if (found?.item !== item) yield
+    if (found !== undefined && found.at > latest && same(found.item, item)) {
+      latest = found.at
+      old.delete(item.name)
+    } else changed.push(item)
+  }
+  return [...changed, ...old.values().map(({ item }) => item)]
+}
+
+const routingOf = (one: Listener): unknown => [one.protocol, one.normalizePath, one.redirectToHttps, one.clientAddress]
+
+const settingsOf = (one: Listener): unknown => [
+  routingOf(one),
+  [one.allow, one.deny, one.tls?.clientAuth, one.maintenance],
+  guardNames.map((name) => one[name]),
+]
+
+function derivedOn({ derived, sites }: View['model'], { name }: Listener): unknown {
+  const guards = [...(derived.byListener.get(name) ?? [])]
+  return guards.map(([route, guard]) => [route, guard.sites.map((site) => sites.byName.get(site))])
+}
+
+function* changeOf(former: View | undefined, view: View): Steps<ViewChange | undefined> {
+  if (former === undefined) return { view, former, isRerouted: true, focus: undefined }
+  const keeps = (partOf: (one: View) => unknown): boolean => same(partOf(former), partOf(view))
+  const serversOf = ({ model, host }: View, routes: readonly Route[]): unknown => routes.map((route) => model.servers.of(route, host))
+  const routes = yield* changedItems(former.routes, view.routes)
+  const changed = new Set(routes)
+  const keepsServers = keeps((one) => [
+    serversOf(one, one.routes.filter((route) => !changed.has(route))),
+    one.routes.some(isUnconditional) || serversOf(one, defaultRouteOf(one.listener)),
+  ])
+  const keepsGuards =
+    keeps(({ listener, sites, host, model }) => [settingsOf(listener), sites, host === unknownHost && derivedOn(model, listener)]) &&
+    (former.model.document.accessLists === view.model.document.accessLists || keeps(({ prefixes }) => prefixes)) &&
+    (view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined) || keeps(({ model }) => model.document.maps))
+  if (keepsServers && keepsGuards && routes.length === 0) return undefined
+  const isRerouted = !keepsServers || routes.length > 0 || !keeps(({ listener }) => routingOf(listener))
+  const isLocal = keepsServers && keepsGuards && view.routes.every(({ rewrite }) => rewrite?.last !== true)
+  return { view, former, isRerouted, focus: isLocal && view.routes.length > manyRoutes ? routes : undefined }
+}
+
+/** The hosts of the changed sites, by the listeners on which they are served. */
+function* changedSiteHosts(before: Model, after: Model): Steps<Map<Listener, string[]>> {
+  const sites = yield* changedItems(before.document.sites, after.document.sites)
+  const hosts = new Set(sites.flatMap((site) => site.hosts.map((host) => host.toLowerCase())))
+  const wildcards = [...hosts].filter((host) => host.startsWith('*.'))
+  const names = wildcards.length === 0 ? [] : [...after.listeners.flatMap((one) => after.namesOn(one)), ...after.sites.byHost.keys()]
+  for (const wildcard of wildcards) yield names.forEach((name) => routeHostCovers(wildcard, name) && hosts.add(name))
+  const byListener = new Map<Listener, string[]>()
+  for (const host of hosts) {
+    for (const { listener } of yield* after.viewsOf(host))
+      if (byListener.get(listener)?.push(host) === undefined) byListener.set(listener, [host])
+    yield
+  }
+  return byListener
+}
+
+/** Calls `visit` for each, so that only one pair of matchers exists at a time. */
+export function* visitChangedViews(before: Model, after: Model, visit: (change: ViewChange) => Steps): Steps {
+  const siteHosts = yield* changedSiteHosts(before, after)
+  const pools = new Set((yield* changedItems(before.document.pools, after.document.pools)).map(({ name }) => name))
+  const hasChangedPool = (route: Route): boolean =>
+    pools.has(route.pool!) || route.poolMap !== undefined || route.pools?.some(({ pool }) => pools.has(pool)) === true
+  const keepsLists = (['accessLists', 'maps'] as const).every((key) => same(before.document[key], after.document[key]))
+  const [from, to] = [before, after].map(({ document, listeners }) => ({ ...document, listeners: [...listeners] }))
+  const byName = new Map(before.listeners.map((one) => [one.name, one]))
+  let unlisted: string[] | undefined
+  for (const { listener, former: paired } of yield* listenerChanges(from!, to!)) {
+    const former = paired && byName.get(paired.name)
+    const routes = paired === listener ? [] : yield* changedItems(former?.routes, listener.routes)
+    if (pools.size > 0) routes.push(...listener.routes.filter(hasChangedPool))
+    const affectsAll =
+      former === undefined ||
+      !keepsLists ||
+      former.pool !== listener.pool ||
+      pools.has(listener.pool!) ||
+      (paired !== listener && !same(settingsOf(former), settingsOf(listener))) ||
+      routes.some((route) => takesOtherNames(route) || route.hosts.some((host) => host.startsWith('*.')))
+    let hosts = [...routes.flatMap(listedNames), ...(siteHosts.get(listener) ?? [])]
+    if (affectsAll) {
+      unlisted ??= [...new Set(after.sites.byHost.keys()).difference(new Set(after.listeners.flatMap((one) => after.namesOn(one))))]
+      hosts = hosts.concat(after.namesOn(listener), unlisted)
+    }
+    if (affectsAll || !same(derivedOn(before, former), derivedOn(after, listener))) hosts.push(unknownHost)
+    for (const host of new Set(hosts)) {
+      const change = yield* changeOf(former && before.view(former, host), after.view(listener, host))
+      if (change !== undefined) yield* visit(change)
+      yield
+    }
+  }
+}

@@ -1,0 +1,195 @@
+/** Who gains access by a change, as effects. Pure. */
+import { exposureMessages } from '../../../messages/en/exposure.ts'
+import type { Message } from '../../../messages/message.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { isEnabled } from '../../config/values/guards.ts'
+import { same } from '../../config/values/same.ts'
+import { maxHazards, type Hazard } from '../effects/hazard.ts'
+import { visitChangedViews, type ViewChange } from './changed-views.ts'
+import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './losses.ts'
+import { Model } from './model.ts'
+import { addLoss, guardKeyOf, type Opening } from './openings.ts'
+import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
+import { hidesRequests } from './unchecked.ts'
+import { clientConditionsOf, type Trace, type View } from './view.ts'
+import { samplesFor, WaysAround } from './ways-around.ts'
+
+type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
+
+/** @param reported the hazards of the other checks, which are not repeated */
+export function* exposureHazards(active: ConfigurationDocument, draft: ConfigurationDocument, reported: readonly Hazard[]): Steps<Hazard[]> {
+  if ((['listeners', 'sites', 'pools', 'accessLists', 'maps'] as const).every((key) => active[key] === draft[key])) return []
+  const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
+  const assessment = new Assessment(before, after, reported)
+  yield* visitChangedViews(before, after, (change) => assessment.visit(change))
+  return assessment.hazards()
+}
+
+const objectOf = ({ view, route }: Trace): string => view.listener.name + (route === undefined ? '' : `/${route.name}`)
+
+/** Whether a request is still for the same thing. A name that comes or goes may be for other servers than before. */
+function keepsContent({ guard, guarded, open }: Loss): boolean {
+  if (sharesServers(guarded, open)) return true
+  if (guard.isDerived) return false
+  if (guarded.route?.name === open.route?.name) return true
+  const isSameName = open.view.host === unknownHost || (guarded.view.isListed && open.view.isListed)
+  return isSameName && open.action === 'forward' && guarded.action !== 'respond'
+}
+
+/** Whether the route that had the request is still in maintenance. */
+const skipsMaintenance = ({ guarded, open }: Loss): boolean =>
+  open.route?.maintenance === undefined &&
+  clientConditionsOf(open.route).length === 0 &&
+  open.view.routes.some(({ name, maintenance }) => name === guarded.route?.name && isEnabled(maintenance))
+
+class Assessment {
+  readonly #after: Model
+  readonly #ways: WaysAround
+  readonly #remainingWays: WaysAround
+  readonly #reported: readonly Hazard[]
+  readonly #openings: Record<Kind, Map<string, Opening>> = {
+    'guard-removed': new Map(),
+    'guard-bypassed': new Map(),
+    'access-widened': new Map(),
+  }
+  /** The kinds of guards that names lose. Unknown hosts then lose them too, which is no further effect. */
+  readonly #lostKinds = new Set<string>()
+  readonly #notes = new Map<string, Hazard>()
+
+  constructor(before: Model, after: Model, reported: readonly Hazard[]) {
+    this.#after = after
+    this.#ways = new WaysAround(before)
+    this.#remainingWays = new WaysAround(after)
+    this.#reported = reported.filter(({ kind, isHard }) => isHard && (kind === 'guard-disabled' || kind === 'route-shadowed'))
+  }
+
+  *visit({ view, former, isRerouted, focus }: ViewChange): Steps {
+    if (former?.hasGuards) yield* this.#compare(former, view, focus)
+    if (isRerouted) for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
+    if (this.#ways.incomplete.delete(view)) this.#noteLimit(view)
+    if (view.host === unknownHost) yield* this.#noteDerived(former, view)
+  }
+
+  *#compare(former: View, view: View, focus: ViewChange['focus']): Steps {
+    const { requests, isComplete } = yield* samplesFor([former, view], focus)
+    if (!isComplete) this.#noteLimit(view)
+    let losesDerived = false
+    for (const [probe, client] of requests) {
+      for (const loss of lossesOf(former.trace(probe, client), view.trace(probe, client))) {
+        const { kind, key = '', isDerived } = loss.guard
+        if (!keepsContent(loss) || isOtherLimit(loss) || (kind === 'maintenance' && !skipsMaintenance(loss))) continue
+        if (kind === 'scripts') this.#note('not-assessed', view, exposureMessages.uncheckedScript({ name: key }))
+        else if (!isDerived) this.#add(isWidened(loss) ? 'access-widened' : 'guard-removed', loss)
+        else {
+          losesDerived = true
+          this.#add('access-widened', loss)
+        }
+      }
+      yield
+    }
+    if (losesDerived) yield* this.#checkOwners(former, view)
+    for (const [one, other] of [[former, view], [view, former]] as const)
+      for (const route of one.routes.filter(hidesRequests)) {
+        if (other.routes.includes(route) || other.routes.some((kept) => same({ ...kept, name: route.name }, route))) continue
+        yield this.#note('not-assessed', view, exposureMessages.uncheckedPattern({ name: `${view.listener.name}/${route.name}` }))
+      }
+  }
+
+  /** The loss of a derived guard is hard while a site still has that guard for the same servers. */
+  *#checkOwners(former: View, view: View): Steps {
+    for (const loss of yield* this.#remainingWays.existing(view)) {
+      const lost = lossesOf(former.trace(loss.open.probe, loss.open.client), loss.open)
+      if (lost.some(({ guard }) => guard.isDerived && [loss.guard.kind, 'deny'].includes(guard.kind))) this.#add('guard-bypassed', loss)
+      yield
+    }
+  }
+
+  *#noteDerived(former: View | undefined, view: View): Steps {
+    const listener = view.listener.name
+    const refusesAll = (one: View): boolean =>
+      one.model.derived.byListener.get(one.listener.name)?.values().some((guard) => guard.refusesAll) === true
+    if (refusesAll(view) && !(former && refusesAll(former)))
+      return this.#note('unknown-hosts-guarded', view, exposureMessages.unknownRefused({ listener }), true)
+    if (former === undefined || view.sites.length === 0) return
+    const gains = new Map<string, Loss>()
+    for (const [probe, client] of (yield* samplesFor([former, view])).requests) {
+      const old = former.trace(probe, client)
+      for (const gain of lossesOf(view.trace(probe, client), old)) {
+        const { isSite, name } = ownerOf(gain.guard)
+        const isKnown = old.guards.some(({ setting, kind }) => setting === gain.guard.setting && kind === gain.guard.kind)
+        if (isSite && !isKnown && !gains.has(name)) gains.set(name, gain)
+      }
+      yield
+    }
+    const [first] = gains.values()
+    if (first === undefined) return
+    const params = { listener, sites: shortList([...gains.keys()]), url: exampleOf(first.guarded) }
+    this.#note('unknown-hosts-guarded', view, exposureMessages.unknownGuarded(params))
+  }
+
+  #add(kind: Kind, loss: Loss): void {
+    if (!loss.guard.isDerived) this.#lostKinds.add(loss.guard.kind)
+    const isRepeated = kind === 'guard-removed' && this.#reported.some((hazard) => explains(hazard, loss))
+    if (!isRepeated && this.#openings[kind].size < 2 * maxHazards) addLoss(this.#openings[kind], `${guardKeyOf(loss)} ${loss.guard.isDerived}`, loss)
+  }
+
+  #noteLimit(view: View): void {
+    this.#note('not-assessed', view, exposureMessages.uncheckedSize({ listener: view.listener.name }))
+  }
+
+  #note(kind: Hazard['kind'], { listener }: View, message: Message, isHard = false): void {
+    const field = `/listeners/${this.#after.document.listeners.indexOf(listener)}`
+    this.#notes.set(message.text, { kind, object: listener.name, field, isHard, message })
+  }
+
+  hazards(): Hazard[] {
+    const hazards = (Object.keys(this.#openings) as Kind[]).flatMap((kind) =>
+      [...this.#openings[kind].values()]
+        .filter(({ first: { guard } }) => kind !== 'access-widened' || !(guard.isDerived && this.#lostKinds.has(guard.kind)))
+        .map((opening) => this.#hazardOf(kind, opening)),
+    )
+    return [...hazards, ...this.#notes.values()].sort((a, b) => Number(b.isHard) - Number(a.isHard)).slice(0, maxHazards)
+  }
+
+  #hazardOf(kind: Kind, { first: { guard, guarded, open }, params, identity }: Opening): Hazard {
+    const { listeners, sites = [] } = this.#after.document
+    const { isSite, name, part } = ownerOf(guard)
+    const { listener } = open.view
+    const site = isSite && kind !== 'guard-bypassed' ? sites.findIndex((one) => one.name === name) : -1
+    const route = open.route === undefined ? '' : `/routes/${listener.routes.indexOf(open.route)}`
+    const all = { ...params, guard: describeGuard(guard) }
+    const isWider = kind === 'access-widened' && !guard.isDerived
+    return {
+      kind,
+      identity,
+      object: isSite || part === '' ? name + part : `${name}/${part}`,
+      field: site < 0 ? `/listeners/${listeners.indexOf(listener)}${route}` : `/sites/${site}`,
+      isHard: kind !== 'access-widened',
+      message:
+        kind === 'guard-bypassed'
+          ? exposureMessages.bypassed({ ...all, guarded: exampleOf(guarded) })
+          : isWider ? exposureMessages.widened(all) : exposureMessages.removed(all),
+    }
+  }
+}
+
+/** The fields of the guards whose kind has another name. */
+const fieldsByKind: Readonly<Record<string, string>> = {
+  blocked: 'access',
+  certificate: 'access',
+  subject: 'access',
+  concurrency: 'access',
+  claim: 'auth',
+  blockedGeo: 'geo',
+}
+
+/** Whether a disabled or shadowed route, or a disabled filter, is the cause of a loss. */
+function explains({ object, field }: Hazard, { guard, guarded, open }: Loss): boolean {
+  if (ownerOf(guard).isSite) return false
+  const filter = /\/([a-z]+)\/enabled$/i.exec(field)?.[1]
+  if (filter === undefined) return object === objectOf(guarded) && object !== objectOf(open)
+  const isOwner = object === objectOf(open) || (object === open.view.listener.name && ownerOf(guard).part === '')
+  return isOwner && filter === (fieldsByKind[guard.kind] ?? guard.kind)
+}

@@ -1,0 +1,49 @@
+/** Compares the guards of two requests of one client. Pure. */
+import { isAsStrict, type Guard } from './guards.ts'
+import { clientConditionsOf, isServed, type Trace } from './view.ts'
+
+/** A guard that `guarded` must pass, and `open` need not. */
+export interface Loss {
+  readonly guard: Guard
+  readonly guarded: Trace
+  readonly open: Trace
+}
+
+export const sharesServers = (a: Trace, b: Trace): boolean => !a.servers.isDisjointFrom(b.servers)
+
+export function lossesOf(guarded: Trace, open: Trace): Loss[] {
+  if (!isServed(open) || guarded.action === 'none' || guarded.action === 'redirect') return []
+  const isKept = (guard: Guard): boolean => {
+    if (guard.verdict !== undefined) return guard.verdict === 'admits'
+    const isRenamed = (other: Guard): boolean =>
+      guard.kind === 'auth' && !open.view.model.providers.has(guard.key!) && !guarded.view.model.providers.has(other.key!)
+    return open.guards.some((other) => isAsStrict(other, guard) && (other.key === guard.key || isRenamed(other)))
+  }
+  return guarded.guards.filter((guard) => !isKept(guard)).map((guard) => ({ guard, guarded, open }))
+}
+
+/** Whether a limit has only another value, such as on a route for uploads. */
+export const isOtherLimit = ({ guard, guarded, open }: Loss): boolean =>
+  guard.limit !== undefined &&
+  open.guards.some(
+    ({ kind, setting, verdict }) =>
+      kind === guard.kind &&
+      !(verdict === 'admits' && open.client.isPublic) &&
+      (setting === guard.setting || !guarded.guards.some((old) => old.kind === kind && old.setting === setting)),
+  )
+
+/** Whether the guard is still in its place, and only lists more clients. */
+export function isWidened({ guard, guarded, open }: Loss): boolean {
+  const { client, route, probe } = open
+  const former = clientConditionsOf(guarded.view.routes.find(({ name }) => name === route?.name))
+  const keepsConditions = former.length > 0 && former.every((kind) => clientConditionsOf(route).includes(kind))
+  const isChosen = !client.isPublic || (probe.match !== undefined && !former.includes('sources'))
+  const isOfRoute = guard.setting.startsWith('listeners/') && guarded.route?.name !== route?.name
+  if (keepsConditions && isChosen && (isOfRoute || guard.kind === 'condition')) return true
+  // Each address that is blocked in place is a guard of its own. Access lists lose entries all the time.
+  if (guard.kind === 'blocked' && guard.key === undefined) return false
+  return open.guards.some(
+    ({ kind, key, setting, verdict }) =>
+      kind === guard.kind && key === guard.key && setting === guard.setting && !(verdict === 'admits' && client.isPublic),
+  )
+}

@@ -1,0 +1,153 @@
+/** One document, indexed by name and by server. Each index is built at its first use. Pure. */
+import type { Steps } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
+import { effectiveDocument } from '../../config/schema/effective.ts'
+import { derivedGuardsOf, unknownHost, type DerivedGuards } from '../../config/sites/derived-guards.ts'
+import { coveredHosts, namesOf } from '../../config/sites/route-hosts.ts'
+import { RouteServers } from '../../config/sites/route-servers.ts'
+import { siteIndexOf, type SiteIndex } from '../../config/sites/site-index.ts'
+import { isEnabled } from '../../config/values/guards.ts'
+import { routeHostsCovering } from '../../config/values/host-patterns.ts'
+import { perPart } from '../../config/values/per-part.ts'
+import { compileMap } from '../../traffic/proxy/maps/compile.ts'
+import type { Prefixes } from './clients.ts'
+import { examplesOf } from './probes.ts'
+import { defaultRouteOf, View } from './view.ts'
+
+/** The names that a route lists, and examples of its pattern. */
+export const listedNames = perPart((route: Route): readonly string[] => {
+  const examples = route.match?.hostRegex === undefined ? [] : examplesOf(route.match.hostRegex)
+  const valid = examples.map((name) => name.toLowerCase().replace(/^\.|\.$/, 'x.x')).filter((name) => /^[\w.-]+$/.test(name))
+  return [...namesOf(route), ...coveredHosts(route, valid)]
+})
+
+export const takesOtherNames = ({ hosts, match }: Route): boolean => hosts.length === 0 || match?.hostRegex !== undefined
+
+function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
+  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item])
+}
+
+const routeIndexOf = perPart((routes: readonly Route[]) => {
+  const byName = new Map<string, number[]>()
+  const unnamed: number[] = []
+  routes.forEach((route, at) => {
+    if (!isEnabled(route)) return
+    for (const name of listedNames(route)) append(byName, name, at)
+    if (takesOtherNames(route)) unnamed.push(at)
+  })
+  return { byName, unnamed }
+})
+
+type RouteIndex = ReturnType<typeof routeIndexOf>
+type Use = readonly [Listener, Route]
+
+/** A search costs a fraction of an index, and a small change needs only a few. */
+const searchesBeforeIndex = 8
+const routesPerStep = 256
+
+export class Model {
+  /** As stored, because the effective form does not tell stored copies from other routes. */
+  readonly document: ConfigurationDocument
+  readonly listeners: readonly Listener[]
+  readonly derived: DerivedGuards
+  readonly sites: SiteIndex
+  readonly servers: RouteServers
+  readonly lists: ReadonlyMap<string, Prefixes>
+  readonly providers: ReadonlySet<string>
+  readonly #indexes = new Map<Listener, RouteIndex>()
+  #byServer: Map<string, Use[]> | undefined
+  #searches = 0;
+
+  static *of(document: ConfigurationDocument): Steps<Model> {
+    for (const map of document.maps ?? []) yield* compileMap(map)
+    return new Model(document, yield* derivedGuardsOf(effectiveDocument(document)))
+  }
+
+  private constructor(document: ConfigurationDocument, derived: DerivedGuards) {
+    this.document = document
+    this.derived = derived
+    this.listeners = document.listeners.filter(isEnabled)
+    this.sites = siteIndexOf(effectiveDocument(document).sites)
+    this.servers = new RouteServers(effectiveDocument(document))
+    this.lists = new Map(document.accessLists?.map(({ name, prefixes }) => [name, prefixes]))
+    const providers = Object.values<readonly { readonly name: string }[]>(document.authProviders ?? {})
+    this.providers = new Set(providers.flat().map(({ name }) => name))
+  }
+
+  #indexOf(listener: Listener): RouteIndex {
+    if (!this.#indexes.has(listener)) this.#indexes.set(listener, routeIndexOf(listener.routes))
+    return this.#indexes.get(listener)!
+  }
+
+  /** The names that the routes of a listener and their maps list. */
+  namesOn(listener: Listener): string[] {
+    const mapped = listener.routes.filter(({ poolMap }) => poolMap !== undefined)
+    return [...this.#indexOf(listener).byName.keys(), ...mapped.flatMap((route) => this.servers.mappedHosts(route))]
+  }
+
+  /** The listeners with a route for a name, or for a wildcard that covers it. */
+  homesOf(host: string): Listener[] {
+    const patterns = routeHostsCovering(host)
+    return this.listeners.filter((one) => one.routes.length > 0 && patterns.some((name) => this.#indexOf(one).byName.has(name)))
+  }
+
+  view(listener: Listener, host: string): View {
+    const { byName, unnamed } = this.#indexOf(listener)
+    const positions = new Set([
+      ...routeHostsCovering(host).flatMap((name) => byName.get(name) ?? []),
+      ...unnamed.filter((at) => coveredHosts(listener.routes[at]!, [host]).length > 0),
+    ])
+    const routes = [...positions].sort((a, b) => a - b).map((at) => listener.routes[at]!)
+    return new View(this, listener, host, routes, byName.has(host))
+  }
+
+  /** A name where it is listed, and where it reaches the same servers. One that no route lists is everywhere. */
+  *viewsOf(host: string): Steps<View[]> {
+    const homes = this.homesOf(host)
+    const views = homes.map((listener) => this.view(listener, host))
+    const own = new Set(views.flatMap(({ servers }) => [...servers]))
+    for (const listener of this.listeners) {
+      if (!listener.protocol.startsWith('http') || homes.includes(listener)) continue
+      const routes = [...this.#indexOf(listener).unnamed.map((at) => listener.routes[at]!), ...defaultRouteOf(listener)]
+      if (routes.some((route) => own.size === 0 || this.servers.of(route, host).some((server) => own.has(server))))
+        yield void views.push(this.view(listener, host))
+    }
+    return views
+  }
+
+  /** The names, and unknown hosts, whose routes lead to one of these servers. */
+  *viewsReaching(servers: ReadonlySet<string>, limit: number): Steps<View[]> {
+    const isIndexed = ++this.#searches > searchesBeforeIndex
+    const byServer = isIndexed ? (this.#byServer ??= yield* this.#usesOf()) : yield* this.#usesOf(servers)
+    const views = new Map<string, View>()
+    for (const server of servers)
+      for (const [listener, route] of byServer.get(server) ?? [])
+        for (const host of this.#hostsOf(listener, route)) {
+          const key = `${listener.name} ${host}`
+          if (views.has(key)) continue
+          const view = this.view(listener, host)
+          if (!view.servers.isDisjointFrom(servers)) views.set(key, view)
+          if (views.size === limit) return [...views.values()]
+          yield
+        }
+    return [...views.values()]
+  }
+
+  #hostsOf(listener: Listener, route: Route): readonly string[] {
+    if (route.hosts.length > 0) return listedNames(route)
+    const owners = this.derived.byListener.get(listener.name)?.get(route.name)?.owners ?? []
+    return [unknownHost, ...owners, ...this.namesOn(listener)]
+  }
+
+  *#usesOf(wanted?: ReadonlySet<string>): Steps<Map<string, Use[]>> {
+    const uses = new Map<string, Use[]>()
+    let count = 0
+    for (const listener of this.listeners)
+      for (const route of listener.routes.concat(defaultRouteOf(listener))) {
+        if (count++ % routesPerStep === 0) yield
+        for (const server of this.servers.ofAllHosts(route))
+          if (wanted?.has(server) !== false) append(uses, server, [listener, route])
+      }
+    return uses
+  }
+}

@@ -1,0 +1,170 @@
+/** Finds the requests that reach guarded content without its guards. Pure. */
+import type { Steps } from '../../base/slices/steps.ts'
+import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { isUnconditional } from '../../config/sites/route-hosts.ts'
+import { clientsFor, type Client } from './clients.ts'
+import { restricts } from './guards.ts'
+import { isOtherLimit, lossesOf, sharesServers, type Loss } from './losses.ts'
+import { listedNames, type Model } from './model.ts'
+import { maxProbes, probesFor, type Probe } from './probes.ts'
+import { isServed, type Trace, type View } from './view.ts'
+import type { Route } from '../../config/schema/document.ts'
+
+/** How many other names of the same servers a name is compared with. */
+const maxNeighbors = 64
+const maxRequests = 30_000
+
+interface Samples {
+  readonly requests: readonly (readonly [Probe, Client])[]
+  readonly isComplete: boolean
+}
+
+/** The requests that tell all cases of these views apart. Those of the public come first. */
+export function* samplesFor(views: readonly View[], focus?: readonly Route[]): Steps<Samples> {
+  const probes = yield* probesFor(views.flatMap(({ routes }) => routes), views.flatMap(({ sites }) => sites), focus)
+  const all = yield* clientsFor(views.flatMap(({ prefixes }) => prefixes))
+  const clients = all.slice(0, maxRequests / probes.length)
+  const requests = clients.flatMap((client) => probes.map((probe) => [probe, client] as const))
+  return { requests, isComplete: probes.length < maxProbes && clients.length === all.length }
+}
+
+/** Whether two names are one site, whose paths have the same content. */
+function isSameSite(view: View, { host }: View): boolean {
+  if (view.host === unknownHost || view.host.replace(/^www\./, '') === host.replace(/^www\./, '')) return true
+  return view.routes.some((route) => isUnconditional(route) && route.hosts.length <= 8 && listedNames(route).includes(host))
+}
+
+const isRelevant = (loss: Loss): boolean => !loss.guard.isDerived && loss.guard.kind !== 'scripts' && !isOtherLimit(loss)
+
+const reachesServers = (trace: Trace): boolean =>
+  trace.action === 'forward' && isServed(trace) && !trace.probe.path.toLowerCase().startsWith('/.well-known/acme-challenge')
+
+export class WaysAround {
+  /** The views for which a limit was reached. */
+  readonly incomplete = new Set<View>()
+  readonly #model: Model
+  readonly #neighbors = new Map<string, View[]>()
+  readonly #publicTraces = new WeakMap<View, Trace[]>()
+
+  /** @param model the document whose guards count */
+  constructor(model: Model) {
+    this.#model = model
+  }
+
+  /** The ways through a view of the model itself. */
+  *existing(view: View): Steps<Loss[]> {
+    return [...(yield* this.#bySpelling(view)), ...(yield* this.added(view, undefined))]
+  }
+
+  /** The ways through `view` that `former` did not have. */
+  *added(view: View, former: View | undefined, focus?: readonly Route[]): Steps<Loss[]> {
+    if (view.servers.size === 0) return []
+    const neighbors = yield* this.#neighborsOf(view)
+    // A name keeps its guards on a further listener, even with other servers.
+    const isNewHome = view.model !== this.#model && view.isListed && former?.isListed !== true
+    const homes = view.host === unknownHost ? [] : this.#model.homesOf(view.host).map((one) => this.#model.view(one, view.host))
+    const others = neighbors.filter((one) => !homes.some(({ listener, host }) => one.listener === listener && one.host === host))
+    const losses: Loss[] = []
+    for (const other of [...homes, ...others]) {
+      if (!other.hasGuards || !isSameSite(view, other)) continue
+      const needsServers = !(isNewHome && other.isListed && other.host === view.host)
+      for (const loss of yield* this.#around(other, view, former, focus))
+        if (!needsServers || sharesServers(loss.guarded, loss.open)) losses.push(loss)
+    }
+    if (view.host === unknownHost && neighbors.length === maxNeighbors && neighbors.some((one) => one.hasGuards)) this.incomplete.add(view)
+    return losses.length > 0 ? losses : yield* this.#toRestrictedServers(view, former, neighbors)
+  }
+
+  *#neighborsOf({ servers, listener }: View): Steps<View[]> {
+    const key = [...servers].join()
+    if (!this.#neighbors.has(key)) {
+      if (this.#neighbors.size === maxNeighbors) this.#neighbors.clear()
+      this.#neighbors.set(key, yield* this.#model.viewsReaching(servers, maxNeighbors))
+    }
+    return this.#neighbors.get(key)!.filter((one) => (one.listener.protocol === 'udp') === (listener.protocol === 'udp'))
+  }
+
+  *#around(other: View, view: View, former: View | undefined, focus?: readonly Route[]): Steps<Loss[]> {
+    const isItself = other.host === view.host && other.listener === (former ?? view).listener && other.model === (former ?? view).model
+    if (isItself && view.routes.every(({ rewrite }) => rewrite === undefined)) return []
+    const { requests, isComplete } = yield* samplesFor([other, view, former ?? view], focus)
+    if (!isComplete) this.incomplete.add(view)
+    const losses: Loss[] = []
+    for (const [probe, client] of requests) {
+      yield
+      const open = view.trace(probe, client)
+      if (!reachesServers(open)) continue
+      const old = former?.trace(probe, client)
+      for (const path of new Set([probe.path, open.target])) {
+        if (isItself && path === probe.path) continue
+        const guarded = other.trace({ ...probe, path }, client)
+        if (guarded.action === 'respond' || (guarded.action === 'forward' && guarded.target !== open.target)) continue
+        // A request that led there before has lost a guard, if anything, which is another effect.
+        if (old?.action === 'forward' && old.target === open.target && sharesServers(old, guarded)) continue
+        if (old?.action === 'refuse' && old.view.isListed === view.isListed && sharesServers(old, guarded)) continue
+        losses.push(...lossesOf(guarded, open).filter(isRelevant))
+      }
+    }
+    return losses
+  }
+
+  *#bySpelling(view: View): Steps<Loss[]> {
+    if (!view.hasGuards || view.routes.every(isUnconditional)) return []
+    const losses: Loss[] = []
+    for (const [probe, client] of (yield* samplesFor([view])).requests) {
+      if (probe.spellingOf === undefined) continue
+      const [guarded, open] = [view.trace({ method: 'GET', path: probe.spellingOf }, client), view.trace(probe, client)]
+      // Haechi's own file server tells letter cases apart.
+      if (open.pools.length > 0 && sharesServers(guarded, open)) losses.push(...lossesOf(guarded, open).filter(isRelevant))
+      yield
+    }
+    return losses
+  }
+
+  /** Another name may be another application, so it counts only if all sites of the servers are restricted as a whole. */
+  *#toRestrictedServers(view: View, former: View | undefined, neighbors: readonly View[]): Steps<Loss[]> {
+    const others = neighbors.filter(({ host }) => view.model !== this.#model || host !== view.host)
+    if (!others.some(({ hasGuards }) => hasGuards)) return []
+    const isOpen = (trace: Trace): boolean => reachesServers(trace) && !trace.guards.some(restricts)
+    const known = former === undefined ? [] : yield* this.#publicTracesOf(former)
+    const seen = new Set(known.filter((one) => former!.isListed === view.isListed || isOpen(one)).flatMap(({ servers }) => [...servers]))
+    const losses: Loss[] = []
+    for (const open of (yield* this.#publicTracesOf(view)).filter(isOpen)) {
+      const old = former && former.trace(open.probe, open.client)
+      for (const server of open.servers) {
+        const isNewPath = old !== undefined && !old.servers.has(server) && !known.some((one) => isOpen(one) && one.servers.has(server))
+        if (seen.has(server) && !isNewPath) continue
+        seen.add(server)
+        const guarded = yield* this.#restrictionOf(server, others)
+        if (guarded !== undefined) losses.push({ guard: guarded.guards.find(restricts)!, guarded, open })
+      }
+    }
+    return losses
+  }
+
+  /** The shortest request that leads to a server. Undefined: it is open to the public under some name. */
+  *#restrictionOf(server: string, views: readonly View[]): Steps<Trace | undefined> {
+    const byHost = Map.groupBy(views.filter(({ servers }) => servers.has(server)), ({ host }) => host)
+    if (byHost.size > 1) byHost.delete(unknownHost)
+    let first: Trace | undefined
+    for (const group of byHost.values()) {
+      let found: Trace | undefined
+      for (const view of group.filter(({ hasGuards }) => hasGuards)) {
+        const root = (yield* this.#publicTracesOf(view)).find(({ servers }) => servers.has(server))
+        if (root?.guards.some(restricts) && (root.action === 'forward' || view.isListed)) found ??= root
+      }
+      if (found === undefined) return undefined
+      first ??= found
+    }
+    return first
+  }
+
+  *#publicTracesOf(view: View): Steps<Trace[]> {
+    if (this.#publicTraces.has(view)) return this.#publicTraces.get(view)!
+    const { requests } = yield* samplesFor([view])
+    const traces: Trace[] = []
+    for (const [probe, client] of requests) if (client === requests[0]![1]) yield void traces.push(view.trace(probe, client))
+    this.#publicTraces.set(view, traces)
+    return traces
+  }
+}
