@@ -165,6 +165,7 @@ export const withoutSample: Readonly<Record<string, string>> = {
   passthrough: 'allows no other field',
   requestId: 'is on in every case',
   spans: 'is on in every case',
+  deny: 'is a setting of sites only',
   webdav: 'has no setting',
   altSvc: 'adds a constant header, and needs HTTP/3',
 }

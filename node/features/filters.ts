@@ -1,11 +1,11 @@
 /** The filters, in the order in which a request passes them. A response passes them in reverse. */
-import type { FilterFactory } from '../traffic/proxy/http/filter.ts'
+import type { ChainEntry } from '../traffic/proxy/http/filter.ts'
 import type { ConnectionFilter } from '../traffic/proxy/runtime/connection-filter.ts'
 import type { Preload } from '../traffic/proxy/runtime/preload.ts'
 import { bannedClients } from './abuse/filter/ban-list.ts'
 import { ban } from './abuse/filter/ban.ts'
 import { challenge } from './abuse/filter/challenge.ts'
-import { access, withAuthExemption } from './access/filter/access.ts'
+import { access } from './access/filter/access.ts'
 import { altSvc } from '../traffic/proxy/filters/alt-svc.ts'
 import { auth } from './auth/filter/auth.ts'
 import { cors } from './cors/filter/cors.ts'
@@ -37,6 +37,9 @@ import { spans } from './tracing/filter/spans.ts'
 import { spiffe, spiffeHeaders, spiffeSessions } from './spiffe/filter/spiffe.ts'
 import { staticFiles } from './static/filter/static.ts'
 import { stickyCookie } from '../traffic/proxy/filters/sticky-cookie.ts'
+import { deny } from '../traffic/proxy/filters/deny.ts'
+import { perLayer } from '../traffic/proxy/filters/core/layers.ts'
+import { siteGuardNames } from '../config/values/guards.ts'
 
 export const connectionFilters: readonly ConnectionFilter[] = [bannedClients, spiffeSessions]
 
@@ -56,13 +59,15 @@ export const filtersByName = {
   rateLimit,
   responseHeaderValues,
   loginEndpoints,
+  // After the login's callback, which a site needs even if it refuses all but a few paths.
+  deny,
   redirect,
   cors,
   // Before authentication, whose service may be down too.
   maintenance,
   challenge,
   identityHeaders,
-  auth: withAuthExemption(auth(loginGuards)),
+  auth: auth(loginGuards),
   waf,
   scripts,
   respond,
@@ -89,6 +94,12 @@ export const filtersByName = {
   mirror,
   // Last, so that it sees the path that the member gets.
   spans,
-} satisfies Record<string, FilterFactory>
+} satisfies Record<string, ChainEntry>
 
-export const filters: readonly FilterFactory[] = Object.values(filtersByName)
+/** These guards combine the layers of a site policy themselves. Every other guard is made once more for each layer. */
+const combining: ReadonlySet<string> = new Set(['rateLimit', 'auth', 'waf', 'scripts'])
+
+export const filters: readonly ChainEntry[] = Object.entries(filtersByName).map(([name, entry]) => {
+  const guard = siteGuardNames.find((one) => one === name)
+  return guard === undefined || combining.has(guard) ? entry : perLayer(guard, entry)
+})

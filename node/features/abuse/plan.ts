@@ -5,6 +5,7 @@ import { durationMs } from '../../config/values/duration.ts'
 import type { AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
 import type { RateMemory } from '../../traffic/proxy/shared/pooled-rate-table.ts'
 import { rateOf, type Rate } from '../../traffic/proxy/shared/token-bucket.ts'
+import type { SiteNeeds } from '../../traffic/proxy/route/site-needs.ts'
 
 /** A token bucket per client. */
 export interface Threshold {
@@ -32,6 +33,8 @@ export interface ChallengeRule {
 
 /** Rules are by the name of the route that has them; '' is the listener. */
 export interface AbusePlan {
+  /** The listener, a route or a site has a ban rule. */
+  readonly hasBans: boolean
   readonly bans: ReadonlyMap<string, BanRule>
   readonly challenges: ReadonlyMap<string, ChallengeRule>
   readonly neverBanned: AddressSetData
@@ -47,41 +50,66 @@ export function neverBannedOf({ ban, trustedSources = [], clientAddress }: Liste
   return [...(ban?.exempt ?? []), ...trustedSources, ...(clientAddress?.trusted ?? [])]
 }
 
-/** Undefined: the listener has neither bans nor challenges. */
-export function abusePlanOf(listener: Listener, _document: unknown, memory: Memory): AbusePlan | undefined {
-  const bans = new Map<string, BanRule>()
-  const challenges = new Map<string, ChallengeRule>()
+/** The rules of one listener, route, site or path. @param owner names its counters */
+export function abuseRulesOf(
+  { ban, challenge }: FilterSettings,
+  owner: string,
+  memory: Memory,
+): { readonly ban: BanRule | undefined; readonly challenge: ChallengeRule | undefined } | undefined {
+  if (ban === undefined && challenge === undefined) return undefined
   // Named by its contents, because thousands of routes may have the same one.
   const exemptSet = (networks: readonly string[]): AddressSetData =>
     memory.addressSet(`exempt ${networks.join()}`, networks)
-  const add = (route: string, { ban, challenge }: FilterSettings): void => {
-    // Names in the document have no spaces, so these collide with no rate limit and no access list.
-    const nameOf = (purpose: string): string => `${listener.name}/${route} ${purpose}`
-    const threshold = (purpose: string, count: number | undefined, per: string): Threshold | undefined =>
-      count === undefined
+  // Names in the document have no spaces, so these collide with no rate limit and no access list.
+  const tableOf = (purpose: string): RateMemory => memory.rateTable(`${owner} ${purpose}`)
+  const threshold = (purpose: string, count: number | undefined, per: string): Threshold | undefined =>
+    count === undefined ? undefined : { rate: rateOf(count, durationMs(per), count), table: tableOf(purpose) }
+  return {
+    ban:
+      ban === undefined || ban.enabled === false
         ? undefined
-        : { rate: rateOf(count, durationMs(per), count), table: memory.rateTable(nameOf(purpose)) }
-    if (ban !== undefined && ban.enabled !== false) {
-      bans.set(route, {
-        requests: threshold('ban requests', ban.requests, ban.per),
-        errors: threshold('ban errors', ban.errors, ban.per),
-        authFlags: ban.errors === undefined ? undefined : memory.rateTable(nameOf('ban authentication')),
-        errorStatuses: ban.errorStatuses,
-        banMs: durationMs(ban.banTime),
-        exempt: exemptSet(ban.exempt),
-      })
-    }
-    if (challenge !== undefined && challenge.enabled !== false) {
-      challenges.set(route, {
-        requests: threshold('challenge', challenge.requests, challenge.per),
-        difficulty: challenge.difficulty,
-        clearanceS: Math.floor(durationMs(challenge.clearanceTime) / 1000),
-        exempt: exemptSet(challenge.exempt),
-      })
-    }
+        : {
+            requests: threshold('ban requests', ban.requests, ban.per),
+            errors: threshold('ban errors', ban.errors, ban.per),
+            authFlags: ban.errors === undefined ? undefined : tableOf('ban authentication'),
+            errorStatuses: ban.errorStatuses,
+            banMs: durationMs(ban.banTime),
+            exempt: exemptSet(ban.exempt),
+          },
+    challenge:
+      challenge === undefined || challenge.enabled === false
+        ? undefined
+        : {
+            requests: threshold('challenge', challenge.requests, challenge.per),
+            difficulty: challenge.difficulty,
+            clearanceS: Math.floor(durationMs(challenge.clearanceTime) / 1000),
+            exempt: exemptSet(challenge.exempt),
+          },
+  }
+}
+
+/** Undefined: the listener has neither bans nor challenges, and no site has bans. */
+export function abusePlanOf(
+  listener: Listener,
+  _document: unknown,
+  memory: Memory,
+  sites?: SiteNeeds,
+): AbusePlan | undefined {
+  const bans = new Map<string, BanRule>()
+  const challenges = new Map<string, ChallengeRule>()
+  const add = (route: string, settings: FilterSettings): void => {
+    const rules = abuseRulesOf(settings, `${listener.name}/${route}`, memory)
+    if (rules?.ban !== undefined) bans.set(route, rules.ban)
+    if (rules?.challenge !== undefined) challenges.set(route, rules.challenge)
   }
   add('', listener)
   for (const route of listener.routes) add(route.name, route)
-  if (bans.size + challenges.size === 0) return undefined
-  return { bans, challenges, neverBanned: memory.addressSet(`${listener.name} never banned`, neverBannedOf(listener)) }
+  const hasBans = bans.size > 0 || sites?.filters.includes('ban') === true
+  if (!hasBans && challenges.size === 0) return undefined
+  return {
+    hasBans,
+    bans,
+    challenges,
+    neverBanned: memory.addressSet(`${listener.name} never banned`, neverBannedOf(listener)),
+  }
 }

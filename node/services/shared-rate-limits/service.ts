@@ -12,6 +12,7 @@ import {
 import type { ServiceContext, Service } from '../context.ts'
 import type { Peers } from '../peers.ts'
 import { perPart } from '../../config/values/per-part.ts'
+import { sitePartsWith } from '../../config/schema/site-parts.ts'
 
 const topic = 'rates'
 const keyBytes = usageWords * Int32Array.BYTES_PER_ELEMENT
@@ -36,8 +37,10 @@ export class RateService implements Service {
     peers.listen(topic, (_from, body) => this.#receive(body))
   }
 
-  configure({ listeners }: ConfigurationDocument): void {
-    const isUsed = listeners.some(hasClusterLimit)
+  configure(document: ConfigurationDocument): void {
+    const isUsed =
+      document.listeners.some(hasClusterLimit) ||
+      sitePartsWith(document, 'rateLimit').some(({ owner }) => owner.rateLimit?.scope === 'cluster')
     this.#usage = isUsed ? (this.#usage ?? new RateUsage(4 * maxBatchKeys)) : undefined
   }
 

@@ -21,7 +21,7 @@ export function banListOf(runtime: Runtime): BanList {
 }
 
 export function hasBans({ abuse }: ListenerPlan): boolean {
-  return abuse !== undefined && abuse.bans.size > 0
+  return abuse !== undefined && abuse.hasBans
 }
 
 export const bannedClients: ConnectionFilter = {

@@ -1,5 +1,10 @@
 /** Counts requests and errors towards a ban, and refuses banned clients' requests on open connections. */
-import { Verdict, type FilterFactory, type ObservedExchange } from '../../../traffic/proxy/http/filter.ts'
+import {
+  Verdict,
+  type FilterExchange,
+  type FilterFactory,
+  type ObservedExchange,
+} from '../../../traffic/proxy/http/filter.ts'
 import { AuthAllowance } from './auth-allowance.ts'
 import { banListOf, hasBans } from './ban-list.ts'
 import type { Offense } from './channels.ts'
@@ -7,15 +12,18 @@ import { ClientCounter } from './clients.ts'
 import { confirmChallenge, isAuthenticated, isForgiven, noteCredentials, protocolStepHooks } from './protocol-steps.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { abuseMessages } from '../messages/en.ts'
+import { hasPassed } from '../../../traffic/proxy/filters/core/layers.ts'
+import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
 
 export const ban: FilterFactory = (context) => {
-  const { runtime, route } = context
+  const { runtime, route, layer } = context
   const { plan } = context.listener
   if (!hasBans(plan)) return undefined
   const list = banListOf(runtime)
-  const owner = route?.settings.ban === undefined ? '' : route.name
+  const owner = layer !== undefined || route?.settings.ban === undefined ? '' : route.name
   // A ban holds for the whole listener, so a route without a rule refuses too.
-  const rule = plan.abuse!.bans.get(owner)
+  const rule = layer === undefined ? plan.abuse!.bans.get(owner) : layerPlanOf(layer).abuse!.ban
+  if (rule === undefined && context.policy?.layers.some(({ settings }) => settings.ban !== undefined)) return undefined
   const requests = rule?.requests && new ClientCounter(rule.requests)
   const errors = rule?.errors && new ClientCounter(rule.errors)
   const allowance = rule?.errors && new AuthAllowance(rule.errors, rule.authFlags!)
@@ -31,13 +39,15 @@ export const ban: FilterFactory = (context) => {
   }
 
   const hasSameRule = (earlier: typeof context.route): boolean => earlier?.settings.ban === context.route?.settings.ban
+  const wasCounted = (exchange: FilterExchange): boolean =>
+    layer === undefined ? exchange.earlierRoutes.some(hasSameRule) : hasPassed(exchange, layer, 'ban')
   const described = ruleOf(context, 'ban', ['requests', 'errors', 'per', 'banTime'])
   return {
     rules: [described],
     onRequestHead(exchange, head) {
       const address = exchange.client.addressText
       if (errors !== undefined) noteCredentials(exchange, head, runtime.shared.keyHash)
-      if (requests !== undefined && (exchange.reroutes === 0 || !exchange.earlierRoutes.some(hasSameRule)))
+      if (requests !== undefined && (exchange.reroutes === 0 || !wasCounted(exchange)))
         count(requests, 'requests', address, exchange.chosenMs)
       if (!list.refuses(plan, address)) return Verdict.continue
       // A proxy's connection carries other clients too.

@@ -1,5 +1,5 @@
 /** Replies with a proof-of-work page to clients that have no clearance cookie. */
-import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
+import { Verdict, type FilterExchange, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { Method, type Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { ChallengeRule } from '../plan.ts'
@@ -11,6 +11,8 @@ import { puzzleFor, type Clearance } from './clearance.ts'
 import { ClientCounter, Clients } from './clients.ts'
 import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { abuseMessages } from '../messages/en.ts'
+import { hasPassed } from '../../../traffic/proxy/filters/core/layers.ts'
+import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
 
 /** How far the clock of the node that issued a puzzle may be ahead, seconds. */
 const maxSkewS = 300
@@ -26,9 +28,12 @@ const fetchMode = ascii('sec-fetch-mode')
 const caches = new WeakMap<Runtime, { readonly clients: Clients; readonly cookies: ClearanceCookies }>()
 
 export const challenge: FilterFactory = (context) => {
-  const { runtime, route } = context
+  const { runtime, route, layer } = context
   const { plan } = context.listener
-  const rule = plan.abuse?.challenges.get(route?.settings.challenge === undefined ? '' : route.name)
+  const rule =
+    layer !== undefined
+      ? layerPlanOf(layer).abuse!.challenge
+      : plan.abuse?.challenges.get(route?.settings.challenge === undefined ? '' : route.name)
   if (rule === undefined) return undefined
   const cache = caches.get(runtime) ?? { clients: new Clients(runtime.shared.keyHash), cookies: new ClearanceCookies() }
   caches.set(runtime, cache)
@@ -37,11 +42,13 @@ export const challenge: FilterFactory = (context) => {
   let isSendingPage = false
   const described = ruleOf(context, 'challenge', ['requests', 'per', 'difficulty'])
   const hasSameRule = (earlier: typeof route): boolean => earlier?.settings.challenge === route?.settings.challenge
+  const wasCounted = (exchange: FilterExchange): boolean =>
+    layer === undefined ? exchange.earlierRoutes.some(hasSameRule) : hasPassed(exchange, layer, 'challenge')
   return {
     rules: [described],
     onRequestHead(exchange, head) {
       // The request has passed this rule before its route was selected again, and counts once.
-      if (exchange.reroutes > 0 && exchange.earlierRoutes.some(hasSameRule)) return Verdict.continue
+      if (exchange.reroutes > 0 && wasCounted(exchange)) return Verdict.continue
       const client = cache.clients.of(exchange.client.addressText)
       if (client.isIn(rule.exempt)) return Verdict.continue
       const { state } = channel

@@ -12,7 +12,7 @@ export interface BanChange {
 /** A client has exceeded a threshold. */
 export interface Offense extends BanChange {
   readonly reason: 'requests' | 'errors'
-  /** Empty: the threshold is the listener's. */
+  /** Empty: the threshold is the listener's or a site's. */
   readonly route: string
 }
 

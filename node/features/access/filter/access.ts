@@ -6,29 +6,51 @@ import { ExchangeSlot } from '../../../traffic/proxy/http/exchange-slot.ts'
 import { Verdict, type FilterExchange, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import type { ErrorCode } from '../../../traffic/proxy/shared/error-codes.ts'
 import { certificateCheck } from './certificate.ts'
+import { hasPassed, isCountedByGroup } from '../../../traffic/proxy/filters/core/layers.ts'
+import { layerPlanOf } from '../../../traffic/proxy/route/site-table.ts'
+import type { AddressSetData } from '../../../traffic/proxy/shared/address-set.ts'
 
 /** Where a request is counted in the table of connections per client. */
 const slots = new ExchangeSlot<number>()
+/** The same for the layers of a site policy, which keep counting a request that is routed again. */
+const layerSlots = new ExchangeSlot<number[]>()
 
 export const access: FilterFactory = (context) => {
   const settings = settingsOf(context, 'access')
   if (settings === undefined) return undefined
-  const { admission } = context.listener
-  const { maxRequestsPerSource: max } = settings
-  const rule = ruleOf(context, 'access', ['allowSources', 'denySources', 'maxRequestsPerSource', 'clientAuthority'])
+  const { layer } = context
+  const { admission, plan } = context.listener
+  const isCounted = isCountedByGroup(context, (owner) => settingsOf(owner, 'access')?.maxRequestsPerSource)
+  const max = isCounted ? undefined : settings.maxRequestsPerSource
+  const { accessLists } = layer === undefined ? plan.filters : layerPlanOf(layer)
+  const listsOf = (names: readonly string[] = []): AddressSetData[] => names.map((name) => accessLists!.get(name)!)
+  const rule = ruleOf(context, 'access', [
+    'allowSources',
+    'denySources',
+    'allowLists',
+    'denyLists',
+    'maxRequestsPerSource',
+    'clientAuthority',
+  ])
   const scope = Buffer.from(settings.limitGroup ?? rule.setting)
-  const isAllowed = clientMatcher(settings.allowSources)
-  const isDenied = clientMatcher(settings.denySources, true)
+  const isAllowed = clientMatcher(settings.allowSources, false, listsOf(settings.allowLists))
+  const isDenied = clientMatcher(settings.denySources, true, listsOf(settings.denyLists))
   const isExempt = clientMatcher(settings.limitExempt)
-  const checkCertificate = certificateCheck(settings, context.route?.redirect !== undefined)
+  const checkCertificate = certificateCheck(settings, context)
   const refusalOf = (exchange: FilterExchange): ErrorCode | '' => {
     if (isDenied?.(exchange) === true || isAllowed?.(exchange) === false) return 'address-denied'
-    const refusal = checkCertificate?.(exchange.client.connection.tls) ?? ''
+    const refusal = checkCertificate?.(exchange) ?? ''
     if (refusal !== '' || max === undefined || isExempt?.(exchange) === true) return refusal
+    if (layer !== undefined && hasPassed(exchange, layer, 'access')) return ''
     const slot = admission.openRequest(scope, exchange.client.addressText, max)
     if (slot === -1) return 'source-connection-limit'
-    slots.set(exchange, slot)
+    if (layer === undefined) slots.set(exchange, slot)
+    else layerSlots.set(exchange, [...(layerSlots.get(exchange) ?? []), slot])
     return ''
+  }
+  const closeLayers = (exchange: FilterExchange): void => {
+    for (const slot of layerSlots.get(exchange) ?? []) admission.closeRequest(slot)
+    layerSlots.set(exchange, undefined)
   }
   return {
     rules: [rule],
@@ -38,30 +60,19 @@ export const access: FilterFactory = (context) => {
       exchange.fail(refusal)
       return Verdict.replied
     },
-    ...(max !== undefined && {
-      onFinish: (exchange) => admission.closeRequest(slots.get(exchange)),
-      onReroute(exchange) {
-        const slot = slots.get(exchange)
-        slots.set(exchange, undefined)
-        if (context.route?.settings.access !== undefined) return { onFinish: () => admission.closeRequest(slot) }
-        // The next route counts the request against the listener's limit again.
-        admission.closeRequest(slot)
-        return undefined
-      },
-    }),
+    ...(max !== undefined &&
+      layer !== undefined && { onFinish: closeLayers, onReroute: () => ({ onFinish: closeLayers }) }),
+    ...(max !== undefined &&
+      layer === undefined && {
+        onFinish: (exchange) => admission.closeRequest(slots.get(exchange)),
+        onReroute(exchange) {
+          const slot = slots.get(exchange)
+          slots.set(exchange, undefined)
+          if (context.route?.settings.access !== undefined) return { onFinish: () => admission.closeRequest(slot) }
+          // The next route counts the request against the listener's limit again.
+          admission.closeRequest(slot)
+          return undefined
+        },
+      }),
   }
 }
-
-/** Lets the clients in `authExempt` pass an authentication filter. */
-export const withAuthExemption =
-  (factory: FilterFactory): FilterFactory =>
-  (context) => {
-    const filter = factory(context)
-    const authenticate = filter?.onRequestHead
-    const isExempt = authenticate && clientMatcher(settingsOf(context, 'access')?.authExempt)
-    if (authenticate === undefined || isExempt === undefined) return filter
-    return {
-      ...filter,
-      onRequestHead: (exchange, head) => (isExempt(exchange) ? Verdict.continue : authenticate(exchange, head)),
-    }
-  }

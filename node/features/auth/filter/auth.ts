@@ -1,16 +1,17 @@
-/** Passes the requests of a route to the guard of its authentication provider. */
+/** Passes the requests of a route to the guard of each authentication provider that applies. */
 import type { ProviderType } from '../schema-providers.ts'
-import type { FilterFactory } from '../../../traffic/proxy/http/filter.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { Verdict, type ChainEntry, type Filter } from '../../../traffic/proxy/http/filter.ts'
 import { basicGuard } from './basic.ts'
 import { Gate, unavailableGuard, type GuardFactory } from './core/gate.ts'
 import { jwtGuard } from './jwt.ts'
 import { signedUrlGuard } from './signed-url.ts'
+import { firstApplying, requirementsOf } from './core/requirements.ts'
+import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 
 type Guards = Readonly<Partial<Record<ProviderType, GuardFactory>>>
 
 /** @param otherGuards for the provider types of other features. A type without a guard refuses every request. */
-export function auth(otherGuards: Guards): FilterFactory {
+export function auth(otherGuards: Guards): ChainEntry {
   const guards: Guards = {
     jwt: jwtGuard,
     basic: basicGuard,
@@ -18,12 +19,23 @@ export function auth(otherGuards: Guards): FilterFactory {
     signedUrl: signedUrlGuard,
     ...otherGuards,
   }
-  return (context) => {
-    const settings = settingsOf(context, 'auth')
-    if (settings === undefined) return undefined
-    const gate = new Gate(context, settings.provider ?? '', settings.claims)
-    const provider = context.listener.plan.auth?.providers.find(({ name }) => name === gate.provider)
-    const guard = provider === undefined ? undefined : guards[provider.type]
-    return { ...(guard?.(context, gate) ?? unavailableGuard(gate)), rules: [gate.rule] }
-  }
+  return (context) =>
+    [...requirementsOf(context)].map(([name, requirements], position): Filter => {
+      const gate = new Gate(context, name, requirements, position)
+      const provider = context.listener.plan.auth?.providers.find((one) => one.name === name)
+      const guard = (provider && guards[provider.type]?.(context, gate)) ?? unavailableGuard(gate)
+      const filter = { ...guard, rules: requirements.map(({ rule }) => rule) }
+      if (position === 0 && requirements.some(({ isExempt }) => isExempt === undefined)) return filter
+      // Where two providers set the same header, members get only the later one's.
+      const replaced = position === 0 ? [] : (provider?.headers.map(ascii) ?? [])
+      const authenticate = guard.onRequestHead!
+      return {
+        ...filter,
+        onRequestHead(exchange, head) {
+          if (firstApplying(requirements, exchange) === undefined) return Verdict.continue
+          for (const header of replaced) head.removeAdded(header)
+          return authenticate(exchange, head)
+        },
+      }
+    })
 }

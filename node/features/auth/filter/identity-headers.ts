@@ -7,13 +7,15 @@ import { ascii, headerNameMatches } from '../../../traffic/proxy/http/message/by
 import { fieldStride } from '../../../traffic/proxy/http/message/head.ts'
 import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { removeTrailers } from '../../../traffic/proxy/filters/core/trailers.ts'
+import { requirementsOf } from './core/requirements.ts'
 
 export const identityHeaders: FilterFactory = (context) => {
-  const { listener } = context
-  const settings = settingsOf(context, 'auth')
-  const authenticates = settings !== undefined
-  const provider = settings && listener.plan.auth?.providers.find(({ name }) => name === settings.provider)
-  const names = [...(listener.plan.auth?.identityHeaders ?? []), ...(provider?.routeHeaders ?? [])].map(ascii)
+  const { auth } = context.listener.plan
+  if (auth === undefined) return undefined
+  const required = requirementsOf(context)
+  const own = auth.providers.flatMap(({ name, headers }) => (required.has(name) ? headers : []))
+  const names = [...new Set([...auth.identityHeaders, ...own])].map(ascii)
+  const restated = settingsOf(context, 'auth') === undefined ? own.map(ascii) : names
   if (names.length === 0) return undefined
   const isIdentity = (bytes: Buffer, start: number, end: number): boolean => {
     for (let i = 0; i < names.length; i++) if (headerNameMatches(bytes, start, end, names[i]!)) return true
@@ -22,7 +24,7 @@ export const identityHeaders: FilterFactory = (context) => {
   return {
     onRequestHead(exchange, head) {
       // This route's guard states the identity, in place of an earlier route's.
-      if (authenticates && exchange.reroutes > 0) for (const name of names) head.removeAdded(name)
+      if (exchange.reroutes > 0) for (const name of restated) head.removeAdded(name)
       const { buffer, fields, count } = head
       for (let i = 0; i < count; i++)
         if (isIdentity(buffer, fields[i * fieldStride]!, fields[i * fieldStride + 1]!)) head.remove(i)

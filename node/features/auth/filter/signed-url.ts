@@ -10,8 +10,8 @@ import { authMessages } from '../messages/en.ts'
 /** They end the target, so the signature covers everything else in it. */
 const parameters = /[?&]expires=(\d{1,12})&key=([a-z0-9-]{1,63})(&signature=([0-9a-f]{64}))$/
 const anonymous: Identity = { claims: {}, lines: new Uint8Array(0) }
-/** The provider that has accepted the URL. After a rewrite, the signature no longer fits the target. */
-const acceptedBy = new ExchangeSlot<string>()
+/** The providers that have accepted the URL. After a rewrite, the signature no longer fits the target. */
+const acceptedBy = new ExchangeSlot<readonly string[]>()
 
 export const signedUrlGuard: GuardFactory = ({ runtime }, gate) => {
   const slot = workerStateOf(runtime).signedUrl.get(gate.provider)
@@ -20,7 +20,7 @@ export const signedUrlGuard: GuardFactory = ({ runtime }, gate) => {
   const refusal = gate.reply('forbidden', '')
   return {
     onRequestHead(exchange, head) {
-      if (acceptedBy.get(exchange) === gate.provider) return gate.allow(exchange, head, anonymous)
+      if (acceptedBy.get(exchange)?.includes(gate.provider) === true) return gate.allow(exchange, head, anonymous)
       const { buffer, hostStart } = head
       const target = (head.targetEmpty ? '/' : '') + buffer.toString('latin1', head.targetStart, head.targetEnd)
       const match = parameters.exec(target)
@@ -34,7 +34,7 @@ export const signedUrlGuard: GuardFactory = ({ runtime }, gate) => {
       const host = buffer.toString('latin1', hostStart, nameEnd(buffer, hostStart, head.hostEnd)).toLowerCase()
       const expected = urlSignature(key, method, host, target.slice(0, -match[3]!.length))
       if (!timingSafeEqual(expected, Buffer.from(match[4]!, 'hex'))) return gate.deny(exchange, 'invalid', refusal)
-      acceptedBy.set(exchange, gate.provider)
+      acceptedBy.set(exchange, [...(acceptedBy.get(exchange) ?? []), gate.provider])
       return gate.allow(exchange, head, anonymous)
     },
   }

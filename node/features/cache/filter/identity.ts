@@ -3,7 +3,7 @@
  * and then only a public response is stored.
  */
 import { hasRequestVariables, variablesIn } from '../../../config/values/variables.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { nestedHeaderEdits, settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import type { FilterContext, FilterExchange } from '../../../traffic/proxy/http/filter.ts'
 import type { RoutePlan } from '../../../traffic/proxy/route/plan.ts'
 import { rewritesWithVariables } from '../../../traffic/proxy/route/rewriting.ts'
@@ -12,14 +12,17 @@ import { scriptUse } from '../../scripts/filter/exports.ts'
 import type { Additions } from './policy/key.ts'
 
 export const identifiesClients = (context: FilterContext): boolean =>
+  context.policy?.layers.some((layer) => hasIdentityGuard({ ...context, layer })) === true || hasIdentityGuard(context)
+
+const hasIdentityGuard = (context: FilterContext): boolean =>
   (settingsOf(context, 'auth') ?? settingsOf(context, 'spiffe') ?? settingsOf(context, 'access')?.clientAuthority) !==
   undefined
 
 /** The request headers that rules set from the request. A member cannot know that they belong in Vary. */
-export function derivedHeaders({ listener, route }: FilterContext): string[] {
+export function derivedHeaders(context: FilterContext): string[] {
   const hasGeo = (value: string): boolean => variablesIn(value).some(({ variable }) => variable.startsWith('geo_'))
-  return [listener.plan, route]
-    .flatMap((owner) => owner?.headerEdits?.setRequest ?? [])
+  return nestedHeaderEdits(context)
+    .flatMap((edits) => edits.setRequest ?? [])
     .filter((header) => hasRequestVariables(header) || (header.variables === true && hasGeo(header.value)))
     .map(({ name }) => name)
 }

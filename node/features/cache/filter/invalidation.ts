@@ -17,14 +17,19 @@ export type UrlForms = readonly (QueryFilter | undefined)[]
 const copyMethod = ascii('copy')
 const formsByPlan = new WeakMap<ListenerPlan, UrlForms>()
 
-/** The ways in which the routes of a listener put a URL into their keys; empty: none of them has a cache. */
+/** The ways in which the routes and sites of a listener put a URL into their keys; empty: none of them has a cache. */
 export function urlFormsOf(plan: ListenerPlan): UrlForms {
   let forms = formsByPlan.get(plan)
   if (forms === undefined) {
     const used = [plan, ...plan.routes].flatMap(({ settings }) =>
       settings.cache?.enabled === false ? [] : (settings.cache ?? []),
     )
-    const keys = new Map(used.map(({ key }) => [JSON.stringify([key?.query, key?.ignoreQuery]), key]))
+    const keys = new Map(
+      [...used, ...(plan.siteNeeds?.cacheKeys ?? [])].map(({ key }) => [
+        JSON.stringify([key?.query, key?.ignoreQuery]),
+        key,
+      ]),
+    )
     formsByPlan.set(plan, (forms = [...keys.values()].map((key) => QueryFilter.of(key))))
   }
   return forms

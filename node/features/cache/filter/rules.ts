@@ -17,7 +17,7 @@ export interface CacheRules extends KeyRules, FreshnessRules {
   readonly lockMs: number
   /** Undefined: no compressed forms are stored. */
   readonly compressor: Compressor | undefined
-  /** The route has `auth`, `spiffe` or a client CA, so all its requests count as authenticated. */
+  /** The route or site has `auth`, `spiffe` or a client CA, so all its requests count as authenticated. */
   readonly authenticates: boolean
   readonly allowAuthenticated: boolean
   /** The route's rewrite can set the query. */
@@ -57,6 +57,9 @@ export function rulesOf(context: FilterContext, settings: SettingsOf<'cache'>): 
     route?.pools.map(({ weight }) => weight > 0),
     // Other routes keep the entries that an older release has stored on disk.
     ...(settings.allowAuthenticated || hadUnkeyedIdentity(plan) ? ['identity'] : []),
+    ...(context.policy?.layers.flatMap(({ id, settings: { headers } }) =>
+      headers === undefined ? [] : [id, headers],
+    ) ?? []),
   ]
   return {
     context,

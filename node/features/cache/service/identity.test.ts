@@ -46,3 +46,28 @@ test('must-revalidate does not make the response to an authenticated request pub
   site.fill('/own', [`${fresh}, must-revalidate`], 'body', 'Authorization: Bearer a')
   t.false(site.hits('/own', 'Authorization: Bearer b'))
 })
+
+const withPolicy = (policy: object): Site =>
+  new Site({ cache: { enabled: false } }, undefined, {
+    sites: [{ name: 'shop', hosts: ['shop.test'], cache: {}, ...policy }],
+  })
+
+test('the cache of a site comes after its guards, and a write invalidates it', (t) => {
+  const site = withPolicy({ paths: [{ path: '/once', rateLimit: { requests: 1, per: '1h' } }] })
+  for (const path of ['/a', '/once']) site.fill(path)
+  t.deepEqual([site.hits('/a'), site.hits('/once')], [true, false])
+  site.fill('DELETE /a')
+  t.false(site.hits('/a'))
+})
+
+test('a header that a site sets from a cookie is in the key, and its client CA makes requests authenticated', (t) => {
+  const site = withPolicy({
+    headers: { setRequest: [{ name: 'X-User', value: '${cookie.id}', variables: true }] },
+    paths: [{ path: '/own', access: { clientAuthority: 'ca', certificateOptional: true } }],
+  })
+  for (const path of ['/a', '/own']) site.fill(path, [fresh], 'body', 'Cookie: id=a')
+  t.deepEqual(
+    [site.hits('/a', 'Cookie: id=a'), site.hits('/a', 'Cookie: id=b'), site.hits('/own', 'Cookie: id=a')],
+    [true, false, false],
+  )
+})

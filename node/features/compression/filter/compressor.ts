@@ -5,7 +5,7 @@ import type { FilterContext, FilterExchange } from '../../../traffic/proxy/http/
 import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import type { BodyStream } from '../../../traffic/proxy/http/stream.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { nestedHeaderEdits, settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { Capacity } from './capacity.ts'
 import type { Encoding } from './counters.ts'
 import { suffixStart, weakenEtag } from './entity-tags.ts'
@@ -53,11 +53,11 @@ export class Compressor {
 
   /** The same for the cache; also undefined if the route's header or body edits could affect a stored variant. */
   static forStoredVariants(context: FilterContext): Compressor | undefined {
-    const interferes = [context.listener.plan.headerEdits, context.route?.headerEdits].some(
+    const interferes = nestedHeaderEdits(context).some(
       (edits) =>
-        (edits?.removeResponseMatching?.length ?? 0) > 0 ||
-        edits?.removeResponse?.some((name) => /^(content-(type|encoding)|vary)$/i.test(name)) ||
-        edits?.setResponse?.some(({ name, value }) =>
+        (edits.removeResponseMatching?.length ?? 0) > 0 ||
+        edits.removeResponse?.some((name) => /^(content-(type|encoding)|vary)$/i.test(name)) ||
+        edits.setResponse?.some(({ name, value }) =>
           /^(content-(type|encoding)|etag|accept-ranges|vary):|^cache-control:.*no-transform/i.test(`${name}:${value}`),
         ),
     )

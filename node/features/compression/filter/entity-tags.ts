@@ -59,7 +59,8 @@ export const restoreEntityTags: FilterFactory = ({ listener: { plan } }) => {
   if (!compresses.has(plan))
     compresses.set(
       plan,
-      [plan, ...plan.routes].some(({ settings: { compression } }) => compression && compression.enabled !== false),
+      plan.siteNeeds?.filters.includes('compression') === true ||
+        [plan, ...plan.routes].some(({ settings: { compression } }) => compression && compression.enabled !== false),
     )
   return compresses.get(plan) === true ? restoring : undefined
 }

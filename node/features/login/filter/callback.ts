@@ -10,6 +10,7 @@ import { Providers, type Provider } from './providers.ts'
 import { challengeOf, failurePage, statusOf, type LoginFailure } from './replies.ts'
 import { hostOf } from './seal.ts'
 import { sessionCookies, sessionTooLarge } from './session-cookies.ts'
+import { errorPagesOf } from '../../../traffic/proxy/http/error-pages.ts'
 
 /** Of one login. Browsers follow 20 redirects, and a pass through the provider takes up to four. */
 const maxRestarts = 3
@@ -143,9 +144,7 @@ class Callback {
   #fail(failure: LoginFailure): number {
     const gate = this.#gate
     const fields = (failure === 'invalid' ? challengeOf(gate) : '') + this.#endLogin
-    const hasOwnPage = this.#context.listener.plan.errorPages.some(({ statuses }) =>
-      statuses.includes(statusOf(failure)),
-    )
+    const hasOwnPage = errorPagesOf(this.#context).customPage(statusOf(failure)) !== undefined
     const page = hasOwnPage
       ? gate.reply(failure, fields)
       : failurePage(failure, this.#url.origin + this.#target, fields)

@@ -15,15 +15,14 @@ import type { Head } from '../../../traffic/proxy/http/message/head.ts'
 import { pathEndOf } from '../../../traffic/proxy/route/path.ts'
 import type { RoutePlan } from '../../../traffic/proxy/route/plan.ts'
 import { same } from '../../../traffic/proxy/route/rules.ts'
-import type { ListenerPlan } from '../../../traffic/proxy/route/table.ts'
-import { Gate } from '../../auth/filter/exports.ts'
-import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
+import { Gate, requirementsOf } from '../../auth/filter/exports.ts'
 import { isCrossSite, redirectTo, usesHttps } from './browser.ts'
 import { serveCallback, type Candidate } from './callback.ts'
 import { originalRequest, removeLoginCookies } from './cookies.ts'
 import { Providers } from './providers.ts'
 import { hostOf } from './seal.ts'
 import { deleteSessionCookies } from './session-cookies.ts'
+import { partsOf } from '../../../config/sites/policy.ts'
 
 const releasing = {
   onFinish(exchange: FilterExchange): void {
@@ -40,11 +39,14 @@ export const loginEndpoints: FilterFactory = (context) => {
   const plans = names.flatMap((name) => providers.get(name)?.plan ?? [])
   const paths = [...new Set(plans.flatMap(({ callbackPath, logoutPath }) => [callbackPath, logoutPath]))].map(ascii)
   // The guard still needs the cookies, and removes them itself.
-  const isGuarded = names.includes(settingsOf(context, 'auth')?.provider ?? '')
-  const { route } = context
-  const mayReroute = route?.rewrite?.last === true || (route?.settings.scripts ?? plan.settings.scripts) !== undefined
+  const guards = [...requirementsOf(context).keys()].filter((name) => names.includes(name)).length
+  const isGuarded = guards > 0
+  const { route, policy } = context
+  const hasScripts = [plan, route, ...(policy?.layers ?? [])].some((owner) => owner?.settings.scripts !== undefined)
+  // A second guard, or that of the next route, comes after the cookies were removed.
+  const keepsOriginal = guards > 1 || route?.rewrite?.last === true || hasScripts
   return {
-    ...(mayReroute && { ...releasing, onReroute: () => releasing }),
+    ...(keepsOriginal && { ...releasing, onReroute: () => releasing }),
     onRequestHead(exchange, head) {
       if (plan.redirectToHttps > 0 && !exchange.client.secure) return Verdict.continue
       const pathEnd = pathEndOf(head.buffer, head.targetStart, head.targetEnd)
@@ -53,7 +55,7 @@ export const loginEndpoints: FilterFactory = (context) => {
         const verdict = serve(context, exchange, head, names, paths[i]!.toString('latin1'))
         if (verdict !== Verdict.continue) return verdict
       }
-      if (mayReroute && exchange.reroutes === 0) originalRequest.set(exchange, head.retain())
+      if (keepsOriginal && exchange.reroutes === 0) originalRequest.set(exchange, head.retain())
       if (!isGuarded) removeLoginCookies(head)
       return Verdict.continue
     },
@@ -61,8 +63,11 @@ export const loginEndpoints: FilterFactory = (context) => {
 }
 
 /** Whether a request to this host can need a login at the provider. On other hosts, its paths are the application's. */
-function guardsHost({ settings, routes }: ListenerPlan, provider: string, host: string): boolean {
-  const uses = ({ auth }: RoutePlan['settings']): boolean => auth?.provider === provider && auth.enabled !== false
+function guardsHost({ listener, policy }: FilterContext, provider: string, host: string): boolean {
+  const { settings, routes } = listener.plan
+  const uses = ({ auth }: Partial<RoutePlan['settings']>): boolean =>
+    auth?.provider === provider && auth.enabled !== false
+  if (policy?.layers.some(({ site }) => partsOf(site).some(uses)) === true) return true
   return uses(settings) || routes.some((route) => uses(route.settings) && matchesHost(route, host))
 }
 
@@ -87,8 +92,9 @@ function serve(
 ): number {
   const candidates = names.flatMap((name) => {
     const provider = Providers.of(context.runtime).get(name)
-    if (provider === undefined || !guardsHost(context.listener.plan, name, hostOf(head))) return []
-    return [{ provider, gate: new Gate(context, name, []) }]
+    if (provider === undefined || !guardsHost(context, name, hostOf(head))) return []
+    const layer = context.policy?.layers.find(({ settings }) => settings.auth?.provider === name)
+    return [{ provider, gate: new Gate({ ...context, layer }, name, []) }]
   })
   const callbacks = candidates.filter(({ provider }) => provider.plan.callbackPath === path)
   if (callbacks.length > 0) return serveCallback(context, exchange, head, callbacks)

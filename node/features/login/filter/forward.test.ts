@@ -266,3 +266,26 @@ test('a pool that a Kubernetes controller must be able to remove cannot be the s
   const document = { ...checked.document, pools: [web!, { ...sso!, managedBy: 'kubernetes/a/Service/b/c' }] }
   t.like(protectManaged(document, document), { problems: [{ field: '/authProviders/forward/0/pool' }] })
 })
+
+test('the providers of a site and a listener are both asked, and the client gets the cookies of each once', (t) => {
+  const checked = validateDocument({
+    ...documentOf({}),
+    authProviders: {
+      forward: ['sso', 'outer'].map((name) => ({ name, pool: 'sso', path: `/${name}`, identityHeaders: ['X-User'] })),
+    },
+    sites: [{ name: 'app', hosts: ['app'], auth: { provider: 'outer' } }],
+  })
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  const proxy = new FakeProxy(checked.document)
+  const forward = new Map(checked.document.authProviders!.forward.map((one) => [one.name, one]))
+  proxy.runtime.channels.setState(loginChannel, { forward, oidc: new Map() })
+  const { client } = ask(proxy, request())
+  for (const name of ['outer', 'sso']) {
+    t.true(proxy.last.sent.startsWith(`GET /${name} `))
+    proxy.last.receives(response('200 OK', `Connection: close\r\nX-User: ${name}\r\nSet-Cookie: ${name}=1\r\n`))
+    proxy.last.connects()
+  }
+  t.deepEqual(proxy.last.sent.match(/X-User.*/g), ['X-User: sso'])
+  proxy.last.receives(response('200 OK'))
+  t.deepEqual(client.sent.match(/(?<=Set-Cookie: ).*/g), ['sso=1', 'outer=1'])
+})

@@ -40,7 +40,8 @@ const nothing: Buffer = Buffer.alloc(0)
 const crlf = ascii('\r\n')
 const noClaims = {}
 
-const checks = new ExchangeSlot<Check>()
+/** By `Gate.position`, because a site and a route can each have a provider. */
+const checkSlots = [new ExchangeSlot<Check>()]
 const loads = new WeakMap<Runtime, Map<string, { checks: number }>>()
 
 /** What the checks of one route share. */
@@ -65,6 +66,7 @@ export const forwardGuard: GuardFactory = (context, gate) => {
     lead: ascii(`${to}: `),
   }))
   const guard: Guard = { context, gate, provider, identityNames, renamed, load: loadOf(runtime, provider.name) }
+  const checks = (checkSlots[gate.position] ??= new ExchangeSlot())
   const start = startOf(provider)
   const timeoutMs = durationMs(provider.authTimeout)
   const addCookies = (exchange: FilterExchange, head: Head): void =>

@@ -8,7 +8,7 @@ import { isNavigation, originOf, returnTargetOf, usesHttps } from './browser.ts'
 import type { Outcome, SessionData } from './channel.ts'
 import { originalRequest, removeLoginCookies } from './cookies.ts'
 import { Providers, type Provider } from './providers.ts'
-import { addCookiesToReply, addCookiesToResponse, renewals } from './renewal.ts'
+import { addCookiesToReply, addCookiesToResponse, renewals, renewedSession } from './renewal.ts'
 import { challengeOf } from './replies.ts'
 import { sessionCookies, sessionTooLarge } from './session-cookies.ts'
 import { sessionOf, type Session } from './sessions.ts'
@@ -46,8 +46,8 @@ class Guard {
     const { plan, sessions } = this.#provider
     const nowEpochMs = Date.now()
     // An earlier route of this request has used the refresh token already.
-    const renewal = renewals.get(exchange)
-    if (renewal?.sessions === sessions) return this.#admit(exchange, head, renewal.session)
+    const renewed = renewedSession(exchange, sessions)
+    if (renewed !== undefined) return this.#admit(exchange, head, renewed)
     const session = sessions.find(
       originalRequest.get(exchange) ?? head,
       usesHttps(head, exchange.client),
@@ -116,7 +116,7 @@ class Guard {
       return this.#gate.deny(exchange, 'forbidden')
     }
     const session = sessionOf(data, original)
-    renewals.set(exchange, { sessions, session, cookies: cookies.lines })
+    renewals.set(exchange, [...(renewals.get(exchange) ?? []), { sessions, session, cookies: cookies.lines }])
     return this.#admit(exchange, head, session)
   }
 }

@@ -12,19 +12,28 @@ interface Renewal {
   readonly cookies: string
 }
 
-export const renewals = new ExchangeSlot<Renewal>()
+/** At most one for each provider. */
+export const renewals = new ExchangeSlot<readonly Renewal[]>()
+
+export function renewedSession(exchange: FilterExchange, sessions: Sessions): Session | undefined {
+  const all = renewals.get(exchange)
+  if (all !== undefined) for (const renewal of all) if (renewal.sessions === sessions) return renewal.session
+  return undefined
+}
 
 /** A CDN that knows one of these ignores Cache-Control (RFC 9213 §2.2). */
 const targetedFields = ['cdn-cache-control', 'surrogate-control'].map(ascii)
 
 export function addCookiesToReply(exchange: FilterExchange, head: Head): void {
-  const renewal = renewals.get(exchange)
-  if (renewal === undefined) return
-  const { sessions, session, cookies } = renewal
+  const all = renewals.get(exchange)
+  if (all !== undefined) for (const renewal of all) addCookies(head, renewal)
+}
+
+function addCookies(head: Head, { sessions, session, cookies }: Renewal): void {
   // A slow response must not replace the cookies of a later refresh or login.
   if (Date.now() >= session.dueEpochMs || sessions.hasEnded(session)) return
-  // After a change of route, the guards of both routes call this.
-  if (exchange.reroutes > 0 && head.added.subarray(0, head.addedLength).includes(cookies)) return
+  // Every OIDC guard that the request has passed calls this.
+  if (head.added.subarray(0, head.addedLength).includes(cookies)) return
   // A shared cache would give the session to other users.
   head.addLines(ascii(`${cookies}Cache-Control: private\r\n`))
 }

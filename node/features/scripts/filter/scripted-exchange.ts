@@ -21,6 +21,7 @@ import { HeadFields, linesOf } from './head-fields.ts'
 import { HeldBody } from './held-body.ts'
 import { ResponseText } from './response-text.ts'
 import type { WorkerScripts } from './worker-scripts.ts'
+import { errorPagesOf } from '../../../traffic/proxy/http/error-pages.ts'
 
 /** The scripts of one route, in order. */
 export interface RouteScripts {
@@ -167,7 +168,7 @@ export class ScriptedExchange {
     if (failure === undefined) exchange.reply(localReplyOf(reply!))
     else {
       if (code === 'script-failed') this.#record(run, failure)
-      exchange.reply(this.#route.context.listener.errorPages.responseFor(code)!, code)
+      exchange.reply(errorPagesOf(this.#route.context).responseFor(code)!, code)
     }
     return true
   }

@@ -9,21 +9,26 @@ import { isEngineLoaded } from '../engine/sandbox.ts'
 import { Script } from '../engine/script.ts'
 import { ScriptedExchange, type RouteScripts } from './scripted-exchange.ts'
 import { workerScriptsOf } from './worker-scripts.ts'
+import type { Layer } from '../../../config/sites/policy.ts'
 
 const slot = new ExchangeSlot<ScriptedExchange>()
 
 /** A script cannot let a request past a route that denies it. */
-function namesOf({ listener, route }: FilterContext): string[] {
+function namesOf({ listener, route, policy }: FilterContext): string[] {
   if (isDenyRoute(route)) return []
-  return [...new Set([...(listener.plan.settings.scripts ?? []), ...(route?.settings.scripts ?? [])])]
+  return [
+    ...new Set([listener.plan, ...(policy?.layers ?? []), route].flatMap((owner) => owner?.settings.scripts ?? [])),
+  ]
 }
 
 export const scripts: FilterFactory = (context) => {
   const names = namesOf(context)
   if (names.length === 0) return undefined
   const ofListener = context.listener.plan.settings.scripts ?? []
+  const layerWith = (name: string): Layer | undefined =>
+    context.policy?.layers.find(({ settings }) => settings.scripts?.includes(name))
   const rules = names.map((name) =>
-    fieldRule(context, ofListener.includes(name) ? 'listener' : 'route', 'scripts', name),
+    fieldRule(context, ofListener.includes(name) ? 'listener' : (layerWith(name) ?? 'route'), 'scripts', name),
   )
   const route: RouteScripts = { context, worker: workerScriptsOf(context.runtime), names, rules }
   return {
@@ -61,13 +66,15 @@ function usesScripts(plan: ListenerPlan): boolean {
   if (!hasScripts.has(plan))
     hasScripts.set(
       plan,
-      [plan, ...plan.routes].some(({ settings }) => settings.scripts !== undefined),
+      plan.siteNeeds?.filters.includes('scripts') === true ||
+        [plan, ...plan.routes].some(({ settings }) => settings.scripts !== undefined),
     )
   return hasScripts.get(plan)!
 }
 
 /** On every route of a listener with scripts, because a script may send its request to any of them. */
-export const scriptResponses: FilterFactory = ({ listener }) => (usesScripts(listener.plan) ? responseHooks : undefined)
+export const scriptResponses: FilterFactory = (context) =>
+  usesScripts(context.listener.plan) || namesOf(context).length > 0 ? responseHooks : undefined
 
 /** Compiles QuickJS with a script of its own. A configured script takes memory, so it is loaded at its first request. */
 export const preloadScriptEngine: Preload = (listeners) => {

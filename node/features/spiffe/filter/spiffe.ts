@@ -10,6 +10,9 @@ import type { ConnectionFilter } from '../../../traffic/proxy/runtime/connection
 import { clientSvidOf, type ClientSvid } from '../../../traffic/proxy/transport/client-svid.ts'
 import { matchesSpiffeId } from '../../../base/x509/spiffe-id.ts'
 import { spiffeMessages } from '../messages/en.ts'
+import { redirectTest } from '../../../traffic/proxy/filters/core/layers.ts'
+import { authoritiesOf } from '../../../traffic/proxy/route/site-needs.ts'
+import { hostAuthorities } from '../../../traffic/proxy/tls/client-certificate.ts'
 
 /** It must follow `access`, which refuses a connection that the CA of another host has verified. */
 export const spiffe: FilterFactory = (context) => {
@@ -18,17 +21,23 @@ export const spiffe: FilterFactory = (context) => {
   const { allow = [], header } = settings
   const rule = ruleOf(context, 'spiffe', ['allow'])
   const name = header === undefined ? undefined : { written: ascii(header), lower: ascii(header.toLowerCase()) }
+  const { layer, route, policy } = context
+  const isRedirect = layer && redirectTest(context)
+  // An exception can lift a site's `access` and keep its `spiffe`.
+  const authorities = layer && [undefined, route?.settings.access?.clientAuthority, ...authoritiesOf(layer.site)]
   return {
     rules: [rule],
     onRequestHead(exchange, head) {
-      const svid = clientSvidOf(exchange.client.connection.tls)
+      const { tls } = exchange.client.connection
+      if (tls === undefined && isRedirect?.(exchange) === true) return Verdict.continue
+      const svid = authorities?.includes(tls && hostAuthorities.get(tls)) === false ? undefined : clientSvidOf(tls)
       if (svid?.id === undefined || !matchesSpiffeId(allow, svid.id)) {
         exchange.trail.explain(rule, () => refusalOf(svid))
         exchange.fail('spiffe-denied')
         return Verdict.replied
       }
       if (name === undefined) return Verdict.continue
-      if (exchange.reroutes > 0) head.removeAdded(name.lower)
+      if (exchange.reroutes > 0 || policy !== undefined) head.removeAdded(name.lower)
       head.add(name.written, svid.idBytes)
       return Verdict.continue
     },

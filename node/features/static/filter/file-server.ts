@@ -16,6 +16,8 @@ import { OtherRoutes, type Access } from './other-routes.ts'
 import { directPathOf, encodePath, filePathOf, hasDotFile, otherFormsOf, queryOf, requestPathOf } from './paths.ts'
 import { StaticFile, type Entry, type Root } from './root.ts'
 import { pathOfStep, stepsOf, type Step } from './steps.ts'
+import { GuardedPaths } from '../../../traffic/proxy/filters/core/guarded-paths.ts'
+import { errorPagesOf } from '../../../traffic/proxy/http/error-pages.ts'
 
 const moved = localReply(301, '', '')
 const allowLine = ascii('Allow: GET, HEAD\r\n')
@@ -38,6 +40,7 @@ export class FileServer {
   readonly #steps: readonly Step[]
   readonly #types: ReadonlyMap<string, string>
   readonly #otherRoutes: OtherRoutes
+  readonly #guardedPaths: GuardedPaths | undefined
   readonly #asFile: Presentation
   readonly #asFallback: Presentation
   readonly #asMaintenance: Presentation
@@ -63,6 +66,7 @@ export class FileServer {
       ? new Map([...builtInTypes, ...mimeTypes.map(({ extension, type }) => [extension, type] as const)])
       : builtInTypes
     this.#otherRoutes = new OtherRoutes(context)
+    this.#guardedPaths = GuardedPaths.of(context)
     this.#hasPool = context.pools.length > 0 || Boolean(context.route!.poolMap)
     this.#needsIndex = settings.tryFiles !== undefined || (!this.#hasPool && settings.fallback === undefined)
     const retryAfter = context.pools[0]?.plan.health.maintenance?.retryAfter
@@ -109,7 +113,7 @@ export class FileServer {
       this.#counters[Result.pool]!++
       return Verdict.continue
     }
-    this.#notFound ??= this.#context.listener.errorPages.withStatus('file-not-found', this.#settings.status ?? 404)
+    this.#notFound ??= errorPagesOf(this.#context).withStatus('file-not-found', this.#settings.status ?? 404)
     return this.#refuse(exchange, 'file-not-found', staticFilesMessages.notFound, this.#notFound)
   }
 
@@ -155,6 +159,8 @@ export class FileServer {
     }
     if (suffix !== undefined && prefix !== '' && this.#isGuardedBelow(prefix, file, exchange, head, search))
       return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
+    if (this.#guardedPaths !== undefined && this.#isGuardedBySite(this.#guardedPaths, file, head, search))
+      return this.#refuse(exchange, 'file-forbidden', staticFilesMessages.guarded)
     const presentation = kind === 'fallback' ? this.#fallbackPresentation() : this.#asFile
     if (presentation.status === 200 && head.method !== Method.get && head.method !== Method.head)
       return this.#settings.maintenance
@@ -191,6 +197,27 @@ export class FileServer {
     return 'open'
   }
 
+  /** An index name, a suffix or a fallback counts as a rewrite. A link does not keep the request's exceptions. */
+  #isGuardedBySite(
+    paths: GuardedPaths,
+    file: StaticFile,
+    head: Head,
+    { step, requestPath, filePath }: Search,
+  ): boolean {
+    const found = pathOfStep(this.#steps[step]!, filePath)!
+    const { realPath } = file.facts
+    if (found === filePath && realPath === found && !file.hasOtherForms) return false
+    const isGuarded = (path: string | undefined, isLink: boolean): boolean =>
+      path !== undefined &&
+      [path, ...otherFormsOf(path)].some((form) =>
+        paths.isGuarded(head, ascii(encodePath(form)), !isLink || form !== path),
+      )
+    return [...new Set([found, realPath])].some((name) => {
+      const direct = filePath && requestPath && directPathOf(name, requestPath, filePath)
+      return isGuarded(direct, name.normalize() !== found.normalize()) || (name !== direct && isGuarded(name, false))
+    })
+  }
+
   /** For a candidate such as `/cache$path`. A guard on all of `/cache` does not count: the candidate is meant to lead there. */
   #isGuardedBelow(prefix: string, file: StaticFile, exchange: FilterExchange, head: Head, search: Search): boolean {
     const isGuarded = (name: string): boolean => {
@@ -208,7 +235,7 @@ export class FileServer {
     this.#counters[code === 'file-unavailable' ? Result.failed : Result.refused]!++
     exchange.trail.explain(this.rule, detail)
     const lines = code === 'method-not-allowed' ? allowLine : undefined
-    exchange.reply(reply ?? this.#context.listener.errorPages.responseFor(code)!, code, lines)
+    exchange.reply(reply ?? errorPagesOf(this.#context).responseFor(code)!, code, lines)
     return Verdict.replied
   }
 }

@@ -226,3 +226,24 @@ test('a Korean name is found in both Unicode forms, and a deny route in either f
     }
   }
 })
+
+test('no index name, suffix, link or fallback leads to a file that a site guards', async (t) => {
+  const directory = writeSite(t)
+  symlinkSync('private/key.txt', join(directory, 'key'))
+  const files = { directory, tryFiles: ['$path', '$path.html', '$path/'], fallback: '/private/index.html' }
+  const routes = [
+    { name: 'below', paths: ['/files'], rewrite: { prefix: '/' }, static: files },
+    { name: 'all', static: files },
+  ]
+  const paths = ['/private', '/secret.html', '/shut/index.html'].map((path) => ({ path, deny: true }))
+  const proxy = new FakeProxy({
+    haechi: 1,
+    listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes }],
+    sites: [{ name: 'a', hosts: ['a'], paths }],
+  })
+  for (const prefix of ['', '/files']) {
+    for (const path of ['/shut/', '/secret', '/key', '/missing'])
+      t.regex(await get(proxy, prefix + path), /^HTTP\/1.1 403/, path)
+    for (const path of ['/docs/', '/about']) t.regex(await get(proxy, prefix + path), /^HTTP\/1.1 200/, path)
+  }
+})

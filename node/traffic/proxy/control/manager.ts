@@ -433,11 +433,11 @@ class Manager implements Proxy {
   }
 
   /** Makes the document's table the active one, in the last step. `isEdit`: only members have changed. */
-  *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps {
+  *#compile(revision: number, document: ConfigurationDocument, isEdit: boolean): Steps<{ changesListeners: boolean }> {
     const opened = this.#options.openSecrets?.(document) ?? document
     for (const map of document.maps ?? []) yield* compileMap(map)
     if (!isEdit && this.#options.prepareDocument !== undefined) yield* this.#options.prepareDocument(document)
-    const { table: compiled, members } = yield* this.#compiler.compile(revision, opened)
+    const { table: compiled, members, changesListeners } = yield* this.#compiler.compile(revision, opened)
     this.#filterMemory.settle()
     yield
     const table = this.#concurrencyLimits.configure(
@@ -452,6 +452,7 @@ class Manager implements Proxy {
     if (!isEdit) this.#options.onDocument?.(document)
     this.#configureSessions(isEdit)
     if (table.listeners.some(({ filters }) => filters.accessLog !== undefined)) this.#accessLog.start()
+    return { changesListeners }
   }
 
   #configureSessions(isEdit: boolean): void {
@@ -471,8 +472,8 @@ class Manager implements Proxy {
   applyMembers(document: ConfigurationDocument): Promise<unknown> {
     const work = this.#working.then(async (): Promise<unknown> => {
       const isEdit = this.#document !== undefined && differInMembersOnly(this.#document, document)
-      await inSlices(this.#compile(this.#table.revision, document, isEdit))
-      return isEdit ? this.#applyTableOn(this.#threads, 'members') : this.#applyTableOnAll()
+      const { changesListeners } = await inSlices(this.#compile(this.#table.revision, document, isEdit))
+      return isEdit && !changesListeners ? this.#applyTableOn(this.#threads, 'members') : this.#applyTableOnAll()
     })
     this.#working = work.catch(() => undefined)
     return work

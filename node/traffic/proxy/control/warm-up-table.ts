@@ -38,6 +38,7 @@ export function warmUpTable(traits: Partial<Traits> = { plain: true }): RouteTab
         ...(traits.cookie && { persistence: { type: 'cookie' } }),
       },
     ],
+    ...(traits.sites && { sites: [{ name, hosts, paths: [{ path: '/page', maxRequestBodyBytes: 1_000_000 }] }] }),
     listeners: [
       ...(traits.plain ? [{ name: 'plain', port: 1, ...listener }] : []),
       ...(traits.tls ? [{ name: 'tls', port: 2, ...listener, ...https }] : []),

@@ -2,16 +2,18 @@
 import type { FilterExchange, FilterFactory } from '../http/filter.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
+import { authoritiesOf } from '../route/site-needs.ts'
 
 /** How long clients may remember the advertisement. One that finds the port closed uses TCP. */
 const maxAgeSeconds = 86_400
 
 const name = ascii('alt-svc')
 
-export const altSvc: FilterFactory = ({ listener, route }) => {
+export const altSvc: FilterFactory = ({ listener, route, policy }) => {
   const { http3, port } = listener.plan
   // QUIC handshakes do not ask for the client certificates of single hosts.
   if (!http3 || route?.settings.access?.clientAuthority !== undefined) return undefined
+  if (policy?.layers.some(({ site }) => authoritiesOf(site).length > 0) === true) return undefined
   const line = ascii(`Alt-Svc: h3=":${port}"; ma=${maxAgeSeconds}\r\n`)
   const advertise = ({ client }: FilterExchange, head: Head): void => {
     // A field in the overlay comes from a header edit, which takes precedence.

@@ -18,15 +18,14 @@ export const checkedHeaders: FilterFactory = ({ listener: { plan } }) => {
 }
 
 /** The header names that route matches, rate limits and authentication read, in lower case. */
-function checkedNames({ routes, filters, auth }: ListenerPlan): string[] {
+function checkedNames({ routes, filters, auth, siteNeeds }: ListenerPlan): string[] {
+  const rates = [filters.rate, ...filters.routeRates, ...(siteNeeds?.rateKeys ?? [])]
   const names = new Set([
     ...routes.flatMap(({ headers }) => headers.map(({ name }) => name)),
     ...(routes.some(({ cookies }) => cookies.length > 0) ? ['cookie'] : []),
-    ...[filters.rate, ...filters.routeRates].map((rate) => rate?.header ?? ''),
+    ...rates.map((rate) => rate?.header ?? ''),
     ...routes.flatMap(({ values }) => values.flatMap(({ name }) => headersIn(name))),
-    ...[filters.rate, ...filters.routeRates].flatMap((rate) =>
-      rate?.value === undefined ? [] : headersIn(rate.value),
-    ),
+    ...rates.flatMap((rate) => (rate?.value === undefined ? [] : headersIn(rate.value))),
     ...(auth?.credentialHeaders ?? []),
   ])
   return [...names].filter((name) => name !== '')

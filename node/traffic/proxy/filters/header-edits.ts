@@ -1,4 +1,4 @@
-/** Sets and removes the headers that a listener or route names. Values are prepared when the table is applied. */
+/** Sets and removes the headers that a listener, site or route names. Values are prepared when the table is applied. */
 import type { Regex } from '../../../config/values/regex.ts'
 import { ExchangeSlot } from '../http/exchange-slot.ts'
 import { Verdict, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
@@ -7,6 +7,7 @@ import { FieldKind, fieldStride, type Head } from '../http/message/head.ts'
 import { AddedFields, EvaluatedFields, needsEvaluation, type Field } from './core/added-fields.ts'
 import { compileNamePatterns, matchesName } from './core/name-patterns.ts'
 import { removeTrailers } from './core/trailers.ts'
+import { nestedHeaderEdits } from './core/settings.ts'
 
 /** The evaluated response fields. The request's head is gone when the response arrives. */
 const responseLines = new ExchangeSlot<readonly string[]>()
@@ -100,12 +101,12 @@ export const removeHeaders: FilterFactory = (context) => {
   }
 }
 
-function patternsOf({ listener, route }: FilterContext, side: 'Request' | 'Response'): Regex[] {
-  return [listener.plan, route].flatMap((owner) => compileNamePatterns(owner?.headerEdits?.[`remove${side}Matching`]))
+function patternsOf(context: FilterContext, side: 'Request' | 'Response'): Regex[] {
+  return nestedHeaderEdits(context).flatMap((edits) => compileNamePatterns(edits[`remove${side}Matching`]))
 }
 
-function responseFields({ listener, route }: FilterContext): Field[] {
-  return [listener.plan, route].flatMap((owner) => owner?.headerEdits?.setResponse ?? [])
+function responseFields(context: FilterContext): Field[] {
+  return nestedHeaderEdits(context).flatMap((edits) => edits.setResponse ?? [])
 }
 
 /** Who made a response. */
@@ -137,24 +138,27 @@ function forStatus(set: readonly Field[], status: string): Field[] {
   return applying.filter(({ append }, index) => append === true || replaced.indexOf(replaced[index]!) === index)
 }
 
-/** The edits of the listener and the route. A field that the route sets or removes is not taken from the listener. */
+/** A field that an inner level, such as the route, sets or removes is not taken from an outer one. */
 function editsOf(
-  { listener, route }: FilterContext,
+  context: FilterContext,
   side: 'Request' | 'Response',
   origin: Origin = 'member',
   status?: string,
 ): { set: Field[]; remove: Buffer[] } {
-  const [outer, inner] = [listener.plan.headerEdits, route?.headerEdits].map((edits) => {
-    const listed: readonly Field[] = edits?.[`set${side}`] ?? []
+  const levels = nestedHeaderEdits(context).map((edits) => {
+    const listed: readonly Field[] = edits[`set${side}`] ?? []
     const all = origin === 'member' ? listed : listed.filter(({ membersOnly }) => membersOnly !== true)
     const set = status === undefined ? all : forStatus(all, status)
     const replaced = set.filter(({ append }) => append !== true)
-    const names = [...replaced.map(({ name }) => name), ...(edits?.[`remove${side}`] ?? [])]
+    const names = [...replaced.map(({ name }) => name), ...(edits[`remove${side}`] ?? [])]
     return { set, names: names.map((name) => name.toLowerCase()) }
   })
   return {
-    set: [...outer!.set.filter(({ name }) => !inner!.names.includes(name.toLowerCase())), ...inner!.set],
-    remove: [...new Set([...outer!.names, ...inner!.names])].map(ascii),
+    set: levels.reduce<Field[]>(
+      (outer, { set, names }) => [...outer.filter(({ name }) => !names.includes(name.toLowerCase())), ...set],
+      [],
+    ),
+    remove: [...new Set(levels.flatMap(({ names }) => names))].map(ascii),
   }
 }
 

@@ -1,7 +1,7 @@
-/** Replies 429 to a request that exceeds the rate limit of its route, or then that of its listener. */
+/** Replies 429 to a request that exceeds a rate limit of its path, route, site or listener. */
 import { refusalMessages } from '../../../../messages/en/refusal.ts'
 import type { Message } from '../../../../messages/message.ts'
-import { Verdict, type FilterFactory } from '../http/filter.ts'
+import { Verdict, type FilterContext, type FilterExchange, type FilterFactory } from '../http/filter.ts'
 import { FieldKind, type Head } from '../http/message/head.ts'
 import { clientMatcher } from './core/client-networks.ts'
 import { settingsOf } from './core/settings.ts'
@@ -10,26 +10,61 @@ import { scopeOf } from '../http/variables.ts'
 import type { RequestScope } from '../route/request-scope.ts'
 import { alternativeReadings } from '../route/request-values.ts'
 import { TextTemplate } from '../variables/template.ts'
+import { hasPassed, isCountedByGroup } from './core/layers.ts'
+import { layerPlanOf } from '../route/site-table.ts'
+import { errorPagesOf } from '../http/error-pages.ts'
+import type { Layer } from '../../../config/sites/policy.ts'
+import { limitOf, type Limit } from '../runtime/admission.ts'
+
+interface OwnedLimit {
+  readonly limit: Limit
+  readonly owner: Layer | 'route' | 'listener'
+}
+
+/** The narrowest comes first, so that the requests which it refuses do not use up a wider one. */
+function limitsOf(context: FilterContext): OwnedLimit[] {
+  const { listener, route, policy } = context
+  const { admission, plan } = listener
+  const own = admission
+    .requestLimits(route === undefined ? -1 : plan.routes.indexOf(route))
+    .map((limit): OwnedLimit => ({ limit, owner: limit.plan === plan.filters.rate ? 'listener' : 'route' }))
+  const ofLayers = (policy?.layers ?? [])
+    .filter(({ settings }) => settings.rateLimit !== undefined)
+    .filter((layer) => !isCountedByGroup({ ...context, layer }, (one) => (one.layer?.settings ?? route)?.rateLimit))
+    .map((layer) => ({ limit: limitOf(layerPlanOf(layer).rate)!, owner: layer }))
+    .reverse()
+  return [
+    ...ofLayers.filter(({ owner }) => owner.path !== undefined),
+    ...own.filter(({ owner }) => owner === 'route'),
+    ...ofLayers.filter(({ owner }) => owner.path === undefined),
+    ...own.filter(({ owner }) => owner === 'listener'),
+  ]
+}
 
 export const rateLimit: FilterFactory = (context) => {
-  const { listener, route } = context
-  const { admission, errorPages, plan } = listener
-  const limits = admission.requestLimits(route === undefined ? -1 : plan.routes.indexOf(route))
-  if (limits.length === 0) return undefined
-  const rules = limits.map((limit) =>
-    fieldRule(context, limit.plan === plan.filters.rate ? 'listener' : 'route', 'rateLimit', limit.plan.values),
-  )
+  const owned = limitsOf(context)
+  if (owned.length === 0) return undefined
+  const { admission } = context.listener
+  const errorPages = errorPagesOf(context)
+  const limits = owned.map(({ limit }) => limit)
+  const rules = owned.map(({ limit, owner }) => fieldRule(context, owner, 'rateLimit', limit.plan.values))
   const templates = limits.map(({ plan: { value } }) => (value === undefined ? undefined : new TextTemplate(value)))
-  const isExempt = clientMatcher(settingsOf(context, 'access')?.limitExempt)
+  const exemptions = owned.map(({ owner }) =>
+    owner === 'listener'
+      ? undefined
+      : clientMatcher((owner === 'route' ? settingsOf(context, 'access') : owner.settings.access)?.limitExempt),
+  )
+  const hasExemptions = exemptions.some((one) => one !== undefined)
+  const wasCounted = (exchange: FilterExchange, { owner }: OwnedLimit): boolean =>
+    owner === 'listener' ||
+    (owner === 'route' ? exchange.earlierRoutes.includes(context.route) : hasPassed(exchange, owner, 'rateLimit'))
   return {
     rules,
     onRequestHead(exchange, head) {
       const source = (exchange.source ??= admission.sourceOf(exchange.client.addressText))
       for (let i = 0; i < limits.length; i++) {
-        // A request that comes from another route has been counted by that route's limit and by the listener's.
-        if (exchange.reroutes > 0 && (limits[i]!.plan === plan.filters.rate || exchange.earlierRoutes.includes(route)))
-          continue
-        if (isExempt !== undefined && limits[i]!.plan !== plan.filters.rate && isExempt(exchange)) continue
+        if (exchange.reroutes > 0 && wasCounted(exchange, owned[i]!)) continue
+        if (hasExemptions && exemptions[i]?.(exchange) === true) continue
         if (limits[i]!.header.length > 0) removeRepeats(head, limits[i]!.header)
         const template = templates[i]
         let waitMs = 0

@@ -10,6 +10,7 @@ import { ByteTemplate } from '../http/variables.ts'
 import type { PoolRuntime } from '../pool/pool.ts'
 import { memberOriginLength } from './member-url.ts'
 import { noteTarget, wouldLoop } from './redirect-loop.ts'
+import { mostSpecific } from '../../../config/sites/policy.ts'
 
 const SEMICOLON = 0x3b
 const EQUALS = 0x3d
@@ -75,8 +76,8 @@ function add(bytes: Buffer): void {
   addRange(bytes, 0, bytes.length)
 }
 
-export const rewriteResponse: FilterFactory = ({ listener, route, pools }) => {
-  const settings = route?.rewriteResponse ?? listener.plan.rewriteResponse
+export const rewriteResponse: FilterFactory = ({ listener, route, pools, policy }) => {
+  const settings = mostSpecific('rewriteResponse', listener.plan, route, policy?.layers ?? [])?.settings
   const redirectPools = route?.rewritesRedirects === true ? pools : undefined
   if (settings === undefined && redirectPools === undefined) return undefined
   const rewriting = new ResponseRewriting(settings ?? noRules, redirectPools)

@@ -5,7 +5,8 @@ import { rewrite } from './rewrite.ts'
 
 export const rewriteLast: FilterFactory = (context) => {
   const plan = context.route?.rewrite
-  const filter = plan?.last === true ? rewrite(context) : undefined
+  // The new path gets its own policy when the route is selected again.
+  const filter = plan?.last === true ? rewrite({ ...context, policy: undefined }) : undefined
   if (plan === undefined || filter === undefined) return undefined
   const { matcher } = context.listener
   const regex = plan.regex === '' ? undefined : regexOf(plan.regex)

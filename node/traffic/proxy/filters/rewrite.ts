@@ -7,6 +7,7 @@ import { fieldRule } from './core/rule.ts'
 import { scopeOf } from '../http/variables.ts'
 import { TextTemplate } from '../variables/template.ts'
 import { hostOf } from '../variables/url.ts'
+import { GuardedPaths } from './core/guarded-paths.ts'
 
 /** If the member fails, the explanation shows what the client asked for. */
 const keepOriginal: NonNullable<Filter['onArrival']> = (exchange, head) => {
@@ -23,6 +24,9 @@ export const rewrite: FilterFactory = (context) => {
   const fixedHost = ascii(plan?.host ?? '')
   const hostTemplate = plan?.host.includes('$') === true ? new TextTemplate(plan.host) : undefined
   if (rewriting === undefined && !normalizes && fixedHost.length === 0) return undefined
+  // The policy covers the predicted target, but filters may have changed a variable since.
+  const isPredicted = plan === undefined || (plan.last !== true && !rewritesWithVariables(plan))
+  const guardedPaths = isPredicted ? undefined : GuardedPaths.of(context)
   return {
     ...(plan !== undefined && { rules: [fieldRule(context, 'route', 'rewrite')], onArrival: keepOriginal }),
     usesVariables: plan !== undefined && rewritesWithVariables(plan),
@@ -37,6 +41,10 @@ export const rewrite: FilterFactory = (context) => {
         const target = rewriting.target(head, head.buffer, matcher, scopeOf(exchange, head))
         if (typeof target === 'string') {
           exchange.fail(target)
+          return Verdict.replied
+        }
+        if (target !== undefined && guardedPaths?.isGuarded(head, target) === true) {
+          exchange.fail('bad-request')
           return Verdict.replied
         }
         head.target = target

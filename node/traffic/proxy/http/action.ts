@@ -8,7 +8,10 @@ import type { RetriesPlan, RoutePlan } from '../route/plan.ts'
 import { RetryBudget } from '../route/retry-budget.ts'
 import { MemberProtocol } from '../route/member-protocol.ts'
 import { compileFilters, type FilterChain } from './filter-chain.ts'
-import type { FilterContext, FilterFactory } from './filter.ts'
+import type { FilterContext, ChainEntry } from './filter.ts'
+import type { Policy } from '../route/policy.ts'
+import { errorPagesOf } from './error-pages.ts'
+import type { ErrorPages } from './message/errors.ts'
 
 /** Statuses from here to 599 can be retried. */
 const firstStatus = 500
@@ -18,6 +21,9 @@ export class Action implements RetryPolicy {
   /** The route's name; empty for the listener's default. */
   readonly name: string
   readonly route: RoutePlan | undefined
+  readonly policy: Policy | undefined
+  /** Undefined: the listener's. */
+  readonly errorPages: ErrorPages | undefined
   readonly matcher: Matcher
   readonly filters: FilterChain
   readonly listenerSlot: number
@@ -45,19 +51,20 @@ export class Action implements RetryPolicy {
   #cursor: number
 
   /** @param budget the retry budget that the route had in an earlier table */
-  constructor(
-    context: Omit<FilterContext, 'pools'>,
-    filters: readonly FilterFactory[],
-    budget: RetryBudget | undefined,
-  ) {
-    const { route, runtime } = context
+  constructor(context: Omit<FilterContext, 'pools'>, filters: readonly ChainEntry[], budget: RetryBudget | undefined) {
+    const { route, runtime, policy } = context
     const { plan: listener, pools, matcher } = context.listener
     this.name = route?.name ?? ''
     this.route = route
+    this.policy = policy
+    this.errorPages = policy && errorPagesOf(context)
     this.matcher = matcher
     this.listenerSlot = listener.slot
     this.priority = route?.priority
     this.maxRequestBodyBytes = route?.maxRequestBodyBytes ?? listener.maxRequestBodyBytes
+    for (const { settings } of policy?.layers ?? [])
+      if (settings.maxRequestBodyBytes !== undefined)
+        this.maxRequestBodyBytes = Math.min(this.maxRequestBodyBytes || Infinity, settings.maxRequestBodyBytes)
     this.retries = route?.retries
     if (this.retries !== undefined) {
       this.budget = budget ?? new RetryBudget(this.retries.budgetPercent)

@@ -52,6 +52,7 @@ import { Trail } from './trail.ts'
 import { UpstreamSet } from './upstream-set.ts'
 import { ClientIdentity } from './client-identity.ts'
 import { hashValueOf, RequestVariables } from './variables.ts'
+import type { Policy } from '../route/policy.ts'
 
 /**
  * `none`: between exchanges. `paused`: by a request filter, or in the worker's queue. `connecting`: includes the pool's
@@ -79,6 +80,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   /** The action's filters, plus the remaining hooks of earlier routes. */
   filters: FilterChain
   earlierRoutes = noRoutes
+  earlierPolicy: Policy | undefined = undefined
   chosenPool: PoolRuntime | undefined = undefined
   chosenMember = -1
   persistenceKey: Buffer | undefined = undefined
@@ -195,17 +197,20 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   begin(head: Head, last: boolean): void {
     const refusal = this.#clientIdentity()?.admit(head) ?? ''
     if (refusal !== '') return this.refuse(refusal, head)
-    const route = this.#listener.matcher.match(head, head.buffer, this.client.address, this.client)
+    const { matcher, sites } = this.#listener
+    const route = matcher.match(head, head.buffer, this.client.address, this.client)
     this.hasBody = !last
     const challenge = this.#runtime.httpChallenges?.responseFor(head)
     if (challenge !== undefined) {
       this.#arrive(-1, head)
       return this.reply(challenge)
     }
-    this.#arrive(route < 0 ? -1 : route, head)
+    const policy = route === refusedPath ? matcher.refusal : sites?.match(head, matcher, route, this.client)
+    if (typeof policy === 'string') this.#arrive(-1, head, sites?.policyOfHost(head))
+    else this.#arrive(route, head, policy)
     if (this.sampleWeight > 0)
       this.#runtime.replay.add(this.#listener.plan.name, head, !last, this.client.address, this.sampleWeight)
-    if (route === refusedPath) this.fail(this.#listener.matcher.refusal)
+    if (typeof policy === 'string') this.fail(policy)
     else if (this.#runtime.isBehind || this.#runtime.backlog.isOverdue(this.arrivedMs)) this.#awaitWorker(head)
     else this.#filterRequest(head, 0)
   }
@@ -232,8 +237,8 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     return (this.#identity ??= new ClientIdentity(this, this.#router, this.#upstreams))
   }
 
-  #arrive(route: number, head: Head | undefined): void {
-    const action = (this.action = this.#router.actionOf(route))
+  #arrive(route: number, head: Head | undefined, policy?: Policy): void {
+    const action = (this.action = this.#router.actionOf(route, policy))
     const observer = (this.#observer = this.#listener.observer)
     this.id++
     this.#open = true
@@ -272,11 +277,15 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
   }
 
   #changeRoute(head: Head): void {
-    const route = this.#listener.matcher.match(head, head.buffer, this.client.address, this.client)
-    if (route === refusedPath) return this.fail(this.#listener.matcher.refusal)
+    const { matcher, sites } = this.#listener
+    const route = matcher.match(head, head.buffer, this.client.address, this.client)
+    this.earlierPolicy = this.action.policy
+    const policy =
+      route === refusedPath ? matcher.refusal : sites?.match(head, matcher, route, this.client, this.earlierPolicy)
+    if (typeof policy === 'string') return this.fail(policy)
     const remaining = this.filters.onReroute.flatMap((hook) => hook(this) ?? [])
     this.earlierRoutes = [...this.earlierRoutes, this.action.route]
-    const { filters, requestMs, maxRequestBodyBytes } = (this.action = this.#router.actionOf(route))
+    const { filters, requestMs, maxRequestBodyBytes } = (this.action = this.#router.actionOf(route, policy))
     this.route = route
     this.#observer = this.#listener.observer
     this.#deadlineMs = requestMs === 0 ? Infinity : this.#runtime.nowMs + requestMs
@@ -885,7 +894,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     // The whole response has been written, and must not be lost to a reset.
     if (this.awaitsRequest) return this.#drop(code)
     this.#permit?.ended(code)
-    const pages = this.#listener.errorPages
+    const pages = this.action.errorPages ?? this.#listener.errorPages
     const reply = this.status === 0 ? (this.pool?.health.replyFor(code, pages) ?? pages.responseFor(code)) : undefined
     if (reply !== undefined) {
       if (reply.status >= 500 && this.pool !== undefined && this.#replaceFailure(code)) return
@@ -969,7 +978,7 @@ export class Exchange implements FilterExchange, UpstreamOwner, QueueOwner, Fini
     this.action = this.#router.actionOf(-1)
     this.filters = this.action.filters
     this.earlierRoutes = noRoutes
-    this.chosenPool = this.persistenceKey = undefined
+    this.chosenPool = this.persistenceKey = this.earlierPolicy = undefined
     this.chosenMember = -1
     this.#body?.copy.rest()
     this.attempts.rest()

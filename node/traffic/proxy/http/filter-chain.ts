@@ -1,5 +1,5 @@
 /** The filters of one route as one array per hook, and the stages that they put into one body. */
-import type { BodyFilter, Filter, FilterContext, FilterExchange, FilterFactory, RemainingHooks } from './filter.ts'
+import type { BodyFilter, Filter, FilterContext, FilterExchange, ChainEntry, RemainingHooks } from './filter.ts'
 import type { Head } from './message/head.ts'
 import type { BodyStream } from './stream.ts'
 
@@ -25,10 +25,11 @@ export type FilterChain = { readonly [H in Hook]: readonly NonNullable<Filter[H]
 const emptyChain = chainOf([])
 
 /** Requests pass the filters in order, responses in reverse. Function arrays avoid property lookups in the loops. */
-export function compileFilters(factories: readonly FilterFactory[], context: FilterContext): FilterChain {
+export function compileFilters(factories: readonly ChainEntry[], context: FilterContext): FilterChain {
   let current = context
   const filters = factories.flatMap((factory) => {
     const filter = factory(current)
+    if (Array.isArray(filter)) return filter
     if (filter?.choosesPool === true) current = { ...context, hasOtherPools: true }
     return filter ?? []
   })

@@ -17,6 +17,8 @@ import type { ServedResponse } from './serving.ts'
 import type { BodyStream, Peer, Upstream, Upstreams } from './stream.ts'
 import type { Trail } from './trail.ts'
 import type { RequestVariables } from './variables.ts'
+import type { Policy } from '../route/policy.ts'
+import type { Layer } from '../../../config/sites/policy.ts'
 
 /** `pause`: the filter calls `FilterExchange.resume` later. `replied`: it has called `reply`, `serve` or `fail`. */
 export const Verdict = { continue: 0, pause: 1, replied: 2 } as const
@@ -115,6 +117,8 @@ export interface FilterExchange {
   /** How often `reroute` was called, and the routes that the request has left; undefined is the listener's default. */
   readonly reroutes: number
   readonly earlierRoutes: readonly (RoutePlan | undefined)[]
+  /** The site policy that the request has passed on those routes. */
+  readonly earlierPolicy: Policy | undefined
   /**
    * Overrides the route's pool, also after `reroute`. Only for a filter with `choosesPool`.
    * @param member an index into the pool's members. It is used if it is available; otherwise the pool balances.
@@ -184,6 +188,10 @@ export interface FilterContext {
   readonly upstreams: Upstreams
   /** Undefined: the listener's default, for requests that match no route. */
   readonly route: RoutePlan | undefined
+  /** The sites and paths that apply. A route has its own filters for each policy. */
+  readonly policy?: Policy | undefined
+  /** Set while a guard is made for one layer of `policy`, instead of the route or listener. */
+  readonly layer?: Layer | undefined
   /** The pools that the route sends requests to. */
   readonly pools: readonly PoolRuntime[]
   /** An earlier filter may choose any other pool. */
@@ -192,3 +200,6 @@ export interface FilterContext {
 
 /** Makes the filter for a route. @returns undefined: the route does not use it, and it costs nothing */
 export type FilterFactory = (context: FilterContext) => Filter | undefined
+
+/** One position in the chain. A guard has a filter there for each layer that sets it. */
+export type ChainEntry = (context: FilterContext) => Filter | Filter[] | undefined

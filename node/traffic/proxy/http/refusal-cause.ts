@@ -46,7 +46,10 @@ export function causeOf(exchange: Exchange, code: ErrorCode | '', plan: Listener
     return { ...field(listener, 'normalizePath', plan.normalizePath), detail: refusalMessages.ambiguousPath() }
   if (code === 'body-too-large') {
     const isOwn = plan.routes.find(({ name }) => name === action.name)?.maxRequestBodyBytes !== undefined
-    return field(isOwn ? route : listener, 'maxRequestBodyBytes', action.maxRequestBodyBytes)
+    const layer = action.policy?.layers.find(
+      ({ settings }) => settings.maxRequestBodyBytes === action.maxRequestBodyBytes,
+    )
+    return field(layer?.id ?? (isOwn ? route : listener), 'maxRequestBodyBytes', action.maxRequestBodyBytes)
   }
   if (code === 'route-timeout' && action.requestMs > 0 && (pool !== undefined || action.requestMs <= plan.clientIdleMs))
     return timeout(`${route}/timeouts`, 'request', action.requestMs)

@@ -1,4 +1,5 @@
 /** Compiles documents into route tables. Whatever a document leaves unchanged keeps its plan object. Pure. */
+import { isDeepStrictEqual } from 'node:util'
 import type { ConfigurationDocument, Listener, Member, Pool, Route } from '../../../config/schema/document.ts'
 import { listEdit, withListEdit } from '../../../config/values/list-edit.ts'
 import { same } from '../../../config/values/same.ts'
@@ -18,11 +19,19 @@ import {
 } from './table.ts'
 import { reservedPortsOf } from '../../../config/rules/shared-ports.ts'
 import { listenerAddresses } from '../../../config/values/listener-address.ts'
+import { needsByListener, type SiteNeeds } from './site-needs.ts'
+import { sitePlanOf, type SitePlan } from './site-plan.ts'
+import type { SitePolicy } from '../../../config/schema/site.ts'
+import { derivedGuardsOf } from '../../../config/sites/derived-guards.ts'
+import { isHttp } from '../../../config/sites/reach.ts'
+import { prefixesOfList } from '../../../config/rules/access-lists.ts'
 
 export interface Compilation {
   readonly table: RouteTable
   /** The members that were added or changed. */
   readonly members: readonly ChangedMember[]
+  /** A listener has a new plan. Members alone can cause that, because derived guards depend on them. */
+  readonly changesListeners: boolean
 }
 
 export interface ChangedMember {
@@ -37,10 +46,13 @@ interface Compiled<Source, Plan> {
   readonly plan: Plan
 }
 
-interface CompiledListener extends Compiled<Listener, ListenerPlan> {
+interface WithMemory<Plan> {
+  readonly plan: Plan
   /** Its allocations of filter memory. They are repeated, because memory that a compilation omits is freed. */
   readonly memoryRequests: readonly (() => unknown)[]
 }
+
+type CompiledListener = Compiled<Listener, ListenerPlan> & WithMemory<ListenerPlan>
 
 const itemsPerStep = 64
 
@@ -51,6 +63,9 @@ export class TableCompiler {
   #pools: readonly PoolPlan[] = []
   #poolSlots: ReadonlyMap<string, number> = new Map()
   #listeners: ReadonlyMap<string, CompiledListener> = new Map()
+  #sites: readonly WithMemory<SitePlan>[] = []
+  #sitePlans: readonly SitePlan[] = []
+  #siteNeedsOf: (listener: string) => SiteNeeds | undefined = () => undefined
   /** Consecutive pools with equal health settings share one plan. */
   #lastHealth: HealthPlan | undefined
 
@@ -72,6 +87,10 @@ export class TableCompiler {
       pools.length === this.#pools.length && poolList.candidates.every(([, { name }]) => this.#poolSlots.has(name))
     const poolSlots = hasSamePools ? this.#poolSlots : new Map(pools.map(({ name, slot }) => [name, slot]))
 
+    yield* this.#compileSites(document)
+    const { byListener: guardsByListener } = yield* derivedGuardsOf(document)
+    let changesListeners = false
+
     // A listener's plan may depend on any other section: access lists, VIPs, authentication providers and so on.
     const hasSameSections = same(otherSections(this.#document), otherSections(document))
     const addressOf = listenerAddresses(document.vips)
@@ -80,22 +99,59 @@ export class TableCompiler {
       yield
       const before = this.#listeners.get(listener.name)
       const routes = yield* this.#compileRoutes(listener, before, poolSlots)
+      const siteNeeds = isHttp(listener) ? this.#siteNeedsOf(listener.name) : undefined
+      const derivedGuards = guardsByListener.get(listener.name)
       if (
         hasSameSections &&
         routes === before?.plan.routes &&
         same(before.source, listener) &&
+        same(before.plan.siteNeeds, siteNeeds) &&
+        isDeepStrictEqual(before.plan.derivedGuards, derivedGuards) &&
         same(before.plan.reserved, reservedPortsOf(listener, document))
       ) {
         for (const request of before.memoryRequests) request()
         listeners.set(listener.name, { ...before, source: listener })
-      } else
-        listeners.set(listener.name, this.#compileListener(listener, addressOf(listener), routes, document, poolSlots))
+        continue
+      }
+      const slot = this.#slots.listener(listener.name)
+      const pool = poolSlots.get(listener.pool ?? '') ?? -1
+      const parts = { slot, address: addressOf(listener), pool, routes, siteNeeds, derivedGuards }
+      const compiled = this.#withMemory((memory) => listenerPlanOf(listener, parts, document, memory))
+      listeners.set(listener.name, { ...compiled, source: listener })
+      changesListeners = true
     }
     this.#document = document
     this.#pools = pools
     this.#poolSlots = poolSlots
     this.#listeners = listeners
-    return { table: { revision, pools, listeners: [...listeners.values()].map(({ plan }) => plan) }, members }
+    const plans = [...listeners.values()].map(({ plan }) => plan)
+    return { table: { revision, pools, listeners: plans, sites: this.#sitePlans }, members, changesListeners }
+  }
+
+  /** A site keeps its plan until it changes, or one of its access lists does. */
+  *#compileSites(document: ConfigurationDocument): Steps {
+    const { sites = [] } = document
+    const before = this.#sites
+    const previous = this.#document
+    let byName: Map<string, WithMemory<SitePlan>> | undefined
+    const hasSameList = (name: string): boolean => same(prefixesOfList(previous!, name), prefixesOfList(document, name))
+    const isCurrent = ({ plan }: WithMemory<SitePlan>, site: SitePolicy): boolean =>
+      same(plan.site, site) &&
+      (previous?.accessLists === document.accessLists ||
+        plan.layers.every(({ accessLists }) => [...(accessLists?.keys() ?? [])].every(hasSameList)))
+    const after: WithMemory<SitePlan>[] = []
+    for (const site of sites) {
+      let known = before[after.length]
+      if (known?.plan.site.name !== site.name)
+        known = (byName ??= new Map(before.map((one) => [one.plan.site.name, one]))).get(site.name)
+      if (known !== undefined && isCurrent(known, site)) for (const request of known.memoryRequests) request()
+      else known = this.#withMemory((memory) => sitePlanOf(site, document, memory))
+      if (after.push(known) % itemsPerStep === 0) yield
+    }
+    if (after.length === before.length && after.every((one, index) => one === before[index])) return
+    this.#siteNeedsOf = yield* needsByListener(sites)
+    this.#sites = after
+    this.#sitePlans = after.map(({ plan }) => plan)
   }
 
   *#compilePool(pool: Pool, before: Compiled<Pool, PoolPlan> | undefined, changed: ChangedMember[]): Steps<PoolPlan> {
@@ -135,13 +191,7 @@ export class TableCompiler {
     return list.plans()
   }
 
-  #compileListener(
-    source: Listener,
-    address: string,
-    routes: readonly RoutePlan[],
-    document: ConfigurationDocument,
-    poolSlots: ReadonlyMap<string, number>,
-  ): CompiledListener {
+  #withMemory<Plan>(planOf: (memory: FilterMemory) => Plan): WithMemory<Plan> {
     const memoryRequests: (() => unknown)[] = []
     const record = <Result>(request: () => Result): Result => {
       memoryRequests.push(request)
@@ -151,9 +201,7 @@ export class TableCompiler {
       rateTable: (name) => record(() => this.#memory.rateTable(name)),
       addressSet: (name, prefixes) => record(() => this.#memory.addressSet(name, prefixes)),
     }
-    const slot = this.#slots.listener(source.name)
-    const pool = poolSlots.get(source.pool ?? '') ?? -1
-    return { source, memoryRequests, plan: listenerPlanOf(source, { slot, address, pool, routes }, document, memory) }
+    return { memoryRequests, plan: planOf(memory) }
   }
 }
 
@@ -168,7 +216,7 @@ export function compileTable(
 }
 
 function otherSections(document: ConfigurationDocument | undefined): object {
-  return { ...document, pools: undefined, listeners: undefined, servers: undefined }
+  return { ...document, pools: undefined, listeners: undefined, servers: undefined, sites: undefined }
 }
 
 /** Updates a list of plans to follow the list of named items that it was compiled from. */

@@ -9,7 +9,7 @@ import type { AddressSetData } from '../shared/address-set.ts'
 import type { RateMemory } from '../shared/pooled-rate-table.ts'
 import { limitIdOf } from '../shared/rate-usage.ts'
 import { rateOf, withDebt, type Rate } from '../shared/token-bucket.ts'
-import { perPart } from '../../../config/values/per-part.ts'
+import { entriesWith, perPart } from '../../../config/values/per-part.ts'
 
 export interface RateLimitPlan {
   readonly rate: Rate
@@ -33,7 +33,11 @@ export interface ClientAddressPlan {
   readonly trusted: readonly AddressSetData[]
 }
 
+/** The lists that `access` settings name. */
+export type AccessLists = ReadonlyMap<string, AddressSetData>
+
 export interface FiltersPlan {
+  readonly accessLists?: AccessLists | undefined
   readonly allow: readonly AddressSetData[]
   readonly deny: readonly AddressSetData[]
   /** 0: no limit. */
@@ -78,6 +82,11 @@ export function filtersOf(listener: Listener, document: ConfigurationDocument, m
   const { accessLog, requestId, trace, clientAddress, connectionRateLimit: perSource } = listener
   const limited = listener.routes.some((route) => route.rateLimit !== undefined)
   return {
+    accessLists: accessListsOf(
+      [listener, ...entriesWith(listener.routes, 'access').map(([, route]) => route)],
+      document,
+      memory,
+    ),
     allow: lists(listener.allow),
     deny: lists(listener.deny),
     maxPerSource: listener.maxConnectionsPerSource ?? 0,
@@ -111,10 +120,25 @@ export function filtersOf(listener: Listener, document: ConfigurationDocument, m
   }
 }
 
-/** Buckets can be shared only by limits with the same rate and key. */
+/** Undefined: the settings name none. */
+export function accessListsOf(
+  owners: readonly Pick<Route, 'access'>[],
+  document: ConfigurationDocument,
+  memory: FilterMemory,
+): AccessLists | undefined {
+  const names = new Set(owners.flatMap(({ access }) => [...(access?.allowLists ?? []), ...(access?.denyLists ?? [])]))
+  if (names.size === 0) return undefined
+  return new Map([...names].map((name) => [name, memory.addressSet(name, prefixesOfList(document, name))]))
+}
+
 function bucketsNameOf(listener: Listener, { name, access = listener.access, rateLimit }: Route): string {
+  return groupBucketsOf(access, rateLimit) ?? `${listener.name}/${name}`
+}
+
+/** The name of the buckets of a `limitGroup`. Only limits with the same rate and key can share them. */
+export function groupBucketsOf(access: Route['access'], rateLimit: RateLimit | undefined): string | undefined {
   const group = access?.enabled === false ? undefined : access?.limitGroup
-  return group === undefined ? `${listener.name}/${name}` : `${group} ${JSON.stringify(rateLimit)}`
+  return group === undefined ? undefined : `${group} ${JSON.stringify(rateLimit)}`
 }
 
 /** A change of one route compiles the limits of all others again. */
@@ -126,7 +150,11 @@ const settingsOf = perPart((limit: RateLimit): Pick<RateLimitPlan, 'rate' | 'val
   return { rate, values: shown.map((field) => `${field}: ${limit[field]}`).join(', ') }
 })
 
-function rateLimitOf(limit: RateLimit | undefined, name: string, memory: FilterMemory): RateLimitPlan | undefined {
+export function rateLimitOf(
+  limit: RateLimit | undefined,
+  name: string,
+  memory: FilterMemory,
+): RateLimitPlan | undefined {
   if (limit === undefined) return undefined
   const { rate, values } = settingsOf(limit)
   const header = limit.key === 'header' ? (limit.header ?? '').toLowerCase() : ''

@@ -156,6 +156,7 @@ export class Matcher {
   prefixLength = 0
   /** The path has no escapes or parameters, or is not to be normalized. */
   #isPlain = true
+  #host = ''
   /** The path forwarded to members differs from the client's. */
   pathChanged = false
 
@@ -218,6 +219,11 @@ export class Matcher {
     const index = this.#matchPath(head, buffer, source, client)
     if (!this.#checksRewrites || index < 0 || this.#rules[index]!.openPrefix === undefined) return index
     return this.#checkRewrite(index, head, buffer, source, client)
+  }
+
+  /** `hostNameIn` for the head that has just got a route or `noRoute`. */
+  hostOf(head: Head): string {
+    return this.#needsHost ? this.#host : hostNameIn(head)
   }
 
   /** Restores the results of an earlier match that gave `route`, even if the health of pools has changed since. */
@@ -319,7 +325,7 @@ export class Matcher {
     let hostEnd = head.hostEnd
     if (this.#needsHost) {
       hostEnd = nameEnd(buffer, head.hostStart, head.hostEnd)
-      host = buffer.toString('latin1', head.hostStart, hostEnd).toLowerCase()
+      host = this.#host = buffer.toString('latin1', head.hostStart, hostEnd).toLowerCase()
     }
     const named = this.#needsHost ? this.#byHost.get(host) : undefined
     const any = this.#anyHost
@@ -421,6 +427,11 @@ export class Matcher {
     for (let i = 0; i < sources.length; i++) if (contains(sources[i]!, this.#sourceBytes)) return true
     return false
   }
+}
+
+/** The host of a request in lower case, without port and trailing dot. */
+export function hostNameIn({ buffer, hostStart, hostEnd }: Head): string {
+  return buffer.toString('latin1', hostStart, nameEnd(buffer, hostStart, hostEnd)).toLowerCase()
 }
 
 /** Where a host's name ends: before its port and a trailing dot. */

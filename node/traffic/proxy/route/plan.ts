@@ -10,6 +10,8 @@ import { withoutSlash } from '../../../config/rules/redirect.ts'
 import type { HeaderEdits } from '../../../config/schema/base/headers.ts'
 import type { Redirect, Route, ValueRule } from '../../../config/schema/route.ts'
 import type { PoolHealthRule } from '../../../config/rules/combined-checks.ts'
+import type { SiteNeeds } from './site-needs.ts'
+import { headerEditsOf } from './header-plan.ts'
 
 export interface RoutePlan {
   readonly name: string
@@ -141,6 +143,7 @@ export interface ListenerDefaults {
   readonly maxRequestBodyBytes?: number
   /** The slot of the default pool. */
   readonly pool?: number
+  readonly siteNeeds?: SiteNeeds | undefined
 }
 
 export function listenerDefaultsOf(listener: Listener, poolSlots: ReadonlyMap<string, number>): ListenerDefaults {
@@ -257,17 +260,4 @@ function redirectOf(redirect: Redirect): RedirectPlan {
     location: redirect.location,
     keepQuery,
   }
-}
-
-/** The header edits of a listener or route; undefined if there are none. */
-export function headerEditsOf(edits: HeaderEdits | undefined): HeaderEditsPlan | undefined {
-  if (edits === undefined) return undefined
-  if (Object.values(edits).every((list) => list.length === 0)) return undefined
-  const { setRequest, setResponse } = edits
-  if (![setRequest, setResponse].some((list) => list?.some(({ secret }) => secret !== undefined))) return edits
-  return { ...edits, setRequest: setRequest.map(withSecretAsValue), setResponse: setResponse.map(withSecretAsValue) }
-}
-
-function withSecretAsValue({ secret, ...header }: HeaderEdits['setResponse'][number]): typeof header {
-  return { ...header, value: secret ?? header.value }
 }

@@ -62,7 +62,9 @@ export function skipsLimit(
 /** Whether a client that spells a path of `other` so that it takes `chosen` gets WAF exclusions that `other` lacks. */
 export function gainsExclusions(chosen: RoutePlan, other: RoutePlan | undefined, listener: ListenerDefaults): boolean {
   const { wafExclusions } = chosen
-  if (wafExclusions === undefined || !isEnabled(other?.settings.waf ?? listener.settings?.waf)) return false
+  if (wafExclusions === undefined) return false
+  if (!isEnabled(other?.settings.waf ?? listener.settings?.waf) && !listener.siteNeeds?.filters.includes('waf'))
+    return false
   return !same(wafExclusions, other?.wafExclusions) && sharesBackend(chosen, other, listener)
 }
 
@@ -71,7 +73,14 @@ export function restrictsClients({ respond, settings: { auth, access, spiffe } }
   if (respond !== undefined) return respond.status >= 400 && respond.status < 500
   if (isEnabled(auth) || isEnabled(spiffe)) return true
   return (
-    isEnabled(access) && Boolean(access?.allowSources?.length || access?.denySources?.length || access?.clientAuthority)
+    isEnabled(access) &&
+    Boolean(
+      access?.allowSources?.length ||
+      access?.denySources?.length ||
+      access?.allowLists?.length ||
+      access?.denyLists?.length ||
+      access?.clientAuthority,
+    )
   )
 }
 

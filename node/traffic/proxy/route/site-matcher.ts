@@ -6,7 +6,7 @@ import type { SiteIndex } from '../../../config/sites/site-index.ts'
 import { canonicalPath } from '../../../config/values/path.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { maxTargetBytes, type Head } from '../http/message/head.ts'
-import { nameEnd, type Matcher } from './matcher.ts'
+import { hostNameIn, type Matcher } from './matcher.ts'
 import { otherReadings, PathRules, RequestPath } from './path-rules.ts'
 import { isNormal, normalize, pathEndOf, type PathMode } from './path.ts'
 import type { RewritePlan, RoutePlan } from './plan.ts'
@@ -56,6 +56,8 @@ class PreparedPath {
 interface PreparedSite extends SiteMatch {
   /** The shortest first. */
   readonly paths: readonly PreparedPath[]
+  /** The policy where it is the first site, kept here to save a lookup. */
+  first: Policy | undefined
 }
 
 const preparedPaths = new WeakMap<SitePolicy, readonly PreparedPath[]>()
@@ -68,7 +70,7 @@ function prepare(site: SitePolicy, isDerived: boolean): PreparedSite {
       sorted.map((path) => new PreparedPath(path)),
     )
   }
-  return { site, isDerived, paths: preparedPaths.get(site)! }
+  return { site, isDerived, paths: preparedPaths.get(site)!, first: undefined }
 }
 
 /** The host itself, or the most specific wildcard that covers it, if `names` has one. */
@@ -83,7 +85,7 @@ function nameIn(names: { has(name: string): boolean }, host: string): string | u
 
 export class SiteMatcher {
   readonly #listener: PolicyListener
-  readonly #index: SiteIndex
+  readonly index: SiteIndex
   readonly #empty = new Policy()
   /** Filled at first use. Its keys are names of sites' hosts, so clients cannot grow it. */
   readonly #byHost = new Map<string, readonly PreparedSite[]>()
@@ -96,7 +98,7 @@ export class SiteMatcher {
 
   constructor(listener: PolicyListener, index: SiteIndex) {
     this.#listener = listener
-    this.#index = index
+    this.index = index
   }
 
   /**
@@ -105,9 +107,9 @@ export class SiteMatcher {
    * @param earlier the policy of a request that is routed again
    */
   match(head: Head, matcher: Matcher, routeIndex: number, client: ScopeClient, earlier?: Policy): PolicyResult {
-    const { buffer, hostStart, hostEnd, targetStart, targetEnd } = head
+    const { buffer, targetStart, targetEnd } = head
     const route = routeIndex < 0 ? undefined : this.#listener.routes[routeIndex]
-    const host = buffer.toString('latin1', hostStart, nameEnd(buffer, hostStart, hostEnd)).toLowerCase()
+    const host = matcher.hostOf(head)
     let policy = head.targetEmpty
       ? this.policyAt(host, route, slashPath, 0, 1)
       : this.policyAt(host, route, buffer, targetStart, targetEnd)
@@ -127,6 +129,12 @@ export class SiteMatcher {
     return rewritten === 'bad-request' ? rewritten : policy.with(rewritten)
   }
 
+  /** For a request whose path is refused, so that the response has its site's error page and headers. */
+  policyOfHost(head: Head): Policy | undefined {
+    const sites = this.#sitesOf(hostNameIn(head))
+    return sites.length === 0 ? undefined : sites.reduce((policy, site) => policy.with(site), this.#empty)
+  }
+
   /** The policy for one target, without rewrites. @param host in lower case, without port and trailing dot */
   policyAt(host: string, route: RoutePlan | undefined, target: Uint8Array, start: number, end: number): PolicyResult {
     const own = this.#byHost.get(host) ?? this.#sitesOf(host)
@@ -138,7 +146,7 @@ export class SiteMatcher {
     for (let i = 0; i < count; i++) {
       const site = i < derived.length ? derived[i]! : own[i - derived.length]!
       if (site.isDerived && includesSite(own, site)) continue
-      policy = policy.with(site)
+      policy = i === 0 ? (site.first ??= policy.with(site)) : policy.with(site)
       if (site.paths.length === 0) continue
       if (this.#readingCount === 0 && !this.#read(target, start, (end = pathEndOf(target, start, end))))
         return 'bad-request'
@@ -154,13 +162,13 @@ export class SiteMatcher {
   }
 
   #sitesOf(host: string): readonly PreparedSite[] {
-    const { byHost, hasWildcards } = this.#index
+    const { byHost, hasWildcards } = this.index
     const name = hasWildcards || byHost.has(host) ? nameIn(byHost, host) : undefined
     if (name === undefined) return noSites
     if (!this.#byHost.has(name))
       this.#byHost.set(
         name,
-        this.#index.covering(name, this.#listener.name).map((site) => prepare(site, false)),
+        this.index.covering(name, this.#listener.name).map((site) => prepare(site, false)),
       )
     return this.#byHost.get(name)!
   }
@@ -170,7 +178,7 @@ export class SiteMatcher {
     if (guard === undefined || nameIn(guard.owners, host) !== undefined) return noSites
     if (!this.#derived.has(guard)) {
       // A listener that could not be updated may name a site that has been renamed since.
-      const sites = guard.sites.map((name) => this.#index.byName.get(name) ?? refusingSite)
+      const sites = guard.sites.map((name) => this.index.byName.get(name) ?? refusingSite)
       this.#derived.set(
         guard,
         (guard.refusesAll ? [refusingSite] : sites).map((site) => prepare(site, true)),

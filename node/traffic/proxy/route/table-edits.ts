@@ -3,12 +3,14 @@ import type { ListEdit } from '../../../config/values/list-edit.ts'
 import { changedPlans, editBetween } from './changes.ts'
 import type { RoutePlan } from './plan.ts'
 import type { ListenerPlan, MemberPlan, PoolPlan, RouteTable } from './table.ts'
+import type { SitePlan } from './site-plan.ts'
 
 /** A `plan` comes with an empty list of members or routes. `edit` applies to the list that its slot has so far. */
 export type TableEdit =
   | { readonly type: 'pool'; readonly plan: PoolPlan; readonly edit: ListEdit<MemberPlan> }
   | { readonly type: 'pool-removed'; readonly slot: number }
   | { readonly type: 'routes'; readonly slot: number; readonly edit: ListEdit<RoutePlan> }
+  | { readonly type: 'sites'; readonly edit: ListEdit<SitePlan> }
   /** Follows the edits of its routes. */
   | { readonly type: 'listener'; readonly plan: ListenerPlan }
   /** All listeners of the new table, in order. */
@@ -40,6 +42,8 @@ function* tableEdits(before: RouteTable, after: RouteTable): Generator<TableEdit
       for (const edit of smallEdits(old?.members ?? [], plan.members))
         yield { type: 'pool', plan: { ...plan, members: [] }, edit }
   }
+  for (const edit of smallEdits(before.sites ?? [], after.sites ?? []))
+    if (edit.removed.length + edit.inserted.length > 0) yield { type: 'sites', edit }
   for (const [old, plan] of changedPlans(before.listeners, after.listeners)) {
     if (plan === undefined) continue
     for (const edit of smallEdits(old?.routes ?? [], plan.routes)) yield { type: 'routes', slot: plan.slot, edit }

@@ -7,7 +7,7 @@ import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../.
 import { filterSettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { ErrorPage, RewriteResponse } from '../../../config/schema/http.ts'
 import { durationMs } from '../../../config/values/duration.ts'
-import * as featurePlanners from '../../../features/plans.ts'
+import * as planners from '../../../features/plans.ts'
 import type { Keepalive } from '../transport/keepalive.ts'
 import type { HealthPlan } from './health-plan.ts'
 import { MemberProtocol } from './member-protocol.ts'
@@ -17,15 +17,22 @@ import { keepaliveOf } from './keepalive-plan.ts'
 import { layer4Of, proxyVersionOf, type Layer4Plan } from './layer4.ts'
 import type { SourceAddress } from './source-plan.ts'
 import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } from './tls-plan.ts'
-import { headerEditsOf, type HeaderEditsPlan, type RoutePlan } from './plan.ts'
+import type { HeaderEditsPlan, RoutePlan } from './plan.ts'
 import { reservedPortsOf, type ReservedPorts } from '../../../config/rules/shared-ports.ts'
 import type { GatePlan } from '../shared/gate.ts'
+import type { SiteNeeds } from './site-needs.ts'
+import type { SitePlan } from './site-plan.ts'
+import type { ListenerGuards } from '../../../config/sites/derived-guards.ts'
+import { headerEditsOf } from './header-plan.ts'
 
 export interface RouteTable {
   readonly revision: number
   readonly listeners: readonly ListenerPlan[]
   readonly pools: readonly PoolPlan[]
+  readonly sites?: readonly SitePlan[]
 }
+
+const { sitePlanners: _sitePlanners, ...featurePlanners } = planners
 
 type FeaturePlans = { readonly [Name in keyof typeof featurePlanners]: ReturnType<(typeof featurePlanners)[Name]> }
 
@@ -78,6 +85,9 @@ export interface ListenerPlan extends FeaturePlans {
   readonly filters: FiltersPlan
   /** For routes that have none of their own, and for requests that match no route. */
   readonly settings: RoutePlan['settings']
+  readonly siteNeeds: SiteNeeds | undefined
+  /** The sites whose guards apply to unknown hosts. */
+  readonly derivedGuards: ListenerGuards | undefined
 }
 export interface PoolPlan {
   readonly name: string
@@ -207,14 +217,25 @@ export function poolPlanOf(pool: Pool, slot: number, members: readonly MemberPla
   }
 }
 
-function featurePlansOf(listener: Listener, document: ConfigurationDocument, memory: FilterMemory): FeaturePlans {
-  const plans = Object.entries(featurePlanners).map(([name, planOf]) => [name, planOf(listener, document, memory)])
+function featurePlansOf(
+  listener: Listener,
+  document: ConfigurationDocument,
+  memory: FilterMemory,
+  sites: SiteNeeds | undefined,
+): FeaturePlans {
+  const plans = Object.entries(featurePlanners).map(([name, planOf]) => [
+    name,
+    planOf(listener, document, memory, sites),
+  ])
   return Object.fromEntries(plans) as FeaturePlans
 }
 
+/** The parts of a listener's plan that the compiler supplies. */
+type ResolvedParts = Pick<ListenerPlan, 'slot' | 'address' | 'pool' | 'routes' | 'siteNeeds' | 'derivedGuards'>
+
 export function listenerPlanOf(
   listener: Listener,
-  { slot, address, pool, routes }: Pick<ListenerPlan, 'slot' | 'address' | 'pool' | 'routes'>,
+  { slot, address, pool, routes, siteNeeds, derivedGuards }: ResolvedParts,
   document: ConfigurationDocument,
   memory: FilterMemory,
 ): ListenerPlan {
@@ -228,7 +249,7 @@ export function listenerPlanOf(
     vip: listener.vip !== undefined,
     // Workers never get a `dns` listener. For a route test it has no routes, like a tcp listener.
     protocol: listener.protocol === 'https' ? 'http' : listener.protocol === 'dns' ? 'tcp' : listener.protocol,
-    tls: listenerTlsOf(listener, document),
+    tls: listenerTlsOf(listener, document, siteNeeds),
     routes,
     normalizePath: listener.normalizePath ?? 'match',
     redirectToHttps: listener.redirectToHttps ?? 0,
@@ -255,7 +276,9 @@ export function listenerPlanOf(
     layer4: layer4Of(listener),
     tcpKeepalive: keepaliveOf(listener.tcpKeepalive),
     filters: filtersOf(listener, document, memory),
-    ...featurePlansOf(listener, document, memory),
+    ...featurePlansOf(listener, document, memory, siteNeeds),
     settings: filterSettingsOf(listener),
+    siteNeeds,
+    derivedGuards,
   }
 }

@@ -4,6 +4,7 @@ import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../.
 import { durationMs } from '../../../config/values/duration.ts'
 import { policyOf, type TlsPolicy } from '../../../config/values/tls-policy.ts'
 import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
+import type { SiteNeeds } from './site-needs.ts'
 
 export interface ListenerTlsPlan extends TlsPolicy {
   readonly certificates: readonly string[]
@@ -43,7 +44,11 @@ export interface PoolTlsPlan extends TlsPolicy {
 }
 
 /** Undefined: connections of the listener are plain. */
-export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocument): ListenerTlsPlan | undefined {
+export function listenerTlsOf(
+  listener: Listener,
+  { acme }: ConfigurationDocument,
+  sites?: SiteNeeds,
+): ListenerTlsPlan | undefined {
   const { tls } = listener
   if (tls === undefined || (listener.protocol !== 'https' && listener.protocol !== 'tcp')) return undefined
   const names = new Set(acme === undefined ? [] : tls.certificates)
@@ -52,7 +57,9 @@ export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocumen
     const authority = access?.enabled === false ? undefined : access?.clientAuthority
     return authority === undefined ? [] : hosts.map((host) => [host.toLowerCase(), authority] as const)
   })
-  const trustDomains = trustDomainsOf(listener)
+  // The CA of a host replaces the listener's in the handshake, so a site would lift the listener's own check.
+  if (tls.clientAuth.mode === 'none') for (const entry of sites?.hostAuthorities ?? []) hostAuthorities.push(entry)
+  const trustDomains = trustDomainsOf(listener, sites)
   return {
     certificates: tls.certificates,
     ...(tls.certificateByHost && { certificateByHost: tls.certificateByHost }),
@@ -74,8 +81,10 @@ export function listenerTlsOf(listener: Listener, { acme }: ConfigurationDocumen
 }
 
 /** By the name of a CA. Validation allows only one for each. */
-function trustDomainsOf(listener: Listener): Map<string, string> {
+function trustDomainsOf(listener: Listener, sites: SiteNeeds | undefined): Map<string, string> {
   const domains = new Map<string, string>()
+  for (const { pattern, authority = listener.tls?.clientAuth.authority } of sites?.spiffeIds ?? [])
+    if (authority !== undefined) domains.set(authority, trustDomainOf(pattern))
   for (const { spiffe, access } of [listener, ...listener.routes]) {
     const pattern = spiffe?.enabled === false ? undefined : spiffe?.allow?.[0]
     const authority = listener.tls?.clientAuth.authority ?? access?.clientAuthority

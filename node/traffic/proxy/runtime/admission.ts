@@ -236,7 +236,7 @@ export class Admission {
   }
 }
 
-function limitOf(plan: RateLimitPlan | undefined): Limit | undefined {
+export function limitOf(plan: RateLimitPlan | undefined): Limit | undefined {
   return plan === undefined
     ? undefined
     : { plan, table: openBuckets(plan.table), header: Buffer.from(plan.header, 'latin1') }

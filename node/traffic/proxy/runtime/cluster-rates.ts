@@ -8,6 +8,7 @@ import { openBuckets, type RateBuckets } from '../shared/pooled-rate-table.ts'
 import { maxBatchKeys, RateUsage, usageEveryMs, usageWords, type RateChannel } from '../shared/rate-usage.ts'
 import type { Rate } from '../shared/token-bucket.ts'
 import type { WorkerChannel, WorkerChannels } from './channels.ts'
+import type { SitePlan } from '../route/site-plan.ts'
 
 /** Usage waits on a worker, then on the main thread. Buckets have been refilling since, so the charge is dated back. */
 const usageAgeMs = 2 * usageEveryMs
@@ -25,10 +26,11 @@ export class ClusterRates {
   }
 
   /** @param listeners all of the table, so that a standby's buckets are current when it takes over */
-  configure(listeners: readonly { readonly filters: FiltersPlan }[]): void {
+  configure(listeners: readonly { readonly filters: FiltersPlan }[], sites: readonly SitePlan[] = []): void {
     this.#limits.clear()
     const names = new Set<string | undefined>()
-    for (const limit of listeners.flatMap(({ filters }) => [filters.rate, ...filters.routeRates])) {
+    const ofListeners = listeners.flatMap(({ filters }) => [filters.rate, ...filters.routeRates])
+    for (const limit of [...ofListeners, ...sites.flatMap(({ layers }) => layers.map(({ rate }) => rate))]) {
       if (limit?.clusterId === undefined || names.has(limit.clusterName)) continue
       if (limit.clusterName !== undefined) names.add(limit.clusterName)
       const others = this.#limits.get(limit.clusterId) ?? []

@@ -40,6 +40,8 @@ import type { Shared } from '../shared/memory.ts'
 import { TlsContexts } from '../tls/contexts.ts'
 import type { ClientTls, Connection, ServerTls, Transport } from '../transport/transport.ts'
 import { livePoolHealth } from './pool-health.ts'
+import { SiteMatcher } from '../route/site-matcher.ts'
+import type { SiteIndex } from '../../../config/sites/site-index.ts'
 
 /** Largest piece that is copied and written at once: a read of the transport and a head. */
 export const scratchBytes = 64 * 1024 + 70 * 1024
@@ -65,6 +67,8 @@ export class ListenerRuntime {
   /** The revision of the table that `plan` came with. */
   revision: number
   matcher: Matcher
+  /** Undefined: the table has no sites. */
+  sites: SiteMatcher | undefined
   /** For passthrough routes that test nothing but the server name. */
   serverNames: ServerNames | undefined
   pools: PoolSet
@@ -102,6 +106,7 @@ export class ListenerRuntime {
     this.matcher.scope.maps = runtime.maps
     this.matcher.poolHealth = livePoolHealth(pools, runtime.shared)
     this.serverNames = serverNamesOf(plan)
+    this.#matchSites()
     this.#prepareTls()
   }
 
@@ -116,9 +121,24 @@ export class ListenerRuntime {
       this.matcher.scope.maps = this.#runtime.maps
       this.serverNames = serverNamesOf(plan)
       this.#connectionMatcher = undefined
+      this.sites = undefined
     }
+    this.#matchSites()
     this.usePools(pools)
     this.#prepareTls()
+  }
+
+  /** Takes the worker's newest sites and keeps the plan. */
+  followSites(): void {
+    if (this.#matchSites()) this.onUpdate?.()
+  }
+
+  /** @returns whether `sites` was replaced */
+  #matchSites(): boolean {
+    const index = this.plan.protocol === 'http' ? this.#runtime.sites : undefined
+    if (index === this.sites?.index) return false
+    this.sites = index && new SiteMatcher(this.plan, index)
+    return true
   }
 
   /** The route of a tcp connection. Without a client: of a udp listener, which has at most one. */
@@ -172,6 +192,8 @@ export class Runtime {
   readonly lag = new LoopLag()
   /** The revision of the newest table. */
   revision = 0
+  /** The sites of the newest table; undefined: it has none. */
+  sites: SiteIndex | undefined = undefined
   readonly timed = new LinkedList<Timed>()
   readonly tls = new TlsContexts(undefined, this.timed)
   readonly rules = new RuleCache()

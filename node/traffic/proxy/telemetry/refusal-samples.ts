@@ -5,12 +5,14 @@ import type { ListenerPlan } from '../route/table.ts'
 import { errorKinds, type ErrorCode } from '../shared/error-codes.ts'
 import type { RandomWords } from './random-words.ts'
 import { Sampler } from './sampler.ts'
+import type { Policy } from '../route/policy.ts'
 
 /**
  * Why Haechi refused a request or session that is not a server error. Empty: it did not, as with a member's own 403.
  * @param route index into the listener's routes; -1: none
  */
-export function refusalCause(listener: ListenerPlan, route: number, code: ErrorCode | ''): string {
+export function refusalCause(listener: ListenerPlan, route: number, code: ErrorCode | '', policy?: Policy): string {
+  if (code === '' && policy?.layers.some(({ settings }) => settings.deny) === true) return 'fixed-response'
   if (code === '') return route >= 0 && isDenyRoute(listener.routes[route]) ? 'fixed-response' : ''
   const { status = 0 } = errorKinds[code]
   return (status >= 400 && status !== 408) || code === 'tls-name-refused' ? code : ''

@@ -15,12 +15,14 @@ import { refusalCause, RefusalSamples } from './refusal-samples.ts'
 import { bytesEqual, hostOf, hostStartsWith, methodOf, pathOf, pathStartsWith } from './request-text.ts'
 import { Sampler } from './sampler.ts'
 import { isServerError } from './server-error.ts'
+import type { Policy } from '../route/policy.ts'
 
 /** The part of `Finished` (observer.ts) that is read here. */
 export interface Tapped {
   /** From `RequestTap.sample` when the request arrived. Sessions have none, and are sampled at their end. */
   readonly sampleWeight?: number
   readonly route: number
+  readonly action?: { readonly policy: Policy | undefined }
   readonly pool: PoolRuntime | undefined
   readonly member: number
   readonly status: number
@@ -102,8 +104,13 @@ export class RequestTap {
     })
   }
 
-  #addRefusal(listener: ListenerPlan, { route, status }: Tapped, code: ErrorCode | '', client: Uint8Array): void {
-    const cause = refusalCause(listener, route, code)
+  #addRefusal(
+    listener: ListenerPlan,
+    { route, status, action }: Tapped,
+    code: ErrorCode | '',
+    client: Uint8Array,
+  ): void {
+    const cause = refusalCause(listener, route, code, action?.policy)
     if (cause !== '') this.refusals.add(listener.name, client, cause, status)
   }
 

@@ -23,6 +23,7 @@ import { errorCodes, type ErrorCode } from '../shared/error-codes.ts'
 import { allocate, ListenerField, Shared } from '../shared/memory.ts'
 import type { Connection, ConnectionOwner, Endpoints, Transport } from '../transport/transport.ts'
 import { noOwner } from '../transport/accepted.ts'
+import { indexSitePlans } from '../route/site-table.ts'
 
 export class FakeConnection implements Connection {
   owner: ConnectionOwner = noOwner
@@ -165,6 +166,7 @@ export class FakeProxy {
       checked.document.maps?.map((map) => atOnce(compileMap(map))),
     )
     activateMaps(this.runtime.channels)
+    this.runtime.sites = indexSitePlans(table.sites)
     this.listener = new ListenerRuntime(table.listeners[0]!, poolsOf(table.pools, this.shared), this.runtime)
     this.members = new MemberPool(this.runtime)
     this.router = new Router(this.runtime, this.listener, this.members, [...extraFilters, ...filters])

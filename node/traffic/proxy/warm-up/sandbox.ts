@@ -20,6 +20,7 @@ import { chooseTransport } from '../transport/choose.ts'
 import type { DatagramTransport } from '../transport/datagrams.ts'
 import type { TransportName } from '../transport/names.ts'
 import { throwawayKeyPair } from './certificate.ts'
+import { indexSitePlans } from '../route/site-table.ts'
 
 const slots = { codes: errorCodes, listeners: 1, routes: 1, pools: 1, members: 2 }
 
@@ -46,6 +47,7 @@ export class Sandbox {
     const { transport, datagrams } = chooseTransport(transportName, shared)
     this.runtime = new Runtime(transport, shared, 'warm-up', performance.now())
     this.#table = table
+    this.runtime.sites = indexSitePlans(table.sites)
     for (const pool of table.pools) Object.assign(pool, { members: asEdited(pool.members) })
     for (const listener of table.listeners) Object.assign(listener, { routes: asEdited(listener.routes) })
     const { name, members } = table.pools[0]!

@@ -7,6 +7,7 @@ export interface Traits {
   readonly tls: boolean
   readonly http2: boolean
   readonly routes: boolean
+  readonly sites: boolean
   readonly rateLimit: boolean
   readonly requestId: boolean
   readonly cookie: boolean
@@ -16,12 +17,16 @@ export interface Traits {
 
 export function traitsOf(table: RouteTable): Traits {
   const listeners = table.listeners.filter(({ protocol }) => protocol === 'http')
+  const { sites = [] } = table
   return {
     plain: listeners.some(({ tls }) => tls === undefined),
     tls: listeners.some(({ tls }) => tls !== undefined),
     http2: listeners.some(({ tls }) => tls?.alpn.includes('h2')),
     routes: listeners.some(({ routes }) => routes.length > 0),
-    rateLimit: listeners.some(({ filters }) => filters.rate !== undefined || filters.routeRates.length > 0),
+    sites: sites.length > 0,
+    rateLimit:
+      sites.some(({ layers }) => layers.some(({ rate }) => rate !== undefined)) ||
+      listeners.some(({ filters }) => filters.rate !== undefined || filters.routeRates.length > 0),
     requestId: listeners.some(({ filters }) => filters.requestId !== undefined),
     cookie: table.pools.some(({ persistence }) => persistence?.type === 'cookie'),
     logFormat: listeners.find(({ filters }) => filters.accessLog !== undefined)?.filters.accessLog?.format,

@@ -53,6 +53,7 @@ class Pipeline {
     this.table = table
     for (const batch of batches) this.worker.stage(structuredClone(batch))
     atOnce(this.worker.commit())
+    this.proxy.runtime.sites = this.worker.siteIndex
     this.proxy.listener.update(this.worker.listeners[0]!, this.worker.pools)
     return batches
   }
@@ -285,4 +286,27 @@ test('long lists of members and routes arrive in several batches', (t) => {
     )
     assert.deepEqual(pipeline.worker.listeners[0]!.routes, listeners[0]!.routes)
   }
+})
+
+test('a change of one site sends only that site, and a changed access list reaches its users', (t) => {
+  const pipeline = new Pipeline(4)
+  const withSites = (path: string, network: string): ConfigurationDocument =>
+    validated({
+      accessLists: [{ name: 'office', prefixes: [network] }],
+      listeners: [{ name: 'web', address: '127.0.0.1', port: 80, routes: [{ name: 'all', respond: {} }] }],
+      sites: [
+        { name: 'a', hosts: ['a'], paths: [{ path, access: { allowLists: ['office'] } }] },
+        { name: 'b', hosts: ['b'], compression: {} },
+      ],
+    })
+  const status = (): string => {
+    const client = pipeline.proxy.client()
+    client.receives('GET /new HTTP/1.1\r\nHost: a\r\n\r\n')
+    return client.sent.slice(9, 12)
+  }
+  pipeline.apply(withSites('/old', '10.0.0.0/8'))
+  t.is(status(), '200')
+  const edits = pipeline.apply(withSites('/new', '10.0.0.0/8')).flat()
+  t.deepEqual([edits.map(({ type }) => type), insertions(edits), status()], [['sites'], 1, '403'])
+  t.deepEqual([insertions(pipeline.apply(withSites('/new', '192.0.2.0/24')).flat()), status()], [1, '200'])
 })

@@ -8,17 +8,23 @@ import type { RoutePlan } from '../route/plan.ts'
 import type { TableEdit } from '../route/table-edits.ts'
 import type { ListenerPlan, MemberPlan, PoolPlan } from '../route/table.ts'
 import { sameMember } from '../runtime/runtime.ts'
+import type { SitePlan } from '../route/site-plan.ts'
+import { indexSitePlans } from '../route/site-table.ts'
+import type { SiteIndex } from '../../../config/sites/site-index.ts'
 
 const routesPerStep = 16
 
 export class WorkerTable {
   pools: PoolSet
   listeners: readonly ListenerPlan[] = []
+  sites: readonly SitePlan[] = []
+  siteIndex: SiteIndex | undefined
   readonly #rules: RuleCache
   // The plans staged since the last commit, by slot.
   readonly #nextPools = new Map<number, PoolPlan | undefined>()
   readonly #nextRoutes = new Map<number, readonly RoutePlan[]>()
   #nextListeners = new Map<number, ListenerPlan>()
+  #nextSites = this.sites
   #departed = new Map<number, MemberPlan>()
 
   constructor(rules: RuleCache, pools: PoolSet) {
@@ -42,6 +48,9 @@ export class WorkerTable {
           this.#nextRoutes.set(edit.slot, withListEdit(before, edit.edit))
           break
         }
+        case 'sites':
+          this.#nextSites = withListEdit(this.#nextSites, edit.edit)
+          break
         case 'listener':
           this.#nextListeners.set(
             edit.plan.slot,
@@ -67,7 +76,7 @@ export class WorkerTable {
   }
 
   /**
-   * Prepares the staged changes, and replaces `pools` and `listeners` in the last step.
+   * Prepares the staged changes, and replaces `pools`, `sites` and `listeners` in the last step.
    * @returns the previous plans of the members that were removed or got another address, by slot
    */
   *commit(): Steps<ReadonlyMap<number, MemberPlan>> {
@@ -78,10 +87,13 @@ export class WorkerTable {
         if (index % routesPerStep === 0) yield
       }
     }
+    const siteIndex = this.#nextSites === this.sites ? this.siteIndex : indexSitePlans(this.#nextSites)
     const pools = yield* this.pools.with(this.#nextPools)
     const departed = this.#departed
     this.pools.retire(this.#nextPools.keys(), pools)
     this.pools = pools
+    this.sites = this.#nextSites
+    this.siteIndex = siteIndex
     const listeners = [...this.#nextListeners.values()]
     if (listeners.length !== this.listeners.length || listeners.some((plan, index) => plan !== this.listeners[index]))
       this.listeners = listeners

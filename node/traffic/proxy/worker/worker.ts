@@ -205,9 +205,11 @@ class ProxyWorker {
     this.#warmUps.interrupt()
     this.#applying = this.#applying.then(async () => {
       const table = this.#table
-      const { listeners } = table
+      const { listeners, sites } = table
       const departed = await inSlices(table.commit())
-      if (table.listeners !== listeners) this.#runtime.clusterRates.configure(table.listeners)
+      if (table.listeners !== listeners || table.sites !== sites)
+        this.#runtime.clusterRates.configure(table.listeners, table.sites)
+      this.#runtime.sites = table.siteIndex
       this.#runtime.revision = revision
       activateMaps(this.#runtime.channels)
       const failures = await this.#updateListeners(table, held)
@@ -248,6 +250,8 @@ class ProxyWorker {
       const listening = this.#listeners.get(key)
       if (listening !== undefined && samePorts(listening.runtime.plan, plan)) listening.update(plan, pools)
     }
+    // A listener that cannot move keeps its older plan, but must not miss a site's new guard.
+    for (const { runtime } of this.#listeners.values()) runtime.followSites()
     const fresh = [...wanted].filter(([key]) => !this.#listeners.has(key))
     const successors = new Map(fresh.map(([, plan]) => [endpointOf(plan), plan]))
     const heirs = new Map<ListenerPlan, Listening>()

@@ -1,5 +1,4 @@
 /** The interface between the `auth` filter and a type of provider. */
-import type { ClaimRule } from '../../schema-parts.ts'
 import { Verdict, type Filter, type FilterContext, type FilterExchange } from '../../../../traffic/proxy/http/filter.ts'
 import { ascii } from '../../../../traffic/proxy/http/message/bytes.ts'
 import type { ErrorPages, LocalReply } from '../../../../traffic/proxy/http/message/errors.ts'
@@ -11,6 +10,8 @@ import { ruleOf } from '../../../../traffic/proxy/filters/core/rule.ts'
 import { authMessages } from '../../messages/en.ts'
 import type { Message } from '../../../../../messages/message.ts'
 import type { FilterRule } from '../../../../traffic/proxy/telemetry/refusal-record.ts'
+import { firstApplying, type Requirement } from './requirements.ts'
+import { errorPagesOf } from '../../../../traffic/proxy/http/error-pages.ts'
 
 /**
  * Makes one provider's filter for one route. It reruns after a change, so state belongs in a WeakMap by `Runtime`.
@@ -54,19 +55,24 @@ const allowed = results.indexOf('allowed')
 export class Gate {
   /** The name of the provider. */
   readonly provider: string
-  readonly rule: FilterRule
-  readonly #rules: readonly ClaimRule[]
+  /** How many guards of other providers come before this one. */
+  readonly position: number
+  readonly #rule: FilterRule
+  readonly #requirements: readonly Requirement[]
+  readonly #requiresClaims: boolean
   readonly #pages: ErrorPages
   readonly #counters: Uint32Array
-  /** Whether an identity fulfils the rules, so that a cached one is checked once. */
-  #checked: WeakMap<Identity, boolean> | undefined
+  /** The requirements whose claims an identity lacks, so that a cached one is checked once. */
+  #checked: WeakMap<Identity, readonly Requirement[]> | undefined
 
-  constructor(context: FilterContext, provider: string, rules: readonly ClaimRule[]) {
-    const { runtime, listener } = context
+  constructor(context: FilterContext, provider: string, requirements: readonly Requirement[], position = 0) {
+    const { runtime } = context
     this.provider = provider
-    this.rule = { ...ruleOf(context, 'auth'), values: `provider: ${provider}` }
-    this.#rules = rules
-    this.#pages = listener.errorPages
+    this.position = position
+    this.#rule = { ...ruleOf(context, 'auth'), values: `provider: ${provider}` }
+    this.#requirements = requirements
+    this.#requiresClaims = requirements.some(({ claims }) => claims.length > 0)
+    this.#pages = errorPagesOf(context)
     const { state } = runtime.channels.get<ResultsChannel>(resultsChannel)
     this.#counters = state?.get(provider) ?? new Uint32Array(results.length)
   }
@@ -78,8 +84,8 @@ export class Gate {
    * @returns `Verdict.continue`, or `Verdict.replied` after a 403
    */
   allow(exchange: FilterExchange, head: Head, identity: Identity, forbidden?: LocalReply): number {
-    if (this.#rules.length > 0 && !this.#permits(identity))
-      return this.deny(exchange, 'forbidden', forbidden, authMessages.claimMissing)
+    const unmet = this.#requiresClaims ? firstApplying(this.#unmetBy(identity), exchange) : undefined
+    if (unmet !== undefined) return this.deny(exchange, 'forbidden', forbidden, authMessages.claimMissing, unmet.rule)
     if (identity.lines.length > (identity.maxBytes ?? maxIdentityBytes))
       return this.deny(exchange, 'forbidden', undefined, authMessages.identityTooLarge)
     head.addLines(identity.lines)
@@ -98,8 +104,9 @@ export class Gate {
     refusal: Refusal,
     reply = this.#pages.responseFor(codes[refusal])!,
     detail = details[refusal],
+    rule = firstApplying(this.#requirements, exchange)?.rule ?? this.#rule,
   ): number {
-    exchange.trail.explain(this.rule, detail)
+    exchange.trail.explain(rule, detail)
     Atomics.add(this.#counters, results.indexOf(refusal), 1)
     const { status } = reply
     exchange.reply(reply, status >= 400 ? codes[status === 403 ? 'forbidden' : refusal] : '')
@@ -112,10 +119,13 @@ export class Gate {
     return { ...reply, fields: Buffer.concat([reply.fields, ascii(fields)]) }
   }
 
-  #permits(identity: Identity): boolean {
-    const checked = (this.#checked ??= new WeakMap())
-    let permits = checked.get(identity)
-    if (permits === undefined) checked.set(identity, (permits = satisfies(identity.claims, this.#rules)))
-    return permits
+  #unmetBy(identity: Identity): readonly Requirement[] {
+    return this.#checked?.get(identity) ?? this.#check(identity)
+  }
+
+  #check(identity: Identity): readonly Requirement[] {
+    const unmet = this.#requirements.filter(({ claims }) => !satisfies(identity.claims, claims))
+    ;(this.#checked ??= new WeakMap()).set(identity, unmet)
+    return unmet
   }
 }

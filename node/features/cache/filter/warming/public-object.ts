@@ -12,6 +12,7 @@ import { RequestKey } from '../policy/key.ts'
 import type { CacheRules } from '../rules.ts'
 import { Field } from '../store/entries.ts'
 import type { WorkerCache } from '../worker-cache.ts'
+import { nestedHeaderEdits } from '../../../../traffic/proxy/filters/core/settings.ts'
 
 export interface PublicObject {
   readonly listener: string
@@ -134,7 +135,7 @@ function clientLines(head: Head, client: Peer, keyed: readonly string[]): string
 
 /** The headers that the route has added, except those with values from the client. */
 function routeLines(head: Head, clientAddress: string, { context }: CacheRules): string {
-  const edits = [context.listener.plan, context.route].flatMap((owner) => owner?.headerEdits?.setRequest ?? [])
+  const edits = nestedHeaderEdits(context).flatMap((level) => level.setRequest ?? [])
   let lines = ''
   for (const line of head.added.toString('latin1', 0, head.addedLength).split('\r\n').slice(0, -1)) {
     const name = line.slice(0, line.indexOf(':')).toLowerCase()

@@ -7,12 +7,16 @@ import type { ListenerPlan } from '../../../../traffic/proxy/route/table.ts'
 import type { ListenerRuntime } from '../../../../traffic/proxy/runtime/runtime.ts'
 import { rulesOf, type CacheRules } from '../rules.ts'
 import { scopeOf, type PublicObject } from './public-object.ts'
+import { Head, maxFields } from '../../../../traffic/proxy/http/message/head.ts'
+import { hostNameIn } from '../../../../traffic/proxy/route/matcher.ts'
+import type { PolicyResult, SiteMatcher } from '../../../../traffic/proxy/route/site-matcher.ts'
 
 export class CachedRoutes {
   readonly #worker: Pick<FilterContext, 'runtime' | 'upstreams'>
   /** By name. Weak, because nothing tells a filter that its listener was removed. */
   readonly #listeners = new Map<string, WeakRef<ListenerRuntime>>()
   readonly #routes = new WeakMap<ListenerPlan, Map<string, RoutePlan>>()
+  readonly #head = new Head()
 
   constructor({ runtime, upstreams }: FilterContext) {
     this.#worker = { runtime, upstreams }
@@ -30,7 +34,9 @@ export class CachedRoutes {
     const { pool: slot } = route ?? listener.plan
     const split = route?.pools ?? []
     const pools = [slot, ...split.map(({ pool }) => pool)].flatMap((one) => listener.pools.get(one) ?? [])
-    const context = { ...this.#worker, listener, route, pools }
+    const policy = listener.sites && this.#policyOf(object, listener.sites, route)
+    if (policy === 'bad-request') return undefined
+    const context = { ...this.#worker, listener, route, pools, policy }
     const settings = settingsOf(context, 'cache')
     if (settings === undefined) return undefined
     const rules = rulesOf(context, settings)
@@ -38,6 +44,13 @@ export class CachedRoutes {
     const heaviest = split.toSorted((a, b) => b.weight - a.weight)[0]?.pool ?? slot
     const pool = object.pool === undefined ? listener.pools.get(heaviest) : listener.pools.named(object.pool)
     return pool && { rules, pool }
+  }
+
+  #policyOf(object: PublicObject, sites: SiteMatcher, route: RoutePlan | undefined): PolicyResult {
+    const head = this.#head
+    const bytes = Buffer.from(object.head, 'latin1')
+    if (head.parseRequest(bytes, 0, bytes.length, maxFields) !== 0) return 'bad-request'
+    return sites.policyAt(hostNameIn(head), route, bytes, head.targetStart, head.targetEnd)
   }
 
   #routesOf(plan: ListenerPlan): Map<string, RoutePlan> {

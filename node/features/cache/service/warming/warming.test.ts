@@ -21,8 +21,12 @@ function warmingOn({ proxy }: Site, peers: Peers, cacheStore: object): CacheWarm
   return service
 }
 
-function pair(listener: object = {}, cacheStore: object = {}, standbyListener = listener) {
-  const [holder, standby, peers] = [new Site(listener), new Site(standbyListener), new Peers()]
+function pair(listener: object = {}, cacheStore: object = {}, standbyListener = listener, more: object = {}) {
+  const [holder, standby, peers] = [
+    new Site(listener, undefined, more),
+    new Site(standbyListener, undefined, more),
+    new Peers(),
+  ]
   let gossip = ''
   const broadcast = (data: Buffer): void => {
     gossip += data.toString()
@@ -224,4 +228,14 @@ test('activity of an unknown shape is left out', (t) => {
 test('a rate without warmObjects is refused', (t) => {
   const checked = validateDocument(documentOf({}, { cacheStore: { maxBytes: mebibyte, warmRequestsPerSecond: 5 } }))
   t.like(checked, { problems: [{ field: '/cacheStore/warmRequestsPerSecond' }] })
+})
+
+test('an object in the cache of a site’s path is warmed with the site’s headers', (t) => {
+  const headers = { setRequest: [{ name: 'X-Site', value: 'shop' }] }
+  const sites = [{ name: 'shop', hosts: ['shop.test'], headers, paths: [{ path: '/a', cache: {} }] }]
+  const { standby, visit, tick } = pair({ cache: { enabled: false } }, {}, undefined, { sites })
+  visit('/a')
+  tick()
+  t.regex(standby.respond([fresh]), /X-Site: shop/)
+  t.true(standby.hits('/a'))
 })

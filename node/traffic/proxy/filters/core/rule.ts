@@ -2,17 +2,19 @@
 import type { FilterName, SettingsOf } from '../../../../config/schema/filter-settings.ts'
 import type { FilterContext } from '../../http/filter.ts'
 import type { FilterRule } from '../../telemetry/refusal-record.ts'
-import { settingsOf } from './settings.ts'
+import { ownerOf, settingsOf } from './settings.ts'
+import type { Layer } from '../../../../config/sites/policy.ts'
 
 const maxListItems = 10
 
-/** The rule for any field of the route or the listener. */
+/** The rule for any field of the route, the listener or a layer. */
 export function fieldRule(
   { listener, route }: FilterContext,
-  owner: 'listener' | 'route',
+  owner: 'listener' | 'route' | Layer,
   filter: string,
   values = '',
 ): FilterRule {
+  if (typeof owner === 'object') return { filter, setting: `${owner.id}/${filter}`, values }
   const routePart = owner === 'route' ? `/routes/${route!.name}` : ''
   return { filter, setting: `listeners/${listener.plan.name}${routePart}/${filter}`, values }
 }
@@ -30,5 +32,5 @@ export function ruleOf<Name extends FilterName>(
     const more = items.length > maxListItems ? ' …' : ''
     return items.length === 0 ? [] : `${field}: ${items.slice(0, maxListItems).join(' ')}${more}`
   })
-  return fieldRule(context, context.route?.settings[name] === undefined ? 'listener' : 'route', name, values.join(', '))
+  return fieldRule(context, ownerOf(context, name), name, values.join(', '))
 }

@@ -1,4 +1,4 @@
-/** Matches the other paths that a request acts on against the routes, as if the client had requested them. */
+/** Matches the other paths that a request acts on against routes and sites, as if the client had requested them. */
 import { canonicalPath, Reading } from '../../../../config/values/path.ts'
 import { same } from '../../../../config/values/same.ts'
 import type { FilterContext } from '../../http/filter.ts'
@@ -11,11 +11,17 @@ import { skipsGuard } from '../../route/route-guards.ts'
 import { normalTarget, Rewriting } from '../../route/rewriting.ts'
 import { hostNameOf } from './reference.ts'
 import type { Peer } from '../../http/stream.ts'
+import { addsGuard, GuardedPaths } from '../core/guarded-paths.ts'
 
 /** A collection that contains more route paths than this is refused, because each takes a match. */
 const maxPathsBelow = 256
 
 const rewritings = new WeakMap<RoutePlan, Rewriting>()
+
+/** Each reading of a collection's path, with a slash at its end. */
+const prefixesOf = (collection: string, option: number): string[] => [
+  ...new Set([0, ...otherReadings].map((reading) => canonicalPath(collection, reading | option).replace(/\/?$/, '/'))),
+]
 
 /** For one request. It overwrites the matcher's results. */
 export class OtherPaths {
@@ -49,6 +55,15 @@ export class OtherPaths {
     const index = this.#match(target, probe.method)
     const route = plan.routes[index]
     if (!this.#passes(index) || (route !== own && !same(this.#backendOf(route), this.#backendOf(own)))) return undefined
+    if (addsGuard(this.#context.policy, listener.sites?.match(probe, matcher, index, this.#client))) return undefined
+    return this.#rewritten(target, index)
+  }
+
+  /** @param index the route that `target` has just matched */
+  #rewritten(target: string, index: number): string | undefined {
+    const { plan, matcher } = this.#context.listener
+    const probe = this.#probe
+    const route = plan.routes[index]
     if (route?.rewrite === undefined)
       return matcher.pathChanged ? normalTarget(probe, probe.buffer, matcher).toString('latin1') : target
     if (!rewritings.has(route)) rewritings.set(route, new Rewriting(route.rewrite, plan.normalizePath))
@@ -68,6 +83,7 @@ export class OtherPaths {
       const index = this.#match(path, Method.get)
       return this.#passes(index) || !skipsGuard(reader, routes[index], settings)
     }
+    if (this.#containsGuardedPath(source) || this.#containsGuardedPath(destination)) return false
     return (
       this.#everyPath(source, (path) => this.#passes(this.#match(path, method)) && staysProtected(path)) &&
       this.#everyPath(
@@ -77,6 +93,19 @@ export class OtherPaths {
     )
   }
 
+  /** Whether a site guards a path below a collection, as the client or the member names it. */
+  #containsGuardedPath(target: string): boolean {
+    const guarded = GuardedPaths.of(this.#context)
+    if (guarded === undefined) return false
+    const prefixes = [target, this.#rewritten(target, this.#match(target, this.#probe.method)) ?? target].flatMap(
+      (one) => prefixesOf(one.replace(/\?.*/, ''), Reading.ignoreCase),
+    )
+    return guarded.paths.some((path) => {
+      const canonical = canonicalPath(path, Reading.ignoreCase)
+      return prefixes.some((prefix) => canonical.startsWith(prefix)) && guarded.isGuarded(this.#probe, ascii(path))
+    })
+  }
+
   /** Tests a target and the route paths below it. */
   #everyPath(target: string, holds: (path: string) => boolean): boolean {
     const below = this.#pathsBelow(target.replace(/\?.*/, ''))
@@ -84,12 +113,7 @@ export class OtherPaths {
   }
 
   #pathsBelow(collection: string): Set<string> {
-    const prefixesOf = (option: number): string[] => [
-      ...new Set(
-        [0, ...otherReadings].map((reading) => canonicalPath(collection, reading | option).replace(/\/?$/, '/')),
-      ),
-    ]
-    const [exact, lowerCase] = [prefixesOf(0), prefixesOf(Reading.ignoreCase)]
+    const [exact, lowerCase] = [prefixesOf(collection, 0), prefixesOf(collection, Reading.ignoreCase)]
     const below = new Set<string>()
     const { routes } = this.#context.listener.plan
     for (const { exactHosts, hostSuffixes, hostRegex, paths, exactPaths, ignoreCase } of routes) {

@@ -26,7 +26,8 @@ export const webdav: FilterFactory = (context) => {
   const hasPlainMembers = context.pools.every((pool) => pool.plan.members[0]?.tls === undefined)
   const isPlain =
     plan.tls === undefined && plan.replaceForwarded && plan.filters.clientAddress === undefined && hasPlainMembers
-  if (isPlain && plan.routes.length === 0 && plan.normalizePath !== 'forward') return undefined
+  if (isPlain && context.policy === undefined && plan.routes.length === 0 && plan.normalizePath !== 'forward')
+    return undefined
   const hasTlsMembers = context.pools.every((pool) => pool.plan.members[0]?.tls !== undefined)
   // The pool is chosen later, so with pools of both kinds the client's scheme stays.
   const scheme = plan.keepDestinationScheme ? '' : hasPlainMembers ? 'http' : hasTlsMembers ? 'https' : ''
@@ -63,7 +64,7 @@ class Translation {
     const text = (name: Buffer): string => head.firstValue(name) ?? ''
     const host = head.buffer.toString('latin1', head.hostStart, head.hostEnd) || text(hostName)
     this.#head = head
-    this.#hasRoutes = context.listener.plan.routes.length > 0
+    this.#hasRoutes = context.listener.plan.routes.length > 0 || context.policy !== undefined
     this.#scheme = scheme
     this.#hostNames = [host, ...(client.replaceForwarded ? [] : [text(forwardedHost)])].map(hostNameOf)
     this.#memberHost = head.host === undefined ? host : Buffer.from(head.host).toString('latin1')

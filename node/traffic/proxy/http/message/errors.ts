@@ -59,9 +59,22 @@ export class ErrorPages {
   readonly #byCode = new Map<ErrorCode, LocalReply>()
   /** By the seconds in Retry-After: a flood is refused without allocating. */
   readonly #rateLimited = new Map<number, LocalReply>()
+  #extended: WeakMap<readonly ErrorPage[], ErrorPages> | undefined
 
   constructor(pages: readonly ErrorPage[]) {
     this.#pages = pages
+  }
+
+  /** With the pages of a site, which take precedence. */
+  with(pages: readonly ErrorPage[] | undefined): ErrorPages {
+    if (pages === undefined) return this
+    const extended = (this.#extended ??= new WeakMap())
+    if (!extended.has(pages)) extended.set(pages, new ErrorPages([...pages, ...this.#pages]))
+    return extended.get(pages)!
+  }
+
+  customPage(status: number): ErrorPage | undefined {
+    return this.#pages.find((page) => page.statuses.includes(status))
   }
 
   /** The response for a code; undefined when the connection ends without one. */
@@ -93,7 +106,7 @@ export class ErrorPages {
 
   #prepare(code: ErrorCode, more: string, status = errorKinds[code].status!): LocalReply {
     const reason = errorKinds[code].reason ?? reasonPhrase(status)
-    const { contentType, body } = this.#pages.find((page) => page.statuses.includes(status)) ?? {
+    const { contentType, body } = this.customPage(status) ?? {
       contentType: 'text/plain',
       body: `${status} ${reason}: ${code}\nReference: ${referencePlaceholder}\n`,
     }

@@ -1,0 +1,56 @@
+/** Keeps a request that has passed its guards from reaching another path of its site, whose guards it has not passed. */
+import type { Layer } from '../../../../config/sites/policy.ts'
+import { siteGuardNames } from '../../../../config/values/guards.ts'
+import { same } from '../../../../config/values/same.ts'
+import type { FilterContext } from '../../http/filter.ts'
+import type { Head } from '../../http/message/head.ts'
+import { hostNameIn } from '../../route/matcher.ts'
+import type { RoutePlan } from '../../route/plan.ts'
+import type { Policy } from '../../route/policy.ts'
+import type { PolicyResult, SiteMatcher } from '../../route/site-matcher.ts'
+
+/** Whether `other` has a guard of which `passed` has no equal. A body limit protects no content, and does not count. */
+export function addsGuard(passed: Policy | undefined, other: PolicyResult): boolean {
+  if (other === undefined || other === passed) return false
+  if (other === 'bad-request') return true
+  return other.layers.some(({ settings }) =>
+    siteGuardNames.some((name) => {
+      if (name === 'maxRequestBodyBytes' || settings[name] === undefined) return false
+      const isEqual = ({ settings: own }: Layer): boolean =>
+        same(own[name], settings[name]) &&
+        (name !== 'auth' || same(own.access?.authExempt ?? [], settings.access?.authExempt ?? []))
+      return passed?.layers.some(isEqual) !== true
+    }),
+  )
+}
+
+export class GuardedPaths {
+  readonly #sites: SiteMatcher
+  readonly #policy: Policy
+  readonly #route: RoutePlan | undefined
+
+  /** Undefined: no site of the request has paths. */
+  static of({ listener: { sites }, policy, route }: FilterContext): GuardedPaths | undefined {
+    if (sites === undefined || policy?.layers.some(({ site }) => site.paths?.length) !== true) return undefined
+    return new GuardedPaths(sites, policy, route)
+  }
+
+  private constructor(sites: SiteMatcher, policy: Policy, route: RoutePlan | undefined) {
+    this.#sites = sites
+    this.#policy = policy
+    this.#route = route
+  }
+
+  /** All paths of the request's sites. */
+  get paths(): string[] {
+    return this.#policy.layers
+      .flatMap(({ site, path }) => (path === undefined ? (site.paths ?? []) : []))
+      .map(({ path }) => path)
+  }
+
+  /** @param keepsExceptions as after a rewrite, the exceptions of the request's own path still hold */
+  isGuarded(head: Head, target: Uint8Array, keepsExceptions = true): boolean {
+    const other = this.#sites.policyAt(hostNameIn(head), this.#route, target, 0, target.length)
+    return addsGuard(this.#policy, keepsExceptions && typeof other === 'object' ? this.#policy.with(other) : other)
+  }
+}

@@ -1,0 +1,44 @@
+/** How a guard runs for the layers of a site policy, in addition to its route or listener. */
+import type { Layer, PolicySettings } from '../../../../config/sites/policy.ts'
+import { same } from '../../../../config/values/same.ts'
+import type { ChainEntry, FilterContext, FilterExchange } from '../../http/filter.ts'
+import { settingsOf } from './settings.ts'
+
+type GuardName = keyof PolicySettings
+
+/** A context for each layer that sets a guard, and last the route's own. */
+export function guardContexts(context: FilterContext, name: GuardName): FilterContext[] {
+  const layers = context.policy?.layers.filter(({ settings }) => settings[name] !== undefined) ?? []
+  return [...layers.map((layer) => ({ ...context, layer })), context]
+}
+
+export const perLayer =
+  (name: GuardName, entry: ChainEntry): ChainEntry =>
+  (context) =>
+    context.policy === undefined ? entry(context) : guardContexts(context, name).flatMap((one) => entry(one) ?? [])
+
+/** Whether a request passed a layer's guard before it was routed again. It must not be counted twice. */
+export function hasPassed({ earlierPolicy }: FilterExchange, layer: Layer, name: GuardName): boolean {
+  if (earlierPolicy === undefined) return false
+  for (const { id, settings } of earlierPolicy.layers) if (id === layer.id && settings[name] !== undefined) return true
+  return false
+}
+
+/** Whether the route or an earlier layer counts the same requests against the same limit of a `limitGroup`. */
+export function isCountedByGroup(context: FilterContext, limitOf: (owner: FilterContext) => unknown): boolean {
+  if (context.layer === undefined || settingsOf(context, 'access')?.limitGroup === undefined) return false
+  const countOf = (layer: Layer | undefined): unknown => {
+    const access = settingsOf({ ...context, layer }, 'access')
+    return [access?.limitGroup, access?.limitExempt, limitOf({ ...context, layer })]
+  }
+  const { layers } = context.policy!
+  return [undefined, ...layers.slice(0, layers.indexOf(context.layer))].some((other) =>
+    same(countOf(other), countOf(context.layer)),
+  )
+}
+
+/** Tests whether a request gets a redirect, such as from plain HTTP to HTTPS, and so reaches no server. */
+export function redirectTest({ listener, route }: FilterContext): (exchange: FilterExchange) => boolean {
+  const { redirectToHttps } = listener.plan
+  return ({ client }) => route?.redirect !== undefined || (redirectToHttps > 0 && !client.secure)
+}
