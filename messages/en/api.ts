@@ -92,6 +92,7 @@ export const apiMessages = defineMessages('api', {
   kindVip: 'VIP',
   kindPool: 'pool',
   kindListener: 'listener',
+  kindSitePolicy: 'site policy',
   kindAccessList: 'access list',
   noObject: 'There is no {{kind}} named {{name}}.',
   mustBeObject: 'must be an object',

@@ -30,6 +30,7 @@ import { checkSteps, type ValidationResult } from './validate.ts'
 import { oddSpace } from './yaml-causes.ts'
 import { isFields } from './values/fields.ts'
 import { encodeNonAscii, encodeNonAsciiInPattern } from './values/path.ts'
+import { siteRuleMessages } from '../../messages/en/site-rules.ts'
 
 export interface InputOptions {
   /** How the number or boolean at a JSON pointer was written: `1.10` in a text field is not `1.1`. */
@@ -206,6 +207,7 @@ class Normalizer {
     const text =
       isStatusList && value.every((item) => typeof item !== 'object') ? value.join(',') : this.#text(value, field)
     if (text === undefined) return value
+    if (text === '*' && /^\/sites\/\d+\/hosts\//.test(field)) return new Refusal(siteRuleMessages.noHosts())
     const isPathRegex = name === 'pathRegex' || field.endsWith('/rewrite/regex')
     return isPathRegex && text.length <= schema.maxLength!
       ? encodeNonAsciiInPattern(text)

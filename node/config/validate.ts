@@ -59,6 +59,7 @@ export function* checkSteps(value: unknown, known?: ConfigurationDocument): Step
   if (known !== undefined) for (const map of document.maps ?? []) yield* cacheMapText(map)
   const text = canonicalText(document)
   out.hasSameRouting = known !== undefined && hasSameRouting(known, document)
+  out.hasSameSiteHosts = known !== undefined && hasSameSiteHosts(known, document)
   out.hasSameConnections = known !== undefined && same(known.discovery, document.discovery)
   yield* checkSemantics(document, text, out)
   for (const { check, checkInSteps } of featureRules) {
@@ -78,6 +79,11 @@ function hasSameRouting(before: ConfigurationDocument, after: ConfigurationDocum
     before.pools.length === after.pools.length &&
     after.pools.every((pool, at) => pool === before.pools[at] || pool.name === before.pools[at]!.name)
   )
+}
+
+function hasSameSiteHosts({ sites: before = [] }: ConfigurationDocument, { sites = [] }: ConfigurationDocument): boolean {
+  const keys = ['name', 'hosts', 'listeners'] as const
+  return sites.every((site, at) => site === before[at] || keys.every((key) => same(site[key], before[at]?.[key])))
 }
 
 /** Whether this very object has passed `checkDocument` as the successor of a known document. */

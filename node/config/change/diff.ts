@@ -18,6 +18,7 @@ import { schemaFields } from '../schema/fields.ts'
 import { entriesWhere } from '../values/per-part.ts'
 import { commonEnds } from '../values/list-edit.ts'
 import { maskedValue } from '../schema/credentials.ts'
+import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 
 export type ChangeKind = 'added' | 'removed' | 'changed'
 
@@ -46,6 +47,7 @@ const singular: Readonly<Record<string, (params: { readonly name: string }) => M
   listeners: changesMessages.listener,
   members: changesMessages.member,
   routes: changesMessages.route,
+  paths: siteRuleMessages.path,
   neighbors: changesMessages.router,
   nodes: changesMessages.node,
   webhooks: changesMessages.webhook,
@@ -151,13 +153,19 @@ function compareFields(
     const now = after[key]
     if (same(old, now)) continue
     if (isNamedList(key, old, now)) compareLists(key, old as Named[], now as Named[], path, who, found)
-    else if (key === 'maps' && !same(old ?? [], now ?? []))
+    else if ((key === 'maps' || (key === 'sites' && path.length === 0)) && !same(old ?? [], now ?? []))
       compareLists(key, (old ?? []) as Named[], (now ?? []) as Named[], path, who, found)
+    else if (key === 'paths' && path[0] === 'sites' && path.length === 2 && !same(old ?? [], now ?? []))
+      compareLists(key, namedPaths(old), namedPaths(now), path, who, found)
     else if (key === 'entries' && path[0] === 'maps') addEntries(old as Fields[], now as Fields[], path, who, found)
     else if (isFields(old) && isFields(now)) compareFields(old, now, [...path, key], [...who, label[key] ?? key], found)
     else addField(key, old, now, path, who, found)
   }
 }
+
+/** A site's paths are matched by `path`. The name is not enumerable, so it stays out of the values of a change. */
+const namedPaths = (paths: unknown = []): Named[] =>
+  (paths as Fields[]).map((one) => Object.defineProperty({ ...one }, 'name', { value: one['path'] }) as Named)
 
 /** A map can have megabytes, so its change has only the range of entries that differs, or their number. */
 function addEntries(old: Fields[], now: Fields[], path: readonly string[], who: readonly Part[], found: Changes): void {

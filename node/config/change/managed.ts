@@ -11,6 +11,7 @@ import { same } from '../values/same.ts'
 import { poolReferencesOf } from '../schema/certificate-names.ts'
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { entriesWith } from '../values/per-part.ts'
+import type { FilterSettings } from '../schema/filter-settings.ts'
 
 /** The lists whose objects a controller can manage. */
 const objectLists = ['vips', 'pools', 'listeners', 'accessLists'] as const
@@ -156,6 +157,10 @@ export function managedProblems(next: ConfigurationDocument, current: Configurat
         add(`${pointerOf(list)}/${index}/managedBy`, changesMessages.markerReserved())
     }
   }
+  const usedByFilters = ({ auth, access }: FilterSettings): (Named | undefined)[] => [
+    known.basic.get(auth?.provider ?? '') ?? known.forward.get(auth?.provider ?? ''),
+    ...[...(access?.allowLists ?? []), ...(access?.denyLists ?? [])].map((name) => known.accessLists.get(name)),
+  ]
   // A reference would keep the controller from removing the object.
   for (const [index, listener] of next.listeners.entries()) {
     if (listener.managedBy !== undefined) continue
@@ -166,12 +171,17 @@ export function managedProblems(next: ConfigurationDocument, current: Configurat
       ...[...(listener.allow ?? []), ...(listener.deny ?? []), ...(listener.clientAddress?.trustedLists ?? [])].map(
         (name) => known.accessLists.get(name),
       ),
-      ...[listener, ...listener.routes].map(
-        ({ auth }) => known.basic.get(auth?.provider ?? '') ?? known.forward.get(auth?.provider ?? ''),
-      ),
+      ...[listener, ...listener.routes].flatMap(usedByFilters),
     ].find((object) => object !== undefined)
     if (used !== undefined)
       add(`/listeners/${index}`, changesMessages.managedReference({ name: used.name, owner: used.managedBy! }))
+  }
+  for (const [index, site] of next.sites?.entries() ?? []) {
+    const used = [
+      ...(site.listeners ?? []).map((name) => known.listeners.get(name)),
+      ...[site, ...(site.paths ?? [])].flatMap(usedByFilters),
+    ].find((object) => object !== undefined)
+    if (used !== undefined) add(`/sites/${index}`, changesMessages.managedReference({ name: used.name, owner: used.managedBy! }))
   }
   for (const { text: pool, field, parent } of poolReferencesOf(next)) {
     if ('managedBy' in (parent as object)) continue

@@ -1,7 +1,7 @@
 /**
  * Merges parts into a document: several files into one, or a part over the active document. Pure.
  *
- * An object in a part (a VIP, pool, listener or access list, by name) replaces the whole object: omitted fields get
+ * An object in a part (a VIP, pool, listener, access list, map or site, by name) replaces the whole object: omitted fields get
  * their defaults. So does every other section. What no part names is kept, unless it is pruned.
  */
 import { changesMessages } from '../../../messages/en/changes.ts'

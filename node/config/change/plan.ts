@@ -3,7 +3,7 @@ import { unifiedDiff } from './diff.ts'
 import type { ConfigurationDocument } from '../schema/document.ts'
 
 export interface Plan {
-  /** Each VIP, pool, listener, access list and map counts as one object, as does every other section. */
+  /** Each VIP, pool, listener, access list, map and site counts as one object, as does every other section. */
   readonly add: number
   readonly change: number
   readonly remove: number
@@ -12,7 +12,7 @@ export interface Plan {
 }
 
 /** The lists of the document whose entries are objects of their own, known by their names. */
-export const objectLists = ['vips', 'pools', 'listeners', 'accessLists', 'maps'] as const
+export const objectLists = ['vips', 'pools', 'listeners', 'accessLists', 'maps', 'sites'] as const
 
 /** Both are complete documents. */
 export function planOf(

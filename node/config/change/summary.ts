@@ -40,7 +40,7 @@ export function summaryOf(
   if (isSecret(schema)) return change({ what })
   if (!isFields(value)) return change({ what: changesMessages.field({ field: what, value: textOf(value, schema!) }) })
   const fields = writtenFields(value, schema!)
-    .filter(([key, text]) => key !== 'name' || text !== path.at(-1))
+    .filter(([key, text]) => (key !== 'name' && key !== 'path') || text !== path.at(-1))
     .map(([key, text]) =>
       key in labels ? changesMessages.field({ field: labels[key]!, value: text }) : pair([key, text]),
     )

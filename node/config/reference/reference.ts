@@ -89,7 +89,7 @@ function rules(): string[] {
   return [
     '## Rules across fields',
     '',
-    '- VIPs, pools and listeners each have unique names, as do the members of a pool and the routes of a listener.',
+    '- VIPs, pools, listeners and sites each have unique names, as do the members of a pool and the routes of a listener.',
     '- `vip` and `pool` must name an existing VIP and pool. `preferredNode` is not checked, because nodes join and leave without a',
     '  configuration change. If it names an unknown node or a witness, it has no effect and the leader reports itself degraded.',
     '- A listener has either `vip` or `address`. To listen on a VIP, use `vip`, so that only the node that holds it responds.',
@@ -97,6 +97,7 @@ function rules(): string[] {
     '  address. Only proxied TCP listeners can share a wildcard’s port: the more specific address gets the connection.',
     '- `routes` apply to http, https, tcp and tls-passthrough listeners; a udp listener, or a tcp listener without routes, needs `pool`. An http or https listener',
     '  without `pool` responds with 404 when no route matches.',
+    '- A host is listed by at most one site on each listener. A path relaxes a guard of its site only with `except`.',
     '- Two VIPs cannot have the same address, and two members of a pool cannot have the same address and port.',
     '- A member cannot point back to a listener that uses its pool, directly or through other listeners.',
     `- At most ${documentLimits.members} members across all pools and ${documentLimits.routes} routes across all listeners;`,

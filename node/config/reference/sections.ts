@@ -40,6 +40,8 @@ const chapters: readonly { readonly title: string; readonly path: readonly strin
   { title: 'Maintenance', path: ['pools', 'maintenance'], where: '`maintenance` of a pool.' },
   { title: 'Listeners', path: ['listeners'], where: 'Entries of `listeners`.' },
   { title: 'Routes', path: ['listeners', 'routes'], where: 'Entries of `routes` of a listener.' },
+  { title: 'Site policies', path: ['sites'], where: 'Entries of `sites`.' },
+  { title: 'Paths of sites', path: ['sites', 'paths'], where: 'Entries of `paths` of a site.' },
   { title: 'Failover', path: ['failover'], where: '`failover`, at the top level.' },
   { title: 'BGP', path: ['bgp'], where: '`bgp`, at the top level.' },
   { title: 'ACME', path: ['acme'], where: '`acme`, at the top level.' },
@@ -93,10 +95,19 @@ function allSections(): Section[] {
   // The objects in the first chapter, such as a Kubernetes policy, borrow their types from listeners and pools.
   return chapters.flatMap(({ title, path, where }, at) => [
     sectionOf(path, `## ${title}`, where, 0),
-    ...innerObjects(path).map((inner) =>
+    ...innerObjects(path).filter((inner) => !isListenerType(inner)).map((inner) =>
       sectionOf(inner, `### \`${inner.at(-1)}\``, `\`${pathText(inner)}\`.`, at === 0 ? 2 : 1),
     ),
   ])
+}
+
+/** Sites have all filters of listeners. Their fields link to those sections, and need none of their own. */
+function isListenerType(path: readonly string[]): boolean {
+  if (path[0] !== 'sites') return false
+  const signature = signatureOf(nodeAt(path))
+  return [...innerObjects(['listeners']), ...innerObjects(['listeners', 'routes'])].some(
+    (other) => other.at(-1) === path.at(-1) && signatureOf(nodeAt(other)) === signature,
+  )
 }
 
 /** Equal for objects whose fields read the same at every depth. */

@@ -12,13 +12,13 @@ import { routesToCheck } from './changed-routes.ts'
 export function checkHttp(listener: Listener, field: string, out: ProblemList): void {
   const hasRequestIds = listener.requestId !== undefined
   checkRewrites(listener, field, hasRequestIds, out)
-  for (const use of ownTemplates(listener, field)) checkTemplate(use, out, listener)
+  for (const use of ownTemplates(listener, field)) checkTemplate(use, out, hasRequestIds)
   for (const [index, route] of routesToCheck(listener, out)) {
     const at = `${field}/routes/${index}`
     checkRewrites(route, at, hasRequestIds, out)
     if (route.rewrite?.decodeSlashes === true && listener.normalizePath === 'off')
       out.add(`${at}/rewrite/decodeSlashes`, rulesMessages.decodingNeedsNormalization())
-    for (const use of ownTemplates(route, at)) checkTemplate(use, out, listener, route)
+    for (const use of ownTemplates(route, at)) checkTemplate(use, out, hasRequestIds, route)
     for (const [position, port] of route.match?.ports?.entries() ?? []) {
       if (listener.proxyProtocol !== 'accept' && (port < listener.port || port > lastPortOf(listener)))
         out.add(`${at}/match/ports/${position}`, rulesMessages.portNotOfListener({ port }))
@@ -27,8 +27,8 @@ export function checkHttp(listener: Listener, field: string, out: ProblemList): 
   checkErrorPages(listener.errorPages ?? [], `${field}/errorPages`, out)
 }
 
-function checkRewrites(
-  { rewriteResponse }: Listener | Route,
+export function checkRewrites(
+  { rewriteResponse }: Pick<Route, 'rewriteResponse'>,
   field: string,
   hasRequestIds: boolean,
   out: ProblemList,
@@ -56,7 +56,7 @@ function checkRewrites(
   }
 }
 
-function checkErrorPages(pages: readonly ErrorPage[], field: string, out: ProblemList): void {
+export function checkErrorPages(pages: readonly ErrorPage[], field: string, out: ProblemList): void {
   const seen = new Set<number>()
   for (const [index, { statuses, body }] of pages.entries()) {
     if (statuses.length === 0) out.add(`${field}/${index}/statuses`, rulesMessages.errorPageStatuses())

@@ -12,6 +12,7 @@ import { unknownName } from './wording.ts'
 import { addressMessages } from '../../../messages/en/address.ts'
 import { routesToCheck } from './changed-routes.ts'
 import { perPart } from '../values/per-part.ts'
+import { sitePartsWith } from '../schema/site-parts.ts'
 
 /** Headers that already have a meaning, and therefore cannot carry the request id. */
 const reserved: ReadonlySet<string> = new Set([
@@ -39,7 +40,7 @@ export function checkLimits(document: ConfigurationDocument, out: ProblemList): 
   checkQueues(document, out)
   checkConcurrencyLimits(document, out)
   const lists = new Set(document.accessLists?.map(({ name }) => name))
-  let rateLimits = 0
+  let rateLimits = sitePartsWith(document, 'rateLimit').length
   for (const [index, listener] of document.listeners.entries()) {
     const field = `/listeners/${index}`
     checkListener(listener, lists, field, out)
@@ -139,7 +140,7 @@ function checkClientAddress(
 }
 
 /** Refuses edits of the request id and trace headers, which would be duplicated or differ from the access log. */
-function checkRequestIdEdits(
+export function checkRequestIdEdits(
   { requestId, trace }: Listener,
   edits: HeaderEdits,
   field: string,
@@ -182,7 +183,7 @@ function plainName(name: string): string {
   return name.toLowerCase().replaceAll('_', '-')
 }
 
-function checkRateLimit(limit: RateLimit, field: string, http: boolean, out: ProblemList): void {
+export function checkRateLimit(limit: RateLimit, field: string, http: boolean, out: ProblemList): void {
   if (limit.key !== 'source' && !http) out.add(`${field}/key`, rulesMessages.rateKeyNeedsHttp())
   if (limit.key === 'header' && limit.header === undefined)
     out.add(`${field}/header`, rulesMessages.rateHeaderMissing())

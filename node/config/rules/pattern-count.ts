@@ -3,6 +3,7 @@ import type { ConfigurationDocument, Listener, Pool } from '../schema/document.t
 import { patternsOfCheck } from './protocol-check.ts'
 import { patternsOfEdits, patternsOfRoute } from './route.ts'
 import { perPart } from '../values/per-part.ts'
+import type { SitePolicy } from '../schema/site.ts'
 
 const inPool = perPart(
   ({ healthCheck, additionalChecks = [] }: Pool) => [healthCheck, ...additionalChecks].flatMap(patternsOfCheck).length,
@@ -10,7 +11,10 @@ const inPool = perPart(
 const inListener = perPart(({ routes, headers }: Listener) =>
   routes.reduce((sum, route) => sum + patternsOfRoute(route), patternsOfEdits(headers)),
 )
+const inSite = perPart((site: SitePolicy) =>
+  [site, ...(site.paths ?? [])].reduce((sum, { headers, access }) => sum + patternsOfEdits(headers) + Number(access?.subjectRegex !== undefined), 0),
+)
 
-export function countPatterns({ pools, listeners }: ConfigurationDocument): number {
-  return pools.reduce((sum, pool) => sum + inPool(pool), 0) + listeners.reduce((sum, one) => sum + inListener(one), 0)
+export function countPatterns({ pools, listeners, sites = [] }: ConfigurationDocument): number {
+  return pools.reduce((sum, pool) => sum + inPool(pool), 0) + listeners.reduce((sum, one) => sum + inListener(one), 0) + sites.reduce((sum, site) => sum + inSite(site), 0)
 }

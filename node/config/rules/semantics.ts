@@ -35,6 +35,8 @@ import { addressKinds, unknownName } from './wording.ts'
 import { isUnixAddress } from '../values/unix-address.ts'
 import { checkListenersOfUnixMembers, checkUnixMember } from './unix-members.ts'
 import { checkCombinedChecks, checkHealthReferences } from './combined-checks.ts'
+import { checkSites } from './sites.ts'
+import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 
 /** A validation rule. A slow one is a generator, so that a large document does not block the event loop. */
 type Rule = (document: ConfigurationDocument, out: ProblemList) => Steps | void
@@ -51,6 +53,7 @@ export function* checkSemantics(document: ConfigurationDocument, text: string, o
     checkTrack,
     checkPools,
     checkListeners,
+    checkSites,
     checkMemberProtocols,
     checkHashedInput,
     () => checkPorts(document.listeners, listenerAddresses(document), out),
@@ -86,6 +89,7 @@ function unique(items: readonly { readonly name: string }[], field: string, kind
 function uniqueNames(document: ConfigurationDocument, out: ProblemList): void {
   unique(document.vips, '/vips', rulesMessages.vip(), out)
   if (!out.hasSameRouting) unique(document.pools, '/pools', rulesMessages.pool(), out)
+  if (!out.hasSameSiteHosts) unique(document.sites ?? [], '/sites', siteRuleMessages.kind(), out)
   unique(document.listeners, '/listeners', rulesMessages.listener(), out)
   for (const [index, pool] of document.pools.entries())
     if (!out.unchanged.has(pool)) unique(pool.members, `/pools/${index}/members`, rulesMessages.member(), out)

@@ -1,4 +1,4 @@
-/** Finds the templates of listeners, routes and pools, and checks that their variables have a value there. */
+/** Finds the templates of listeners, routes, sites and pools, and checks that their variables have a value there. */
 import { rulesMessages } from '../../../messages/en/rules.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { ProblemList } from '../schema/complete.ts'
@@ -6,6 +6,8 @@ import type { ConfigurationDocument, Listener, Route } from '../schema/document.
 import { compilePattern } from '../values/pattern.ts'
 import { bodyTemplateOf, hasNamedVariables, parseRequestTemplate, type Variable } from '../values/variables.ts'
 import { entriesWhere, perPart } from '../values/per-part.ts'
+import { partsOfSite, type SitePart } from '../schema/site-parts.ts'
+import type { SitePolicy } from '../schema/site.ts'
 
 interface TemplateUse {
   readonly text: string
@@ -17,9 +19,10 @@ interface TemplateUse {
 const clientChoosesHost = /^[^/?]*\/\/\$(\d|\{(\d|(header|cookie|query)\.[^}]*)\})(?![\w-]*(\.[\w-]+){2})/
 
 const routesWithTemplates = entriesWhere(perPart((route: Route) => ownTemplates(route, '').length > 0))
+const sitesWithTemplates = entriesWhere(perPart((site: SitePolicy) => [site, ...(site.paths ?? [])].some((owner) => ownTemplates(owner, '').length > 0)))
 
 /** Every template of the core's fields. */
-export function* templatesOf({ listeners, pools }: ConfigurationDocument): Generator<TemplateUse> {
+export function* templatesOf({ listeners, pools, sites = [] }: ConfigurationDocument): Generator<TemplateUse> {
   for (const [i, { hash }] of pools.entries())
     if (hash?.value !== undefined) yield { text: hash.value, field: `/pools/${i}/hash/value` }
   for (const [i, listener] of listeners.entries()) {
@@ -27,10 +30,12 @@ export function* templatesOf({ listeners, pools }: ConfigurationDocument): Gener
     for (const [j, route] of routesWithTemplates(listener.routes))
       yield* ownTemplates(route, `/listeners/${i}/routes/${j}`)
   }
+  for (const [i, site] of sitesWithTemplates(sites))
+    for (const { owner, field } of partsOfSite(site, i)) yield* ownTemplates(owner, field)
 }
 
-/** The templates of a route, or of a listener without its routes. */
-export function ownTemplates(owner: Listener | Route, field: string): TemplateUse[] {
+/** The templates of one object, without those of its routes or paths. */
+export function ownTemplates(owner: Listener | Route | SitePart['owner'], field: string): TemplateUse[] {
   const uses: TemplateUse[] = []
   const add = (text: string | undefined, at: string): void => {
     if (text !== undefined) uses.push({ text, field: `${field}/${at}` })
@@ -42,7 +47,7 @@ export function ownTemplates(owner: Listener | Route, field: string): TemplateUs
   }
   for (const [index, rule] of owner.replace?.rules.entries() ?? []) add(rule.with, `replace/rules/${index}/with`)
   if ('routes' in owner) return uses
-  const { match, redirect, respond, rewrite } = owner
+  const { match, redirect, respond, rewrite } = owner as Partial<Route>
   for (const [index, { value }] of match?.values?.entries() ?? []) add(value, `match/values/${index}/value`)
   add(redirect?.location, 'redirect/location')
   if (respond?.variables === true) add(bodyTemplateOf(respond.body), 'respond/body')
@@ -52,11 +57,11 @@ export function ownTemplates(owner: Listener | Route, field: string): TemplateUs
   return uses
 }
 
-/** @param listener and `route`: where the template is written; neither for a pool */
+/** @param route the route that has the template, if any */
 export function checkTemplate(
   { text, field }: TemplateUse,
   out: ProblemList,
-  listener?: Listener,
+  hasRequestIds: boolean = false,
   route?: Route,
 ): void {
   const template = parseRequestTemplate(text)
@@ -64,7 +69,7 @@ export function checkTemplate(
   if (field.endsWith('/redirect/location') && clientChoosesHost.test(text))
     return void out.add(field, rulesMessages.openRedirect())
   for (const part of template.parts) {
-    const fault = 'variable' in part ? faultOf(part, field, listener, route) : undefined
+    const fault = 'variable' in part ? faultOf(part, field, hasRequestIds, route) : undefined
     if (fault !== undefined) return void out.add(field, fault)
   }
 }
@@ -72,12 +77,12 @@ export function checkTemplate(
 function faultOf(
   { variable, argument }: Variable,
   field: string,
-  listener: Listener | undefined,
+  hasRequestIds: boolean,
   route: Route | undefined,
 ): Message | undefined {
   if (variable === 'request_id') {
     if (/\/(match|hash|rateLimit)\//.test(field)) return rulesMessages.requestIdAsKey()
-    return listener?.requestId === undefined ? rulesMessages.requestIdVariable() : undefined
+    return hasRequestIds ? undefined : rulesMessages.requestIdVariable()
   }
   if (variable !== 'capture' && variable !== 'hostCapture') return undefined
   const source = variable === 'capture' ? 'pathRegex' : 'hostRegex'

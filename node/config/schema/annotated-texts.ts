@@ -90,8 +90,10 @@ export function namedPath(document: ConfigurationDocument, field: string): strin
   for (const key of field.split('/').slice(1)) {
     const isEntry = Array.isArray(value)
     value = (value as Fields)[key]
-    const { name } = value as Fields
-    names.push(isEntry && typeof name === 'string' ? name : key)
+    const { name, path } = value as Fields
+    const isSitePath = names[0] === 'sites' && names.length === 3 && names[2] === 'paths'
+    const label = isSitePath ? path : name
+    names.push(isEntry && typeof label === 'string' ? label : key)
   }
   return names.join('/')
 }

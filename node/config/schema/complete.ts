@@ -29,6 +29,8 @@ export class ProblemList {
   readonly changedRoutes = new Map<object, readonly number[]>()
   /** Whether a valid document has the same VIPs, listeners, maps and pool names. */
   hasSameRouting = false
+  /** Whether a valid document has sites with the same names, hosts and listeners. */
+  hasSameSiteHosts = false
   /** Whether a valid document has the same `discovery`. */
   hasSameConnections = false
 

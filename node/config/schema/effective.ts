@@ -4,6 +4,7 @@
  * this form; whatever edits or stores reads the original. Pure, but memoized: an unchanged part gives the same object.
  */
 import type { ConfigurationDocument, Listener, Member, Pool, Route } from './document.ts'
+import type { SitePolicy } from './site.ts'
 
 type State = Member['state']
 /** By `serverKey`. */
@@ -52,6 +53,8 @@ const settingsOf = <Part extends Annotated>(part: Part): Part =>
 
 const effectivePool = memoized<Pool>((pool) => withList(settingsOf(pool), 'members', pool.members.map(settingsOf)))
 
+const effectiveSite = memoized<SitePolicy>((site) => withList(settingsOf(site), 'paths', (site.paths ?? []).map(settingsOf)))
+
 /** A listener as it works while it is enabled. */
 export const effectiveListener = memoized<Listener>((listener) =>
   withList(
@@ -63,9 +66,10 @@ export const effectiveListener = memoized<Listener>((listener) =>
 
 /** The document itself if there is nothing to leave out. */
 export const effectiveDocument = memoized<ConfigurationDocument>((document): EffectiveDocument => {
-  const { vips, pools, listeners, accessLists = [], servers = [] } = document
+  const { vips, pools, listeners, accessLists = [], servers = [], sites = [] } = document
   let result = withList(document, 'vips', vips.map(settingsOf))
   result = withList(result, 'accessLists', accessLists.map(settingsOf))
+  result = withList(result, 'sites', sites.map(effectiveSite))
   result = withList(result, 'pools', pools.map(effectivePool))
   result = withList(result, 'listeners', listeners.filter((listener) => !isDisabled(listener)).map(effectiveListener))
   result = withServerStates(result, new Map(servers.map(({ address, state }) => [serverKey(address), state])))

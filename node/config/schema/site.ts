@@ -16,7 +16,7 @@ import {
 import { filterFields } from './feature-fields.ts'
 import { bodyLimit, ErrorPage, routeHttpFields } from './http.ts'
 import { cleanPathPattern } from './route.ts'
-import { siteGuardNames } from '../values/guards.ts'
+import { isEnabled, siteGuardNames } from '../values/guards.ts'
 
 /** What a site and each of its paths can set. */
 const policyFields = {
@@ -87,6 +87,10 @@ export const SitePolicy = Type.Object(
   },
 )
 export type SitePolicy = Static<typeof SitePolicy>
+
+/** The guards and filters that a site or path turns on. */
+export const settingNamesOf = (owner: SitePolicy | SitePath): string[] =>
+  Object.entries(owner).flatMap(([key, value]) => ((key === 'deny' || key in policyFields) && isEnabled(value) ? key : []))
 
 export const documentSiteFields = {
   sites: OptionalField(

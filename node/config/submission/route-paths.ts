@@ -4,6 +4,7 @@ import { coded, type Message } from '../../../messages/message.ts'
 import { ProblemList } from '../schema/complete.ts'
 import type { ConfigurationDocument, Problem, Route } from '../schema/document.ts'
 import { entriesWhere } from '../values/per-part.ts'
+import { dotSegment } from '../values/path.ts'
 
 /**
  * A problem for each path with a wildcard, a query, a fragment or a dot segment.
@@ -16,9 +17,6 @@ export function pathProblems(document: ConfigurationDocument, current?: Configur
     .slice(0, ProblemList.limit)
     .map(({ field, path }) => ({ field, ...coded('message', causeOf(path)) }))
 }
-
-/** Requests with one are refused or resolved before routes see them. */
-const dotSegment = /(\/|%2f)(\.|%2e){1,2}(\/|%2f|$)/i
 
 function causeOf(path: string): Message {
   if (path.includes('*')) return rulesMessages.pathWildcard()

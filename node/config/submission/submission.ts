@@ -15,9 +15,12 @@ import { featureRules } from '../feature-rules.ts'
 import { secretFieldsOf } from '../schema/secrets.ts'
 import { secretFault } from '../values/secret-fault.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { idleSiteSettings } from './idle-site-settings.ts'
+import { siteGapsOf, unenforcedSiteErrors, unenforcedSiteWarnings } from './unenforced-sites.ts'
 
 /** Run these first where `submissionErrors` and `warningsOf` must not block the thread. */
 export function* submissionSteps(document: ConfigurationDocument): Steps {
+  yield* siteGapsOf(document)
   for (const { prepareSubmission } of featureRules)
     if (prepareSubmission !== undefined) yield* prepareSubmission(document)
 }
@@ -40,7 +43,7 @@ function trafficErrors(document: ConfigurationDocument, current?: ConfigurationD
     ...(rules.submissionErrors?.(document, current) ?? []),
     ...(rules.derivedErrors?.(document, problemsOf) ?? []),
   ])
-  return [...pathProblems(document, current), ...ofFeatures].slice(0, ProblemList.limit)
+  return [...pathProblems(document, current), ...unenforcedSiteErrors(document, current), ...ofFeatures].slice(0, ProblemList.limit)
 }
 
 /** What is wrong or unwise in a document that is stored or accepted. Sealed secrets are not examined. */
@@ -53,7 +56,7 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     return isNew ? { field, ...coded('message', fault) } : []
   })
   const ofFeatures = featureRules.flatMap((rules) => rules.warnings?.(document) ?? [])
-  const ofGuards = [...reachableGuards(document), ...redirectedGuards(document)]
+  const ofGuards = [...reachableGuards(document), ...redirectedGuards(document), ...unenforcedSiteWarnings(document), ...idleSiteSettings(document)]
   return [...errors, ...variables, ...ofFeatures, ...ofGuards, ...olderTlsWarnings(document)].slice(
     0,
     ProblemList.limit,

@@ -140,6 +140,9 @@ function lowerCaseOf(code: number): number {
   return (upper.length === character.length ? upper : character).toLowerCase().codePointAt(0)!
 }
 
+/** Requests with one are refused or resolved before routes see them. */
+export const dotSegment = /(\/|%2f)(\.|%2e){1,2}(\/|%2f|$)/i
+
 /** Percent-encodes non-ASCII characters, as browsers do. Spaces and invisible characters are left as they are. */
 export function encodeNonAscii(text: string): string {
   return text.replace(/[^\p{ASCII}\p{Z}\p{C}]+/gu, encodeURIComponent)

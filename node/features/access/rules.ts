@@ -7,12 +7,26 @@ import { usesOf, type FilterUse } from '../../config/schema/filter-settings.ts'
 import { checkNetwork } from '../../config/values/cidr.ts'
 import { requestAccessMessages } from './messages/en.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
+import { rulesMessages } from '../../../messages/en/rules.ts'
+import { unknownName } from '../../config/rules/wording.ts'
+import { checkSiteAccess } from './rules-sites.ts'
 
 export const accessRules: FeatureRules = {
   check(document, out) {
-    for (const use of usesOf(document, 'access')) checkAccess(use, out)
+    const lists = new Set(document.accessLists?.map(({ name }) => name))
+    for (const use of usesOf(document, 'access')) {
+      if (!out.unchanged.has(use.site ?? use.route ?? use.listener)) checkAccess(use, out)
+      checkLists(use, lists, out)
+    }
     for (const [at, listener] of document.listeners.entries()) checkAuthorities(listener, `/listeners/${at}`, out)
   },
+  checkInSteps: checkSiteAccess,
+}
+
+function checkLists({ settings, field }: FilterUse<'access'>, known: ReadonlySet<string>, out: ProblemList): void {
+  for (const key of ['allowLists', 'denyLists'] as const)
+    for (const [at, name] of settings[key]?.entries() ?? [])
+      if (!known.has(name) && !out.full) out.add(`${field}/${key}/${at}`, unknownName(rulesMessages.accessList(), name, known))
 }
 
 function checkAccess({ settings, field }: FilterUse<'access'>, out: ProblemList): void {

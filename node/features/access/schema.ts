@@ -26,9 +26,9 @@ const access = FilterField(
       'Access lists whose clients are allowed, in addition to `allowSources`. An empty access list allows nobody.',
     ),
     denyLists: Lists('Access lists whose clients get 403, in addition to `denySources`.'),
-    authExempt: Networks('Clients that skip `auth`.'),
+    authExempt: Networks('Clients that skip `auth`. A site’s or path’s `auth` is skipped only by the list beside it.'),
     limitExempt: Networks(
-      'Clients that skip `maxRequestsPerSource` and the route’s `rateLimit`, but not the listener’s.',
+      'Clients that skip `maxRequestsPerSource` and the `rateLimit` of the same route, site or path, but not the listener’s.',
     ),
     maxRequestsPerSource: Type.Optional(
       PositiveCount(
@@ -48,7 +48,7 @@ const access = FilterField(
         pattern: namePattern,
         maxLength: 63,
         description:
-          'For a route with exact `hosts`: name of the CA that must have issued the client certificate. Only clients of these hosts are asked for one. Routes for the same host cannot name different CAs. A request without TLS counts as one without a certificate, unless the route is a redirect. Left out: none.',
+          'For a site or route with exact `hosts`: name of the CA that must have issued the client certificate. Only clients of these hosts are asked for one. Sites and routes for the same host cannot name different CAs. A request without TLS counts as one without a certificate, unless the route is a redirect. Left out: none.',
       }),
       { refersTo: 'authority' },
     ),

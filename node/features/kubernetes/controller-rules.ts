@@ -96,7 +96,7 @@ function policyErrors(
   const profile = profileFields(controller, 'https')
   const isUsers = ({ managedBy }: { readonly managedBy?: string }): boolean => managedBy === undefined
   // The number of rule sets in use is limited.
-  const uses = usesOf({ listeners: document.listeners.filter(isUsers) }, 'waf')
+  const uses = usesOf({ ...document, listeners: document.listeners.filter(isUsers) }, 'waf')
   const byRuleSet = new Map(uses.map(({ settings }) => [settings.ruleSet, settings]))
   const routes = [...byRuleSet.values()].map((waf, at) => ({ name: `route-${at}`, respond: {}, waf }))
   const sample = {

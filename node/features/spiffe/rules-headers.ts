@@ -8,11 +8,15 @@ import { variablesIn } from '../../config/values/variables.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import { spiffeMessages } from './messages/en.ts'
 import { normalName, spiffeHeadersOf } from './plan.ts'
+import { partsOfSite, sitePartsWith, type SitePart } from '../../config/schema/site-parts.ts'
+import { holdsOn } from '../../config/sites/site-index.ts'
 
 /** Every request header is compared with each of them. */
 const maxHeaders = 16
 const reserved =
   /^(x-client-cert-(verified|subject|fingerprint)|x-forwarded-(host|port)|x-real-ip|forwarded|via|http2-settings|(proxy-)?authorization|cookie|trace(parent|state)|x-haechi-who-answers)$/
+
+type Owner = Listener | Route | SitePart['owner']
 
 /** A JSON pointer, and the name of the header that the setting there uses. */
 type HeaderUse = readonly [field: string, name: string | undefined]
@@ -22,27 +26,39 @@ export function* checkHeaders(document: ConfigurationDocument, out: ProblemList)
     if (name !== undefined && names.includes(normalName(name))) out.add(field, spiffeMessages.headerInUse({ name }))
   }
   const providerHeaders = providerHeadersOf(document)
+  const checkOwner = (owner: Owner, field: string, protocol: string, names: readonly string[]): void => {
+    checkName(owner.spiffe?.header, protocol, `${field}/spiffe/header`, out)
+    for (const use of headerUsesOf(owner, field)) refuseShared(names, use)
+    for (const name of providerHeaders.get(owner.auth?.provider) ?? []) refuseShared(names, [`${field}/auth/provider`, name])
+  }
+  const ofSites = sitePartsWith(document, 'spiffe').filter(({ owner }) => owner.spiffe!.header !== undefined)
+  const namesIn = (parts: readonly SitePart[]): string[] => [...new Set(parts.map(({ owner }) => normalName(owner.spiffe!.header!)))]
+  const byListener = new Map<string, readonly string[]>()
   for (const [i, listener] of document.listeners.entries()) {
-    const names = spiffeHeadersOf(listener)
+    // A site must not keep a controller from changing its listeners.
+    const hasSites = listener.protocol.startsWith('http') && listener.managedBy === undefined
+    const parts = hasSites ? ofSites.filter(({ site }) => holdsOn(site, listener.name)) : []
+    const names = [...new Set([...spiffeHeadersOf(listener), ...namesIn(parts)])]
     if (names.length === 0) continue
     if (names.length > maxHeaders) {
       out.add(`/listeners/${i}/routes`, spiffeMessages.tooManyHeaders({ max: maxHeaders }))
       continue
     }
+    byListener.set(listener.name, names)
     for (const [at, { key = '' }] of (document.maps ?? []).entries())
       for (const use of headersIn(key, `/maps/${at}/key`)) refuseShared(names, use)
-    for (const [j, owner] of [listener, ...listener.routes].entries()) {
-      const field = j === 0 ? `/listeners/${i}` : `/listeners/${i}/routes/${j - 1}`
-      checkName(owner.spiffe?.header, listener, `${field}/spiffe/header`, out)
-      for (const use of headerUsesOf(owner, field)) refuseShared(names, use)
-      for (const name of providerHeaders.get(owner.auth?.provider) ?? [])
-        refuseShared(names, [`${field}/auth/provider`, name])
-      yield
-    }
+    for (const [j, owner] of [listener, ...listener.routes].entries())
+      yield checkOwner(owner, j === 0 ? `/listeners/${i}` : `/listeners/${i}/routes/${j - 1}`, listener.protocol, names)
+  }
+  const all = [...new Set([...byListener.values(), namesIn(ofSites)].flat())]
+  if (all.length === 0) return
+  for (const [index, site] of document.sites?.entries() ?? []) {
+    const names = site.listeners?.flatMap((name) => byListener.get(name) ?? []) ?? all
+    for (const { owner, field } of partsOfSite(site, index)) yield checkOwner(owner, field, 'https', names)
   }
 }
 
-function checkName(name: string | undefined, { protocol }: Listener, field: string, out: ProblemList): void {
+function checkName(name: string | undefined, protocol: string, field: string, out: ProblemList): void {
   if (name === undefined) return
   const normal = normalName(name)
   if (protocol !== 'https') out.add(field, spiffeMessages.needsHttps())
@@ -50,7 +66,7 @@ function checkName(name: string | undefined, { protocol }: Listener, field: stri
     out.add(field, rulesMessages.headerReserved({ name }))
 }
 
-function* headerUsesOf(owner: Listener | Route, field: string): Generator<HeaderUse> {
+function* headerUsesOf(owner: Owner, field: string): Generator<HeaderUse> {
   yield [`${field}/rateLimit/header`, owner.rateLimit?.header]
   for (const [at, { name }] of (owner.headers?.setRequest ?? []).entries())
     yield [`${field}/headers/setRequest/${at}/name`, name]
@@ -58,7 +74,7 @@ function* headerUsesOf(owner: Listener | Route, field: string): Generator<Header
   if ('routes' in owner) {
     yield [`${field}/requestId/header`, owner.requestId?.header]
     yield [`${field}/clientAddress/header`, owner.clientAddress?.header]
-  } else
+  } else if ('match' in owner)
     for (const [at, { name }] of (owner.match?.headers ?? []).entries())
       yield [`${field}/match/headers/${at}/name`, name]
 }

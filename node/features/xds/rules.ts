@@ -2,7 +2,7 @@
 import { coded, type Message } from '../../../messages/message.ts'
 import type { FeatureRules } from '../../config/rules/feature.ts'
 import { ProblemList } from '../../config/schema/complete.ts'
-import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Pool, Problem } from '../../config/schema/document.ts'
 import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import { checkUnique } from '../../config/rules/unique-names.ts'
 import { isEnabled } from '../../config/values/guards.ts'
@@ -10,6 +10,9 @@ import { xdsMessages } from './messages/en.ts'
 import { proxyOnlyInPool } from './support.ts'
 import { isMarked, targetsOf } from './targets.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
+import { partsOfSite } from '../../config/schema/site-parts.ts'
+import { settingNamesOf } from '../../config/schema/site.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
 
 const knownWarnings = new WeakMap<ConfigurationDocument, Problem[]>()
 
@@ -58,6 +61,7 @@ function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
     if (!isMarked(pool)) continue
     if (pool.xds?.host !== undefined && pool.xds.listener === undefined)
       out.add(`/pools/${at}/xds/host`, xdsMessages.hostUnused())
+    checkSitesOf(pool, document, out)
     const meshed = pool.discover?.findIndex(({ connect }) => connect === true) ?? -1
     if (meshed >= 0) out.add(`/pools/${at}/discover/${meshed}/connect`, xdsMessages.unsupported({ pool: pool.name }))
     // An SRV name brings its own ports.
@@ -65,6 +69,14 @@ function* checkPools(document: ConfigurationDocument, out: ProblemList): Steps {
     if (portless >= 0) out.add(`/pools/${at}/members/${portless}/port`, xdsMessages.needsPort())
     yield
   }
+}
+
+/** Clients that follow a listener's routes for a host cannot apply the policy of that host. */
+function checkSitesOf({ name: pool, xds }: Pool, { sites }: ConfigurationDocument, out: ProblemList): void {
+  if (sites === undefined || xds?.listener === undefined) return
+  for (const site of siteIndexOf(sites).covering(xds.host ?? pool, xds.listener))
+    for (const { owner, field } of partsOfSite(site, sites.indexOf(site)))
+      for (const key of settingNamesOf(owner)) out.add(`${field}/${key}`, xdsMessages.unsupported({ pool }))
 }
 
 function* findWarnings(document: ConfigurationDocument): Steps<Problem[]> {

@@ -7,21 +7,42 @@ import type { CommandContext } from '../../core/context.ts'
 import { exit, Failure, table } from '../../core/terminal.ts'
 import { checkedChange, withEffectOptions } from '../../core/hard-effects.ts'
 import { basedOn } from '../../core/base-revision.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+
+/** The users of each access list: `LISTENER`, `LISTENER/ROUTE`, `site NAME` or `site NAME PATH`. */
+function usersByList({ listeners, sites = [] }: ConfigurationDocument, use: 'allow' | 'deny'): Map<string, Set<string>> {
+  const users = new Map<string, Set<string>>()
+  const add = (user: string, lists: readonly string[] = []): void => {
+    for (const list of lists) users.set(list, (users.get(list) ?? new Set<string>()).add(user))
+  }
+  const key = `${use}Lists` as const
+  for (const listener of listeners) {
+    add(listener.name, listener[use])
+    add(listener.name, listener.access?.[key])
+    for (const { name, access } of listener.routes) add(`${listener.name}/${name}`, access?.[key])
+  }
+  for (const site of sites) {
+    add(`site ${site.name}`, site.access?.[key])
+    for (const { path, access } of site.paths ?? []) add(`site ${site.name} ${path}`, access?.[key])
+  }
+  return users
+}
 
 export function addAccessListCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
-  const list = program.command('access-list').description('lists of client addresses that listeners allow or deny')
+  const list = program.command('access-list').description('lists of client addresses that listeners and sites allow or deny')
 
   list
     .command('list')
-    .description('list access lists and the listeners that use them')
+    .description('list access lists and the listeners, routes and sites that use them')
     .action(async (_options: unknown, command: Command) => {
       const { document } = await context.call<ConfigView>(command, 'GET', '/config')
+      const [allowing, denying] = [usersByList(document, 'allow'), usersByList(document, 'deny')]
       const lists = (document.accessLists ?? []).map(({ name, prefixes }) => ({
         name,
         prefixes: prefixes.length,
-        allowedOn: document.listeners.filter(({ allow }) => allow?.includes(name)).map((listener) => listener.name),
-        deniedOn: document.listeners.filter(({ deny }) => deny?.includes(name)).map((listener) => listener.name),
+        allowedOn: [...(allowing.get(name) ?? [])],
+        deniedOn: [...(denying.get(name) ?? [])],
       }))
       context.print(command, lists, () =>
         lists.length === 0

@@ -32,7 +32,7 @@ export const limitsDurationLimits = { per: { minimumMs: 100, maximumMs: 24 * 360
 export const limitsOfLimits = {
   /** Prefixes of all access lists together. */
   prefixes: 200_000,
-  /** Rate limits of listeners and routes together. */
+  /** Rate limits of listeners, routes and sites together. */
   rateLimits: 20_000,
 } as const
 

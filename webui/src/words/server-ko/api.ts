@@ -94,6 +94,7 @@ export const api: Translation<typeof apiMessages> = {
   kindVip: 'VIP',
   kindPool: '풀',
   kindListener: '리스너',
+  kindSitePolicy: '사이트 정책',
   kindAccessList: '접근 목록',
   noObject: '{{kind}} {{name}}이(가) 없습니다.',
   mustBeObject: '객체여야 합니다.',

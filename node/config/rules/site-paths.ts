@@ -1,0 +1,65 @@
+/** Refuses the paths of a site that would not match, and the settings in them that would have no effect. */
+import { rulesMessages } from '../../../messages/en/rules.ts'
+import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import type { Message } from '../../../messages/message.ts'
+import type { ProblemList } from '../schema/complete.ts'
+import type { SitePath, SitePolicy } from '../schema/site.ts'
+import { isEnabled, siteGuardNames } from '../values/guards.ts'
+import { canonicalPath, dotSegment } from '../values/path.ts'
+
+type Guard = (typeof siteGuardNames)[number]
+type Settings = Partial<SitePath>
+
+const withSlash = (path: string): string => (path.endsWith('/') ? path : `${path}/`)
+
+export function checkSitePaths(site: SitePolicy, listField: string, out: ProblemList): void {
+  const entries = (site.paths ?? []).map((path) => ({ path, prefix: withSlash(canonicalPath(path.path).toLowerCase()) }))
+  const shortestFirst = entries.toSorted((a, b) => a.prefix.length - b.prefix.length)
+  for (const [index, { path, prefix }] of entries.entries()) {
+    const field = `${listField}/${index}`
+    const twin = entries.find((one, at) => at < index && one.prefix === prefix && !areTwoExceptions(one.path, path))
+    const fault = faultOf(path.path) ?? (twin && siteRuleMessages.pathTwice({ path: twin.path.path }))
+    if (fault !== undefined) out.add(`${field}/path`, fault)
+    if (path.status !== undefined && !path.deny) out.add(`${field}/status`, rulesMessages.needsField({ field: 'deny: true' }))
+    const shorter = shortestFirst.filter((one) => one.prefix !== prefix && prefix.startsWith(one.prefix))
+    const outer = [site, ...shorter.map((one) => one.path)]
+    checkExceptions(path, outer, field, out)
+    for (const guard of siteGuardNames)
+      if (triesToRelax(guard, path, outer)) out.add(`${field}/${guard}`, siteRuleMessages.needsExcept({ guard }))
+  }
+}
+
+/** An exception matches one spelling, so each spelling needs an entry. */
+const areTwoExceptions = (a: SitePath, b: SitePath): boolean =>
+  a.except !== undefined && b.except !== undefined && withSlash(a.path) !== withSlash(b.path)
+
+function faultOf(path: string): Message | undefined {
+  if (path.includes('*')) return siteRuleMessages.pathWildcard()
+  if (path.includes('//')) return siteRuleMessages.pathEmptySegment()
+  return dotSegment.test(path) ? rulesMessages.pathDotSegment() : undefined
+}
+
+/** An exception may wait for maintenance, or for a guard that has `enabled: false`. */
+function checkExceptions({ except = [] }: SitePath, outer: readonly Settings[], field: string, out: ProblemList): void {
+  for (const [at, guard] of except.entries()) {
+    if (except.indexOf(guard) < at) out.add(`${field}/except/${at}`, siteRuleMessages.listedTwice({ name: guard }))
+    else if (guard !== 'maintenance' && !outer.some((settings) => settings[guard]))
+      out.add(`${field}/except/${at}`, siteRuleMessages.liftsNothing({ guard }))
+  }
+}
+
+/** Whether a path has a weaker setting than one that still applies to it. @param outer the site, then shorter paths */
+function triesToRelax(guard: Guard, path: SitePath, outer: readonly Settings[]): boolean {
+  if (guard === 'deny' || path[guard] === undefined || path.except?.includes(guard)) return false
+  // Refused at once, so that it cannot block the start of the site's maintenance later.
+  if (guard === 'maintenance') return !isEnabled(path.maintenance)
+  const lifted = outer.findLastIndex((one) => one.except?.includes(guard) && withSlash(path.path).startsWith(withSlash(one.path!)))
+  return outer.some((settings, at) => at >= lifted && isEnabled(settings[guard]) && isWeaker(guard, path, settings))
+}
+
+function isWeaker(guard: Guard, own: Settings, other: Settings): boolean {
+  if (!isEnabled(own[guard])) return true
+  if (guard === 'maxRequestBodyBytes') return own[guard]! > other[guard]!
+  if (guard === 'scripts') return own[guard]!.length === 0 && other[guard]!.length > 0
+  return guard === 'waf' && own.waf!.mode !== 'block' && other.waf!.mode === 'block'
+}

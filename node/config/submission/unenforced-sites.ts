@@ -1,0 +1,134 @@
+/** Finds where clients reach a site's names or servers, and its policy cannot be enforced. Pure. */
+import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
+import { coded, type Message } from '../../../messages/message.ts'
+import { atOnce, type Steps } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
+import { effectiveDocument, isDisabled } from '../schema/effective.ts'
+import { settingNamesOf, type SitePolicy } from '../schema/site.ts'
+import { derivedGuardsOf, unknownHost } from '../sites/derived-guards.ts'
+import { partsOf, siteGuardsOf } from '../sites/policy.ts'
+import { isHttp, reachedRoutes, routesWithDefault, siteNames } from '../sites/reach.ts'
+import { namesOf } from '../sites/route-hosts.ts'
+import { RouteServers } from '../sites/route-servers.ts'
+import { holdsOn, siteIndexOf } from '../sites/site-index.ts'
+import { routeHostCovers } from '../values/host-patterns.ts'
+import { entriesWith } from '../values/per-part.ts'
+
+interface Gap {
+  readonly field: string
+  readonly message: Message
+  /** Identifies an error across revisions. A warning has none. */
+  readonly errorKey?: string
+}
+
+/** A route, or a default pool, whose requests Haechi does not read. */
+interface OpaqueRoute {
+  readonly listener: Listener
+  readonly route: Route
+  readonly field: string
+}
+
+const results = new WeakMap<ConfigurationDocument, readonly Gap[]>()
+
+const problemOf = ({ field, message }: Gap): Problem => ({ field, ...coded('message', message) })
+const hasSettings = (site: SitePolicy): boolean => [site, ...(site.paths ?? [])].some((owner) => settingNamesOf(owner).length > 0)
+/** Maintenance is urgent and temporary, so nothing here refuses it. */
+const restricts = (site: SitePolicy): boolean =>
+  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
+
+/** @param current the applied document; what it has already does not block other changes */
+export function unenforcedSiteErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {
+  const errors = atOnce(siteGapsOf(document)).filter(({ errorKey }) => errorKey !== undefined)
+  if (errors.length === 0 || current === undefined) return errors.map(problemOf)
+  const known = new Set(atOnce(siteGapsOf(current)).map(({ errorKey }) => errorKey))
+  return errors.filter(({ errorKey }) => !known.has(errorKey)).map(problemOf)
+}
+
+export const unenforcedSiteWarnings = (document: ConfigurationDocument): Problem[] =>
+  atOnce(siteGapsOf(document)).filter(({ errorKey }) => errorKey === undefined).map(problemOf)
+
+/** Computed once for each document. */
+export function* siteGapsOf(document: ConfigurationDocument): Steps<readonly Gap[]> {
+  if (document.sites === undefined) return []
+  if (!results.has(document)) {
+    const listed = new Set(siteNames(effectiveDocument(document)))
+    const unlisted = document.sites.filter(({ hosts }) => !hosts.some((host) => listed.has(host.toLowerCase())))
+    const ambiguous = unlisted.length === 0 ? [] : yield* ambiguousSites(document)
+    results.set(document, [...ambiguous, ...(yield* opaqueGaps(document, unlisted))])
+  }
+  return results.get(document)!
+}
+
+function* ambiguousSites(document: ConfigurationDocument): Steps<Gap[]> {
+  const names = new Set((yield* derivedGuardsOf(effectiveDocument(document))).ambiguous.map(({ name }) => name))
+  return document.sites!.flatMap((site, index) => {
+    if (!names.has(site.name)) return []
+    const message = siteRuleMessages.ambiguous({ site: site.name })
+    return { field: `/sites/${index}/hosts`, message, ...(restricts(site) && { errorKey: site.name }) }
+  })
+}
+
+function* opaqueRoutes({ listeners }: ConfigurationDocument): Generator<OpaqueRoute> {
+  for (const [i, listener] of listeners.entries()) {
+    if (isDisabled(listener) || listener.protocol === 'udp') continue
+    const { routes } = listener
+    for (const [j, route] of isHttp(listener) ? entriesWith(routes, 'passthrough') : routesWithDefault(listener).entries())
+      if (!isDisabled(route) && route.passthrough !== false)
+        yield { listener, route, field: `/listeners/${i}/${j < routes.length ? `routes/${j}` : 'pool'}` }
+  }
+}
+
+function* opaqueGaps(document: ConfigurationDocument, unlisted: readonly SitePolicy[]): Steps<Gap[]> {
+  const gaps: Gap[] = []
+  const others: Omit<OpaqueRoute, 'listener'>[] = entriesWith(document.pools, 'xds')
+    .filter(([, { xds }]) => !isDisabled(xds!))
+    .map(([index, { name }]) => ({ field: `/pools/${index}/xds`, route: { name, hosts: [], paths: [], pool: name } }))
+  for (const opaque of opaqueRoutes(document)) {
+    const byName = namedGaps(document, opaque)
+    if (byName.length === 0) others.push(opaque)
+    gaps.push(...byName)
+    yield
+  }
+  if (others.length === 0) return gaps
+  const servers = new RouteServers(document)
+  const wanted = new Set(others.flatMap(({ route }) => servers.of(route, unknownHost)))
+  const sites = yield* guardedServers(document, unlisted, (route) => servers.of(route, unknownHost).filter((server) => wanted.has(server)))
+  for (const { route, field } of others) {
+    const [site] = servers.of(route, unknownHost).flatMap((server) => sites.get(server) ?? [])
+    if (site !== undefined) gaps.push({ field, message: siteRuleMessages.reachesServers({ site }) })
+  }
+  return gaps
+}
+
+/** It is an error if the site lists the very host, and promises guards on that listener. */
+function namedGaps({ sites }: ConfigurationDocument, { listener, route, field }: OpaqueRoute): Gap[] {
+  const index = siteIndexOf(sites)
+  const namesBelow = (wildcard: string): string[] =>
+    [...index.byHost.keys()].filter((name) => routeHostCovers(wildcard, name) && reachedRoutes(listener, name).includes(route))
+  const hosts = new Set(namesOf(route).flatMap((host) => (host.startsWith('*') ? [host, ...namesBelow(host)] : host)))
+  return [...hosts].flatMap((host) =>
+    index.covering(host, isHttp(listener) ? listener.name : undefined).filter(hasSettings).map((site) => {
+      const isError = isHttp(listener) && index.byHost.get(host)?.includes(site) === true && restricts(site)
+      const message = siteRuleMessages.passesThrough({ host, site: site.name })
+      return { field, message, ...(isError && { errorKey: `${listener.name} ${host}` }) }
+    }),
+  )
+}
+
+/** For each server, the name of a site whose guards protect it. @param unlisted the sites that no route lists */
+function* guardedServers(document: ConfigurationDocument, unlisted: readonly SitePolicy[], serversOf: (route: Route) => string[]): Steps<Map<string, string>> {
+  const sites = new Map<string, string>()
+  for (const listener of effectiveDocument(document).listeners.filter(isHttp)) {
+    for (const [at, route] of routesWithDefault(listener).entries()) {
+      if (at % 64 === 0) yield
+      const servers = serversOf(route)
+      if (servers.length === 0) continue
+      const served = route.hosts.length === 0
+        ? unlisted.filter((site) => holdsOn(site, listener.name))
+        : namesOf(route).flatMap((host) => siteIndexOf(document.sites).covering(host, listener.name))
+      const site = served.find(restricts)
+      if (site !== undefined) for (const server of servers) sites.set(server, site.name)
+    }
+  }
+  return sites
+}
