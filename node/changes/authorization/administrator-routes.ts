@@ -5,6 +5,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
 import { isUnixAddress } from '../../config/values/unix-address.ts'
 import { addressOf, mapsReadBy, mayOverlap, type Reference, type Route, selectionOf } from './route-scope.ts'
+import { siteDenials } from './administrator-sites.ts'
 
 const hasScripts = ({ scripts }: Route): boolean => (scripts?.length ?? 0) > 0
 
@@ -42,6 +43,7 @@ interface SocketUse {
   readonly settings: unknown
   /** Earlier routes that refuse some of these requests. */
   readonly denials: readonly unknown[]
+  readonly ofSites: ReadonlySet<string>
 }
 
 /** By listener, route and pool. */
@@ -66,6 +68,7 @@ function socketUses(document: ConfigurationDocument, sockets: ReadonlyMap<string
         denials: denying
           .filter((one) => route === undefined || mayOverlap(one, route))
           .map((one) => selectionOf(one, document)),
+        ofSites: new Set(siteDenials(document, name, route)),
       })
     }
     for (const route of listener.routes) {
@@ -87,9 +90,9 @@ export function exposedSocket(before: ConfigurationDocument, after: Configuratio
   }
   if (sockets.size === 0) return undefined
   const known = socketUses(before, sockets)
-  for (const [key, { pool, settings, denials }] of socketUses(after, sockets)) {
+  for (const [key, { pool, settings, denials, ofSites }] of socketUses(after, sockets)) {
     const old = known.get(key)
-    const keepsDenials = old?.denials.every((denial) => denials.some((one) => same(one, denial))) === true
+    const keepsDenials = old?.denials.every((denial) => denials.some((one) => same(one, denial))) === true && old.ofSites.isSubsetOf(ofSites)
     if (!keepsDenials || !same(old?.settings, settings)) return { name: pool, field: sockets.get(pool)! }
   }
   return undefined

@@ -14,7 +14,7 @@ export const administratorSections: readonly Section[] = schemaFields().flatMap(
   return { ...administratorOnly, keys: path.split('/').slice(1) }
 })
 
-/** The protected part as text. An omitted list equals an empty one. Entries of lists on the way count by name. */
+/** The protected part as text. An omitted list equals an empty one. Entries of lists on the way count by name or path. */
 function protectedText(section: Section, value: unknown, depth = 0): string {
   const key = section.keys[depth]
   if (value === undefined) return '[]'
@@ -22,7 +22,7 @@ function protectedText(section: Section, value: unknown, depth = 0): string {
   if (key !== '[]') return protectedText(section, (value as Fields)[key], depth + 1)
   const entries = (value as readonly Fields[]).flatMap((entry) => {
     const text = protectedText(section, entry, depth + 1)
-    return text === '[]' ? [] : `${JSON.stringify(entry['name'])}:${text}`
+    return text === '[]' ? [] : `${JSON.stringify(entry['name'] ?? entry['path'])}:${text}`
   })
   return `[${entries.sort().join()}]`
 }

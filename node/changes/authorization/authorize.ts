@@ -14,6 +14,7 @@ import { hasRole, type Principal, type UserPrincipal } from './principal.ts'
 import { grantMessages } from '../../../messages/en/grants.ts'
 import { scopeOf, siteOfHost } from './grant-scope.ts'
 import { ungrantedChange } from './granted-changes.ts'
+import { bypassedSiteScript } from './administrator-sites.ts'
 
 /** Why a change is refused, as a response (`forbidden`) and as a clause for other messages (`skipped`). */
 export type Denial = Pick<AdministratorOnly, 'forbidden' | 'skipped'>
@@ -71,6 +72,7 @@ function protectedChange(before: ConfigurationDocument, after: ConfigurationDocu
     changedReference(before, after) ??
     exposedSocket(before, after) ??
     bypassedScript(before, after) ??
+    bypassedSiteScript(before, after) ??
     divertedMonitor(before, after)
   return reference && denialOf(apiMessages.administratorReference(reference))
 }

@@ -6,6 +6,7 @@ import type { ConfigurationDocument, Listener, Route } from '../../config/schema
 import { aliasesOf } from '../../config/sites/reach.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
 
 /** Stands for traffic that belongs to no named site. No grant can name it. */
 export const anyHost = '*'
@@ -22,7 +23,7 @@ export interface Scope {
 }
 
 interface Usage {
-  /** The routes that list each host. */
+  /** The routes that list each host. A host that only `sites` lists has none. */
   readonly sites: ReadonlyMap<string, readonly RouteUsage[]>
   /** The hosts whose traffic reaches each pool. */
   readonly pools: ReadonlyMap<string, ReadonlySet<string>>
@@ -61,15 +62,23 @@ export function usageOf(document: ConfigurationDocument): Usage {
     }
   }
   usage.sites.delete(anyHost)
+  for (const host of siteIndexOf(document.sites).byHost.keys()) if (!usage.sites.has(host)) usage.sites.set(host, [])
   usages.set(document, usage)
   return usage
+}
+
+/** The hosts of the `sites` entries that list a host, and its aliases in routes. */
+export function namesOfSite(document: ConfigurationDocument, host: string): string[] {
+  const { byHost } = siteIndexOf(document.sites)
+  const listed = (byHost.get(host) ?? []).flatMap(({ hosts }) => hosts.map((name) => name.toLowerCase()))
+  return [...listed, ...aliasesOf(document, host)]
 }
 
 /** Where the holder of `grants` has a right: the named objects with their aliases, and the pools that only the named sites use. */
 export function scopeOf(grants: readonly GrantContent[], right: Right, document: ConfigurationDocument): Scope {
   const usage = usageOf(document)
   const held = grants.filter(({ rights }) => rights.includes(right))
-  const sites = new Set(held.flatMap((grant) => grant.sites).flatMap((site) => aliasesOf(document, site)))
+  const sites = new Set(held.flatMap((grant) => grant.sites).flatMap((site) => namesOfSite(document, site)))
   if (!poolRights.includes(right)) return { sites, pools: new Set() }
   const own = poolsOfSites([...sites], document).filter((pool) => usage.pools.get(pool)!.isSubsetOf(sites))
   return { sites, pools: new Set([...held.flatMap((grant) => grant.pools), ...own]) }

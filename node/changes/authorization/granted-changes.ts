@@ -10,8 +10,10 @@ import { sameValue } from '../../config/values/compare.ts'
 import type { Fields } from '../../config/values/fields.ts'
 import { same } from '../../config/values/same.ts'
 import type { GrantContent, Right } from '../../state/types.ts'
-import { anyHost, hostsOfRoute, type Scope, scopeOf } from './grant-scope.ts'
+import { anyHost, hostsOfRoute, type Scope, scopeOf, usageOf } from './grant-scope.ts'
 import { pairedRoutes, routeGainingHost, routesWithout, splitHosts } from './split-routes.ts'
+import type { SitePolicy } from '../../config/schema/site.ts'
+import { routeHostCovers } from '../../config/values/host-patterns.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -72,12 +74,41 @@ function withoutDerived(
 function documentNeeds(before: ConfigurationDocument, after: ConfigurationDocument): Need[] {
   return changedKeys(before, after).flatMap((key) => {
     if (key === 'pools') return listNeeds(key, before.pools, after.pools, poolNeeds)
+    if (key === 'sites') return siteNeeds(before, after)
     if (key !== 'listeners') return [{ path: key }]
     return listNeeds(key, before.listeners, after.listeners, (path, field, old, next) =>
       field === 'routes' ? routeNeeds(path, before, old, next) : [{ path }],
     )
   })
 }
+
+/** An entry with nothing but `maintenance` may also be added and removed. */
+function siteNeeds(before: ConfigurationDocument, after: ConfigurationDocument): Need[] {
+  const needOf = ({ name, hosts }: SitePolicy): Need => ({
+    path: `sites/${name}/maintenance`,
+    right: 'maintenance',
+    hosts: hosts.flatMap((host) => hostsUnder(host.toLowerCase(), before)),
+  })
+  const split = (sites: readonly SitePolicy[] = [], others: readonly SitePolicy[] = []) => {
+    const names = new Set(others.map(({ name }) => name))
+    return Object.groupBy(sites, (site) => (!names.has(site.name) && isOnlyMaintenance(site) ? 'single' : 'paired'))
+  }
+  const [old, next] = [split(before.sites, after.sites), split(after.sites, before.sites)]
+  return [
+    ...[...(old.single ?? []), ...(next.single ?? [])].map(needOf),
+    ...listNeeds('sites', old.paired ?? [], next.paired ?? [], (path, key, site, changed) => [key === 'maintenance' || (key === 'paths' && same(otherPathSettings(site), otherPathSettings(changed))) ? needOf(site) : { path }]),
+  ]
+}
+
+/** A site's paths without `maintenance`, and without those that have nothing else. */
+const otherPathSettings = ({ paths = [] }: SitePolicy): object[] =>
+  paths.map(({ maintenance: _maintenance, ...path }) => path).filter((one) => !same(one, { path: one.path, deny: false }))
+
+const isOnlyMaintenance = (site: SitePolicy): boolean => same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])
+
+/** Unlike a route, a wildcard site also applies to the names below it that have routes or sites of their own. */
+const hostsUnder = (host: string, document: ConfigurationDocument): string[] =>
+  host.startsWith('*') ? [host, ...usageOf(document).sites.keys().filter((name) => routeHostCovers(host, name))] : [host]
 
 function poolNeeds(path: string, key: string, before: Pool, after: Pool): Need[] {
   const pool = before.name

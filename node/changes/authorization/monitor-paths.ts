@@ -5,6 +5,9 @@ import { isHostName } from '../../config/values/host-name.ts'
 import { same } from '../../config/values/same.ts'
 import { isWildcard } from '../../config/values/address.ts'
 import { addressOf, mapsReadBy, mayMatchHosts, type Reference, type Route } from './route-scope.ts'
+import { partsOf } from '../../config/sites/policy.ts'
+import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
+import type { SitePolicy } from '../../config/schema/site.ts'
 
 interface MonitorPath {
   readonly field: string
@@ -44,8 +47,15 @@ function routingFor(
   return { routes, pool }
 }
 
+/** The sites whose filters can get requests for `hosts`. Empty `hosts`: any. */
+function sitesFor({ name, protocol }: Listener, hosts: readonly string[], { sites }: ConfigurationDocument): SitePolicy[] {
+  if (sites === undefined || !protocol.startsWith('http')) return []
+  if (hosts.length === 0) return sites.filter((site) => holdsOn(site, name))
+  return hosts.flatMap((host) => siteIndexOf(sites).covering(host.replace(/\.$/, ''), name))
+}
+
 /** The quoted names in scripts, which may be those of pools and maps. */
-function namesInScripts(users: readonly (Listener | Route)[], { scripts = [] }: ConfigurationDocument): string[] {
+function namesInScripts(users: readonly Pick<Route, 'scripts'>[], { scripts = [] }: ConfigurationDocument): string[] {
   const used = new Set(users.flatMap((user) => user.scripts ?? []))
   return scripts.flatMap(({ name, source }) =>
     used.has(name) ? (source.match(/(?<=['"`])[\w.-]+(?=['"`])/g) ?? []) : [],
@@ -59,8 +69,9 @@ function pathOf(url: URL, own: Listener | undefined, field: string, document: Co
     // DNS can lead anywhere, so only the listeners that serve the host count.
     if (own === undefined && routes.length === 0 && pool === undefined) return
     const { routes: _routes, pool: _pool, maxConnections: _limit, tls, ...shared } = listener
-    const settings = [addressOf(listener, document), shared, { ...tls, certificates: [] }, routes, pool]
-    const quoted = namesInScripts([listener, ...routes], document)
+    const sites = sitesFor(listener, routes.some(({ rewrite }) => rewrite?.last === true && rewrite.host !== undefined) ? [] : hosts, document)
+    const settings = [addressOf(listener, document), shared, { ...tls, certificates: [] }, routes, pool, sites]
+    const quoted = namesInScripts([listener, ...routes, ...sites.flatMap(partsOf)], document)
     const maps = mapsReadBy(settings, document, [...quoted, ...routes.map(({ poolMap }) => poolMap)])
     path.settings.set(listener.name, [path.settings.get(listener.name), settings, maps])
     const names = new Set([pool, ...quoted, ...poolsOfRoutes(routes, document)])

@@ -7,6 +7,7 @@ import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { Subject } from './counts.ts'
 import { listenerChanges } from '../effects/predecessors.ts'
 import { gainsOf, poolUsers, trafficShifts } from '../effects/traffic-shifts.ts'
+import { editedSites, routesOfSites } from './site-scope.ts'
 
 export interface Touched {
   readonly subject: Subject
@@ -26,11 +27,17 @@ export interface Touched {
   readonly isMixed?: boolean
 }
 
+/** Names of the routes whose site has changed, and of those whose site uses a changed object. Empty: the default pool. */
+type SiteRoutes = Readonly<Record<'edited' | 'affected', ReadonlySet<string>>>
+
+const none: ReadonlySet<string> = new Set()
+
 /** Sections that are compared object by object, or that no request depends on. Any other affects every listener. */
 const narrowSections = new Set([
   'vips',
   'pools',
   'listeners',
+  'sites',
   'accessLists',
   'authProviders',
   'alarms',
@@ -100,13 +107,17 @@ export function* touchedBy(before: ConfigurationDocument, after: ConfigurationDo
     next,
     Object.keys({ ...old, ...next }).filter((key) => !narrowSections.has(key)),
   )
+  const edited = yield* routesOfSites(after, editedSites(before, after))
+  const users = yield* mapSteps(after.sites ?? [], (site) => (mentions({ ...site, listeners: [] }, changed) ? [site] : []))
+  const affected = yield* routesOfSites(after, users.flat())
   const listeners = byName(before.listeners)
   const endpoints = new Map(before.listeners.map((listener) => [endpointOf(listener, before), listener]))
   const ofListeners: Touched[][] = []
   for (const listener of after.listeners) {
     const endpoint = endpointOf(listener, after)
     const former = listeners.get(listener.name) ?? endpoints.get(endpoint)
-    ofListeners.push(yield* touchedInListener(former, listener, changed, affectsAll || !endpoints.has(endpoint)))
+    const bySites = { edited: edited.get(listener.name) ?? none, affected: affected.get(listener.name) ?? none }
+    ofListeners.push(yield* touchedInListener(former, listener, changed, bySites, affectsAll || !endpoints.has(endpoint)))
     endpoints.delete(endpoint)
   }
   // Nothing listens at these addresses any more, so their clients fail without being counted.
@@ -192,14 +203,16 @@ function* touchedInListener(
   former: Listener | undefined,
   listener: Listener,
   changed: ReadonlySet<string>,
+  bySites: SiteRoutes,
   affectsAll: boolean,
 ): Steps<Touched[]> {
   const touched: Touched[] = []
   const owner = listener.name
   const formerOwner = former?.name ?? owner
   const [oldSettings, settings] = [former, listener].map((one) => ({ ...one, routes: [], pool: '' }))
-  const isEdited = !same(oldSettings, settings)
-  const isWhole = affectsAll || isEdited || mentions(settings, changed)
+  // Only the listener counts the refusals in front of its default pool.
+  const isEdited = !same(oldSettings, settings) || bySites.edited.has('')
+  const isWhole = affectsAll || isEdited || bySites.affected.has('') || mentions(settings, changed)
   const [oldRoutes, routes] = [byName(former?.routes ?? []), byName(listener.routes)]
   const removed = [...oldRoutes.keys()].filter((name) => !routes.has(name))
   const whole: Subject = { kind: 'listener', owner: formerOwner }
@@ -207,8 +220,8 @@ function* touchedInListener(
   const sameCount = sameRoutesCount(former, listener)
   for (const [at, route] of listener.routes.entries()) {
     yield
-    const isDirect = !same(route, oldRoutes.get(route.name))
-    if (!isDirect && !isWhole && !mentions(route, changed)) continue
+    const isDirect = !same(route, oldRoutes.get(route.name)) || bySites.edited.has(route.name)
+    if (!isDirect && !isWhole && !bySites.affected.has(route.name) && !mentions(route, changed)) continue
     const subject = { kind: 'routes', owner, names: [route.name] } as const
     touched.push({
       subject,

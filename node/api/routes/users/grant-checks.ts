@@ -1,9 +1,8 @@
 /** Finds what makes a grant invalid, and which parts of a stored one have no effect. */
 import { grantMessages } from '../../../../messages/en/grants.ts'
 import type { Message } from '../../../../messages/message.ts'
-import { poolRights, poolsOfSites, scopeOf, usageOf } from '../../../changes/authorization/grant-scope.ts'
+import { namesOfSite, poolRights, poolsOfSites, scopeOf, usageOf } from '../../../changes/authorization/grant-scope.ts'
 import type { Problem } from '../../../config/schema/document.ts'
-import { aliasesOf } from '../../../config/sites/reach.ts'
 import { tokenNameOf } from '../../../state/accounts/grants.ts'
 import type { ClusterState } from '../../../state/machine/state.ts'
 import type { Grant, GrantContent } from '../../../state/types.ts'
@@ -74,7 +73,7 @@ function holderWarnings(grant: Grant, state: ClusterState): Problem[] {
 function objectWarnings(grant: Grant, { document }: ClusterState): Problem[] {
   const { sites, rights, removedPools } = grant
   const covered = scopeOf([grant], 'members', document).pools
-  const names = new Set(sites.flatMap((site) => aliasesOf(document, site)))
+  const names = new Set(sites.flatMap((site) => namesOfSite(document, site)))
   const shared = rights.includes('members') ? poolsOfSites(sites, document).filter((pool) => !covered.has(pool)) : []
   return [
     ...removedPools.map((pool) => fieldProblem('/pools', grantMessages.removedPool({ pool }))),

@@ -1,0 +1,52 @@
+/** Finds changes that take requests away from a site's scripts, and lists what sites refuse. Pure. */
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { sitePartsWith } from '../../config/schema/site-parts.ts'
+import type { SitePolicy } from '../../config/schema/site.ts'
+import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
+import { entriesWith } from '../../config/values/per-part.ts'
+import { same } from '../../config/values/same.ts'
+import { mayMatchHosts, type Reference, type Route, selectionOf } from './route-scope.ts'
+
+const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): string[] =>
+  paths.filter(({ except }) => except?.includes(guard)).map(({ path }) => path).sort()
+
+const scriptScopeOf = (site: SitePolicy): unknown => [site.hosts, site.listeners, exceptedPaths(site, 'scripts')]
+
+/** The routes that lead around a site's scripts: by TLS passthrough, or by rewriting a path that has an exception. */
+function detoursOf({ routes }: Listener, site: SitePolicy, document: ConfigurationDocument): unknown[] {
+  const rewriting = exceptedPaths(site, 'scripts').length > 0 ? entriesWith(routes, 'rewrite') : []
+  return [...entriesWith(routes, 'passthrough'), ...rewriting]
+    .filter(([, route]) => mayMatchHosts(route, site.hosts))
+    .map(([, route]) => selectionOf(route, document))
+}
+
+/** The first site or listener of `after` that changes which requests the scripts of a site get. */
+export function bypassedSiteScript(before: ConfigurationDocument, after: ConfigurationDocument): Reference | undefined {
+  const parts = sitePartsWith(after, 'scripts').filter(({ owner }) => owner.scripts!.length > 0)
+  if (parts.length === 0) return undefined
+  const known = new Map(before.listeners.map((listener) => [listener.name, listener]))
+  const hasSameMaps = same(before.maps, after.maps)
+  const suspects = after.listeners.filter((one) => !hasSameMaps || one !== known.get(one.name))
+  for (const { site, field: owner } of parts) {
+    const field = `${owner}/scripts`
+    const former = siteIndexOf(before.sites).byName.get(site.name)
+    if (former === undefined || !same(scriptScopeOf(former), scriptScopeOf(site))) return { name: site.name, field }
+    for (const listener of suspects.filter(({ name }) => holdsOn(site, name))) {
+      const old = known.get(listener.name)
+      const readsAlike = same(old?.clientAddress, listener.clientAddress)
+      if (!readsAlike || !same(old ? detoursOf(old, site, before) : [], detoursOf(listener, site, after)))
+        return { name: listener.name, field }
+    }
+  }
+  return undefined
+}
+
+/** One value for each host and path that sites refuse on a route, or without `route` on the default pool. */
+export function siteDenials({ sites = [] }: ConfigurationDocument, listener: string, route: Route | undefined): string[] {
+  return entriesWith(sites, 'paths').flatMap(([, site]) => {
+    const hosts = site.hosts.filter((host) => route === undefined || mayMatchHosts(route, [host]))
+    if (hosts.length === 0 || !holdsOn(site, listener)) return []
+    const exceptions = exceptedPaths(site, 'deny')
+    return site.paths!.flatMap(({ path, deny }) => (deny ? hosts.map((host) => [host, path, ...exceptions].join(' ')) : []))
+  })
+}
