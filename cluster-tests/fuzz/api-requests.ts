@@ -110,6 +110,7 @@ async function samplesOf(): Promise<Readonly<Record<string, readonly unknown[]>>
     ],
     'POST /api/v1/config/rollback': [{ toRevision: 1 }, { toRevision: 2, comment: 'back' }],
     'PUT /api/v1/listeners/{name}': [listener, { ...listener, port: 8081 }],
+    'PUT /api/v1/site-policies/{name}': [{ hosts: ['policy.example.com'], paths: [{ path: '/.git', deny: true }] }],
     'PUT /api/v1/access-lists/{name}': [{ prefixes: ['192.0.2.0/24', '::1'] }],
     'POST /api/v1/member-setup': [{ listener: 'x', document: { listeners: [{ name: 'x', ...listener }] } }],
     'POST /api/v1/route-test': [

@@ -265,6 +265,7 @@ class World {
     if (path.includes('/pools/')) return names(state.document.pools)
     if (path.includes('/vips/')) return names(state.document.vips)
     if (path.includes('/listeners/')) return names(state.document.listeners)
+    if (path.includes('/site-policies/')) return names(state.document.sites)
     return names(state.document.accessLists)
   }
 

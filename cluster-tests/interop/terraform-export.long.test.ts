@@ -19,6 +19,15 @@ const configuration = {
   failover: { preferredNode: 'node1' },
   authProviders: { basic: [{ name: 'staff', users: [{ name: 'kim', password: 'secret-of-kim' }] }] },
   accessLists: [{ name: 'for', prefixes: ['127.0.0.0/8', '2001:db8::/32'] }],
+  sites: [
+    {
+      name: 'shop',
+      hosts: ['shop.example.com'],
+      listeners: ['web'],
+      headers: { setRequest: [{ name: 'X-Key', secret: 'secret-of-shop' }] },
+      paths: [{ path: '/admin', access: { allowLists: ['for'] } }, { path: '/.git', deny: true }],
+    },
+  ],
   maps: [
     { name: 'tenants', key: '$host', entries: [{ suffix: '.example.de', value: '1st' }] },
     { name: 'moved', key: '$path', variables: true, entries: [{ regex: '^/item/(\\d+)$', value: '/p/$1' }] },
@@ -80,7 +89,7 @@ testWith(openTofu)('the export is formatted, and plans as imports without a chan
   const text = await haechi('config', 'get', '--format', 'terraform')
   t.notRegex(text, /secret-of|PRIVATE KEY/)
   t.regex(text, /no resource: failover, authProviders/)
-  for (const address of ['vip.main', 'pool._1st', 'access_list.for', 'certificate.ca', 'certificate.www'])
+  for (const address of ['vip.main', 'pool._1st', 'listener.web', 'access_list.for', 'certificate.ca', 'certificate.www'])
     t.true(text.includes(`haechi_${address}.name`), address)
   writeFileSync(join(cwd, 'main.tf'), text)
   await tofu('fmt', '-check', '-diff')
@@ -88,9 +97,15 @@ testWith(openTofu)('the export is formatted, and plans as imports without a chan
   await haechi('terraform', 'install', '--mirror', mirror)
   await tofu('init')
   const plan = await tofu('plan', '-input=false')
-  t.regex(plan, /Plan: 11 to import, 0 to add, 0 to change, 0 to destroy/)
+  t.regex(plan, /Plan: 12 to import, 0 to add, 0 to change, 0 to destroy/)
   t.notRegex(plan, /sealed:/)
   await tofu('apply', '-auto-approve')
   t.regex(await tofu('plan'), /No changes/)
   t.like(await current(), { revision: before.revision, document: before.document })
+
+  const blog = 'resource "haechi_site" "blog" {\nname = "blog"\nhosts = ["blog.example.com"]\ncompression = {}\n}\n'
+  writeFileSync(join(cwd, 'main.tf'), text.replace(/(name += )"for"/, '$1"office"') + blog)
+  await tofu('apply', '-auto-approve')
+  t.like((await current()).document.sites, [{ paths: [{ access: { allowLists: ['office'] } }, { deny: true }] }, { name: 'blog' }])
+  t.regex(await tofu('plan'), /No changes/)
 })

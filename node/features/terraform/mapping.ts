@@ -44,6 +44,7 @@ export const resourceKinds: readonly ResourceKind[] = [
   kindOf('haechi_route', 'routes', { parent: { list: 'listeners', attribute: 'listener' } }),
   kindOf('haechi_access_list', 'accessLists'),
   kindOf('haechi_map', 'maps'),
+  kindOf('haechi_site', 'sites'),
 ]
 
 export const attributeName = (field: string): string =>

@@ -14,6 +14,7 @@ import { AuditView } from './monitoring.ts'
 import { SessionEntriesView } from './session-table.ts'
 import { RouteTestView } from './try.ts'
 import { SessionInfo, UserView } from './users.ts'
+import { SitePolicy } from '../../../config/schema/site.ts'
 
 /** Schemas that are named in the OpenAPI document, so that generated clients have a type for each. */
 const named = {
@@ -22,6 +23,7 @@ const named = {
   Pool,
   Listener,
   AccessList,
+  SitePolicy,
   ApiProblem,
   SessionInfo,
   ConfigView,
@@ -56,6 +58,7 @@ const inputs = {
   PoolInput: Pool,
   ListenerInput: Listener,
   AccessListInput: AccessList,
+  SitePolicyInput: SitePolicy,
 }
 type Schema = Readonly<Record<string, unknown>>
 /** Copies a schema, replacing named subschemas with references. `copy` transforms all other objects. */

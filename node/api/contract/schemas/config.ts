@@ -20,6 +20,7 @@ export const partReference = {
   pools: { $ref: 'Pool#' },
   listeners: { $ref: 'Listener#' },
   accessLists: { $ref: 'AccessList#' },
+  sites: { $ref: 'SitePolicy#' },
 }
 /** Request bodies, where defaults may be omitted. node/config validates them, with rules beyond the schema. */
 export const documentInput = { $ref: 'ConfigurationInput#' }
@@ -28,6 +29,7 @@ export const partInput = {
   pools: { $ref: 'PoolInput#' },
   listeners: { $ref: 'ListenerInput#' },
   accessLists: { $ref: 'AccessListInput#' },
+  sites: { $ref: 'SitePolicyInput#' },
 }
 export const RevisionParameter = Type.Object({ revision: Type.Integer({ minimum: 1 }) })
 export const RollbackBody = ClosedObject({
@@ -89,7 +91,7 @@ export const PartQuery = ClosedObject({
       maxLength: 2000,
       pattern: '^[a-z0-9-]*\\*?(,[a-z0-9-]*\\*?)*$',
       description:
-        'Comma-separated names of VIPs, pools, listeners, access lists and maps to remove unless the body contains them. `shop-*` matches a prefix. Default: none.',
+        'Comma-separated names of VIPs, pools, listeners, access lists, maps and sites to remove unless the body contains them. `shop-*` matches a prefix. Default: none.',
     }),
   ),
 })
@@ -185,7 +187,7 @@ export const Plan = Type.Object(
     remove: Type.Integer(),
     unified: Type.String({ description: 'Unified diff of the two documents as YAML without defaults.' }),
   },
-  { description: 'Counted in objects: VIPs, pools, listeners, access lists, and each other section of the document.' },
+  { description: 'Counted in objects: VIPs, pools, listeners, access lists, maps, sites, and each other section of the document.' },
 )
 export const ValidateResult = Type.Object({
   valid: Type.Boolean(),

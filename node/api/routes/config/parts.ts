@@ -1,5 +1,5 @@
 /**
- * Individual VIPs, pools, listeners and access lists. Changing one changes the document: it needs the document's
+ * Individual VIPs, pools, listeners, access lists and sites. Changing one changes the document: it needs the document's
  * revision in If-Match, is validated as a whole document, and creates a revision.
  */
 import type { FastifyInstance, FastifyReply } from 'fastify'
@@ -19,7 +19,7 @@ import type { Right } from '../../../state/types.ts'
 
 /** A list of the document. */
 interface Kind {
-  readonly kind: 'vips' | 'pools' | 'listeners' | 'accessLists'
+  readonly kind: 'vips' | 'pools' | 'listeners' | 'accessLists' | 'sites'
   readonly path: string
   /** The singular and plural names, for messages. */
   readonly noun: Message
@@ -38,6 +38,7 @@ const kinds: readonly Kind[] = [
     grant: ['maintenance', 'canary'],
   },
   { kind: 'accessLists', path: '/access-lists', noun: apiMessages.kindAccessList(), several: 'access lists' },
+  { kind: 'sites', path: '/site-policies', noun: apiMessages.kindSitePolicy(), several: 'site policies', grant: ['maintenance'] },
 ]
 
 export function partRoutes(app: FastifyInstance, options: RouteOptions): void {
@@ -102,7 +103,8 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
 
   changeRoutes.delete(
     `${path}/:name`,
-    { summary: `Remove a ${one}`, params: NameParameter },
+    // A grant can remove no object but a site that has only `maintenance`.
+    { ...(kind === 'sites' && grant && { grant }), summary: `Remove a ${one}`, params: NameParameter },
     async (request, reply, expected) => {
       const { name } = request.params
       const at = partsNow().findIndex((part) => part.name === name)

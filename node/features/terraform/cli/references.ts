@@ -20,10 +20,10 @@ const fieldsByList = {
     'maps.default',
     'maps.entries.value',
   ],
-  listeners: ['pools.xds.listener', 'monitors.listener', 'gslb.zones.names.targets.listener'],
-  accessLists: ['listeners', policy].flatMap((owner) =>
+  listeners: ['pools.xds.listener', 'monitors.listener', 'gslb.zones.names.targets.listener', 'sites.listeners'],
+  accessLists: [...['listeners', policy].flatMap((owner) =>
     ['allow', 'deny', 'clientAddress.trustedLists'].map((field) => `${owner}.${field}`),
-  ),
+  ), ...['listeners', 'listeners.routes', 'sites', 'sites.paths'].flatMap((owner) => [`${owner}.access.allowLists`, `${owner}.access.denyLists`])],
   maps: ['listeners.routes.poolMap'],
 }
 

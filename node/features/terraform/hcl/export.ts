@@ -17,13 +17,16 @@ const certificateType = 'haechi_certificate'
 /** Members and routes stay inside their parents, which keeps their order. */
 const kinds = resourceKinds.filter(({ parent }) => parent === undefined)
 
-/** The resource type that each field of a listener names, at any depth. */
+/** The resource type that each field of a listener or site names, at any depth. */
 const listenerReferences: Readonly<Record<string, string>> = {
   vip: 'haechi_vip',
   pool: 'haechi_pool',
   poolMap: 'haechi_map',
   allow: 'haechi_access_list',
   deny: 'haechi_access_list',
+  listeners: 'haechi_listener',
+  allowLists: 'haechi_access_list',
+  denyLists: 'haechi_access_list',
   trustedLists: 'haechi_access_list',
 }
 const poolMapReferences = { value: 'haechi_pool', default: 'haechi_pool' }
@@ -107,11 +110,12 @@ class ResourceWriter {
 
   attributes({ type, list, schema }: ResourceKind, object: Named): HclObject {
     const isPoolMap = list === 'maps' && this.#poolMaps.has(object.name)
-    const references = list === 'listeners' ? listenerReferences : isPoolMap ? poolMapReferences : {}
+    const hasFilters = list === 'listeners' || list === 'sites'
+    const references = hasFilters ? listenerReferences : isPoolMap ? poolMapReferences : {}
     const path = `${type.replace('haechi_', '')}_${object.name}`
     const attributes = this.#value(schema, object, { path, field: list, sensitive: false, references }) as HclObject
     // Terraform cannot see that the text `${map.NAME}` needs the map.
-    const mapNames = new Set(list === 'listeners' ? JSON.stringify(object).match(/(?<=\$\{map\.)[\w-]+/g) : [])
+    const mapNames = new Set(hasFilters ? JSON.stringify(object).match(/(?<=\$\{map\.)[\w-]+/g) : [])
     const maps = [...mapNames].flatMap((name) => this.#reference('haechi_map', name, '') ?? [])
     return maps.length === 0 ? attributes : { ...attributes, depends_on: maps }
   }
