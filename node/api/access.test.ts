@@ -432,6 +432,7 @@ test('the routes and their required roles match the expected list', async (t) =>
     'PUT /api/v1/servers/:address operator',
     'PUT /api/v1/session/second-factor viewer',
     'PUT /api/v1/site-policies/:name operator',
+    'PUT /api/v1/sites/:host/access operator',
     'PUT /api/v1/sites/:host/canary operator',
     'PUT /api/v1/sites/:host/maintenance operator',
     'PUT /api/v1/updates/bundle administrator',

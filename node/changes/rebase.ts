@@ -3,6 +3,7 @@ import { keepManaged, managedProblems, protectManaged } from '../config/change/m
 import { pointerIn } from '../config/change/objects.ts'
 import { conflictsOf, hasSameUserObjects, mergeDocuments, userChanges } from '../config/change/rebase.ts'
 import type { ConfigurationDocument } from '../config/schema/document.ts'
+import { withRefreshedCopies } from '../config/stored-copies/refresh.ts'
 import { checkDocument, type ValidationResult } from '../config/validate.ts'
 import { controllerActorName } from '../state/revisions/controller-changes.ts'
 import type { ClusterState } from '../state/machine/state.ts'
@@ -77,7 +78,8 @@ export function rebase(draft: Draft, state: ClusterState): Rebased {
   const { document } = merged.result
   const result =
     source === 'written' ? protectManaged(document, active) : keepManaged(document, active, source === 'backup')
-  return { ...merged, result }
+  if (!result.ok) return { ...merged, result }
+  return { ...merged, result: { ...result, document: withRefreshedCopies(active, result.document) } }
 }
 
 /** The document that a draft was made from. */

@@ -1,14 +1,16 @@
 /** The routes that the requests for a host can reach, including wildcard and hostless ones and the default pool. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
 import { isServing } from '../schema/maintenance.ts'
+import type { SitePolicy } from '../schema/site.ts'
 import { isWildcard } from '../values/address.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
 import { isExtension } from '../stored-copies/extensions.ts'
 import { contentOf, coveredHosts, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
+import { holdsOn, siteIndexOf } from './site-index.ts'
 
 export type HttpListener = Listener & { readonly protocol: 'http' | 'https' }
-type Listeners = Pick<ConfigurationDocument, 'listeners'>
+type Listeners = Pick<ConfigurationDocument, 'listeners' | 'sites'>
 
 export const isHttp = (listener: Listener): listener is HttpListener =>
   listener.protocol === 'http' || listener.protocol === 'https'
@@ -75,8 +77,28 @@ const placeOf = ({ vip, address = '' }: Listener): string => vip ?? (isWildcard(
 /** The names that HTTP routes list. */
 export const siteNames = ({ listeners }: Listeners): string[] => [...listenerIndexOf(listeners).byName.keys()]
 
+/** The entry of `sites` that stands for a host: the most specific one that lists it. */
+export function entryOf({ sites }: Listeners, host: string): SitePolicy | undefined {
+  const isWide = ({ hosts }: SitePolicy): number => Number(hosts.some((name) => name.startsWith('*.')))
+  const isLimited = ({ listeners }: SitePolicy): number => Number(listeners !== undefined)
+  return siteIndexOf(sites)
+    .byHost.get(host)
+    ?.toSorted((a, b) => isWide(a) - isWide(b) || a.hosts.length - b.hosts.length || isLimited(a) - isLimited(b))[0]
+}
+
+/** The listeners of a site. A host that only `sites` lists is wherever its requests are served. */
+export function listenersOf(document: Listeners, host: string): HttpListener[] {
+  const routed = listenersByRoutes(document, host)
+  const entry = routed.length === 0 ? entryOf(document, host) : undefined
+  if (entry === undefined) return routed
+  const near = new Set([...routeHostsCovering(host), ...namesOf(entry)].flatMap((name) => listenersByRoutes(document, name)))
+  return (near.size > 0 ? [...near] : listenerIndexOf(document.listeners).unmanaged).filter(
+    (listener) => holdsOn(entry, listener.name) && reachedRoutes(listener, host).some(isServing),
+  )
+}
+
 /** The listeners that name a host, and those on the same address that send it to one of the same pools. */
-export function listenersOf({ listeners }: Listeners, host: string): HttpListener[] {
+function listenersByRoutes({ listeners }: Listeners, host: string): HttpListener[] {
   const { byName, unmanaged, byPlace } = listenerIndexOf(listeners)
   const named = byName.get(host) ?? unmanaged.filter((listener) => hasDefaultServer(listener, host))
   const places = new Set(named.map(placeOf))
@@ -123,11 +145,19 @@ export const conditionsOf = cached(({ paths, match }: Route) =>
 const servingRoutes = (listener: Listener, host: string): Route[] =>
   [...Map.groupBy(reachedRoutes(listener, host), conditionsOf).values()].map(([first]) => first!).filter(isServing)
 
+/** All names of a host's site: those of its entry in `sites`, or else those that routes join. Empty: nothing lists it. */
+export function aliasesOf(document: Listeners, host: string): readonly string[] {
+  if (document.sites === undefined) return aliasesByRoutes(document, host)
+  const entry = entryOf(document, host)
+  const names = entry === undefined ? aliasesByRoutes(document, host) : [...new Set(namesOf(entry))]
+  return names.filter((name) => entryOf(document, name) === entry)
+}
+
 /**
- * All names of a host's site: one route lists them together, and they are served alike. Unrelated sites often share a
+ * The names that one route lists together with a host, and that are served alike. Unrelated sites often share a
  * route for one path, so that joins only a name and its `www.` form. Empty: no route lists the host.
  */
-export function aliasesOf(document: Listeners, host: string): readonly string[] {
+function aliasesByRoutes(document: Listeners, host: string): readonly string[] {
   const { aliases } = listenerIndexOf(document.listeners)
   if (aliases.has(host)) return aliases.get(host)!
   const route = namingRoute(document, host)

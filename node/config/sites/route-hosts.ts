@@ -4,9 +4,9 @@ import { isEnabled } from '../values/guards.ts'
 import { routeHostCovers } from '../values/host-patterns.ts'
 import { regexOf } from '../values/regex.ts'
 
-export const namesOf = ({ hosts }: Route): string[] => hosts.map((host) => host.toLowerCase())
+export const namesOf = ({ hosts }: Pick<Route, 'hosts'>): string[] => hosts.map((host) => host.toLowerCase())
 
-export const listsAny = (route: Route, hosts: readonly string[]): boolean =>
+export const listsAny = (route: Pick<Route, 'hosts'>, hosts: readonly string[]): boolean =>
   route.hosts.some((host) => hosts.includes(host.toLowerCase()))
 
 export const listsOnly = (route: Route, hosts: readonly string[]): boolean =>

@@ -1,7 +1,7 @@
 /**
  * Extends a site's guards to unknown hosts: the IP address, a missing Host header, and names of no site. An *extension*
  * is a hostless route directly before a *target*, a route that takes such requests to the site's servers. Extensions
- * are derived from the site's routes again at each site edit. Pure.
+ * are derived from the site's routes again at each change. Pure.
  */
 import type { ConfigurationDocument, Route } from '../schema/document.ts'
 import { isInMaintenance, isServing } from '../schema/maintenance.ts'
@@ -125,23 +125,25 @@ function isDefaultServer(listener: HttpListener, host: string): boolean {
   )
 }
 
+/** Refusals come first, then maintenance, and within each kind the routes for some paths. */
+export const rankOf = (route: Route): number =>
+  isDenyRoute(route) ? 0 : 1 + Number(matchesAllPaths(route)) + (isEnabled(route.maintenance) ? 0 : 2)
+
+export function withFreeName(route: Route, taken: Set<string>): Route {
+  let { name } = route
+  for (let number = 2; taken.has(name); number++) name = `${route.name}-${number}`
+  taken.add(name)
+  return { ...route, name }
+}
+
 function routesWith(listener: HttpListener, extensions: readonly Extension[]): Route[] {
-  // Refusals come first, then maintenance, and within each kind the routes for some paths.
-  const rank = ({ route }: Extension): number =>
-    isDenyRoute(route) ? 0 : 1 + Number(matchesAllPaths(route)) + (isEnabled(route.maintenance) ? 0 : 2)
   const byTarget = Map.groupBy(
-    extensions.toSorted((a, b) => rank(a) - rank(b)),
+    extensions.toSorted((a, b) => rankOf(a.route) - rankOf(b.route)),
     ({ target }) => target,
   )
   const taken = new Set(listener.routes.map(({ name }) => name))
-  const withFreeName = ({ route }: Extension): Route => {
-    let { name } = route
-    for (let number = 2; taken.has(name); number++) name = `${route.name}-${number}`
-    taken.add(name)
-    return { ...route, name }
-  }
   return routesWithDefault(listener).flatMap((route, at) => [
-    ...(byTarget.get(route) ?? []).map(withFreeName),
+    ...(byTarget.get(route) ?? []).map((one) => withFreeName(one.route, taken)),
     ...listener.routes.slice(at, at + 1),
   ])
 }

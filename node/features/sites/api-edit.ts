@@ -14,6 +14,7 @@ import { hasRole } from '../../changes/authorization/principal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { ClosedObject } from '../../observe/schema-kit.ts'
 import {
+  AccessBody,
   CanaryBody,
   EditBody,
   EditPreview,
@@ -23,6 +24,7 @@ import {
   RemovalQuery,
   SiteSettings,
 } from './api-schemas.ts'
+import { setAccess } from './edit/access.ts'
 import { setCanary } from './edit/canary.ts'
 import { checkResult } from './edit/check.ts'
 import { SiteDraft } from './edit/draft.ts'
@@ -104,6 +106,12 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
       apply(reply, expected, host, (draft) =>
         setMaintenance(draft, body, !hasRole(identityOfRequest(reply.request), 'operator')),
       ),
+  )
+
+  changeRoutes.put(
+    '/sites/:host/access',
+    { summary: 'Change which clients may use a site, or one of its paths', params, body: AccessBody },
+    ({ params: { host }, body }, reply, expected) => apply(reply, expected, host, (draft) => setAccess(draft, body)),
   )
 
   changeRoutes.put(

@@ -27,20 +27,20 @@ export interface OpenSite {
 }
 
 interface SiteChange {
-  readonly method: 'PUT' | 'PATCH' | 'DELETE'
+  readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   /** What follows the site's path. */
   readonly suffix?: string
   readonly body?: object
   readonly comment: string
   /** The change as text, and for `--json`. */
   readonly plan: string
-  readonly preview?: EditPreview
+  readonly preview?: Omit<EditPreview, 'host'>
 }
 
-export function changeCommand(site: Command, name: string, description: string): Command {
+export function changeCommand(site: Command, name: string, description: string, host: string = '<host>'): Command {
   const command = withEffectOptions(site.command(name))
     .description(description)
-    .argument('<host>', 'one of the names of the site')
+    .argument(host, 'one of the names of the site')
     .option('-m, --comment <text>', 'comment stored with the revision')
     .option('--dry-run', 'show what would change, and change nothing')
   addWatchOptions(command)
@@ -64,7 +64,7 @@ export const planText = ({ steps, warnings }: Pick<EditPreview, 'steps' | 'warni
   [...steps, ...warnings.map((warning) => `! ${warning}`)].map((line) => `${printable(line)}\n`).join('')
 
 export async function applyChange(
-  { api, command, context, path, settings }: OpenSite,
+  { api, command, context, path, settings }: Omit<OpenSite, 'host' | 'settings'> & { readonly settings: { readonly revision: number } },
   options: ChangeOptions,
   { method, suffix = '', body, comment, plan, preview }: SiteChange,
 ): Promise<void> {

@@ -50,6 +50,9 @@ function unlessOlderNode(error: unknown): undefined {
 
 function settingsLines(terminal: Terminal, settings: SiteSettings, pools: readonly PoolView[]): string[] {
   const { hosts, maintenance, rules } = settings
+  // An older node does not send these.
+  const { policy, adoptable = 0, access = [] }: Partial<SiteSettings> = settings
+  const clients = access.map(({ path, allow, deny }) => [path, allow.join(', ') || 'all', deny.join(', ') || '-'])
   const rows = rules.map(({ path, pool, replacePrefix, redirect, status }) => [
     path,
     pool === undefined
@@ -60,6 +63,9 @@ function settingsLines(terminal: Terminal, settings: SiteSettings, pools: readon
     maintenance.enabled ? `In maintenance. Clients that pass: ${maintenance.allow.join(', ') || 'none'}.` : '',
     maintenance.isPartial ? 'Some requests still reach the servers. Turn maintenance on again to cover them.' : '',
     hosts.length > 1 ? `Names: ${hosts.join(', ')}` : '',
+    policy ? `Policy: sites/${policy}` : '',
+    adoptable > 0 ? `Some guards are stored on routes. To move them, run: haechi site adopt ${hosts[0]}` : '',
+    clients.length > 0 ? table(terminal, ['PATH', 'ALLOWED', 'DENIED'], clients) : '',
     shareTable(terminal, settings, pools),
     rows.length > 0 ? table(terminal, ['PATH', 'RULE'], rows) : '',
   ].filter((text) => text !== '')

@@ -4,6 +4,7 @@ import type { CommandContext } from '../../cli/core/context.ts'
 import { Pager, withPagingOptions } from '../../cli/core/paging.ts'
 import { table, type Terminal } from '../../cli/core/terminal.ts'
 import type { Site } from './api-schemas.ts'
+import { addPolicyCommands } from './cli-policy.ts'
 import { addPublishCommand } from './cli-publish.ts'
 import { addShowCommand } from './cli-show.ts'
 import { addTestCommand } from './cli-trial.ts'
@@ -23,6 +24,7 @@ export function addSiteCommands(program: Command, context: CommandContext): void
   addShowCommand(site, context)
   addPublishCommand(site, context)
   addEditCommands(site, context)
+  addPolicyCommands(site, context)
   addTrafficCommands(site, context)
   addTestCommand(site, context)
 }

@@ -1,8 +1,8 @@
-/** Derives the sites from a document. A site is a host name that a route lists, with all routes that get its requests. Pure. */
+/** Derives the sites from a document. A site is a host name in a route or in `sites`, with all routes for it. Pure. */
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { isDisabled } from '../../config/schema/effective.ts'
-import { isInMaintenance, isServing } from '../../config/schema/maintenance.ts'
+import { isInMaintenance, isServing, isSiteInMaintenance } from '../../config/schema/maintenance.ts'
 import {
   aliasesOf,
   coveringRoutes,
@@ -12,6 +12,7 @@ import {
   siteNames,
 } from '../../config/sites/reach.ts'
 import { listsAny, poolsOf } from '../../config/sites/route-hosts.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
 import type { Site, SiteListener } from './api-schemas.ts'
 
 type RoutesByListener = Map<HttpListener, Route[]>
@@ -28,9 +29,12 @@ export const urlOf = (host: string, { protocol, port }: Pick<SiteListener, 'prot
 /** All sites, ordered by host name. */
 export function* sitesOf(document: ConfigurationDocument): Steps<Site[]> {
   const closed = closedPools(document)
-  return yield* mapSteps(siteNames(document).sort(), (host) =>
-    describe(document, host, routesOf(document, host), closed),
-  )
+  const names = new Set([...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()])
+  const sites = yield* mapSteps([...names].sort(), (host) => {
+    const routes = routesOf(document, host)
+    return routes.size === 0 ? [] : [describe(document, host, routes, closed)]
+  })
+  return sites.flat()
 }
 
 /** The site of a host name in any letter case. A wildcard site is found by its own name, such as `*.example.com`. */
@@ -71,7 +75,7 @@ function describe(
   closed: ReadonlySet<string>,
 ): Site {
   const isListed = (route: Route): boolean => listsAny(route, [host])
-  const [first = host] = aliasesOf(document, host)
+  const first = aliasesOf(document, host).find((name) => name === host || listenersOf(document, name).length > 0) ?? host
   const ranked = [...byListener].sort((a, b) => rank(a) - rank(b))
   const listeners = ranked.map(([listener, routes]) => ({
     name: listener.name,
@@ -82,7 +86,7 @@ function describe(
   }))
   const pools = new Set(ranked.flatMap(([, routes]) => routes.flatMap(poolsOf)))
   const maintenance = ranked.some(([listener, routes]) =>
-    enabledRoutes([listener, routes]).some((route) => isServing(route) && isInMaintenance(listener, route)),
+    enabledRoutes([listener, routes]).some((route) => isServing(route) && (isInMaintenance(listener, route) || isSiteInMaintenance(document, host, listener.name))),
   )
   // A redirect to HTTPS that is still enabled does not keep a site in service.
   const listed = ranked.flatMap(([, routes]) => routes.filter(isListed))

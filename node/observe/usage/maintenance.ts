@@ -1,14 +1,15 @@
 /** What is in maintenance, computed once for each revision: a listener may have thousands of routes. Pure. */
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
-import { type MaintenanceScope, maintenanceScopeOf } from '../../config/schema/maintenance.ts'
+import type { MaintenanceScope } from '../../config/schema/maintenance.ts'
+import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
 
-const known = new WeakMap<object, { readonly maps: unknown; readonly scope: MaintenanceScope }>()
+const known = new WeakMap<object, { readonly maps: unknown; readonly sites: unknown; readonly scope: MaintenanceScope }>()
 
 export function maintenanceIn(document: ConfigurationDocument): MaintenanceScope {
-  const { listeners, maps } = document
+  const { listeners, maps, sites } = document
   let entry = known.get(listeners)
-  if (entry === undefined || entry.maps !== maps)
-    known.set(listeners, (entry = { maps, scope: maintenanceScopeOf(document) }))
+  if (entry === undefined || entry.maps !== maps || entry.sites !== sites)
+    known.set(listeners, (entry = { maps, sites, scope: maintenanceScopeOf(document) }))
   return entry.scope
 }
 

@@ -14,6 +14,7 @@ import { siteMessages } from '../messages/en.ts'
 import { selectionOf } from '../served-certificate.ts'
 import { urlOf } from '../site.ts'
 import { neighborsOn, tlsListenersOf } from './certificates.ts'
+import { stateCoverage } from './coverage.ts'
 import type { SiteDraft } from './draft.ts'
 import { isSameOutcome, type Observation, type Outcome, probesFor, Routers } from './probes.ts'
 
@@ -48,10 +49,12 @@ export function* checkResult(draft: SiteDraft, next: ConfigurationDocument): Ste
       yield* checkCertificates(draft, old, listener)
     if (draft.out.problems.length > 0) return []
   }
+  yield* stateCoverage(draft, next, statements)
   draft.out.warnings.push(...statements.values())
   const { claims, certificate: name, hosts } = draft
   return [
-    ...claims.map(({ text }) => text),
+    ...new Map(claims.map(({ text }) => [text.text, text])).values(),
+    ...draft.results,
     ...statements.values(),
     ...(name === undefined ? [] : [siteMessages.resultCertificate({ hosts, name })]),
   ]

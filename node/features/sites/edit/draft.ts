@@ -18,6 +18,9 @@ import type { CertificateStore } from '../publish/certificate.ts'
 import { Findings } from '../publish/findings.ts'
 import type { Observation } from './probes.ts'
 
+/** The command level of `sites`. */
+export const policyLevel = 9
+
 export interface PlacedRoute {
   readonly listener: HttpListener
   /** One of `routesWithDefault`. */
@@ -67,7 +70,11 @@ export class SiteDraft {
   readonly store: CertificateStore
   readonly original: { readonly document: ConfigurationDocument; readonly hosts: readonly string[] }
   readonly claims: Claim[] = []
-  /** The paths that the edit refuses. */
+  /** Results of changes to `sites`, which hold on every route. */
+  readonly results: Message[] = []
+  /** The paths that get a guard in `sites`. The empty one is the whole site. */
+  readonly guardedPaths: string[] = []
+  /** The paths that the edit refuses with routes. */
   readonly refusedPaths: string[] = []
   /** Routes whose guards the user has agreed to bypass. */
   bypassed: readonly string[] = []
@@ -122,6 +129,10 @@ export class SiteDraft {
         listener.protocol === 'https',
       ].reduce((sum, isMet) => 2 * sum + Number(isMet), 0)
     return this.listeners.flatMap((listener) => routesFor(listener, [this.host])).sort((a, b) => rank(b) - rank(a))[0]!
+  }
+
+  get canUsePolicy(): boolean {
+    return (this.level ?? policyLevel) >= policyLevel
   }
 
   get routes(): PlacedRoute[] {

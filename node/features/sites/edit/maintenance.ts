@@ -5,9 +5,11 @@ import { isInMaintenance, isServing } from '../../../config/schema/maintenance.t
 import { coveringRoutes } from '../../../config/sites/reach.ts'
 import { contentOf, isNamedAfter, listsOnly, namesOf } from '../../../config/sites/route-hosts.ts'
 import { checkNetwork } from '../../../config/values/cidr.ts'
+import { isEnabled } from '../../../config/values/guards.ts'
 import type { MaintenanceBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type PlacedRoute, type SiteDraft, without } from './draft.ts'
+import { changeEntries, changeEntry, coveringEntries, ownEntries, usesEntry, wholeEntry } from './entries.ts'
 import { changeRoutes, keepNames } from './split.ts'
 import { extendGuards } from './unknown-hosts.ts'
 
@@ -17,13 +19,59 @@ const canClose = (route: Route | undefined): boolean =>
 export const maintainedRoutes = ({ routes, hosts }: SiteDraft): PlacedRoute[] =>
   routes.filter((one) => canClose(one.route) && (one.hosts.length > 0 || listsOnly(one.route, hosts)))
 
+/** The setting that applies, or else the one from the last time. */
+export function maintenanceOf(draft: SiteDraft): Route['maintenance'] {
+  const { route, listener } = draft.main
+  const ofRoute = route.maintenance ?? listener.maintenance
+  const all = [...coveringEntries(draft).map(({ maintenance }) => maintenance).reverse(), ofRoute]
+  return all.find(isEnabled) ?? wholeEntry(draft)?.maintenance ?? ofRoute
+}
+
 /** The addresses and the page stay in the document for the next time. */
 export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGrant = false): void {
-  const { hosts, main, out } = draft
+  const { hosts, out } = draft
   if (maintainedRoutes(draft).length === 0) return out.refuse('/enabled', siteMessages.nothingServed())
   const networks = new ProblemList()
   for (const [at, network] of (wanted.allow ?? []).entries()) checkNetwork(network, `/allow/${at}`, networks)
   out.problems.push(...networks.problems)
+  const { enabled, allow = [], body = '' } = { ...maintenanceOf(draft), ...wanted }
+  const hasEntry = wholeEntry(draft)?.maintenance !== undefined
+  const isOnRoutes = maintainedRoutes(draft).some(({ route, listener }) => route.maintenance ?? listener.maintenance)
+  const inEntry = hasEntry || (usesEntry(draft) && (enabled || !isOnRoutes))
+  // Guards add up, so a setting that stayed on a route would stop the clients that may now pass.
+  if (!inEntry) setOnRoutes(draft, wanted)
+  else if (isOnRoutes) setOnRoutes(draft, { enabled: false, allow: [], body: '' })
+  if (!enabled) endInEntries(draft)
+  if (inEntry) {
+    const maintenance = { ...(!enabled && { enabled }), allow: [...allow], ...(body !== '' && { body }) }
+    const isKept = enabled || allow.length + body.length > 0
+    changeEntry(draft, (entry) => (isKept ? { ...entry, maintenance } : without(entry, 'maintenance')))
+    if (enabled) draft.guardedPaths.push('')
+  }
+  const other = coveringEntries(draft).find(({ maintenance }) => isEnabled(maintenance))
+  if (!enabled && other !== undefined) out.refuse('/enabled', siteMessages.otherPolicy({ name: other.name }))
+  const paths = ownEntries(draft)
+    .flatMap((entry) => entry.paths ?? [])
+    .flatMap(({ path, except }) => (except?.includes('maintenance') ? path : []))
+  if (enabled && inEntry && paths.length > 0) draft.results.push(siteMessages.resultExcepted({ paths }))
+  keepNames(draft)
+  extendGuards(draft, { guards: ['maintenance'], isByGrant })
+  draft.claims.push({
+    field: '/enabled',
+    text: enabled ? siteMessages.resultClosed({ hosts }) : siteMessages.resultOpen({ hosts }),
+    covers: ({ before }) => canClose(before.route),
+    holds: ({ listener, after }) => canClose(after.route) && isInMaintenance(listener, after.route) === (enabled && !inEntry),
+  })
+}
+
+function endInEntries(draft: SiteDraft): void {
+  const ended = <Part extends Pick<Route, 'maintenance'>>(part: Part): Part =>
+    isEnabled(part.maintenance) ? { ...part, maintenance: { ...part.maintenance, enabled: false } } : part
+  changeEntries(draft, ownEntries(draft), (entry) => ({ ...ended(entry), ...(entry.paths && { paths: entry.paths.map(ended) }) }))
+}
+
+function setOnRoutes(draft: SiteDraft, wanted: MaintenanceBody): void {
+  const { hosts, main } = draft
   const last = main.route.maintenance ?? main.listener.maintenance
   const { enabled, allow: passing = [], body: page = '' } = { ...last, ...wanted }
   const remembers = ({ route }: PlacedRoute): boolean => route === main.route && passing.length + page.length > 0
@@ -40,14 +88,6 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGr
     if (!enabled && allow.length === 0 && body === '' && !isInMaintenance(listener))
       return without(route, 'maintenance')
     return { ...route, maintenance: { ...(!enabled && { enabled }), allow: [...allow], ...(body !== '' && { body }) } }
-  })
-  keepNames(draft)
-  extendGuards(draft, { guards: ['maintenance'], isByGrant })
-  draft.claims.push({
-    field: '/enabled',
-    text: enabled ? siteMessages.resultClosed({ hosts }) : siteMessages.resultOpen({ hosts }),
-    covers: ({ before }) => canClose(before.route),
-    holds: ({ listener, after }) => canClose(after.route) && isInMaintenance(listener, after.route) === enabled,
   })
 }
 

@@ -14,14 +14,16 @@ import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
 import { type Claim, type SiteDraft, without } from './draft.ts'
+import { addToEntries } from './entries.ts'
 import { isSameOutcome } from './probes.ts'
 import { ownCatchAlls } from './split.ts'
 
 /** Reports a guard that a change takes requests away from. The user must confirm that. */
-export type Bypass = (route: Route, listener: Listener) => void
+export type Bypass = (route: Pick<Route, 'name'>, listener: Listener) => void
 
 export function* addNames(draft: SiteDraft, added: readonly string[], bypass: Bypass): Steps {
   ownCatchAlls(draft)
+  addToEntries(draft, added)
   for (const listener of draft.listeners) {
     const isNamed = listener.routes.some((route) => listsAny(route, draft.hosts))
     if (isNamed) yield* checkOtherRoutes(draft, listener, added, bypass)

@@ -6,8 +6,9 @@ import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../../config/schema/document.ts'
 import { type HttpListener, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
-import { hasConditions, listsAny, listsOnly, poolsOf, withoutNames } from '../../../config/sites/route-hosts.ts'
+import { hasConditions, listsAny, listsOnly, matchesAllPaths, poolsOf, withoutNames } from '../../../config/sites/route-hosts.ts'
 import { hasPattern, ignoresCase, isBelow, overlaps, prefixOf, takesAll } from '../../../config/sites/route-paths.ts'
+import { RouteServers } from '../../../config/sites/route-servers.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
 import { guardsOf, isDenyRoute } from '../../../config/values/guards.ts'
 import { same } from '../../../config/values/same.ts'
@@ -17,8 +18,10 @@ import { freeName } from '../publish/findings.ts'
 import { serves } from '../publish/placement.ts'
 import { poolOf } from '../publish/publish.ts'
 import { type Claim, type PlacedRoute, routesFor, type SiteDraft, without } from './draft.ts'
+import { usesEntry } from './entries.ts'
 import type { Bypass } from './names.ts'
 import { unnamed } from './probes.ts'
+import { openPath, putRefusal, removeRefusal } from './refusals.ts'
 import { addsSlash, ruleOf } from './rule-routes.ts'
 import { serversAt } from './servers.ts'
 import { nestedAt, routedAround } from './split.ts'
@@ -34,7 +37,7 @@ const ownFields =
 const earlyGuards = new Set(['ban', 'geo', 'access', 'spiffe', 'rateLimit'])
 
 /** Accepts `/api`, `/api/` and `/api/*`. */
-function readPath({ out }: SiteDraft, text: string, field: string): string | undefined {
+export function readPath({ out }: SiteDraft, text: string, field: string): string | undefined {
   const typed = text.trim().replace(/\/\*$/, '')
   if (!/^\/+[^/]/.test(typed) || /[?#*]|\/\.\.?(\/|$)/.test(typed) || !typed.isWellFormed())
     return out.refuse(field, siteMessages.invalidPath({ text }))
@@ -61,11 +64,16 @@ export function* putRule(draft: SiteDraft, given: PathRule, field: string, bypas
   const rule = { path, action, replacePrefix, bypass }
   const listeners = listenersFor(draft, path)
   if (listeners.length === 0) return out.refuse(field, siteMessages.noMainRoute())
+  if (given.status !== undefined && usesEntry(draft) && putRefusal(draft, path, given.status))
+    return void draft.results.push(resultOf(rule))
+  // A redirect opens no server. A route that was behind a refusal does not pass its rewrite on.
+  const wasRefused = given.status === undefined && openPath(draft, path, field, action.pool === undefined ? () => {} : bypass)
+  const placed = wasRefused ? { ...rule, replacePrefix: replacePrefix ?? path } : rule
   for (const listener of listeners) {
     for (const [parent, own] of Map.groupBy(hosts, (host) =>
       reachedRoutes(listener, host).find((route) => takesAll(route, path)),
     )) {
-      if (parent !== undefined) insertRule(draft, draft.listener(listener.name), own, rule)
+      if (parent !== undefined) insertRule(draft, draft.listener(listener.name), own, placed)
       yield
     }
   }
@@ -110,7 +118,8 @@ function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], r
   const nested = nestedAt(listener, draft.hosts, first)
   const [front, rest] = routedAround(listener, routesWithDefault(listener).indexOf(first), nested)
   const name = isReplaced ? old.name : freeName(`${hosts[0]}${path.toLowerCase()}`, [...front, ...rest])
-  const match = old !== undefined && !isDenyRoute(old) && ignoresCase(old) && { match: { ignoreCase: true } }
+  const isCaseless = old === undefined || isDenyRoute(old) ? keepsServers(draft, anchor, rule) : ignoresCase(old)
+  const match = isCaseless && { match: { ignoreCase: true } }
   const route = withPrefix({ ...base, name, hosts, paths: [path], ...match, ...action } as Route, rule)
   const at = listener.routes.includes(anchor) ? rest.findIndex((one) => one.name === anchor.name) : rest.length
   draft.setListener(listener.name, {
@@ -122,6 +131,18 @@ function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], r
     old === undefined ? Object.keys(inherited) : [],
     earlier,
   )
+}
+
+/**
+ * Whether the parent sends every spelling of the path to the rule's servers. The rule can then ignore letter case without
+ * moving a request, and a guard that it gets later cannot be evaded by `/Admin`.
+ */
+function keepsServers({ document }: SiteDraft, parent: Route, { path, action, replacePrefix = path }: NewRule): boolean {
+  if (parent.rewrite !== undefined || replacePrefix !== path || !(matchesAllPaths(parent) || ignoresCase(parent)))
+    return false
+  const servers = new RouteServers(document)
+  const own = servers.of(action as Route, '')
+  return servers.of(parent, '').some((server) => own.includes(server))
 }
 
 function describeRule(
@@ -238,6 +259,8 @@ export function* removeRule(draft: SiteDraft, text: string, field: string, bypas
   const isPart = (route: Route): boolean => isRule(route) || addsSlash(route, path)
   const { routes } = draft
   const found = routes.filter(({ route }) => isRule(route))
+  if (removeRefusal(draft, path, bypass) && found.length === 0)
+    return void draft.results.push(siteMessages.resultNoRule({ path }))
   if (found.length === 0) return out.refuse(field, siteMessages.noRule({ path }))
   if (routes.every(({ route }) => isPart(route))) return out.refuse(field, siteMessages.lastRule({ path }))
   for (const one of found) if (opensPath(one, path, isPart)) bypass(one.route, one.listener)

@@ -17,6 +17,7 @@ import {
   setOrderedHosts,
 } from './certificates.ts'
 import { routesListing, type SiteDraft, without } from './draft.ts'
+import { ownEntries } from './entries.ts'
 import { updateChecks } from './health-checks.ts'
 import type { Origin } from './origin.ts'
 import { extendGuards } from './unknown-hosts.ts'
@@ -56,7 +57,7 @@ class Removal {
       (host) => host !== draft.host && !this.#offer(`name/${host}`, siteMessages.removesAlias({ host }), true),
     )
     draft.hosts = draft.hosts.filter((host) => !kept.includes(host))
-    if (routesListing(draft.document, draft.hosts).length === 0) draft.out.refuse('', siteMessages.onlySharedRoutes())
+    if (routesListing(draft.document, draft.hosts).length + ownEntries(draft).length === 0) draft.out.refuse('', siteMessages.onlySharedRoutes())
     const pools = new Set(draft.routes.flatMap(({ route }) => poolsOfRoute(route)))
     const vips = new Set(draft.listeners.flatMap(({ vip }) => vip ?? []))
     const orders = draft.document.acme?.certificates.length

@@ -2,7 +2,7 @@
 import { mappedPools } from '../../../config/rules/pool-maps.ts'
 import type { Member, Pool } from '../../../config/schema/document.ts'
 import { isHttp, routesWithDefault } from '../../../config/sites/reach.ts'
-import { listsAny, listsOnly, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { isCatchAll, listsAny, listsOnly, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { siteMessages } from '../messages/en.ts'
 import { readServers, type Server, serverUrl } from '../publish/addresses.ts'
 import { Findings, freeName } from '../publish/findings.ts'
@@ -36,10 +36,25 @@ export function serversAt({ document, listeners, out }: SiteDraft, texts: readon
   return servers
 }
 
+/** The site's other addresses change too, unless they lead to other servers, and so perhaps to another application. */
 export function setServers(draft: SiteDraft, texts: readonly string[]): void {
-  const { hosts, out } = draft
+  const { document, hosts, routes, main, out } = draft
   const pool = mainPoolOf(draft)
   if (pool === undefined) return out.refuse('/servers', siteMessages.noSinglePool())
+  const present = pool.members.map((member) => serverText(pool, member))
+  const pools = new Set([pool])
+  for (const { listener, route, hosts: reaching } of routes) {
+    if (reaching.length === 0 || !isCatchAll(route) || !listsAny(route, hosts) || route.pool === main.route.pool) continue
+    const other = document.pools.find(({ name }) => name === route.pool)
+    if (other === undefined) continue
+    if (other.members.some((member) => present.includes(serverText(other, member)))) pools.add(other)
+    else out.warnings.push(siteMessages.otherServersStay({ listener: listener.name, name: other.name }))
+  }
+  for (const one of pools) if (out.problems.length === 0) setMembers(draft, one, texts)
+}
+
+function setMembers(draft: SiteDraft, pool: Pool, texts: readonly string[]): void {
+  const { hosts, out } = draft
   const scheme = schemeOf(pool)
   const present = new Set(pool.members.map((member) => serverText(pool, member)))
   const wanted = new Set(texts.filter((text) => present.has(text)))

@@ -1,35 +1,41 @@
 /** The settings of a site, in the terms of the requests that change them. Pure. */
 import type { Route } from '../../../config/schema/document.ts'
-import { isInMaintenance } from '../../../config/schema/maintenance.ts'
-import { reachedRoutes } from '../../../config/sites/reach.ts'
+import { isInMaintenance, isSiteInMaintenance } from '../../../config/schema/maintenance.ts'
+import type { SitePath } from '../../../config/schema/site.ts'
+import { entryOf, reachedRoutes } from '../../../config/sites/reach.ts'
+import { prefixOf } from '../../../config/sites/route-paths.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import type { SiteSettings } from '../api-schemas.ts'
+import { accessOf } from './access.ts'
 import { percentOf } from './canary.ts'
 import { tlsListenersOf } from './certificates.ts'
 import type { PlacedRoute, SiteDraft } from './draft.ts'
+import { ownEntries } from './entries.ts'
 import { inheritedOf } from './inherited.ts'
-import { maintainedRoutes } from './maintenance.ts'
+import { maintainedRoutes, maintenanceOf } from './maintenance.ts'
 import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serverText } from './servers.ts'
 
 export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
-  const { hosts, main, routes } = draft
+  const { document, host, hosts, main, routes } = draft
   const pool = mainPoolOf(draft)
   const maintained = maintainedRoutes(draft)
-  const { allow = [], body = '' } = main.route.maintenance ?? main.listener.maintenance ?? {}
+  const { allow = [], body = '' } = maintenanceOf(draft) ?? {}
   const reached = routes.filter((one) => one.hosts.length > 0)
   const shares =
     [main, ...reached].find(({ route }) => isEnabled(route) && route.pools !== undefined)?.route.pools ?? []
-  const rules = rulesIn(reachedRoutes(main.listener, draft.host))
-  const isClosed = ({ listener, route }: PlacedRoute): boolean => isInMaintenance(listener, route)
-  const enabled = maintained.some(isClosed)
+  const paths = ownEntries(draft).flatMap((entry) => entry.paths ?? [])
+  const rules = rulesIn(paths, reachedRoutes(main.listener, host))
+  const isClosed = ({ listener, route }: PlacedRoute): boolean =>
+    isInMaintenance(listener, route) || isSiteInMaintenance(document, host, listener.name)
+  const enabled = maintained.some(isClosed) || paths.some(({ maintenance }) => isEnabled(maintenance))
   const isPartial = enabled && !maintained.every((one) => isClosed(one) || one.hosts.length === 0)
   return {
     hosts,
-    policy: draft.document.sites?.find((site) => site.hosts.includes(draft.host))?.name ?? null,
-    canUsePolicy: (draft.level ?? 9) >= 9,
+    policy: entryOf(document, host)?.name ?? null,
+    canUsePolicy: draft.canUsePolicy,
     adoptable: 0,
-    access: [],
+    access: accessOf(draft),
     sharedWith: [],
     inherited: inheritedOf(draft),
     tls: tlsListenersOf(draft).length > 0,
@@ -42,7 +48,10 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
 }
 
 /** The first rule for each path. */
-function rulesIn(routes: readonly Route[]): SiteSettings['rules'] {
-  const rules = routes.flatMap((route) => ruleOf(route) ?? [])
+function rulesIn(paths: readonly SitePath[], routes: readonly Route[]): SiteSettings['rules'] {
+  const rules = [
+    ...paths.flatMap(({ path, deny, status = 403 }) => (deny && prefixOf(path) !== '' ? { path: prefixOf(path), status } : [])),
+    ...routes.flatMap((route) => ruleOf(route) ?? []),
+  ]
   return [...Map.groupBy(rules, ({ path }) => path).values()].map(([first]) => first!)
 }

@@ -89,7 +89,12 @@ export function ownCatchAlls(draft: SiteDraft): void {
 /** Without its last own route, a site would disappear, or become an alias of one that shares the others. */
 export function keepNames(draft: SiteDraft): void {
   if (same(draft.document, draft.original.document)) return
-  if (!same(aliasesOf(draft.document, draft.host).toSorted(), draft.hosts.toSorted())) ownCatchAlls(draft)
+  const isWhole = (document: Parameters<typeof aliasesOf>[0], hosts: readonly string[]): boolean =>
+    same(aliasesOf(document, hosts[0]!).toSorted(), hosts.toSorted())
+  const { document, hosts, original } = draft
+  // The site must also outlast its entry in `sites`.
+  const byRoutes = isWhole({ listeners: original.document.listeners }, original.hosts)
+  if (!isWhole(byRoutes ? { listeners: document.listeners } : document, hosts)) ownCatchAlls(draft)
 }
 
 /**

@@ -10,6 +10,7 @@ import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
 import { routesListing, type SiteDraft } from './draft.ts'
+import { coveringEntries, namesBelow, removeFromEntries, restricts } from './entries.ts'
 import { nestedAt, notFound, routedAround } from './split.ts'
 
 /** Whether `successor` admits requests that `route` refuses. Undefined stands for the listener's default pool. */
@@ -28,18 +29,22 @@ export function* withdrawNames(
   for (const listener of draft.listeners) keepNestedSites(draft, listener, hosts)
   const placed = routesListing(draft.document, hosts)
   const all = placed.map(({ route }) => route).filter(isEnabled)
-  for (const listener of new Set(placed.map((one) => one.listener))) {
+  const hasPolicy = coveringEntries({ document: draft.document, hosts }).some((entry) => listsAny(entry, hosts) && restricts(entry))
+  removeFromEntries(draft, hosts)
+  // A policy has also covered the routes for all hosts. A wildcard must stay behind the sites below it.
+  const goesFirst = hasPolicy && namesBelow({ document: draft.document, hosts }).length === 0
+  for (const listener of new Set([...placed.map((one) => one.listener), ...(goesFirst ? draft.listeners : [])])) {
     const { name } = listener
     const routes = listener.routes.flatMap((route) => withoutNames(route, hosts))
     out.steps.push(siteMessages.removesNames({ hosts, listener: name }))
-    const first = listener.routes.findIndex((route) => listsAny(route, hosts))
+    const first = goesFirst ? 0 : listener.routes.findIndex((route) => listsAny(route, hosts))
     const successors = yield* successorsOf(listener, routes.slice(first), hosts)
     const own = all.filter((route) => listener.routes.includes(route))
     const isOpened = successors.some((successor) => {
       const pools = successor === undefined ? [listener.pool] : poolsOf(successor)
       // The guards on HTTPS count for HTTP too, if its requests would reach the same servers.
       const hasSameServers = all.some((route) => poolsOf(route).some((pool) => pools.includes(pool)))
-      return redirectsOthers(own) || (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
+      return hasPolicy || redirectsOthers(own) || (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
     })
     if (isOpened && !mayFallThrough(name)) {
       routes.splice(first, 0, {

@@ -2,8 +2,10 @@
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
-import { isUnconditional } from '../../../config/sites/route-hosts.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
+import { isUnconditional, poolsOf } from '../../../config/sites/route-hosts.ts'
 import { guardsOf, isGuard } from '../../../config/values/guards.ts'
+import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
 import { addressOf } from '../site.ts'
 import { type Findings, freeName } from './findings.ts'
@@ -48,10 +50,15 @@ export function listenerAt(
   return existing
 }
 
-/** The listener's routes with one that forwards `hosts` to `pool`. `bypass` names the routes that it may overtake. */
+/**
+ * The listener's routes with one that forwards `hosts` to `pool`.
+ * @param copies the routes that these names have on another listener; they take the place of that one route
+ * @param bypass the routes that it may overtake
+ */
 export function* withSiteRoute(
   listener: Target,
   { hosts, ...action }: { readonly hosts: readonly string[] } & Pick<Route, 'pool' | 'rewriteRedirects'>,
+  copies: readonly Route[],
   bypass: readonly string[],
   out: Findings,
 ): Steps<readonly object[]> {
@@ -69,7 +76,26 @@ export function* withSiteRoute(
   const fields = Object.keys(guards)
   if (fields.length > 0) out.warnings.push(siteMessages.copiesGuards({ route: catchAll!.name, fields }))
   out.steps.push(siteMessages.addsRoute({ hosts, listener: listener.name }))
-  return inserted(listener, placement, { ...guards, hosts, ...action }, out)
+  if (copies.length === 0) return inserted(listener, placement, [{ ...guards, hosts, ...action }], out)
+  checkCopies(listener, { ...guardsOf(listener), ...guards }, placement, copies, out)
+  const routes = copies.map((copy) => (isServing(copy) ? { ...guards, ...(copy.pool === action.pool && action), ...copy } : copy))
+  return inserted(listener, placement, routes, out)
+}
+
+/** A route has one guard of each kind, and it guards nothing that an earlier route takes. */
+function checkCopies(
+  { name: listener }: Target,
+  present: Readonly<Record<string, unknown>>,
+  { earlier }: Placement,
+  copies: readonly Route[],
+  out: Findings,
+): void {
+  const pools = new Set(copies.flatMap(poolsOf))
+  const isReplaced = (field: keyof Route): boolean =>
+    present[field] !== undefined && copies.some((copy) => copy[field] !== undefined && !same(copy[field], present[field]))
+  const isPassed = copies.some(isGuard) && earlier.some((route) => poolsOf(route).some((pool) => pools.has(pool)))
+  if (isPassed || (['access', 'auth', 'geo', 'spiffe'] as const).some(isReplaced))
+    out.refuse('/hosts', siteMessages.guardsConflict({ listener }))
 }
 
 /** The listener's routes with one that redirects `hosts` to HTTPS. */
@@ -90,7 +116,7 @@ export function* withRedirect(
     out.warnings.push(siteMessages.guardsStayOnHttp({ listener: listener.name }))
   out.steps.push(siteMessages.addsRedirect({ listener: listener.name }))
   const redirect = { scheme: 'https', status: 308, ...(port === 443 ? {} : { port }) }
-  return inserted(listener, placement, { hosts, redirect }, out)
+  return inserted(listener, placement, [{ hosts, redirect }], out)
 }
 
 function refuseRedirecting({ name, redirectToHttps }: Target, out: Findings): void {
@@ -109,7 +135,7 @@ function refuseTaken(listener: Target, routes: readonly Route[], hosts: readonly
 function inserted(
   { name: listener, routes, pool }: Target,
   { index, earlier, overtaken }: Placement,
-  route: { readonly hosts: readonly string[]; readonly [field: string]: unknown },
+  added: readonly { readonly name?: string; readonly hosts: readonly string[]; readonly [field: string]: unknown }[],
   out: Findings,
 ): readonly object[] {
   const names = earlier.slice(0, maxNamedRoutes).map(({ name }) => name)
@@ -117,9 +143,12 @@ function inserted(
   if (names.length > 0) out.warnings.push(siteMessages.earlierRoutes({ listener, routes: names }))
   for (const { name } of overtaken) out.warnings.push(siteMessages.replacesRoute({ listener, route: name }))
   if (overtaken.length === 0 && pool !== undefined) out.warnings.push(siteMessages.replacesPool({ listener, pool }))
-  return [
-    ...routes.slice(0, index),
-    { name: freeName(route.hosts[0]!, routes), paths: [], ...route },
+  const named: { readonly name: string }[] = []
+  for (const route of added) {
+    const next = { paths: [], ...route, name: freeName(route.name ?? route.hosts[0]!, [...routes, ...named]) }
+    named.push(next)
+  }
+  return [...routes.slice(0, index), ...named,
     ...routes.slice(index),
   ]
 }

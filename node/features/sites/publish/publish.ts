@@ -4,15 +4,17 @@ import { withoutExtensions } from '../../../config/stored-copies/extensions.ts'
 import { withExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
 import { poolAtLevel, webCheckTiming } from '../../../config/templates/pools.ts'
 import { readAddress } from '../../../config/values/address.ts'
+import { isGuard } from '../../../config/values/guards.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { PublishBody, SitePreview } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { defaultPorts, urlOf } from '../site.ts'
 import { readHosts, readServers, type Server, serverUrl } from './addresses.ts'
 import { type CertificateStore, checkCertificate, withOrder, withStableChallenges } from './certificate.ts'
-import { type Findings, freeName } from './findings.ts'
+import { Findings, freeName } from './findings.ts'
 import { listenerAt, type Place, withRedirect, withSiteRoute } from './listeners.ts'
 import { withMonitor } from './monitor.ts'
+import { copiedRoutes, entriesWithListener, modelsOf, presentPool, withListenerGuards } from './second-address.ts'
 
 export interface Publication extends Pick<SitePreview, 'host' | 'url' | 'listener'> {
   /** The whole document. Its new parts have no defaults yet. */
@@ -48,13 +50,23 @@ export function* publish(
     if (server.address === place.address) out.refuse('/servers', siteMessages.serverIsListener())
     if (hosts.includes(server.address)) out.warnings.push(siteMessages.serverIsHost({ host: server.address }))
   }
-  const pool = poolAtLevel(poolOf(document, body, hosts, servers, out), level)
-  const main = listenerAt(document, place, protocol, port, out)
+  const { bypass = [] } = body
+  const models = modelsOf(document, hosts, listenerAt(document, place, protocol, port, new Findings()))
+  const present = presentPool(document, models, servers)
+  const isReused = present !== undefined && (body.healthPath ?? body.serverTls) === undefined
+  const pools = isReused ? [] : [poolAtLevel(poolOf(document, body, hosts, servers, out), level)]
+  const pool = pools[0]?.name ?? present!
+  if (isReused) out.steps.push(siteMessages.usesPool({ name: pool }))
+  const main = withListenerGuards(document, listenerAt(document, place, protocol, port, out), models, bypass, out)
   const plain = redirects ? listenerAt(document, place, 'http', httpPort, out) : undefined
   if (out.problems.length > 0) return undefined
 
-  const route = { hosts, pool: pool.name, ...((level === undefined || level >= 8) && { rewriteRedirects: true }) }
-  const routes = yield* withSiteRoute(main, route, body.bypass ?? [], out)
+  const route = { hosts, pool, ...((level === undefined || level >= 8) && { rewriteRedirects: true }) }
+  const copies = models.flatMap((model) => copiedRoutes(model, pool, model.main.pool === present && present !== undefined))
+  const sources = models.map(({ listener }) => listener.name)
+  const bypassedRoutes = bypass.filter((name) => !sources.includes(name) || main.routes.some((one) => one.name === name))
+  const routes = yield* withSiteRoute(main, route, copies, bypassedRoutes, out)
+  if (copies.some(isGuard)) out.warnings.push(siteMessages.copiesSiteGuards({ listeners: sources, host: hosts[0]! }))
   const others = plain === undefined ? [] : [{ ...plain, routes: yield* withRedirect(plain, hosts, port, out) }]
   const listeners = [main, ...others]
   const stable = withStableChallenges(document, listeners)
@@ -69,7 +81,8 @@ export function* publish(
   const input = {
     ...document,
     vips: [...document.vips, ...place.newVips],
-    pools: [...document.pools, pool],
+    pools: [...document.pools, ...pools],
+    ...entriesWithListener(document, hosts, models, main),
     listeners: withListeners(document, [{ ...main, ...tls, routes }, ...others], out),
     ...(monitors === undefined ? {} : { monitors }),
     ...(acme === undefined ? {} : { acme }),

@@ -1,0 +1,39 @@
+/** States what a change of a site's entry means for unknown hosts. Pure. */
+import type { Message } from '../../../../messages/message.ts'
+import type { Steps } from '../../../base/slices/steps.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { effectiveDocument } from '../../../config/schema/effective.ts'
+import { derivedGuardsOf, unknownHost } from '../../../config/sites/derived-guards.ts'
+import { isHttp, reachedRoutes } from '../../../config/sites/reach.ts'
+import { poolsOf } from '../../../config/sites/route-hosts.ts'
+import { overlaps } from '../../../config/sites/route-paths.ts'
+import { siteMessages } from '../messages/en.ts'
+import type { SiteDraft } from './draft.ts'
+import { coveringEntries } from './entries.ts'
+
+/** @param statements collects each statement once */
+export function* stateCoverage(draft: SiteDraft, next: ConfigurationDocument, statements: Map<string, Message>): Steps {
+  const { original, hosts, guardedPaths } = draft
+  if (guardedPaths.length + coveringEntries(original).length === 0) return
+  const document = effectiveDocument(next)
+  const before = (yield* derivedGuardsOf(effectiveDocument(original.document))).byListener
+  const after = (yield* derivedGuardsOf(document)).byListener
+  const pools = new Set(draft.routes.flatMap(({ route }) => poolsOf(route)))
+  for (const one of document.listeners.filter(isHttp)) {
+    const { name: listener } = one
+    for (const route of reachedRoutes(one, unknownHost)) {
+      const key = one.routes.includes(route) ? route.name : ''
+      const guard = after.get(listener)?.get(key)
+      if (guard === undefined && before.get(listener)?.has(key) === true)
+        statements.set(`-${listener}`, siteMessages.resultUnknownHostsOpen({ listener }))
+      if (!guardedPaths.some((path) => path === '' || overlaps(route, path))) continue
+      if (hosts.some((host) => guard?.owners.has(host))) {
+        statements.delete(`-${listener}`)
+        statements.set(`+${listener}`, siteMessages.resultUnknownHosts({ listener }))
+      } else
+        for (const name of poolsOf(route).filter((pool) => pools.has(pool)))
+          statements.set(`${listener} ${name}`, siteMessages.resultOtherHosts({ name, listener }))
+    }
+    yield
+  }
+}

@@ -1,0 +1,129 @@
+/** Finds and changes a site's entries in `sites`. Pure. */
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
+import { partsOf, siteGuardsOf } from '../../../config/sites/policy.ts'
+import { aliasesOf, siteNames } from '../../../config/sites/reach.ts'
+import { listsAny, namesOf } from '../../../config/sites/route-hosts.ts'
+import { prefixOf } from '../../../config/sites/route-paths.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
+import { routeHostCovers } from '../../../config/values/host-patterns.ts'
+import { same } from '../../../config/values/same.ts'
+import { siteMessages } from '../messages/en.ts'
+import { freeName } from '../publish/findings.ts'
+import { type SiteDraft, without } from './draft.ts'
+
+type Names = Pick<SiteDraft, 'document' | 'hosts'>
+
+/** The entries that apply to one of the names, also by a wildcard. */
+export const coveringEntries = ({ document, hosts }: Names): SitePolicy[] => [
+  ...new Set(hosts.flatMap((host) => siteIndexOf(document.sites).covering(host))),
+]
+
+/** The entries that list no other site. */
+export const ownEntries = (site: Names): SitePolicy[] =>
+  coveringEntries(site).filter((entry) => namesOf(entry).every((name) => site.hosts.includes(name)))
+
+/** The entry that takes new guards: it holds for all names of the site on all listeners. */
+export const wholeEntry = (site: Names): SitePolicy | undefined =>
+  ownEntries(site).findLast((entry) => !entry.listeners && site.hosts.every((host) => listsAny(entry, [host])))
+
+export const restricts = (entry: SitePolicy): boolean =>
+  partsOf(entry).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
+
+/** The other sites below a wildcard of this one. Its entry applies to them too. */
+export function namesBelow({ document, hosts }: Names): string[] {
+  const wildcards = hosts.filter((host) => host.startsWith('*.'))
+  if (wildcards.length === 0) return []
+  return siteNames(document).filter(
+    (name) => !hosts.includes(name) && wildcards.some((one) => routeHostCovers(one, name)),
+  )
+}
+
+/** Whether an entry can hold a guard for this site alone. */
+export const usesEntry = (draft: SiteDraft): boolean => draft.canUsePolicy && namesBelow(draft).length === 0
+
+export const pathKey = (path: string): string => prefixOf(path).toLowerCase()
+
+export const pathIn = (entry: SitePolicy | undefined, path: string): SitePath | undefined =>
+  entry?.paths?.find((one) => pathKey(one.path) === pathKey(path))
+
+/** Changes or adds a path. One without settings is removed. */
+export function withPath(entry: SitePolicy, path: string, change: (old: SitePath) => SitePath): SitePolicy {
+  const { paths: all = [] } = entry
+  const old = pathIn(entry, path)
+  const next = change(old ?? { path })
+  if (same(next, old ?? { path })) return entry
+  const paths = all.toSpliced(old ? all.indexOf(old) : all.length, 1, ...(Object.keys(next).length > 1 ? [next] : []))
+  return paths.length === 0 ? without(entry, 'paths') : { ...entry, paths }
+}
+
+function setEntries(draft: SiteDraft, sites: NonNullable<ConfigurationDocument['sites']>): void {
+  if (same(sites, draft.document.sites ?? [])) return
+  draft.document = sites.length === 0 ? without(draft.document, 'sites') : { ...draft.document, sites }
+}
+
+/** An entry that has got its name from a host goes with its last setting, unless the site's names depend on it. */
+export function changeEntries(
+  draft: SiteDraft,
+  entries: readonly SitePolicy[],
+  change: (entry: SitePolicy) => SitePolicy,
+): void {
+  const { sites = [] } = draft.document
+  const isSpare = (entry: SitePolicy): boolean =>
+    Object.keys(entry).length === 2 &&
+    namesOf(entry).some((host) => entry.name.startsWith(freeName(host, []))) &&
+    namesOf(entry).every((host) => siteIndexOf(sites).byHost.get(host)?.length === 1) &&
+    same(aliasesOf({ listeners: draft.document.listeners }, draft.host).toSorted(), namesOf(entry).sort())
+  setEntries(
+    draft,
+    sites.flatMap((entry) => {
+      const next = entries.includes(entry) ? change(entry) : entry
+      return !same(next, entry) && (next.hosts.length === 0 || isSpare(next)) ? [] : next
+    }),
+  )
+}
+
+const newEntry = ({ document, hosts }: Names): SitePolicy => ({
+  name: freeName(hosts[0]!, document.sites ?? []),
+  hosts: [...hosts],
+})
+
+/** Changes the site's `wholeEntry`, and adds it if needed. */
+export function changeEntry(draft: SiteDraft, change: (entry: SitePolicy) => SitePolicy): void {
+  const entry = wholeEntry(draft)
+  if (entry !== undefined) return changeEntries(draft, [entry], change)
+  const added = change(newEntry(draft))
+  if (Object.keys(added).length > 2) setEntries(draft, [...(draft.document.sites ?? []), added])
+}
+
+/** New names get every policy that the site has. */
+export function addToEntries(draft: SiteDraft, added: readonly string[]): void {
+  const { document, host } = draft
+  const [entries, own] = [coveringEntries({ document, hosts: [host] }), ownEntries(draft)]
+  const hosts = [...draft.hosts, ...added]
+  const below = namesBelow({ document, hosts: added }).filter((name) => !hosts.includes(name))
+  if (below.length > 0 && entries.some(restricts))
+    return draft.out.refuse('/hosts', siteMessages.wildcardCoversSites({ hosts: below.slice(0, 10) }))
+  changeEntries(draft, entries, (entry) => {
+    const has = (name: string): boolean =>
+      own.includes(entry) ? listsAny(entry, [name]) : namesOf(entry).some((one) => routeHostCovers(one, name))
+    return { ...entry, hosts: [...entry.hosts, ...added.filter((name) => !has(name))] }
+  })
+  // Without an entry of its own, a name would belong to the site whose policy it shares.
+  if (own.length === 0 && draft.document !== document)
+    setEntries(draft, [...draft.document.sites!, newEntry({ document, hosts })])
+}
+
+export function removeFromEntries(draft: SiteDraft, hosts: readonly string[]): void {
+  const { document, out } = draft
+  const entries = coveringEntries({ document, hosts }).filter((entry) => listsAny(entry, hosts))
+  const below = namesBelow({ document, hosts })
+  changeEntries(draft, entries, (entry) => {
+    // The sites below a wildcard keep its policy.
+    const isKept = (name: string): boolean =>
+      !hosts.includes(name) || below.some((other) => routeHostCovers(name, other))
+    const kept = entry.hosts.filter((name) => isKept(name.toLowerCase()))
+    if (kept.length === 0) out.steps.push(siteMessages.removesPolicy({ name: entry.name }))
+    return { ...entry, hosts: kept }
+  })
+}

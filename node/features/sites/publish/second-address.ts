@@ -1,0 +1,139 @@
+/** A name that is published on a further address or port takes its guards and path rules with it. Pure. */
+import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
+import { type HttpListener, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
+import { isUnconditional, listsAny, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { guardNames, guardsOf, isEnabled, isGuard } from '../../../config/values/guards.ts'
+import { same } from '../../../config/values/same.ts'
+import { without } from '../edit/draft.ts'
+import { coveringEntries } from '../edit/entries.ts'
+import { siteMessages } from '../messages/en.ts'
+import type { Server } from './addresses.ts'
+import type { Findings } from './findings.ts'
+import type { Target } from './listeners.ts'
+
+/** How some of the published names are served today. */
+export interface Model {
+  readonly listener: HttpListener
+  readonly hosts: string[]
+  readonly routes: readonly Route[]
+  readonly main: Route
+}
+
+const actionFields = ['pool', 'pools', 'poolMap', 'split', 'static', 'respond']
+
+/** The guards that a route can have, and maintenance. */
+const restrictionsOf = (owner: Route | Listener): Partial<Route> => ({
+  ...(without(guardsOf(owner), 'clientAddress') as Partial<Route>),
+  ...(isEnabled(owner.maintenance) && { maintenance: owner.maintenance! }),
+})
+
+/** Of several listeners, the one with the most guards counts. A new name follows the first known one. */
+export function modelsOf(document: ConfigurationDocument, hosts: readonly string[], target: Target): Model[] {
+  const models: Model[] = []
+  const weigh = ({ listener, routes }: Model): number =>
+    2 * [listener, ...routes].filter(isGuard).length + Number(listener.protocol === target.protocol)
+  const added = hosts.filter((host) => {
+    const [model] = listenersOf({ listeners: document.listeners }, host)
+      .flatMap((listener): Model[] => {
+        const routes = reachedRoutes(listener, host)
+        const serving = routes.filter((route) => isServing(route) && route.passthrough !== true)
+        const main = serving.findLast(matchesAllPaths) ?? serving.findLast((route) => listsAny(route, [host]))
+        return main === undefined || listener.name === target.name ? [] : [{ listener, hosts: [host], routes, main }]
+      })
+      .sort((a, b) => weigh(b) - weigh(a))
+    if (model === undefined) return true
+    const known = models.find(({ listener, routes }) => listener === model.listener && same(routes, model.routes))
+    if (known === undefined) models.push(model)
+    else known.hosts.push(host)
+    return false
+  })
+  models[0]?.hosts.push(...added)
+  return models
+}
+
+/** The site's pool, if it has exactly these servers. */
+export function presentPool(
+  { pools }: ConfigurationDocument,
+  [model]: readonly Model[],
+  servers: readonly Server[],
+): string | undefined {
+  const pool = pools.find(({ name }) => name === model?.main.pool)
+  if (pool === undefined || pool.managedBy !== undefined) return undefined
+  const [present, wanted] = [pool.members, servers].map((list) => list.map((one) => `${one.address} ${one.port}`).sort())
+  return same(present, wanted) && (pool.tls === undefined) === (servers[0]!.scheme === 'http') ? pool.name : undefined
+}
+
+/** The model's routes for another listener. Those to its main servers go to `pool`; other sites' services stay behind. */
+export function copiedRoutes({ listener, hosts, routes, main }: Model, pool: string, isSameSite: boolean): Route[] {
+  const restrictions = (route: Route): Partial<Route> => ({
+    ...without(restrictionsOf(listener), ...Object.keys(route)),
+    ...restrictionsOf(route),
+  })
+  const copies = routes.flatMap((route): Route[] => {
+    const { name, paths, match, redirect } = route
+    if (route.passthrough === true || (redirect?.scheme === 'https' && (redirect.host ?? redirect.path) === undefined))
+      return []
+    const conditions = { name: route === main ? hosts[0]! : name, hosts, paths, ...(match && { match: without(match, 'hostRegex') }) }
+    // A guard that is turned off would lift the one of the other listener.
+    const turnedOff = guardNames.filter((field) => !isEnabled(route[field as keyof Route]))
+    const copy = { ...without(route, ...turnedOff), ...conditions }
+    if (!isServing(route)) return [copy]
+    const isMain = route === main || (poolsOf(route).length > 0 && same(poolsOf(route), poolsOf(main)))
+    if (isMain)
+      return [{ ...(isSameSite ? without(copy, ...actionFields) : conditions), ...restrictions(route), pool }]
+    if (route.respond !== undefined || (isSameSite && listsAny(route, hosts)))
+      return [{ ...copy, ...restrictions(route) }]
+    return isGuard(route) ? [{ ...conditions, ...restrictions(main), ...restrictionsOf(route), pool }] : []
+  })
+  const last = { name: hosts[0]!, hosts, paths: [], ...restrictions(main), pool }
+  // Without a route for the other clients, a route with conditions is itself the guard.
+  const all = copies.some(matchesAllPaths) ? copies : [...copies, last]
+  return isSameSite || all.some((route) => isGuard(route) || route.maintenance) || !all.some(isOpenEnd) ? all : [last]
+}
+
+const isOpenEnd = (route: Route): boolean => isUnconditional(route) && route.pool !== undefined
+
+/** A new listener gets the restrictions that only a listener can have. An existing one must have them. */
+export function withListenerGuards(
+  { listeners }: ConfigurationDocument,
+  target: Target,
+  models: readonly Model[],
+  bypass: readonly string[],
+  out: Findings,
+): Target {
+  const isNew = !listeners.some(({ name }) => name === target.name)
+  let next = target
+  for (const { listener } of models.filter((one) => !bypass.includes(one.listener.name))) {
+    const { name, allow = [], deny = [], tls } = listener
+    const clientAuth = tls?.clientAuth.mode === 'none' ? undefined : tls?.clientAuth
+    const needed = { ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }
+    if (isNew) next = { ...needed, ...(clientAuth && next.protocol === 'https' && { tls: { clientAuth } }), ...next } as Target
+    const fields = [
+      ...(['allow', 'deny'] as const).filter((field) => field in needed && !same(listener[field], next[field])),
+      ...(clientAuth && !same(clientAuth, next.tls?.clientAuth) ? ['tls.clientAuth'] : []),
+    ]
+    const copied = [...Object.keys(needed), ...(clientAuth ? ['tls.clientAuth'] : [])]
+    if (fields.length > 0)
+      out.refuse('/bypass', siteMessages.listenerGuardsLost({ route: name, listener: next.name, fields }))
+    else if (isNew && copied.length > 0)
+      out.warnings.push(siteMessages.copiesListenerGuards({ name, listener: next.name, fields: copied }))
+  }
+  return next
+}
+
+/** The entries of `sites`, with the listener added where the names have a policy only on others. */
+export function entriesWithListener(
+  document: ConfigurationDocument,
+  hosts: readonly string[],
+  models: readonly Model[],
+  { name }: Target,
+): Pick<ConfigurationDocument, 'sites'> {
+  const entries = coveringEntries({ document, hosts }).filter(
+    ({ listeners }) => listeners?.includes(name) === false && models.length > 0,
+  )
+  if (entries.length === 0) return {}
+  return {
+    sites: document.sites!.map((one) => (entries.includes(one) ? { ...one, listeners: [...one.listeners!, name] } : one)),
+  }
+}
