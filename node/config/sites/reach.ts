@@ -77,13 +77,9 @@ const placeOf = ({ vip, address = '' }: Listener): string => vip ?? (isWildcard(
 /** The names that HTTP routes list. */
 export const siteNames = ({ listeners }: Listeners): string[] => [...listenerIndexOf(listeners).byName.keys()]
 
-/** The entry of `sites` that stands for a host: the most specific one that lists it. */
+/** The entry of `sites` that stands for a host: of those for different listeners, the one with the fewest names. */
 export function entryOf({ sites }: Listeners, host: string): SitePolicy | undefined {
-  const isWide = ({ hosts }: SitePolicy): number => Number(hosts.some((name) => name.startsWith('*.')))
-  const isLimited = ({ listeners }: SitePolicy): number => Number(listeners !== undefined)
-  return siteIndexOf(sites)
-    .byHost.get(host)
-    ?.toSorted((a, b) => isWide(a) - isWide(b) || a.hosts.length - b.hosts.length || isLimited(a) - isLimited(b))[0]
+  return siteIndexOf(sites).byHost.get(host)?.toSorted((a, b) => a.hosts.length - b.hosts.length)[0]
 }
 
 /** The listeners of a site. A host that only `sites` lists is wherever its requests are served. */

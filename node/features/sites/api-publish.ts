@@ -12,7 +12,10 @@ import { applyDocument, invalid, changeRoutesOf } from '../../api/routes/config/
 import { submissionProblems } from '../../changes/validation.ts'
 import type { ConfigurationDocument, Problem } from '../../config/schema/document.ts'
 import { inSlices, inTurn } from '../../base/slices/slices.ts'
+import { adopt } from './adopt/adopt.ts'
 import { PreviewBody, PublishBody, SitePreview } from './api-schemas.ts'
+import { policyLevel } from './edit/draft.ts'
+import { readHosts } from './publish/addresses.ts'
 import type { CertificateStore } from './publish/certificate.ts'
 import { Findings } from './publish/findings.ts'
 import { publish } from './publish/publish.ts'
@@ -71,8 +74,15 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
       return certificateHosts && new Set(certificateHosts.map((host) => host.toLowerCase()))
     },
   }
-  const findings = new Findings()
-  const publication = await inSlices(publish(document, store, body, findings, level))
+  let findings = new Findings()
+  let publication = await inSlices(publish(document, store, body, findings, level))
+  // Guards in `sites` add up, where copies would replace those of the listener.
+  if (level >= policyLevel && findings.problems.some(({ messageCoded }) => messageCoded?.code === 'site.guardsConflict')) {
+    findings = new Findings()
+    const hosts = readHosts(body.hosts, body.httpsPort ?? body.httpPort ?? 443, new Findings())
+    const adopted = await inSlices(adopt(document, hosts, findings))
+    publication = await inSlices(publish(adopted.document, store, body, findings, level))
+  }
   if (publication === undefined) return findings
   const { input, ...site } = publication
   const read = await readDocument(input, document)

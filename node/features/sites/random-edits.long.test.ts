@@ -2,11 +2,12 @@
  * Random edits of imported and published sites, judged only by real requests and handshakes before and after. The judge
  * knows each site's names from the source configuration, and reads neither routes nor the edit's own check.
  */
-import test from 'ava'
+import test, { type ExecutionContext } from 'ava'
 import { createHash } from 'node:crypto'
 import { freePort } from '../../../testing/ports.ts'
 import { atOnce } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { nameLike } from '../../config/sites/route-hosts.ts'
 import { submissionErrors } from '../../config/submission/submission.ts'
 import { validateInput } from '../../config/typed.ts'
 import { TestProxy } from '../../traffic/proxy/testing/proxy.ts'
@@ -173,7 +174,9 @@ function removeRule(situation: Situation): Edit {
   }
   const change = (draft: SiteDraft): void => {
     const refusals = draft.routes.filter(({ route }) => status && route.respond && route.paths[0] === path)
-    atOnce(editSite(draft, { removeRules: [path], bypass: refusals.map(({ route }) => route.name) }))
+    const names = refusals.map(({ route }) => route.name)
+    const bypass = status && names.length === 0 ? [nameLike(draft.hosts[0] + path)] : names
+    atOnce(editSite(draft, { removeRules: [path], bypass }))
   }
   return { title: `remove rule ${path}`, change, isRight, next: { guards: guardsWith(situation, path) } }
 }
@@ -268,10 +271,17 @@ async function faultOf(edit: Edit, situation: Situation, after: Visit[], named: 
   return share === 50 ? undefined : `the canary got ${share}%`
 }
 
-test(`${editCount} random edits have their effect and change no other site; at most 5% are refused`, async (t) => {
+test.after.always(() => Promise.all([canary!, ...servers].map((server) => server.close())))
+
+// Level 8 stores guards on routes, and level 9 in `sites`.
+for (const level of [8, 9])
+  test.serial(`${editCount} random edits at level ${level} have their effect and change no other site; at most 5% are refused`, (t) => judgeEdits(t, level))
+
+async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
+  draws = 0
   t.timeout(900_000)
   const proxy = await TestProxy.start()
-  t.teardown(() => Promise.all([proxy.stop(), ...[canary!, ...servers].map((server) => server.close())]))
+  t.teardown(() => proxy.stop())
   const keyPairs = Object.entries(certificates).map(([name, hosts]) => authority.issue(name, hosts, { subject: name }))
   await proxy.proxy.setTlsMaterial(await materialOf({ keyPairs: await Promise.all(keyPairs) }))
   const [wrong, refused]: string[][] = [[], []]
@@ -288,7 +298,7 @@ test(`${editCount} random edits have their effect and change no other site; at m
         sites.find(({ hosts }) => hosts.map(concrete).includes(one.host))?.servers.add(serverOf(one)!)
       const site = pick(sites.filter(({ hosts }) => hosts.length > 0))
       const host = pick(site.hosts)
-      const draft = SiteDraft.of(document, host, store)
+      const draft = SiteDraft.of(document, host, store, level)
       const root = find(before, { host: concrete(host), isSecure: true, path: '/' })
       const situation = { site, sites, unknown, before, root, rules: draft ? settingsOf(draft).rules : [] }
       const edit = drawEdit(situation, document)
@@ -312,4 +322,4 @@ test(`${editCount} random edits have their effect and change no other site; at m
   t.log([score, ...refused.map((line) => `refused ${line}`), ...wrong.map((line) => `wrong ${line}`)].join('\n'))
   t.is(wrong.length, 0, score)
   t.true(refused.length <= 0.05 * editCount, score)
-})
+}

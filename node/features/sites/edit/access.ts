@@ -6,7 +6,7 @@ import { isEnabled } from '../../../config/values/guards.ts'
 import type { AccessBody, SiteSettings } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type SiteDraft, without } from './draft.ts'
-import { changeEntry, coveringEntries, namesBelow, ownEntries, pathIn, wholeEntry, withPath } from './entries.ts'
+import { changeEntry, coveringEntries, isDivided, namesBelow, ownEntries, pathIn, wholeEntry, withoutSpareExceptions, withPath } from './entries.ts'
 import { readPath } from './path-rules.ts'
 
 type Access = SitePolicy['access']
@@ -32,6 +32,7 @@ export const accessOf = (draft: SiteDraft): SiteSettings['access'] =>
 export function setAccess(draft: SiteDraft, body: AccessBody): void {
   const { host, out } = draft
   if (!draft.canUsePolicy) return out.refuse('', siteMessages.needsUpgrade())
+  if (isDivided(draft)) return out.refuse('', siteMessages.dividedPolicy())
   const path = body.path === undefined || /^\/\*?$/.test(body.path) ? '' : readPath(draft, body.path, '/path')
   if (path === undefined) return
   // No route changes, so the stored copies stay as they are.
@@ -47,7 +48,7 @@ export function setAccess(draft: SiteDraft, body: AccessBody): void {
   warnOfOthers(draft, entry, path)
   const access = withClients(old, { allow, deny })
   const change = <Part extends object>(part: Part): Part => (access ? { ...part, access } : without(part, 'access'))
-  changeEntry(draft, (one) => (path === '' ? change(one) : withPath(one, path, change)))
+  changeEntry(draft, (one) => withoutSpareExceptions(path === '' ? change(one) : withPath(one, path, change), 'access'))
   const place = host + path
   if (allow.length > 0) draft.results.push(siteMessages.resultAllowed({ place, clients: allow }))
   if (deny.length > 0) draft.results.push(siteMessages.resultDenied({ place, clients: deny }))

@@ -22,6 +22,8 @@ import { type Origin, originOf } from './origin.ts'
 import { removeSite } from './removal.ts'
 import { settingsOf } from './settings.ts'
 
+/** The last level at which guards are stored on routes. `../api-policy.system.test.ts` covers `sites`. */
+const level = 8
 const [shop, www] = ['shop.a.test', 'www.b.test']
 const stored: Record<string, string[]> = {
   wild: ['*.a.test', '*.b.test'],
@@ -52,7 +54,7 @@ function changed(
   change: (draft: SiteDraft) => unknown,
   host = shop,
 ): ConfigurationDocument {
-  const draft = SiteDraft.of(document, host, store)!
+  const draft = SiteDraft.of(document, host, store, level)!
   change(draft)
   if (draft.out.problems.length === 0) atOnce(checkResult(draft, valid(draft.document)))
   const problems = draft.out.problems.map(({ field, messageCoded }) => `${field} ${messageCoded?.code}`)
@@ -382,7 +384,7 @@ const refusal = { rules: [{ path: '/admin', status: 403 }] }
 
 test('bug: maintenance closes a default server for unknown hosts, and states that a common service stays open', (t) => {
   const lastResult = (...routes: object[]) => {
-    const draft = SiteDraft.of(withRoutes(routes), shop, store)!
+    const draft = SiteDraft.of(withRoutes(routes), shop, store, level)!
     setMaintenance(draft, { enabled: true })
     return atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code
   }

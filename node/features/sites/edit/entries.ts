@@ -1,11 +1,13 @@
 /** Finds and changes a site's entries in `sites`. Pure. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
 import { partsOf, siteGuardsOf } from '../../../config/sites/policy.ts'
-import { aliasesOf, siteNames } from '../../../config/sites/reach.ts'
+import { aliasesOf, listenersOf, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
 import { listsAny, namesOf } from '../../../config/sites/route-hosts.ts'
-import { prefixOf } from '../../../config/sites/route-paths.ts'
-import { siteIndexOf } from '../../../config/sites/site-index.ts'
+import { isBelow, prefixOf } from '../../../config/sites/route-paths.ts'
+import { holdsOn, siteIndexOf } from '../../../config/sites/site-index.ts'
+import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -23,9 +25,18 @@ export const coveringEntries = ({ document, hosts }: Names): SitePolicy[] => [
 export const ownEntries = (site: Names): SitePolicy[] =>
   coveringEntries(site).filter((entry) => namesOf(entry).every((name) => site.hosts.includes(name)))
 
-/** The entry that takes new guards: it holds for all names of the site on all listeners. */
-export const wholeEntry = (site: Names): SitePolicy | undefined =>
-  ownEntries(site).findLast((entry) => !entry.listeners && site.hosts.every((host) => listsAny(entry, [host])))
+/** The entry that takes new guards: it holds for all names of the site, on all listeners that serve them. */
+export function wholeEntry(site: Names): SitePolicy | undefined {
+  const holdsFor = (entry: SitePolicy, host: string): boolean =>
+    listsAny(entry, [host]) &&
+    (entry.listeners === undefined ||
+      listenersOf(site.document, host).every((one) => holdsOn(entry, one.name) || !reachedRoutes(one, host).some(isServing)))
+  return ownEntries(site).find((entry) => site.hosts.every((host) => holdsFor(entry, host)))
+}
+
+/** Whether the site's policy differs by listener. No further entry can then list its names. */
+export const isDivided = (site: Names): boolean =>
+  wholeEntry(site) === undefined && coveringEntries(site).some((entry) => listsAny(entry, site.hosts))
 
 export const restricts = (entry: SitePolicy): boolean =>
   partsOf(entry).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
@@ -40,7 +51,7 @@ export function namesBelow({ document, hosts }: Names): string[] {
 }
 
 /** Whether an entry can hold a guard for this site alone. */
-export const usesEntry = (draft: SiteDraft): boolean => draft.canUsePolicy && namesBelow(draft).length === 0
+export const usesEntry = (draft: SiteDraft): boolean => draft.canUsePolicy && !isDivided(draft) && namesBelow(draft).length === 0
 
 export const pathKey = (path: string): string => prefixOf(path).toLowerCase()
 
@@ -55,6 +66,21 @@ export function withPath(entry: SitePolicy, path: string, change: (old: SitePath
   if (same(next, old ?? { path })) return entry
   const paths = all.toSpliced(old ? all.indexOf(old) : all.length, 1, ...(Object.keys(next).length > 1 ? [next] : []))
   return paths.length === 0 ? without(entry, 'paths') : { ...entry, paths }
+}
+
+export function withException(path: SitePath, guard: 'deny' | 'access', isExcepted: boolean): SitePath {
+  if ((path.except?.includes(guard) ?? false) === isExcepted) return path
+  const except = isExcepted ? [...(path.except ?? []), guard] : path.except!.filter((one) => one !== guard)
+  return except.length === 0 ? without(path, 'except') : { ...path, except }
+}
+
+/** An exception goes with its guard, or it would lift the next one unnoticed. */
+export function withoutSpareExceptions(entry: SitePolicy, guard: 'deny' | 'access'): SitePolicy {
+  const { paths = [] } = entry
+  const guarded = [{ ...entry, path: '/' }, ...paths].filter((one: SitePath) => isEnabled(one[guard]))
+  return paths
+    .filter((one) => !guarded.some((outer) => outer !== one && isBelow(pathKey(one.path), pathKey(outer.path))))
+    .reduce((next, { path }) => withPath(next, path, (old) => withException(old, guard, false)), entry)
 }
 
 function setEntries(draft: SiteDraft, sites: NonNullable<ConfigurationDocument['sites']>): void {
@@ -72,7 +98,6 @@ export function changeEntries(
   const isSpare = (entry: SitePolicy): boolean =>
     Object.keys(entry).length === 2 &&
     namesOf(entry).some((host) => entry.name.startsWith(freeName(host, []))) &&
-    namesOf(entry).every((host) => siteIndexOf(sites).byHost.get(host)?.length === 1) &&
     same(aliasesOf({ listeners: draft.document.listeners }, draft.host).toSorted(), namesOf(entry).sort())
   setEntries(
     draft,
@@ -99,19 +124,20 @@ export function changeEntry(draft: SiteDraft, change: (entry: SitePolicy) => Sit
 /** New names get every policy that the site has. */
 export function addToEntries(draft: SiteDraft, added: readonly string[]): void {
   const { document, host } = draft
-  const [entries, own] = [coveringEntries({ document, hosts: [host] }), ownEntries(draft)]
+  const entries = coveringEntries({ document, hosts: [host] })
   const hosts = [...draft.hosts, ...added]
   const below = namesBelow({ document, hosts: added }).filter((name) => !hosts.includes(name))
   if (below.length > 0 && entries.some(restricts))
     return draft.out.refuse('/hosts', siteMessages.wildcardCoversSites({ hosts: below.slice(0, 10) }))
-  changeEntries(draft, entries, (entry) => {
-    const has = (name: string): boolean =>
-      own.includes(entry) ? listsAny(entry, [name]) : namesOf(entry).some((one) => routeHostCovers(one, name))
-    return { ...entry, hosts: [...entry.hosts, ...added.filter((name) => !has(name))] }
-  })
-  // Without an entry of its own, a name would belong to the site whose policy it shares.
-  if (own.length === 0 && draft.document !== document)
-    setEntries(draft, [...draft.document.sites!, newEntry({ document, hosts })])
+  const own = entries.filter((entry) => listsAny(entry, [host]))
+  changeEntries(draft, own, (entry) => ({ ...entry, hosts: [...entry.hosts, ...added.filter((name) => !listsAny(entry, [name]))] }))
+  // The policy of a wildcard belongs to other sites too, so the site gets a copy for a name outside it.
+  const coversAll = (entry: SitePolicy): boolean => added.every((name) => namesOf(entry).some((one) => routeHostCovers(one, name)))
+  const [lost, ...others] = entries.filter((entry) => !own.includes(entry) && restricts(entry) && !coversAll(entry))
+  if (lost === undefined) return
+  if (own.length + others.length > 0) return draft.out.refuse('/hosts', siteMessages.outsideWildcard({ name: lost.name }))
+  setEntries(draft, [...document.sites!, { ...lost, ...newEntry({ document, hosts }) }])
+  draft.out.steps.push(siteMessages.copiesPolicy({ name: lost.name, hosts }))
 }
 
 export function removeFromEntries(draft: SiteDraft, hosts: readonly string[]): void {

@@ -9,7 +9,7 @@ import { isEnabled } from '../../../config/values/guards.ts'
 import type { MaintenanceBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type PlacedRoute, type SiteDraft, without } from './draft.ts'
-import { changeEntries, changeEntry, coveringEntries, ownEntries, usesEntry, wholeEntry } from './entries.ts'
+import { changeEntries, changeEntry, coveringEntries, ownEntries, usesEntry, wholeEntry, withPath } from './entries.ts'
 import { changeRoutes, keepNames } from './split.ts'
 import { extendGuards } from './unknown-hosts.ts'
 
@@ -35,9 +35,9 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGr
   for (const [at, network] of (wanted.allow ?? []).entries()) checkNetwork(network, `/allow/${at}`, networks)
   out.problems.push(...networks.problems)
   const { enabled, allow = [], body = '' } = { ...maintenanceOf(draft), ...wanted }
-  const hasEntry = wholeEntry(draft)?.maintenance !== undefined
+  const stored = wholeEntry(draft)?.maintenance
   const isOnRoutes = maintainedRoutes(draft).some(({ route, listener }) => route.maintenance ?? listener.maintenance)
-  const inEntry = hasEntry || (usesEntry(draft) && (enabled || !isOnRoutes))
+  const inEntry = isEnabled(stored) || (usesEntry(draft) && (enabled || stored !== undefined || !isOnRoutes))
   // Guards add up, so a setting that stayed on a route would stop the clients that may now pass.
   if (!inEntry) setOnRoutes(draft, wanted)
   else if (isOnRoutes) setOnRoutes(draft, { enabled: false, allow: [], body: '' })
@@ -65,9 +65,12 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGr
 }
 
 function endInEntries(draft: SiteDraft): void {
-  const ended = <Part extends Pick<Route, 'maintenance'>>(part: Part): Part =>
-    isEnabled(part.maintenance) ? { ...part, maintenance: { ...part.maintenance, enabled: false } } : part
-  changeEntries(draft, ownEntries(draft), (entry) => ({ ...ended(entry), ...(entry.paths && { paths: entry.paths.map(ended) }) }))
+  changeEntries(draft, ownEntries(draft), (entry) =>
+    (entry.paths ?? []).reduce(
+      (next, { path }) => withPath(next, path, (old) => without(old, 'maintenance')),
+      entry.maintenance ? { ...entry, maintenance: { ...entry.maintenance, enabled: false } } : entry,
+    ),
+  )
 }
 
 function setOnRoutes(draft: SiteDraft, wanted: MaintenanceBody): void {

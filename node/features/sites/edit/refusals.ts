@@ -8,17 +8,11 @@ import { isBelow, prefixOf, startsOf, takesAll } from '../../../config/sites/rou
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type SiteDraft, without } from './draft.ts'
-import { changeEntries, changeEntry, coveringEntries, ownEntries, pathIn, pathKey, withPath } from './entries.ts'
+import { changeEntries, changeEntry, coveringEntries, ownEntries, pathIn, pathKey, withException, withoutSpareExceptions, withPath } from './entries.ts'
 import type { Bypass } from './names.ts'
 import { addsSlash, ruleOf } from './rule-routes.ts'
 
 export const refusalOf = (status: number): Partial<SitePath> => ({ deny: true, ...(status !== 403 && { status }) })
-
-function withException(path: SitePath, isExcepted: boolean): SitePath {
-  if ((path.except?.includes('deny') ?? false) === isExcepted) return path
-  const except = isExcepted ? [...(path.except ?? []), 'deny' as const] : path.except!.filter((one) => one !== 'deny')
-  return except.length === 0 ? without(path, 'except') : { ...path, except }
-}
 
 /** The refusals for a path and its parents, the longest first. */
 const refusalsAt = ({ paths = [] }: SitePolicy, path: string): SitePath[] =>
@@ -62,19 +56,14 @@ export function putRefusal(draft: SiteDraft, path: string, status: number): bool
     const excepted = [...open, ...nested.map((one) => one.path), path]
     return withoutSpareExceptions(
       excepted.reduce(
-        (next, one) => withPath(next, one, (old) => withException(old, true)),
+        (next, one) => withPath(next, one, (old) => withException(old, 'deny', true)),
         withPath(entry, path, (old) => ({ ...without(old, 'status'), ...refusalOf(status) })),
-      ),
+      ), 'deny'
     )
   })
   draft.guardedPaths.push(path)
   return true
 }
-
-const withoutSpareExceptions = (entry: SitePolicy): SitePolicy =>
-  (entry.paths ?? [])
-    .filter((one) => refusalsAt(entry, one.path).every((refusal) => refusal === one))
-    .reduce((next, { path }) => withPath(next, path, (old) => withException(old, false)), entry)
 
 /**
  * A refusal is confirmed by the name that its route would have. Programs may still send the name of a route that has
@@ -96,7 +85,7 @@ export function removeRefusal(draft: SiteDraft, path: string, bypass: Bypass): b
       confirm(draft, pathIn(entry, path)!, bypass)
       draft.out.steps.push(siteMessages.removesRefusal({ path, name: entry.name }))
     }
-    return withoutSpareExceptions(withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), false)))
+    return withoutSpareExceptions(withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', false)), 'deny')
   })
   return entries.some((entry) => pathIn(entry, path)!.deny === true)
 }
@@ -109,10 +98,10 @@ export function openPath(draft: SiteDraft, path: string, field: string, bypass: 
   const isRedirect = draft.routes.some(({ route }) => route.redirect !== undefined && ruleOf(route)?.path === path)
   changeEntries(draft, own, (entry) => {
     // The exception of a redirect has not opened any server yet.
-    const refusal = refusalAt(isRedirect ? withPath(entry, path, (old) => withException(old, false)) : entry, path)
+    const refusal = refusalAt(isRedirect ? withPath(entry, path, (old) => withException(old, 'deny', false)) : entry, path)
     if (refusal === undefined) return entry
     confirm(draft, refusal, bypass)
-    return withoutSpareExceptions(withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), true)))
+    return withoutSpareExceptions(withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', true)), 'deny')
   })
   return own.some((entry) => pathIn(entry, path)?.deny === true)
 }

@@ -5,6 +5,7 @@ import type { SitePath } from '../../../config/schema/site.ts'
 import { entryOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { prefixOf } from '../../../config/sites/route-paths.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
+import { SiteMoves } from '../adopt/moves.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import { accessOf } from './access.ts'
 import { percentOf } from './canary.ts'
@@ -34,7 +35,7 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
     hosts,
     policy: entryOf(document, host)?.name ?? null,
     canUsePolicy: draft.canUsePolicy,
-    adoptable: 0,
+    adoptable: draft.canUsePolicy ? new SiteMoves(document, hosts).moves.length : 0,
     access: accessOf(draft),
     sharedWith: [],
     inherited: inheritedOf(draft),

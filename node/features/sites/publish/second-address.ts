@@ -1,12 +1,14 @@
 /** A name that is published on a further address or port takes its guards and path rules with it. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
+import type { SitePolicy } from '../../../config/schema/site.ts'
 import { type HttpListener, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
-import { isUnconditional, listsAny, matchesAllPaths, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { isUnconditional, listsAny, matchesAllPaths, namesOf, poolsOf } from '../../../config/sites/route-hosts.ts'
+import { holdsOn, siteIndexOf } from '../../../config/sites/site-index.ts'
 import { guardNames, guardsOf, isEnabled, isGuard } from '../../../config/values/guards.ts'
+import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
 import { without } from '../edit/draft.ts'
-import { coveringEntries } from '../edit/entries.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { Server } from './addresses.ts'
 import type { Findings } from './findings.ts'
@@ -122,18 +124,25 @@ export function withListenerGuards(
   return next
 }
 
-/** The entries of `sites`, with the listener added where the names have a policy only on others. */
+/** The entries of `sites`, extended to the listener and to the new names that are published with a known one. */
 export function entriesWithListener(
   document: ConfigurationDocument,
   hosts: readonly string[],
   models: readonly Model[],
   { name }: Target,
 ): Pick<ConfigurationDocument, 'sites'> {
-  const entries = coveringEntries({ document, hosts }).filter(
-    ({ listeners }) => listeners?.includes(name) === false && models.length > 0,
-  )
-  if (entries.length === 0) return {}
-  return {
-    sites: document.sites!.map((one) => (entries.includes(one) ? { ...one, listeners: [...one.listeners!, name] } : one)),
+  if (document.sites === undefined) return {}
+  const index = siteIndexOf(document.sites)
+  const changed = new Map<SitePolicy, SitePolicy>()
+  for (const host of hosts) {
+    const home = models.find((model) => model.hosts.includes(host))?.listener.name
+    for (const entry of home === undefined ? (index.byHost.get(host)?.slice(0, 1) ?? []) : index.covering(host, home)) {
+      const isHeld = namesOf(entry).some((one) => routeHostCovers(one, host) && index.byHost.get(one)!.some((other) => holdsOn(other, name)))
+      if (!isHeld) changed.set(entry, { ...entry, listeners: [...entry.listeners!, name] })
+    }
   }
+  const added = hosts.filter((host) => !index.byHost.has(host) && listenersOf(document, host).length === 0)
+  for (const entry of hosts.map((host) => index.byHost.get(host)).find(Boolean) ?? [])
+    changed.set(entry, { ...(changed.get(entry) ?? entry), hosts: [...entry.hosts, ...added] })
+  return { sites: document.sites.map((entry) => changed.get(entry) ?? entry) }
 }

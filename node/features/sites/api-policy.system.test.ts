@@ -1,0 +1,180 @@
+/** The site calls over the API, with guards in `sites`, on routes, and moving from one to the other. */
+import type { ExecutionContext } from 'ava'
+import { call, test } from '../../api/testing/api.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
+import { isExtension } from '../../config/stored-copies/extensions.ts'
+import { commandLevel } from '../../state/level.ts'
+
+const hosts = ['shop.test']
+const site = '/sites/shop.test'
+const access = { allowSources: ['10.0.0.0/8'] }
+const stricter = { allowSources: ['10.1.0.0/16'] }
+const main = { name: 'main', hosts, pool: 'shop' }
+const deny = { name: 'no-git', hosts, paths: ['/.git'], respond: { status: 404 } }
+const placeholder = {
+  name: 'unknown-hosts-pending',
+  description: 'Extends access of shop.test to unknown hosts.',
+  enabled: false,
+  respond: { status: 403 },
+}
+const pools = ['shop', 'blog'].map((name, at) => ({ name, members: [{ name: 'a', address: `192.0.2.${at + 1}`, port: 80 }] }))
+const web = (routes: object[], fields = {}) => ({ name: 'web', address: '127.0.0.1', port: 8080, routes, ...fields })
+const secondAddress = { hosts, servers: ['192.0.2.1'], tls: false, address: '127.0.0.1', httpPort: 8081 }
+
+async function start({ context }: ExecutionContext<any>, sections: object, level = commandLevel) {
+  const raise = (to: number) =>
+    context.node.submit({
+      kind: 'raise-level',
+      actor: { name: 'system', from: '', node: 'n1' },
+      to,
+      support: ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' })),
+    })
+  await raise(level)
+  const token = await context.token('administrator')
+  const config = async () => (await call(context.api, 'GET', '/config', { token })).body
+  const send = async (method: string, path: string, body?: object) => {
+    const headers = { 'if-match': `"${(await config()).revision}"` }
+    const response = await call(context.api, method, path, { token, body, headers })
+    if (response.status !== 200) throw new Error(JSON.stringify(response.body))
+    return response.body
+  }
+  await send('PUT', '/config', { pools, accessLists: [{ name: 'office', prefixes: ['10.0.0.0/8'] }], ...sections })
+  const stored = async (): Promise<ConfigurationDocument> => (await config()).document
+  return { send, raise, stored, before: await stored() }
+}
+
+for (const [first, second] of [[8, 8], [8, 9], [9, 9]]) {
+  test(`the same requests set guards at level ${first}, and end them without a trace at level ${second}`, async (t) => {
+    const { send, raise, stored, before } = await start(t, { listeners: [web([main], { pool: 'shop' })] }, first)
+    const rules = [{ path: '/admin', status: 451 }]
+    t.regex((await send('PATCH', site, { rules })).results.join(), /also applies to the IP address/)
+    await send('PUT', `${site}/maintenance`, { enabled: true, allow: ['10.0.0.1'] })
+    t.is((await stored()).sites?.length, first === 9 ? 1 : undefined)
+    if (second !== first) await raise(second)
+    t.like(await send('GET', `${site}/settings`), { rules, maintenance: { enabled: true, allow: ['10.0.0.1'] } })
+    t.like(await send('GET', site), { maintenance: true })
+    await send('PUT', `${site}/maintenance`, { enabled: true, allow: [] })
+    await send('PUT', `${site}/maintenance`, { enabled: false })
+    await t.throwsAsync(send('PATCH', site, { removeRules: ['/admin'] }), { message: /bypass route shop-test-admin/ })
+    await send('PATCH', `${site}?strict=true`, { removeRules: ['/admin'], bypass: ['shop-test-admin'] })
+    t.deepEqual(await stored(), before)
+  })
+}
+
+test('a rule below a refused path needs a confirmation, and its exception goes with it', async (t) => {
+  const sites = [{ name: 'shop', hosts, paths: [{ path: '/api', deny: true }] }]
+  const { send, stored, before } = await start(t, { sites, listeners: [web([main])] })
+  const rules = [{ path: '/api/public', pool: 'blog' }]
+  await t.throwsAsync(send('PATCH', site, { rules }), { message: /wouldBypass/ })
+  await send('PATCH', site, { rules, bypass: ['shop-test-api'] })
+  t.deepEqual((await stored()).sites![0]!.paths![1], { path: '/api/public', except: ['deny'] })
+  await send('PATCH', site, { removeRules: ['/api/public'] })
+  t.deepEqual(await stored(), before)
+})
+
+test('access to a path and to the site are separate lists, and the last allowed client cannot be removed', async (t) => {
+  const { send, stored, before } = await start(t, { listeners: [web([main])] })
+  const put = (body: object) => send('PUT', `${site}/access`, body)
+  await put({ path: '/admin/', allow: ['office', '192.0.2.9/32'] })
+  await put({ deny: ['203.0.113.7'] })
+  await put({ path: '/Admin', removeAllow: ['192.0.2.9'] })
+  t.deepEqual((await send('GET', `${site}/settings`)).access, [
+    { path: '/', allow: [], deny: ['203.0.113.7'] },
+    { path: '/admin', allow: ['office'], deny: [] },
+  ])
+  await t.throwsAsync(put({ path: '/admin', removeAllow: ['office'] }), { message: /lastAllowed/ })
+  await t.throwsAsync(put({ allow: ['ofice'], deny: ['10.0.0/8'] }), { message: /allow\/0.*deny\/0/ })
+  for (const path of ['/', '/admin']) await put({ path, clear: true })
+  t.deepEqual(await stored(), before)
+})
+
+test('the hosts of an entry are one site, and a name that leaves it does not fall through', async (t) => {
+  const sites = [{ name: 'shop', hosts: [...hosts, 'www.test'], access, maintenance: {} }]
+  const { send, stored, before } = await start(t, { sites, listeners: [web([main], { pool: 'blog' })] })
+  t.like(await send('GET', '/sites'), [{ host: 'shop.test' }, { host: 'www.test', aliasOf: 'shop.test' }])
+  t.deepEqual(maintenanceScopeOf(before), { sites: new Set(sites[0]!.hosts), pools: new Set(['shop']) })
+  await send('PATCH', site, { hosts: [...hosts, 'new.test'] })
+  t.like(await stored(), {
+    sites: [{ hosts: [...hosts, 'new.test'] }],
+    listeners: [{ routes: [{ hosts: ['www.test'], respond: { status: 404 } }] }],
+  })
+  await send('DELETE', site)
+  t.is((await stored()).sites, undefined)
+})
+
+test('bug: a rule to the servers of the site ignores letter case, so that its guard will too', async (t) => {
+  const { send, stored } = await start(t, { listeners: [web([main])] })
+  await send('PATCH', site, { rules: pools.map(({ name }) => ({ path: `/${name}`, pool: name })) })
+  t.like((await stored()).listeners[0]!.routes, [{ match: { ignoreCase: true } }, { match: undefined }])
+})
+
+test('bug: a second address keeps the guards of routes and listener, and gets the new servers too', async (t) => {
+  const rateLimit = { requests: 5 }
+  const listeners = [web([deny, { ...main, rateLimit }], { access, deny: ['office'] })]
+  const { send, stored } = await start(t, { listeners }, 8)
+  await send('POST', '/sites?strict=true', { ...secondAddress, healthPath: '/up' })
+  t.like((await stored()).listeners[1], { deny: ['office'], routes: [deny, { access, rateLimit, pool: 'shop-test' }] })
+  await send('PATCH', site, { servers: ['192.0.2.7'] })
+  t.deepEqual((await stored()).pools.map(({ members }) => members[0]!.address), ['192.0.2.7', '192.0.2.2', '192.0.2.7'])
+})
+
+test('a guard that would replace that of the second listener moves into the policy, or is refused', async (t) => {
+  const listeners = [web([{ ...main, access }]), web([], { name: 'second', port: 8081, access: stricter })]
+  const { send, raise, stored } = await start(t, { listeners }, 8)
+  await t.throwsAsync(send('POST', '/sites', secondAddress), { message: /guardsConflict/ })
+  await raise(9)
+  await send('POST', '/sites?strict=true', { ...secondAddress, hosts: [...hosts, 'www.test'] })
+  t.like(await stored(), { sites: [{ hosts: [...hosts, 'www.test'], access }] })
+  t.like((await stored()).listeners[1]!.routes, [{ pool: 'shop', access: undefined }])
+})
+
+test('bug: stored copies follow every writer, and outlast a site that is renamed', async (t) => {
+  const { send, stored, before } = await start(t, { listeners: [web([{ ...main, access }, placeholder], { pool: 'shop' })] })
+  const copies = async () => (await stored()).listeners[0]!.routes.filter(isExtension)
+  const [copy] = await copies()
+  const put = (route: object) => send('PUT', '/config', { ...before, listeners: [web([route, copy!], { pool: 'shop' })] })
+  await put({ ...main, access: stricter })
+  t.like(await copies(), [{ access: stricter }, undefined])
+  t.like(await put({ ...main, access: stricter }), { changed: false })
+  for (const route of [{ ...main, hosts: ['new.test'], access }, { ...main, pool: 'blog' }]) {
+    await put(route)
+    t.deepEqual(await copies(), [copy])
+  }
+  await put({ ...main, access })
+  await put(main)
+  t.deepEqual(await copies(), [])
+})
+
+test('adoption moves guards and copies in one strict revision, and lists what stays', async (t) => {
+  const routes = [
+    deny,
+    { ...deny, name: 'no-trace', paths: [], match: { methods: ['TRACE'] } },
+    { ...main, name: 'admin', paths: ['/admin'], access: stricter },
+    { ...main, access },
+    placeholder,
+  ]
+  const { send, stored } = await start(t, { listeners: [web(routes, { pool: 'shop' })] })
+  await send('PATCH', site, { rules: [{ path: '/blog', pool: 'blog' }] })
+  t.like(await send('GET', `${site}/settings`), { policy: null, adoptable: 2 })
+  const preview = await send('GET', `${site}/adoption`)
+  t.deepEqual(preview.warnings, [
+    'Route no-trace of listener web keeps deny: path prefixes cannot express the conditions of the routes.',
+  ])
+  t.like(await send('POST', `${site}/adopt?strict=true`), { revision: preview.revision + 1 })
+  const { sites, listeners } = await stored()
+  t.like(sites, [{ hosts, access, paths: [{ except: ['access'], access: stricter }, { deny: true, status: 404 }] }])
+  t.false(listeners[0]!.routes.some((route) => route.access !== undefined || isExtension(route)))
+  t.like(await send('POST', '/site-adoption'), { changed: false })
+  await send('PATCH', site, { removeRules: ['/.git'], bypass: [deny.name] })
+})
+
+test('adoption keeps an open path open, and leaves a guard that replaces that of the listener', async (t) => {
+  const routes = [{ ...main, name: 'hooks', paths: ['/hooks'] }, { ...main, access }]
+  const blog = web([{ name: 'blog', hosts: ['blog.test'], pool: 'blog', access }], { name: 'b', port: 8081, access: stricter })
+  const { send, stored, before } = await start(t, { listeners: [web(routes), blog] })
+  t.like(await send('GET', '/site-adoption'), { warnings: ['Route blog of listener b keeps access: it replaces a setting of the listener, which a site policy cannot do.'] })
+  await send('POST', '/site-adoption?strict=true')
+  t.like((await stored()).sites, [{ access, paths: [{ path: '/hooks', except: ['access'] }] }, undefined])
+  t.deepEqual((await stored()).listeners[1], before.listeners[1])
+})
