@@ -14,6 +14,7 @@ names.push(
   'capacity',
   'direct-packets',
   'dns',
+  'exposure',
   'forecast',
   'maps',
   'overload',

@@ -33,6 +33,11 @@ export const exposureMessages = defineMessages('exposure', {
   uncheckedPattern: 'Not checked: the guards of all requests that the patterns or conditions of route {{name}} cover. Only examples were tried.',
   uncheckedServers: 'Not checked: which servers belong to site {{name}}, so unknown hosts do not get its guards. Set its `listeners`, or list its hosts in a route.',
   uncheckedSize: 'Not checked: the guards of some requests on listener {{listener}}, which has too many paths, address lists or names for the same servers.',
+  uncheckedRest: 'Not checked: the remaining names, because the table is full. Ask for one host.',
+  andMore: '{{guard}} and {{more}} more',
+  oneOf: '{{way}} (1 of {{total}})',
+  notAccepted: 'No way around a guard is accepted with the id {{id}}.',
+  revoked: '{{id}} is no longer accepted',
   noFinding: 'There is no way around a guard with the id {{id}}.',
   withId: '{{effect}} (id: {{id}})',
 })

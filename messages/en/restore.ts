@@ -13,6 +13,7 @@ export const restoreMessages = defineMessages('restore', {
   acmeAccounts: 'ACME accounts: {{count}}',
   monitorDays: 'Daily availability records of monitors: {{count}}',
   bans: 'Manual bans: {{count}}',
+  acceptedWays: 'Accepted ways around guards: {{count}}',
   machines: 'Saved system settings of machines: {{count}}',
   managers: 'Managers of objects: {{count}}',
   cookieSecrets: 'Secrets of persistence cookies',

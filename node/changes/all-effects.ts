@@ -10,6 +10,9 @@ import { effectiveDocument } from '../config/schema/effective.ts'
 import { effectsOf, maxEffects } from './review/connections.ts'
 import { hasRole, type UserPrincipal } from './authorization/principal.ts'
 import { inSlices, inTurn } from '../base/slices/slices.ts'
+import { withAcceptance, withId, type Accepted } from './effects/acceptance.ts'
+import type { Hazard } from './effects/hazard.ts'
+import { exposureHazards } from './exposure/effects.ts'
 import { hazardsOf } from './effects/hazards.ts'
 import { validNamesIn } from './effects/uncovered-hosts.ts'
 import { VipPlacement } from './effects/vip-placement.ts'
@@ -19,7 +22,7 @@ import type { ChangeContext } from './context.ts'
 import type { Effect } from './effects/schemas.ts'
 import type { Stores } from './validation.ts'
 
-export interface EffectOptions {
+export interface EffectOptions extends Accepted {
   /** Whether recent requests are replayed. */
   readonly wantsReplay?: boolean
   /** The tool that makes the change. */
@@ -78,7 +81,7 @@ async function allEffects(
   draft: ConfigurationDocument,
   { findings, outlook }: Review,
   context: ChangeContext,
-  { manager, stores }: EffectOptions,
+  { manager, stores, accept, bypass }: EffectOptions,
 ): Promise<Effect[]> {
   const overview = await context.overviewInSlices(false)
   const { discovery } = context.state()
@@ -89,20 +92,23 @@ async function allEffects(
     validNames: validNamesIn(stores ?? context.state(), Date.now()),
     shifts: outlook?.shifts ?? [],
   }
+  const known = await inSlices(hazardsOf(before, after, facts))
   const hazards = [
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
     ...withdrawnVips(active, effectiveDocument(after), overview),
-    ...(await inSlices(hazardsOf(before, after, facts))),
-  ].map(({ message, ...hazard }): Effect => ({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }))
+    ...known,
+    ...(await inSlices(exposureHazards(active, draft, known))),
+  ].map(({ message, identity = message.text, ...hazard }: Hazard) => withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity))
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
   const foreign = await inTurn(() => managerEffects(active, draft, context.state().managers, manager))
   const sampled = findings
     .map(effectOf)
     .toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE))
+  const all = [...foreign.map((one) => withId(one, one.text)), ...sampled, ...hazards, ...live.map((one) => withId(one))]
   // However many effects there are, what was not assessed stays in the list.
-  const gaps = sampled.filter(({ kind }) => kind === 'not-assessed').slice(0, maxEffects / 4)
-  return [...foreign, ...sampled.filter(({ kind }) => kind !== 'not-assessed'), ...hazards, ...live]
-    .toSorted((a, b) => Number(b.isHard) - Number(a.isHard))
+  const gaps = all.filter(({ kind }) => kind === 'not-assessed').slice(0, maxEffects / 4)
+  return all.filter(({ kind }) => kind !== 'not-assessed').map((effect) => withAcceptance(effect, { accept, bypass }))
+    .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || Number(!b.isAccepted) - Number(!a.isAccepted))
     .slice(0, maxEffects - gaps.length)
     .concat(gaps)
 }
@@ -131,5 +137,7 @@ async function replayInTurn(...[active, draft, services]: Parameters<typeof revi
 
 function effectOf({ message, ...finding }: Finding): Effect {
   const isHard = finding.kind === 'requests-refused'
-  return { ...finding, isHard, connections: 0, withinMs: null, ...coded('text', message) }
+  // The share changes with the traffic, but what happens to it does not.
+  const identity = JSON.stringify(message.params['what'] ?? message.text)
+  return withId({ ...finding, isHard, connections: 0, withinMs: null, ...coded('text', message) }, identity)
 }

@@ -21,7 +21,7 @@ export interface ChangeRequest extends Draft, EffectOptions {
   readonly dryRun?: boolean
   /** The document is stored to be applied later. */
   readonly isScheduled?: boolean
-  /** A hard effect refuses the change. */
+  /** A hard effect refuses the change, unless it is accepted. */
   readonly strict?: boolean
 }
 
@@ -79,7 +79,8 @@ export async function planChange(
   const shown = isUserWithRole(principal, 'operator')
     ? effects
     : effects.map(({ examples: _examples, ...effect }) => effect)
-  if (strict && shown.length > 0) return { hardEffects: shown }
+  const hardEffects = shown.filter(({ isAccepted }) => !isAccepted)
+  if (strict && hardEffects.length > 0) return { hardEffects }
   return {
     ...checked,
     effects: shown,

@@ -139,6 +139,7 @@ export class Monitoring {
       clocks: this.#clocks,
       certificates: plane.certificates.served,
       exceeded: this.#thresholds.exceeded,
+      advisories: plane.services.call('advisories').flat(),
     })
   }
 

@@ -91,6 +91,7 @@ export const advisories = [
   'io-uring-unavailable',
   'software-missing',
   'secret-unreadable',
+  'guard-bypassable',
 ] as const
 export type Advisory = (typeof advisories)[number]
 export type FindingCode = Condition | Advisory

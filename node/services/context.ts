@@ -23,6 +23,7 @@ import type { ExternalAccounts } from './accounts.ts'
 import type { Peers } from './peers.ts'
 import type { Services } from './services.ts'
 import type { Steps } from '../base/slices/steps.ts'
+import type { Finding } from '../observe/findings/finding.ts'
 
 export interface ServiceCluster {
   /** Call it again after each `await`: a snapshot replaces the object. */
@@ -183,6 +184,8 @@ export interface Service {
   problems?(): readonly Message[]
   /** Conditions that raise an alarm of their own. A critical one fails `/health` of `haechi run`. */
   troubles?(): readonly NodeTrouble[]
+  /** Findings without an alarm that follow from the replicated state, so that no node needs to report them. */
+  advisories?(): readonly Finding[]
   /** Its fields of this node's status report. */
   report?(): Partial<NodeReport>
   metrics?(page: Page): void

@@ -27,6 +27,8 @@ export const authorityRecordsLevel = 7
 export const signingRequestsLevel = 7
 /** The command level of the tables `bans` and `machines`, and of restoring records, schedules and the first user. */
 export const fullRestoreLevel = 8
+/** The command level of the table `exposure`, which has the accepted ways around guards. */
+export const exposureRecordsLevel = 9
 
 /** The limits of each key-value table, with sizes in UTF-16 code units. A full table does not affect the others. */
 export const recordLimits = {
@@ -52,6 +54,7 @@ export const recordTables = [
   'active-members',
   'bans',
   'machines',
+  'exposure',
 ] as const
 export type RecordTable = (typeof recordTables)[number]
 
@@ -134,6 +137,7 @@ export function emptyRecords(): Readonly<Record<RecordTable, RecordStore>> {
     'active-members': new RecordStore(),
     bans: new RecordStore(),
     machines: new RecordStore(),
+    exposure: new RecordStore(),
   }
 }
 

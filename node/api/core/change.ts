@@ -127,7 +127,9 @@ export function submit(context: NodeContext, submission: Command, reply: Fastify
 
 /** What a request's user, headers and query contribute to `planChange`. */
 export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document' | 'source' | 'revision'> {
-  const { dryRun = false, strict = false, guard } = request.query as Static<typeof ChangeQuery>
+  const { dryRun = false, strict = false, accept, guard } = request.query as Static<typeof ChangeQuery>
+  const { properties = {} } = (request.routeOptions.schema?.body ?? {}) as { readonly properties?: object }
+  const hasBypass = 'bypass' in properties
   const wantsReplay = dryRun || strict || guard !== undefined
   return {
     principal: identityOfRequest(request),
@@ -135,6 +137,8 @@ export function callerOf(request: FastifyRequest): Omit<ChangeRequest, 'document
     manager: managerOf(request),
     dryRun,
     strict,
+    accept: accept?.split(','),
+    bypass: hasBypass ? (request.body as Pick<ChangeRequest, 'bypass'>).bypass : undefined,
     wantsReplay,
   }
 }

@@ -39,6 +39,7 @@ export const Effect = Type.Object({
   object: Type.String(),
   field: Type.Optional(Type.String({ description: 'The JSON pointer of the setting at fault, if it is known.' })),
   isHard: Type.Boolean({ description: 'Clients are refused or disconnected, or a guard does not protect.' }),
+  isAccepted: Type.Optional(Type.Boolean({ description: 'The request accepts it, so `strict` allows it.' })),
   connections: Type.Integer({ description: 'Open connections; for a member, requests in progress.' }),
   withinMs: Nullable(
     Type.Integer({ description: 'The time after which remaining connections are closed; null: no limit.' }),

@@ -1,8 +1,9 @@
 /** Finds the names and listeners whose guards or servers a change may affect. Pure. */
 import type { Steps } from '../../base/slices/steps.ts'
-import type { Listener, Route } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
+import { serversOfPool } from '../../config/sites/route-servers.ts'
 import { guardNames } from '../../config/values/guards.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
 import { commonEnds } from '../../config/values/list-edit.ts'
@@ -22,6 +23,16 @@ export interface ViewChange {
 }
 
 const manyRoutes = 100
+
+/** Whether a change leaves alone all that decides about guards and servers, as a new weight or a drain does. */
+export function keepsExposure(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
+  const keeps = (a: readonly object[] = [], b: readonly object[] = []): boolean => a === b || (a.length === b.length && a.every((item, at) => item === b[at]))
+  return (
+    (['listeners', 'sites', 'accessLists', 'maps'] as const).every((key) => keeps(before[key], after[key])) &&
+    before.pools.length === after.pools.length &&
+    before.pools.every((pool, at) => pool === after.pools[at] || same(serversOfPool(pool), serversOfPool(after.pools[at]!)))
+  )
+}
 
 /** The items of both lists that are new, gone, changed or moved. */
 function* changedItems<Item extends { readonly name: string }>(before: readonly Item[] = [], after: readonly Item[] = []): Steps<Item[]> {

@@ -7,20 +7,20 @@ import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from '../effects/hazard.ts'
-import { visitChangedViews, type ViewChange } from './changed-views.ts'
+import { keepsExposure, visitChangedViews, type ViewChange } from './changed-views.ts'
 import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './losses.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
 import { hidesRequests } from './unchecked.ts'
-import { clientConditionsOf, type Trace, type View } from './view.ts'
+import { clientConditionsOf, hasGuards, type Trace, type View } from './view.ts'
 import { samplesFor, WaysAround } from './ways-around.ts'
 
 type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 
 /** @param reported the hazards of the other checks, which are not repeated */
 export function* exposureHazards(active: ConfigurationDocument, draft: ConfigurationDocument, reported: readonly Hazard[]): Steps<Hazard[]> {
-  if ((['listeners', 'sites', 'pools', 'accessLists', 'maps'] as const).every((key) => active[key] === draft[key])) return []
+  if (keepsExposure(active, draft) || !(hasGuards(active) || draft.sites !== undefined)) return []
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const assessment = new Assessment(before, after, reported)
   yield* visitChangedViews(before, after, (change) => assessment.visit(change))
@@ -81,11 +81,10 @@ class Assessment {
         const { kind, key = '', isDerived } = loss.guard
         if (!keepsContent(loss) || isOtherLimit(loss) || (kind === 'maintenance' && !skipsMaintenance(loss))) continue
         if (kind === 'scripts') this.#note('not-assessed', view, exposureMessages.uncheckedScript({ name: key }))
-        else if (!isDerived) this.#add(isWidened(loss) ? 'access-widened' : 'guard-removed', loss)
-        else {
-          losesDerived = true
-          this.#add('access-widened', loss)
-        }
+        else if (!isDerived && !isWidened(loss)) this.#add('guard-removed', loss)
+        // Another header value is no news, and saying so would let a viewer test guesses of a masked one.
+        else if (probe.match === undefined || loss.open.route?.name === loss.guarded.route?.name && kind !== 'condition') this.#add('access-widened', loss)
+        losesDerived ||= isDerived
       }
       yield
     }
@@ -153,7 +152,7 @@ class Assessment {
     return [...hazards, ...this.#notes.values()].sort((a, b) => Number(b.isHard) - Number(a.isHard)).slice(0, maxHazards)
   }
 
-  #hazardOf(kind: Kind, { first: { guard, guarded, open }, params, identity }: Opening): Hazard {
+  #hazardOf(kind: Kind, { first: { guard, guarded, open }, params, requests }: Opening): Hazard {
     const { listeners, sites = [] } = this.#after.document
     const { isSite, name, part } = ownerOf(guard)
     const { listener } = open.view
@@ -163,7 +162,7 @@ class Assessment {
     const isWider = kind === 'access-widened' && !guard.isDerived
     return {
       kind,
-      identity,
+      identity: [guard.setting, guard.kind, guard.key, requests].join(),
       object: isSite || part === '' ? name + part : `${name}/${part}`,
       field: site < 0 ? `/listeners/${listeners.indexOf(listener)}${route}` : `/sites/${site}`,
       isHard: kind !== 'access-widened',

@@ -1,13 +1,14 @@
 /** Groups the requests that avoid a guard, so that one cause is reported once. Pure. */
 import { isBelow, prefixOf } from '../../config/sites/route-paths.ts'
 import type { Loss } from './losses.ts'
-import { conditionsOf, exampleOf, shortList } from './texts.ts'
+import { conditionsOf, exampleOf, placeOf, shortList } from './texts.ts'
 import type { Trace } from './view.ts'
 
 export const guardKeyOf = ({ guard: { setting, kind, key } }: Loss): string => `${setting} ${kind} ${key ?? ''}`
 
 export class Opening {
   readonly first: Loss
+  readonly guardedHosts = new Set<string>()
   readonly #examples = new Set<string>()
   readonly #listeners = new Set<string>()
   /** Those of the latest view. */
@@ -18,7 +19,8 @@ export class Opening {
   }
 
   /** Leaves out a request that an earlier example implies. */
-  add({ open }: Loss): void {
+  add({ guarded, open }: Loss): void {
+    this.guardedHosts.add(placeOf(guarded.view).host)
     if (this.#traces[0]?.view !== open.view) this.#traces = []
     const implies = (known: Trace): boolean =>
       isBelow(open.probe.path.toLowerCase(), prefixOf(known.probe.path.toLowerCase())) &&
@@ -34,9 +36,9 @@ export class Opening {
     return { listener: shortList([...this.#listeners]), urls: shortList([...this.#examples]) }
   }
 
-  /** It differs if more is opened, so that accepting one opening does not accept a larger one. */
-  get identity(): string {
-    return [guardKeyOf(this.first), ...[...this.#listeners, ...this.#examples].sort()].join()
+  /** All examples. They are part of an id, so that accepting one opening does not accept a larger one. */
+  get requests(): string {
+    return [...this.#listeners, ...this.#examples].sort().join()
   }
 }
 

@@ -11,6 +11,7 @@ import type { RouteServers } from '../../config/sites/route-servers.ts'
 import type { SiteIndex } from '../../config/sites/site-index.ts'
 import { isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
+import { entriesWhere, perPart } from '../../config/values/per-part.ts'
 import { predictAction, predictPools } from '../../traffic/proxy/control/dry-run.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
@@ -65,9 +66,22 @@ export const clientConditionsOf = (route: Route | undefined): string[] =>
     route?.match?.[kind]?.some((rule) => typeof rule !== 'object' || rule.name.toLowerCase() !== 'host'),
   )
 
-const selectsClients = ({ match }: Route): boolean =>
+/** Whether a route takes only clients with a listed address or a secret. */
+export const selectsClients = ({ match }: Route): boolean =>
   match !== undefined &&
   (match.sources.length > 0 || [...match.headers, ...match.cookies, ...match.query].some(({ secret }) => secret))
+
+const isGuardedRoute = (route: Route): boolean => isGuard(route) || isEnabled(route.maintenance) || selectsClients(route)
+const guardedRoutes = entriesWhere(isGuardedRoute)
+
+const isGuardedListener = perPart(
+  (listener: Listener): boolean =>
+    isGuard(listener) || isEnabled(listener.maintenance) || (listener.allow ?? listener.deny) !== undefined || listener.tls?.clientAuth?.mode === 'required',
+)
+
+/** False: no request meets a guard. */
+export const hasGuards = ({ sites = [], listeners }: ConfigurationDocument): boolean =>
+  sites.length > 0 || listeners.some((listener) => isGuardedListener(listener) || guardedRoutes(listener.routes).length > 0)
 
 const noServers: ReadonlySet<string> = new Set()
 const firstHead = new Head()
@@ -114,9 +128,7 @@ export class View {
     return (
       sites.length > 0 ||
       (host === unknownHost && model.derived.byListener.has(listener.name)) ||
-      (listener.allow ?? listener.deny ?? listener.tls?.clientAuth) !== undefined ||
-      [listener, ...routes].some((owner) => isGuard(owner) || isEnabled(owner.maintenance)) ||
-      routes.some(selectsClients)
+isGuardedListener(listener) || routes.some(isGuardedRoute)
     )
   }
 

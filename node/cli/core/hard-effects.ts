@@ -7,14 +7,33 @@ import { confirm, exit, Failure, printable, type Terminal } from './terminal.ts'
 export const strictOption = (): Option =>
   new Option('--strict', 'fail if there is a hard effect, such as a pool without an available member')
 
+export const acceptOption = (): Option =>
+  new Option('--accept <id>', 'allow the hard effect with this id, and no other; can be repeated')
+    .argParser((ids: string, earlier: readonly string[] = []) => [...earlier, ...ids.split(',')])
+    .implies({ strict: true })
+
+export interface StrictOptions {
+  readonly strict?: boolean
+  readonly accept?: readonly string[]
+}
+
+/** The query parameters for `--strict` and `--accept`, after `separator`. Empty without them. */
+export function strictQuery({ strict, accept }: StrictOptions, separator = '&'): string {
+  if (strict !== true) return ''
+  return `${separator}strict=true${accept === undefined ? '' : `&accept=${encodeURIComponent(accept.join(','))}`}`
+}
+
 /** Adds the options of `checkedChange`. */
 export const withEffectOptions = (command: Command): Command =>
-  command.addOption(strictOption()).option('-y, --yes', 'do not ask about hard effects')
+  command.addOption(strictOption()).addOption(acceptOption()).option('-y, --yes', 'do not ask about hard effects')
 
 /** For a command that has the effects before it changes anything. */
-export function failIfStrict(command: Command, effects: readonly Pick<Effect, 'isHard' | 'text'>[] = []): void {
-  const lines = effects.filter(({ isHard }) => isHard).map(({ text }) => `\n  ${printable(text)}`)
-  if (command.opts().strict === true && lines.length > 0)
+export function failIfStrict(command: Command, effects: readonly Pick<Effect, 'id' | 'isHard' | 'isAccepted' | 'text'>[] = []): void {
+  const { strict, accept = [] } = command.opts<StrictOptions>()
+  const lines = effects
+    .filter(({ id = '', isHard, isAccepted }) => isHard && !isAccepted && !accept.includes(id))
+    .map(({ id, text }) => `\n  ${printable(text)}${id === undefined ? '' : `\n    If this is intended: --accept ${printable(id)}`}`)
+  if (strict === true && lines.length > 0)
     throw new Failure(
       `nothing was changed, because --strict allows no hard effect:${lines.join('')}`,
       exit.error,
@@ -29,15 +48,17 @@ export async function checkedChange(
   ...[method, path, request]: Parameters<Connection['change']>
 ): Promise<ApplyResult> {
   const { strict, yes, json } = command.optsWithGlobals<{ strict?: true; yes?: true; json?: true }>()
-  const pathWith = (flag: string): string => `${path}${path.includes('?') ? '&' : '?'}${flag}=true`
-  if (strict) return api.change(method, pathWith('strict'), request)
+  const separator = path.includes('?') ? '&' : '?'
+  if (strict) return api.change(method, path + strictQuery(command.opts(), separator), request)
   const shown = new Set<string>()
-  const warn = ({ effects = [] }: ApplyResult): void => {
-    for (const { text } of effects.filter(({ kind, object }) => !shown.has(`${kind} ${object}`)))
+  const keyOf = ({ id, kind, object }: Effect): string => id ?? `${kind} ${object}`
+  const warn = (result: ApplyResult): void => {
+    const effects = (result.effects ?? []).filter(({ isAccepted }) => !isAccepted)
+    for (const { text } of effects.filter((effect) => !shown.has(keyOf(effect))))
       terminal.err(`warning: ${printable(text)}\n`)
-    for (const { kind, object } of effects) shown.add(`${kind} ${object}`)
+    for (const effect of effects) shown.add(keyOf(effect))
   }
-  if (terminal.interactive && !yes && !json) warn(await api.call(method, pathWith('dryRun'), request))
+  if (terminal.interactive && !yes && !json) warn(await api.call(method, `${path}${separator}dryRun=true`, request))
   if (shown.size > 0) await confirm(terminal, 'Apply this anyway?')
   const result = await api.change<ApplyResult>(method, path, request)
   warn(result)

@@ -9,7 +9,7 @@ type PoolMap = NonNullable<ConfigurationDocument['maps']>[number]
 const hostVariable = /\$\{?(host\b|tls_server_name|header\.host\b)/i
 const onlyHost = /^\$\{?(host|tls_server_name|header\.host)\}?$/i
 
-const serversOfPool = perPart(({ name, members }: Pool) => [
+export const serversOfPool = perPart(({ name, members }: Pool) => [
   `pool ${name}`,
   ...members.map(({ address, port }) => `${address}:${port}`),
 ])

@@ -5,6 +5,7 @@ import { Pager, withPagingOptions } from '../../cli/core/paging.ts'
 import { table, type Terminal } from '../../cli/core/terminal.ts'
 import type { Site } from './api-schemas.ts'
 import { addPolicyCommands } from './cli-policy.ts'
+import { addExposureCommand } from './cli-exposure.ts'
 import { addPublishCommand } from './cli-publish.ts'
 import { addShowCommand } from './cli-show.ts'
 import { addTestCommand } from './cli-trial.ts'
@@ -22,6 +23,7 @@ export function addSiteCommands(program: Command, context: CommandContext): void
       context.print(command, all, () => listText(context.terminal, all, pager) + pager.footer())
     })
   addShowCommand(site, context)
+  addExposureCommand(site, context)
   addPublishCommand(site, context)
   addEditCommands(site, context)
   addPolicyCommands(site, context)

@@ -39,6 +39,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
     ...checkListeners(evidence, pools.byListener),
     ...checkCertificates(evidence),
     ...checkSecrets(evidence),
+    ...(evidence.advisories ?? []),
     ...pools.findings,
     ...redundancy.findings,
   ]

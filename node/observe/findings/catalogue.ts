@@ -81,6 +81,7 @@ export const catalogue: Readonly<Record<Condition, AlarmEntry> & Record<Advisory
   'change-failed': alarm('change', 0, 0),
   'schedule-refused': alarm('change', 0, 0),
   'secret-unreadable': advisory('change'),
+  'guard-bypassable': advisory('listener'),
   'kubernetes-failing': alarm('kubernetes', 30, 30),
   'kubernetes-refused': alarm('kubernetes', 60, 30),
   'backup-failing': alarm('backup', 0, 0),

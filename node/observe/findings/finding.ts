@@ -59,6 +59,8 @@ export interface Evidence {
   }
   /** The paths of the stored secrets that cannot be decrypted. */
   readonly unreadableSecrets?: readonly string[]
+  /** What the services' `advisories` hooks return. */
+  readonly advisories?: readonly Finding[]
   /** The latest result of `ThresholdWatch`. */
   readonly exceeded?: readonly Finding[]
 }

@@ -1,7 +1,7 @@
 /** What a backup does with each part of the replicated state. A new part or table does not compile without an entry. */
 import { restoreMessages } from '../../../messages/en/restore.ts'
 import type { Message } from '../../../messages/message.ts'
-import type { RecordTable } from '../../state/records.ts'
+import { exposureRecordsLevel, type RecordTable } from '../../state/records.ts'
 import type { Parts } from '../../state/encoding/snapshot.ts'
 
 export type Omission =
@@ -29,6 +29,8 @@ interface CopiedTable {
   readonly sealedFor?: string
   /** A record is not restored after the `untilEpochMs` of its value. */
   readonly expires?: true
+  /** The command level that a restore of the table needs. */
+  readonly level?: number
 }
 
 export const partCoverage: Readonly<Record<Exclude<keyof Parts, 'records'>, Coverage>> = {
@@ -68,6 +70,7 @@ export const tableCoverage: Readonly<Record<RecordTable, Coverage | CopiedTable>
   // Open orders are placed again.
   acme: { label: restoreMessages.acmeAccounts, prefix: 'account/', sealedFor: 'acme-record' },
   bans: { label: restoreMessages.bans, expires: true },
+  exposure: { label: restoreMessages.acceptedWays, level: exposureRecordsLevel },
   machines: { label: restoreMessages.machines },
   monitors: { label: restoreMessages.monitorDays },
   persistence: 'saved',

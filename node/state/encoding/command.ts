@@ -19,6 +19,7 @@ import {
   consulRecordsLevel,
   persistenceRecordsLevel,
   monitorRecordsLevel,
+  exposureRecordsLevel,
   fullRestoreLevel,
   readRecordWrite,
   readTableWrites,
@@ -485,6 +486,7 @@ function readRecordsCommand(kind: 'records', fields: Fields, base: CommonFields)
   if (fields.any('table') === 'authority') requireLevel(level, authorityRecordsLevel)
   if (fields.any('table') === 'signing-requests') requireLevel(level, signingRequestsLevel)
   if (fields.any('table') === 'bans' || fields.any('table') === 'machines') requireLevel(level, fullRestoreLevel)
+  if (fields.any('table') === 'exposure') requireLevel(level, exposureRecordsLevel)
   requireLevel(level, recordsLevel)
   return {
     ...base,

@@ -55,12 +55,19 @@ const DryRun = Type.Optional(
 export const Strict = Type.Optional(
   Type.Boolean({ description: 'Refuses a change that has a hard effect, with `hard-effects`. Also in a dry run.' }),
 )
+export const Accept = Type.Optional(
+  Type.String({
+    maxLength: 2048,
+    pattern: '^[a-z0-9-]+(,[a-z0-9-]+){0,49}$',
+    description: 'With `strict`: the ids of up to 50 hard effects that are intended, separated by commas. An id that the change does not have is ignored.',
+  }),
+)
 const changeFields = {
   comment: Type.Optional(
     Type.String({ maxLength: 500, default: '', description: 'The reason for the change, stored with the revision.' }),
   ),
   dryRun: DryRun,
-  strict: Strict,
+  strict: Strict, accept: Accept,
   acceptRefusals: Type.Optional(
     OneOf(['all', 'rules', 'none'], {
       description:
@@ -83,7 +90,7 @@ const changeFields = {
 } as const
 /** Query parameters of every change to the document. */
 export const ChangeQuery = ClosedObject(changeFields)
-export const DryRunQuery = ClosedObject({ dryRun: DryRun, strict: Strict })
+export const DryRunQuery = ClosedObject({ dryRun: DryRun, strict: Strict, accept: Accept })
 export const PartQuery = ClosedObject({
   ...changeFields,
   prune: Type.Optional(
@@ -107,7 +114,7 @@ export const ScheduleQuery = ClosedObject({
     description: 'When, milliseconds since the epoch; at most a year ahead.',
   }),
   comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
-  strict: Strict,
+  strict: Strict, accept: Accept,
 })
 export const ScheduleParameter = ClosedObject({ id: Type.String({ minLength: 1, maxLength: 64 }) })
 /** The document keeps its own type, which is not read-only. */

@@ -352,7 +352,8 @@ export function refuseChange(
   if ('problems' in refusal) return invalid(reply, refusal.problems)
   if ('hardEffects' in refusal) {
     const problems = refusal.hardEffects.map((effect) => fieldProblem(effect.field ?? '', messageAt(effect, 'text')))
-    return problem(reply, 'hard-effects', reviewMessages.strict(), { problems })
+    const ids = refusal.hardEffects.map(({ id }) => id).join(',')
+    return problem(reply, 'hard-effects', reviewMessages.strict({ ids }), { problems })
   }
   const read = baseOf(reply.request)?.revision ?? expected
   const { revision } = context.state()

@@ -43,7 +43,7 @@ import {
   type WatchOptions,
 } from './watches.ts'
 import { positiveInteger } from '../../core/arguments.ts'
-import { failIfStrict, strictOption } from '../../core/hard-effects.ts'
+import { acceptOption, failIfStrict, strictOption, strictQuery } from '../../core/hard-effects.ts'
 import { addCheckCommand } from './check.ts'
 import { basedOn } from '../../core/base-revision.ts'
 import { addManagerCommands, managerHeader, managerOption, type ManagerOptions } from './managers.ts'
@@ -69,6 +69,7 @@ interface PlanOptions {
   readonly exitCode?: boolean
   readonly yes?: boolean
   readonly strict?: boolean
+  readonly accept?: readonly string[]
 }
 
 interface ChangeOptions extends PlanOptions, WatchOptions, ManagerOptions {
@@ -159,7 +160,7 @@ function addFileCommands(config: Command, context: CommandContext): void {
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption())
+    .addOption(strictOption()).addOption(acceptOption())
     .action((options: ApplyOptions, command: Command) => apply(options, command, context))
   addWatchOptions(applyCommand.addOption(managerOption()))
 
@@ -236,7 +237,7 @@ function addRevertCommands(config: Command, context: CommandContext): void {
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption())
+    .addOption(strictOption()).addOption(acceptOption())
     .action(async (revision: number, options: PlanOptions & { readonly comment: string }, command: Command) => {
       const api = await context.connect(command)
       const current = await api.call<ConfigView>('GET', '/config')
@@ -245,7 +246,7 @@ function addRevertCommands(config: Command, context: CommandContext): void {
       if (!(await confirmChange(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
       const result = await api.change<ApplyResult>(
         'POST',
-        `/config/rollback${options.strict === true ? '?strict=true' : ''}`,
+        `/config/rollback${strictQuery(options, '?')}`,
         { body: { toRevision: revision, comment: options.comment }, headers: basedOn(current.revision) },
       )
       context.print(command, result, () => resultText(result))
@@ -260,7 +261,7 @@ function addRevertCommands(config: Command, context: CommandContext): void {
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption())
+    .addOption(strictOption()).addOption(acceptOption())
     .action((revision: number | undefined, options: ChangeOptions, command: Command) =>
       undo(revision, options, command, context),
     )
@@ -326,7 +327,7 @@ export async function applyDocument(
   command: Command,
   context: CommandContext,
 ): Promise<void> {
-  const query = new URLSearchParams({ comment: options.comment, ...(options.strict === true && { strict: 'true' }) })
+  const query = `comment=${encodeURIComponent(options.comment)}${strictQuery(options)}`
   const headers = basedOn(current.revision)
   const next = await compare(api, current, document, headers)
   if (!(await confirmChange(current, next, 'Apply this?', options, command, context))) return

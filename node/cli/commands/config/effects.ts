@@ -2,13 +2,15 @@
 import type { Effect, ValidateResult } from '../../../api/contract/types.ts'
 import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
+const notable: ReadonlySet<Effect['kind']> = new Set(['not-assessed', 'route-shadowed', 'access-widened', 'unknown-hosts-guarded'])
+
 export function effectLines(
   terminal: Terminal,
   effects: readonly Effect[] = [],
   replay?: ValidateResult['replay'],
 ): string {
   const lines = effects.flatMap(({ kind, isHard, text, percent, examples = [] }) => {
-    const isNotable = isHard || kind === 'not-assessed' || kind === 'route-shadowed' || percent !== undefined
+    const isNotable = isHard || notable.has(kind) || percent !== undefined
     return [
       paint(terminal, isNotable ? 'yellow' : 'dim', `${isHard ? 'warning: ' : ''}${printable(text)}`),
       ...examples.map(({ method, host, path, client }) => printable(`    ${method} ${host}${path} from ${client}`)),

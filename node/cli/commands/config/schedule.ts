@@ -5,7 +5,7 @@ import { problemLines, readFiles } from '../../core/config-files.ts'
 import type { CommandContext } from '../../core/context.ts'
 import { duration, exit, Failure, localTime, paint, printable, table } from '../../core/terminal.ts'
 import { effectLines } from './effects.ts'
-import { failIfStrict, strictOption } from '../../core/hard-effects.ts'
+import { acceptOption, failIfStrict, strictOption } from '../../core/hard-effects.ts'
 import { basedOn } from '../../core/base-revision.ts'
 
 export function addScheduleCommands(program: Command, context: CommandContext): void {
@@ -55,7 +55,7 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
     )
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption())
+    .addOption(strictOption()).addOption(acceptOption())
     .action(
       async (
         { file, at, comment, yes }: { file: string; at: number; comment: string; yes?: boolean },

@@ -44,7 +44,7 @@ export class PlanEffects {
     this.#isCancelled = true
   }
 
-  /** Warnings that have not been reported yet, or none if a later edit takes over. */
+  /** Diagnostics that have not been reported yet, or none if a later edit takes over. */
   async add(edit: Edit): Promise<Diagnostic[]> {
     const count = this.#edits.push(edit)
     const isNewest = (): boolean => count === this.#edits.length && !this.#isCancelled
@@ -53,10 +53,10 @@ export class PlanEffects {
     if (!isNewest()) return []
     const fresh = found.filter(([key]) => !this.#reported.has(key))
     for (const [key] of fresh) this.#reported.add(key)
-    return fresh.map(([, message]) => ({ message, isWarning: true }))
+    return fresh.map(([, message, isRefused]) => ({ message, isWarning: !isRefused }))
   }
 
-  async #assess(): Promise<(readonly [key: string, message: string])[]> {
+  async #assess(): Promise<(readonly [key: string, message: string, isRefused?: boolean])[]> {
     let edits = this.#edits.filter(({ wanted }) => !hasUnknown(wanted))
     for (let round = 0; round < maxRounds; round++) {
       const draft = new Draft(await this.#cluster.snapshot())
@@ -69,7 +69,7 @@ export class PlanEffects {
           ...displaced.map((path) => [path, displacedText(path)] as const),
           ...effects
             .filter((effect) => effect.isHard && !this.#awaitsMembers(effect))
-            .map((effect) => [`${effect.kind} ${effect.object}`, this.#textOf(effect)] as const),
+            .map((effect) => this.#entryOf(effect)),
         ]
       const valid = edits.filter((edit) =>
         problems.every(({ field }) => ownField(draft.document, edit, field) === undefined),
@@ -89,9 +89,11 @@ export class PlanEffects {
     )
   }
 
-  #textOf({ kind, text }: Effect): string {
+  #entryOf({ kind, object, id = `${kind} ${object}`, text }: Effect): readonly [string, string, boolean] {
     const isUncertain = kind === 'host-without-certificate' && this.changesCertificates
-    return `Hard effect of this plan${isUncertain ? ', unless one of its certificates covers the host' : ''}: ${text}`
+    const isRefused = !isUncertain && this.#cluster.accepted?.includes(id) === false
+    const message = `Hard effect of this plan${isUncertain ? ', unless one of its certificates covers the host' : ''}: ${text}`
+    return [id, isRefused ? `${message} If this is intended, add "${id}" to the provider's \`accept\`.` : message, isRefused]
   }
 }
 

@@ -98,6 +98,9 @@ export class Writer {
       const edits = inputsOf(jobs)
       const names = edits.map(({ kind, prior, wanted }) => `${kind.type} ${idOf(kind, wanted ?? prior!.values)}`)
       const query = new URLSearchParams({ comment: `Terraform: ${names.join(', ')}`.slice(0, maxCommentLength) })
+      const { accepted } = this.#cluster
+      if (accepted !== undefined) query.set('strict', 'true')
+      if (accepted?.length) query.set('accept', accepted.join(','))
       const headers = { ...basedOn(revision), 'idempotency-key': randomUUID() }
       const response = await this.#cluster.send('PUT', `/config?${query}`, { body: draft.document, headers })
       if (
@@ -116,6 +119,7 @@ export class Writer {
       if (problems.length > 0 && !isLastTry) return
       if (jobs.length === 1) {
         const diagnostics = problems.map((one) => diagnosticOf(draft.document, edits[0]!, one))
+        if (code === 'hard-effects') diagnostics.push({ message: failureText(response) })
         return jobs[0]!.reject(new Refused(problems.length === 0 ? failureText(response) : diagnostics))
       }
       // One invalid edit must not fail the others. Deletions come last, when it is known what has failed.

@@ -7,6 +7,7 @@ import { listenerChanges } from '../../../../changes/effects/predecessors.ts'
 import { trafficShifts } from '../../../../changes/effects/traffic-shifts.ts'
 import { uncoveredHosts, type ValidNames } from '../../../../changes/effects/uncovered-hosts.ts'
 import type { VipPlacement } from '../../../../changes/effects/vip-placement.ts'
+import { exposureHazards } from '../../../../changes/exposure/effects.ts'
 import type { ConfigurationDocument } from '../../../../config/schema/document.ts'
 
 interface Surroundings {
@@ -34,4 +35,5 @@ export async function logHardEffects(
   log(await inSlices(uncoveredHosts(before, after, changes, validNames)))
   const shifts = await inSlices(trafficShifts(before, after, changes))
   log(await inSlices(downPools(before, after, shifts, pools)))
+  log((await inSlices(exposureHazards(before, after, []))).filter(({ isHard }) => isHard))
 }

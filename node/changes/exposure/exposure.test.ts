@@ -1,0 +1,173 @@
+/** The effects of changes on guards, the ways around guards, and the table. */
+import test from 'ava'
+import { atOnce } from '../../base/slices/steps.ts'
+import { maxDerivedSites } from '../../config/sites/derived-guards.ts'
+import { validateDocument } from '../../config/validate.ts'
+import { hazardsOf } from '../effects/hazards.ts'
+import { compareGuards } from './compare.ts'
+import { exposureHazards } from './effects.ts'
+import { surveyOf, type Survey } from './findings.ts'
+import { tableOf } from './table.ts'
+
+const allow = (...allowSources: string[]) => ({ access: { allowSources } })
+const office = allow('10.0.0.0/8')
+const wider = allow('10.0.0.0/8', '192.0.2.7')
+const auth = { auth: { provider: 'staff' } }
+const limit = (requests: number) => ({ rateLimit: { requests } })
+const site = { name: 'shop', hosts: ['shop.test'] }
+const shop = { ...site, pool: 'shop' }
+const blog = { name: 'blog', hosts: ['blog.test'], pool: 'blog' }
+const admin = { ...shop, name: 'admin', paths: ['/admin'] }
+const deny = { ...site, name: 'deny', paths: ['/admin'], respond: { status: 403 } }
+const notFound = { name: 'rest', respond: { status: 404 } }
+const from = (...sources: string[]) => ({ match: { sources } })
+const keyed = (equals: string) => ({ match: { headers: [{ name: 'X-Api-Key', equals }] } })
+const web = (routes: object[], settings = {}, more = {}) => ({ listeners: [{ routes, ...settings }], ...more })
+const route = (settings: object, listener = {}) => web([{ ...shop, ...settings }], listener)
+const policy = (settings: object, base: object = web([shop])) => ({ ...base, sites: [{ ...site, ...settings }] })
+const beside = (base, listener: object) => ({ ...base, listeners: [...base.listeners, listener] })
+const listed = (base: object, prefixes: string[]) => ({ ...base, accessLists: [{ name: 'list', prefixes }] })
+const withDefault = web([shop], { pool: 'shop' })
+
+function documentOf({ listeners, ...more }: any) {
+  const checked = validateDocument({
+    pools: Object.entries({ shop: 1, copy: 1, blog: 2, next: 3 }).map(([name, port]) => ({ name, members: [{ name: 'a', address: '192.0.2.1', port }] })),
+    authProviders: { basic: ['staff', 'guests'].map((name) => ({ name, users: [{ name: 'ann', password: 'only-for-this-test' }] })) },
+    listeners: listeners.map((one, at) => ({ name: `l${at}`, address: '127.0.0.1', port: 80 + at, ...one })),
+    ...more,
+  })
+  if (!checked.ok) throw new Error(JSON.stringify(checked.problems))
+  return checked.document
+}
+
+function effects(before: object, after: object): string {
+  const [active, draft] = [documentOf(before), documentOf(after)]
+  return atOnce(exposureHazards(active, draft, atOnce(hazardsOf(active, draft))))
+    .map(({ kind, isHard, message }) => `${kind}${isHard ? '!' : ''} ${message.params['urls'] ?? ''}`.trim())
+    .join('; ')
+}
+
+const guards = [auth, office, limit(5), { access: { denySources: ['0.0.0.0/0'] } }, { waf: {} }, { challenge: {} }, { ban: { errors: 5 } }, { maxRequestBodyBytes: 1000 }]
+
+test('removing any guard from a listener, route or site is hard, and moving it between them is not', (t) => {
+  for (const guard of guards) {
+    const places = [route({}, guard), route(guard), policy(guard)]
+    for (const before of places) {
+      t.is(effects(before, route({})), 'guard-removed! http://shop.test/', JSON.stringify(before))
+      for (const other of [...places, route({})]) t.is(effects(other, before), '')
+    }
+  }
+})
+
+const removed = (path = '/') => `guard-removed! http://shop.test${path}`
+const widened = (path = '/') => `access-widened http://shop.test${path} [192.0.2.7]`
+const paths = [{ path: '/admin', ...office }]
+const script = { scripts: [{ name: 'check', source: 'export function onRequest() {}' }] }
+const long = Array.from({ length: 3000 }, (_, at) => `10.${at >> 8}.${at & 255}.1`)
+const manyPaths = Array.from({ length: 1200 }, (_, at) => ({ ...admin, ...auth, name: `p${at}`, paths: [`/p${at}`] }))
+
+const cases: Record<string, [before: object, after: object, expected: string]> = {
+  'a deny route is removed': [web([deny, shop]), web([shop]), removed('/admin')],
+  'the only route of a name is a deny route, and is removed': [web([deny], { pool: 'shop' }), web([], { pool: 'shop' }), removed('/admin')],
+  'a deny route stops ignoring case': [web([{ ...deny, match: { ignoreCase: true } }, shop]), web([deny, shop]), removed('/ADMIN')],
+  'a guard goes together with the servers': [route(auth), route({ pool: 'next' }), removed()],
+  'another provider replaces the login': [route(auth), route({ auth: { provider: 'guests' } }), removed()],
+  'the WAF only detects': [route({ waf: {} }), route({ waf: { mode: 'detect' } }), removed()],
+  'everybody is allowed': [route(office), route(allow('0.0.0.0/0')), removed()],
+  'everybody is exempt': [route(auth), route({ ...auth, access: { authExempt: ['::/0'] } }), removed()],
+  'a site gets an exception': [policy(auth), policy({ ...auth, paths: [{ path: '/hook', except: ['auth'] }] }), removed('/hook')],
+  'a path falls back to the wider list of its site': [policy({ ...wider, paths }), policy(wider), removed('/admin [192.0.2.7]')],
+  'a route loses its `sources`': [route(from('10.0.0.0/8')), route({}), removed()],
+  'a site loses a guard that unknown hosts have too': [policy(auth, withDefault), withDefault, removed()],
+  'a wildcard site is removed': [policy({ ...auth, hosts: ['*.test'] }), route({}), removed()],
+  'a tcp listener loses its list': [listed(web([], { protocol: 'tcp', pool: 'shop', allow: ['list'] }), ['10.0.0.1']), web([], { protocol: 'tcp', pool: 'shop' }), 'guard-removed! tcp://127.0.0.1:80/'],
+  'one of many paths loses its guard': [web([...manyPaths, shop]), web([...manyPaths.toSpliced(999, 1), shop]), removed('/p999')],
+  'a second listener lacks the guard': [route(auth), beside(route(auth), { routes: [shop] }), 'guard-bypassed! http://shop.test:81/'],
+  'a second listener has other servers': [route(auth), beside(route(auth), { routes: [{ ...shop, pool: 'next' }] }), 'guard-bypassed! http://shop.test:81/'],
+  'a redirect becomes a route': [beside(route(auth), { routes: [{ ...site, redirect: { port: 80 } }] }), beside(route(auth), { routes: [shop] }), 'guard-bypassed! http://shop.test:81/'],
+  'a default pool has the same members': [web([deny, shop]), web([deny, shop], { pool: 'copy' }), 'guard-bypassed! http://127.0.0.1/admin'],
+  'a tcp listener leads to a site’s servers': [policy(auth), beside(policy(auth), { protocol: 'tcp', pool: 'shop' }), 'guard-bypassed! tcp://127.0.0.1:81/'],
+  'a new alias lacks the deny route': [web([deny, shop]), web([deny, { ...shop, hosts: ['shop.test', 'store.test'] }]), 'guard-bypassed! http://store.test/admin'],
+  'a new name leads to a restricted site': [policy(auth), policy(auth, web([shop, { ...blog, pool: 'copy' }])), 'guard-bypassed! http://blog.test/'],
+  'a new name no longer gets a derived guard': [policy(auth, withDefault), policy(auth, web([shop, { ...blog, pool: 'copy' }], { pool: 'shop' })), 'guard-bypassed! http://blog.test/'],
+  'a rewrite leads to a refused path': [web([deny, shop]), web([deny, { ...admin, paths: ['/a'], rewrite: { prefix: '/admin' } }, shop]), 'guard-bypassed! http://shop.test/a'],
+  'an address is allowed': [policy(office, withDefault), policy(wider, withDefault), widened()],
+  'a long access list grows': [listed(route({}, { allow: ['list'] }), long), listed(route({}, { allow: ['list'] }), [...long, '192.0.2.7']), widened()],
+  'a route before a deny route gets a source': [web([{ ...admin, ...from('10.0.0.1') }, deny, shop]), web([{ ...admin, ...from('10.0.0.1', '192.0.2.7') }, deny, shop]), widened('/admin')],
+  'a key is rotated': [web([{ ...admin, ...keyed('old') }, deny, shop]), web([{ ...admin, ...keyed('new') }, deny, shop]), ''],
+  'unknown hosts get a site’s guard': [withDefault, policy(auth, withDefault), 'unknown-hosts-guarded'],
+  'a script is removed': [{ ...route({ scripts: ['check'] }), ...script }, route({}), 'not-assessed'],
+  'everything is renamed': [route(auth, { pool: 'shop' }), route({ ...auth, name: 'store', pool: 'copy' }, { name: 'front', pool: 'copy' }), ''],
+  'a listener is only renamed': [route(auth, { pool: 'shop' }), route(auth, { name: 'front', pool: 'shop' }), ''],
+  'a list is tightened': [route(wider), route(office), ''],
+  'a limit is raised': [route(limit(5)), route(limit(50)), ''],
+  'maintenance ends': [policy({ maintenance: {} }, route({ maintenance: {} })), route({}), ''],
+  'a whole site is removed': [policy(auth, web([deny, shop], { pool: 'blog' })), web([], { pool: 'blog' }), ''],
+  'a canary starts': [route(auth), web([{ ...site, ...auth, pools: [{ pool: 'shop' }, { pool: 'next' }] }]), ''],
+  'a name gets new servers, and was open on another listener': [beside(route(auth), { routes: [shop] }), beside(route({ ...auth, pool: 'next' }), { routes: [{ ...shop, pool: 'next' }] }), ''],
+  'a name is published before a fallback': [web([notFound]), web([shop, notFound]), ''],
+  'an unrelated name shares servers with a refused path': [web([deny, shop]), web([deny, shop, { ...blog, pool: 'copy' }]), ''],
+  'a site’s policy covers a second listener': [policy(auth), beside(policy(auth), { pool: 'shop' }), ''],
+  '`sources` and a deny route become a site’s list': [web([{ ...admin, ...from('10.0.0.0/8') }, deny, shop]), policy({ paths }), ''],
+  '`guard-disabled` reports a route': [web([deny, shop]), web([{ ...deny, enabled: false }, shop]), ''],
+  '`guard-disabled` reports a filter': [route({}, auth), route({ auth: { enabled: false } }, auth), ''],
+}
+for (const [title, [before, after, expected]] of Object.entries(cases))
+  test(`${title}: ${expected.split(' ')[0] || 'no effect of exposure'}`, (t) => {
+    t.is(effects(before, after), expected)
+  })
+
+test('a route in front for one method, header or path is hard, and header values are not quoted', (t) => {
+  const texts = [{ match: { methods: ['POST'] } }, keyed('hidden'), { paths: ['/a'] }].map((conditions) => {
+    const draft = web([{ ...shop, name: 'front', ...conditions }, { ...shop, ...auth }])
+    return effects(route(auth), draft)
+  })
+  t.deepEqual(texts, [removed('/ [POST]'), removed('/ [headers.X-Api-Key]'), removed('/a')])
+})
+
+test('refusing all unknown hosts is hard once', (t) => {
+  const shared = (length: number) => {
+    const sites = Array.from({ length }, (_, at) => ({ name: `s${at}`, hosts: [`s${at}.test`], ...limit(at + 1) }))
+    return web([], { pool: 'shop' }, { sites })
+  }
+  t.is(effects(shared(maxDerivedSites), shared(maxDerivedSites + 1)), 'unknown-hosts-guarded!')
+  t.notRegex(effects(shared(maxDerivedSites + 1), shared(maxDerivedSites + 2)), /!/)
+})
+
+const waysOf = ({ ways }: Survey) => [...ways.values()].flat().toSorted((a, b) => a.id.localeCompare(b.id))
+const leaky = beside(web([{ ...admin, ...office }, shop], { pool: 'shop' }), { routes: [shop] })
+const adopted = policy({ paths }, beside(withDefault, { routes: [shop] }))
+
+test('capitals, the IP address and another port are ways around a route’s guard, but not around a site’s', (t) => {
+  const urlsOf = (input: object) => waysOf(atOnce(surveyOf(documentOf(input)))).map(({ url }) => url).sort()
+  t.deepEqual(urlsOf(leaky), ['http://127.0.0.1/admin', 'http://shop.test/ADMIN', 'http://shop.test:81/admin'])
+  t.deepEqual(urlsOf(adopted), [])
+})
+
+test('findings that follow each change equal those of a full search', (t) => {
+  let survey: Survey | undefined
+  for (const [title, [before, after]] of Object.entries(cases).filter(([name]) => !name.includes('many')))
+    for (const document of [before, after].map(documentOf)) {
+      survey = atOnce(surveyOf(document, survey))
+      t.deepEqual(waysOf(survey), waysOf(atOnce(surveyOf(document))), title)
+    }
+})
+
+test('a comparison tells closed ways around a guard from other closed requests, and from opened ones', (t) => {
+  const compare = (before: object, after: object) => atOnce(compareGuards(documentOf(before), documentOf(after)))
+  const { opened, closed } = compare(leaky, adopted)
+  t.deepEqual([opened, closed.map(({ isWayAround }) => isWayAround)], [[], [true, true, true]])
+  t.like(compare(web([{ ...admin, ...office }, shop]), policy(office)).closed, [{ url: 'http://shop.test/', isWayAround: false }])
+  t.like(compare(route(office), policy(wider)).opened, [{ host: 'shop.test' }])
+})
+
+test('the table has a row wherever the guards differ, and lists patterns as not checked', (t) => {
+  const pattern = { ...site, name: 'dumps', match: { pathRegex: '^/[a-z]+\\.sql$', ignoreCase: true }, respond: { status: 403 } }
+  const input = policy({ paths: [{ path: '/staff', ...auth }] }, web([pattern, deny, shop, blog], { pool: 'shop' }))
+  const { rows, notChecked } = atOnce(tableOf(atOnce(surveyOf(documentOf(input))), 'shop.test'))
+  t.deepEqual(
+    rows.map(({ host, path, audience }) => `${host}${path} ${audience}`),
+    ['shop.test/ everyone', 'shop.test/a.sql nobody', 'shop.test/a.sql/* everyone', 'shop.test/admin nobody', 'shop.test/staff restricted', 'shop.test/ADMIN everyone', '/ everyone', '/staff restricted'],
+  )
+  t.like(notChecked, [{ message: { code: 'exposure.uncheckedPattern' } }, undefined])
+})

@@ -1,0 +1,102 @@
+/** The ways around guards that a document has. After a change, only the names that it affects are searched again. */
+import { exposureMessages } from '../../../messages/en/exposure.ts'
+import type { Message } from '../../../messages/message.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { isEnabled } from '../../config/values/guards.ts'
+import { shortHash } from '../effects/acceptance.ts'
+import { keepsExposure, visitChangedViews } from './changed-views.ts'
+import { Model } from './model.ts'
+import { addLoss, guardKeyOf, type Opening } from './openings.ts'
+import { describeGuard, placeOf, urlOf } from './texts.ts'
+import { hasGuards, type View } from './view.ts'
+import { WaysAround } from './ways-around.ts'
+
+export interface WayAround {
+  /** It changes with the requests and with the kinds of guards that they avoid, but not with the names of routes. */
+  readonly id: string
+  readonly host: string
+  readonly listener: string
+  readonly url: string
+  readonly guardedHosts: readonly string[]
+  readonly guardedUrl: string
+  readonly message: Message
+}
+
+export interface Survey {
+  readonly document: ConfigurationDocument
+  /** By `viewKey`. */
+  readonly ways: ReadonlyMap<string, readonly WayAround[]>
+  /** The keys of the views for which a limit was reached. */
+  readonly incomplete: ReadonlySet<string>
+}
+
+export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): string => `${listener.name} ${host}`
+
+function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
+  const openings = new Map<string, Opening>()
+  for (const loss of yield* search.existing(view))
+    if (loss.guard.kind !== 'maintenance' && loss.guard.kind !== 'maxRequestBodyBytes') yield addLoss(openings, guardKeyOf(loss), loss)
+  return [...Map.groupBy(openings.values(), ({ requests }) => requests)].map(([requests, group]) => {
+    const { first, params } = group[0]!
+    const kinds = [...new Set(group.map((one) => one.first.guard.kind))].sort()
+    const guardedHosts = [...new Set(group.flatMap((one) => [...one.guardedHosts]))].sort()
+    const main = describeGuard(first.guard)
+    const guard = group.length === 1 ? main : exposureMessages.andMore({ guard: main, more: group.length - 1 })
+    return {
+      id: shortHash([requests, ...kinds, ...guardedHosts].join()),
+      ...placeOf(view),
+      url: urlOf(first.open),
+      guardedHosts,
+      guardedUrl: urlOf(first.guarded),
+      message: exposureMessages.wayAround({ ...params, guard }),
+    }
+  })
+}
+
+/** Whether each listener still has its name and address, which findings quote. */
+function keepsListeners(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
+  const placesOf = ({ listeners, vips }: ConfigurationDocument): Set<string> => {
+    const addresses = new Map<string | undefined, string>(vips.map(({ name, address }) => [name, address]))
+    return new Set(listeners.filter(isEnabled).map(({ name, vip, address, port }) => `${name} ${address ?? addresses.get(vip)} ${port}`))
+  }
+  return (before.listeners === after.listeners && before.vips === after.vips) || placesOf(before).isSubsetOf(placesOf(after))
+}
+
+/** The changed views, and all that share servers with them. */
+function* affectedHosts(before: Model, after: Model): Steps<Map<Listener, Set<string>>> {
+  const hosts = new Map<Listener, Set<string>>()
+  const add = ({ listener, host }: View): void => void hosts.set(listener, (hosts.get(listener) ?? new Set()).add(host))
+  const servers = new Set<string>()
+  yield* visitChangedViews(before, after, function* ({ view, former }): Steps {
+    for (const server of [...view.servers, ...(former?.servers ?? [])]) servers.add(server)
+    yield add(view)
+  })
+  if (servers.size > 0) for (const view of yield* after.viewsReaching(servers, Infinity)) add(view)
+  return hosts
+}
+
+export function* surveyOf(document: ConfigurationDocument, previous?: Survey): Steps<Survey> {
+  const base = previous !== undefined && keepsListeners(previous.document, document) ? previous : undefined
+  if (base !== undefined && keepsExposure(base.document, document)) return { ...base, document }
+  if (!hasGuards(document)) return { document, ways: new Map(), incomplete: new Set() }
+  const model = yield* Model.of(document)
+  const affected = base && (yield* affectedHosts(yield* Model.of(base.document), model))
+  const [ways, incomplete] = [new Map(base?.ways), new Set(base?.incomplete)]
+  const search = new WaysAround(model)
+  for (const listener of affected?.keys() ?? model.listeners) {
+    // A name that the listener does not list has at least the guards of an unknown host.
+    const names = new Set([...model.namesOn(listener), unknownHost])
+    for (const host of affected?.get(listener) ?? names) {
+      const view = model.view(listener, host)
+      const found = names.has(host) ? yield* waysThrough(view, search) : []
+      if (found.length > 0) ways.set(viewKey(view), found)
+      else ways.delete(viewKey(view))
+      if (search.incomplete.delete(view)) incomplete.add(viewKey(view))
+      else incomplete.delete(viewKey(view))
+      yield
+    }
+  }
+  return { document, ways, incomplete }
+}

@@ -1,0 +1,56 @@
+/** Keeps the ways around guards up to date in the background, and reports those that nobody has accepted. */
+import { exposureMessages } from '../../../../messages/en/exposure.ts'
+import { inSlices } from '../../../base/slices/slices.ts'
+import { surveyOf, type Survey } from '../../../changes/exposure/findings.ts'
+import type { ConfigurationDocument } from '../../../config/schema/document.ts'
+import { finding, type Finding } from '../../../observe/findings/finding.ts'
+import type { ClusterServiceContext, Service } from '../../../services/context.ts'
+
+const maxListeners = 100
+/** They form one incident, so that they cannot crowd out faults. */
+const related = { explains: ['exposure'], dueTo: ['exposure'] }
+
+export class ExposureService implements Service {
+  readonly #context: ClusterServiceContext
+  #latest: Survey | undefined
+  #running: Promise<Survey> | undefined
+  /** The document of the latest search, so that one that fails is not repeated every second. */
+  #attempted: ConfigurationDocument | undefined
+  #reported: { readonly inputs: readonly unknown[]; readonly findings: readonly Finding[] } | undefined
+
+  constructor(context: ClusterServiceContext) {
+    this.#context = context
+  }
+
+  everySecond(): void {
+    const { document } = this.#context.cluster.state()
+    if (this.#running !== undefined || this.#attempted === document) return
+    this.survey(document).catch((error: unknown) => this.#context.log('warn', `the search for ways around guards failed: ${String(error)}`))
+  }
+
+  async survey(document: ConfigurationDocument): Promise<Survey> {
+    while (this.#running !== undefined) await this.#running.catch(() => undefined)
+    if (this.#latest?.document === document) return this.#latest
+    this.#attempted = document
+    try {
+      return (this.#latest = await (this.#running = inSlices(surveyOf(document, this.#latest))))
+    } finally {
+      this.#running = undefined
+    }
+  }
+
+  advisories(): readonly Finding[] {
+    const accepted = this.#context.cluster.state().records('exposure')
+    const inputs = [this.#latest?.ways, accepted, accepted.changes]
+    if (this.#reported?.inputs.every((one, at) => one === inputs[at])) return this.#reported.findings
+    const open = [...(this.#latest?.ways.values() ?? [])].flat().filter(({ id }) => !accepted.entries.has(id))
+    const findings = [...Map.groupBy(open, ({ listener }) => listener)].slice(0, maxListeners).map(([listener, ways]) => {
+      const { message } = ways[0]!
+      const detail = ways.length === 1 ? message : exposureMessages.oneOf({ way: message, total: ways.length })
+      const sites = [...new Set(ways.flatMap(({ guardedHosts }) => guardedHosts))].filter(Boolean)
+      return finding('info', 'guard-bypassable', listener, { ...related, detail, sites })
+    })
+    this.#reported = { inputs, findings }
+    return findings
+  }
+}
