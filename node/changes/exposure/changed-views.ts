@@ -2,6 +2,7 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { partsOf } from '../../config/sites/policy.ts'
 import { isUnconditional } from '../../config/sites/route-hosts.ts'
 import { serversOfPool } from '../../config/sites/route-servers.ts'
 import { guardNames } from '../../config/values/guards.ts'
@@ -84,9 +85,13 @@ function* changeOf(former: View | undefined, view: View): Steps<ViewChange | und
   return { view, former, isRerouted, focus: isLocal && view.routes.length > manyRoutes ? routes : undefined }
 }
 
+const usesAny = ({ access, allow, deny }: Pick<Listener, 'access' | 'allow'> & { readonly deny?: unknown }, lists: ReadonlySet<string>): boolean =>
+  lists.size > 0 && [access?.allowLists, access?.denyLists, allow, deny].some((names) => Array.isArray(names) && names.some((name: string) => lists.has(name)))
+
 /** The hosts of the changed sites, by the listeners on which they are served. */
-function* changedSiteHosts(before: Model, after: Model): Steps<Map<Listener, string[]>> {
+function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<string>): Steps<Map<Listener, string[]>> {
   const sites = yield* changedItems(before.document.sites, after.document.sites)
+  if (lists.size > 0) sites.push(...(after.document.sites ?? []).filter((site) => partsOf(site).some((part) => usesAny(part, lists))))
   const hosts = new Set(sites.flatMap((site) => site.hosts.map((host) => host.toLowerCase())))
   const wildcards = [...hosts].filter((host) => host.startsWith('*.'))
   const names = wildcards.length === 0 ? [] : [...after.listeners.flatMap((one) => after.namesOn(one)), ...after.sites.byHost.keys()]
@@ -102,11 +107,12 @@ function* changedSiteHosts(before: Model, after: Model): Steps<Map<Listener, str
 
 /** Calls `visit` for each, so that only one pair of matchers exists at a time. */
 export function* visitChangedViews(before: Model, after: Model, visit: (change: ViewChange) => Steps): Steps {
-  const siteHosts = yield* changedSiteHosts(before, after)
+  const lists = new Set((yield* changedItems(before.document.accessLists, after.document.accessLists)).map(({ name }) => name))
+  const siteHosts = yield* changedSiteHosts(before, after, lists)
   const pools = new Set((yield* changedItems(before.document.pools, after.document.pools)).map(({ name }) => name))
   const hasChangedPool = (route: Route): boolean =>
     pools.has(route.pool!) || route.poolMap !== undefined || route.pools?.some(({ pool }) => pools.has(pool)) === true
-  const keepsLists = (['accessLists', 'maps'] as const).every((key) => same(before.document[key], after.document[key]))
+  const keepsMaps = same(before.document.maps, after.document.maps)
   const [from, to] = [before, after].map(({ document, listeners }) => ({ ...document, listeners: [...listeners] }))
   const byName = new Map(before.listeners.map((one) => [one.name, one]))
   let unlisted: string[] | undefined
@@ -114,19 +120,20 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
     const former = paired && byName.get(paired.name)
     const routes = paired === listener ? [] : yield* changedItems(former?.routes, listener.routes)
     if (pools.size > 0) routes.push(...listener.routes.filter(hasChangedPool))
+    if (lists.size > 0) routes.push(...listener.routes.filter((route) => usesAny(route, lists)))
+    if (!keepsMaps) routes.push(...listener.routes.filter(({ poolMap, match, rewrite }) => (poolMap ?? match?.values ?? rewrite) !== undefined))
     const affectsAll =
       former === undefined ||
-      !keepsLists ||
-      former.pool !== listener.pool ||
-      pools.has(listener.pool!) ||
+      usesAny(listener, lists) ||
       (paired !== listener && !same(settingsOf(former), settingsOf(listener))) ||
       routes.some((route) => takesOtherNames(route) || route.hosts.some((host) => host.startsWith('*.')))
     let hosts = [...routes.flatMap(listedNames), ...(siteHosts.get(listener) ?? [])]
-    if (affectsAll) {
+    const affectsDefault = affectsAll || former.pool !== listener.pool || pools.has(listener.pool!)
+    if (affectsDefault) {
       unlisted ??= [...new Set(after.sites.byHost.keys()).difference(new Set(after.listeners.flatMap((one) => after.namesOn(one))))]
-      hosts = hosts.concat(after.namesOn(listener), unlisted)
+      hosts = hosts.concat(affectsAll ? after.namesOn(listener) : after.namesReaching(listener), unlisted)
     }
-    if (affectsAll || !same(derivedOn(before, former), derivedOn(after, listener))) hosts.push(unknownHost)
+    if (affectsDefault || !same(derivedOn(before, former), derivedOn(after, listener))) hosts.push(unknownHost)
     for (const host of new Set(hosts)) {
       const change = yield* changeOf(former && before.view(former, host), after.view(listener, host))
       if (change !== undefined) yield* visit(change)

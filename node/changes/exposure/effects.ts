@@ -3,6 +3,7 @@ import { exposureMessages } from '../../../messages/en/exposure.ts'
 import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
+import { effectiveListener, isDisabled } from '../../config/schema/effective.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
@@ -21,6 +22,20 @@ type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 /** @param reported the hazards of the other checks, which are not repeated */
 export function* exposureHazards(active: ConfigurationDocument, draft: ConfigurationDocument, reported: readonly Hazard[]): Steps<Hazard[]> {
   if (keepsExposure(active, draft) || !(hasGuards(active) || draft.sites !== undefined)) return []
+  const hazards = yield* assess(active, draft, reported)
+  // The change that enables a listener cannot show what it lost while it was disabled.
+  const disabled = new Set([...active.listeners, ...draft.listeners].filter(isDisabled).map(({ name }) => name))
+  const disabledOf = ({ listeners }: ConfigurationDocument): unknown => listeners.filter(({ name }) => disabled.has(name)).map(effectiveListener)
+  if (same(disabledOf(active), disabledOf(draft))) return hazards
+  const inverted = (document: ConfigurationDocument): ConfigurationDocument => ({
+    ...document,
+    listeners: document.listeners.map((one) => ({ ...one, enabled: disabled.has(one.name), routes: one.routes.map((route) => ({ ...route, enabled: true })) })),
+  })
+  const dormant = yield* assess(inverted(active), inverted(draft), reported)
+  return [...hazards, ...dormant.filter(({ kind }) => kind === 'guard-removed')]
+}
+
+function* assess(active: ConfigurationDocument, draft: ConfigurationDocument, reported: readonly Hazard[]): Steps<Hazard[]> {
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const assessment = new Assessment(before, after, reported)
   yield* visitChangedViews(before, after, (change) => assessment.visit(change))

@@ -79,6 +79,8 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
   'a path falls back to the wider list of its site': [policy({ ...wider, paths }), policy(wider), removed('/admin [192.0.2.7]')],
   'a route loses its `sources`': [route(from('10.0.0.0/8')), route({}), removed()],
   'a site loses a guard that unknown hosts have too': [policy(auth, withDefault), withDefault, removed()],
+  'a disabled listener loses a guard': [route(auth, { enabled: false }), route({}, { enabled: false }), removed()],
+  'a site’s access list allows everybody': [listed(policy({ access: { allowLists: ['list'] } }), ['10.0.0.1']), listed(policy({ access: { allowLists: ['list'] } }), ['0.0.0.0/0']), removed()],
   'a wildcard site is removed': [policy({ ...auth, hosts: ['*.test'] }), route({}), removed()],
   'a tcp listener loses its list': [listed(web([], { protocol: 'tcp', pool: 'shop', allow: ['list'] }), ['10.0.0.1']), web([], { protocol: 'tcp', pool: 'shop' }), 'guard-removed! tcp://127.0.0.1:80/'],
   'one of many paths loses its guard': [web([...manyPaths, shop]), web([...manyPaths.toSpliced(999, 1), shop]), removed('/p999')],

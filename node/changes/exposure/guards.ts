@@ -90,7 +90,7 @@ const readers: { readonly [Name in Field]: Reader<Name> } = {
     ]
     return rules.filter(({ values }) => values!.length > 0)
   },
-  maintenance: () => [{ kind: 'maintenance' }],
+  maintenance: ({ allow }, context) => [{ kind: 'maintenance', verdict: exemption(allow, context) }],
   ban: ({ exempt }, context) => [{ kind: 'ban', verdict: exemption(exempt, context) }],
   challenge: ({ exempt }, context) => [{ kind: 'challenge', verdict: exemption(exempt, context) }],
   rateLimit: ({ requests, per }, context, access) => [
@@ -143,12 +143,12 @@ export function requestGuards(
 
 /** The address lists that the guards of a listener, route, site or path read. */
 export function prefixesOf(
-  { access, ban, challenge }: Pick<PolicySettings, 'access' | 'ban' | 'challenge'>,
+  { access, ban, challenge, maintenance }: Pick<PolicySettings, 'access' | 'maintenance' | 'ban' | 'challenge'>,
   lists: GuardContext['lists'],
 ): Prefixes[] {
   const { allowSources, denySources, authExempt, limitExempt, allowLists = [], denyLists = [] } = access ?? {}
   const named = [...allowLists, ...denyLists].map((name) => lists.get(name))
-  return [allowSources, denySources, authExempt, limitExempt, ban?.exempt, challenge?.exempt, ...named].filter(
+  return [allowSources, denySources, authExempt, limitExempt, ban?.exempt, challenge?.exempt, maintenance?.allow, ...named].filter(
     (list): list is Prefixes => list !== undefined && list.length > 0,
   )
 }

@@ -3,7 +3,7 @@ import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { effectiveDocument } from '../../config/schema/effective.ts'
 import { derivedGuardsOf, unknownHost, type DerivedGuards } from '../../config/sites/derived-guards.ts'
-import { coveredHosts, namesOf } from '../../config/sites/route-hosts.ts'
+import { coveredHosts, isUnconditional, namesOf } from '../../config/sites/route-hosts.ts'
 import { RouteServers } from '../../config/sites/route-servers.ts'
 import { siteIndexOf, type SiteIndex } from '../../config/sites/site-index.ts'
 import { isEnabled } from '../../config/values/guards.ts'
@@ -22,6 +22,8 @@ export const listedNames = perPart((route: Route): readonly string[] => {
 })
 
 export const takesOtherNames = ({ hosts, match }: Route): boolean => hosts.length === 0 || match?.hostRegex !== undefined
+
+const takesAll = perPart((route: Route): boolean => isUnconditional(route) && route.rewrite?.last !== true)
 
 function append<Item>(lists: Map<string, Item[]>, key: string, item: Item): void {
   if (lists.get(key)?.push(item) === undefined) lists.set(key, [item])
@@ -85,6 +87,14 @@ export class Model {
     return [...this.#indexOf(listener).byName.keys(), ...mapped.flatMap((route) => this.servers.mappedHosts(route))]
   }
 
+  /** The same without those whose requests all take an earlier route of their own. @param route default: the default pool */
+  namesReaching(listener: Listener, route?: Route): string[] {
+    const { routes } = listener
+    const end = route === undefined || route.name === '' ? routes.length : routes.indexOf(route)
+    const { byName } = this.#indexOf(listener)
+    return this.namesOn(listener).filter((name) => !byName.get(name)?.some((at) => at < end && takesAll(routes[at]!)))
+  }
+
   /** The listeners with a route for a name, or for a wildcard that covers it. */
   homesOf(host: string): Listener[] {
     const patterns = routeHostsCovering(host)
@@ -136,7 +146,7 @@ export class Model {
   #hostsOf(listener: Listener, route: Route): readonly string[] {
     if (route.hosts.length > 0) return listedNames(route)
     const owners = this.derived.byListener.get(listener.name)?.get(route.name)?.owners ?? []
-    return [unknownHost, ...owners, ...this.namesOn(listener)]
+    return [unknownHost, ...owners, ...this.namesReaching(listener, route)]
   }
 
   *#usesOf(wanted?: ReadonlySet<string>): Steps<Map<string, Use[]>> {

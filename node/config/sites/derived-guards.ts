@@ -11,6 +11,7 @@ import type { SitePolicy } from '../schema/site.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
 import { perPart } from '../values/per-part.ts'
+import { keptRoutes } from './kept-routes.ts'
 import { partsOf, siteGuardsOf } from './policy.ts'
 import { isHttp, listenersOf, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
 import { coveredHosts, isCatchAll, isUnconditional } from './route-hosts.ts'
@@ -60,8 +61,8 @@ const guardsText = perPart((site: SitePolicy): string => {
   return JSON.stringify([guards, site.paths?.map(({ path, except }) => [path, except])])
 })
 
-const restricts = (site: SitePolicy): boolean =>
-  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
+const restricts = perPart((site: SitePolicy): boolean =>
+  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance')))
 
 const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => {
   if (listener.redirectToHttps !== undefined && listener.clientAddress === undefined) return []
@@ -132,19 +133,33 @@ class Derivation {
   /** Follows each name on the listeners that list it. @returns the sites of which no name is listed */
   *#claimListed(listeners: readonly Listener[]): Steps<Set<SitePolicy>> {
     const document = this.#document
-    const unlisted = new Set(document.sites)
     const listed = new Set(siteNames(document))
     const withPatterns = listeners.filter(({ routes }) => routes.some(({ match }) => match?.hostRegex !== undefined))
-    let count = 0
-    for (const name of new Set([...listed, ...this.#mapped.keys(), ...this.#sites.byHost.keys()])) {
-      if (count++ % namesPerStep === 0) yield
+    const routesOf = (name: string): Route[] | null => {
       const homes = routeHostsCovering(name).flatMap((pattern) => [
         ...(listed.has(pattern) ? listenersOf(document, pattern) : []),
         ...(this.#mapped.get(pattern) ?? []),
       ])
       if (homes.length === 0) homes.push(...withPatterns.filter((listener) => hasPatternFor(listener, name)))
-      if (homes.length > 0) for (const site of this.#sites.covering(name)) unlisted.delete(site)
-      for (const listener of homes) this.#claim(name, listener)
+      return homes.length === 0 ? null : homes.flatMap((listener) => reachedRoutes(listener, name))
+    }
+    const known = keptRoutes(document)
+    const names = new Set(listed)
+    for (const others of [this.#mapped, this.#sites.byHost]) for (const name of others.keys()) names.add(name)
+    const unlisted = new Set<SitePolicy>()
+    let count = 0
+    for (const name of names) {
+      if (count++ % namesPerStep === 0) yield
+      let routes = known.get(name)
+      if (routes === undefined) known.set(name, (routes = routesOf(name)))
+      if (routes !== null) this.#claim(name, routes)
+      else for (const site of this.#sites.byHost.get(name) ?? []) unlisted.add(site)
+    }
+    if (known.size > names.size) for (const name of known.keys()) if (!names.has(name)) known.delete(name)
+    for (const name of names) {
+      if (unlisted.size === 0) break
+      if (count++ % namesPerStep === 0) yield
+      if (known.get(name) !== null) for (const site of this.#sites.covering(name)) unlisted.delete(site)
     }
     return unlisted
   }
@@ -156,16 +171,18 @@ class Derivation {
       .map(([, entrances]) => new Set(entrances.flatMap(({ route }) => this.#servers.of(route, unknownHost))))
       .filter((servers) => servers.size > 0)
     if (site.listeners === undefined && others.some((servers) => servers.isDisjointFrom(first!))) return false
-    for (const [listener] of homes) for (const host of site.hosts) this.#claim(host.toLowerCase(), listener)
+    for (const [listener] of homes) for (const name of site.hosts.map((host) => host.toLowerCase())) this.#claim(name, reachedRoutes(listener, name))
     return true
   }
 
-  #claim(name: string, listener: Listener): void {
-    for (const route of reachedRoutes(listener, name)) {
+  #claim(name: string, routes: readonly Route[]): void {
+    for (const route of routes) {
       if (!isServing(route) || (route.hosts.length === 0 && this.#servers.hidesHosts(route))) continue
       const isCommon = route.hosts.length === 0 && route.match?.hostRegex === undefined && !isUnconditional(route)
-      for (const server of this.#servers.of(route, name))
-        for (const entrance of this.#byServer.get(server) ?? []) entrance[isCommon ? 'users' : 'owners'].add(name)
+      for (const server of this.#servers.of(route, name)) {
+        const entrances = this.#byServer.get(server)
+        if (entrances !== undefined) for (const entrance of entrances) entrance[isCommon ? 'users' : 'owners'].add(name)
+      }
     }
   }
 
