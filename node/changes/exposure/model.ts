@@ -112,14 +112,14 @@ export class Model {
   }
 
   /** A name where it is listed, and where it reaches the same servers. One that no route lists is everywhere. */
-  *viewsOf(host: string): Steps<View[]> {
+  *viewsOf(host: string, isEverywhere: boolean = false): Steps<View[]> {
     const homes = this.homesOf(host)
     const views = homes.map((listener) => this.view(listener, host))
     const own = new Set(views.flatMap(({ servers }) => [...servers]))
     for (const listener of this.listeners) {
       if (!listener.protocol.startsWith('http') || homes.includes(listener)) continue
       const routes = [...this.#indexOf(listener).unnamed.map((at) => listener.routes[at]!), ...defaultRouteOf(listener)]
-      if (routes.some((route) => own.size === 0 || this.servers.of(route, host).some((server) => own.has(server))))
+      if (routes.some((route) => isEverywhere || own.size === 0 || this.servers.of(route, host).some((server) => own.has(server))))
         yield void views.push(this.view(listener, host))
     }
     return views

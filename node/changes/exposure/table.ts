@@ -105,7 +105,8 @@ export function* tableOf(survey: Survey, host?: string): Steps<Table> {
   const names = host === undefined ? [...model.listeners.flatMap((one) => model.namesOn(one)), ...model.sites.byHost.keys()] : [host]
   const servers = new Set<string>()
   for (const name of new Set(names))
-    for (const view of yield* model.viewsOf(name)) {
+    // A site's policy also holds where its name reaches other servers.
+    for (const view of yield* model.viewsOf(name, model.sites.covering(name).length > 0)) {
       if (table.rows.length >= maxRows) return { ...table, notChecked: [...table.notChecked, { ...placeOf(view), message: exposureMessages.uncheckedRest() }] }
       for (const server of view.servers) servers.add(server)
       yield* addRows(view, survey, table)

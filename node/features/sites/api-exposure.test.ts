@@ -48,7 +48,7 @@ test('a strict apply or rollback that removes two guards passes only if it accep
 test('a strict site command accepts the removal that it confirms with --bypass', async (t) => {
   const { cli } = await setUp(t.context)
   for (const options of [' --dry-run', '']) {
-    const { code, text } = await cli(`site path shop.test /admin --remove --bypass admin --strict${options}`)
+    const { code, text } = await cli(`site rule shop.test /admin --remove --bypass admin --strict${options}`)
     t.is(code, 0, text)
   }
 })

@@ -4,7 +4,8 @@ import { exposureMessages } from '../../../messages/en/exposure.ts'
 import { coded, messageAt, type Message } from '../../../messages/message.ts'
 import { actorOf } from '../../api/auth/guard.ts'
 import { problem } from '../../api/contract/problems.ts'
-import { refused, submitAsCaller } from '../../api/core/change.ts'
+import { refused } from '../../api/contract/refusal.ts'
+import { submitAsCaller } from '../../api/core/change.ts'
 import type { NodeContext } from '../../api/core/context.ts'
 import { type RouteOptions, routesOf } from '../../api/core/route-kit.ts'
 import { parseJson } from '../../base/json/parse.ts'
@@ -116,5 +117,5 @@ async function commit(reply: FastifyReply, context: NodeContext, action: string,
   const result = await context.submit({ kind: 'records', level, actor: actorOf(reply.request, context), table: 'exposure', writes })
   if (!result.ok) return refused(reply, result.refusal)
   if (result.outcome.code === 'ok' || result.outcome.code === 'duplicate') return reply.code(204).send()
-  return problem(reply, 'bad-request', messageAt(result.outcome, 'detail'))
+  return problem(reply, 'invalid-request', messageAt(result.outcome, 'detail'))
 }
