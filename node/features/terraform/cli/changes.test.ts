@@ -34,7 +34,7 @@ function textFields({ items, properties, type }: SchemaNode, path: string): stri
 
 test('a rename rewrites every field that is named like a reference', (t) => {
   const fields = textFields(ConfigurationDocument as unknown as SchemaNode, '')
-  const named = fields.filter((field) => /\.(vip|pool|poolMap|listener|trustedLists)$/.test(field))
+  const named = fields.filter((field) => /\.(vip|pool|poolMap|listeners?|(trusted|allow|deny)Lists)$/.test(field))
   t.deepEqual(
     named.filter((field) => !referenceFields.has(field)),
     [],
