@@ -53,6 +53,7 @@ for (const [field, site] of [
   ['errorPages/0/statuses', { errorPages: [{ statuses: [], body: 'a' }] }],
   ...['/admin/*', '/a/../b', '/a//b', '/a?b'].map((path) => ['paths/0/path', onPath({ path })]),
   ['paths/1/path', { paths: [{ path: '/admin' }, { path: '/%41dmin/' }] }],
+  ['paths/1/deny', { paths: [{ path: '/a', deny: true }, { path: '/a/b', deny: false }] }],
   ['paths/0/status', onPath({ status: 404 })],
   ['paths/0/except/0', onPath({ except: ['access'], ...office })],
   ['paths/1/except/0', { paths: [{ path: '/a', deny: true }, { path: '/ab', except: ['deny'] }] }],
@@ -137,7 +138,7 @@ test('a diff names the site and the path', (t) => {
   const texts = (before, after) => diffDocuments(shopDocument(before), shopDocument(after)).map(({ text }) => text)
   t.deepEqual(texts(undefined, {}), ['site shop added: hosts shop.test'])
   t.deepEqual(texts({}, onPath({ deny: true })), ['site shop: path /a added: deny true'])
-  t.deepEqual(texts(onPath({}), onPath({ deny: true })), ['site shop: path /a: deny false → true'])
+  t.deepEqual(texts(onPath({ deny: false }), onPath({ deny: true })), ['site shop: path /a: deny false → true'])
 })
 
 test('a partial apply and a concurrent change keep the other sites', (t) => {

@@ -102,7 +102,7 @@ function siteNeeds(before: ConfigurationDocument, after: ConfigurationDocument):
 
 /** A site's paths without `maintenance`, and without those that have nothing else. */
 const otherPathSettings = ({ paths = [] }: SitePolicy): object[] =>
-  paths.map(({ maintenance: _maintenance, ...path }) => path).filter((one) => !same(one, { path: one.path, deny: false }))
+  paths.map(({ maintenance: _maintenance, ...path }) => path).filter((one) => Object.keys(one).length > 1)
 
 const isOnlyMaintenance = (site: SitePolicy): boolean => same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])
 

@@ -50,7 +50,7 @@ function checkExceptions({ except = [] }: SitePath, outer: readonly Settings[], 
 
 /** Whether a path has a weaker setting than one that still applies to it. @param outer the site, then shorter paths */
 function triesToRelax(guard: Guard, path: SitePath, outer: readonly Settings[]): boolean {
-  if (guard === 'deny' || path[guard] === undefined || path.except?.includes(guard)) return false
+  if (path[guard] === undefined || path.except?.includes(guard)) return false
   // Refused at once, so that it cannot block the start of the site's maintenance later.
   if (guard === 'maintenance') return !isEnabled(path.maintenance)
   const lifted = outer.findLastIndex((one) => one.except?.includes(guard) && withSlash(path.path).startsWith(withSlash(one.path!)))
