@@ -5,7 +5,7 @@ import { durationMs } from '../../config/values/duration.ts'
 import type { AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
 import type { RateMemory } from '../../traffic/proxy/shared/pooled-rate-table.ts'
 import { rateOf, type Rate } from '../../traffic/proxy/shared/token-bucket.ts'
-import type { SiteNeeds } from '../../traffic/proxy/route/site-needs.ts'
+import type { SiteNeeds } from '../../config/sites/site-needs.ts'
 
 /** A token bucket per client. */
 export interface Threshold {

@@ -7,7 +7,7 @@ import {
   type ProviderEntry,
   type ProviderType,
 } from './schema-providers.ts'
-import type { SiteNeeds } from '../../traffic/proxy/route/site-needs.ts'
+import type { SiteNeeds } from '../../config/sites/site-needs.ts'
 
 export interface AuthPlan {
   readonly providers: readonly {

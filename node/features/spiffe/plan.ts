@@ -1,7 +1,7 @@
 /** The headers in which a listener passes SPIFFE ids. Pure. */
 import type { Listener } from '../../config/schema/document.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
-import type { SiteNeeds } from '../../traffic/proxy/route/site-needs.ts'
+import type { SiteNeeds } from '../../config/sites/site-needs.ts'
 
 /** One spelling for the names that a member may take for the same header. */
 export const normalName = (name: string): string => name.toLowerCase().replaceAll(/[_.]/g, '-')

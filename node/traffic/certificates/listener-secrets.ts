@@ -1,4 +1,4 @@
-/** Opens the secrets in listeners and routes, so that a filter reads them like its other settings. */
+/** Opens the secrets in listeners, routes and sites, so that a filter reads them like its other settings. */
 import { randomBytes } from 'node:crypto'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { withSecrets } from '../../config/schema/secrets.ts'

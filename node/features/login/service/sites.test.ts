@@ -36,7 +36,7 @@ test.serial('login and logout work on a site that refuses all paths but one', as
   t.regex((await node.visit(jar, '/doc')).seen, /X-User: kim/)
   const { status, seen } = await node.visit(jar, '/', { host: 'other', headers: 'X-User: forged\r\n' })
   t.deepEqual([status, /forged|Cookie/.test(seen)], [200, false])
-  await node.visit(jar, '/.haechi/oidc/logout')
+  await node.visit(jar, '/.haechi/logout')
   t.is(await node.status(jar, '/doc', api), 401)
 })
 

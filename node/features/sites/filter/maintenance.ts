@@ -4,6 +4,7 @@ import { ruleOf } from '../../../traffic/proxy/filters/core/rule.ts'
 import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { Verdict, type FilterFactory } from '../../../traffic/proxy/http/filter.ts'
 import { maintenanceReply } from '../../../traffic/proxy/http/message/errors.ts'
+import { isDenyRoute } from '../../../config/values/guards.ts'
 
 const builtInPage =
   '<!doctype html><meta name="viewport" content="width=device-width"><title>Maintenance</title>' +
@@ -13,6 +14,8 @@ const builtInPage =
 export const maintenance: FilterFactory = (context) => {
   const settings = settingsOf(context, 'maintenance')
   if (settings === undefined) return undefined
+  // A route that refuses every request keeps its status, as a site's own refused paths do.
+  if (context.layer !== undefined && isDenyRoute(context.route)) return undefined
   const ofPool = context.pools[0]?.plan.health.maintenance
   const page =
     settings.body === undefined && ofPool !== undefined && ofPool.body !== ''

@@ -11,7 +11,7 @@ import { clientSvidOf, type ClientSvid } from '../../../traffic/proxy/transport/
 import { matchesSpiffeId } from '../../../base/x509/spiffe-id.ts'
 import { spiffeMessages } from '../messages/en.ts'
 import { redirectTest } from '../../../traffic/proxy/filters/core/layers.ts'
-import { authoritiesOf } from '../../../traffic/proxy/route/site-needs.ts'
+import { authoritiesOf } from '../../../config/sites/site-needs.ts'
 import { hostAuthorities } from '../../../traffic/proxy/tls/client-certificate.ts'
 
 /** It must follow `access`, which refuses a connection that the CA of another host has verified. */
@@ -21,16 +21,17 @@ export const spiffe: FilterFactory = (context) => {
   const { allow = [], header } = settings
   const rule = ruleOf(context, 'spiffe', ['allow'])
   const name = header === undefined ? undefined : { written: ascii(header), lower: ascii(header.toLowerCase()) }
-  const { layer, route, policy } = context
+  const { layer, policy } = context
   const isRedirect = layer && redirectTest(context)
-  // An exception can lift a site's `access` and keep its `spiffe`.
-  const authorities = layer && [undefined, route?.settings.access?.clientAuthority, ...authoritiesOf(layer.site)]
+  // An exception can lift a site's `access` and keep its `spiffe`. Undefined stands for the listener's CA.
+  const authority = layer && authoritiesOf(layer.site)[0]
   return {
     rules: [rule],
     onRequestHead(exchange, head) {
       const { tls } = exchange.client.connection
       if (tls === undefined && isRedirect?.(exchange) === true) return Verdict.continue
-      const svid = authorities?.includes(tls && hostAuthorities.get(tls)) === false ? undefined : clientSvidOf(tls)
+      const hasOtherAuthority = layer !== undefined && (tls && hostAuthorities.get(tls)) !== authority
+      const svid = hasOtherAuthority ? undefined : clientSvidOf(tls)
       if (svid?.id === undefined || !matchesSpiffeId(allow, svid.id)) {
         exchange.trail.explain(rule, () => refusalOf(svid))
         exchange.fail('spiffe-denied')

@@ -2,7 +2,7 @@
 import type { FilterExchange, FilterFactory } from '../http/filter.ts'
 import { ascii } from '../http/message/bytes.ts'
 import type { Head } from '../http/message/head.ts'
-import { authoritiesOf } from '../route/site-needs.ts'
+import { authoritiesOf } from '../../../config/sites/site-needs.ts'
 
 /** How long clients may remember the advertisement. One that finds the port closed uses TCP. */
 const maxAgeSeconds = 86_400

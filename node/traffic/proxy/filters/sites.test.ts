@@ -1,4 +1,4 @@
-/** Site policies on fake connections. `sites.system.test.ts` has workers, TLS and scripts. */
+/** Site policies on fake connections. features/sites/filter/policy.system.test.ts has workers, TLS and scripts. */
 import test from 'ava'
 import { Verdict, type FilterFactory } from '../http/filter.ts'
 import type { RefusalRecord } from '../telemetry/refusal-record.ts'
@@ -21,6 +21,7 @@ function start(site: object, listener: object = {}, filters: FilterFactory[] = [
   const proxy = new FakeProxy(
     {
       haechi: 1,
+      geoDatabases: { country: 'countries' },
       accessLists: [
         { name: 'office', prefixes: ['10.0.0.0/24'] },
         { name: 'empty', prefixes: [] },
@@ -162,7 +163,7 @@ test('other spellings of the header that keys a limit are removed', (t) => {
 
 for (const [name, settings, status] of [
   ['maintenance', {}, 503],
-  ['geo', { allowCountries: ['KR'], unknown: 'deny' }, 403],
+  ['geo', { allowCountries: ['KR'], allowPrivate: false }, 403],
   ['waf', { mode: 'block', failurePolicy: 'closed' }, 503],
 ] as const)
   test(`a route cannot turn off ${name} of a site, but an exception can`, (t) => {
@@ -171,6 +172,17 @@ for (const [name, settings, status] of [
     t.is(statuses('/a /b'), `${status} ok`)
     t.is(records[0]!.setting, `sites/shop/${name}`)
   })
+
+test('during the maintenance of a site, refusals and redirects keep their status', (t) => {
+  const routes = [
+    { name: 'a', paths: ['/a'], respond: { status: 410 } },
+    { name: 'b', paths: ['/b'], redirect: { path: '/', status: 301 } },
+  ]
+  t.is(
+    start({ maintenance: {}, paths: [{ path: '/c', deny: true }] }, { routes }).statuses('/ /a /b /c'),
+    '503 410 301 403',
+  )
+})
 
 test('the lowest body limit applies', (t) => {
   const routes = [route('a', { maxRequestBodyBytes: 0 }), route('b', { maxRequestBodyBytes: 5 })]

@@ -1,5 +1,4 @@
 /** Compiles documents into route tables. Whatever a document leaves unchanged keeps its plan object. Pure. */
-import { isDeepStrictEqual } from 'node:util'
 import type { ConfigurationDocument, Listener, Member, Pool, Route } from '../../../config/schema/document.ts'
 import { listEdit, withListEdit } from '../../../config/values/list-edit.ts'
 import { same } from '../../../config/values/same.ts'
@@ -19,10 +18,10 @@ import {
 } from './table.ts'
 import { reservedPortsOf } from '../../../config/rules/shared-ports.ts'
 import { listenerAddresses } from '../../../config/values/listener-address.ts'
-import { needsByListener, type SiteNeeds } from './site-needs.ts'
+import { needsByListener, type SiteNeeds } from '../../../config/sites/site-needs.ts'
 import { sitePlanOf, type SitePlan } from './site-plan.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
-import { derivedGuardsOf } from '../../../config/sites/derived-guards.ts'
+import { derivedGuardsOf, type ListenerGuards } from '../../../config/sites/derived-guards.ts'
 import { isHttp } from '../../../config/sites/reach.ts'
 import { prefixesOfList } from '../../../config/rules/access-lists.ts'
 
@@ -106,7 +105,7 @@ export class TableCompiler {
         routes === before?.plan.routes &&
         same(before.source, listener) &&
         same(before.plan.siteNeeds, siteNeeds) &&
-        isDeepStrictEqual(before.plan.derivedGuards, derivedGuards) &&
+        sameGuards(before.plan.derivedGuards, derivedGuards) &&
         same(before.plan.reserved, reservedPortsOf(listener, document))
       ) {
         for (const request of before.memoryRequests) request()
@@ -213,6 +212,15 @@ export function compileTable(
   memory: FilterMemory,
 ): RouteTable {
   return atOnce(new TableCompiler(slots, memory).compile(revision, document)).table
+}
+
+function sameGuards(before: ListenerGuards | undefined, after: ListenerGuards | undefined): boolean {
+  if (before === undefined || after === undefined || before.size !== after.size) return before === after
+  return [...after].every(([route, { sites, refusesAll, owners }]) => {
+    const old = before.get(route)
+    if (old?.refusesAll !== refusesAll || !same(old.sites, sites)) return false
+    return old.owners === owners || (old.owners.size === owners.size && owners.isSubsetOf(old.owners))
+  })
 }
 
 function otherSections(document: ConfigurationDocument | undefined): object {

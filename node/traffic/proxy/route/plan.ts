@@ -10,7 +10,7 @@ import { withoutSlash } from '../../../config/rules/redirect.ts'
 import type { HeaderEdits } from '../../../config/schema/base/headers.ts'
 import type { Redirect, Route, ValueRule } from '../../../config/schema/route.ts'
 import type { PoolHealthRule } from '../../../config/rules/combined-checks.ts'
-import type { SiteNeeds } from './site-needs.ts'
+import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
 import { headerEditsOf } from './header-plan.ts'
 
 export interface RoutePlan {

@@ -20,7 +20,7 @@ import { listenerTlsOf, memberTlsOf, type ListenerTlsPlan, type PoolTlsPlan } fr
 import type { HeaderEditsPlan, RoutePlan } from './plan.ts'
 import { reservedPortsOf, type ReservedPorts } from '../../../config/rules/shared-ports.ts'
 import type { GatePlan } from '../shared/gate.ts'
-import type { SiteNeeds } from './site-needs.ts'
+import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
 import type { SitePlan } from './site-plan.ts'
 import type { ListenerGuards } from '../../../config/sites/derived-guards.ts'
 import { headerEditsOf } from './header-plan.ts'

@@ -4,7 +4,7 @@ import type { ConfigurationDocument, ExpandedMember, Listener, Pool } from '../.
 import { durationMs } from '../../../config/values/duration.ts'
 import { policyOf, type TlsPolicy } from '../../../config/values/tls-policy.ts'
 import { trustDomainOf } from '../../../base/x509/spiffe-id.ts'
-import type { SiteNeeds } from './site-needs.ts'
+import type { SiteNeeds } from '../../../config/sites/site-needs.ts'
 
 export interface ListenerTlsPlan extends TlsPolicy {
   readonly certificates: readonly string[]

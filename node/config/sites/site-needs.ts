@@ -2,11 +2,11 @@
  * What sites need of a whole listener, such as the removal of identity headers on all its routes. Most changes of a site
  * leave this the same, and so keep the listeners' plans. Pure.
  */
-import type { Steps } from '../../../base/slices/steps.ts'
-import type { SitePolicy } from '../../../config/schema/site.ts'
-import { partsOf } from '../../../config/sites/policy.ts'
-import { isEnabled } from '../../../config/values/guards.ts'
-import { perPart } from '../../../config/values/per-part.ts'
+import type { Steps } from '../../base/slices/steps.ts'
+import type { SitePolicy } from '../schema/site.ts'
+import { partsOf } from './policy.ts'
+import { isEnabled } from '../values/guards.ts'
+import { perPart } from '../values/per-part.ts'
 
 /** No list has duplicates. */
 export interface SiteNeeds {

@@ -4,8 +4,8 @@ import { connect } from 'node:http2'
 import test from 'ava'
 import { freePort } from '../../../../testing/ports.ts'
 import { startServiceProxy } from '../../../services/testing/service-proxy.ts'
-import { Backend, Client } from '../testing/proxy.ts'
-import { authority, materialOf } from '../testing/tls.ts'
+import { Backend, Client } from '../../../traffic/proxy/testing/proxy.ts'
+import { authority, materialOf } from '../../../traffic/proxy/testing/tls.ts'
 
 const backend = await Backend.answering('member')
 const running = await startServiceProxy(2)
