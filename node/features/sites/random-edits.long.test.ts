@@ -62,6 +62,7 @@ interface Site {
   stable?: string
 }
 interface Situation {
+  readonly level: number
   readonly site: Site
   readonly sites: readonly Site[]
   /** What unknown names got before the first edit. */
@@ -123,11 +124,19 @@ function maintenance(situation: Situation): Edit {
   }
 }
 
-function newServers({ root }: Situation): Edit {
+/** A guard in `sites` follows the site to its new servers. It no longer covers one that the site has left. */
+function guardsAfterLeaving({ level, site: { guards } }: Situation, server: string | undefined): Site['guards'] {
+  const left = (guard: Guard): Guard => ({ ...guard, mustClose: guard.mustClose.filter((one) => serverOf(one) !== server) })
+  return level === 8 ? guards : Object.fromEntries(Object.entries(guards).map(([path, one]) => [path, one && left(one)]))
+}
+
+function newServers(situation: Situation): Edit {
+  const { root } = situation
   const port = newServer()
   return {
     ...patch({ servers: [`127.0.0.1:${port}`] }),
     isRight: (old, { reply }) => reply === (serverOf(old) === serverOf(root) ? movedTo(old, port) : old.reply),
+    next: { guards: guardsAfterLeaving(situation, serverOf(root)) },
   }
 }
 
@@ -142,9 +151,14 @@ function putRule(situation: Situation): Edit {
   const forward = { servers: [`127.0.0.1:${port}`] }
   const prefixed = { ...forward, replacePrefix: pick(['/', '/inner']) }
   const action = pick<object>([forward, forward, prefixed, { status: 451 }, { redirect: 'https://moved.test/' }])
-  const isRight = (old: Visit, { reply }: Visit): boolean => {
+  const isRight = (old: Visit, { reply }: Visit, after: readonly Visit[]): boolean => {
     const redirectsAll = /^30. https:..HOST\S*\/$/.test(find(before, { ...old, path: '/' }).reply) && !old.isSecure
-    if (redirectsAll || !`${old.path}/`.startsWith(`${path}/`)) return reply === old.reply
+    if (!`${old.path}/`.startsWith(`${path}/`)) return reply === old.reply
+    if (redirectsAll) {
+      // A refusal in `sites` comes before the redirect to HTTPS.
+      if (situation.level === 9 && reply === '451') return find(after, { ...old, isSecure: true }).reply === reply
+      return reply === (old.reply === '451' ? find(before, { ...old, path: '/' }).reply + old.path.slice(1) : old.reply)
+    }
     // As documented, more specific routes stay in front: longer rules, nginx's added slash, and patterns.
     const isSpecific =
       rules.some((rule) => rule.path.length > path.length && old.path.startsWith(rule.path)) ||
@@ -181,7 +195,8 @@ function removeRule(situation: Situation): Edit {
   return { title: `remove rule ${path}`, change, isRight, next: { guards: guardsWith(situation, path) } }
 }
 
-function canaryStep({ site: { stable }, root }: Situation): Edit {
+function canaryStep(situation: Situation): Edit {
+  const { site: { stable }, root } = situation
   const percent = pick(stable === undefined ? [50, 100, 100] : [0, 100])
   const body = { pool: 'canary', percent, ...(stable !== undefined && { finish: true }) }
   return {
@@ -190,7 +205,7 @@ function canaryStep({ site: { stable }, root }: Situation): Edit {
     isRight: (old, { reply }) =>
       (serverOf(old) === serverOf(root) && reply === movedTo(old, percent === 0 ? stable : canary!.port)) ||
       (reply === old.reply && (old.path !== '/' || percent === 50 || serverOf(old) === undefined)),
-    next: { stable: stable === undefined ? serverOf(root) : undefined },
+    next: { stable: stable === undefined ? serverOf(root) : undefined, guards: guardsAfterLeaving(situation, percent === 100 ? stable : undefined) },
     isHalf: percent === 50,
   }
 }
@@ -300,7 +315,7 @@ async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
       const host = pick(site.hosts)
       const draft = SiteDraft.of(document, host, store, level)
       const root = find(before, { host: concrete(host), isSecure: true, path: '/' })
-      const situation = { site, sites, unknown, before, root, rules: draft ? settingsOf(draft).rules : [] }
+      const situation = { level, site, sites, unknown, before, root, rules: draft ? settingsOf(draft).rules : [] }
       const edit = drawEdit(situation, document)
       const title = `${round}.${step} ${source.name} ${host} ${edit.title}`
       const next = submit(draft, edit)

@@ -67,12 +67,15 @@ export function putRefusal(draft: SiteDraft, path: string, status: number): bool
 
 /**
  * A refusal is confirmed by the name that its route would have. Programs may still send the name of a route that has
- * been adopted since, so a name that no route has counts too.
+ * been adopted since, so a name that nothing else has counts too.
  */
-function confirm({ hosts, routes, bypassed, main }: SiteDraft, { path }: SitePath, bypass: Bypass): void {
-  const name = nameLike(hosts[0] + pathKey(path))
+function confirm({ hosts, listeners, original, bypassed, main }: SiteDraft, { path }: SitePath, bypass: Bypass): void {
+  const nameOf = (text: string): string => nameLike(hosts[0] + pathKey(text))
+  const name = nameOf(path)
+  const refusals = ownEntries(original).flatMap(({ paths = [] }) => paths.filter(({ deny }) => deny))
   const standsForIt = (given: string): boolean =>
-    routes.every(({ route }) => route.name !== given || (listsOnly(route, hosts) && ruleOf(route)?.path === path))
+    refusals.every((other) => nameOf(other.path) !== given) &&
+    listeners.flatMap(({ routes }) => routes).every((route) => route.name !== given || (listsOnly(route, hosts) && ruleOf(route)?.path === path))
   const given = bypassed.filter((one) => one === name || standsForIt(one))
   for (const one of given.length > 0 ? given : [name]) bypass({ name: one }, main.listener)
 }
