@@ -324,8 +324,9 @@ wafTest('a review works through a failover, a restart and a scan, and its tuning
   await cluster.kill(first)
   await expectOpen('text', 'title')
 
-  const tuned = (await read<ConfigView>(second, '/config')).document.listeners[0]!.routes[0]!
-  const wafExclusions = [{ ...tuned.wafExclusions![0], freeText: 'arg:json.tag' }]
+  const stored = (await read<ConfigView>(second, '/config')).document.sites![0]!.waf!
+  const tuned = { ...shop, waf: { ...stored, exclusions: [] } }
+  const wafExclusions = [{ ...stored.exclusions[0], freeText: 'arg:json.tag' }]
   await setRoute(second, { ...tuned, wafExclusions })
   await expectOpen('tag')
   await setRoute(second, { ...tuned, name: 'store', wafExclusions })

@@ -2,11 +2,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Problem } from '../../config/schema/document.ts'
+import type { SitePolicy } from '../../config/schema/site.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { isEnabled } from '../../config/values/guards.ts'
 import type { WafExclusionRequest } from './api-schemas.ts'
 import { mayServe } from './exclusion-host.ts'
 import { wafMessages } from './messages/en.ts'
 import type { WafExclusion } from './schema.ts'
+import { siteWafsAt, wafsOfSite, withSiteWafs } from './site-settings.ts'
 
 type Route = Listener['routes'][number]
 
@@ -15,17 +18,49 @@ export function withExclusion(
   document: ConfigurationDocument,
   wanted: WafExclusionRequest,
 ): ConfigurationDocument | Problem {
-  const listener = document.listeners.find(({ name }) => name === wanted.listener)
-  if (listener === undefined) return fieldProblem('/listener', wafMessages.noListener({ name: wanted.listener }))
-  const { route, exclusion } = wanted
+  const { listener: name, site, route, exclusion } = wanted
+  if (site !== undefined && (name ?? route) === undefined) return forSite(document, site, exclusion)
+  if (site !== undefined || name === undefined) return fieldProblem('/listener', wafMessages.listenerOrSite())
+  const listener = document.listeners.find((one) => one.name === name)
+  if (listener === undefined) return fieldProblem('/listener', wafMessages.noListener({ name }))
   const changed =
     route === undefined
       ? forListener(listener, exclusion)
       : route === ''
-        ? forDefaultPool(listener, exclusion)
-        : forRoute(listener, route, exclusion)
-  if ('field' in changed) return changed
-  return { ...document, listeners: document.listeners.map((one) => (one === listener ? changed : one)) }
+        ? forDefaultPool(document, listener, exclusion)
+        : forRoute(document, listener, route, exclusion)
+  // A site's WAF replaces the listener's, so an exclusion for one of its hosts belongs there too.
+  const host = route === undefined ? exclusion.host?.toLowerCase() : undefined
+  const sites = host === undefined ? [] : siteIndexOf(document.sites).covering(host, name).filter(hasWaf)
+  const next = inSites(document, sites, exclusion)
+  if ('field' in changed) return sites.length === 0 ? changed : next
+  return { ...next, listeners: document.listeners.map((one) => (one === listener ? changed : one)) }
+}
+
+const hasWaf = (site: SitePolicy): boolean => wafsOfSite(site).length > 0
+
+function forSite(document: ConfigurationDocument, name: string, exclusion: WafExclusion): ConfigurationDocument | Problem {
+  const index = siteIndexOf(document.sites)
+  const [named, host] = [index.byName.get(name), name.toLowerCase()]
+  const sites = named === undefined ? index.covering(host) : [named]
+  if (sites.length === 0) return fieldProblem('/site', wafMessages.noPolicy({ name }))
+  if (!sites.some(hasWaf)) return fieldProblem('/site', wafMessages.notEnabled({ name }))
+  if (!mayServe(named?.hosts ?? [host], exclusion))
+    return fieldProblem('/exclusion/host', wafMessages.hostNotInSite({ host: exclusion.host!, name }))
+  return inSites(document, sites, named === undefined ? { host, ...exclusion } : exclusion)
+}
+
+function inSites(document: ConfigurationDocument, sites: readonly SitePolicy[], wanted: WafExclusion): ConfigurationDocument {
+  if (sites.length === 0) return document
+  const changed = (site: SitePolicy): SitePolicy =>
+    withSiteWafs(site, (waf, inherits) => inherits ? waf : { ...waf, exclusions: added(waf.exclusions, scopedTo(site, wanted)) })
+  return { ...document, sites: document.sites!.map((site) => (sites.includes(site) ? changed(site) : site)) }
+}
+
+/** The only host of a route or site limits nothing. Without it, the exclusion follows a change of that name. */
+function scopedTo({ hosts }: Route | SitePolicy, wanted: WafExclusion): WafExclusion {
+  const { host: _host, ...forAllHosts } = wanted
+  return hosts.length === 1 && !hosts[0]!.startsWith('*') ? forAllHosts : wanted
 }
 
 const fieldProblem = (field: string, message: Message): Problem => ({ field, ...coded('message', message) })
@@ -49,24 +84,19 @@ function forListener(listener: Listener, exclusion: WafExclusion): Listener | Pr
   return { ...(isEnabled(listener.waf) ? inOwnWaf(listener, exclusion) : listener), routes }
 }
 
-function forDefaultPool(listener: Listener, exclusion: WafExclusion): Listener | Problem {
-  if (!isEnabled(listener.waf)) return notEnabled('/listener', listener)
+function forDefaultPool(document: ConfigurationDocument, listener: Listener, exclusion: WafExclusion): Listener | Problem {
+  if (!isEnabled(listener.waf) && siteWafsAt(document, listener).length === 0) return notEnabled('/listener', listener)
   return { ...listener, defaultPoolWafExclusions: added(listener.defaultPoolWafExclusions, exclusion) }
 }
 
 /** A route without its own `waf` gets no copy of the listener's, which would miss later changes. */
-function forRoute(listener: Listener, name: string, wanted: WafExclusion): Listener | Problem {
+function forRoute(document: ConfigurationDocument, listener: Listener, name: string, wanted: WafExclusion): Listener | Problem {
   const route = listener.routes.find((one) => one.name === name)
   if (route === undefined) return fieldProblem('/route', wafMessages.noRoute({ name }))
-  if (!isEnabled(route.waf ?? listener.waf))
+  if (!isEnabled(route.waf ?? listener.waf) && siteWafsAt(document, listener, route).length === 0)
     return route.waf === undefined ? notEnabled('/listener', listener) : notEnabled('/route', route)
-  const { host, ...forAllHosts } = wanted
-  if (!mayServe(route.hosts, wanted)) return fieldProblem('/exclusion/host', wafMessages.hostNotServed({ host: host! }))
-  // The only host of a route limits nothing. Without it, the exclusion follows a change of the site's name.
-  const exclusion = route.hosts.length === 1 && !route.hosts[0]!.startsWith('*') ? forAllHosts : wanted
-  const changed =
-    route.waf === undefined
-      ? { ...route, wafExclusions: added(route.wafExclusions, exclusion) }
-      : inOwnWaf(route, exclusion)
+  if (!mayServe(route.hosts, wanted)) return fieldProblem('/exclusion/host', wafMessages.hostNotServed({ host: wanted.host! }))
+  const exclusion = scopedTo(route, wanted)
+  const changed = isEnabled(route.waf) ? inOwnWaf(route, exclusion) : { ...route, wafExclusions: added(route.wafExclusions, exclusion) }
   return { ...listener, routes: listener.routes.map((one) => (one === route ? changed : one)) }
 }

@@ -17,7 +17,8 @@ import { WafReviewQuery, WafReviewRequest, WafReviewView } from './api-schemas.t
 import { wafMessages } from './messages/en.ts'
 import { routeKey } from './review/evidence.ts'
 import { review } from './review/review.ts'
-import { exclusionsOf, findSite, tuned, type Site } from './review/site.ts'
+import { exclusionsOf, findSite, isBlocking, placeOf, uninspectedParts, type Site } from './review/site.ts'
+import { tuned } from './review/tuning.ts'
 import { WafService } from './service/service.ts'
 import { checkChange, planChange } from '../../changes/plan.ts'
 import { callerOf } from '../../api/core/change.ts'
@@ -50,12 +51,13 @@ export function addReviewRoute(app: FastifyInstance, { context }: RouteOptions):
       const { items, missing } = await context.services.get(WafService).evidence(routeKeysOf(site))
       const result = await inSlices(review(items, exclusionsOf(site), trusted.map(clientNameOf)))
       const shown = <Item>(item: Item): Item => (isViewer ? { ...item, addresses: [] } : item)
-      const mode: WafReviewView['mode'] = site.parts.every(({ waf }) => waf.mode === 'block') ? 'block' : 'detect'
+      const mode: WafReviewView['mode'] = isBlocking(site) ? 'block' : 'detect'
       const lists = { proposals: result.proposals.map(shown), setAside: result.setAside.map(shown) }
       const nodes = items
         .map(({ node, ageMs }) => ({ node, sinceEpochMs: ageMs === null ? null : Date.now() - ageMs }))
         .sort((a, b) => a.node.localeCompare(b.node, 'en'))
-      return { revision, hosts: site.hosts, mode, ...result, ...lists, nodes, missing }
+      const uninspected = uninspectedParts(site).map(placeOf)
+      return { revision, hosts: site.hosts, mode, uninspected, ...result, ...lists, nodes, missing }
     },
   )
 }
@@ -74,7 +76,7 @@ export function addAcceptRoute(app: FastifyInstance, { context }: RouteOptions):
       const active = context.state().document
       const site = findSite(active, request.body)
       if ('field' in site) return refuse(reply, site)
-      const document = tuned(active, site, exclusions, block)
+      const document = tuned(active, site, { exclusions, block }, context.state().level)
       if ('field' in document) return refuse(reply, document)
       const checked = await inSlices(checkSteps(document, active))
       if (!checked.ok) return invalid(reply, checked.problems)
@@ -85,7 +87,7 @@ export function addAcceptRoute(app: FastifyInstance, { context }: RouteOptions):
         // A change that will be refused must not replace engines.
         const change = checkChange(context, { ...draft, ...callerOf(request), dryRun: true })
         if (!('document' in change)) return refuseChange(reply, context, expected, change)
-        const ruleSets = [...new Set(site.parts.map(({ waf }) => waf.ruleSet ?? ''))]
+        const ruleSets = [...new Set(site.parts.flatMap(({ all }) => all.map(({ ruleSet = '' }) => ruleSet)))]
         const nodes = await service.preload({ ruleSets, exclusions })
         if (nodes.length > 0)
           return problem(reply, 'not-ready', wafMessages.notPreloaded({ nodes }), { retryAfterMs: 1000 })

@@ -80,10 +80,10 @@ test('an event offers its exclusion for its host only, and none if the host is u
   )
 })
 
-test('an accepted review loads its exclusions first, and changes only its site in one revision', async (t) => {
+test('below level 9, a review loads its exclusions first, and changes only its routes in one revision', async (t) => {
   const { api, node } = t.context
   const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
-  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: 8, support })
   const routes = [
     { name: 'shared', hosts: ['shop.test', 'db.test'], paths: ['/api'], pool: 'web' },
     ...['blog', 'shop'].map((name) => ({ name, hosts: [`${name}.test`], pool: 'web' })),

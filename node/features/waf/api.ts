@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import { wafMessages } from './messages/en.ts'
 import { withExclusion } from './add-exclusion.ts'
 import { addAcceptRoute, addReviewRoute } from './api-review.ts'
+import { withSite } from './event-site.ts'
 import { withOffers } from './offers.ts'
 import { WafEventFilter } from './service/views.ts'
 import { identityOfRequest } from '../../api/auth/guard.ts'
@@ -49,7 +50,8 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       if (isViewer && request.query.client !== undefined)
         return problem(reply, 'forbidden', wafMessages.clientFilterForbidden())
       const { items, missing } = await context.services.get(WafService).events({ ...request.query })
-      const events = items.map((event) => withOffers(event, context.state().level))
+      const { document, level } = context.state()
+      const events = items.map((event) => withOffers(withSite(event, document), level))
       return { events: isViewer ? events.map((event) => ({ ...event, client: '***' })) : events, missing }
     },
   )
@@ -60,7 +62,7 @@ export function wafRoutes(app: FastifyInstance, options: RouteOptions): void {
       topic: 'waf',
       summary: 'Add a WAF exclusion, as a new revision',
       description:
-        'With `route`, it holds only for that route, even if the WAF is set on the listener. An exclusion that exists changes nothing.',
+        'With `route`, it holds only for that route, even if the WAF is set on the listener or a site. An exclusion that exists changes nothing.',
       body: WafExclusionRequest,
     },
     async (request, reply, expected) => {

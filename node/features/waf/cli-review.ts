@@ -67,7 +67,9 @@ function supportLines(one: Proposal | WafReviewView['setAside'][number]): string
   ]
 }
 
-function reviewText({ hosts, mode, passed, unrecorded, proposals, setAside, nodes, missing }: WafReviewView): string {
+function reviewText(view: WafReviewView): string {
+  // An older node sends no `uninspected`.
+  const { hosts, mode, passed, unrecorded, uninspected = [], proposals, setAside, nodes, missing } = view
   const lines = [`${hosts.join(', ') || 'Default pool'}: ${mode} mode. Clean requests in detect mode: ${passed}.`]
   for (const { node, sinceEpochMs } of nodes)
     lines.push(
@@ -77,6 +79,8 @@ function reviewText({ hosts, mode, passed, unrecorded, proposals, setAside, node
     )
   if (passed === 0) lines.push('! No ordinary traffic was recorded. Use the site in detect mode first.')
   if (unrecorded > 0) lines.push(`! Requests that were not inspected or not recorded: ${unrecorded}.`)
+  if (uninspected.length > 0)
+    lines.push(`! Routes without a WAF, and so without evidence: ${uninspected.join(', ')}. --block covers them too.`)
   if (missing.length > 0) lines.push(`! No response from ${missing.join(', ')}.`)
   if (proposals.length === 0) lines.push('', 'No proposals.')
   for (const one of proposals) lines.push('', `${idOf(one)}  ${one.summary}`, `  ${one.givesUp}`, ...supportLines(one))

@@ -12,6 +12,7 @@ import { wafExclusionKinds } from './values.ts'
 type RuleSet = WafStatusView['ruleSets'][number]
 
 interface ExcludeOptions extends WafExclusion {
+  readonly site?: string
   readonly route?: string
 }
 
@@ -37,7 +38,7 @@ export function addWafCommands(program: Command, context: CommandContext): void 
         problem || (screen?.problem ?? ''),
       ])
       const heading = ['NODE', 'RULE SET', 'VERSION', 'STATE', 'ENGINES', 'SCREENED', 'PROBLEM']
-      const text = rows.length === 0 ? 'No listener or route uses the WAF.\n' : table(terminal, heading, rows)
+      const text = rows.length === 0 ? 'No listener, route or site uses the WAF.\n' : table(terminal, heading, rows)
       context.print(command, view, () => text + view.ruleSets.map(referralText).join('') + missingNote(view.missing))
     })
 
@@ -65,7 +66,8 @@ export function addWafCommands(program: Command, context: CommandContext): void 
   waf
     .command('exclude')
     .description('add an exclusion for a false positive')
-    .argument('<listener>', 'name of the listener')
+    .argument('[listener]', 'name of the listener')
+    .option('--site <name>', 'instead of a listener: an entry of sites, or one of its hosts')
     .option('--route <name>', 'only for this route; "" for requests that match no route')
     .option('--host <host>', 'only for requests to this host')
     .option('--profile <name>', 'turn on an application profile, such as wordpress, git, registry, s3 or rest')
@@ -76,15 +78,16 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     .option('--path <path>', 'only for this path and the paths below it')
     .option('--path-pattern <pattern>', 'like --path, but a segment * matches any one segment')
     .option('--target <target>', 'only for arg:NAME, header:NAME or cookie:NAME')
-    .action(async (listener: string, options: ExcludeOptions, command: Command) => {
-      const { route, host, rule, tag, profile, freeText, files, path, pathPattern, target } = options
+    .action(async (listener: string | undefined, options: ExcludeOptions, command: Command) => {
+      const { site, route, host, rule, tag, profile, freeText, files, path, pathPattern, target } = options
+      if ((listener === undefined) === (site === undefined)) throw new Failure('give either a listener or --site', exit.usage)
       if (wafExclusionKinds.filter((kind) => options[kind] !== undefined).length !== 1)
         throw new Failure('give exactly one of --profile, --free-text, --files, --rule and --tag', exit.usage)
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
-      const comment = encodeURIComponent(`add a WAF exclusion to ${listener}${route ? `/${route}` : ''}`)
+      const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
       const result = await api.change<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
-        body: { listener, route, exclusion: { rule, tag, profile, freeText, files, path, pathPattern, target, host } },
+        body: { listener, site, route, exclusion: { rule, tag, profile, freeText, files, path, pathPattern, target, host } },
         headers: basedOn(revision),
       })
       context.print(command, result, () =>
@@ -116,9 +119,10 @@ function referralText({ node, name, screen }: RuleSet): string {
 function eventText(event: WafEventsView['events'][number]): string {
   const { time, node, action, client, listener, route, method, host, path, reason, score } = event
   const place = route === '' ? listener : `${listener}/${route}`
+  const site = event.site === undefined ? '' : `, site ${event.site}`
   const cause = reason === 'rules' ? `score ${score}` : 'body larger than maxInspectedBytes'
   const lines = [
-    `${new Date(time).toISOString()} ${node} ${action} ${client} ${place} ${method} ${host}${path} (${cause})`,
+    `${new Date(time).toISOString()} ${node} ${action} ${client} ${place} ${method} ${host}${path} (${cause}${site})`,
     ...event.rules.map(({ id, target, message }) => `  ${id} ${target}: ${message}`),
   ]
   const files = event.exclusion?.pathPattern ?? event.exclusion?.path

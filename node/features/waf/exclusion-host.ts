@@ -6,7 +6,7 @@ import { wafHostPattern } from './values.ts'
 const hostSyntax = new RegExp(wafHostPattern)
 
 /** A request's host as routes compare it: without letter case, port and trailing dot. */
-const hostNameOf = (host: string): string => host.replace(/:\d*$/, '').replace(/\.$/, '').toLowerCase()
+export const hostNameOf = (host: string): string => host.replace(/:\d*$/, '').replace(/\.$/, '').toLowerCase()
 
 /** @param host of a request. @returns null: no exclusion can be limited to this host */
 export function limitedToHost(exclusion: WafExclusion | null, host: string): WafExclusion | null {

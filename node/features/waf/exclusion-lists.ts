@@ -3,6 +3,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { usesOf, type FilterPlace, type SettingsOf } from '../../config/schema/filter-settings.ts'
 import { entriesWith } from '../../config/values/per-part.ts'
 import type { WafExclusion } from './schema.ts'
+import { siteWafsAt } from './site-settings.ts'
 
 export type ExclusionList = FilterPlace & {
   readonly exclusions: readonly WafExclusion[]
@@ -10,6 +11,8 @@ export type ExclusionList = FilterPlace & {
   readonly field: string
   /** The settings that the list is a part of, or adds to. Undefined: the WAF is off there. */
   readonly settings: SettingsOf<'waf'> | undefined
+  /** The rule sets that must load the list. The installed one has the empty name. */
+  readonly ruleSets: readonly string[]
 }
 
 /** Those of every `waf` that is on, then all `defaultPoolWafExclusions` and `wafExclusions`. */
@@ -18,12 +21,14 @@ export function exclusionLists(document: ConfigurationDocument): ExclusionList[]
     ...use,
     exclusions: use.settings.exclusions,
     field: `${use.field}/exclusions`,
+    ruleSets: [use.settings.ruleSet ?? ''],
   }))
   for (const [i, listener] of document.listeners.entries()) {
     const add = (field: string, exclusions: readonly WafExclusion[], route?: ExclusionList['route']): void => {
       const waf = route?.waf ?? listener.waf
-      const settings = waf?.enabled === false ? undefined : waf
-      lists.push({ exclusions, field: `/listeners/${i}/${field}`, listener, route, settings })
+      const all = [...(waf === undefined || waf.enabled === false ? [] : [waf]), ...siteWafsAt(document, listener, route)]
+      const ruleSets = [...new Set(all.map(({ ruleSet = '' }) => ruleSet))]
+      lists.push({ exclusions, field: `/listeners/${i}/${field}`, listener, route, settings: all[0], ruleSets })
     }
     const { defaultPoolWafExclusions, routes } = listener
     if (defaultPoolWafExclusions !== undefined) add('defaultPoolWafExclusions', defaultPoolWafExclusions)

@@ -19,6 +19,7 @@ import { rebaseDraft } from '../../../../webui/src/draft/rebase-draft.ts'
 import { noWatch, WatchFields, watchQuery } from '../../../../webui/src/draft/WatchFields.tsx'
 import { Loaded, MissingNodes } from '../../../../webui/src/pages/edge/parts.tsx'
 import { localize } from '../../../../webui/src/words/localize.ts'
+import { isDetecting } from './modes.ts'
 import './waf.css'
 
 interface DialogProps {
@@ -34,12 +35,8 @@ interface ViewProps {
 export function WafReview({ host }: { readonly host: string }) {
   const { t } = useTranslation('waf', { keyPrefix: 'review' })
   const [isOpen, setOpen] = useState(false)
-  const settings = useEditing().current?.document.listeners.flatMap(({ routes, waf }) =>
-    routes
-      .filter(({ hosts, redirect }) => redirect === undefined && hosts.some((one) => one.toLowerCase() === host))
-      .map((route) => route.waf ?? waf),
-  )
-  if (!settings?.some((waf) => waf?.mode === 'detect' && waf.enabled !== false)) return null
+  const document = useEditing().current?.document
+  if (document === undefined || !isDetecting(document, host)) return null
   const open = (
     <Button variant="default" onClick={() => setOpen(true)} data-testid="waf-review">
       {t('open')}
@@ -90,6 +87,7 @@ function ReviewForm({ host, close, view, trust }: DialogProps & ViewProps) {
       <Text>{t('summary', { hosts: view.hosts.join(', '), passed: view.passed })}</Text>
       {view.passed === 0 && <Status kind="warn">{t('noTraffic')}</Status>}
       {view.unrecorded > 0 && <Status kind="warn">{t('unrecorded', { requests: view.unrecorded })}</Status>}
+      {view.uninspected.length > 0 && <Status kind="warn">{t('uninspected', { routes: view.uninspected.join(', ') })}</Status>}
       <EvidenceNodes nodes={view.nodes} />
       <MissingNodes nodes={view.missing} />
       <Checkbox.Group

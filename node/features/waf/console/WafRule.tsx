@@ -39,9 +39,13 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   // The route may have been renamed or removed since the event.
   const waf = route === undefined && event.route !== '' ? undefined : (route?.waf ?? listener?.waf)
   const own = event.route === '' ? listener?.defaultPoolWafExclusions : route?.wafExclusions
-  const isExcluded =
-    exclusion !== null && [...(waf?.exclusions ?? []), ...(own ?? [])].some((one) => covers(one, exclusion))
-  const isOffered = mayEdit && exclusion !== null && waf !== undefined && waf.enabled !== false && !isExcluded
+  const site = current?.document.sites?.find(({ name }) => name === event.site)
+  // The exclusions of a path hold only below it.
+  const paths = site?.paths?.filter((one) => `${event.path}/`.startsWith(one.path.replace(/\/?$/, '/'))) ?? []
+  const settings = site === undefined ? [waf] : [site, route, ...paths].map((one) => one?.waf)
+  const stored = [...settings.flatMap((one) => one?.exclusions ?? []), ...(own ?? [])]
+  const isExcluded = exclusion !== null && stored.some((one) => covers(one, exclusion))
+  const isOffered = mayEdit && exclusion !== null && settings.some((one) => one && one.enabled !== false) && !isExcluded
   const path = `${exclusion?.host ?? ''}${exclusion?.pathPattern ?? exclusion?.path ?? '/'}`
   const scope = t(`waf:${scopeKey(exclusion)}`, { path, target: exclusion?.freeText ?? exclusion?.target ?? '' })
   const isOfRule = exclusion?.rule !== undefined
@@ -49,10 +53,10 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
   const exclude = async (): Promise<void> => {
     if (current === undefined) return
     const comment = encodeURIComponent(
-      t(isOfRule ? 'waf:comment' : 'waf:addComment', { rule: id, listener: placeOf(event) }),
+      t(isOfRule ? 'waf:comment' : 'waf:addComment', { rule: id, listener: site?.name ?? placeOf(event) }),
     )
     const { revision } = await call<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
-      body: { listener: event.listener, route: event.route, exclusion },
+      body: { ...(site ? { site: site.name } : { listener: event.listener, route: event.route }), exclusion },
       baseRevision: current.revision,
     })
     notify(t(isOfRule ? 'waf:done' : 'waf:review.done', { rule: id, revision }))
@@ -76,7 +80,7 @@ export function WafRule({ event, rule }: { readonly event: WafEvent; readonly ru
         {isOffered && (
           <RowAction
             loading={busy}
-            blocked={listener?.managedBy && t('object.managed', { owner: listener.managedBy })}
+            blocked={site ? undefined : listener?.managedBy && t('object.managed', { owner: listener.managedBy })}
             label={isOfRule ? t('waf:excludeOf', { rule: id, scope }) : `${t('waf:exclude')}. ${scope}`}
             onClick={() => void run(exclude)}
           >

@@ -73,6 +73,7 @@ export const en = {
     since: 'Evidence from {{node}}: since {{time}}',
     noEvidence: 'Evidence from {{node}}: none. A node loses its evidence when it restarts.',
     noTraffic: 'No ordinary traffic was recorded. Use the site before you switch to blocking.',
+    uninspected: 'Routes without a WAF, and so without evidence: {{routes}}. Blocking covers them too.',
     unrecorded: 'Requests that were not inspected or not recorded: {{requests}}',
     proposals: 'Proposals',
     none: 'No proposals.',

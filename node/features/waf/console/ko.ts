@@ -69,6 +69,7 @@ export const ko: typeof en = {
     since: '{{node}}의 기록: {{time}}부터',
     noEvidence: '{{node}}의 기록: 없음. 노드를 재시작하면 기록이 사라집니다.',
     noTraffic: '기록된 정상 트래픽이 없습니다. 차단으로 바꾸기 전에 사이트를 사용하세요.',
+    uninspected: 'WAF가 없어 기록이 없는 라우트: {{routes}}. 차단 모드는 이 라우트에도 적용됩니다.',
     unrecorded: '검사하거나 기록하지 못한 요청: {{requests}}건',
     proposals: '제안',
     none: '제안이 없습니다.',

@@ -1,30 +1,50 @@
-/** Finds the routes of the site under review, and applies the result to them and to no others. */
+/** Finds the site under review: the routes that its requests take, and the WAF that each has for them. */
 import { coded, type Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
+import { isServing } from '../../../config/schema/maintenance.ts'
+import type { SitePolicy } from '../../../config/schema/site.ts'
+import { layersOf, wafOf } from '../../../config/sites/policy.ts'
+import { aliasesOf, coveringRoutes, isHttp, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
+import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
+import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
+import { SiteMatcher } from '../../../traffic/proxy/route/site-matcher.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
+import { hasWafException, wafsOfSite, type WafSettings } from '../site-settings.ts'
 import { routeKey } from './evidence.ts'
 import { covers } from './merge.ts'
 
-type Settings = NonNullable<Listener['waf']>
-
-interface Part {
+export interface Part {
   readonly listener: Listener
   /** The route, or undefined for the default pool. */
   readonly route: Route | undefined
-  readonly waf: Settings
+  /** For requests outside the `paths` of sites. Undefined: they are not inspected. */
+  readonly waf: WafSettings | undefined
+  /** `waf`, and the settings at each path that has its own. */
+  readonly all: readonly WafSettings[]
+  /** A site excepts a path from its WAF. */
+  readonly hasException: boolean
 }
 
 export interface Site {
-  /** The names that all its routes have. */
+  /** In lower case. Undefined: a listener is under review. */
+  readonly host: string | undefined
+  /** All its names. */
   readonly hosts: readonly string[]
-  /** The routes and default pools that have the WAF on. */
+  /** Its entry in `sites`, which no other site shares. */
+  readonly policy: SitePolicy | undefined
   readonly parts: readonly Part[]
+  /** That of its last and most general route that has one. Undefined: only `paths` have a WAF. */
+  readonly waf: WafSettings | undefined
+  /** A route or a shared entry of `sites` keeps the WAF from some requests on purpose. */
+  readonly hasOptOut: boolean
 }
 
-const problemAt = (field: string, message: Message): Problem => ({ field, ...coded('message', message) })
-const hostsOf = (route: Route | undefined): string[] => route?.hosts.map((host) => host.toLowerCase()) ?? []
+export const problemAt = (field: string, message: Message): Problem => ({ field, ...coded('message', message) })
+export const hostsOf = (route: Route | undefined): string[] => route?.hosts.map((host) => host.toLowerCase()) ?? []
+export const placeOf = ({ listener, route }: Part): string => route === undefined ? listener.name : routeKey(listener.name, route.name)
 
 /** The hosts of each route and default pool, by `routeKey`. */
 export function hostsByRoute(listeners: Iterable<Listener>): Map<string, readonly string[]> {
@@ -36,80 +56,103 @@ export function hostsByRoute(listeners: Iterable<Listener>): Map<string, readonl
   return hosts
 }
 
-/** The routes that list `host`; or the default pool of `listener`, with its routes that list no host. */
+/** The routes that serve `host`; or the default pool of `listener`, with its routes that list no host. */
 export function findSite(
   document: ConfigurationDocument,
-  { host, listener: name }: { readonly host?: string; readonly listener?: string },
+  { host, listener }: { readonly host?: string; readonly listener?: string },
 ): Site | Problem {
-  if ((host === undefined) === (name === undefined)) return problemAt('/host', wafMessages.hostOrListener())
-  const belongs = (route: Route | undefined): boolean =>
-    host === undefined ? hostsOf(route).length === 0 : hostsOf(route).includes(host.toLowerCase())
-  const listeners = document.listeners.filter((listener) => (name ?? listener.name) === listener.name)
-  const all = listeners.flatMap((listener) =>
-    [...listener.routes, undefined]
-      .filter(belongs)
-      .map((route) => ({ listener, route, waf: route?.waf ?? listener.waf })),
-  )
-  const field = host === undefined ? '/listener' : '/host'
-  if (all.length === 0)
-    return problemAt(field, host === undefined ? wafMessages.noListener({ name: name! }) : wafMessages.noSite({ host }))
-  const parts = all.filter((part): part is Part => isEnabled(part.waf) && part.route?.redirect === undefined)
-  if (parts.length === 0) return problemAt(field, wafMessages.notEnabled({ name: host ?? name! }))
-  const hosts = hostsOf(parts[0]!.route).filter((one) => parts.every(({ route }) => hostsOf(route).includes(one)))
-  return { hosts, parts }
+  if ((host === undefined) === (listener === undefined)) return problemAt('/host', wafMessages.hostOrListener())
+  return host === undefined ? siteOfListener(document, listener!) : siteOfHost(document, host.toLowerCase())
 }
 
-function exclusionsOfPart({ listener, route, waf }: Part): WafExclusion[] {
-  const own = route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions
-  const hosts = hostsOf(route).join()
-  return [...waf.exclusions, ...(own ?? [])].filter(({ host }) => host === undefined || host.toLowerCase() === hosts)
-}
-
-/** The exclusions that hold on the whole site. */
-export function exclusionsOf({ parts }: Site): WafExclusion[] {
-  const [first, ...others] = parts.map(exclusionsOfPart)
-  return first!.filter((one) => others.every((list) => list.some((other) => covers(other, one))))
-}
-
-export function tuned(
-  document: ConfigurationDocument,
-  site: Site,
-  exclusions: readonly WafExclusion[],
-  block: boolean,
-): ConfigurationDocument | Problem {
-  for (const { route } of site.parts) {
-    const host = hostsOf(route).find((one) => !site.hosts.includes(one))
-    if (host !== undefined) return problemAt('/host', wafMessages.sharedRoute({ route: route!.name, host }))
-  }
-  const listeners = document.listeners.map((listener) => {
-    const parts = site.parts.filter((part) => part.listener === listener)
-    return parts.length === 0 ? listener : tunedListener(listener, parts, exclusions, block)
+function siteOfListener({ listeners }: ConfigurationDocument, name: string): Site | Problem {
+  const listener = listeners.find((one) => one.name === name)
+  if (listener === undefined) return problemAt('/listener', wafMessages.noListener({ name }))
+  const parts = [...listener.routes, undefined].flatMap((route): Part[] => {
+    const waf = wafOf(listener, route, [])?.settings
+    const belongs = waf !== undefined && hostsOf(route).length === 0 && route?.redirect === undefined
+    return belongs ? [{ listener, route, waf, all: [waf], hasException: false }] : []
   })
-  return { ...document, listeners }
+  if (parts.length === 0) return problemAt('/listener', wafMessages.notEnabled({ name }))
+  return { host: undefined, hosts: [], policy: undefined, parts, waf: parts.at(-1)!.waf, hasOptOut: false }
 }
 
-function tunedListener(
-  listener: Listener,
-  parts: readonly Part[],
-  exclusions: readonly WafExclusion[],
-  block: boolean,
-): Listener {
-  const lacking = (part: Part): WafExclusion[] => {
-    const stored = exclusionsOfPart(part)
-    return exclusions.filter((one) => !stored.some((other) => covers(other, one)))
-  }
-  const switched = ({ waf }: Part): { waf: Settings } | undefined =>
-    block && waf.mode !== 'block' ? { waf: { ...waf, mode: 'block' } } : undefined
-  const defaultPool = parts.find(({ route }) => route === undefined)
-  const ofListener = defaultPool && switched(defaultPool)
-  const routes = listener.routes.map((route): Route => {
-    const part = parts.find((one) => one.route === route)
-    const followsSwitch = ofListener !== undefined && route.waf === undefined && route.redirect === undefined
-    // Another site keeps the settings that it has inherited so far.
-    if (part === undefined) return followsSwitch ? { ...route, waf: listener.waf! } : route
-    const wafExclusions = [...(route.wafExclusions ?? []), ...lacking(part)]
-    return { ...route, ...(!followsSwitch && switched(part)), ...(wafExclusions.length > 0 && { wafExclusions }) }
-  })
-  const own = [...(listener.defaultPoolWafExclusions ?? []), ...(defaultPool ? lacking(defaultPool) : [])]
-  return { ...listener, ...ofListener, routes, ...(own.length > 0 && { defaultPoolWafExclusions: own }) }
+function siteOfHost(document: ConfigurationDocument, host: string): Site | Problem {
+  const index = siteIndexOf(document.sites)
+  const listeners = servingListeners(document, host)
+  if (listeners.length === 0) return problemAt('/host', wafMessages.noSite({ host }))
+  const found = listeners.flatMap((listener) => partsOn(document, listener, host))
+  if (found.every(({ all }) => all.length === 0)) return problemAt('/host', wafMessages.notEnabled({ name: host }))
+  const aliases = [...new Set([...aliasesOf(document, host), host])]
+  const policy = ownPolicy(document, host, aliases)
+  const hosts = [...new Set([...aliases, ...(policy?.hosts.map((one) => one.toLowerCase()) ?? [])])]
+  const parts = found.filter(({ route, all }) => all.length > 0 || route?.waf === undefined)
+  const hasOptOut =
+    found.some(({ route, waf }) => waf === undefined && route?.waf !== undefined) ||
+    index.covering(host).some((one) => one !== policy && hasWafException(one))
+  return { host, hosts, policy, parts, waf: parts.findLast(({ waf }) => waf)?.waf, hasOptOut }
 }
+
+/** A name that only `sites` has is served by wildcard routes, or else by default pools. */
+function servingListeners(document: ConfigurationDocument, host: string): Listener[] {
+  const index = siteIndexOf(document.sites)
+  const named = listenersOf(document, host)
+  if (named.length > 0 || !index.byHost.has(host)) return named
+  const byWildcard = new Set(routeHostsCovering(host).flatMap((name) => listenersOf(document, name)))
+  if (byWildcard.size > 0) return [...byWildcard]
+  return document.listeners.filter((one) => isHttp(one) && index.covering(host, one.name).length > 0)
+}
+
+function ownPolicy(document: ConfigurationDocument, host: string, aliases: readonly string[]): SitePolicy | undefined {
+  const isOtherSite = (name: string): boolean =>
+    !aliases.includes(name) &&
+    listenersOf(document, name).some((listener) => reachedRoutes(listener, name).some(isServing))
+  const own = (siteIndexOf(document.sites).byHost.get(host) ?? []).filter(({ hosts }) => {
+    const names = hosts.map((one) => one.toLowerCase())
+    return aliases.every((one) => names.includes(one)) && !names.some(isOtherSite)
+  })
+  return own.find((one) => wafsOfSite(one).length > 0) ?? own.find(({ listeners }) => listeners === undefined)
+}
+
+function partsOn({ sites }: ConfigurationDocument, listener: Listener, host: string): Part[] {
+  const { name, normalizePath = 'match' } = listener
+  const policies = siteIndexOf(sites).covering(host, name)
+  const matcher = new SiteMatcher({ name, routes: [], normalizePath }, siteIndexOf(sites))
+  const layers = policies.flatMap((site) => layersOf(site, [], false))
+  const atPaths = policies
+    .flatMap(({ paths = [] }) => paths.filter(({ waf }) => isEnabled(waf)))
+    .map(({ path }) => matcher.policyAt(host, undefined, ascii(path), 0, path.length))
+    .filter((policy) => typeof policy === 'object')
+  const reached = new Set(reachedRoutes(listener, host).filter(isServing))
+  return coveringRoutes(listener, host).flatMap((one): Part[] => {
+    const route = listener.routes.includes(one) ? one : undefined
+    const waf = wafOf(listener, route, layers)?.settings
+    const belongs = reached.has(one) || (waf !== undefined && one.redirect === undefined && hostsOf(one).includes(host))
+    if (!belongs || one.passthrough === true) return []
+    const all = [{ layers }, ...atPaths].flatMap((policy) => wafOf(listener, route, policy.layers)?.settings ?? [])
+    return [{ listener, route, waf, all, hasException: policies.some(hasWafException) }]
+  })
+}
+
+/** The routes that a switch to `block` begins to inspect, so the review has no evidence of them. */
+export const uninspectedParts = ({ parts, waf }: Site): Part[] =>
+  waf === undefined ? [] : parts.filter((part) => part.waf === undefined && part.route?.waf === undefined)
+
+export const isBlocking = (site: Site): boolean =>
+  uninspectedParts(site).length === 0 && site.parts.every(({ all }) => all.every(({ mode }) => mode === 'block'))
+
+function inAll([first = [], ...others]: readonly WafExclusion[][]): WafExclusion[] {
+  return first.filter((one) => others.every((list) => list.some((other) => covers(other, one))))
+}
+
+/** The exclusions that hold on a route for all names and paths of the site. */
+export function exclusionsOfPart({ listener, route, all }: Part, { hosts }: Site): WafExclusion[] {
+  const own = (route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions) ?? []
+  const forHost = (name: string): WafExclusion[][] =>
+    all.map(({ exclusions }) => [...exclusions, ...own].filter(({ host = name }) => host.toLowerCase() === name))
+  return inAll((hosts.length === 0 ? [''] : hosts).flatMap(forHost))
+}
+
+/** The exclusions that hold wherever the site is inspected. */
+export const exclusionsOf = (site: Site): WafExclusion[] =>
+  inAll(site.parts.filter(({ all }) => all.length > 0).map((part) => exclusionsOfPart(part, site)))

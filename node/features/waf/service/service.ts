@@ -99,10 +99,9 @@ export class WafService implements Service {
       if (blocking.length > 0)
         this.#listeners.set(name, new Set(listenersUsing(document, blocking).map((listener) => listener.name)))
     }
-    for (const { exclusions, settings } of exclusionLists(document)) {
-      const used = settings && this.#used.get(settings.ruleSet ?? '')
-      for (const actions of exclusions.flatMap(actionListsOf)) used?.add(actions)
-    }
+    for (const { exclusions, ruleSets } of exclusionLists(document))
+      for (const actions of exclusions.flatMap(actionListsOf))
+        for (const name of ruleSets) this.#used.get(name)?.add(actions)
     const listeners = listenersUsing(document, uses)
     this.#activity.useListeners(listeners.map(({ name }) => name))
     this.#evidence.useRoutes(hostsByRoute(new Set(listeners)))

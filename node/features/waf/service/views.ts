@@ -9,6 +9,7 @@ export const WafEvent = Type.Object({
   client: Type.String(),
   listener: Type.String(),
   route: Type.String({ description: 'Empty if no route matched.' }),
+  site: Type.Optional(Type.String({ description: 'The entry of `sites` whose exclusions hold for this request.' })),
   method: Type.String(),
   host: Type.String(),
   path: Type.String({ description: 'Without the query.' }),

@@ -1,0 +1,127 @@
+/** Applies the result of a review to its site, and to no other. */
+import type { ConfigurationDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
+import type { SitePolicy } from '../../../config/schema/site.ts'
+import { siteNames } from '../../../config/sites/reach.ts'
+import { nameLike } from '../../../config/sites/route-hosts.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
+import { isEnabled } from '../../../config/values/guards.ts'
+import { routeHostCovers } from '../../../config/values/host-patterns.ts'
+import { same } from '../../../config/values/same.ts'
+import { wafMessages } from '../messages/en.ts'
+import type { WafExclusion } from '../schema.ts'
+import { hasWafException, withSiteWafs, type WafSettings } from '../site-settings.ts'
+import { covers } from './merge.ts'
+import { exclusionsOf, exclusionsOfPart, findSite, hostsOf, isBlocking, placeOf, problemAt, type Part, type Site } from './site.ts'
+
+/** The command level of `sites`. */
+const policyLevel = 9
+
+export interface Tuning {
+  readonly exclusions: readonly WafExclusion[]
+  readonly block: boolean
+}
+
+const missingFrom = (stored: readonly WafExclusion[], wanted: readonly WafExclusion[]): WafExclusion[] =>
+  wanted.filter((one) => !stored.some((other) => covers(other, one)))
+
+/** The site's entry in `sites` takes what it can, and its routes the rest. @param level the cluster's command level */
+export function tuned(document: ConfigurationDocument, site: Site, tuning: Tuning, level: number): ConfigurationDocument | Problem {
+  const { host } = site
+  const policy = host === undefined || level < policyLevel ? undefined : tunedPolicy(document, site, tuning)
+  if (policy === undefined) return tunedRoutes(document, site, tuning)
+  const { sites = [] } = document
+  const next = { ...document, sites: site.policy ? sites.with(sites.indexOf(site.policy), policy) : [...sites, policy] }
+  return tunedRoutes(next, findSite(next, { host: host! }) as Site, tuning)
+}
+
+function tunedPolicy(document: ConfigurationDocument, site: Site, { exclusions, block }: Tuning): SitePolicy | undefined {
+  const switches = block && !isBlocking(site)
+  const waf = switches && !isEnabled(site.policy?.waf) ? commonSettings(document, site) : undefined
+  const policy = waf === undefined ? site.policy : { ...(site.policy ?? newPolicy(document, site)), waf }
+  if (policy === undefined) return undefined
+  return withSiteWafs(policy, (settings, inherits) => {
+    const stored = settings.exclusions.filter(({ host }) => host === undefined)
+    const added = inherits ? [] : missingFrom(stored, exclusions)
+    return { ...settings, ...(switches && { mode: 'block' }), exclusions: [...settings.exclusions, ...added] }
+  })
+}
+
+function newPolicy({ sites }: ConfigurationDocument, { hosts }: Site): SitePolicy {
+  const wanted = nameLike(hosts[0]!)
+  let name = wanted
+  for (let number = 2; siteIndexOf(sites).byName.has(name); number++) name = `${wanted}-${number}`
+  return { name, hosts: [...hosts] }
+}
+
+/** Settings for the whole site that change only its mode. Undefined: there are none, or other sites would get them. */
+function commonSettings(document: ConfigurationDocument, site: Site): WafSettings | undefined {
+  const { hosts, parts } = site
+  const isNested = (name: string): boolean => !hosts.includes(name) && hosts.some((one) => routeHostCovers(one, name))
+  const names = [...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()]
+  if (site.hasOptOut || site.waf === undefined || names.some(isNested)) return undefined
+  const [inherited, ...others] = parts.flatMap(({ route, waf }): WafSettings[] => {
+    if (waf === undefined || isEnabled(route?.waf)) return []
+    const isOwn = ({ host }: WafExclusion): boolean =>
+      host === undefined || hosts.some((one) => routeHostCovers(one, host.toLowerCase()))
+    return [{ ...waf, mode: 'block', exclusions: waf.exclusions.filter(isOwn) }]
+  })
+  if (inherited === undefined) return { ...site.waf, exclusions: exclusionsOf(site) }
+  // A route with its own settings gets the site's exclusions, but has never had the listener's.
+  const isWeakened = ({ route }: Part): boolean =>
+    isEnabled(route?.waf) && missingFrom(route!.waf!.exclusions, inherited.exclusions).length > 0
+  return others.every((other) => same(other, inherited)) && !parts.some(isWeakened) ? inherited : undefined
+}
+
+interface RouteChange {
+  readonly waf: WafSettings | undefined
+  readonly added: readonly WafExclusion[]
+}
+
+function tunedRoutes(document: ConfigurationDocument, site: Site, tuning: Tuning): ConfigurationDocument | Problem {
+  const changes = new Map<Listener, Map<Route | undefined, RouteChange>>()
+  for (const part of site.parts) {
+    const change = changeOf(part, site, tuning)
+    if ('field' in change) return change
+    changes.set(part.listener, (changes.get(part.listener) ?? new Map()).set(part.route, change))
+  }
+  const listeners = document.listeners.map((one) => (changes.has(one) ? tunedListener(document, one, changes.get(one)!) : one))
+  return { ...document, listeners }
+}
+
+function changeOf(part: Part, site: Site, { exclusions, block }: Tuning): RouteChange | Problem {
+  const switches = block && !isBlocking({ ...site, parts: [part] })
+  const settings = part.waf ?? (site.waf && { ...site.waf, exclusions: exclusionsOf(site) })
+  if (switches && (settings === undefined || part.hasException))
+    return problemAt('/host', wafMessages.sharedPolicy({ host: site.host! }))
+  const waf = switches ? { ...settings!, mode: 'block' as const } : undefined
+  const added = switches || part.all.length > 0 ? missingFrom(exclusionsOfPart(part, site), exclusions) : []
+  if (!switches && added.length === 0) return { waf, added }
+  const listed = hostsOf(part.route)
+  if (site.host === undefined || listed.includes(site.host)) {
+    const host = listed.find((one) => !site.hosts.includes(one))
+    return host === undefined ? { waf, added } : problemAt('/host', wafMessages.sharedRoute({ route: part.route!.name, host }))
+  }
+  if (switches || site.hosts.some((host) => host.startsWith('*')))
+    return problemAt('/host', wafMessages.commonRoute({ place: placeOf(part), host: site.host }))
+  return { waf, added: added.flatMap((one) => site.hosts.map((host) => ({ ...one, host }))) }
+}
+
+function tunedListener({ sites }: ConfigurationDocument, listener: Listener, changes: ReadonlyMap<Route | undefined, RouteChange>): Listener {
+  const defaultPool = changes.get(undefined)
+  const blocksBySite = (host: string): boolean =>
+    siteIndexOf(sites)
+      .covering(host, listener.name)
+      .some((site) => isEnabled(site.waf) && site.waf!.mode === 'block' && !hasWafException(site))
+  const routes = listener.routes.map((route): Route => {
+    const change = changes.get(route)
+    const followsSwitch = defaultPool?.waf !== undefined && route.waf === undefined && route.redirect === undefined
+    // Another site keeps the settings that it has inherited so far.
+    if (change === undefined)
+      return followsSwitch && !hostsOf(route).every(blocksBySite) ? { ...route, waf: listener.waf! } : route
+    const { waf, added } = change
+    const wafExclusions = [...(route.wafExclusions ?? []), ...added]
+    return { ...route, ...(!followsSwitch && waf && { waf }), ...(wafExclusions.length > 0 && { wafExclusions }) }
+  })
+  const own = [...(listener.defaultPoolWafExclusions ?? []), ...(defaultPool?.added ?? [])]
+  return { ...listener, ...(defaultPool?.waf && { waf: defaultPool.waf }), routes, ...(own.length > 0 && { defaultPoolWafExclusions: own }) }
+}
