@@ -22,6 +22,9 @@ export const reviewMessages = defineMessages('review', {
   },
 
   // Causes.
+  site: 'site {{name}}',
+  sitePath: 'path {{path}} of site {{name}}',
+  siteCause: '{{cause}} ({{owner}})',
   accessList: 'access list {{name}}',
   rateLimit: 'the rate limit of {{owner}}',
   httpsRedirect: 'the redirect to HTTPS',
@@ -36,6 +39,8 @@ export const reviewMessages = defineMessages('review', {
   notAssessed: 'Not assessed: {{what}}.',
   shareNotAssessed: 'Not assessed for {{percent}} % of the requests to listener {{listener}}: {{what}}.',
   settings: 'the changes to {{names}}',
+  siteSetting: 'the setting {{field}} of {{owner}}',
+  untestedSites: 'changed sites and paths that no sampled request matches ({{names}})',
   routeSettings: 'the settings of route {{name}} ({{fields}})',
   members: 'whether new member addresses respond ({{names}})',
   newListeners: 'new listeners, which have no traffic yet ({{names}})',

@@ -1064,6 +1064,16 @@ test('sessions: list pages and filters by pool and prefix; purge confirms and pr
   t.is((await haechi('sessions purge --all --yes')).out, '1250 entries removed.\n')
 })
 
+test('route-test shows the sites and paths that apply', async (t) => {
+  const { haechi, file } = t.context
+  const paths = '[{path: /.git, deny: true}, {path: /status, except: [maintenance]}]'
+  file('sites.yaml', `${good}sites: [{name: shop, hosts: [a.example], maintenance: {}, paths: ${paths}}]\n`)
+  const at = async (path: string) => (await haechi(`route-test -f sites.yaml a.example${path}`, { env: {} })).out
+  t.regex(await at('/.GIT/x'), /Site shop denies \/\.git with 403\.[^]*other spelling/)
+  t.regex(await at('/status'), /EXCEPTED\nshop +\(all\) +- +maintenance\n/)
+  t.regex(await at('/'), /But site shop is in maintenance for 192\.0\.2\.1\./)
+})
+
 test('route-test finds the route in the active configuration or in a local file', async (t) => {
   const { haechi, file } = t.context
   const routes = (path: string): string =>

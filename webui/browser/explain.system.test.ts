@@ -2,6 +2,7 @@
 import { sampleRefusals } from '../../node/features/explain/testing/refusals.ts'
 import { ExplainService } from '../../node/features/services.ts'
 import { opened, overflow, seriousFaults, wholePage, withBrowser } from '../fixture/browser.ts'
+import { validateDocument } from '../../node/config/validate.ts'
 import { demand } from '../../testing/demands.ts'
 
 demand('whole-core')
@@ -42,3 +43,23 @@ for (const language of ['en', 'ko'] as const) {
     })
   })
 }
+
+withBrowser("a site's refusal links to its path, which the route tester shows too", async (t) => {
+  await opened({}, async ({ page, fixture, errors }) => {
+    const sites = [{ name: 'shop', hosts: ['www.example.com'], paths: [{ path: '/.git', deny: true }] }]
+    fixture.otherApplies((document) => validateDocument({ ...document, sites }).document, 'deny a path')
+    const record = { ...sampleRefusals()[1]!, setting: 'sites/shop/paths//.git/deny' }
+    fixture.services.get(ExplainService).add(record)
+    await page.goto('/explain')
+    await page.getByTestId('refusals').locator('tbody tr').getByRole('link').click()
+    await page.getByTestId('explain-cause').getByRole('link', { name: record.setting }).click()
+    await page.getByTestId('site-access').getByText('/.git').first().waitFor()
+
+    await page.goto('/listeners/web')
+    await page.getByTestId('route-test-url').fill('http://www.example.com/.GIT/config')
+    await page.getByTestId('route-test-run').click()
+    await page.getByText('Site shop denies /.git to every client.').waitFor()
+    t.regex(await page.getByTestId('route-test-sites').innerText(), /other spelling, or rewritten\)\s+Denied path/)
+    t.deepEqual(errors, [])
+  })
+})

@@ -1,9 +1,10 @@
-/** A listener's `allow` and `deny` lists, evaluated in steps because a list can have 150,000 prefixes. */
+/** Access lists, compiled in steps because a list can have 150,000 prefixes. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { usesOf } from '../../config/schema/filter-settings.ts'
 import { buildAddressSet, inAddressSet, type AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
 import { parseAddress } from '../../traffic/proxy/shared/address.ts'
-import type { Steps } from '../../base/slices/steps.ts'
+import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import type { Reply } from './model/assessment.ts'
 
 const prefixesPerStep = 4000
@@ -19,6 +20,25 @@ function* setsOf(prefixes: readonly string[]): Steps<readonly AddressSetData[]> 
     yield
   }
   compiled.set(prefixes, sets)
+  return sets
+}
+
+/** For the short lists inside a setting. */
+export function isAmong(prefixes: readonly string[], client: string): boolean {
+  if (prefixes.length === 0) return false
+  const words = new Uint32Array(4)
+  const family = parseAddress(client, words)
+  return family !== 0 && atOnce(setsOf(prefixes)).some((set) => inAddressSet(set, family, words))
+}
+
+/** The names of the lists in an `access` setting. */
+export const listsOf = (access: Listener['access']): string[] => [...(access?.allowLists ?? []), ...(access?.denyLists ?? [])]
+
+/** The lists that any `access` setting names. */
+export function* compiledListsOf(document: ConfigurationDocument): Steps<Map<string, readonly AddressSetData[]>> {
+  const used = new Set(usesOf(document, 'access').flatMap(({ settings }) => listsOf(settings)))
+  const sets = new Map<string, readonly AddressSetData[]>()
+  for (const { name, prefixes } of document.accessLists ?? []) if (used.has(name)) sets.set(name, yield* setsOf(prefixes))
   return sets
 }
 

@@ -10,17 +10,20 @@ import { perPart } from '../../config/values/per-part.ts'
 import { same } from '../../config/values/same.ts'
 import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { listsOf } from './access-lists.ts'
 import { poolRefusal } from './predictor.ts'
+import { siteChangesOf, type SiteChanges } from './site-changes.ts'
+import { replayedFields } from './site-layers.ts'
 
 const assessments = [...beforeRateLimits, ...afterRedirects]
-const replayedFields = ['pool', 'rateLimit', 'maxRequestBodyBytes', ...assessments.map(({ filter }) => filter)]
-const routeFields = [...replayedFields, 'name', 'hosts', 'paths', 'match', 'pools', 'split', 'redirect', 'respond']
-const listenerFields = [...replayedFields, 'routes', 'redirectToHttps', 'allow', 'deny']
+const routeFields = [...replayedFields, 'name', 'hosts', 'paths', 'match', 'pool', 'pools', 'split', 'redirect', 'respond']
+const listenerFields = [...replayedFields, 'pool', 'routes', 'redirectToHttps', 'allow', 'deny']
 const monitoringFields = ['alarms', 'accessLog', 'forecast', 'managedBy', 'syslog']
 
 export interface Coverage {
   /** The active HTTP listeners whose requests must be replayed. */
   readonly replayed: Listener[]
+  readonly sites: SiteChanges
   /** The changed settings that nothing assesses, such as `listeners/web/tls`. */
   readonly settings: string[]
   /** `pool/member` of each member that is new or has a new address. */
@@ -60,9 +63,13 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     'alarms',
     'monitors',
     'servers',
+    'sites',
     ...sections,
   ])
-  const coverage: Coverage = { replayed: [], settings, members: [], newListeners: [], restricted: [] }
+  const lists = byName(draft.accessLists)
+  const changedLists = new Set(active.accessLists?.filter((list) => !same(list, lists.get(list.name))).map(({ name }) => name))
+  const sites = yield* siteChangesOf(active, draft, changedLists)
+  const coverage: Coverage = { replayed: [], sites, settings, members: [], newListeners: [], restricted: [] }
   const vips = byName(active.vips)
   for (const vip of draft.vips) if (!same(vip, vips.get(vip.name))) settings.push(`vips/${vip.name}`)
 
@@ -74,7 +81,7 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     yield* coverPool(before, pool, coverage)
     if (before !== undefined && !same(poolRefusal(before), poolRefusal(pool))) switchedPools.add(pool.name)
   }
-  yield* coverListeners(active, draft, switchedPools, coverage)
+  yield* coverListeners(active, draft, switchedPools, changedLists, coverage)
   return coverage
 }
 
@@ -102,12 +109,10 @@ function* coverListeners(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   switchedPools: ReadonlySet<string | undefined>,
+  changedLists: ReadonlySet<string>,
   coverage: Coverage,
 ): Steps {
-  const lists = byName(draft.accessLists)
-  const changedLists = new Set(
-    active.accessLists?.filter((list) => !same(list, lists.get(list.name))).map(({ name }) => name),
-  )
+  const hasChangedList = ({ access }: Listener | Route): boolean => listsOf(access).some((list) => changedLists.has(list))
   const listeners = byName(draft.listeners)
   for (const listener of active.listeners) {
     yield
@@ -117,6 +122,7 @@ function* coverListeners(
     const fields = changedFields(listener, next ?? listener, monitoringFields)
     if (allow.some((list) => changedLists.has(list))) fields.push('allow')
     if (deny.some((list) => changedLists.has(list))) fields.push('deny')
+    if (changedLists.size > 0 && [listener, ...routes].some(hasChangedList)) fields.push('access')
     if (listener.clientAddress?.trustedLists.some((list) => changedLists.has(list)) === true)
       fields.push('clientAddress')
     if ([listener.pool, ...poolsOfRoutes(routes, active)].some((pool) => switchedPools.has(pool))) fields.push('pool')

@@ -2,7 +2,7 @@
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
-import { predictAction, predictPools, type PredictedAction } from '../../traffic/proxy/control/dry-run.ts'
+import { predictAction, predictDenial, predictPools, siteMatcherOf, type PredictedAction } from '../../traffic/proxy/control/dry-run.ts'
 import type { Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
 import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
@@ -16,9 +16,13 @@ import { mapSourceOf } from '../../traffic/proxy/maps/source.ts'
 import { mapSetOf } from '../../traffic/proxy/runtime/maps.ts'
 import { listenerDefaultsOf, routePlanOf, type RoutePlan } from '../../traffic/proxy/route/plan.ts'
 import { mapSteps, type Steps } from '../../base/slices/steps.ts'
-import { accessOf } from './access-lists.ts'
+import type { Layer } from '../../config/sites/policy.ts'
+import type { Policy } from '../../traffic/proxy/route/policy.ts'
+import type { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
+import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
+import { accessOf, isAmong } from './access-lists.ts'
 import type { AnyAssessment, Assessment, AssessmentContext, Doubt, Reply, Verdict } from './model/assessment.ts'
-import type { Chance, Limit, Outcome, Prediction } from './model/prediction.ts'
+import { limitStages, type Chance, type Limit, type Outcome, type Prediction } from './model/prediction.ts'
 import type { SampledRequest } from './model/request.ts'
 import { assumedClient } from '../../traffic/proxy/route/assumed-client.ts'
 import { assumeHealthy } from '../../traffic/proxy/route/pool-health.ts'
@@ -54,19 +58,21 @@ export function poolRefusal({ name, maintenance, members, discover = [] }: Pool)
 
 /** The prediction for a request that is refused before it has a route. */
 export function refused(request: SampledRequest, outcome: Reply): Prediction {
-  return { request, route: undefined, chances: [{ outcome, share: 1 }], limits: [], limited: [], doubts: [] }
+  return { request, route: undefined, layers: [], chances: [{ outcome, share: 1 }], limits: [], limited: [], doubts: [] }
 }
 
 export class Predictor {
   readonly #listener: Listener
   readonly #context: PredictorContext
   readonly #matcher: Matcher
+  readonly #sites: SiteMatcher | undefined
   readonly #refusalOf: (client: string) => Reply | undefined
   /** By the settings of a filter. */
-  readonly #judges = new Map<object, (request: SampledRequest) => Verdict>()
+  readonly #judges = new WeakMap<object, (request: SampledRequest) => Verdict>()
   readonly #schedules = new Map<Route, Uint32Array>()
   /** Of the current request. */
   #pathRoutes: string | undefined
+  #layers: readonly Layer[] = []
   #doubts: Doubt[] = [];
 
   static *of(listener: Listener, context: PredictorContext): Steps<Predictor> {
@@ -78,17 +84,20 @@ export class Predictor {
       return plan
     })
     for (const map of context.document.maps ?? []) yield* compileMap(map)
-    return new Predictor(listener, context, routes, yield* accessOf(listener, context.document))
+    const sites = yield* siteMatcherOf(context.document, listener, routes)
+    return new Predictor(listener, context, routes, sites, yield* accessOf(listener, context.document))
   }
 
   private constructor(
     listener: Listener,
     context: PredictorContext,
     routes: readonly RoutePlan[],
+    sites: SiteMatcher | undefined,
     refusalOf: (client: string) => Reply | undefined,
   ) {
     this.#listener = listener
     this.#context = context
+    this.#sites = sites
     this.#refusalOf = refusalOf
     const plan = {
       routes,
@@ -116,16 +125,19 @@ export class Predictor {
     return this.#route(request, head, 0)
   }
 
-  #route(request: SampledRequest, head: Head, reroutes: number): Prediction {
+  #route(request: SampledRequest, head: Head, reroutes: number, earlier?: Policy): Prediction {
     const client = assumedClient(this.#listener, request.client, '')
     const index = this.#matcher.match(head, head.buffer, client.address, client)
-    if (index === refusedPath) return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
+    const policy = index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
+    if (policy === 'bad-request') return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
     const route = this.#listener.routes[index]
+    const layers = (this.#layers = policy?.layers ?? [])
+    this.#doubts.push(...layers.flatMap(doubtsOfLayer))
     const early = this.#judge(beforeRateLimits, route, request)
     this.#matcher.scopeOf(head, client, index)
     const plan = route && this.#context.plans.get(route)
     const step =
-      early ??
+      early ?? this.#deny() ??
       predictAction<Reply>(
         { listener: this.#listener, plan, matcher: this.#matcher, head, secure: client.secure, reroutes },
         {
@@ -137,14 +149,17 @@ export class Predictor {
       return refused(request, { status: step.status, cause: this.#ownerOf(route) })
     if ('kind' in step && step.kind === 'reroute') {
       this.#doubts.push({ reason: reviewMessages.rerouted(), settings: this.#listener })
-      return this.#route(request, step.head, reroutes + 1)
+      return this.#route(request, step.head, reroutes + 1, policy)
     }
     const reply = 'kind' in step ? this.#replyOf(step, route) : step
+    const isCounted = (owner: Layer | 'route'): boolean => !this.#isExempt('limitExempt', owner, route, request)
+    const limits = [...layers.filter(isCounted).map(limitOfLayer), route && isCounted('route') ? this.#limitOf(route) : undefined, this.#limitOf(undefined)]
     return {
       request,
       route,
+      layers,
       chances: reply === undefined ? this.#forward(route, request) : [{ outcome: reply, share: 1 }],
-      limits: early === undefined ? [route && this.#limitOf(route), this.#limitOf(undefined)] : [],
+      limits: early === undefined ? limits.filter((limit) => limit !== undefined) : [],
       limited: [],
       doubts: this.#doubts,
     }
@@ -160,14 +175,27 @@ export class Predictor {
   #judge(assessments: readonly AnyAssessment[], route: Route | undefined, request: SampledRequest): Reply | undefined {
     let first: Reply | undefined
     for (const assessment of assessments as readonly Assessment<FilterName>[]) {
-      const settings = route?.[assessment.filter] ?? this.#listener[assessment.filter]
-      if (settings === undefined || settings.enabled === false) continue
-      if (!this.#judges.has(settings)) this.#judges.set(settings, assessment.prepare(settings, this.#context))
-      const { reply, doubt } = this.#judges.get(settings)!(request)
-      if (doubt !== undefined) this.#doubts.push(doubt)
-      first ??= reply
+      for (const { settings, owner } of settingsAt(assessment.filter, this.#listener, route, this.#layers)) {
+        if (assessment.filter === 'auth' && this.#isExempt('authExempt', owner, route, request)) continue
+        if (!this.#judges.has(settings)) this.#judges.set(settings, assessment.prepare(settings, this.#context))
+        const { reply, doubt } = this.#judges.get(settings)!(request)
+        if (doubt !== undefined) this.#doubts.push(doubt)
+        if (reply === undefined || typeof owner === 'string') first ??= reply
+        else first ??= { ...reply, cause: reviewMessages.siteCause({ cause: reply.cause, owner: ownerOfLayer(owner) }) }
+      }
     }
     return first
+  }
+
+  /** An `access` setting exempts clients only from the guards beside it. */
+  #isExempt(field: 'authExempt' | 'limitExempt', owner: Layer | string, route: Route | undefined, { client }: SampledRequest): boolean {
+    const access = typeof owner === 'string' ? (route?.access ?? this.#listener.access) : owner.settings.access
+    return access !== undefined && access.enabled !== false && isAmong(access[field], client)
+  }
+
+  #deny(): Reply | undefined {
+    const denial = predictDenial(this.#layers)
+    return denial && { status: denial.status, cause: ownerOfLayer(denial.layer) }
   }
 
   #ownerOf(route: Route | undefined): Message {
@@ -177,7 +205,7 @@ export class Predictor {
 
   #limitOf(route: Route | undefined): Limit | undefined {
     const settings = (route ?? this.#listener).rateLimit
-    return settings && { settings, cause: reviewMessages.rateLimit({ owner: this.#ownerOf(route) }) }
+    return settings && { settings, cause: reviewMessages.rateLimit({ owner: this.#ownerOf(route) }), stage: limitStages[route ? 'route' : 'listener'], isShared: false }
   }
 
   #replyOf(action: PredictedAction, route: Route | undefined): Reply | undefined {
@@ -208,8 +236,11 @@ export class Predictor {
   }
 
   #limitBody(route: Route | undefined, { bodyBytes }: SampledRequest): Reply | undefined {
-    const limit = route?.maxRequestBodyBytes ?? this.#listener.maxRequestBodyBytes ?? 0
-    if (limit === 0) return undefined
+    const limit = Math.min(
+      (route?.maxRequestBodyBytes ?? this.#listener.maxRequestBodyBytes) || Infinity,
+      ...this.#layers.map(({ settings }) => settings.maxRequestBodyBytes ?? Infinity),
+    )
+    if (limit === Infinity) return undefined
     if (bodyBytes < 0) this.#doubts.push({ reason: reviewMessages.unknownLength(), settings: limit })
     return bodyBytes > limit ? { status: 413, cause: reviewMessages.bodyLimit() } : undefined
   }

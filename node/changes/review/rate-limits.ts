@@ -17,16 +17,24 @@ const samplesPerPeriod = 100
 
 /**
  * Fills in `limited` and adds doubts.
- * @param predictions of one listener and one document, oldest first
+ * @param predictions of one document, oldest first
  */
 export function* applyRateLimits(predictions: readonly Prediction[]): Steps {
-  const isComplete = predictions.every(({ request }) => request.weight === 1)
-  for (const stage of [0, 1]) {
-    const limited = predictions.filter(({ limits }) => limits[stage] !== undefined)
-    for (const bucket of Map.groupBy(limited, ({ limits, request }) => keyOf(limits[stage]!, request)).values()) {
-      applyLimit(bucket[0]!.limits[stage]!, bucket, isComplete)
+  const thinned = new Set<string>()
+  const buckets = new Map<string, { limit: Limit; bucket: Prediction[] }>()
+  for (const prediction of predictions) {
+    const { request, limits } = prediction
+    if (request.weight !== 1) thinned.add(request.listener)
+    for (const limit of limits) {
+      const key = `${limit.isShared ? '' : request.listener} ${keyOf(limit, request)}`
+      if (!buckets.has(key)) buckets.set(key, { limit, bucket: [] })
+      buckets.get(key)!.bucket.push(prediction)
       yield
     }
+  }
+  for (const { limit, bucket } of [...buckets.values()].sort((a, b) => a.limit.stage - b.limit.stage)) {
+    applyLimit(limit, bucket, !bucket.some(({ request }) => thinned.has(request.listener)))
+    yield
   }
 }
 

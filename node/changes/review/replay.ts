@@ -1,4 +1,4 @@
-/** Replays the sampled requests of a listener against the active document and a draft. Nothing is sent. */
+/** Replays the sampled requests of listeners against the active document and a draft. Nothing is sent. */
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../config/schema/document.ts'
 import { same } from '../../config/values/same.ts'
@@ -7,6 +7,7 @@ import { Head } from '../../traffic/proxy/http/message/head.ts'
 import { RuleCache } from '../../traffic/proxy/route/matcher.ts'
 import type { RoutePlan } from '../../traffic/proxy/route/plan.ts'
 import type { Steps } from '../../base/slices/steps.ts'
+import { compiledListsOf } from './access-lists.ts'
 import { Assumptions } from './assumptions.ts'
 import { disabledListenersOf, isDisabled } from '../../config/schema/effective.ts'
 import { differencesOf, notAssessed, type Difference } from './comparison.ts'
@@ -18,13 +19,20 @@ import { Predictor, refused, type PredictorContext } from './predictor.ts'
 import { applyRateLimits } from './rate-limits.ts'
 import { Outlook } from './outlook.ts'
 
+type Pair = readonly [before: Prediction, after: Prediction]
+
 export interface Replayed {
-  readonly differences: ReadonlyMap<SampledRequest, readonly Difference[]>
+  readonly listener: Listener
+  readonly differences: Map<SampledRequest, readonly Difference[]>
   /** The added, changed and removed routes that no request took. */
   readonly untestedRoutes: readonly string[]
+  /** The ids of the sites and paths that some request matched. */
+  readonly layers: ReadonlySet<string>
+  /** The requests that could be predicted. */
+  readonly pairs: readonly Pair[]
 }
 
-type Pair = readonly [before: Prediction, after: Prediction]
+type Context = Omit<PredictorContext, 'lists'>
 
 const isWildcard = (address: string): boolean => address === '0.0.0.0' || address === '::'
 
@@ -32,14 +40,14 @@ export class Replay {
   readonly outlook = new Outlook()
   readonly #assumptions = new Assumptions()
   readonly #head = new Head()
-  readonly #active: PredictorContext
-  readonly #draft: PredictorContext
+  readonly #active: Context
+  readonly #draft: Context
 
   constructor(active: ConfigurationDocument, draft: ConfigurationDocument, services: AssessmentContext['services']) {
     const plans = new Map<Route, RoutePlan>()
     const rules = new RuleCache((valueRules) => this.#assumptions.matcherOf(valueRules))
     const poolSlots = new Map([...active.pools, ...draft.pools].map(({ name }, slot) => [name, slot]))
-    const contextOf = (document: ConfigurationDocument): PredictorContext => {
+    const contextOf = (document: ConfigurationDocument): Context => {
       const canLocate = same(document.geoDatabases, active.geoDatabases)
       return { document, services, plans, rules, poolSlots, canLocate, pools: byName(document.pools) }
     }
@@ -47,15 +55,37 @@ export class Replay {
     this.#draft = contextOf(draft)
   }
 
-  /** @param listener of the active document */
-  *run(listener: Listener, requests: readonly SampledRequest[]): Steps<Replayed> {
+  /** @param samples by the listeners of the active document */
+  *run(samples: ReadonlyMap<Listener, readonly SampledRequest[]>): Steps<Replayed[]> {
+    const active = { ...this.#active, lists: yield* compiledListsOf(this.#active.document) }
+    const draft = { ...this.#draft, lists: yield* compiledListsOf(this.#draft.document) }
+    const results: Replayed[] = []
+    for (const [listener, requests] of samples) results.push(yield* this.#predict(listener, requests, active, draft))
+    // A site's rate limit is one budget for all listeners.
+    const all = results.flatMap(({ pairs }) => pairs).sort((a, b) => a[0].request.atMs - b[0].request.atMs)
+    yield* applyRateLimits(all.map((pair) => pair[0]))
+    yield* applyRateLimits(all.map((pair) => pair[1]))
+    for (const { listener, pairs, differences } of results) {
+      const next = this.#successorOf(listener)
+      for (const pair of pairs) {
+        const found = differencesOf(...pair)
+        differences.set(pair[0].request, found)
+        this.outlook.add(next ?? listener, ...pair, found)
+        yield
+      }
+    }
+    return results
+  }
+
+  *#predict(listener: Listener, requests: readonly SampledRequest[], active: PredictorContext, draft: PredictorContext): Steps<Replayed> {
+    const layers = new Set<string>()
     const next = this.#successorOf(listener)
     if (next !== undefined && next.protocol !== listener.protocol) {
       const unknown = [notAssessed(reviewMessages.otherProtocol({ protocol: next.protocol }))]
-      return { differences: new Map(requests.map((request) => [request, unknown])), untestedRoutes: [] }
+      return { listener, differences: new Map(requests.map((request) => [request, unknown])), untestedRoutes: [], layers, pairs: [] }
     }
-    const before = yield* Predictor.of(listener, this.#active)
-    const after = next && (yield* Predictor.of(next, this.#draft))
+    const before = yield* Predictor.of(listener, active)
+    const after = next && (yield* Predictor.of(next, draft))
     const closed = { status: 0, cause: reviewMessages.closedPort({ port: listener.port }), isOutage: true }
     const differences = new Map<SampledRequest, readonly Difference[]>()
     const taken = new Set<string | undefined>()
@@ -70,21 +100,16 @@ export class Replay {
         before.predict(request, this.#head),
         after?.predict(request, this.#head) ?? refused(request, closed),
       ])
-      for (const { route } of cases?.flat() ?? []) taken.add(route?.name)
+      for (const prediction of cases?.flat() ?? []) {
+ taken.add(prediction.route?.name)
+ for (const { id } of prediction.layers) layers.add(id)
+}
       if (cases !== undefined && agree(cases)) pairs.push(cases[0]!)
       else
         differences.set(request, [notAssessed(reviewMessages.unknownValues({ names: [...this.#assumptions.names] }))])
     }
-    yield* applyRateLimits(pairs.map((pair) => pair[0]))
-    yield* applyRateLimits(pairs.map((pair) => pair[1]))
-    for (const pair of pairs) {
-      const found = differencesOf(...pair)
-      differences.set(pair[0].request, found)
-      this.outlook.add(next ?? listener, ...pair, found)
-      yield
-    }
     const changed = yield* changedRoutes(listener, next ?? listener)
-    return { differences, untestedRoutes: changed.filter((name) => !taken.has(name)) }
+    return { listener, differences, layers, pairs, untestedRoutes: changed.filter((name) => !taken.has(name)) }
   }
 
   /** Clients connect to an address and a port, whatever the listener is called. */

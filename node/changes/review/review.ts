@@ -11,6 +11,7 @@ import type { Sample, SampledRequest } from './model/request.ts'
 import { Replay } from './replay.ts'
 import { weightOf } from './sample/reservoir.ts'
 import { RequestSamples } from './sample/service.ts'
+import type { SiteChanges } from './site-changes.ts'
 import type { Outlook } from './outlook.ts'
 
 export interface Review {
@@ -43,32 +44,34 @@ export async function reviewDraft(
   draft: ConfigurationDocument,
   services: AssessmentContext['services'],
 ): Promise<Review> {
-  const { replayed, settings, members, newListeners, restricted } = await inSlices(coverageOf(active, draft))
+  const { replayed, sites, settings, members, newListeners, restricted } = await inSlices(coverageOf(active, draft))
   const gaps = [
     ...gapFor(settings, reviewMessages.settings),
     ...gapFor(members, reviewMessages.members),
     ...gapFor(newListeners, reviewMessages.newListeners),
     ...gapFor(restricted, reviewMessages.refusedClients),
   ]
-  if (replayed.length === 0) return { findings: gaps }
+  if (replayed.length + sites.listeners.length === 0) return { findings: gaps }
   const sample = await services.get(RequestSamples).read()
-  const review = await inSlices(replayAll(new Replay(active, draft, services), replayed, sample))
+  const review = await inSlices(replayAll(new Replay(active, draft, services), replayed, sites, sample))
   return { ...review, findings: [...review.findings, ...gaps] }
 }
 
-function* replayAll(replay: Replay, listeners: readonly Listener[], sample: Sample): Steps<Review> {
+function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteChanges, sample: Sample): Steps<Review> {
   const { minutes, missingNodes } = sample
   const byListener = Map.groupBy(sample.requests, ({ listener }) => listener)
   const findings: Finding[] = []
-  const [idle, quiet, routes]: [string[], string[], string[]] = [[], [], []]
-  for (const listener of listeners) {
-    const requests = byListener.get(listener.name)
-    if (requests === undefined) {
-      idle.push(listener.name)
-      continue
-    }
-    if (effectiveSize(requests) < minSamples) quiet.push(listener.name)
-    const { differences, untestedRoutes } = yield* replay.run(listener, requests)
+  const changed = new Set(listeners)
+  const idle = listeners.map(({ name }) => name).filter((name) => !byListener.has(name))
+  const sampled = [...listeners, ...sites.listeners].filter(({ name }) => byListener.has(name))
+  const samples = new Map(sampled.map((listener) => [listener, byListener.get(listener.name)!]))
+  const untestedLayers = new Set(sites.layers)
+  const [quiet, routes]: [string[], string[]] = [[], []]
+  for (const { listener, differences, untestedRoutes, layers } of yield* replay.run(samples)) {
+    // A site holds on all listeners, but few of them get its requests.
+    const isAffected = changed.has(listener) || !layers.isDisjointFrom(sites.layers)
+    if (isAffected && effectiveSize(samples.get(listener)!) < minSamples) quiet.push(listener.name)
+    for (const id of layers) untestedLayers.delete(id)
     findings.push(...(yield* findingsOf(listener.name, differences, minutes)))
     for (const route of untestedRoutes) routes.push(`${listener.name}/${route}`)
   }
@@ -77,8 +80,9 @@ function* replayAll(replay: Replay, listeners: readonly Listener[], sample: Samp
     ...gapFor(idle, reviewMessages.noSamples),
     ...gapFor(quiet, reviewMessages.fewSamples),
     ...gapFor(routes, reviewMessages.untestedRoutes),
+    ...gapFor([...untestedLayers], reviewMessages.untestedSites),
   )
-  const all = listeners.flatMap(({ name }) => byListener.get(name) ?? [])
+  const all = [...samples.values()].flat()
   if (all.length === 0) return { findings }
   return {
     findings,

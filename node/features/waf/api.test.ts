@@ -143,3 +143,33 @@ test('bug: a review that older nodes cannot apply is refused before any engine i
   const response = await call(api, 'POST', '/waf/review', { token, body, headers: { 'if-match': '"2"' } })
   t.regex(response.text, /invalid-document.*defaultPoolWafExclusions/)
 })
+
+test('a review stores the WAF on the site, which then takes exclusions and shows in the route tester', async (t) => {
+  const { api, node } = t.context
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
+  const routes = [{ name: 'app', hosts: ['shop.test'], paths: ['/app'], pool: 'web', waf: { mode: 'detect' } }]
+  await putConfig(t.context, { ...document, listeners: [{ ...listener, routes }] }, '"1"')
+  node.services.get(WafService).preload = async () => []
+  const token = await t.context.token('operator')
+  const post = (path: string, body: object) => call(api, 'POST', path, { token, body, headers: { 'if-match': `"${node.state().revision}"` } })
+  const view = async () => (await call(api, 'GET', '/waf/review?host=shop.test', { token })).body
+  t.like(await view(), { mode: 'detect', uninspected: [listener.name] })
+  const accepted = { host: 'shop.test', exclusions: [{ rule: 1 }], block: true }
+  for (const changed of [true, false]) t.like((await post('/waf/review', accepted)).body, { changed })
+  t.like(await view(), { mode: 'block' })
+  const additions = [
+    { site: 'shop-test', exclusion: { rule: 2 } },
+    { site: 'Shop.test', exclusion: { rule: 3 } },
+    { listener: listener.name, exclusion: { rule: 4, host: 'shop.test' } },
+    { listener: listener.name, route: '', exclusion: { rule: 5 } },
+  ]
+  for (const body of additions) t.like((await post('/waf/exclusions', body)).body, { changed: true })
+  t.deepEqual(node.state().document.sites[0].waf.exclusions, [1, 2, 3, 4].map((rule) => ({ rule })))
+  for (const place of [{}, { site: 'none' }, { site: 'shop-test' }, { site: 'shop-test', route: 'app' }])
+    problemOf(t, await post('/waf/exclusions', { ...place, exclusion: { rule: 1, host: 'db.test' } }), 400, 'invalid-request')
+  t.like((await post('/route-test', { listener: listener.name, host: 'shop.test' })).body, {
+    sites: [{ site: 'shop-test', applied: ['waf'] }],
+    filters: [{ scope: 'site', field: '/sites/0/waf' }],
+  })
+})

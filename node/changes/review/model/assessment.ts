@@ -3,6 +3,7 @@ import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { FilterName, SettingsOf } from '../../../config/schema/filter-settings.ts'
 import type { Services } from '../../../services/services.ts'
+import type { AddressSetData } from '../../../traffic/proxy/shared/address-set.ts'
 import type { SampledRequest } from './request.ts'
 
 /** A response of Haechi's own. `status` 0: the connection is refused. */
@@ -35,6 +36,8 @@ export interface AssessmentContext {
   readonly document: ConfigurationDocument
   /** The geo databases that it names are the ones that this node has loaded. */
   readonly canLocate: boolean
+  /** The access lists that its filters name, each in parts. */
+  readonly lists: ReadonlyMap<string, readonly AddressSetData[]>
   readonly services: Pick<Services, 'get' | 'call'>
 }
 

@@ -2,6 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import type { RateLimit } from '../../../config/schema/base/limits.ts'
+import type { Layer } from '../../../config/sites/policy.ts'
 import type { Doubt, Reply } from './assessment.ts'
 import type { SampledRequest } from './request.ts'
 
@@ -13,19 +14,27 @@ export interface Chance {
   readonly share: number
 }
 
+/** The narrowest limit comes first. The stage of a site's path is its negated length. */
+export const limitStages = { route: 0, site: 1, listener: 2 } as const
+
 export interface Limit {
   readonly settings: RateLimit
-  /** Names the route or listener that owns the buckets. */
+  /** Names the owner of the buckets. */
   readonly cause: Message
+  /** A request passes its limits in ascending order. */
+  readonly stage: number
+  /** All listeners use the same buckets. */
+  readonly isShared: boolean
 }
 
 export interface Prediction {
   readonly request: SampledRequest
   readonly route: Route | undefined
+  readonly layers: readonly Layer[]
   /** If no rate limit refuses the request. */
   readonly chances: readonly Chance[]
-  /** The rate limits of the route and of the listener, if the request reaches them. */
-  readonly limits: readonly (Limit | undefined)[]
+  /** The rate limits that the request reaches. */
+  readonly limits: readonly Limit[]
   /** The refusals by those limits. They depend on the other requests, so `applyRateLimits` fills them in. */
   readonly limited: Chance[]
   readonly doubts: Doubt[]

@@ -133,7 +133,7 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       context.print(
         command,
         { listener, ...view, ...more?.fields },
-        () => heading + text(terminal, view) + filtersText(terminal, view, view.client ?? source) + (more?.text ?? ''),
+        () => heading + text(terminal, view) + sitesText(terminal, view) + filtersText(terminal, view, view.client ?? source) + (more?.text ?? ''),
       )
     })
 }
@@ -185,6 +185,26 @@ function text(terminal: Terminal, view: RouteTestView): string {
   return `${rows.length === 0 ? '' : table(terminal, ['ROUTE', ''], rows)}${printable(outcome(view))}\n`
 }
 
+function sitesText(terminal: Terminal, { sites = [] }: RouteTestView): string {
+  const rows = sites.map(({ site, path, unknownHost, exact, applied, excepted }) => [
+    unknownHost ? `${site} (unknown host, same servers)` : site,
+    printable(path || '(all)') + (exact ? '' : ' (other spelling, or rewritten)'),
+    applied.join(', ') || '-',
+    excepted.join(', ') || '-',
+  ])
+  return rows.length === 0 ? '' : `\n${table(terminal, ['SITE', 'PATH', 'APPLIES', 'EXCEPTED'], rows)}`
+}
+
+function refusalText({ name, scope, owner }: RouteTestView['filters'][number], source: string, isForwarded: boolean): string {
+  // The outcome has reported a denied path, which no other client passes either.
+  if (name === 'deny' && scope === 'path') return ''
+  const cause =
+    name === 'maintenance'
+      ? `${scope} ${printable(owner)} is in maintenance for ${source}`
+      : `an access list ${isForwarded || name === 'access' ? 'refuses requests' : 'resets connections'} from ${source} (address-denied)`
+  return `But ${cause}. Test another client with --from.\n`
+}
+
 /** An older node sends no `filters`. */
 function filtersText(terminal: Terminal, { filters = [], client }: Partial<RouteTestView>, source: string): string {
   if (filters.length === 0) return ''
@@ -194,9 +214,7 @@ function filtersText(terminal: Terminal, { filters = [], client }: Partial<Route
     return [name, `${scope} ${owner}`, printable(values || 'defaults') + verdict]
   })
   const refusing = filters.find(({ refuses }) => refuses === true)
-  const refusal = refusing
-    ? `But an access list ${client === undefined && refusing.name !== 'access' ? 'resets connections' : 'refuses requests'} from ${source} (address-denied). Test another client with --from.\n`
-    : ''
+  const refusal = refusing ? refusalText(refusing, source, client !== undefined) : ''
   const forwarded =
     client === undefined ? '' : `Client named by the proxy: ${client || 'none, the header is malformed'}\n`
   return `${forwarded}${refusal}\n${table(terminal, ['FILTER', 'SET ON', 'SETTINGS'], rows)}`
@@ -210,6 +228,8 @@ function outcome(view: RouteTestView): string {
   if (view.outcome === 'malformed') return '400: the request is malformed.'
   if (view.outcome === 'refused') return '400: the path is ambiguous (normalizePath).'
   if (view.outcome === 'none') return '404: no route matches, and the listener has no pool.'
+  const denied = view.action === 'respond' && view.sites?.find(({ applied }) => applied.includes('deny'))
+  if (denied) return `Site ${denied.site} denies ${denied.path} with ${view.status}.`
   const who = view.outcome === 'route' ? `Route ${view.route}` : 'The listener'
   if (view.action === 'redirect') return `${who} redirects with ${view.status} to ${view.location}`
   if (view.action === 'static') {

@@ -2,13 +2,15 @@
 import { useTranslation } from 'react-i18next'
 import { revealSection } from '../../../../webui/src/shell/reveal-section.ts'
 import type { RefusalsView } from '../api-schemas.ts'
+import { useEditing } from '../../../../webui/src/draft/document.tsx'
+import { policyHref, type SitePolicy } from '../../../../webui/src/draft/model/sites.ts'
 import { PageLink } from '../../../../webui/src/display/Text.tsx'
 
 export type Refusal = RefusalsView['refusals'][number]
 
 const wraps = { overflowWrap: 'anywhere' } as const
 
-/** The section of a listener's or a pool's page that has the field. */
+/** The section of a listener's, site's or pool's page that has the field. */
 const sections: Readonly<Record<string, string>> = {
   'listeners/routes': 'route-editor',
   'listeners/rateLimit': 'listener-access',
@@ -17,14 +19,22 @@ const sections: Readonly<Record<string, string>> = {
   'listeners/maxRequestBodyBytes': 'listener-requests',
   'listeners/requestHeadTimeout': 'listener-limits',
   'listeners/clientIdleTimeout': 'listener-limits',
+  'sites/paths': 'site-access',
+  'sites/access': 'site-access',
+  'sites/maxRequestBodyBytes': 'site-filters/site-maxRequestBodyBytes',
   'pools/maintenance': 'maintenance',
   'pools/circuitBreaker': 'pool-traffic',
   'pools/queue': 'pool-queue',
   'pools/concurrencyLimit': 'pool-concurrency',
 }
 
-function hrefOf(setting: string): string {
+function hrefOf(setting: string, sites: readonly SitePolicy[] = []): string {
   const [list, name, field, route] = setting.split('/').map(encodeURIComponent)
+  if (list === 'sites') {
+    const site = sites.find((one) => one.name === name)
+    const section = sections[`sites/${field}`] ?? `site-filters/filter-${field}`
+    return site === undefined ? '/sites' : `${policyHref(site)}#${section}`
+  }
   const page = `/${list}/${name}`
   if (field === 'routes' && route !== undefined) return `${page}?search=${route}&route=${route}#route-editor`
   const section = sections[`${list}/${field}`]
@@ -33,7 +43,7 @@ function hrefOf(setting: string): string {
 }
 
 export function SettingLink({ setting, label = setting }: { readonly setting: string; readonly label?: string }) {
-  const [href, section] = hrefOf(setting).split('#')
+  const [href, section] = hrefOf(setting, useEditing().document?.sites).split('#')
   // The link navigates after its click handler has run.
   const reveal = () => setTimeout(() => void revealSection(section?.split('/') ?? []))
   return (

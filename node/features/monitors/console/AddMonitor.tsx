@@ -7,15 +7,30 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { blankAt } from '../../../../webui/src/draft/model/filters.ts'
 import { freeName } from '../../../../webui/src/draft/model/operations.ts'
 import { NameDialog } from '../../../../webui/src/draft/NameDialog.tsx'
-import type { ConfigurationDocument } from '../../../api/contract/types.ts'
+import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
+import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 
 export type Monitor = NonNullable<ConfigurationDocument['monitors']>[number]
 
+/** A name that only `sites` has is served by a wildcard route, or else by a default pool or a route without hosts. */
+function listenersOf({ listeners, sites = [] }: ConfigurationDocument, host: string): Listener[] {
+  const having = (test: (name: string) => boolean) => ({ hosts }: { readonly hosts: readonly string[] }) => hosts.some((name) => test(name.toLowerCase()))
+  const lists = having((name) => name === host)
+  const covers = having((name) => routeHostCovers(name, host))
+  const own = sites.filter(lists)
+  const ofSite = listeners.filter(({ name }) => own.some((site) => site.listeners?.includes(name) ?? true))
+  const choices = [
+    listeners.filter(({ routes }) => routes.some(lists)),
+    ofSite.filter(({ routes }) => routes.some(covers)),
+    ofSite.filter(({ pool, routes }) => pool !== undefined || routes.some(({ hosts }) => hosts.length === 0)),
+  ]
+  return choices.find(({ length }) => length > 0) ?? []
+}
+
 /** A listener that serves `host`, preferably by HTTPS, and its URL. Without `host`, any HTTP listener. */
-function suggestion({ listeners, vips }: ConfigurationDocument, host: string | undefined): object {
-  const serving = listeners.filter(
-    ({ routes }) => host === undefined || routes.some(({ hosts }) => hosts.includes(host)),
-  )
+function suggestion(document: ConfigurationDocument, host: string | undefined): object {
+  const { listeners, vips } = document
+  const serving = host === undefined ? listeners : listenersOf(document, host)
   const listener = serving.find((one) => one.protocol === 'https') ?? serving.find((one) => one.protocol === 'http')
   if (listener === undefined) return {}
   const { name, protocol, port, routes, vip, address = vips.find((one) => one.name === vip)?.address ?? '' } = listener

@@ -2,6 +2,7 @@
 import { MessageError } from '../../../../messages/message.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import {
   checkHost,
   collectorRule,
@@ -24,7 +25,7 @@ const loopbackOf: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '
 export async function destinationOf(
   url: URL,
   monitor: Monitor,
-  { listeners, vips }: ConfigurationDocument,
+  { listeners, vips, sites }: ConfigurationDocument,
   clusterHosts: readonly string[],
 ): Promise<Destination> {
   const addressOf = ({ vip, address = '' }: Listener): string =>
@@ -46,8 +47,8 @@ export async function destinationOf(
   const address = addressOf(own)
   checkHost(address, collectorRule)
   const isOwnHost = host === hostOf(new URL(monitor.url))
-  const servesHost = ({ routes }: Listener): boolean =>
-    isOwnHost || routes.some(({ hosts }) => hosts.some((pattern) => routeHostCovers(pattern.toLowerCase(), host)))
+  const servesHost = ({ name, protocol, routes }: Listener): boolean =>
+    isOwnHost || (protocol.startsWith('http') && siteIndexOf(sites).covering(host, name).length > 0) || routes.some(({ hosts }) => hosts.some((pattern) => routeHostCovers(pattern.toLowerCase(), host)))
   if (!onPort.some((listener) => addressOf(listener) === address && servesHost(listener)))
     throw new MessageError(monitorMessages.notServed({ origin: url.origin.slice(0, 200) }))
   return { hostname: address, allowed: 'any' }

@@ -89,3 +89,16 @@ test('a monitor that passes the maintenance page does not report the stopped ser
   }
   t.like(await service.runNow(monitor), { state: 'maintenance' })
 })
+
+test("a site's maintenance holds for the monitors of its hosts and paths", async (t) => {
+  const { service, state, monitor } = await failingNode(t)
+  const stateWith = async (policy: object) => {
+    state.document = { ...state.document, sites: [{ name: 'shop', hosts: ['*.test'], ...policy }] }
+    return (await service.runNow(monitor)).state
+  }
+  const maintenance = { allow: ['127.0.0.1'] }
+  t.is(await stateWith({ maintenance }), 'maintenance')
+  t.is(await stateWith({ paths: [{ path: '/', maintenance }] }), 'maintenance')
+  t.is(await stateWith({ paths: [{ path: '/admin', maintenance }] }), 'failed')
+  t.is(await stateWith({ maintenance, listeners: ['other'] }), 'failed')
+})

@@ -20,7 +20,7 @@ import { monitorMetrics } from './metrics.ts'
 import { privateAnchors } from './private-trust.ts'
 import { runMonitor } from './run.ts'
 import { holds, runnerOf } from './runner.ts'
-import { maintenanceIn } from '../../../observe/usage/maintenance.ts'
+import { targetsMaintenance } from './maintenance.ts'
 
 const maxConcurrentRuns = 32
 const maxStartsPerSecond = 20
@@ -224,7 +224,7 @@ export class MonitorService implements Service {
       },
       openSecret: (sealed) => openPassword(sealed, sealer, 'monitor-secret'),
       signal: this.#stopped.signal,
-      isInMaintenance: maintenanceIn(document).sites.has(URL.parse(monitor.url)?.hostname ?? ''),
+      isInMaintenance: targetsMaintenance(document, monitor),
     })
     const result = { ...outcome, node, onHolder, atEpochMs }
     if (!this.#stopped.signal.aborted) {

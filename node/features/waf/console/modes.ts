@@ -1,12 +1,13 @@
 /** Decides whether a site's page offers the WAF review. */
 import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
+import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 
 const modeOf = (waf: Listener['waf']): string | undefined => (waf?.enabled === false ? undefined : waf?.mode)
 
 /** Whether a WAF detects for some requests to `host`, and no site's WAF blocks them. */
 export function isDetecting({ listeners, sites = [] }: ConfigurationDocument, host: string): boolean {
   const matches = ({ hosts }: { readonly hosts: readonly string[] }): boolean =>
-    hosts.some((one) => one.toLowerCase() === host || (one.startsWith('*.') && host.endsWith(one.slice(1).toLowerCase())))
+    hosts.some((one) => routeHostCovers(one.toLowerCase(), host))
   const policies = sites.filter(matches)
   return listeners.some(({ name, protocol, routes, waf }) => {
     const own = policies.filter((site) => site.listeners?.includes(name) ?? protocol.startsWith('http'))

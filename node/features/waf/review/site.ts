@@ -4,7 +4,7 @@ import type { ConfigurationDocument, Listener, Problem, Route } from '../../../c
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { layersOf, wafOf } from '../../../config/sites/policy.ts'
-import { aliasesOf, coveringRoutes, isHttp, listenersOf, reachedRoutes } from '../../../config/sites/reach.ts'
+import { aliasesOf, coveringRoutes, isHttp, listenersOf, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
@@ -109,7 +109,8 @@ function ownPolicy(document: ConfigurationDocument, host: string, aliases: reado
     listenersOf(document, name).some((listener) => reachedRoutes(listener, name).some(isServing))
   const own = (siteIndexOf(document.sites).byHost.get(host) ?? []).filter(({ hosts }) => {
     const names = hosts.map((one) => one.toLowerCase())
-    return aliases.every((one) => names.includes(one)) && !names.some(isOtherSite)
+    const covered = siteNames(document).filter((name) => routeHostsCovering(name).some((one) => names.includes(one)))
+    return aliases.every((one) => names.includes(one)) && !covered.some(isOtherSite)
   })
   return own.find((one) => wafsOfSite(one).length > 0) ?? own.find(({ listeners }) => listeners === undefined)
 }

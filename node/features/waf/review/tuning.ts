@@ -59,6 +59,8 @@ function commonSettings(document: ConfigurationDocument, site: Site): WafSetting
   const isNested = (name: string): boolean => !hosts.includes(name) && hosts.some((one) => routeHostCovers(one, name))
   const names = [...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()]
   if (site.hasOptOut || site.waf === undefined || names.some(isNested)) return undefined
+  // A host can be in only one entry.
+  if (site.policy === undefined && hosts.some((host) => siteIndexOf(document.sites).byHost.has(host))) return undefined
   const [inherited, ...others] = parts.flatMap(({ route, waf }): WafSettings[] => {
     if (waf === undefined || isEnabled(route?.waf)) return []
     const isOwn = ({ host }: WafExclusion): boolean =>

@@ -5,6 +5,11 @@ import { atOnce } from '../../../base/slices/steps.ts'
 import { startServiceProxy } from '../../../services/testing/service-proxy.ts'
 import { until } from '../../../traffic/proxy/testing/proxy.ts'
 import { review } from '../review/review.ts'
+import { convert } from '../../../changes/import/import.ts'
+import { validateDocument } from '../../../config/validate.ts'
+import { withExclusion } from '../add-exclusion.ts'
+import { findSite } from '../review/site.ts'
+import { tuned } from '../review/tuning.ts'
 import { WafService } from './service.ts'
 import { wafTest } from './testing.ts'
 
@@ -62,4 +67,46 @@ wafTest("after one review, the user's next requests pass at once, and the scanne
   await configure({ mode: 'block', exclusions })
   t.deepEqual(await work(30), [200, 200, 200, 200, 200])
   t.deepEqual(await scan(), [403, 403])
+})
+
+wafTest('bug: a review of an imported site blocks attacks on all its paths, and on no other site', async (t) => {
+  const member = createServer((_request, response) => void response.end())
+  await once(member.listen(0, '127.0.0.1'), 'listening')
+  const proxy = await startServiceProxy(1)
+  t.teardown(async () => {
+    await proxy.stop()
+    member.close().closeAllConnections()
+  })
+  const pass = `proxy_pass http://127.0.0.1:${member.address().port};`
+  const detect = `modsecurity on; modsecurity_rules 'Include /usr/share/modsecurity-crs/owasp-crs.load';`
+  const { pools, listeners } = convert(
+    `http {
+      server { listen 80; server_name shop.test;
+        location / { ${pass} } location /api/ { ${pass} } location ~ [.]php$ { ${pass} }
+        location /admin/ { ${detect} ${pass} } }
+      server { listen 80; server_name blog.test; location / { ${pass} } } }`,
+    'nginx',
+  ).document
+  const { name, address, port } = proxy.test.document([]).listeners[0]
+  const routes = listeners[0].routes.map((one) => one.waf ? { ...one, waf: { ...one.waf, inspectionTimeout: '60s' } } : one)
+  const { document } = validateDocument({ pools, listeners: [{ ...listeners[0], name, address, port, routes }] })
+  const statuses = (host: string, field = 'q'): Promise<number[]> =>
+    Promise.all(
+      ['/', '/api/a', '/a.php', '/admin/a'].map(async (path) => {
+        const line = `GET ${path}?${field}=${encodeURIComponent(script)} HTTP/1.1`
+        return Number((await proxy.test.once(`${line}\r\nHost: ${host}\r\nConnection: close\r\n\r\n`)).slice(9, 12))
+      }),
+    )
+  const site = findSite(document, { host: 'shop.test' })
+  const route = routes.find(({ paths }) => paths?.[0]?.startsWith('/api')).name
+  for (const level of [9, 8]) {
+    const blocking = tuned(document, site, { exclusions: [{ freeText: 'arg:text' }], block: true }, level)
+    t.is(blocking.sites?.length, level === 9 ? 1 : undefined)
+    await proxy.test.apply(withExclusion(blocking, { listener: name, route, exclusion: { freeText: 'arg:code' } }))
+    await until('the engine is ready', async () => (await proxy.services.get(WafService).status()).items[0]?.state === 'ready', 60_000)
+    t.deepEqual(await statuses('shop.test'), [403, 403, 403, 403])
+    t.deepEqual(await statuses('shop.test', 'text'), [200, 200, 200, 200])
+    t.deepEqual(await statuses('shop.test', 'code'), [403, 200, 403, 403])
+    t.deepEqual(await statuses('blog.test'), [200, 200, 200, 200])
+  }
 })

@@ -1,11 +1,30 @@
 /** The steps after route matching, in the proxy's order, for the route tester and the review. Nothing is sent. */
-import type { Listener } from '../../../config/schema/document.ts'
+import type { Steps } from '../../../base/slices/steps.ts'
+import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
+import { effectiveDocument } from '../../../config/schema/effective.ts'
+import { derivedGuardsOf } from '../../../config/sites/derived-guards.ts'
+import type { Layer } from '../../../config/sites/policy.ts'
+import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { redirectionOf } from '../filters/redirect.ts'
 import type { Head } from '../http/message/head.ts'
 import { mappedPool } from '../maps/source.ts'
 import type { Matcher } from '../route/matcher.ts'
 import type { RespondPlan, RoutePlan } from '../route/plan.ts'
 import { predictReroute } from '../route/rerouting.ts'
+import { SiteMatcher } from '../route/site-matcher.ts'
+
+/** Undefined: the document has no sites. @param routes the plans of the listener's enabled routes */
+export function* siteMatcherOf(document: ConfigurationDocument, { name, normalizePath = 'match' }: Listener, routes: readonly RoutePlan[]): Steps<SiteMatcher | undefined> {
+  if (document.sites === undefined) return undefined
+  const derivedGuards = (yield* derivedGuardsOf(effectiveDocument(document))).byListener.get(name)
+  return new SiteMatcher({ name, routes, normalizePath, derivedGuards }, siteIndexOf(document.sites))
+}
+
+/** The path of a site that refuses the request. */
+export function predictDenial(layers: readonly Layer[]): { layer: Layer; status: number } | undefined {
+  const layer = layers.find(({ settings }) => settings.deny)
+  return layer && { layer, status: layer.settings.status ?? 403 }
+}
 
 export interface MatchedRequest {
   readonly listener: Listener

@@ -4,11 +4,14 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
+import { mostSpecific, wafOf, type Chosen, type Layer, type PolicySettings } from '../../../config/sites/policy.ts'
+import { isDenyRoute, siteGuardNames } from '../../../config/values/guards.ts'
 import { filtersByName } from '../../../features/filters.ts'
 import { buildAddressSet, inAddressSet } from '../shared/address-set.ts'
 import { isDisabled } from '../../../config/schema/effective.ts'
 import { parseAddress } from '../shared/address.ts'
 import type { ActingFilter, RouteExplanation } from './explanation.ts'
+import { layerOf } from './explain-sites.ts'
 import { keySettings } from './key-settings.ts'
 
 /** An object of the document that can have settings of filters. */
@@ -16,37 +19,36 @@ interface Owner {
   readonly scope: ActingFilter['scope']
   readonly object: { readonly name: string }
   readonly pointer: string
+  readonly layer?: Layer
 }
 
 interface Owners {
   readonly listener: Owner
   /** The request's route, if any, and then the listener. */
   readonly nearestFirst: readonly Owner[]
+  /** The sites and paths that apply, with what exceptions leave of their settings. */
+  readonly layers: readonly Owner[]
   readonly allRoutes: readonly Owner[]
   readonly poolsWithCookie: readonly Owner[]
 }
 
-/** The filters that do not follow the usual rule: one field of the filter's name, the route's replacing the listener's. */
+/** The filters that do not follow the rule of `usual`. */
 const exceptions: Readonly<Record<string, ((owners: Owners) => ActingFilter[]) | undefined>> = {
   altSvc: ({ listener }) => setOn(listener, 'http3'),
   requestId: ({ listener }) => [...setOn(listener, 'requestId'), ...setOn(listener, 'trace')],
   // A ban holds for the whole listener, whichever route has the rule.
-  ban: ({ nearestFirst, allRoutes }) => {
+  ban: ({ nearestFirst, allRoutes, layers }) => {
     const owner = [...nearestFirst, ...allRoutes].find((one) => isOn(valueOf(one, 'ban')))
-    return setOn(owner, 'ban')
+    return setOnAll([...layers, owner], 'ban')
   },
-  rateLimit: ({ nearestFirst }) => nearestFirst.flatMap((owner) => setOn(owner, 'rateLimit')),
+  deny: ({ layers }) => setOnAll(layers, 'deny').map((filter) => ({ ...filter, refuses: true })),
+  rateLimit: (owners) => setOnAll(nested(owners).reverse(), 'rateLimit'),
+  maintenance: (owners) => (takesDenyRoute(owners) ? nearest : usual)(owners, 'maintenance'),
+  waf: (owners) => chosen(owners, 'waf', wafOf),
   redirect: (owners) => [...setOn(owners.listener, 'redirectToHttps'), ...nearest(owners, 'redirect')].slice(0, 1),
   stickyCookie: ({ poolsWithCookie }) => poolsWithCookie.flatMap((pool) => setOn(pool, 'persistence')),
-  scripts: ({ nearestFirst }) =>
-    ((valueOf(nearestFirst[0]!, 'respond') as Route['respond'])?.status ?? 0) >= 400
-      ? []
-      : nearestFirst.toReversed().flatMap((owner) => setOn(owner, 'scripts')),
-  setHeaders: ({ nearestFirst }) =>
-    nearestFirst
-      .toReversed()
-      .flatMap((owner) => setOn(owner, 'headers'))
-      .filter(({ settings }) => settings.length > 0),
+  scripts: (owners) => takesDenyRoute(owners) ? [] : setOnAll([owners.listener, ...owners.layers, owners.nearestFirst.at(-2)], 'scripts'),
+  setHeaders: (owners) => setOnAll(nested(owners), 'headers').filter(({ settings }) => settings.length > 0),
 } satisfies { readonly [Name in keyof typeof filtersByName]?: (owners: Owners) => ActingFilter[] }
 
 /** @param source the client's address. @param routing what `explainRoute` has found for the request */
@@ -84,29 +86,29 @@ export async function explainFilters(
   }
   const atAccept = [...accessLists, ...setOn(owners.listener, 'maxConnectionsPerSource')]
   if (routing.outcome === 'malformed' || routing.outcome === 'refused') return atAccept
-  const chain = Object.keys(filtersByName)
-    .flatMap((name) => exceptions[name]?.(owners) ?? nearest(owners, name))
-    .flatMap((filter) => withAccess(filter, route?.access ?? listener.access, source))
-    .map((filter) =>
-      filter.name === 'maintenance'
-        ? { ...filter, refuses: !contains((route?.maintenance ?? listener.maintenance)!.allow, source) }
-        : filter,
-    )
-  const reply = chain.findIndex(({ name }) => ['redirectToHttps', 'redirect', 'respond'].includes(name))
-  if (reply < 0) return [...atAccept, ...chain, ...nearest(owners, 'maxRequestBodyBytes')]
+  const chain: ActingFilter[] = []
+  for (const filter of Object.keys(filtersByName).flatMap((name) => exceptions[name]?.(owners) ?? usual(owners, name))) {
+    const layer = owners.layers.find(({ pointer }) => filter.field === `${pointer}/${filter.name}`)?.layer
+    chain.push(...(await withVerdict(document, filter, layer?.settings ?? { ...listener, ...route }, source)))
+  }
+  const reply = chain.findIndex(({ name }) => ['deny', 'redirectToHttps', 'redirect', 'respond'].includes(name))
+  if (reply < 0) return [...atAccept, ...chain, ...usual(owners, 'maxRequestBodyBytes')]
   return [...atAccept, ...chain.filter((filter, position) => position <= reply || editsLocalReply(filter))]
 }
 
-/** Adds the verdict of the lists in `access`, and leaves out the filters from which they exempt the client. */
-function withAccess(filter: ActingFilter, access: Route['access'], source: string): ActingFilter[] {
-  if (access === undefined || !isOn(access)) return [filter]
-  const { allowSources, denySources, authExempt, limitExempt } = access
+/** Adds the verdict of address lists, and leaves out a filter from which the `access` beside it exempts the client. */
+async function withVerdict(document: ConfigurationDocument, filter: ActingFilter, { access, maintenance }: Pick<Route, 'access' | 'maintenance'>, source: string): Promise<ActingFilter[]> {
   const { name, scope } = filter
+  if (name === 'maintenance') return [{ ...filter, refuses: !contains(maintenance!.allow, source) }]
+  if (access === undefined || !isOn(access)) return [filter]
+  const { allowSources, denySources, allowLists = [], denyLists = [], authExempt, limitExempt } = access
   if (name === 'auth' && contains(authExempt, source)) return []
-  if (name === 'rateLimit' && scope === 'route' && contains(limitExempt, source)) return []
-  if (name !== 'access' || allowSources.length + denySources.length === 0) return [filter]
-  const refuses = contains(denySources, source) || (allowSources.length > 0 && !contains(allowSources, source))
-  return [{ ...filter, refuses }]
+  if (name === 'rateLimit' && scope !== 'listener' && contains(limitExempt, source)) return []
+  const allowsAll = allowSources.length + allowLists.length === 0
+  if (name !== 'access' || (allowsAll && denySources.length + denyLists.length === 0)) return [filter]
+  const isDenied = contains(denySources, source) || (await isListed(document, denyLists, source))
+  const isAllowed = allowsAll || contains(allowSources, source) || (await isListed(document, allowLists, source))
+  return [{ ...filter, refuses: isDenied || !isAllowed }]
 }
 
 function contains(prefixes: readonly string[], address: string): boolean {
@@ -119,7 +121,8 @@ const editsLocalReply = ({ name, settings }: ActingFilter): boolean =>
   name === 'cors' || settings.some((setting) => setting.name === 'setResponse')
 
 function ownersOf(document: ConfigurationDocument, object: Listener, routing: RouteExplanation): Owners {
-  const listener: Owner = { scope: 'listener', object, pointer: `/listeners/${document.listeners.indexOf(object)}` }
+  const index = document.listeners.findIndex(({ name }) => name === object.name)
+  const listener: Owner = { scope: 'listener', object, pointer: `/listeners/${index}` }
   const allRoutes = object.routes
     .map((route: Route, i): Owner => ({ scope: 'route', object: route, pointer: `${listener.pointer}/routes/${i}` }))
     .filter((_, i) => !isDisabled(object.routes[i]!))
@@ -129,13 +132,42 @@ function ownersOf(document: ConfigurationDocument, object: Listener, routing: Ro
       : [],
   )
   const nearestFirst = [...allRoutes.filter((route) => route.object.name === routing.route), listener]
-  return { listener, nearestFirst, allRoutes, poolsWithCookie }
+  const layers = (routing.sites ?? []).flatMap((applied): Owner[] => {
+    const { site, path, field: pointer } = applied
+    const layer = layerOf(document, applied)
+    const [scope, name] = path === '' ? (['site', site] as const) : (['path', `${site} ${path}`] as const)
+    return layer === undefined ? [] : [{ scope, object: { ...layer.settings, name }, pointer, layer }]
+  })
+  return { listener, nearestFirst, layers, allRoutes, poolsWithCookie }
 }
 
 const valueOf = ({ object }: Owner, name: string): unknown => (object as Record<string, unknown>)[name]
 
 const isOn = (value: unknown): boolean =>
   Array.isArray(value) ? value.length > 0 : Boolean(value) && (value as { enabled?: boolean }).enabled !== false
+
+const takesDenyRoute = ({ nearestFirst }: Owners): boolean => isDenyRoute(nearestFirst.at(-2)?.object as Route | undefined)
+
+/** The listener, sites, the route, paths. */
+const nested = ({ nearestFirst, layers }: Owners): Owner[] =>
+  ['listener', 'site', 'route', 'path'].flatMap((one) => [...nearestFirst, ...layers].filter(({ scope }) => scope === one))
+
+/** A route's field replaces the listener's. Sites add their guards, and of other filters the most specific one runs. */
+function usual(owners: Owners, name: string): ActingFilter[] {
+  if ((siteGuardNames as readonly string[]).includes(name)) return [...setOnAll(owners.layers, name), ...nearest(owners, name)]
+  return chosen(owners, name, (...all) => mostSpecific(name as keyof PolicySettings, ...all))
+}
+
+type Choice = (listener: object, route: object | undefined, layers: Layer[]) => Chosen<keyof PolicySettings> | undefined
+
+function chosen({ listener, nearestFirst, layers }: Owners, name: string, choose: Choice): ActingFilter[] {
+  const choice = choose(listener.object, nearestFirst.at(-2)?.object, layers.map(({ layer }) => layer!))
+  if (choice === undefined) return []
+  const owner = [...nearestFirst, ...layers].find(({ layer, scope }) => (layer ?? scope) === choice.owner)!
+  return setOn({ ...owner, object: { name: owner.object.name, [name]: choice.settings } }, name)
+}
+
+const setOnAll = (owners: readonly (Owner | undefined)[], name: string): ActingFilter[] => owners.flatMap((owner) => setOn(owner, name))
 
 function nearest({ nearestFirst }: Owners, name: string): ActingFilter[] {
   const owner = nearestFirst.find((one) => valueOf(one, name) !== undefined)

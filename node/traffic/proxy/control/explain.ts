@@ -3,7 +3,9 @@ import { setImmediate } from 'node:timers/promises'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
-import { predictAction, predictPools } from './dry-run.ts'
+import { predictAction, predictDenial, predictPools, siteMatcherOf } from './dry-run.ts'
+import { describeLayer } from './explain-sites.ts'
+import type { Policy } from '../route/policy.ts'
 import { type RouteExplanation, type RouteQuestion, type RouteRuleKind, routeRuleKinds } from './explanation.ts'
 import { ascii } from '../http/message/bytes.ts'
 import { Head } from '../http/message/head.ts'
@@ -80,6 +82,7 @@ function* explainHead(
   question: RouteQuestion,
   head: Head,
   reroutes: number,
+  earlier?: Policy,
 ): Generator<void, RouteExplanation> {
   const { buffer } = head
   const maps = mapSourceOf(mapSetOf(document.maps))
@@ -104,6 +107,7 @@ function* explainHead(
       fails: requestRuleKinds.filter((kind) => !takes(only(plan, kind))),
     })
   }
+  const sites = yield* siteMatcherOf(document, listener, plans)
   const matcher = new Matcher(
     { routes: plans, normalizePath, ...listenerDefaultsOf(listener, poolIndex) },
     ascii,
@@ -112,7 +116,8 @@ function* explainHead(
   matcher.scope.maps = maps
   matcher.poolHealth = poolHealth
   const index = matcher.match(head, buffer, client.address, client)
-  if (index === refusedPath) return { ...nothing, outcome: 'refused', routes }
+  const policy = index === refusedPath ? 'bad-request' : sites?.match(head, matcher, index, client, earlier)
+  if (policy === 'bad-request') return { ...nothing, outcome: 'refused', routes }
   const scope = matcher.scopeOf(head, client, index)
   const common = {
     ...nothing,
@@ -120,7 +125,10 @@ function* explainHead(
     route: index === noRoute ? '' : plans[index]!.name,
     status: 0,
     routes,
+    ...(policy && { sites: policy.layers.map((layer) => describeLayer(document, layer)) }),
   }
+  const denial = policy && predictDenial(policy.layers)
+  if (denial !== undefined) return { ...common, action: 'respond', status: denial.status }
   const plan = plans[index]
   const step = predictAction({ listener, plan, matcher, head, secure, reroutes })
   if (step.kind === 'redirect') {
@@ -133,7 +141,7 @@ function* explainHead(
     const next = step.head
     const target = next.buffer.toString('latin1', next.targetStart, next.targetEnd)
     const host = next.buffer.toString('latin1', next.hostStart, next.hostEnd)
-    return yield* explainHead(document, listener, { ...question, target, host }, next, reroutes + 1)
+    return yield* explainHead(document, listener, { ...question, target, host }, next, reroutes + 1, policy)
   }
   const rewrite = plan?.rewrite
   const rewrites = rewrite !== undefined && rewritesTarget(rewrite)

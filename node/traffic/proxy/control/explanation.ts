@@ -66,12 +66,25 @@ export interface RouteExplanation {
     readonly matches: boolean
     readonly fails: readonly RouteRuleKind[]
   }[]
+  /** Left out: no site applies. */
+  readonly sites?: readonly AppliedLayer[]
+}
+
+/** A site, or a path of one, that applies to a request. The API's schema describes the fields. */
+export interface AppliedLayer {
+  readonly site: string
+  readonly path: string
+  readonly field: string
+  readonly unknownHost: boolean
+  readonly exact: boolean
+  readonly applied: readonly string[]
+  readonly excepted: readonly string[]
 }
 
 /** A filter, limit or access list that a request passes. The API's schema describes the fields. */
 export interface ActingFilter {
   readonly name: string
-  readonly scope: 'listener' | 'route' | 'pool'
+  readonly scope: 'listener' | 'route' | 'pool' | 'site' | 'path'
   readonly owner: string
   readonly field: string
   readonly settings: readonly { readonly name: string; readonly value: string }[]

@@ -17,6 +17,7 @@ import { fieldsOf } from '../../draft/model/lines.ts'
 import { Slot } from '../../features/Slot.tsx'
 import { shareOf } from './RouteDetails.tsx'
 import { RouteTestFilters } from './RouteTestFilters.tsx'
+import { RouteTestSites } from './RouteTestSites.tsx'
 import { defaultPageSize } from '../../display/paging.ts'
 import { Form, LiteralInput } from '../../display/Form.tsx'
 import { Fact, PageLink } from '../../display/Text.tsx'
@@ -187,12 +188,13 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
         ),
     },
   ]
+  const denied = view.action === 'respond' && view.sites?.find(({ applied }) => applied.includes('deny'))
   const bad = view.outcome === 'none' || view.outcome === 'refused' || view.outcome === 'malformed'
   return (
     <div role="status" data-testid="route-test-answer" data-outcome={view.outcome}>
-      {view.filters.some(({ refuses }) => refuses === true) && (
+      {(denied || view.filters.some(({ refuses }) => refuses === true)) && (
         <Text mt="sm">
-          <Status kind="bad">{t('requests:tester.denied')}</Status>
+          <Status kind="bad">{denied ? t('requests:tester.pathDenied', { site: denied.site, path: denied.path }) : t('requests:tester.denied')}</Status>
         </Text>
       )}
       <dl className="h-facts" style={{ margin: '14px 0' }}>
@@ -244,6 +246,7 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
           </Fact>
         )}
       </dl>
+      {view.sites !== undefined && <RouteTestSites sites={view.sites} />}
       <RouteTestFilters filters={view.filters} />
       {view.routes.length > 0 && !redirects && view.outcome !== 'refused' && (
         <DataTable

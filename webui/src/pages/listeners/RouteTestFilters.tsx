@@ -8,19 +8,24 @@ import { useFeatureText } from '../../features/installed.ts'
 import { filterForms } from './filters/forms.ts'
 import '../../words/requests.ts'
 
+export function useFilterTitle(): (name: string, scope: string) => string {
+  const text = useFeatureText()
+  return (name, scope) => {
+    const form = filterForms().find((one) => one.name === name)
+    const key = name === 'deny' && scope === 'path' ? 'deniedPath' : name
+    return text(form === undefined ? `requests:tester.names.${key}` : `${form.texts}.title`, { defaultValue: name })
+  }
+}
+
 export function RouteTestFilters({ filters }: Pick<RouteTestView, 'filters'>) {
   const { t } = useTranslation(['console', 'requests'])
-  const text = useFeatureText()
+  const titleOf = useFilterTitle()
   if (filters.length === 0)
     return (
       <Text c="dimmed" mb="sm">
         {t('requests:tester.none')}
       </Text>
     )
-  const titleOf = (name: string): string => {
-    const form = filterForms().find((one) => one.name === name)
-    return text(form === undefined ? `requests:tester.names.${name}` : `${form.texts}.title`, { defaultValue: name })
-  }
   return (
     <div style={{ marginBottom: 14 }}>
       <DataTable
@@ -31,7 +36,7 @@ export function RouteTestFilters({ filters }: Pick<RouteTestView, 'filters'>) {
         pageSize={filters.length}
         columns={[
           { title: t('route.order'), width: 52, cell: (_filter, at) => at + 1 },
-          { title: t('requests:tester.filter'), width: '28%', cell: ({ name }) => titleOf(name) },
+          { title: t('requests:tester.filter'), width: '28%', cell: ({ name, scope }) => titleOf(name, scope) },
           { title: t('requests:tester.setOn'), cell: ({ scope, owner }) => `${t(`requests:${scope}`)} ${owner}` },
           {
             title: t('requests:tester.settings'),
