@@ -4,7 +4,7 @@ import type { ConfigurationDocument, Listener, Problem, Route } from '../../../c
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { layersOf, wafOf } from '../../../config/sites/policy.ts'
-import { aliasesOf, coveringRoutes, isHttp, listenersOf, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
+import { aliasesOf, coveringRoutes, entryOf, listenersOf, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
@@ -12,7 +12,7 @@ import { ascii } from '../../../traffic/proxy/http/message/bytes.ts'
 import { SiteMatcher } from '../../../traffic/proxy/route/site-matcher.ts'
 import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
-import { hasWafException, wafsOfSite, type WafSettings } from '../site-settings.ts'
+import { hasWafException, type WafSettings } from '../site-settings.ts'
 import { routeKey } from './evidence.ts'
 import { covers } from './merge.ts'
 
@@ -33,7 +33,7 @@ export interface Site {
   readonly host: string | undefined
   /** All its names. */
   readonly hosts: readonly string[]
-  /** Its entry in `sites`, which no other site shares. */
+  /** Its entry in `sites`, unless that covers other sites too. */
   readonly policy: SitePolicy | undefined
   readonly parts: readonly Part[]
   /** That of its last and most general route that has one. Undefined: only `paths` have a WAF. */
@@ -79,13 +79,14 @@ function siteOfListener({ listeners }: ConfigurationDocument, name: string): Sit
 
 function siteOfHost(document: ConfigurationDocument, host: string): Site | Problem {
   const index = siteIndexOf(document.sites)
-  const listeners = servingListeners(document, host)
-  if (listeners.length === 0) return problemAt('/host', wafMessages.noSite({ host }))
-  const found = listeners.flatMap((listener) => partsOn(document, listener, host))
+  if (listenersOf(document, host).length === 0) return problemAt('/host', wafMessages.noSite({ host }))
+  const hosts = [...new Set([...aliasesOf(document, host), host])]
+  const ofHosts = [host, ...hosts.filter((name) => name !== host)].flatMap((name) =>
+    listenersOf(document, name).flatMap((listener) => partsOn(document, listener, name)),
+  )
+  const found = [...Map.groupBy(ofHosts, placeOf).values()].map(([first]) => first!)
   if (found.every(({ all }) => all.length === 0)) return problemAt('/host', wafMessages.notEnabled({ name: host }))
-  const aliases = [...new Set([...aliasesOf(document, host), host])]
-  const policy = ownPolicy(document, host, aliases)
-  const hosts = [...new Set([...aliases, ...(policy?.hosts.map((one) => one.toLowerCase()) ?? [])])]
+  const policy = coversOtherSites(document, hosts) ? undefined : entryOf(document, host)
   const parts = found.filter(({ route, all }) => all.length > 0 || route?.waf === undefined)
   const hasOptOut =
     found.some(({ route, waf }) => waf === undefined && route?.waf !== undefined) ||
@@ -93,26 +94,12 @@ function siteOfHost(document: ConfigurationDocument, host: string): Site | Probl
   return { host, hosts, policy, parts, waf: parts.findLast(({ waf }) => waf)?.waf, hasOptOut }
 }
 
-/** A name that only `sites` has is served by wildcard routes, or else by default pools. */
-function servingListeners(document: ConfigurationDocument, host: string): Listener[] {
-  const index = siteIndexOf(document.sites)
-  const named = listenersOf(document, host)
-  if (named.length > 0 || !index.byHost.has(host)) return named
-  const byWildcard = new Set(routeHostsCovering(host).flatMap((name) => listenersOf(document, name)))
-  if (byWildcard.size > 0) return [...byWildcard]
-  return document.listeners.filter((one) => isHttp(one) && index.covering(host, one.name).length > 0)
-}
-
-function ownPolicy(document: ConfigurationDocument, host: string, aliases: readonly string[]): SitePolicy | undefined {
-  const isOtherSite = (name: string): boolean =>
-    !aliases.includes(name) &&
-    listenersOf(document, name).some((listener) => reachedRoutes(listener, name).some(isServing))
-  const own = (siteIndexOf(document.sites).byHost.get(host) ?? []).filter(({ hosts }) => {
-    const names = hosts.map((one) => one.toLowerCase())
-    const covered = siteNames(document).filter((name) => routeHostsCovering(name).some((one) => names.includes(one)))
-    return aliases.every((one) => names.includes(one)) && !covered.some(isOtherSite)
-  })
-  return own.find((one) => wafsOfSite(one).length > 0) ?? own.find(({ listeners }) => listeners === undefined)
+/** Whether another site lies below a wildcard of `hosts`, and so would get their policy. */
+export function coversOtherSites(document: ConfigurationDocument, hosts: readonly string[]): boolean {
+  if (!hosts.some((host) => host.startsWith('*'))) return false
+  return [...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()].some(
+    (name) => !hosts.includes(name) && routeHostsCovering(name).some((one) => hosts.includes(one)),
+  )
 }
 
 function partsOn({ sites }: ConfigurationDocument, listener: Listener, host: string): Part[] {

@@ -59,10 +59,10 @@ test('a WAF on a site or path is switched in place, and keeps its exceptions', a
   t.deepEqual(['/', '/hook', '/Hook'].map(siteOf), ['shop', undefined, 'shop'])
 })
 
-test('sites that share an entry or lie below a wildcard keep their mode', async (t) => {
+test('all names of an entry switch, but sites below a wildcard keep their mode', async (t) => {
   const routes = [route('shop'), route('blog'), route('rest', { hosts: ['*.test'] })]
-  for (const [mode, ...hosts] of [['block', 'shop.test', 'blog.test'], ['block 1', '*.test']])
-    t.deepEqual(await modes(blocked({ routes }, { sites: [shop({ hosts, waf })] }), 'shop.test/', 'blog.test/'), [mode, 'detect'])
+  for (const [mode, ...hosts] of [['block 1', 'shop.test', 'blog.test'], ['detect', '*.test']])
+    t.deepEqual(await modes(blocked({ routes }, { sites: [shop({ hosts, waf })] }), 'shop.test/', 'blog.test/'), ['block 1', mode])
   t.deepEqual(await modes(blocked({ routes, waf }, { host: '*.test' }), 'a.test/', 'blog.test/'), ['block', 'detect'])
 })
 

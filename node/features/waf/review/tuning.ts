@@ -1,7 +1,6 @@
 /** Applies the result of a review to its site, and to no other. */
 import type { ConfigurationDocument, Listener, Problem, Route } from '../../../config/schema/document.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
-import { siteNames } from '../../../config/sites/reach.ts'
 import { nameLike } from '../../../config/sites/route-hosts.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
@@ -11,7 +10,7 @@ import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
 import { hasWafException, withSiteWafs, type WafSettings } from '../site-settings.ts'
 import { covers } from './merge.ts'
-import { exclusionsOf, exclusionsOfPart, findSite, hostsOf, isBlocking, placeOf, problemAt, type Part, type Site } from './site.ts'
+import { coversOtherSites, exclusionsOf, exclusionsOfPart, findSite, hostsOf, isBlocking, placeOf, problemAt, type Part, type Site } from './site.ts'
 
 /** The command level of `sites`. */
 const policyLevel = 9
@@ -56,11 +55,7 @@ function newPolicy({ sites }: ConfigurationDocument, { hosts }: Site): SitePolic
 /** Settings for the whole site that change only its mode. Undefined: there are none, or other sites would get them. */
 function commonSettings(document: ConfigurationDocument, site: Site): WafSettings | undefined {
   const { hosts, parts } = site
-  const isNested = (name: string): boolean => !hosts.includes(name) && hosts.some((one) => routeHostCovers(one, name))
-  const names = [...siteNames(document), ...siteIndexOf(document.sites).byHost.keys()]
-  if (site.hasOptOut || site.waf === undefined || names.some(isNested)) return undefined
-  // A host can be in only one entry.
-  if (site.policy === undefined && hosts.some((host) => siteIndexOf(document.sites).byHost.has(host))) return undefined
+  if (site.hasOptOut || site.waf === undefined || coversOtherSites(document, hosts)) return undefined
   const [inherited, ...others] = parts.flatMap(({ route, waf }): WafSettings[] => {
     if (waf === undefined || isEnabled(route?.waf)) return []
     const isOwn = ({ host }: WafExclusion): boolean =>
@@ -99,7 +94,7 @@ function changeOf(part: Part, site: Site, { exclusions, block }: Tuning): RouteC
   const added = switches || part.all.length > 0 ? missingFrom(exclusionsOfPart(part, site), exclusions) : []
   if (!switches && added.length === 0) return { waf, added }
   const listed = hostsOf(part.route)
-  if (site.host === undefined || listed.includes(site.host)) {
+  if (site.host === undefined || listed.some((one) => site.hosts.includes(one))) {
     const host = listed.find((one) => !site.hosts.includes(one))
     return host === undefined ? { waf, added } : problemAt('/host', wafMessages.sharedRoute({ route: part.route!.name, host }))
   }
