@@ -96,7 +96,7 @@ const rules = [
       path: '^(node|consensus|vip|cluster-tests)/',
       pathNot: [
         apiTypes,
-        '^node/config/(field-metadata|change/three-way|templates/\\w+|values/compare|values/fields)\\.ts$',
+        '^node/config/(field-metadata|change/three-way|templates/\\w+|values/(compare|fields|host-patterns))\\.ts$',
         consoleCode,
       ],
     },

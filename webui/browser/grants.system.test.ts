@@ -103,7 +103,8 @@ withBrowser('among many sites, a team switches maintenance and shifts the canary
     await submit('site-apply')
     await page.getByTestId('site-maintenance').getByText('End maintenance').waitFor()
     await screenshot(page, 'granted-site')
-    const { maintenance, pools } = fixture.current.document.listeners[0]!.routes[219]!
+    const { maintenance } = fixture.current.document.sites![0]!
+    const { pools } = fixture.current.document.listeners[0]!.routes[219]!
     t.deepEqual([maintenance !== undefined, pools![1]!.weight], [true, 0])
     await page.goto('/sites/site-218.example.test')
     t.true(await page.getByTestId('site-maintenance').isDisabled())

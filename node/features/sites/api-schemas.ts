@@ -286,3 +286,5 @@ export type RemovalPart = Shape<typeof RemovalPart>
 
 export const RemovalPreview = Type.Object({ ...EditPreview.properties, parts: List(RemovalPart) })
 export type RemovalPreview = Shape<typeof RemovalPreview>
+
+export type { Exposure } from './api-exposure-schemas.ts'

@@ -18,7 +18,7 @@ export function ChangeList({ changes }: { readonly changes: readonly Change[] })
         <li key={`${change.path} ${change.kind}`} className={`h-change-${change.kind}`}>
           <span className="h-change-kind">{t(`changes.${change.kind}`)}</span>
           <div>
-            <code className="h-change-path">{change.path}</code>
+            <code className="h-change-path">{change.path.replace(/\/?~1/g, '/').replaceAll('~0', '~')}</code>
             {change.kind === 'changed' && isPlain(change.before) && isPlain(change.after) ? (
               <span className="h-change-values">
                 <del>{short(change.before)}</del> → <ins>{short(change.after)}</ins>

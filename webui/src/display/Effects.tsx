@@ -1,4 +1,4 @@
-/** What a change does to open connections and recent requests, and what the node could not assess. */
+/** What a change does to guards, open connections and recent requests, and what the node could not assess. */
 import { useTranslation } from 'react-i18next'
 import { Text } from '@mantine/core'
 import type { Effect, ValidateResult } from '../../../node/api/contract/types.ts'
@@ -6,8 +6,9 @@ import { localize } from '../words/localize.ts'
 import { Status } from './Status.tsx'
 import { Hint } from './Text.tsx'
 
-const shown = 12
-const notable = new Set<Effect['kind']>(['not-assessed', 'requests-admitted', 'route-shadowed'])
+/** These come first, and none of them is left out. */
+const opensAccess = new Set<Effect['kind']>(['guard-removed', 'guard-bypassed'])
+const notable = new Set<Effect['kind']>(['not-assessed', 'requests-admitted', 'route-shadowed', 'access-widened', 'unknown-hosts-guarded'])
 
 export function EffectList({
   effects,
@@ -23,14 +24,15 @@ export function EffectList({
       {effects.length === 0 && (
         <Status kind="ok">{t(replay === undefined ? 'effect.none' : 'effect.noneReplayed')}</Status>
       )}
-      <Rows effects={effects.filter(({ kind }) => kind !== 'not-assessed')} />
+      <Rows effects={effects.filter(({ kind }) => opensAccess.has(kind))} shown={Infinity} />
+      <Rows effects={effects.filter(({ kind }) => kind !== 'not-assessed' && !opensAccess.has(kind))} />
       <Rows effects={effects.filter(({ kind }) => kind === 'not-assessed')} />
       {replay !== undefined && <Hint>{localize(replay.text, replay.textCoded)}</Hint>}
     </section>
   )
 }
 
-function Rows({ effects }: { readonly effects: readonly Effect[] }) {
+function Rows({ effects, shown = 12 }: { readonly effects: readonly Effect[]; readonly shown?: number }) {
   const { t } = useTranslation()
   if (effects.length === 0) return null
   return (

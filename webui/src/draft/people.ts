@@ -15,7 +15,7 @@ export function partsOf(differences: readonly Difference[]): string[] {
   const parts = differences.map(({ path }) =>
     path
       .split('/')
-      .slice(0, /^(pools|listeners|vips|accessLists)\//.test(path) ? 2 : 1)
+      .slice(0, /^(pools|listeners|vips|accessLists|sites)\//.test(path) ? 2 : 1)
       .join('/'),
   )
   return [...new Set(parts)].slice(0, maxParts)

@@ -3,6 +3,7 @@ import type { ComponentType, ReactNode } from 'react'
 import type { Icon } from '@tabler/icons-react'
 import type { ConfigurationDocument, Listener, Pool, RouteTestView } from '../../../node/api/contract/types.ts'
 import type { Labels, Language } from '../words/words.ts'
+import type { SitePart } from '../draft/model/sites.ts'
 
 export interface ConsoleFeature {
   /** Its catalogs, in the namespace that is named after the feature. They load with its first page or slot. */
@@ -71,8 +72,8 @@ interface FeaturePage {
 export interface Topic {
   readonly label: readonly [en: string, ko: string]
   /**
-   * `PAGE#SECTION/SUBSECTION`, with the `testId` of each section. In the page, `:pool` and `:listener` stand for any such
-   * object, and `:http`, `:https` and `:tcp` for a listener whose protocol begins with that word.
+   * `PAGE#SECTION/SUBSECTION`, with the `testId` of each section. In the page, `:pool`, `:listener` and `:site` stand for
+   * any such object, and `:http`, `:https` and `:tcp` for a listener whose protocol begins with that word.
    */
   readonly href: string
   readonly terms: string
@@ -101,7 +102,7 @@ export interface Slots {
   /** On the Listeners page, above and below the shared filter settings. */
   readonly filterResources: ComponentType<{ readonly document: ConfigurationDocument }>
   readonly listeners: ComponentType<{ readonly document: ConfigurationDocument }>
-  /** Below the edge filters of a listener or a route. */
+  /** Below the edge filters of a listener, a route, a site or a site's path. */
   readonly afterFilters: ComponentType<FilterOwner>
   /** Above the route tester's result. */
   readonly routeTest: ComponentType<TestedRequest>
@@ -146,7 +147,7 @@ export interface ListenerPart {
 }
 
 export interface FilterOwner {
-  readonly owner: Listener | Listener['routes'][number]
+  readonly owner: Listener | Listener['routes'][number] | SitePart
   readonly pointer: string
   /** Undefined removes the field. */
   readonly onChange: (field: string, value: unknown) => void
@@ -171,8 +172,6 @@ export interface FilterForms {
   readonly actions?: readonly string[]
   /** Its other fields of a listener or route, which it shows in the slot `afterFilters`. */
   readonly fields?: readonly string[]
-  /** By filter: a list of a route that adds to the filter's settings. A site's page shows it with them. */
-  readonly routeLists?: Readonly<Record<string, string>>
   /** For lists whose entries have too many fields for columns: those to show for an entry, in a grid. */
   readonly entryFields?: (entry: Readonly<Record<string, unknown>>) => readonly string[]
   /** Its conditions in the `match` of a route. */

@@ -93,6 +93,10 @@ const ownersShown = 2
 
 /** The names of the objects whose page has the topic. */
 function ownersOf(placeholder: string, { listeners, pools }: ConfigurationDocument): string[] {
+  if (placeholder === 'site') {
+    const routes = listeners.flatMap((listener) => (listener.protocol.startsWith('http') ? listener.routes : []))
+    return [...new Set(routes.flatMap(({ hosts }) => hosts))]
+  }
   const owners =
     placeholder === 'pool'
       ? pools

@@ -4,7 +4,7 @@ import type { ConsoleFeature } from '../../../../webui/src/features/feature.ts'
 export const access: ConsoleFeature = {
   words: { en: () => import('./en.ts'), ko: () => import('./ko.ts') },
   serverKo: () => [import('../messages/ko.ts')],
-  slots: { forms: async () => ({ filters: { access: { order: 25, main: ['allowSources', 'denySources'] } } }) },
+  slots: { forms: async () => (await import('./forms.tsx')).forms },
   topics: [
     {
       label: ['Client restrictions', '클라이언트 제한'],

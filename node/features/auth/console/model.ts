@@ -3,6 +3,7 @@ import type { ConfigurationDocument, Listener } from '../../../api/contract/type
 import { blankAt, isOn, unlessBlank, type Settings } from '../../../../webui/src/draft/model/filters.ts'
 import { metadataAt, withDefaults } from '../../../../webui/src/draft/model/metadata.ts'
 import { freeName, withOptional } from '../../../../webui/src/draft/model/operations.ts'
+import { changeSiteParts, siteUsers } from '../../../../webui/src/draft/model/sites.ts'
 
 type Filters = Pick<Listener, 'auth'>
 type Providers = NonNullable<ConfigurationDocument['authProviders']>
@@ -50,16 +51,16 @@ export function renameProvider(
   const rename = <Owner extends Filters>(owner: Owner): Owner =>
     owner.auth?.provider === name ? { ...owner, auth: { ...owner.auth, provider: next } } : owner
   return {
-    ...withProviders(document, type, (list) => list.with(at, { ...provider, name: next })),
+    ...withProviders(changeSiteParts(document, rename), type, (list) => list.with(at, { ...provider, name: next })),
     listeners: document.listeners.map((listener) => ({ ...rename(listener), routes: listener.routes.map(rename) })),
   }
 }
 
-/** The listeners (`web`) and routes (`web/api`) that authenticate with the provider. */
-export function usersOfProvider({ listeners }: ConfigurationDocument, name: string): string[] {
+/** The listeners (`web`), routes (`web/api`) and sites that authenticate with the provider. */
+export function usersOfProvider(document: ConfigurationDocument, name: string): string[] {
   const uses = ({ auth }: Filters): boolean => isOn(auth) && auth?.provider === name
-  return listeners.flatMap((listener) => [
+  return document.listeners.flatMap((listener) => [
     ...(uses(listener) ? [listener.name] : []),
     ...listener.routes.filter(uses).map((route) => `${listener.name}/${route.name}`),
-  ])
+  ]).concat(siteUsers(document, uses))
 }

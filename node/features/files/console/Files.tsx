@@ -15,6 +15,7 @@ import { useFeatureText } from '../../../../webui/src/features/installed.ts'
 import { RemoveFile, UploadFile } from './FileDialogs.tsx'
 import { fileKinds, listOf } from './kinds.ts'
 import { Loaded, placeOf, usePolled, useSize } from '../../../../webui/src/pages/edge/parts.tsx'
+import { policyHref } from '../../../../webui/src/draft/model/sites.ts'
 
 export function Files() {
   const query = usePolled<FilesView>('/files')
@@ -105,14 +106,17 @@ export function Files() {
 /** `fields`: JSON pointers into the applied configuration. */
 function Users({ fields }: { readonly fields: readonly string[] }) {
   const { t } = useTranslation('files')
-  const listeners = useConfig().data?.document.listeners ?? []
+  const { listeners = [], sites = [] } = useConfig().data?.document ?? {}
   if (fields.length === 0) return <span className="h-dim">{t('unused')}</span>
   return fields.map((field) => {
-    const [, section, key, part, routeIndex] = field.split('/')
+    const [, section, key, part, index] = field.split('/')
+    const site = section === 'sites' ? sites[Number(key)] : undefined
+    if (site !== undefined)
+      return (<div key={field}><PageLink href={policyHref(site)} inherit>sites/{site.name}{part === 'paths' && site.paths?.[Number(index)]?.path}</PageLink></div>)
     const listener = section === 'listeners' ? listeners[Number(key)] : undefined
     if (listener === undefined)
       return <div key={field}>{key === 'country' || key === 'asn' ? t(`lookups.${key}`) : field}</div>
-    const route = part === 'routes' ? listener.routes[Number(routeIndex)]?.name : undefined
+    const route = part === 'routes' ? listener.routes[Number(index)]?.name : undefined
     return (
       <div key={field}>
         <PageLink href={`/listeners/${listener.name}`} inherit>

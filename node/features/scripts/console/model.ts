@@ -1,6 +1,7 @@
 /** Edits of scripts in the draft, and the places that use a script. Pure. */
 import type { ConfigurationDocument, Listener } from '../../../api/contract/types.ts'
 import { withOptional } from '../../../../webui/src/draft/model/operations.ts'
+import { changeSiteParts, siteUsers } from '../../../../webui/src/draft/model/sites.ts'
 
 type Script = NonNullable<ConfigurationDocument['scripts']>[number]
 
@@ -20,13 +21,14 @@ export const usesScript = (listener: Listener, name: string): boolean =>
 
 const maxUsersShown = 5
 
-/** The first listeners and routes that run the script, as text; empty: none. */
-export function usersOf({ listeners }: ConfigurationDocument, name: string): string {
-  const users = listeners.flatMap((listener) =>
+/** The first listeners, routes and sites that run the script, as text; empty: none. */
+export function usersOf(document: ConfigurationDocument, name: string): string {
+  const users = document.listeners.flatMap((listener) =>
     [listener, ...listener.routes]
       .filter(({ scripts }) => scripts?.includes(name) === true)
       .map((owner) => (owner === listener ? listener.name : `${listener.name}/${owner.name}`)),
   )
+  users.push(...siteUsers(document, ({ scripts }) => scripts?.includes(name) === true))
   const more = users.length - maxUsersShown
   return users.slice(0, maxUsersShown).join(', ') + (more > 0 ? ` (+${more})` : '')
 }
@@ -39,5 +41,5 @@ export function renameScript(document: ConfigurationDocument, from: string, to: 
   const listeners = document.listeners.map((listener) =>
     usesScript(listener, from) ? { ...renamed(listener), routes: listener.routes.map(renamed) } : listener,
   )
-  return changeScript({ ...document, listeners }, from, { name: to })
+  return changeScript(changeSiteParts({ ...document, listeners }, renamed), from, { name: to })
 }

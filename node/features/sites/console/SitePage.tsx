@@ -1,16 +1,18 @@
-/** One site: what is wrong and what can be done, then its members, routes, traffic and filters. */
+/** One site: what is wrong and what can be done, then its members, routes, access rules, exposure, traffic and filters. */
 import { useMemo } from 'react'
 import { useTranslation } from 'react-i18next'
 import { Button } from '@mantine/core'
-import { Link, useParams } from 'wouter'
+import { Link, useParams, useSearch } from 'wouter'
 import { EmptyState, FailureNote, PageHead, Panel, Waiting } from '../../../../webui/src/display/Panel.tsx'
-import { Callout } from '../../../../webui/src/display/Status.tsx'
 import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { Slot } from '../../../../webui/src/features/Slot.tsx'
-import { routesOf } from './page/model.ts'
-import { inheritedRoutes, switchedRoutes } from './page/shared-routes.ts'
+import { commonHosts, routesOf } from './page/model.ts'
+import { inheritedRoutes } from './page/shared-routes.ts'
 import { SiteCertificates } from './page/SiteCertificates.tsx'
-import { SiteFilters } from './page/SiteFilters.tsx'
+import { SiteExposure } from './page/SiteExposure.tsx'
+import { covers, policiesOf } from './policy/entry.ts'
+import { PolicyEditor } from './policy/PolicyEditor.tsx'
+import { AdoptSite } from './edit/AdoptSite.tsx'
 import { SitePools, SiteRoutes } from './page/SiteRoutes.tsx'
 import { SiteTraffic } from './page/SiteTraffic.tsx'
 import { sitePath, useSiteSettings } from './data/queries.ts'
@@ -28,6 +30,7 @@ export function SitePage() {
   const { t } = useTranslation('sites')
   // The router leaves the colons of an IPv6 address encoded.
   const host = useParams<{ name: string }>().name.toLowerCase().replaceAll('%3a', ':')
+  const wanted = new URLSearchParams(useSearch()).get('policy')
   const { document, current, failure, retry } = useEditing()
   const routes = useMemo(() => document && routesOf(document, host), [document, host])
   const applied = useMemo(() => (current === undefined ? [] : routesOf(current.document, host)), [current, host])
@@ -41,14 +44,24 @@ export function SitePage() {
   const all = [...routes, ...inherited.filter(({ id }) => !routes.some((one) => one.id === id))].sort((a, b) =>
     a.pointer.localeCompare(b.pointer, 'en', { numeric: true }),
   )
-  const uncopied = shared.filter(({ copies }) => copies === undefined)
-  const unfiltered = inheritedRoutes(document, uncopied, t('edit.defaultPool'))
-    .filter(({ route }) => (route.redirect ?? route.respond) === undefined)
-    .map(({ id }) => id)
   const isEditable = site !== undefined && routes.every(({ listener }) => listener.managedBy === undefined)
   const hasSplit = site !== undefined && site.settings.shares.length > 1
-  const others = settings?.hosts.filter((name) => name !== host) ?? []
+  const others = (settings?.hosts ?? commonHosts(routes)).filter((name) => name !== host)
   const aliases = others.slice(0, maxAliases).join(', ') + (others.length > maxAliases ? ', …' : '')
+  const hasPolicy = [document, current?.document].some((one) => one?.sites?.some((entry) => entry.name === wanted || covers(entry, host)))
+  const status = current !== undefined && (
+    <>
+      {(isApplied || hasPolicy) && !host.startsWith('[') && <SiteExposure host={host} revision={current.revision} />}
+      {isApplied && (
+        <>
+          <SiteCertificates path={sitePath(host)} />
+          <SiteTest host={host} />
+          <Slot name="site" host={host} />
+          <SiteTraffic path={sitePath(host)} routes={applied} policies={policiesOf(current.document, host, applied)} />
+        </>
+      )}
+    </>
+  )
   return (
     <div key={host}>
       <PageHead
@@ -72,32 +85,21 @@ export function SitePage() {
           <ShareTable shares={site.settings.shares} />
         </Panel>
       )}
-      {routes.length === 0 ? (
+      {routes.length === 0 && (isApplied || !hasPolicy) && (
         <Panel>
           <EmptyState title={t(isApplied ? 'page.removed' : 'page.unknown')} next={t('page.unknownNext')} />
         </Panel>
-      ) : (
+      )}
+      {routes.length > 0 && (
         <>
           <SitePools routes={all} />
           <SiteRoutes routes={all} />
         </>
       )}
-      {isApplied && (
-        <>
-          <SiteCertificates path={sitePath(host)} />
-          <SiteTest host={host} />
-          <Slot name="site" host={host} />
-          <SiteTraffic path={sitePath(host)} routes={applied} />
-        </>
-      )}
-      {unfiltered.length > 0 && (
-        <Callout kind="info" mb="sm">
-          {t('edit.inheritedFilters', { routes: unfiltered.join(', ') })}
-        </Callout>
-      )}
-      {routes.length > 0 && (settings !== undefined || !isApplied) && (
-        <SiteFilters routes={switchedRoutes(document, routes, shared, host)} />
-      )}
+      {site && <AdoptSite {...site} />}
+<PolicyEditor key={wanted} isShown={(routes.length > 0 || hasPolicy) && (settings !== undefined || !isApplied)} document={document} hosts={[host, ...others]} routes={all} settings={settings} wanted={wanted}>
+{status}
+</PolicyEditor>
     </div>
   )
 }

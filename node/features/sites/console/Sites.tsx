@@ -11,6 +11,7 @@ import { Publish } from './Publish.tsx'
 import { sitePath } from './data/queries.ts'
 import { SiteList } from './SiteList.tsx'
 import { SiteTest } from './SiteTest.tsx'
+import { UnroutedPolicies } from './policy/UnroutedPolicies.tsx'
 
 export function Sites() {
   const { t } = useTranslation('sites')
@@ -53,6 +54,7 @@ export function Sites() {
       <Panel flush>
         <SiteList />
       </Panel>
+      <UnroutedPolicies />
     </>
   )
 }

@@ -1,10 +1,13 @@
 /** English texts of sites. */
 import { page } from './page/en.ts'
 import { edit } from './edit/en.ts'
+import { exposure, policy } from './policy/en.ts'
 
 export const en = {
   page,
   edit,
+  policy,
+  exposure,
   filters: { maintenance: { title: 'Maintenance', note: edit.maintenanceHint } },
   fields: { maintenance: { allow: [edit.allow, edit.allowHint], body: [edit.body, edit.bodyHint] } },
   title: 'Sites',

@@ -9,7 +9,14 @@ export const sites: ConsoleFeature = {
   slots: { forms: async () => ({ filters: { maintenance: { order: 95, main: ['allow'] } } }) },
   publishHref: '/sites?publish',
   objects: async () => (await import('./palette.ts')).siteLinks(),
+  references: {
+    listeners: ({ sites = [] }) =>
+      sites.flatMap(({ listeners = [] }, s) => listeners.map((name, at) => ({ pointer: `/sites/${s}/listeners/${at}`, name }))),
+  },
   topics: [
+    { label: ['Restrict access', '접근 제한'], href: '/sites/:site#site-access', terms: 'allow block path 허용 차단 경로' },
+    { label: ['Exposure', '노출 현황'], href: '/sites/:site#site-exposure', terms: 'bypass guard 우회' },
+    { label: ['Site policy', '사이트 정책'], href: '/sites/:site#site-filters', terms: 'filters guard 필터' },
     { label: ['Publish a site', '사이트 게시'], href: '/sites?publish', terms: 'new add https 새 추가' },
     {
       label: ['Listener maintenance', '리스너 점검'],
@@ -30,7 +37,7 @@ export const sites: ConsoleFeature = {
       load: async () => (await import('./Sites.tsx')).Sites,
       detail: {
         load: async () => (await import('./SitePage.tsx')).SitePage,
-        slots: ['forms', 'site'],
+        slots: ['forms', 'site', 'afterFilters'],
         help: 'monitoring/site-page',
       },
     },

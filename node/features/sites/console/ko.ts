@@ -2,10 +2,13 @@
 import type { en } from './en.ts'
 import { page } from './page/ko.ts'
 import { edit } from './edit/ko.ts'
+import { exposure, policy } from './policy/ko.ts'
 
 export const ko: typeof en = {
   page,
   edit,
+  policy,
+  exposure,
   filters: { maintenance: { title: '점검', note: edit.maintenanceHint } },
   fields: { maintenance: { allow: [edit.allow, edit.allowHint], body: [edit.body, edit.bodyHint] } },
   title: '사이트',

@@ -4,13 +4,16 @@ import { useEditing } from '../../../../webui/src/draft/document.tsx'
 import { FoldingPanel, FoldingPart } from '../../../../webui/src/draft/Fold.tsx'
 import type { FilterOwner } from '../../../../webui/src/features/feature.ts'
 import { Rows } from '../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
+import type { Route } from '../../../api/contract/types.ts'
 
 export function SiteExclusions({ owner, pointer, onChange }: FilterOwner) {
   const { t } = useTranslation('waf')
   const listener = useEditing().document?.listeners[Number(pointer.split('/')[2])]
+  // An entry of `sites` has its exclusions in its WAF settings.
+  if (pointer.startsWith('/sites/')) return null
   const isListener = 'protocol' in owner
   const field = isListener ? 'defaultPoolWafExclusions' : 'wafExclusions'
-  const exclusions = isListener ? owner.defaultPoolWafExclusions : owner.wafExclusions
+  const exclusions = isListener ? owner.defaultPoolWafExclusions : (owner as Route).wafExclusions
   // A route with its own settings has a list there.
   const inherits = isListener ? owner.pool !== undefined : owner.waf === undefined
   const isUseful = inherits && listener?.waf !== undefined && listener.waf.enabled !== false

@@ -47,6 +47,5 @@ export const forms: FilterForms = {
   fields: ['wafExclusions', 'defaultPoolWafExclusions'],
   shared: ['wafEngine'],
   controls: { ruleSet: RuleSetField, profile: ProfileField },
-  routeLists: { waf: 'wafExclusions' },
   entryFields,
 }

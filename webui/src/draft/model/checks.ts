@@ -204,6 +204,14 @@ function checkRelations(document: ConfigurationDocument): Finding[] {
 
   for (const { pointer, name } of featureReferences(document, 'pools')) poolReference(pointer, name || undefined)
 
+  names('/sites', document.sites ?? [])
+  document.sites?.forEach(({ hosts, paths }, s) => {
+    hosts.forEach((host, h) => hostPattern.test(host) || add(`/sites/${s}/hosts/${h}`, 'host', { value: host }))
+    paths?.forEach(({ path }, p) => {
+      if (!path.startsWith('/')) add(`/sites/${s}/paths/${p}/path`, path === '' ? 'required' : 'path', { value: path })
+    })
+  })
+
   names('/listeners', document.listeners)
   const bound = new Set<string>()
   document.listeners.forEach((listener, l) => {

@@ -1,6 +1,7 @@
 /** From a JSON pointer of the document to names that people know and to the page where the field is edited. Pure. */
 import type { ConfigurationDocument } from '../../../../node/api/contract/types.ts'
 import { features } from '../../features/installed.ts'
+import { policyHref } from './sites.ts'
 
 export interface Place {
   /** The path, with names in place of indexes: `pools/web/members/b/port`. */
@@ -13,6 +14,7 @@ export interface Place {
 const corePlaces: Readonly<Record<string, string>> = {
   accessLists: '/listeners',
   alarms: '/alarms',
+  sites: '/sites',
   discovery: '/pools',
   console: '/nodes',
   provider: '/users',
@@ -32,6 +34,11 @@ export function placeOf(pointer: string, document: ConfigurationDocument | undef
     names.push(typeof name === 'string' && name !== '' ? name : key)
   }
   const [part = '', name] = names
+  const site = part === 'sites' ? document?.sites?.[Number(keys[1])] : undefined
+  if (site !== undefined) {
+    const path = keys[2] === 'paths' ? site.paths?.[Number(keys[3])]?.path.slice(1) : undefined
+    return { label: (path ? names.with(3, path) : names).join('/'), href: policyHref(site) }
+  }
   // The thresholds of pools and listeners are edited on the Alarms page too.
   const section = keys[2] === 'alarms' ? 'alarms' : part
   const href = [corePlaces, ...features.map(({ places }) => places)].find((places) => places?.[section])?.[section]

@@ -23,6 +23,7 @@ export function joined(document: ConfigurationDocument, yaml: string): string {
       listeners: [...document.listeners, ...listeners],
       ...(made.maps && { maps: [...(document.maps ?? []), ...made.maps] }),
       ...(made.scripts && { scripts: [...(document.scripts ?? []), ...made.scripts] }),
+      ...(made.sites && { sites: [...(document.sites ?? []), ...made.sites] }),
       ...(accessLists.length === 0 ? {} : { accessLists }),
       ...(made.failover === undefined
         ? {}

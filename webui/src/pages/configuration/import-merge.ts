@@ -3,7 +3,7 @@ import type { ConfigurationDocument } from '../../../../node/api/contract/types.
 import { sameValue } from '../../draft/model/difference.ts'
 import { reuseVips } from './import-vips.ts'
 
-const lists = ['vips', 'pools', 'listeners', 'accessLists', 'maps', 'scripts'] as const
+const lists = ['vips', 'pools', 'listeners', 'accessLists', 'maps', 'scripts', 'sites'] as const
 
 /**
  * Equal objects and VIPs of the same address are shared, and the draft keeps its cluster-wide settings.

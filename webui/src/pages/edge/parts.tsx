@@ -10,9 +10,10 @@ import { useConfig, useGet } from '../../api/queries.ts'
 import { useFormat } from '../../display/format.ts'
 import { EmptyState, FailureNote, Panel, Waiting } from '../../display/Panel.tsx'
 import { Status } from '../../display/Status.tsx'
-import { isOn, type Settings } from '../../draft/model/filters.ts'
+import { isOn, settingsOf } from '../../draft/model/filters.ts'
 import { useFeatureText } from '../../features/installed.ts'
 import { localize } from '../../words/localize.ts'
+import { holdsOn, partsOf } from '../../draft/model/sites.ts'
 
 export const refreshMs = 5000
 
@@ -21,11 +22,14 @@ export function usePolled<View>(path: string): UseQueryResult<View> {
   return useGet<View>(['edge', path], path, { refetchInterval: refreshMs })
 }
 
-/** Names of the listeners that use the filter, themselves or on a route, in the applied configuration. */
+/** Names of the listeners that use the filter, themselves or for a route or site, in the applied configuration. */
 export function useListenersWith(filter: keyof Listener & keyof Route): string[] {
-  const listeners = useConfig().data?.document.listeners ?? []
+  const { listeners = [], sites = [] } = useConfig().data?.document ?? {}
+  const uses = (owner: object): boolean => isOn(settingsOf(owner, filter))
+  const using = sites.filter((site) => partsOf(site).some(uses))
+  const hasSite = ({ name, protocol }: Listener): boolean => protocol.startsWith('http') && using.some((site) => holdsOn(site, name))
   return listeners
-    .filter((listener) => [listener, ...listener.routes].some((owner) => isOn(owner[filter] as Settings | undefined)))
+    .filter((listener) => [listener, ...listener.routes].some(uses) || hasSite(listener))
     .map(({ name }) => name)
 }
 

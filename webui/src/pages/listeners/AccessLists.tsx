@@ -14,9 +14,13 @@ import { freeName, mergedPrefixes, withOptional } from '../../draft/model/operat
 type AccessList = NonNullable<ConfigurationDocument['accessLists']>[number]
 import { ManagedMark } from '../../draft/ObjectPage.tsx'
 import { ManagerMark } from '../../draft/ManagerMark.tsx'
+import { renameAccessList, usersOfAccessList } from '../../draft/model/access-lists.ts'
 
 /** Lists with more entries than this cannot be edited in the form. */
 const maxShown = 2000
+const maxUsersShown = 8
+
+const abridged = (users: string[]): string[] => users.length > maxUsersShown ? [...users.slice(0, maxUsersShown), `+${users.length - maxUsersShown}`] : users
 
 export function AccessLists({ document }: { readonly document: ConfigurationDocument }) {
   const { t } = useTranslation()
@@ -27,14 +31,6 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
       const next = change(old.accessLists ?? [])
       return withOptional(old, 'accessLists', next.length === 0 ? undefined : [...next])
     })
-  const users = (name: string) =>
-    document.listeners
-      .filter((listener) =>
-        [...(listener.allow ?? []), ...(listener.deny ?? []), ...(listener.clientAddress?.trustedLists ?? [])].includes(
-          name,
-        ),
-      )
-      .map((listener) => listener.name)
   const add = (
     <AddButton
       compact
@@ -52,7 +48,7 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
         </Text>
       )}
       {lists.map((list, at) => {
-        const usedBy = users(list.name)
+        const usedBy = abridged(usersOfAccessList(document, list.name))
         return (
           <EditingManaged key={at} managedBy={list.managedBy}>
             <Group align="flex-start" wrap="nowrap" mb="sm">
@@ -63,7 +59,7 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
                   label={t('column.name')}
                   value={list.name}
                   hint={usedBy.length === 0 ? t('accessList.unused') : usedBy.join(', ')}
-                  onChange={(name) => edit(`/accessLists/${at}/name`, renamed(at, name))}
+                  onChange={(name) => edit(`/accessLists/${at}/name`, (old) => renameAccessList(old, at, name))}
                 />
                 <TextField
                   pointer={`/accessLists/${at}/description`}
@@ -109,28 +105,6 @@ export function AccessLists({ document }: { readonly document: ConfigurationDocu
       })}
     </Panel>
   )
-}
-
-/** Listeners that use the list follow its name, unless another list has the new one. */
-function renamed(at: number, name: string) {
-  return (old: ConfigurationDocument): ConfigurationDocument => {
-    const lists = old.accessLists ?? []
-    const before = lists[at]?.name
-    const follow = lists.some((list) => list.name === name) ? undefined : before
-    const named = (names: readonly string[]): string[] => names.map((one) => (one === follow ? name : one))
-    return {
-      ...old,
-      accessLists: lists.map((list, index) => (index === at ? { ...list, name } : list)),
-      listeners: old.listeners.map((listener) => ({
-        ...listener,
-        ...(listener.allow === undefined ? {} : { allow: named(listener.allow) }),
-        ...(listener.deny === undefined ? {} : { deny: named(listener.deny) }),
-        ...(listener.clientAddress && {
-          clientAddress: { ...listener.clientAddress, trustedLists: named(listener.clientAddress.trustedLists) },
-        }),
-      })),
-    }
-  }
 }
 
 /** Typed text stays in the page until submitted: a draft with a partial address would be refused at every key. */

@@ -63,7 +63,7 @@ export function ListenerPage({ name }: { readonly name: string }) {
       part="listeners"
       name={name}
       note={t('listener.pageNote')}
-      usedBy={[]}
+      usedBy={(document?.sites ?? []).flatMap((site) => (site.listeners?.includes(name) ? `sites/${site.name}` : []))}
       rename={(next) => renameListener(name, next)}
       remove={removeListener(name)}
     >

@@ -1230,7 +1230,7 @@ export const pagesEn = {
   },
   accessList: {
     title: 'Access lists',
-    note: 'for listener allow and deny rules',
+    note: 'for the allow and deny rules of sites, listeners and routes',
     none: 'No access lists.',
     add: 'Add list',
     remove: 'Remove {{name}}',

@@ -1225,7 +1225,7 @@ export const pagesKo: WithoutSingular<typeof pagesEn> = {
   },
   accessList: {
     title: '접근 목록',
-    note: '리스너의 허용과 차단에 사용',
+    note: '사이트, 리스너, 라우트의 허용과 차단에 사용',
     none: '목록이 없습니다.',
     add: '목록 추가',
     remove: '{{name}} 삭제',

@@ -23,7 +23,7 @@ export interface SiteProps {
 export type DialogProps = SiteProps & { readonly close: () => void }
 
 interface ChangeRequest {
-  readonly method: 'PUT' | 'PATCH' | 'DELETE'
+  readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   readonly path: string
   readonly query: Readonly<Record<string, string>>
   readonly body?: object
@@ -84,6 +84,7 @@ export function ChangeDialog(props: {
     ...localizeAll(preview?.warnings ?? [], preview?.warningsCoded),
     ...(result?.effects ?? []).map(({ text, textCoded }) => localize(text, textCoded)),
   ])
+  const hard = new Set(result?.effects?.flatMap(({ isHard, text, textCoded }) => (isHard ? localize(text, textCoded) : [])))
   return (
     <Dialog opened onClose={props.close} title={props.title} size="lg" closeOnClickOutside={false}>
       <DialogForm submit={submit}>
@@ -102,7 +103,7 @@ export function ChangeDialog(props: {
             </ul>
           )}
           {[...warnings].map((warning) => (
-            <Status key={warning} kind="warn">
+            <Status key={warning} kind={hard.has(warning) ? 'bad' : 'warn'}>
               {warning}
             </Status>
           ))}

@@ -41,7 +41,6 @@ export const edit = {
   rulePrefix: 'New prefix of rule {{number}}',
   newPrefix: 'New prefix',
   defaultPool: 'Default pool',
-  inheritedFilters: 'The filter switches do not apply to these shared routes: {{routes}}.',
   nobodyPasses: 'All visitors get the maintenance page.',
   passing: 'Visitors get the maintenance page, except from {{allow}}.',
   poolInMaintenance: 'Pool {{name}} sends its maintenance page to all clients.',

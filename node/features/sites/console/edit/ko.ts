@@ -42,7 +42,6 @@ export const edit: typeof en = {
   rulePrefix: '규칙 {{number}} 새 접두사',
   newPrefix: '새 접두사',
   defaultPool: '기본 풀',
-  inheritedFilters: '필터 스위치는 다음 공유 라우트에 적용되지 않습니다: {{routes}}.',
   nobodyPasses: '모든 방문자가 점검 페이지를 받습니다.',
   passing: '{{allow}} 이외의 방문자는 점검 페이지를 받습니다.',
   poolInMaintenance: '풀 {{name}}이(가) 모든 클라이언트에 점검 페이지를 보냅니다.',

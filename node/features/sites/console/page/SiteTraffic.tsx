@@ -16,11 +16,17 @@ import type { SiteTraffic as View } from '../../api-schemas.ts'
 import type { page } from './en.ts'
 import { featuresInUse, type SiteRoute } from './model.ts'
 import { plotData } from './plot-data.ts'
+import type { SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
+
+interface Applied {
+readonly routes: readonly SiteRoute[]
+readonly policies: readonly SitePolicy[]
+}
 
 const ranges = ['5m', '1h', '24h'] as const satisfies View['range'][]
 const percent = (ratio: number): Quantity => ({ value: (100 * ratio).toFixed(1), unit: '%' })
 
-export function SiteTraffic({ path, routes }: { readonly path: string; readonly routes: readonly SiteRoute[] }) {
+export function SiteTraffic({ path, ...applied }: Applied & { readonly path: string }) {
   const { t } = useTranslation(['console', 'sites'])
   const format = useFormat()
   const [filter, setFilter] = useUrlFilter(['range'])
@@ -56,7 +62,7 @@ export function SiteTraffic({ path, routes }: { readonly path: string; readonly 
     <Panel title={t('traffic.title')} note={t('sites:page.since', { since })} actions={choice} testId="site-traffic">
       {failure}
       <Totals view={view} />
-      <Plots view={view} routes={routes} />
+      <Plots view={view} {...applied} />
       {view.missing.length > 0 && (
         <Text mt="xs">
           <Status kind="warn">{t('sites:page.missing', { nodes: view.missing.join(', ') })}</Status>
@@ -102,11 +108,11 @@ function Totals({ view: { totals, cacheHitRatio } }: { readonly view: View }) {
   )
 }
 
-function Plots({ view, routes }: { readonly view: View; readonly routes: readonly SiteRoute[] }) {
+function Plots({ view, routes, policies }: Applied & { readonly view: View }) {
   const { t } = useTranslation(['console', 'sites'])
   const format = useFormat()
   const data = useMemo(() => plotData(view), [view])
-  const { waf, rateLimit, cache, compression } = featuresInUse(routes, view.totals)
+  const { waf, rateLimit, cache, compression } = featuresInUse(routes, policies, view.totals)
   const plots = useMemo(() => {
     type Name = keyof typeof page.figures
     const rate = { leastTop: 1, format: (value: number): Quantity => ({ value: format.rate(value), unit: '/s' }) }

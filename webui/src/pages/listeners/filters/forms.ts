@@ -12,7 +12,6 @@ export const filterForms = () =>
         name,
         feature: feature.name,
         initial: content.initial?.[name],
-        routeList: content.routeLists?.[name],
         texts: `${feature.name}:filters.${name}`,
       })),
     )
@@ -20,8 +19,8 @@ export const filterForms = () =>
 
 /** The feature whose filter, route condition or top-level section contains the field at `pointer`. */
 export function ownerOf(field: string) {
-  // A controller's policy has the filters of a listener.
-  const pointer = field.replace(/^\/discovery\/.*\/policy\//, '/listeners/0/')
+  // A controller's policy, a site and its paths have the filters of a listener.
+  const pointer = field.replace(/^\/(discovery\/.*\/policy|sites\/\d+(\/paths\/\d+)?)\//, '/listeners/0/')
   const [first = '', second = ''] = pointer
     .replace(/^\/listeners\/\d+(\/routes\/\d+)?/, '')
     .split('/')

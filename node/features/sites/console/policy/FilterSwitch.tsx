@@ -1,0 +1,73 @@
+/** One filter of a site or path: its switch, where else it is set, and its form. */
+import { useState } from 'react'
+import { useTranslation } from 'react-i18next'
+import { Group } from '@mantine/core'
+import { RowButton } from '../../../../../webui/src/display/Allowed.tsx'
+import { Hint } from '../../../../../webui/src/display/Text.tsx'
+import { useEditing } from '../../../../../webui/src/draft/document.tsx'
+import { SwitchField } from '../../../../../webui/src/draft/Fields.tsx'
+import { isOn, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
+import type { Edited } from '../../../../../webui/src/features/feature.ts'
+import { useFeatureText } from '../../../../../webui/src/features/installed.ts'
+import type { filterForms } from '../../../../../webui/src/pages/listeners/filters/forms.ts'
+import { SettingsForm } from '../../../../../webui/src/pages/listeners/filters/SettingsForm.tsx'
+import { guardNames, inheritedOf, turned, type Surroundings } from './filters.ts'
+import { Sources } from './Sources.tsx'
+
+interface Props extends Edited<Settings | undefined> {
+  readonly form: ReturnType<typeof filterForms>[number]
+  readonly around: Surroundings
+}
+
+export function FilterSwitch({ form, around, pointer, value: own, onChange }: Props) {
+  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
+  const text = useFeatureText()
+  const { mayEdit, problems } = useEditing()
+  const [isOpen, setOpen] = useState(false)
+  const { name, main, texts } = form
+  const inherited = inheritedOf(around, name)
+  const canInherit = inherited !== undefined && !guardNames.includes(name)
+  const shown = own ?? (canInherit ? inherited : undefined)
+  const isActive = isOn(shown)
+  const isFaulty = problems.some(({ field }) => `${field}/`.startsWith(`${pointer}/`))
+  if (isActive && isFaulty && !isOpen) setOpen(true)
+
+  const turn = (isWanted: boolean): void => {
+    // Invalid settings are not kept: they would block the draft although the filter is off.
+    onChange('', turned(isWanted, form, isFaulty ? undefined : own, inherited))
+    setOpen(isWanted)
+  }
+  const mode = isActive ? shown!['mode'] : undefined
+  const title = text(`${texts}.title`)
+  return (
+    <div className="h-site-filter" data-testid={`filter-${name}`}>
+      <Group justify="space-between" gap="xs">
+        <SwitchField
+          pointer={pointer}
+          label={typeof mode === 'string' ? `${title} (${text(`${form.feature}:choices.${mode}`)})` : title}
+          hint={text(`${texts}.note`)}
+          value={isActive}
+          onChange={turn}
+        />
+        <Group gap="xs">
+          {canInherit && <Hint>{t(own === undefined ? 'inherited' : isActive ? 'replaces' : 'turnedOff')}</Hint>}
+          {mayEdit && canInherit && own !== undefined && (
+            <RowButton onClick={() => onChange('', undefined)}>{t('inherit')}</RowButton>
+          )}
+          {isActive && (
+            <RowButton aria-label={`${title}: ${t('settings')}`} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+              {t('settings')}
+            </RowButton>
+          )}
+        </Group>
+      </Group>
+      <Sources around={around} field={name} />
+      {isActive && isOpen && (
+        <div className="h-site-filter-form">
+          <SettingsForm pointer={pointer} value={shown!} main={main} onChange={onChange} />
+          {own === undefined && mayEdit && <Hint mt="sm">{t('copyNote')}</Hint>}
+        </div>
+      )}
+    </div>
+  )
+}

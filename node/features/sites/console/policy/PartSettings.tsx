@@ -1,0 +1,94 @@
+/** The settings that a site and each of its paths can have. */
+import type { ReactNode } from 'react'
+import { useTranslation } from 'react-i18next'
+import { FieldGrid } from '../../../../../webui/src/display/Panel.tsx'
+import { Hint } from '../../../../../webui/src/display/Text.tsx'
+import { FoldingPart } from '../../../../../webui/src/draft/Fold.tsx'
+import { isOn, settingsOf } from '../../../../../webui/src/draft/model/filters.ts'
+import { withOptional } from '../../../../../webui/src/draft/model/operations.ts'
+import type { SitePart } from '../../../../../webui/src/draft/model/sites.ts'
+import type { Edited } from '../../../../../webui/src/features/feature.ts'
+import { useFeatureText } from '../../../../../webui/src/features/installed.ts'
+import { Slot } from '../../../../../webui/src/features/Slot.tsx'
+import { filterForms } from '../../../../../webui/src/pages/listeners/filters/forms.ts'
+import { HeaderEditFields } from '../../../../../webui/src/pages/listeners/HeaderEditFields.tsx'
+import { BodyLimitField, ResponseRewriteFields } from '../../../../../webui/src/pages/listeners/HttpSettings.tsx'
+import { RateLimitFields } from '../../../../../webui/src/pages/listeners/TrafficLimits.tsx'
+import { guardNames, type Surroundings } from './filters.ts'
+import { FilterSwitch } from './FilterSwitch.tsx'
+import { Sources } from './Sources.tsx'
+
+/** The title of each of these settings, by field. */
+export function useSettingTitles(): ReadonlyMap<string, string> {
+  const { t } = useTranslation()
+  const text = useFeatureText()
+  return new Map<string, string>([
+    ['rateLimit', t('limit.rate')],
+    ...filterForms().map(({ name, texts }) => [name, text(`${texts}.title`)] as const),
+    ['scripts', text('nav.scripts')],
+    ['maxRequestBodyBytes', t('http.bodyLimit')],
+    ['headers', t('route.headerFields')],
+    ['rewriteResponse', t('http.rewrites')],
+  ])
+}
+
+/** `children`: further folding parts. */
+export function PartSettings<Part extends SitePart>(
+  props: Edited<Part> & { readonly around: Surroundings; readonly children?: ReactNode },
+) {
+  const { pointer, value: part, around } = props
+  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
+  const titles = useSettingTitles()
+  const put = (field: string, next: unknown, undoKey = `${pointer}/${field}`): void =>
+    props.onChange(undoKey, withOptional(part, field as keyof Part, next as never))
+  const bound = (field: string) => ({ pointer: `${pointer}/${field}`, onChange: (next: unknown) => put(field, next) })
+  const fold = (field: string) => ({
+    title: titles.get(field)!,
+    pointers: [`${pointer}/${field}`],
+    holds: [field in part && t('isSet')],
+    testId: `site-${field}`,
+  })
+  // The node refuses a disabled guard on a path, because it looks like an exception.
+  const mustBeOn = (field: string): boolean => 'path' in part && guardNames.includes(field)
+  // A site's maintenance is started in its own dialog.
+  const forms = filterForms().filter(({ name }) => name !== 'maintenance' || 'path' in part || isOn(part.maintenance))
+  return (
+    <>
+      <div className="h-site-filter" data-testid="filter-rateLimit">
+        <FieldGrid columns={part.rateLimit && 3}>
+          <RateLimitFields
+            requests
+            limit={part.rateLimit}
+            pointer={`${pointer}/rateLimit`}
+            onChange={(field, limit) => put('rateLimit', limit, field && `${pointer}/rateLimit/${field}`)}
+          />
+        </FieldGrid>
+        {part.rateLimit !== undefined && <Hint mt={4}>{t('oneBudget')}</Hint>}
+        <Sources around={around} field="rateLimit" />
+      </div>
+      {forms.map((form) => (
+        <FilterSwitch
+          key={form.name}
+          form={form}
+          around={around}
+          pointer={`${pointer}/${form.name}`}
+          value={settingsOf(part, form.name)}
+          onChange={(undoKey, next) => put(form.name, mustBeOn(form.name) && !isOn(next) ? undefined : next, undoKey)}
+        />
+      ))}
+      <div className="h-site-filter">
+        <Slot name="afterFilters" owner={part} pointer={pointer} onChange={put} />
+        <FoldingPart {...fold('maxRequestBodyBytes')} columns={2}>
+          <BodyLimitField {...bound('maxRequestBodyBytes')} value={part.maxRequestBodyBytes} hint={t('bodyLimit')} />
+        </FoldingPart>
+        <FoldingPart {...fold('headers')}>
+          <HeaderEditFields requests {...bound('headers')} edits={part.headers} />
+        </FoldingPart>
+        <FoldingPart {...fold('rewriteResponse')}>
+          <ResponseRewriteFields {...bound('rewriteResponse')} value={part.rewriteResponse} />
+        </FoldingPart>
+        {props.children}
+      </div>
+    </>
+  )
+}

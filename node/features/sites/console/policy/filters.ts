@@ -1,0 +1,68 @@
+/** What a filter's switch does to a site or path, and where else the filter is set. Pure. */
+import { sameValue } from '../../../../../webui/src/draft/model/difference.ts'
+import { isOn, settingsOf, withMode, type Settings } from '../../../../../webui/src/draft/model/filters.ts'
+import { metadataAt } from '../../../../../webui/src/draft/model/metadata.ts'
+import { partsOf, policyHref, type SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
+import type { SiteRoute } from '../page/model.ts'
+
+/** The fields that add up. Of every other filter, the most specific setting applies. */
+export const guardNames = metadataAt('/sites/0/paths/0/except/0')!.choices as readonly string[]
+
+/** What else applies to the requests of a site or path. */
+export interface Surroundings {
+  readonly routes: readonly SiteRoute[]
+  /** The other entries of `sites`; for a path, also its site without paths. The least specific first. */
+  readonly sites: readonly SitePolicy[]
+}
+
+export interface Source {
+  readonly kind: 'listener' | 'route' | 'site'
+  readonly name: string
+  readonly href: string
+  readonly settings: Settings
+}
+
+/** The other places that turn the filter on, and those that turn it off to some effect. */
+export function sourcesOf({ routes, sites }: Surroundings, field: string): Source[] {
+  const found = new Map<string, Source>()
+  const add = (kind: Source['kind'], name: string, href: string, settings?: Settings, showsOff = false): void => {
+    if (settings && (showsOff || isOn(settings))) found.set(`${kind} ${name}`, { kind, name, href, settings })
+  }
+  const isGuard = guardNames.includes(field)
+  for (const { listener, route, id } of routes) {
+    if (listener.enabled === false || route.enabled === false) continue
+    const href = `/listeners/${listener.name}`
+    const [own, inherited] = [settingsOf(route, field), settingsOf(listener, field)]
+    // A route replaces its listener's filters, but not its rate limit or access lists.
+    if (own === undefined || field === 'rateLimit') add('listener', listener.name, href, inherited)
+    if (field === 'access' && (listener.allow?.length || listener.deny?.length)) add('listener', listener.name, href, {})
+    add('route', id, `${href}?route=${route.name}`, own, !isGuard || isOn(inherited))
+  }
+  for (const site of sites)
+    for (const part of partsOf(site))
+      add('site', site.name + ('path' in part ? part.path : ''), policyHref(site), settingsOf(part, field), !isGuard)
+  return [...found.values()]
+}
+
+/** The settings that a part without its own gets from another site or from a listener; undefined: the filter is off. */
+export function inheritedOf({ routes, sites }: Surroundings, field: string): Settings | undefined {
+  const settings =
+    sites.map((site) => settingsOf(site, field)).findLast(Boolean) ??
+    routes.map(({ listener }) => settingsOf(listener, field)).find(isOn)
+  return isOn(settings) ? settings : undefined
+}
+
+/** A part's own settings after its switch was turned. A guard's switch never lifts a guard that is set elsewhere. */
+export function turned(
+  isWanted: boolean,
+  { name, initial }: { readonly name: string; readonly initial?: Settings | undefined },
+  own: Settings | undefined,
+  inherited: Settings | undefined,
+): Settings | undefined {
+  const mode = isWanted ? 'on' : 'off'
+  // Only one rule set runs, so a new WAF must keep the tuning of the one that it replaces.
+  if (name === 'waf' && isWanted && own === undefined && inherited !== undefined) return inherited
+  if (guardNames.includes(name)) return withMode(name, mode, own, undefined, initial)
+  const next = withMode(name, mode, own, inherited && { [name]: inherited }, initial)
+  return sameValue(next, inherited) ? undefined : next
+}
