@@ -23,15 +23,26 @@ function withRoutes(document: Document, edit: (routes: Route[]) => Route[]): Doc
 }
 
 const changes: Record<string, (document: Document, site: number) => Document> = {
-  'remove a guard': (document, site) => ({ ...document, sites: document.sites!.with(site, { ...document.sites![site]!, paths: [] }) }),
+  'remove a guard': (document, site) => ({
+    ...document,
+    sites: document.sites!.with(site, { ...document.sites![site]!, paths: [] }),
+  }),
   'add a path': (document, site) =>
-    withRoutes(document, (routes) => routes.toSpliced(site, 0, { ...routes[site]!, name: `api-${site}`, paths: ['/api'], pool: poolName(1) })),
+    withRoutes(document, (routes) =>
+      routes.toSpliced(site, 0, { ...routes[site]!, name: `api-${site}`, paths: ['/api'], pool: poolName(1) }),
+    ),
   'change servers': (document, site) => {
     const pool = document.pools[site]!
-    return { ...document, pools: document.pools.with(site, { ...pool, members: pool.members.map((one) => ({ ...one, port: 9002 })) }) }
+    return {
+      ...document,
+      pools: document.pools.with(site, { ...pool, members: pool.members.map((one) => ({ ...one, port: 9002 })) }),
+    }
   },
   'add a name': (document, site) =>
-    withRoutes(document, (routes) => [...routes, { name: `new-${site}`, hosts: [`new-${site}.test`], paths: [], pool: poolName(site) }]),
+    withRoutes(document, (routes) => [
+      ...routes,
+      { name: `new-${site}`, hosts: [`new-${site}.test`], paths: [], pool: poolName(site) },
+    ]),
 }
 
 function timed<Result>(steps: Steps<Result>): [ms: number, result: Result] {
@@ -47,7 +58,10 @@ const sites = Array.from({ length: size.hosts }, (_, site) => ({
   name: `site-${site}`,
   hosts: [hostName(site)],
   rateLimit: { requests: 1000 },
-  paths: [{ path: '/admin', access: { allowSources: [`10.${site >> 8}.${site & 255}.0/24`] } }, { path: '/.git', deny: true }],
+  paths: [
+    { path: '/admin', access: { allowSources: [`10.${site >> 8}.${site & 255}.0/24`] } },
+    { path: '/.git', deny: true },
+  ],
 }))
 const checked = validateDocument({ ...siteDocument(size), sites })
 assert(checked.ok)
@@ -55,7 +69,10 @@ const plain = checked.document
 const layouts: Record<string, Document> = {
   'host routes only': plain,
   'with a default pool': { ...plain, listeners: plain.listeners.map((one) => ({ ...one, pool: poolName(0) })) },
-  'with a path for all hosts': withRoutes(plain, (routes) => [{ name: 'common', hosts: [], paths: ['/common'], pool: poolName(0) }, ...routes]),
+  'with a path for all hosts': withRoutes(plain, (routes) => [
+    { name: 'common', hosts: [], paths: ['/common'], pool: poolName(0) },
+    ...routes,
+  ]),
 }
 
 for (const [layout, first] of Object.entries(layouts)) {
@@ -70,7 +87,10 @@ for (const [layout, first] of Object.entries(layouts)) {
       // Every change computes this anyway.
       effectiveDocument(draft)
       const [ms, hazards] = timed(exposureHazards(active, draft, []))
-      assert.equal(hazards.some(({ isHard }) => isHard), name === 'remove a guard')
+      assert.equal(
+        hazards.some(({ isHard }) => isHard),
+        name === 'remove a guard',
+      )
       const [surveyMs, next] = timed(surveyOf(draft, survey))
       effects.push(ms)
       findings.push(surveyMs)

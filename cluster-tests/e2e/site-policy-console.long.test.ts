@@ -83,14 +83,22 @@ withBrowser('an office-only path holds in every spelling, after a site-wide bloc
   const origin = `http://${cluster.apiAddress('node1')}`
   await signIn(page, `${origin}/sites`, 'admin')
   await publish(page, origin, oldServer, first)
-  await judge(t, first, adminPaths.map((path) => [visitor, path, 'old']))
+  await judge(
+    t,
+    first,
+    adminPaths.map((path) => [visitor, path, 'old']),
+  )
 
   const guarded = (server: string, ofNuisance: Outcome): Visit[] => [
     [office, '/', server],
     [visitor, '/', server],
     [visitor, '/administration', server],
     [nuisance, '/', ofNuisance],
-    ...adminPaths.flatMap((path): Visit[] => [[office, path, server], [visitor, path, 403], [nuisance, path, 403]]),
+    ...adminPaths.flatMap((path): Visit[] => [
+      [office, path, server],
+      [visitor, path, 403],
+      [nuisance, path, 403],
+    ]),
   ]
   await restrict(page, { Path: '/admin', 'Allow only': office })
   await judge(t, first, guarded('old', 'old'))
@@ -107,7 +115,10 @@ withBrowser('an office-only path holds in every spelling, after a site-wide bloc
   await page.getByRole('dialog').waitFor({ state: 'detached' })
   for (const port of [first, second]) {
     await judge(t, port, guarded('new', 403))
-    const rows = page.getByTestId('site-exposure').getByRole('row').filter({ hasText: `shop.test:${port}/admin` })
+    const rows = page
+      .getByTestId('site-exposure')
+      .getByRole('row')
+      .filter({ hasText: `shop.test:${port}/admin` })
     t.regex(await rows.first().innerText(), /Restricted/)
   }
   await settled(page)

@@ -25,7 +25,10 @@ const configuration = {
       hosts: ['shop.example.com'],
       listeners: ['web'],
       headers: { setRequest: [{ name: 'X-Key', secret: 'secret-of-shop' }] },
-      paths: [{ path: '/admin', access: { allowLists: ['for'] } }, { path: '/.git', deny: true }],
+      paths: [
+        { path: '/admin', access: { allowLists: ['for'] } },
+        { path: '/.git', deny: true },
+      ],
     },
   ],
   maps: [
@@ -89,7 +92,14 @@ testWith(openTofu)('the export is formatted, and plans as imports without a chan
   const text = await haechi('config', 'get', '--format', 'terraform')
   t.notRegex(text, /secret-of|PRIVATE KEY/)
   t.regex(text, /no resource: failover, authProviders/)
-  for (const address of ['vip.main', 'pool._1st', 'listener.web', 'access_list.for', 'certificate.ca', 'certificate.www'])
+  for (const address of [
+    'vip.main',
+    'pool._1st',
+    'listener.web',
+    'access_list.for',
+    'certificate.ca',
+    'certificate.www',
+  ])
     t.true(text.includes(`haechi_${address}.name`), address)
   writeFileSync(join(cwd, 'main.tf'), text)
   await tofu('fmt', '-check', '-diff')
@@ -106,6 +116,9 @@ testWith(openTofu)('the export is formatted, and plans as imports without a chan
   const blog = 'resource "haechi_site" "blog" {\nname = "blog"\nhosts = ["blog.example.com"]\ncompression = {}\n}\n'
   writeFileSync(join(cwd, 'main.tf'), text.replace(/(name += )"for"/, '$1"office"') + blog)
   await tofu('apply', '-auto-approve')
-  t.like((await current()).document.sites, [{ paths: [{ access: { allowLists: ['office'] } }, { deny: true }] }, { name: 'blog' }])
+  t.like((await current()).document.sites, [
+    { paths: [{ access: { allowLists: ['office'] } }, { deny: true }] },
+    { name: 'blog' },
+  ])
   t.regex(await tofu('plan'), /No changes/)
 })

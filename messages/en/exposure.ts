@@ -27,12 +27,17 @@ export const exposureMessages = defineMessages('exposure', {
   bypassed: 'Listener {{listener}}: {{urls}} would be a way around {{guard}}, which protects {{guarded}}.',
   widened: 'Listener {{listener}}: {{guard}} would admit further clients to {{urls}}.',
   wayAround: '{{urls}} on listener {{listener}} is served without {{guard}}',
-  unknownGuarded: 'Listener {{listener}}: the IP address and unknown hosts reach the servers of site {{sites}}, and get its guards too, for example at {{url}}.',
-  unknownRefused: 'Listener {{listener}}: the IP address and unknown hosts would get 403, because they reach the servers of too many sites with different guards. List the names that should be served in a route.',
+  unknownGuarded:
+    'Listener {{listener}}: the IP address and unknown hosts reach the servers of site {{sites}}, and get its guards too, for example at {{url}}.',
+  unknownRefused:
+    'Listener {{listener}}: the IP address and unknown hosts would get 403, because they reach the servers of too many sites with different guards. List the names that should be served in a route.',
   uncheckedScript: 'Not checked: which requests script {{name}} refuses or sends elsewhere.',
-  uncheckedPattern: 'Not checked: the guards of all requests that the patterns or conditions of route {{name}} cover. Only examples were tried.',
-  uncheckedServers: 'Not checked: which servers belong to site {{name}}, so unknown hosts do not get its guards. Set its `listeners`, or list its hosts in a route.',
-  uncheckedSize: 'Not checked: the guards of some requests on listener {{listener}}, which has too many paths, address lists or names for the same servers.',
+  uncheckedPattern:
+    'Not checked: the guards of all requests that the patterns or conditions of route {{name}} cover. Only examples were tried.',
+  uncheckedServers:
+    'Not checked: which servers belong to site {{name}}, so unknown hosts do not get its guards. Set its `listeners`, or list its hosts in a route.',
+  uncheckedSize:
+    'Not checked: the guards of some requests on listener {{listener}}, which has too many paths, address lists or names for the same servers.',
   uncheckedRest: 'Not checked: the remaining names, because the table is full. Ask for one host.',
   andMore: '{{guard}} and {{more}} more',
   oneOf: '{{way}} (1 of {{total}})',

@@ -70,7 +70,8 @@ export const remediesMessages = defineMessages('remedies', {
     'If it was not rolled back, correct it. Then dismiss the alarm in the console, or with haechi config dismiss.',
   scheduleRefused:
     'Load it into the draft (console: Revisions), review it against later changes and apply it. Then remove the scheduled change there, or with haechi schedule cancel.',
-  guardBypassable: 'Run `haechi site exposure`. Move the guard to the site with `haechi site adopt`, or accept the way if it is intended.',
+  guardBypassable:
+    'Run `haechi site exposure`. Move the guard to the site with `haechi site adopt`, or accept the way if it is intended.',
   secretUnreadable:
     'Enter the secret again. It was sealed by another cluster or is damaged, so whatever uses it fails.',
   kubernetesFailing:

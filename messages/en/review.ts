@@ -84,5 +84,6 @@ export const reviewMessages = defineMessages('review', {
     'VIP {{name}} cannot be served: {{address}} is in no subnet of {{nodes}}. Correct the address, or set its interface.',
   noInterface: 'VIP {{name}} cannot be served: there is no interface {{device}} on {{nodes}}.',
   vipWithdrawn: 'Clients of VIP {{name}} may not be served: {{reason}}.',
-  strict: 'Nothing was changed, because `strict` allows no hard effect. If one is intended, name its id in `accept`: {{ids}}.',
+  strict:
+    'Nothing was changed, because `strict` allows no hard effect. If one is intended, name its id in `accept`: {{ids}}.',
 })

@@ -98,16 +98,25 @@ async function allEffects(
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
     ...(await inSlices(exposureHazards(active, draft, known))),
-  ].map(({ message, identity = message.text, ...hazard }: Hazard) => withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity))
+  ].map(({ message, identity = message.text, ...hazard }: Hazard) =>
+    withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity),
+  )
   const live = await inTurn(() => effectsOf(effectiveDocument(before), effectiveDocument(after), overview))
   const foreign = await inTurn(() => managerEffects(active, draft, context.state().managers, manager))
   const sampled = findings
     .map(effectOf)
     .toSorted((a, b) => (b.requests ?? Number.MAX_VALUE) - (a.requests ?? Number.MAX_VALUE))
-  const all = [...foreign.map((one) => withId(one, one.text)), ...sampled, ...hazards, ...live.map((one) => withId(one))]
+  const all = [
+    ...foreign.map((one) => withId(one, one.text)),
+    ...sampled,
+    ...hazards,
+    ...live.map((one) => withId(one)),
+  ]
   // However many effects there are, what was not assessed stays in the list.
   const gaps = all.filter(({ kind }) => kind === 'not-assessed').slice(0, maxEffects / 4)
-  return all.filter(({ kind }) => kind !== 'not-assessed').map((effect) => withAcceptance(effect, { accept, bypass }))
+  return all
+    .filter(({ kind }) => kind !== 'not-assessed')
+    .map((effect) => withAcceptance(effect, { accept, bypass }))
     .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || Number(!b.isAccepted) - Number(!a.isAccepted))
     .slice(0, maxEffects - gaps.length)
     .concat(gaps)

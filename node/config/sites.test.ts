@@ -36,7 +36,10 @@ for (const [field, settings] of [
   ['scripts/0', { scripts: ['nope'] }],
   ['rateLimit/header', { rateLimit: { requests: 1, key: 'header' } }],
   ['headers/setRequest/0/name', header('Host', 'a')],
-  ...['${map.nope}', '$request_id', '$1', '$geo_country'].map((text) => ['headers/setRequest/0/value', header('A', text)]),
+  ...['${map.nope}', '$request_id', '$1', '$geo_country'].map((text) => [
+    'headers/setRequest/0/value',
+    header('A', text),
+  ]),
   ['spiffe', { spiffe }],
   ['spiffe/header', { ...withCa('ca'), spiffe: { ...spiffe, header: 'Cookie' } }],
 ])
@@ -53,10 +56,26 @@ for (const [field, site] of [
   ['errorPages/0/statuses', { errorPages: [{ statuses: [], body: 'a' }] }],
   ...['/admin/*', '/a/../b', '/a//b', '/a?b'].map((path) => ['paths/0/path', onPath({ path })]),
   ['paths/1/path', { paths: [{ path: '/admin' }, { path: '/%41dmin/' }] }],
-  ['paths/1/deny', { paths: [{ path: '/a', deny: true }, { path: '/a/b', deny: false }] }],
+  [
+    'paths/1/deny',
+    {
+      paths: [
+        { path: '/a', deny: true },
+        { path: '/a/b', deny: false },
+      ],
+    },
+  ],
   ['paths/0/status', onPath({ status: 404 })],
   ['paths/0/except/0', onPath({ except: ['access'], ...office })],
-  ['paths/1/except/0', { paths: [{ path: '/a', deny: true }, { path: '/ab', except: ['deny'] }] }],
+  [
+    'paths/1/except/0',
+    {
+      paths: [
+        { path: '/a', deny: true },
+        { path: '/ab', except: ['deny'] },
+      ],
+    },
+  ],
   ['paths/0/access', { ...office, ...onPath({ access: false }) }],
   ['paths/0/maintenance', onPath({ maintenance: false })],
   ['paths/0/waf', { waf: { mode: 'block' }, ...onPath({ waf: { mode: 'detect' } }) }],
@@ -76,9 +95,19 @@ for (const [title, field, site, after, before] of [
   ['its listener becomes tcp', 'listeners/0', { listeners: ['web'] }, { listeners: [{ ...tcp, name: 'web' }] }],
   ['request ids are turned off', 'headers/setRequest/0/value', header('A', '$request_id'), {}, web({ requestId: {} })],
   ['a listener sets its header', 'headers/setRequest/0/name', header('X-Request-Id', 'a'), web({ requestId: {} })],
-  ['a route names another CA', 'access/clientAuthority', withCa('ca'), web({ routes: [{ ...shopRoute, ...withCa('b') }] })],
+  [
+    'a route names another CA',
+    'access/clientAuthority',
+    withCa('ca'),
+    web({ routes: [{ ...shopRoute, ...withCa('b') }] }),
+  ],
   ['the listener verifies clients', 'access/clientAuthority', withCa('ca'), web(verifying)],
-  ['its header carries a SPIFFE id', 'headers/setRequest/0/name', header('Id', 'a'), web({ ...verifying, spiffe: { ...spiffe, header: 'Id' } })],
+  [
+    'its header carries a SPIFFE id',
+    'headers/setRequest/0/name',
+    header('Id', 'a'),
+    web({ ...verifying, spiffe: { ...spiffe, header: 'Id' } }),
+  ],
   ['xDS clients use its host', 'access', office, { pools: xdsPools }],
 ])
   test(`an unchanged site is checked again when ${title}`, (t) => {
@@ -96,13 +125,22 @@ test('names are unique, and a host has one site on each listener', (t) => {
 })
 
 test('a weaker setting is valid below an exception, and an exception may wait for maintenance', (t) => {
-  const paths = [{ path: '/a/b', maxRequestBodyBytes: 20 }, { path: '/a', except: ['maxRequestBodyBytes', 'maintenance'] }]
+  const paths = [
+    { path: '/a/b', maxRequestBodyBytes: 20 },
+    { path: '/a', except: ['maxRequestBodyBytes', 'maintenance'] },
+  ]
   t.deepEqual(warningsOf(shopDocument({ maxRequestBodyBytes: 10, paths })), [])
 })
 
 test('typed hosts, paths and guard names are normalized, and survive an export', (t) => {
-  const document = shopDocument({ hosts: ['Bücher.example.', 'SHOP.test'], ...office, ...onPath({ path: '/café', except: 'Access' }) })
-  t.like(document.sites, [{ hosts: ['xn--bcher-kva.example', 'shop.test'], paths: [{ path: '/caf%C3%A9', except: ['access'] }] }])
+  const document = shopDocument({
+    hosts: ['Bücher.example.', 'SHOP.test'],
+    ...office,
+    ...onPath({ path: '/café', except: 'Access' }),
+  })
+  t.like(document.sites, [
+    { hosts: ['xn--bcher-kva.example', 'shop.test'], paths: [{ path: '/caf%C3%A9', except: ['access'] }] },
+  ])
   t.like(parseYaml(toYaml(document, { omitDefaults: true })), { document })
 })
 
@@ -125,7 +163,12 @@ test('passthrough of a guarded host is refused', (t) => {
 for (const [title, field, site, sections] of [
   ['a tcp listener to guarded servers', '/listeners/1/pool', office, { listeners: [webListener, tcp] }],
   ['a passthrough listener for a site', '/listeners/0/routes/0', office, web({ protocol: 'tls-passthrough' })],
-  ["a route that turns a site's guard off", '/listeners/0/routes/0/access', office, web({ routes: [{ ...shopRoute, access: false }] })],
+  [
+    "a route that turns a site's guard off",
+    '/listeners/0/routes/0/access',
+    office,
+    web({ routes: [{ ...shopRoute, access: false }] }),
+  ],
   ["a site that turns a listener's guard off", '/sites/0/access', { access: false }, web(office)],
   ['a path without settings', '/sites/0/paths/0', onPath({})],
 ])

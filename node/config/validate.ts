@@ -81,7 +81,10 @@ function hasSameRouting(before: ConfigurationDocument, after: ConfigurationDocum
   )
 }
 
-function hasSameSiteHosts({ sites: before = [] }: ConfigurationDocument, { sites = [] }: ConfigurationDocument): boolean {
+function hasSameSiteHosts(
+  { sites: before = [] }: ConfigurationDocument,
+  { sites = [] }: ConfigurationDocument,
+): boolean {
   const keys = ['name', 'hosts', 'listeners'] as const
   return sites.every((site, at) => site === before[at] || keys.every((key) => same(site[key], before[at]?.[key])))
 }

@@ -24,7 +24,7 @@ withBrowser('switches edit the policy of a site, and a provider is created in pl
     await toggle('cache')
     await page.getByText('Off here').waitFor()
     await page.getByTestId('filter-waf').getByText('route web/api (Detect').waitFor()
-await toggle('waf')
+    await toggle('waf')
     await page.getByText('WAF (Block)').waitFor()
     for (const name of ['rateLimit', 'auth']) await toggle(name)
 
@@ -47,8 +47,8 @@ await toggle('waf')
     await page.getByTestId('apply').click()
     await page.getByTestId('applied-close').click()
     const { listeners, sites, authProviders } = await config()
-t.like(sites?.[0], {
-hosts: ['api.example.com'],
+    t.like(sites?.[0], {
+      hosts: ['api.example.com'],
       cache: { enabled: false },
       waf: { mode: 'block' },
       auth: { provider: 'basic' },
@@ -76,104 +76,107 @@ withBrowser('the guard of a shared route is shown, and switches leave all routes
     t.is(response.status(), 200, await response.text())
 
     await page.goto('/sites/news.test')
-const before = (await get('/config')).document
-await page.getByTestId('filter-access').getByText('route imported/admin').waitFor()
+    const before = (await get('/config')).document
+    await page.getByTestId('filter-access').getByText('route imported/admin').waitFor()
     for (const name of ['access', 'access', 'rateLimit'])
       await page.getByTestId(`filter-${name}`).getByRole('switch').first().press('Space')
     await wholePage(page, 'site-shared-routes')
     await click(page, 'draft-review', 'apply', 'applied-close')
-const { sites, ...rest } = (await get('/config')).document
-t.like(sites, [{ hosts: ['news.test'], rateLimit: { requests: 100 }, access: undefined }])
-t.deepEqual(rest, before)
-t.deepEqual(errors, [])
-})
+    const { sites, ...rest } = (await get('/config')).document
+    t.like(sites, [{ hosts: ['news.test'], rateLimit: { requests: 100 }, access: undefined }])
+    t.deepEqual(rest, before)
+    t.deepEqual(errors, [])
+  })
 })
 
 for (const { name, ...options } of [
   { name: 'desktop', language: 'en', width: 1440 },
   { name: 'phone-ko', language: 'ko', width: 390 },
 ] as const) {
-withBrowser(`${name}: paths get an access list and an exception, and the review names a removed guard`, async (t) => {
-await opened(options, async ({ page, fixture, errors }) => {
-fixture.otherApplies(withSitePolicies, 'site policies')
-const [company] = fixture.current.document.sites!
-await page.goto('/sites/api.example.com')
-await click(page, 'site-restrict')
-await page.getByTestId('access-path').fill('/staff/*')
-await page.getByTestId('access-allow').fill('ofice')
-await click(page, 'access-review')
-await page.getByTestId('access-allow').and(page.locator('[aria-invalid=true]')).fill('192.0.2.9')
-await page.getByRole('dialog').getByRole('button', { name: 'office' }).first().click()
-await screenshot(page, `site-access-${name}`)
-await click(page, 'access-review', 'apply', 'applied-close', 'site-add-path')
-await page.getByTestId('path-prefix').fill('/hooks')
-await page.getByTestId('site-path').locator('[value=rateLimit]').check()
-await page.getByTestId('site-exposure').getByText('api.example.com/staff').first().waitFor()
-t.deepEqual(await seriousFaults(page), [])
-t.true((await overflow(page)) <= 0)
-await wholePage(page, `site-policy-${name}`)
+  withBrowser(`${name}: paths get an access list and an exception, and the review names a removed guard`, async (t) => {
+    await opened(options, async ({ page, fixture, errors }) => {
+      fixture.otherApplies(withSitePolicies, 'site policies')
+      const [company] = fixture.current.document.sites!
+      await page.goto('/sites/api.example.com')
+      await click(page, 'site-restrict')
+      await page.getByTestId('access-path').fill('/staff/*')
+      await page.getByTestId('access-allow').fill('ofice')
+      await click(page, 'access-review')
+      await page.getByTestId('access-allow').and(page.locator('[aria-invalid=true]')).fill('192.0.2.9')
+      await page.getByRole('dialog').getByRole('button', { name: 'office' }).first().click()
+      await screenshot(page, `site-access-${name}`)
+      await click(page, 'access-review', 'apply', 'applied-close', 'site-add-path')
+      await page.getByTestId('path-prefix').fill('/hooks')
+      await page.getByTestId('site-path').locator('[value=rateLimit]').check()
+      await page.getByTestId('site-exposure').getByText('api.example.com/staff').first().waitFor()
+      t.deepEqual(await seriousFaults(page), [])
+      t.true((await overflow(page)) <= 0)
+      await wholePage(page, `site-policy-${name}`)
 
-await page.getByTestId('site-path').first().getByRole('button').last().click()
-await click(page, 'draft-review')
-await page.getByTestId('effects').locator('.h-status-bad').getByText('api.example.com/admin').first().waitFor()
-await screenshot(page, `site-review-${name}`)
-await click(page, 'apply', 'applied-close')
-const { sites } = fixture.current.document
-t.deepEqual(sites![0], company)
-t.like(sites![1]!.paths, [
-{ path: '/.git', deny: true },
-{ path: '/staff', access: { allowLists: ['office'], allowSources: ['192.0.2.9'] } },
-{ path: '/hooks', except: ['rateLimit'] },
-])
+      await page.getByTestId('site-path').first().getByRole('button').last().click()
+      await click(page, 'draft-review')
+      await page.getByTestId('effects').locator('.h-status-bad').getByText('api.example.com/admin').first().waitFor()
+      await screenshot(page, `site-review-${name}`)
+      await click(page, 'apply', 'applied-close')
+      const { sites } = fixture.current.document
+      t.deepEqual(sites![0], company)
+      t.like(sites![1]!.paths, [
+        { path: '/.git', deny: true },
+        { path: '/staff', access: { allowLists: ['office'], allowSources: ['192.0.2.9'] } },
+        { path: '/hooks', except: ['rateLimit'] },
+      ])
 
-await page.getByTestId('site-scope').getByRole('link', { name: 'company' }).click()
-await page.getByTestId('site-access').getByText('198.51.100.0/24').waitFor()
-await settled(page)
-t.deepEqual(errors, [])
-})
-})
+      await page.getByTestId('site-scope').getByRole('link', { name: 'company' }).click()
+      await page.getByTestId('site-access').getByText('198.51.100.0/24').waitFor()
+      await settled(page)
+      t.deepEqual(errors, [])
+    })
+  })
 }
 
 withBrowser('a way around the guard of a route is accepted and revoked, and adoption closes it', async (t) => {
-await opened({}, async ({ page, fixture, errors }) => {
-const route = { name: 'wiki', hosts: ['wiki.test'], pool: 'wiki' }
-const admin = { ...route, name: 'admin', paths: ['/admin'], access: { allowSources: ['10.0.0.0/8'] } }
-const listeners = [
-{ name: 'guarded', address: '192.0.2.250', port: 80, routes: [admin, route] },
-{ name: 'open', address: '192.0.2.250', port: 8099, routes: [route] },
-]
-fixture.otherApplies((old) => completed({ ...old, pools: [...old.pools, { ...old.pools[0], name: 'wiki' }], listeners } as typeof old), 'wiki')
-await page.goto('/sites/wiki.test')
-const ways = page.getByTestId('way-around')
-await ways.getByRole('button', { name: 'Accept' }).first().click()
-await page.getByLabel('Reason').fill('Internal port')
-await click(page, 'confirm')
-await ways.getByText('Internal port').waitFor()
-await wholePage(page, 'site-way-around')
-await ways.getByRole('button', { name: 'Revoke acceptance' }).click()
-await click(page, 'confirm')
-await ways.getByText('Internal port').waitFor({ state: 'detached' })
+  await opened({}, async ({ page, fixture, errors }) => {
+    const route = { name: 'wiki', hosts: ['wiki.test'], pool: 'wiki' }
+    const admin = { ...route, name: 'admin', paths: ['/admin'], access: { allowSources: ['10.0.0.0/8'] } }
+    const listeners = [
+      { name: 'guarded', address: '192.0.2.250', port: 80, routes: [admin, route] },
+      { name: 'open', address: '192.0.2.250', port: 8099, routes: [route] },
+    ]
+    fixture.otherApplies(
+      (old) => completed({ ...old, pools: [...old.pools, { ...old.pools[0], name: 'wiki' }], listeners } as typeof old),
+      'wiki',
+    )
+    await page.goto('/sites/wiki.test')
+    const ways = page.getByTestId('way-around')
+    await ways.getByRole('button', { name: 'Accept' }).first().click()
+    await page.getByLabel('Reason').fill('Internal port')
+    await click(page, 'confirm')
+    await ways.getByText('Internal port').waitFor()
+    await wholePage(page, 'site-way-around')
+    await ways.getByRole('button', { name: 'Revoke acceptance' }).click()
+    await click(page, 'confirm')
+    await ways.getByText('Internal port').waitFor({ state: 'detached' })
 
-await click(page, 'site-adopt')
-await page.getByTestId('site-preview').getByText('/admin').first().waitFor()
-await screenshot(page, 'site-adopt')
-await click(page, 'site-apply')
-await page.getByTestId('site-path').getByText('Only 10.0.0.0/8').waitFor()
-for (const gone of [ways.first(), page.getByTestId('site-adopt')]) await gone.waitFor({ state: 'detached' })
-t.deepEqual(errors, [])
-})
+    await click(page, 'site-adopt')
+    await page.getByTestId('site-preview').getByText('/admin').first().waitFor()
+    await screenshot(page, 'site-adopt')
+    await click(page, 'site-apply')
+    await page.getByTestId('site-path').getByText('Only 10.0.0.0/8').waitFor()
+    for (const gone of [ways.first(), page.getByTestId('site-adopt')]) await gone.waitFor({ state: 'detached' })
+    t.deepEqual(errors, [])
+  })
 })
 
 withBrowser('before the upgrade is finished, the page shows the filters of routes and offers no policy', async (t) => {
-await opened({ scene: 'edge', level: 8 }, async ({ page, errors }) => {
-await page.goto('/sites/api.example.com')
-await page.getByText('haechi upgrade finish').first().waitFor()
-await settled(page)
-await wholePage(page, 'site-before-upgrade')
-t.is(await page.getByTestId('site-filters').getByRole('switch').count(), 0)
-t.is(await page.getByRole('button', { name: /^(Restrict access|Add path|Adopt|Accept)$/ }).count(), 0)
-await page.getByTestId('filter-waf').getByRole('link', { name: 'route web/api' }).click()
-await page.getByTestId('route-details').waitFor()
-t.deepEqual(errors, [])
-})
+  await opened({ scene: 'edge', level: 8 }, async ({ page, errors }) => {
+    await page.goto('/sites/api.example.com')
+    await page.getByText('haechi upgrade finish').first().waitFor()
+    await settled(page)
+    await wholePage(page, 'site-before-upgrade')
+    t.is(await page.getByTestId('site-filters').getByRole('switch').count(), 0)
+    t.is(await page.getByRole('button', { name: /^(Restrict access|Add path|Adopt|Accept)$/ }).count(), 0)
+    await page.getByTestId('filter-waf').getByRole('link', { name: 'route web/api' }).click()
+    await page.getByTestId('route-details').waitFor()
+    t.deepEqual(errors, [])
+  })
 })

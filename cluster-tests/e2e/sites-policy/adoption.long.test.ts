@@ -20,46 +20,49 @@ function compare(intent: Intent, old: Visit, now: Visit): 'same' | 'closed' | 'c
   return violationsOf(intent, old).some(({ kind }) => kind === 'open') ? 'closed' : 'changed'
 }
 
-releaseTest(`adopting the sites of ${release} only closes ways around guards ${unavailable ?? ''}`.trim(), async (t) => {
-  t.timeout(900_000)
-  const stage = await Stage.start(t, release)
-  const judge = new Judge(stage, HAECHI_SEED, true)
-  const stored = []
-  for (const number of numbers) {
-    const intent = await judge.run(number)
-    stored.push({ number, intent, document: await stage.document(), visits: await visitAll(stage, intent) })
-  }
-  await stage.upgrade()
-  const faults: string[] = []
-  const counts = { adopted: 0, same: 0, closed: 0, changed: 0, stillOpen: 0 }
-  for (const { number, intent, document, visits } of stored) {
-    const check = async (when: string, before: Visit[]): Promise<Visit[]> => {
-      const after = await visitAll(stage, intent)
-      const results = after.map((now, at) => compare(intent, before[at]!, now))
-      if (when === 'adopted') for (const result of results) counts[result]++
-      const at = results.indexOf('changed')
-      if (at >= 0) faults.push(`sequence ${number}, ${when}: ${describeVisit(after[at]!)}, not ${before[at]!.status}`)
-      const [difference] = (await checkExposure(stage)).differences
-      if (difference !== undefined) faults.push(`sequence ${number}, ${when}: ${difference}`)
-      return after
+releaseTest(
+  `adopting the sites of ${release} only closes ways around guards ${unavailable ?? ''}`.trim(),
+  async (t) => {
+    t.timeout(900_000)
+    const stage = await Stage.start(t, release)
+    const judge = new Judge(stage, HAECHI_SEED, true)
+    const stored = []
+    for (const number of numbers) {
+      const intent = await judge.run(number)
+      stored.push({ number, intent, document: await stage.document(), visits: await visitAll(stage, intent) })
     }
-    stage.visitors.close()
-    await stage.change('PUT', '/config', { haechi: 1 })
-    await stage.change('PUT', '/config', document)
-    const upgraded = await check('upgraded', visits)
-    stage.effects.length = 0
-    for (const site of intent.sites) {
-      if ((await stage.get<{ adoptable: number }>(`${urlOf(site)}/settings`)).adoptable === 0) continue
-      await stage.change('POST', `${urlOf(site)}/adopt`).then(
-        () => counts.adopted++,
-        ({ message }) => faults.push(`sequence ${number}: ${message}`),
-      )
+    await stage.upgrade()
+    const faults: string[] = []
+    const counts = { adopted: 0, same: 0, closed: 0, changed: 0, stillOpen: 0 }
+    for (const { number, intent, document, visits } of stored) {
+      const check = async (when: string, before: Visit[]): Promise<Visit[]> => {
+        const after = await visitAll(stage, intent)
+        const results = after.map((now, at) => compare(intent, before[at]!, now))
+        if (when === 'adopted') for (const result of results) counts[result]++
+        const at = results.indexOf('changed')
+        if (at >= 0) faults.push(`sequence ${number}, ${when}: ${describeVisit(after[at]!)}, not ${before[at]!.status}`)
+        const [difference] = (await checkExposure(stage)).differences
+        if (difference !== undefined) faults.push(`sequence ${number}, ${when}: ${difference}`)
+        return after
+      }
+      stage.visitors.close()
+      await stage.change('PUT', '/config', { haechi: 1 })
+      await stage.change('PUT', '/config', document)
+      const upgraded = await check('upgraded', visits)
+      stage.effects.length = 0
+      for (const site of intent.sites) {
+        if ((await stage.get<{ adoptable: number }>(`${urlOf(site)}/settings`)).adoptable === 0) continue
+        await stage.change('POST', `${urlOf(site)}/adopt`).then(
+          () => counts.adopted++,
+          ({ message }) => faults.push(`sequence ${number}: ${message}`),
+        )
+      }
+      faults.push(...stage.effects.map(({ text }) => `sequence ${number}, hard effect: ${text}`))
+      const adopted = await check('adopted', upgraded)
+      counts.stillOpen += adopted.filter((one) => violationsOf(intent, one).some(({ kind }) => kind === 'open')).length
     }
-    faults.push(...stage.effects.map(({ text }) => `sequence ${number}, hard effect: ${text}`))
-    const adopted = await check('adopted', upgraded)
-    counts.stillOpen += adopted.filter((one) => violationsOf(intent, one).some(({ kind }) => kind === 'open')).length
-  }
-  t.log([`${release} with ${judge.score}`, JSON.stringify(counts), ...faults].join('\n'))
-  t.is(faults.length, 0)
-  t.true(counts.adopted >= numbers.length / 2)
-})
+    t.log([`${release} with ${judge.score}`, JSON.stringify(counts), ...faults].join('\n'))
+    t.is(faults.length, 0)
+    t.true(counts.adopted >= numbers.length / 2)
+  },
+)

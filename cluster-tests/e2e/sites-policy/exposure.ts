@@ -57,7 +57,9 @@ export async function checkExposure(stage: Stage): Promise<{ requests: number; d
       const row = isSpelling ? rowFor(own, path, isBelow) : rowFor(own, path)
       // The table cannot list every spelling. One that avoids a guard needs a finding.
       const isRight = isSpelling
-        ? !(reached && isStranger(visit)) || row?.audience === 'everyone' || findings.some((one) => one.listener === name)
+        ? !(reached && isStranger(visit)) ||
+          row?.audience === 'everyone' ||
+          findings.some((one) => one.listener === name)
         : agrees(row, visit, document)
       result.requests++
       if (isRight) continue

@@ -5,7 +5,12 @@ import { Judge } from './judge.ts'
 import { Stage } from './stage.ts'
 
 /** Runs the sequences with these numbers, and checks the exposure table at the end of each. */
-export async function checkSequences(t: ExecutionContext, seed: string, numbers: readonly number[], release?: string): Promise<void> {
+export async function checkSequences(
+  t: ExecutionContext,
+  seed: string,
+  numbers: readonly number[],
+  release?: string,
+): Promise<void> {
   const stage = await Stage.start(t, release)
   const judge = new Judge(stage, seed, release !== undefined)
   const wrongTables: string[] = []

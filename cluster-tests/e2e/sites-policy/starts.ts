@@ -13,11 +13,7 @@ const common = {
   authProviders: { basic: [{ name: 'staff', users: [user] }] },
   accessLists: [{ name: 'staff', prefixes: staff }],
 }
-const hostsByName = {
-  www: ['www.corp.test'],
-  shop: ['shop.corp.test', 'store.corp.test'],
-  apps: ['*.apps.test'],
-}
+const hostsByName = { www: ['www.corp.test'], shop: ['shop.corp.test', 'store.corp.test'], apps: ['*.apps.test'] }
 
 /** Gives about a quarter of the sites this guard, and returns `setting` for them. */
 function maybe<Setting>(pick: Pick, site: Site, guard: Guard, setting: Setting): Setting[] {
@@ -51,9 +47,18 @@ const handWritten: Start = async (stage, sites, pick) => {
     ]
   })
   const pool = pick(['www', 'shop', undefined])
-  const pools = sites.map(({ name, server }) => ({ name, members: [{ name: 'a', address: '127.0.0.1', port: server }] }))
+  const pools = sites.map(({ name, server }) => ({
+    name,
+    members: [{ name: 'a', address: '127.0.0.1', port: server }],
+  }))
   const http = { name: 'http', address: '127.0.0.1', port: stage.ports[0]!.port, pool, routes }
-  const https = { ...http, name: 'https', port: stage.ports[1]!.port, protocol: 'https', tls: { certificates: ['all'] } }
+  const https = {
+    ...http,
+    name: 'https',
+    port: stage.ports[1]!.port,
+    protocol: 'https',
+    tls: { certificates: ['all'] },
+  }
   await stage.change('PUT', '/config', { ...common, pools, listeners: [http, https] })
   return endpointsOf(stage, sites, false, pool)
 }
@@ -118,9 +123,12 @@ export const starts: readonly Start[] = [handWritten, haproxy, nginx, published]
 /** Replaces the node's configuration. In some, two sites have the same server. */
 export async function begin(stage: Stage, start: Start, pick: Pick): Promise<Intent> {
   const servers = [0, pick([0, 1, 1, 1, 1]), 2].map((at) => stage.servers[at]!)
-  const sites = Object.entries(hostsByName).map(
-    ([name, hosts], at): Site => ({ name, hosts: [...hosts], server: servers[at]!, guards: [] }),
-  )
+  const sites = Object.entries(hostsByName).map(([name, hosts], at): Site => ({
+    name,
+    hosts: [...hosts],
+    server: servers[at]!,
+    guards: [],
+  }))
   stage.visitors.close()
   return { sites, endpoints: await start(stage, sites, pick), staff }
 }

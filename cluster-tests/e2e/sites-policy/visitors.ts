@@ -15,11 +15,14 @@ export class Visitors {
   readonly #sockets = new Map<string, Socket>()
 
   /** Every client requests every path of every host, and of the bare address, on every port. */
-  async visit(ports: readonly Port[], hosts: readonly string[], paths: readonly string[], ipv4Clients: readonly Client[] = [office, partner, outsider]): Promise<Visit[]> {
+  async visit(
+    ports: readonly Port[],
+    hosts: readonly string[],
+    paths: readonly string[],
+    ipv4Clients: readonly Client[] = [office, partner, outsider],
+  ): Promise<Visit[]> {
     const visits = ports.flatMap((to) => {
-      const [bare, clients] = isIPv6(to.address)
-        ? [`[${to.address}]`, ipv6Clients]
-        : [to.address, ipv4Clients]
+      const [bare, clients] = isIPv6(to.address) ? [`[${to.address}]`, ipv6Clients] : [to.address, ipv4Clients]
       const requests = [...hosts, bare].flatMap((host) => paths.map((path) => ({ host, path })))
       return clients.map((client) => this.#request(to, client, requests))
     })

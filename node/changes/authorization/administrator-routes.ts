@@ -92,7 +92,9 @@ export function exposedSocket(before: ConfigurationDocument, after: Configuratio
   const known = socketUses(before, sockets)
   for (const [key, { pool, settings, denials, ofSites }] of socketUses(after, sockets)) {
     const old = known.get(key)
-    const keepsDenials = old?.denials.every((denial) => denials.some((one) => same(one, denial))) === true && old.ofSites.isSubsetOf(ofSites)
+    const keepsDenials =
+      old?.denials.every((denial) => denials.some((one) => same(one, denial))) === true &&
+      old.ofSites.isSubsetOf(ofSites)
     if (!keepsDenials || !same(old?.settings, settings)) return { name: pool, field: sockets.get(pool)! }
   }
   return undefined

@@ -8,7 +8,10 @@ import { same } from '../../config/values/same.ts'
 import { mayMatchHosts, type Reference, type Route, selectionOf } from './route-scope.ts'
 
 const exceptedPaths = ({ paths = [] }: SitePolicy, guard: 'scripts' | 'deny'): string[] =>
-  paths.filter(({ except }) => except?.includes(guard)).map(({ path }) => path).sort()
+  paths
+    .filter(({ except }) => except?.includes(guard))
+    .map(({ path }) => path)
+    .sort()
 
 const scriptScopeOf = (site: SitePolicy): unknown => [site.hosts, site.listeners, exceptedPaths(site, 'scripts')]
 
@@ -42,11 +45,17 @@ export function bypassedSiteScript(before: ConfigurationDocument, after: Configu
 }
 
 /** One value for each host and path that sites refuse on a route, or without `route` on the default pool. */
-export function siteDenials({ sites = [] }: ConfigurationDocument, listener: string, route: Route | undefined): string[] {
+export function siteDenials(
+  { sites = [] }: ConfigurationDocument,
+  listener: string,
+  route: Route | undefined,
+): string[] {
   return entriesWith(sites, 'paths').flatMap(([, site]) => {
     const hosts = site.hosts.filter((host) => route === undefined || mayMatchHosts(route, [host]))
     if (hosts.length === 0 || !holdsOn(site, listener)) return []
     const exceptions = exceptedPaths(site, 'deny')
-    return site.paths!.flatMap(({ path, deny }) => (deny ? hosts.map((host) => [host, path, ...exceptions].join(' ')) : []))
+    return site.paths!.flatMap(({ path, deny }) =>
+      deny ? hosts.map((host) => [host, path, ...exceptions].join(' ')) : [],
+    )
   })
 }

@@ -96,7 +96,11 @@ function siteNeeds(before: ConfigurationDocument, after: ConfigurationDocument):
   const [old, next] = [split(before.sites, after.sites), split(after.sites, before.sites)]
   return [
     ...[...(old.single ?? []), ...(next.single ?? [])].map(needOf),
-    ...listNeeds('sites', old.paired ?? [], next.paired ?? [], (path, key, site, changed) => [key === 'maintenance' || (key === 'paths' && same(otherPathSettings(site), otherPathSettings(changed))) ? needOf(site) : { path }]),
+    ...listNeeds('sites', old.paired ?? [], next.paired ?? [], (path, key, site, changed) => [
+      key === 'maintenance' || (key === 'paths' && same(otherPathSettings(site), otherPathSettings(changed)))
+        ? needOf(site)
+        : { path },
+    ]),
   ]
 }
 
@@ -104,11 +108,19 @@ function siteNeeds(before: ConfigurationDocument, after: ConfigurationDocument):
 const otherPathSettings = ({ paths = [] }: SitePolicy): object[] =>
   paths.map(({ maintenance: _maintenance, ...path }) => path).filter((one) => Object.keys(one).length > 1)
 
-const isOnlyMaintenance = (site: SitePolicy): boolean => same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])
+const isOnlyMaintenance = (site: SitePolicy): boolean =>
+  same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])
 
 /** Unlike a route, a wildcard site also applies to the names below it that have routes or sites of their own. */
 const hostsUnder = (host: string, document: ConfigurationDocument): string[] =>
-  host.startsWith('*') ? [host, ...usageOf(document).sites.keys().filter((name) => routeHostCovers(host, name))] : [host]
+  host.startsWith('*')
+    ? [
+        host,
+        ...usageOf(document)
+          .sites.keys()
+          .filter((name) => routeHostCovers(host, name)),
+      ]
+    : [host]
 
 function poolNeeds(path: string, key: string, before: Pool, after: Pool): Need[] {
   const pool = before.name

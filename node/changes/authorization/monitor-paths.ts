@@ -48,7 +48,11 @@ function routingFor(
 }
 
 /** The sites whose filters can get requests for `hosts`. Empty `hosts`: any. */
-function sitesFor({ name, protocol }: Listener, hosts: readonly string[], { sites }: ConfigurationDocument): SitePolicy[] {
+function sitesFor(
+  { name, protocol }: Listener,
+  hosts: readonly string[],
+  { sites }: ConfigurationDocument,
+): SitePolicy[] {
   if (sites === undefined || !protocol.startsWith('http')) return []
   if (hosts.length === 0) return sites.filter((site) => holdsOn(site, name))
   return hosts.flatMap((host) => siteIndexOf(sites).covering(host.replace(/\.$/, ''), name))
@@ -69,7 +73,11 @@ function pathOf(url: URL, own: Listener | undefined, field: string, document: Co
     // DNS can lead anywhere, so only the listeners that serve the host count.
     if (own === undefined && routes.length === 0 && pool === undefined) return
     const { routes: _routes, pool: _pool, maxConnections: _limit, tls, ...shared } = listener
-    const sites = sitesFor(listener, routes.some(({ rewrite }) => rewrite?.last === true && rewrite.host !== undefined) ? [] : hosts, document)
+    const sites = sitesFor(
+      listener,
+      routes.some(({ rewrite }) => rewrite?.last === true && rewrite.host !== undefined) ? [] : hosts,
+      document,
+    )
     const settings = [addressOf(listener, document), shared, { ...tls, certificates: [] }, routes, pool, sites]
     const quoted = namesInScripts([listener, ...routes, ...sites.flatMap(partsOf)], document)
     const maps = mapsReadBy(settings, document, [...quoted, ...routes.map(({ poolMap }) => poolMap)])

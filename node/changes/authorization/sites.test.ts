@@ -4,14 +4,19 @@ import { shopDocument, shopRoute, webListener } from '../../config/fixture/sites
 import { authorize } from './authorize.ts'
 
 const operator = { role: 'operator' } as const
-const holder = (site = 'shop.test', right = 'maintenance') => ({ role: 'viewer', grants: () => [{ rights: [right], sites: [site], pools: [] }] })
+const holder = (site = 'shop.test', right = 'maintenance') => ({
+  role: 'viewer',
+  grants: () => [{ rights: [right], sites: [site], pools: [] }],
+})
 const may = (principal, before, after, sections = {}, changes = {}): boolean =>
   authorize(principal, shopDocument(before, sections), shopDocument(after, { ...sections, ...changes })) === undefined
 
 const library = { scripts: [{ name: 'check', source: 'export function onRequest() {}' }] }
 const scripted = { scripts: ['check'] }
 const excepted = { ...scripted, paths: [{ path: '/a', except: ['scripts'] }] }
-const routed = (route, fields = {}) => ({ listeners: [{ ...webListener, ...fields, routes: [{ ...shopRoute, ...route }] }] })
+const routed = (route, fields = {}) => ({
+  listeners: [{ ...webListener, ...fields, routes: [{ ...shopRoute, ...route }] }],
+})
 
 for (const [title, before, after, changes] of [
   ['add a script to a site', {}, scripted],
@@ -21,7 +26,12 @@ for (const [title, before, after, changes] of [
   ["change a script's hosts", scripted, { ...scripted, hosts: ['blog.test'] }],
   ["limit a script's listeners", scripted, { ...scripted, listeners: ['web'] }],
   ['rewrite an excepted path', excepted, excepted, routed({ paths: ['/a'], rewrite: { prefix: '/' } })],
-  ["pass a script's host through", scripted, scripted, routed({ passthrough: true }, { protocol: 'https', tls: { certificates: ['a'] } })],
+  [
+    "pass a script's host through",
+    scripted,
+    scripted,
+    routed({ passthrough: true }, { protocol: 'https', tls: { certificates: ['a'] } }),
+  ],
 ])
   test(`only an administrator can ${title}`, (t) => {
     t.false(may(operator, before, after, library, changes))
@@ -29,7 +39,9 @@ for (const [title, before, after, changes] of [
   })
 
 test('an operator can change the other settings and the routes of a site with a script', (t) => {
-  t.true(may(operator, scripted, { ...scripted, paths: [{ path: '/a', deny: true }] }, library, routed({ pool: 'blog' })))
+  t.true(
+    may(operator, scripted, { ...scripted, paths: [{ path: '/a', deny: true }] }, library, routed({ pool: 'blog' })),
+  )
 })
 
 test("an operator cannot open a site's refused path to a Unix socket", (t) => {
@@ -50,7 +62,11 @@ const maintenance = {}
 
 test('the maintenance right adds, changes and removes the maintenance of its site', (t) => {
   const site = { hosts: ['shop.test', 'alias.test'], waf: {} }
-  for (const [off, on] of [[undefined, { maintenance }], [{}, { paths: [{ path: '/a', maintenance }] }], [site, { ...site, maintenance }]]) {
+  for (const [off, on] of [
+    [undefined, { maintenance }],
+    [{}, { paths: [{ path: '/a', maintenance }] }],
+    [site, { ...site, maintenance }],
+  ]) {
     t.true(may(holder(), off, on))
     t.true(may(holder(), on, off))
     t.false(may(holder('blog.test'), off, on))
@@ -62,7 +78,8 @@ test('the maintenance right changes no other setting, and gains no host', (t) =>
   t.false(may(holder(), undefined, { maintenance, cache: {} }))
   t.false(may(holder(), { paths: [{ path: '/a', deny: true, maintenance }] }, {}))
   t.false(may(holder(), { maintenance, waf: {} }, undefined))
-  for (const before of [undefined, { maintenance }]) t.false(may(holder(), before, { maintenance, hosts: ['shop.test', 'blog.test'] }))
+  for (const before of [undefined, { maintenance }])
+    t.false(may(holder(), before, { maintenance, hosts: ['shop.test', 'blog.test'] }))
 })
 
 test('a grant on a wildcard does not close the sites below it', (t) => {

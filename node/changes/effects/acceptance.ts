@@ -20,6 +20,7 @@ export const withId = (effect: Effect, identity = ''): Effect => ({
 export function withAcceptance(effect: Effect, { accept = [], bypass = [] }: Accepted): Effect {
   const { id = '', kind, object } = effect
   const isBypassed = (route: string): boolean =>
-    kind === 'guard-removed' || ((kind === 'guard-bypassed' || kind === 'route-shadowed') && object.endsWith(`/${route}`))
+    kind === 'guard-removed' ||
+    ((kind === 'guard-bypassed' || kind === 'route-shadowed') && object.endsWith(`/${route}`))
   return accept.includes(id) || bypass.some(isBypassed) ? { ...effect, isAccepted: true } : effect
 }

@@ -5,7 +5,9 @@ import { CodedMessage, List, Nullable, OneOf, type Shape } from '../../observe/s
 /** How a change would affect current traffic. */
 export const Effect = Type.Object({
   id: Type.Optional(
-    Type.String({ description: 'Names the effect in `accept`. The same change gives the same id. Older nodes send none.' }),
+    Type.String({
+      description: 'Names the effect in `accept`. The same change gives the same id. Older nodes send none.',
+    }),
   ),
   /** `address-gone`: a VIP is no longer served. `pool-empty`: no eligible member is left. */
   kind: OneOf([

@@ -27,16 +27,22 @@ const manyRoutes = 100
 
 /** Whether a change leaves alone all that decides about guards and servers, as a new weight or a drain does. */
 export function keepsExposure(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
-  const keeps = (a: readonly object[] = [], b: readonly object[] = []): boolean => a === b || (a.length === b.length && a.every((item, at) => item === b[at]))
+  const keeps = (a: readonly object[] = [], b: readonly object[] = []): boolean =>
+    a === b || (a.length === b.length && a.every((item, at) => item === b[at]))
   return (
     (['listeners', 'sites', 'accessLists', 'maps'] as const).every((key) => keeps(before[key], after[key])) &&
     before.pools.length === after.pools.length &&
-    before.pools.every((pool, at) => pool === after.pools[at] || same(serversOfPool(pool), serversOfPool(after.pools[at]!)))
+    before.pools.every(
+      (pool, at) => pool === after.pools[at] || same(serversOfPool(pool), serversOfPool(after.pools[at]!)),
+    )
   )
 }
 
 /** The items of both lists that are new, gone, changed or moved. */
-function* changedItems<Item extends { readonly name: string }>(before: readonly Item[] = [], after: readonly Item[] = []): Steps<Item[]> {
+function* changedItems<Item extends { readonly name: string }>(
+  before: readonly Item[] = [],
+  after: readonly Item[] = [],
+): Steps<Item[]> {
   const { head, tail } = commonEnds(before, after)
   const old = new Map(before.slice(head, before.length - tail).map((item, at) => [item.name, { item, at }]))
   const changed: Item[] = []
@@ -68,33 +74,52 @@ function derivedOn({ derived, sites }: View['model'], { name }: Listener): unkno
 function* changeOf(former: View | undefined, view: View): Steps<ViewChange | undefined> {
   if (former === undefined) return { view, former, isRerouted: true, focus: undefined }
   const keeps = (partOf: (one: View) => unknown): boolean => same(partOf(former), partOf(view))
-  const serversOf = ({ model, host }: View, routes: readonly Route[]): unknown => routes.map((route) => model.servers.of(route, host))
+  const serversOf = ({ model, host }: View, routes: readonly Route[]): unknown =>
+    routes.map((route) => model.servers.of(route, host))
   const routes = yield* changedItems(former.routes, view.routes)
   const changed = new Set(routes)
   const keepsServers = keeps((one) => [
-    serversOf(one, one.routes.filter((route) => !changed.has(route))),
+    serversOf(
+      one,
+      one.routes.filter((route) => !changed.has(route)),
+    ),
     one.routes.some(isUnconditional) || serversOf(one, defaultRouteOf(one.listener)),
   ])
   const keepsGuards =
-    keeps(({ listener, sites, host, model }) => [settingsOf(listener), sites, host === unknownHost && derivedOn(model, listener)]) &&
+    keeps(({ listener, sites, host, model }) => [
+      settingsOf(listener),
+      sites,
+      host === unknownHost && derivedOn(model, listener),
+    ]) &&
     (former.model.document.accessLists === view.model.document.accessLists || keeps(({ prefixes }) => prefixes)) &&
-    (view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined) || keeps(({ model }) => model.document.maps))
+    (view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined) ||
+      keeps(({ model }) => model.document.maps))
   if (keepsServers && keepsGuards && routes.length === 0) return undefined
   const isRerouted = !keepsServers || routes.length > 0 || !keeps(({ listener }) => routingOf(listener))
   const isLocal = keepsServers && keepsGuards && view.routes.every(({ rewrite }) => rewrite?.last !== true)
   return { view, former, isRerouted, focus: isLocal && view.routes.length > manyRoutes ? routes : undefined }
 }
 
-const usesAny = ({ access, allow, deny }: Pick<Listener, 'access' | 'allow'> & { readonly deny?: unknown }, lists: ReadonlySet<string>): boolean =>
-  lists.size > 0 && [access?.allowLists, access?.denyLists, allow, deny].some((names) => Array.isArray(names) && names.some((name: string) => lists.has(name)))
+const usesAny = (
+  { access, allow, deny }: Pick<Listener, 'access' | 'allow'> & { readonly deny?: unknown },
+  lists: ReadonlySet<string>,
+): boolean =>
+  lists.size > 0 &&
+  [access?.allowLists, access?.denyLists, allow, deny].some(
+    (names) => Array.isArray(names) && names.some((name: string) => lists.has(name)),
+  )
 
 /** The hosts of the changed sites, by the listeners on which they are served. */
 function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<string>): Steps<Map<Listener, string[]>> {
   const sites = yield* changedItems(before.document.sites, after.document.sites)
-  if (lists.size > 0) sites.push(...(after.document.sites ?? []).filter((site) => partsOf(site).some((part) => usesAny(part, lists))))
+  if (lists.size > 0)
+    sites.push(...(after.document.sites ?? []).filter((site) => partsOf(site).some((part) => usesAny(part, lists))))
   const hosts = new Set(sites.flatMap((site) => site.hosts.map((host) => host.toLowerCase())))
   const wildcards = [...hosts].filter((host) => host.startsWith('*.'))
-  const names = wildcards.length === 0 ? [] : [...after.listeners.flatMap((one) => after.namesOn(one)), ...after.sites.byHost.keys()]
+  const names =
+    wildcards.length === 0
+      ? []
+      : [...after.listeners.flatMap((one) => after.namesOn(one)), ...after.sites.byHost.keys()]
   for (const wildcard of wildcards) yield names.forEach((name) => routeHostCovers(wildcard, name) && hosts.add(name))
   const byListener = new Map<Listener, string[]>()
   for (const host of hosts) {
@@ -107,7 +132,9 @@ function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<strin
 
 /** Calls `visit` for each, so that only one pair of matchers exists at a time. */
 export function* visitChangedViews(before: Model, after: Model, visit: (change: ViewChange) => Steps): Steps {
-  const lists = new Set((yield* changedItems(before.document.accessLists, after.document.accessLists)).map(({ name }) => name))
+  const lists = new Set(
+    (yield* changedItems(before.document.accessLists, after.document.accessLists)).map(({ name }) => name),
+  )
   const siteHosts = yield* changedSiteHosts(before, after, lists)
   const pools = new Set((yield* changedItems(before.document.pools, after.document.pools)).map(({ name }) => name))
   const hasChangedPool = (route: Route): boolean =>
@@ -121,7 +148,10 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
     const routes = paired === listener ? [] : yield* changedItems(former?.routes, listener.routes)
     if (pools.size > 0) routes.push(...listener.routes.filter(hasChangedPool))
     if (lists.size > 0) routes.push(...listener.routes.filter((route) => usesAny(route, lists)))
-    if (!keepsMaps) routes.push(...listener.routes.filter(({ poolMap, match, rewrite }) => (poolMap ?? match?.values ?? rewrite) !== undefined))
+    if (!keepsMaps)
+      routes.push(
+        ...listener.routes.filter(({ poolMap, match, rewrite }) => (poolMap ?? match?.values ?? rewrite) !== undefined),
+      )
     const affectsAll =
       former === undefined ||
       usesAny(listener, lists) ||
@@ -130,7 +160,9 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
     let hosts = [...routes.flatMap(listedNames), ...(siteHosts.get(listener) ?? [])]
     const affectsDefault = affectsAll || former.pool !== listener.pool || pools.has(listener.pool!)
     if (affectsDefault) {
-      unlisted ??= [...new Set(after.sites.byHost.keys()).difference(new Set(after.listeners.flatMap((one) => after.namesOn(one))))]
+      unlisted ??= [
+        ...new Set(after.sites.byHost.keys()).difference(new Set(after.listeners.flatMap((one) => after.namesOn(one)))),
+      ]
       hosts = hosts.concat(affectsAll ? after.namesOn(listener) : after.namesReaching(listener), unlisted)
     }
     if (affectsDefault || !same(derivedOn(before, former), derivedOn(after, listener))) hosts.push(unknownHost)

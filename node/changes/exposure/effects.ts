@@ -20,22 +20,35 @@ import { samplesFor, WaysAround } from './ways-around.ts'
 type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 
 /** @param reported the hazards of the other checks, which are not repeated */
-export function* exposureHazards(active: ConfigurationDocument, draft: ConfigurationDocument, reported: readonly Hazard[]): Steps<Hazard[]> {
+export function* exposureHazards(
+  active: ConfigurationDocument,
+  draft: ConfigurationDocument,
+  reported: readonly Hazard[],
+): Steps<Hazard[]> {
   if (keepsExposure(active, draft) || !(hasGuards(active) || draft.sites !== undefined)) return []
   const hazards = yield* assess(active, draft, reported)
   // The change that enables a listener cannot show what it lost while it was disabled.
   const disabled = new Set([...active.listeners, ...draft.listeners].filter(isDisabled).map(({ name }) => name))
-  const disabledOf = ({ listeners }: ConfigurationDocument): unknown => listeners.filter(({ name }) => disabled.has(name)).map(effectiveListener)
+  const disabledOf = ({ listeners }: ConfigurationDocument): unknown =>
+    listeners.filter(({ name }) => disabled.has(name)).map(effectiveListener)
   if (same(disabledOf(active), disabledOf(draft))) return hazards
   const inverted = (document: ConfigurationDocument): ConfigurationDocument => ({
     ...document,
-    listeners: document.listeners.map((one) => ({ ...one, enabled: disabled.has(one.name), routes: one.routes.map((route) => ({ ...route, enabled: true })) })),
+    listeners: document.listeners.map((one) => ({
+      ...one,
+      enabled: disabled.has(one.name),
+      routes: one.routes.map((route) => ({ ...route, enabled: true })),
+    })),
   })
   const dormant = yield* assess(inverted(active), inverted(draft), reported)
   return [...hazards, ...dormant.filter(({ kind }) => kind === 'guard-removed')]
 }
 
-function* assess(active: ConfigurationDocument, draft: ConfigurationDocument, reported: readonly Hazard[]): Steps<Hazard[]> {
+function* assess(
+  active: ConfigurationDocument,
+  draft: ConfigurationDocument,
+  reported: readonly Hazard[],
+): Steps<Hazard[]> {
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const assessment = new Assessment(before, after, reported)
   yield* visitChangedViews(before, after, (change) => assessment.visit(change))
@@ -77,12 +90,15 @@ class Assessment {
     this.#after = after
     this.#ways = new WaysAround(before)
     this.#remainingWays = new WaysAround(after)
-    this.#reported = reported.filter(({ kind, isHard }) => isHard && (kind === 'guard-disabled' || kind === 'route-shadowed'))
+    this.#reported = reported.filter(
+      ({ kind, isHard }) => isHard && (kind === 'guard-disabled' || kind === 'route-shadowed'),
+    )
   }
 
   *visit({ view, former, isRerouted, focus }: ViewChange): Steps {
     if (former?.hasGuards) yield* this.#compare(former, view, focus)
-    if (isRerouted) for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
+    if (isRerouted)
+      for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
     if (this.#ways.incomplete.delete(view)) this.#noteLimit(view)
     if (view.host === unknownHost) yield* this.#noteDerived(former, view)
   }
@@ -98,16 +114,28 @@ class Assessment {
         if (kind === 'scripts') this.#note('not-assessed', view, exposureMessages.uncheckedScript({ name: key }))
         else if (!isDerived && !isWidened(loss)) this.#add('guard-removed', loss)
         // Another header value is no news, and saying so would let a viewer test guesses of a masked one.
-        else if (probe.match === undefined || loss.open.route?.name === loss.guarded.route?.name && kind !== 'condition') this.#add('access-widened', loss)
+        else if (
+          probe.match === undefined ||
+          (loss.open.route?.name === loss.guarded.route?.name && kind !== 'condition')
+        )
+          this.#add('access-widened', loss)
         losesDerived ||= isDerived
       }
       yield
     }
     if (losesDerived) yield* this.#checkOwners(former, view)
-    for (const [one, other] of [[former, view], [view, former]] as const)
+    for (const [one, other] of [
+      [former, view],
+      [view, former],
+    ] as const)
       for (const route of one.routes.filter(hidesRequests)) {
-        if (other.routes.includes(route) || other.routes.some((kept) => same({ ...kept, name: route.name }, route))) continue
-        yield this.#note('not-assessed', view, exposureMessages.uncheckedPattern({ name: `${view.listener.name}/${route.name}` }))
+        if (other.routes.includes(route) || other.routes.some((kept) => same({ ...kept, name: route.name }, route)))
+          continue
+        yield this.#note(
+          'not-assessed',
+          view,
+          exposureMessages.uncheckedPattern({ name: `${view.listener.name}/${route.name}` }),
+        )
       }
   }
 
@@ -115,7 +143,8 @@ class Assessment {
   *#checkOwners(former: View, view: View): Steps {
     for (const loss of yield* this.#remainingWays.existing(view)) {
       const lost = lossesOf(former.trace(loss.open.probe, loss.open.client), loss.open)
-      if (lost.some(({ guard }) => guard.isDerived && [loss.guard.kind, 'deny'].includes(guard.kind))) this.#add('guard-bypassed', loss)
+      if (lost.some(({ guard }) => guard.isDerived && [loss.guard.kind, 'deny'].includes(guard.kind)))
+        this.#add('guard-bypassed', loss)
       yield
     }
   }
@@ -123,7 +152,10 @@ class Assessment {
   *#noteDerived(former: View | undefined, view: View): Steps {
     const listener = view.listener.name
     const refusesAll = (one: View): boolean =>
-      one.model.derived.byListener.get(one.listener.name)?.values().some((guard) => guard.refusesAll) === true
+      one.model.derived.byListener
+        .get(one.listener.name)
+        ?.values()
+        .some((guard) => guard.refusesAll) === true
     if (refusesAll(view) && !(former && refusesAll(former)))
       return this.#note('unknown-hosts-guarded', view, exposureMessages.unknownRefused({ listener }), true)
     if (former === undefined || view.sites.length === 0) return
@@ -132,7 +164,9 @@ class Assessment {
       const old = former.trace(probe, client)
       for (const gain of lossesOf(view.trace(probe, client), old)) {
         const { isSite, name } = ownerOf(gain.guard)
-        const isKnown = old.guards.some(({ setting, kind }) => setting === gain.guard.setting && kind === gain.guard.kind)
+        const isKnown = old.guards.some(
+          ({ setting, kind }) => setting === gain.guard.setting && kind === gain.guard.kind,
+        )
         if (isSite && !isKnown && !gains.has(name)) gains.set(name, gain)
       }
       yield
@@ -146,7 +180,8 @@ class Assessment {
   #add(kind: Kind, loss: Loss): void {
     if (!loss.guard.isDerived) this.#lostKinds.add(loss.guard.kind)
     const isRepeated = kind === 'guard-removed' && this.#reported.some((hazard) => explains(hazard, loss))
-    if (!isRepeated && this.#openings[kind].size < 2 * maxHazards) addLoss(this.#openings[kind], `${guardKeyOf(loss)} ${loss.guard.isDerived}`, loss)
+    if (!isRepeated && this.#openings[kind].size < 2 * maxHazards)
+      addLoss(this.#openings[kind], `${guardKeyOf(loss)} ${loss.guard.isDerived}`, loss)
   }
 
   #noteLimit(view: View): void {
@@ -161,10 +196,14 @@ class Assessment {
   hazards(): Hazard[] {
     const hazards = (Object.keys(this.#openings) as Kind[]).flatMap((kind) =>
       [...this.#openings[kind].values()]
-        .filter(({ first: { guard } }) => kind !== 'access-widened' || !(guard.isDerived && this.#lostKinds.has(guard.kind)))
+        .filter(
+          ({ first: { guard } }) => kind !== 'access-widened' || !(guard.isDerived && this.#lostKinds.has(guard.kind)),
+        )
         .map((opening) => this.#hazardOf(kind, opening)),
     )
-    return [...hazards, ...this.#notes.values()].sort((a, b) => Number(b.isHard) - Number(a.isHard)).slice(0, maxHazards)
+    return [...hazards, ...this.#notes.values()]
+      .sort((a, b) => Number(b.isHard) - Number(a.isHard))
+      .slice(0, maxHazards)
   }
 
   #hazardOf(kind: Kind, { first: { guard, guarded, open }, params, requests }: Opening): Hazard {
@@ -184,7 +223,9 @@ class Assessment {
       message:
         kind === 'guard-bypassed'
           ? exposureMessages.bypassed({ ...all, guarded: exampleOf(guarded) })
-          : isWider ? exposureMessages.widened(all) : exposureMessages.removed(all),
+          : isWider
+            ? exposureMessages.widened(all)
+            : exposureMessages.removed(all),
     }
   }
 }

@@ -31,8 +31,13 @@ const withDefault = web([shop], { pool: 'shop' })
 
 function documentOf({ listeners, ...more }: any) {
   const checked = validateDocument({
-    pools: Object.entries({ shop: 1, copy: 1, blog: 2, next: 3 }).map(([name, port]) => ({ name, members: [{ name: 'a', address: '192.0.2.1', port }] })),
-    authProviders: { basic: ['staff', 'guests'].map((name) => ({ name, users: [{ name: 'ann', password: 'only-for-this-test' }] })) },
+    pools: Object.entries({ shop: 1, copy: 1, blog: 2, next: 3 }).map(([name, port]) => ({
+      name,
+      members: [{ name: 'a', address: '192.0.2.1', port }],
+    })),
+    authProviders: {
+      basic: ['staff', 'guests'].map((name) => ({ name, users: [{ name: 'ann', password: 'only-for-this-test' }] })),
+    },
     listeners: listeners.map((one, at) => ({ name: `l${at}`, address: '127.0.0.1', port: 80 + at, ...one })),
     ...more,
   })
@@ -47,7 +52,16 @@ function effects(before: object, after: object): string {
     .join('; ')
 }
 
-const guards = [auth, office, limit(5), { access: { denySources: ['0.0.0.0/0'] } }, { waf: {} }, { challenge: {} }, { ban: { errors: 5 } }, { maxRequestBodyBytes: 1000 }]
+const guards = [
+  auth,
+  office,
+  limit(5),
+  { access: { denySources: ['0.0.0.0/0'] } },
+  { waf: {} },
+  { challenge: {} },
+  { ban: { errors: 5 } },
+  { maxRequestBodyBytes: 1000 },
+]
 
 test('removing any guard from a listener, route or site is hard, and moving it between them is not', (t) => {
   for (const guard of guards) {
@@ -68,49 +82,141 @@ const manyPaths = Array.from({ length: 1200 }, (_, at) => ({ ...admin, ...auth, 
 
 const cases: Record<string, [before: object, after: object, expected: string]> = {
   'a deny route is removed': [web([deny, shop]), web([shop]), removed('/admin')],
-  'the only route of a name is a deny route, and is removed': [web([deny], { pool: 'shop' }), web([], { pool: 'shop' }), removed('/admin')],
-  'a deny route stops ignoring case': [web([{ ...deny, match: { ignoreCase: true } }, shop]), web([deny, shop]), removed('/ADMIN')],
+  'the only route of a name is a deny route, and is removed': [
+    web([deny], { pool: 'shop' }),
+    web([], { pool: 'shop' }),
+    removed('/admin'),
+  ],
+  'a deny route stops ignoring case': [
+    web([{ ...deny, match: { ignoreCase: true } }, shop]),
+    web([deny, shop]),
+    removed('/ADMIN'),
+  ],
   'a guard goes together with the servers': [route(auth), route({ pool: 'next' }), removed()],
   'another provider replaces the login': [route(auth), route({ auth: { provider: 'guests' } }), removed()],
   'the WAF only detects': [route({ waf: {} }), route({ waf: { mode: 'detect' } }), removed()],
   'everybody is allowed': [route(office), route(allow('0.0.0.0/0')), removed()],
   'everybody is exempt': [route(auth), route({ ...auth, access: { authExempt: ['::/0'] } }), removed()],
-  'a site gets an exception': [policy(auth), policy({ ...auth, paths: [{ path: '/hook', except: ['auth'] }] }), removed('/hook')],
-  'a path falls back to the wider list of its site': [policy({ ...wider, paths }), policy(wider), removed('/admin [192.0.2.7]')],
+  'a site gets an exception': [
+    policy(auth),
+    policy({ ...auth, paths: [{ path: '/hook', except: ['auth'] }] }),
+    removed('/hook'),
+  ],
+  'a path falls back to the wider list of its site': [
+    policy({ ...wider, paths }),
+    policy(wider),
+    removed('/admin [192.0.2.7]'),
+  ],
   'a route loses its `sources`': [route(from('10.0.0.0/8')), route({}), removed()],
   'a site loses a guard that unknown hosts have too': [policy(auth, withDefault), withDefault, removed()],
   'a disabled listener loses a guard': [route(auth, { enabled: false }), route({}, { enabled: false }), removed()],
-  'a site’s access list allows everybody': [listed(policy({ access: { allowLists: ['list'] } }), ['10.0.0.1']), listed(policy({ access: { allowLists: ['list'] } }), ['0.0.0.0/0']), removed()],
+  'a site’s access list allows everybody': [
+    listed(policy({ access: { allowLists: ['list'] } }), ['10.0.0.1']),
+    listed(policy({ access: { allowLists: ['list'] } }), ['0.0.0.0/0']),
+    removed(),
+  ],
   'a wildcard site is removed': [policy({ ...auth, hosts: ['*.test'] }), route({}), removed()],
-  'a tcp listener loses its list': [listed(web([], { protocol: 'tcp', pool: 'shop', allow: ['list'] }), ['10.0.0.1']), web([], { protocol: 'tcp', pool: 'shop' }), 'guard-removed! tcp://127.0.0.1:80/'],
-  'one of many paths loses its guard': [web([...manyPaths, shop]), web([...manyPaths.toSpliced(999, 1), shop]), removed('/p999')],
-  'a second listener lacks the guard': [route(auth), beside(route(auth), { routes: [shop] }), 'guard-bypassed! http://shop.test:81/'],
-  'a second listener has other servers': [route(auth), beside(route(auth), { routes: [{ ...shop, pool: 'next' }] }), 'guard-bypassed! http://shop.test:81/'],
-  'a redirect becomes a route': [beside(route(auth), { routes: [{ ...site, redirect: { port: 80 } }] }), beside(route(auth), { routes: [shop] }), 'guard-bypassed! http://shop.test:81/'],
-  'a default pool has the same members': [web([deny, shop]), web([deny, shop], { pool: 'copy' }), 'guard-bypassed! http://127.0.0.1/admin'],
-  'a tcp listener leads to a site’s servers': [policy(auth), beside(policy(auth), { protocol: 'tcp', pool: 'shop' }), 'guard-bypassed! tcp://127.0.0.1:81/'],
-  'a new alias lacks the deny route': [web([deny, shop]), web([deny, { ...shop, hosts: ['shop.test', 'store.test'] }]), 'guard-bypassed! http://store.test/admin'],
-  'a new name leads to a restricted site': [policy(auth), policy(auth, web([shop, { ...blog, pool: 'copy' }])), 'guard-bypassed! http://blog.test/'],
-  'a new name no longer gets a derived guard': [policy(auth, withDefault), policy(auth, web([shop, { ...blog, pool: 'copy' }], { pool: 'shop' })), 'guard-bypassed! http://blog.test/'],
-  'a rewrite leads to a refused path': [web([deny, shop]), web([deny, { ...admin, paths: ['/a'], rewrite: { prefix: '/admin' } }, shop]), 'guard-bypassed! http://shop.test/a'],
+  'a tcp listener loses its list': [
+    listed(web([], { protocol: 'tcp', pool: 'shop', allow: ['list'] }), ['10.0.0.1']),
+    web([], { protocol: 'tcp', pool: 'shop' }),
+    'guard-removed! tcp://127.0.0.1:80/',
+  ],
+  'one of many paths loses its guard': [
+    web([...manyPaths, shop]),
+    web([...manyPaths.toSpliced(999, 1), shop]),
+    removed('/p999'),
+  ],
+  'a second listener lacks the guard': [
+    route(auth),
+    beside(route(auth), { routes: [shop] }),
+    'guard-bypassed! http://shop.test:81/',
+  ],
+  'a second listener has other servers': [
+    route(auth),
+    beside(route(auth), { routes: [{ ...shop, pool: 'next' }] }),
+    'guard-bypassed! http://shop.test:81/',
+  ],
+  'a redirect becomes a route': [
+    beside(route(auth), { routes: [{ ...site, redirect: { port: 80 } }] }),
+    beside(route(auth), { routes: [shop] }),
+    'guard-bypassed! http://shop.test:81/',
+  ],
+  'a default pool has the same members': [
+    web([deny, shop]),
+    web([deny, shop], { pool: 'copy' }),
+    'guard-bypassed! http://127.0.0.1/admin',
+  ],
+  'a tcp listener leads to a site’s servers': [
+    policy(auth),
+    beside(policy(auth), { protocol: 'tcp', pool: 'shop' }),
+    'guard-bypassed! tcp://127.0.0.1:81/',
+  ],
+  'a new alias lacks the deny route': [
+    web([deny, shop]),
+    web([deny, { ...shop, hosts: ['shop.test', 'store.test'] }]),
+    'guard-bypassed! http://store.test/admin',
+  ],
+  'a new name leads to a restricted site': [
+    policy(auth),
+    policy(auth, web([shop, { ...blog, pool: 'copy' }])),
+    'guard-bypassed! http://blog.test/',
+  ],
+  'a new name no longer gets a derived guard': [
+    policy(auth, withDefault),
+    policy(auth, web([shop, { ...blog, pool: 'copy' }], { pool: 'shop' })),
+    'guard-bypassed! http://blog.test/',
+  ],
+  'a rewrite leads to a refused path': [
+    web([deny, shop]),
+    web([deny, { ...admin, paths: ['/a'], rewrite: { prefix: '/admin' } }, shop]),
+    'guard-bypassed! http://shop.test/a',
+  ],
   'an address is allowed': [policy(office, withDefault), policy(wider, withDefault), widened()],
-  'a long access list grows': [listed(route({}, { allow: ['list'] }), long), listed(route({}, { allow: ['list'] }), [...long, '192.0.2.7']), widened()],
-  'a route before a deny route gets a source': [web([{ ...admin, ...from('10.0.0.1') }, deny, shop]), web([{ ...admin, ...from('10.0.0.1', '192.0.2.7') }, deny, shop]), widened('/admin')],
-  'a key is rotated': [web([{ ...admin, ...keyed('old') }, deny, shop]), web([{ ...admin, ...keyed('new') }, deny, shop]), ''],
+  'a long access list grows': [
+    listed(route({}, { allow: ['list'] }), long),
+    listed(route({}, { allow: ['list'] }), [...long, '192.0.2.7']),
+    widened(),
+  ],
+  'a route before a deny route gets a source': [
+    web([{ ...admin, ...from('10.0.0.1') }, deny, shop]),
+    web([{ ...admin, ...from('10.0.0.1', '192.0.2.7') }, deny, shop]),
+    widened('/admin'),
+  ],
+  'a key is rotated': [
+    web([{ ...admin, ...keyed('old') }, deny, shop]),
+    web([{ ...admin, ...keyed('new') }, deny, shop]),
+    '',
+  ],
   'unknown hosts get a site’s guard': [withDefault, policy(auth, withDefault), 'unknown-hosts-guarded'],
   'a script is removed': [{ ...route({ scripts: ['check'] }), ...script }, route({}), 'not-assessed'],
-  'everything is renamed': [route(auth, { pool: 'shop' }), route({ ...auth, name: 'store', pool: 'copy' }, { name: 'front', pool: 'copy' }), ''],
+  'everything is renamed': [
+    route(auth, { pool: 'shop' }),
+    route({ ...auth, name: 'store', pool: 'copy' }, { name: 'front', pool: 'copy' }),
+    '',
+  ],
   'a listener is only renamed': [route(auth, { pool: 'shop' }), route(auth, { name: 'front', pool: 'shop' }), ''],
   'a list is tightened': [route(wider), route(office), ''],
   'a limit is raised': [route(limit(5)), route(limit(50)), ''],
   'maintenance ends': [policy({ maintenance: {} }, route({ maintenance: {} })), route({}), ''],
   'a whole site is removed': [policy(auth, web([deny, shop], { pool: 'blog' })), web([], { pool: 'blog' }), ''],
   'a canary starts': [route(auth), web([{ ...site, ...auth, pools: [{ pool: 'shop' }, { pool: 'next' }] }]), ''],
-  'a name gets new servers, and was open on another listener': [beside(route(auth), { routes: [shop] }), beside(route({ ...auth, pool: 'next' }), { routes: [{ ...shop, pool: 'next' }] }), ''],
+  'a name gets new servers, and was open on another listener': [
+    beside(route(auth), { routes: [shop] }),
+    beside(route({ ...auth, pool: 'next' }), { routes: [{ ...shop, pool: 'next' }] }),
+    '',
+  ],
   'a name is published before a fallback': [web([notFound]), web([shop, notFound]), ''],
-  'an unrelated name shares servers with a refused path': [web([deny, shop]), web([deny, shop, { ...blog, pool: 'copy' }]), ''],
+  'an unrelated name shares servers with a refused path': [
+    web([deny, shop]),
+    web([deny, shop, { ...blog, pool: 'copy' }]),
+    '',
+  ],
   'a site’s policy covers a second listener': [policy(auth), beside(policy(auth), { pool: 'shop' }), ''],
-  '`sources` and a deny route become a site’s list': [web([{ ...admin, ...from('10.0.0.0/8') }, deny, shop]), policy({ paths }), ''],
+  '`sources` and a deny route become a site’s list': [
+    web([{ ...admin, ...from('10.0.0.0/8') }, deny, shop]),
+    policy({ paths }),
+    '',
+  ],
   '`guard-disabled` reports a route': [web([deny, shop]), web([{ ...deny, enabled: false }, shop]), ''],
   '`guard-disabled` reports a filter': [route({}, auth), route({ auth: { enabled: false } }, auth), ''],
 }
@@ -121,7 +227,10 @@ for (const [title, [before, after, expected]] of Object.entries(cases))
 
 test('a route in front for one method, header or path is hard, and header values are not quoted', (t) => {
   const texts = [{ match: { methods: ['POST'] } }, keyed('hidden'), { paths: ['/a'] }].map((conditions) => {
-    const draft = web([{ ...shop, name: 'front', ...conditions }, { ...shop, ...auth }])
+    const draft = web([
+      { ...shop, name: 'front', ...conditions },
+      { ...shop, ...auth },
+    ])
     return effects(route(auth), draft)
   })
   t.deepEqual(texts, [removed('/ [POST]'), removed('/ [headers.X-Api-Key]'), removed('/a')])
@@ -141,7 +250,10 @@ const leaky = beside(web([{ ...admin, ...office }, shop], { pool: 'shop' }), { r
 const adopted = policy({ paths }, beside(withDefault, { routes: [shop] }))
 
 test('capitals, the IP address and another port are ways around a route’s guard, but not around a site’s', (t) => {
-  const urlsOf = (input: object) => waysOf(atOnce(surveyOf(documentOf(input)))).map(({ url }) => url).sort()
+  const urlsOf = (input: object) =>
+    waysOf(atOnce(surveyOf(documentOf(input))))
+      .map(({ url }) => url)
+      .sort()
   t.deepEqual(urlsOf(leaky), ['http://127.0.0.1/admin', 'http://shop.test/ADMIN', 'http://shop.test:81/admin'])
   t.deepEqual(urlsOf(adopted), [])
 })
@@ -159,17 +271,33 @@ test('a comparison tells closed ways around a guard from other closed requests, 
   const compare = (before: object, after: object) => atOnce(compareGuards(documentOf(before), documentOf(after)))
   const { opened, closed } = compare(leaky, adopted)
   t.deepEqual([opened, closed.map(({ isWayAround }) => isWayAround)], [[], [true, true, true]])
-  t.like(compare(web([{ ...admin, ...office }, shop]), policy(office)).closed, [{ url: 'http://shop.test/', isWayAround: false }])
+  t.like(compare(web([{ ...admin, ...office }, shop]), policy(office)).closed, [
+    { url: 'http://shop.test/', isWayAround: false },
+  ])
   t.like(compare(route(office), policy(wider)).opened, [{ host: 'shop.test' }])
 })
 
 test('the table has a row wherever the guards differ, and lists patterns as not checked', (t) => {
-  const pattern = { ...site, name: 'dumps', match: { pathRegex: '^/[a-z]+\\.sql$', ignoreCase: true }, respond: { status: 403 } }
+  const pattern = {
+    ...site,
+    name: 'dumps',
+    match: { pathRegex: '^/[a-z]+\\.sql$', ignoreCase: true },
+    respond: { status: 403 },
+  }
   const input = policy({ paths: [{ path: '/staff', ...auth }] }, web([pattern, deny, shop, blog], { pool: 'shop' }))
   const { rows, notChecked } = atOnce(tableOf(atOnce(surveyOf(documentOf(input))), 'shop.test'))
   t.deepEqual(
     rows.map(({ host, path, audience }) => `${host}${path} ${audience}`),
-    ['shop.test/ everyone', 'shop.test/a.sql nobody', 'shop.test/a.sql/* everyone', 'shop.test/admin nobody', 'shop.test/staff restricted', 'shop.test/ADMIN everyone', '/ everyone', '/staff restricted'],
+    [
+      'shop.test/ everyone',
+      'shop.test/a.sql nobody',
+      'shop.test/a.sql/* everyone',
+      'shop.test/admin nobody',
+      'shop.test/staff restricted',
+      'shop.test/ADMIN everyone',
+      '/ everyone',
+      '/staff restricted',
+    ],
   )
   t.like(notChecked, [{ message: { code: 'exposure.uncheckedPattern' } }, undefined])
 })

@@ -37,7 +37,8 @@ export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): st
 function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
   const openings = new Map<string, Opening>()
   for (const loss of yield* search.existing(view))
-    if (loss.guard.kind !== 'maintenance' && loss.guard.kind !== 'maxRequestBodyBytes') yield addLoss(openings, guardKeyOf(loss), loss)
+    if (loss.guard.kind !== 'maintenance' && loss.guard.kind !== 'maxRequestBodyBytes')
+      yield addLoss(openings, guardKeyOf(loss), loss)
   return [...Map.groupBy(openings.values(), ({ requests }) => requests)].map(([requests, group]) => {
     const { first, params } = group[0]!
     const kinds = [...new Set(group.map((one) => one.first.guard.kind))].sort()
@@ -59,9 +60,15 @@ function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
 function keepsListeners(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
   const placesOf = ({ listeners, vips }: ConfigurationDocument): Set<string> => {
     const addresses = new Map<string | undefined, string>(vips.map(({ name, address }) => [name, address]))
-    return new Set(listeners.filter(isEnabled).map(({ name, vip, address, port }) => `${name} ${address ?? addresses.get(vip)} ${port}`))
+    return new Set(
+      listeners
+        .filter(isEnabled)
+        .map(({ name, vip, address, port }) => `${name} ${address ?? addresses.get(vip)} ${port}`),
+    )
   }
-  return (before.listeners === after.listeners && before.vips === after.vips) || placesOf(before).isSubsetOf(placesOf(after))
+  return (
+    (before.listeners === after.listeners && before.vips === after.vips) || placesOf(before).isSubsetOf(placesOf(after))
+  )
 }
 
 /** The changed views, and all that share servers with them. */

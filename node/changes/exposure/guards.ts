@@ -72,7 +72,8 @@ const readers: { readonly [Name in Field]: Reader<Name> } = {
   access(access, context) {
     const { clientAuthority, certificateOptional, subjectRegex, maxRequestsPerSource: limit } = access
     const rules = addressRules(access, context)
-    if (clientAuthority !== undefined && !certificateOptional) rules.push({ kind: 'certificate', values: [clientAuthority] })
+    if (clientAuthority !== undefined && !certificateOptional)
+      rules.push({ kind: 'certificate', values: [clientAuthority] })
     if (subjectRegex !== undefined) rules.push({ kind: 'subject', values: [subjectRegex] })
     if (limit !== undefined) rules.push({ kind: 'concurrency', limit, verdict: exemption(access.limitExempt, context) })
     return rules
@@ -131,7 +132,8 @@ export function requestGuards(
   const [ofListener, ofRoute] = [originOf(listener), originOf(listener, route)]
   const access = route?.access ?? listener.access
   for (const field of fields) {
-    for (const { id, isDerived, settings } of layers) add(field, settings[field], settings.access, { setting: id, isDerived })
+    for (const { id, isDerived, settings } of layers)
+      add(field, settings[field], settings.access, { setting: id, isDerived })
     if (field === 'deny') continue
     add(field, route?.[field], access, ofRoute)
     // Only these two add to the route's. No client is exempt from them.
@@ -148,9 +150,16 @@ export function prefixesOf(
 ): Prefixes[] {
   const { allowSources, denySources, authExempt, limitExempt, allowLists = [], denyLists = [] } = access ?? {}
   const named = [...allowLists, ...denyLists].map((name) => lists.get(name))
-  return [allowSources, denySources, authExempt, limitExempt, ban?.exempt, challenge?.exempt, maintenance?.allow, ...named].filter(
-    (list): list is Prefixes => list !== undefined && list.length > 0,
-  )
+  return [
+    allowSources,
+    denySources,
+    authExempt,
+    limitExempt,
+    ban?.exempt,
+    challenge?.exempt,
+    maintenance?.allow,
+    ...named,
+  ].filter((list): list is Prefixes => list !== undefined && list.length > 0)
 }
 
 /** Whether `other` refuses all that `guard` does, apart from their keys. */

@@ -16,7 +16,9 @@ export function lossesOf(guarded: Trace, open: Trace): Loss[] {
   const isKept = (guard: Guard): boolean => {
     if (guard.verdict !== undefined) return guard.verdict === 'admits'
     const isRenamed = (other: Guard): boolean =>
-      guard.kind === 'auth' && !open.view.model.providers.has(guard.key!) && !guarded.view.model.providers.has(other.key!)
+      guard.kind === 'auth' &&
+      !open.view.model.providers.has(guard.key!) &&
+      !guarded.view.model.providers.has(other.key!)
     return open.guards.some((other) => isAsStrict(other, guard) && (other.key === guard.key || isRenamed(other)))
   }
   return guarded.guards.filter((guard) => !isKept(guard)).map((guard) => ({ guard, guarded, open }))
@@ -44,6 +46,9 @@ export function isWidened({ guard, guarded, open }: Loss): boolean {
   if (guard.kind === 'blocked' && guard.key === undefined) return false
   return open.guards.some(
     ({ kind, key, setting, verdict }) =>
-      kind === guard.kind && key === guard.key && setting === guard.setting && !(verdict === 'admits' && client.isPublic),
+      kind === guard.kind &&
+      key === guard.key &&
+      setting === guard.setting &&
+      !(verdict === 'admits' && client.isPublic),
   )
 }

@@ -17,11 +17,14 @@ import { defaultRouteOf, View } from './view.ts'
 /** The names that a route lists, and examples of its pattern. */
 export const listedNames = perPart((route: Route): readonly string[] => {
   const examples = route.match?.hostRegex === undefined ? [] : examplesOf(route.match.hostRegex)
-  const valid = examples.map((name) => name.toLowerCase().replace(/^\.|\.$/, 'x.x')).filter((name) => /^[\w.-]+$/.test(name))
+  const valid = examples
+    .map((name) => name.toLowerCase().replace(/^\.|\.$/, 'x.x'))
+    .filter((name) => /^[\w.-]+$/.test(name))
   return [...namesOf(route), ...coveredHosts(route, valid)]
 })
 
-export const takesOtherNames = ({ hosts, match }: Route): boolean => hosts.length === 0 || match?.hostRegex !== undefined
+export const takesOtherNames = ({ hosts, match }: Route): boolean =>
+  hosts.length === 0 || match?.hostRegex !== undefined
 
 const takesAll = perPart((route: Route): boolean => isUnconditional(route) && route.rewrite?.last !== true)
 
@@ -98,7 +101,9 @@ export class Model {
   /** The listeners with a route for a name, or for a wildcard that covers it. */
   homesOf(host: string): Listener[] {
     const patterns = routeHostsCovering(host)
-    return this.listeners.filter((one) => one.routes.length > 0 && patterns.some((name) => this.#indexOf(one).byName.has(name)))
+    return this.listeners.filter(
+      (one) => one.routes.length > 0 && patterns.some((name) => this.#indexOf(one).byName.has(name)),
+    )
   }
 
   view(listener: Listener, host: string): View {
@@ -119,7 +124,11 @@ export class Model {
     for (const listener of this.listeners) {
       if (!listener.protocol.startsWith('http') || homes.includes(listener)) continue
       const routes = [...this.#indexOf(listener).unnamed.map((at) => listener.routes[at]!), ...defaultRouteOf(listener)]
-      if (routes.some((route) => isEverywhere || own.size === 0 || this.servers.of(route, host).some((server) => own.has(server))))
+      if (
+        routes.some(
+          (route) => isEverywhere || own.size === 0 || this.servers.of(route, host).some((server) => own.has(server)),
+        )
+      )
         yield void views.push(this.view(listener, host))
     }
     return views

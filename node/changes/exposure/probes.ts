@@ -33,12 +33,20 @@ export function examplesOf(pattern: string): string[] {
   ]
   while (texts.some((text) => group.test(text)))
     texts = texts
-      .flatMap((text) => group.exec(text)?.[1]!.split('|').map((choice) => text.replace(group, () => choice)) ?? text)
+      .flatMap(
+        (text) =>
+          group
+            .exec(text)?.[1]!
+            .split('|')
+            .map((choice) => text.replace(group, () => choice)) ?? text,
+      )
       .slice(0, maxExamples)
   return texts
     .flatMap((text) => text.split('|'))
     .slice(0, maxExamples)
-    .map((text) => text.replaceAll(/(.)\{(\d\d?)[\d,]*\}/g, (_, one: string, count: string) => one.repeat(Number(count))))
+    .map((text) =>
+      text.replaceAll(/(.)\{(\d\d?)[\d,]*\}/g, (_, one: string, count: string) => one.repeat(Number(count))),
+    )
     .map((text) => text.replaceAll(/[\\^$*+?]/g, ''))
 }
 
@@ -59,7 +67,10 @@ export function requestText(host: string, { path, method, match }: Probe): strin
   const pairs = (kind: 'headers' | 'cookies' | 'query', separator: string): string[] =>
     valueRules(match, kind)
       .filter(({ not }) => !not)
-      .map(({ name, equals, secret, prefix, regex = '1' }) => name + separator + (equals ?? secret ?? prefix ?? examplesOf(regex)[0]))
+      .map(
+        ({ name, equals, secret, prefix, regex = '1' }) =>
+          name + separator + (equals ?? secret ?? prefix ?? examplesOf(regex)[0]),
+      )
   const query = pairs('query', '=').join('&').replaceAll(' ', '+')
   return [
     `${method} ${path.replaceAll(/[^!-~]+/g, (text) => encodeURI(text.toWellFormed()))}${query && `?${query}`} HTTP/1.1`,
@@ -95,7 +106,11 @@ function variantsOf({ match }: Route): Omit<Probe, 'path'>[] {
  * Plain requests come first, and each path before those below it. A result of `maxProbes` is incomplete.
  * @param focus only the paths that these routes may take
  */
-export function* probesFor(routes: readonly Route[], sites: readonly SitePolicy[], focus?: readonly Route[]): Steps<Probe[]> {
+export function* probesFor(
+  routes: readonly Route[],
+  sites: readonly SitePolicy[],
+  focus?: readonly Route[],
+): Steps<Probe[]> {
   const distinct = new Set(routes)
   const named = new Set(['/', ...sites.flatMap(({ paths = [] }) => paths.map(({ path }) => join(path, '')))])
   for (const route of distinct) yield pathsOf(route).forEach((path) => named.add(path))

@@ -34,21 +34,36 @@ interface Table {
 const maxRows = 50_000
 
 /** The guards that the proxy runs only if it does not redirect. */
-const afterRedirects: ReadonlySet<Guard['kind']> = new Set(['maintenance', 'challenge', 'auth', 'claim', 'waf', 'scripts', 'maxRequestBodyBytes'])
+const afterRedirects: ReadonlySet<Guard['kind']> = new Set([
+  'maintenance',
+  'challenge',
+  'auth',
+  'claim',
+  'waf',
+  'scripts',
+  'maxRequestBodyBytes',
+])
 const needingTls: ReadonlySet<Guard['kind']> = new Set(['certificate', 'subject', 'spiffe'])
 
 function rowOf(trace: Trace): Row {
   const { view, probe, route, action, pools } = trace
   const lacksTls = ({ kind }: Guard): boolean => needingTls.has(kind) && view.listener.tls === undefined
-  const passed = trace.guards.filter((guard) => action !== 'redirect' || !(afterRedirects.has(guard.kind) || lacksTls(guard)))
+  const passed = trace.guards.filter(
+    (guard) => action !== 'redirect' || !(afterRedirects.has(guard.kind) || lacksTls(guard)),
+  )
   const guards = [...new Map(passed.map((guard) => [`${guard.setting} ${guard.kind} ${guard.key}`, guard])).values()]
   const isRefused =
     action === 'none' ||
     action === 'refuse' ||
-    guards.some((guard) => guard.kind === 'deny' || (guard.kind === 'certificate' && (lacksTls(guard) || guard.isDerived)))
+    guards.some(
+      (guard) => guard.kind === 'deny' || (guard.kind === 'certificate' && (lacksTls(guard) || guard.isDerived)),
+    )
   const isRestricted =
     (route !== undefined && selectsClients(route) && conditionsOf(trace) !== '') ||
-    guards.some((guard) => restricts(guard) || guard.verdict === 'refuses' || guard.kind === 'geo' || guard.kind === 'maintenance')
+    guards.some(
+      (guard) =>
+        restricts(guard) || guard.verdict === 'refuses' || guard.kind === 'geo' || guard.kind === 'maintenance',
+    )
   return {
     ...placeOf(view),
     path: probe.path.replaceAll(new RegExp(unnamed, 'gi'), '*'),
@@ -58,7 +73,12 @@ function rowOf(trace: Trace): Row {
     action: isRefused ? 'refuse' : action,
     pools: isRefused ? [] : pools,
     audience: isRefused ? 'nobody' : isRestricted ? 'restricted' : 'everyone',
-    guards: guards.map((guard) => ({ kind: guard.kind, setting: guard.setting, isDerived: guard.isDerived, message: labelOf(guard) })),
+    guards: guards.map((guard) => ({
+      kind: guard.kind,
+      setting: guard.setting,
+      isDerived: guard.isDerived,
+      message: labelOf(guard),
+    })),
   }
 }
 
@@ -67,7 +87,7 @@ const resultOf = ({ route, action, pools, guards }: Trace): string =>
 
 /** The result at the nearest path above. */
 function inherited(results: ReadonlyMap<string, string>, path: string): string | undefined {
-  for (let parent = path; parent !== ''; ) {
+  for (let parent = path; parent !== '';) {
     parent = parent.slice(0, Math.max(0, parent.lastIndexOf('/')))
     const result = results.get(`${parent}/${unnamed}`) ?? results.get(parent || '/')
     if (result !== undefined) return result
@@ -92,28 +112,40 @@ function* addRows(view: View, survey: Survey, { rows, notChecked }: Table): Step
       rows.push(rowOf(trace))
     }
   }
-  const limits = isComplete && !survey.incomplete.has(viewKey(view)) ? [] : [exposureMessages.uncheckedSize({ listener: view.listener.name })]
+  const limits =
+    isComplete && !survey.incomplete.has(viewKey(view))
+      ? []
+      : [exposureMessages.uncheckedSize({ listener: view.listener.name })]
   for (const message of [...uncheckedIn(view), ...limits]) notChecked.push({ ...placeOf(view), message })
 }
 
-const skipsGuards = (trace: Trace, path: string): boolean => lossesOf(trace.view.trace({ path, method: 'GET' }, trace.client), trace).length > 0
+const skipsGuards = (trace: Trace, path: string): boolean =>
+  lossesOf(trace.view.trace({ path, method: 'GET' }, trace.client), trace).length > 0
 
 /** @param host in lower case; with it, unknown hosts have rows only where they reach its servers */
 export function* tableOf(survey: Survey, host?: string): Steps<Table> {
   const model = yield* Model.of(survey.document)
   const table: Table = { rows: [], notChecked: [] }
-  const names = host === undefined ? [...model.listeners.flatMap((one) => model.namesOn(one)), ...model.sites.byHost.keys()] : [host]
+  const names =
+    host === undefined
+      ? [...model.listeners.flatMap((one) => model.namesOn(one)), ...model.sites.byHost.keys()]
+      : [host]
   const servers = new Set<string>()
   for (const name of new Set(names))
     // A site's policy also holds where its name reaches other servers.
     for (const view of yield* model.viewsOf(name, model.sites.covering(name).length > 0)) {
-      if (table.rows.length >= maxRows) return { ...table, notChecked: [...table.notChecked, { ...placeOf(view), message: exposureMessages.uncheckedRest() }] }
+      if (table.rows.length >= maxRows)
+        return {
+          ...table,
+          notChecked: [...table.notChecked, { ...placeOf(view), message: exposureMessages.uncheckedRest() }],
+        }
       for (const server of view.servers) servers.add(server)
       yield* addRows(view, survey, table)
     }
   for (const listener of model.listeners) {
     const view = model.view(listener, unknownHost)
-    if (host === undefined ? view.servers.size > 0 : !view.servers.isDisjointFrom(servers)) yield* addRows(view, survey, table)
+    if (host === undefined ? view.servers.size > 0 : !view.servers.isDisjointFrom(servers))
+      yield* addRows(view, survey, table)
     yield
   }
   return table

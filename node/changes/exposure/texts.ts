@@ -34,7 +34,8 @@ const labels: Record<Guard['kind'], (params: { key: string; values: string }) =>
   waf: () => exposureMessages.waf(),
 }
 
-export const labelOf = ({ kind, key = '', values = [] }: Guard): Message => labels[kind]({ key, values: shortList(values) })
+export const labelOf = ({ kind, key = '', values = [] }: Guard): Message =>
+  labels[kind]({ key, values: shortList(values) })
 
 /** The listener or site that sets a guard, and its route or path. */
 export function ownerOf({ setting }: Guard): { isSite: boolean; name: string; part: string } {
@@ -46,7 +47,9 @@ export function describeGuard(guard: Guard): Message {
   const { isSite, name, part } = ownerOf(guard)
   const label = labelOf(guard)
   if (isSite) return exposureMessages.ofSite({ label, name: `${name} ${part}`.trim() })
-  return part === '' ? exposureMessages.ofListener({ label, name }) : exposureMessages.ofRoute({ label, name: `${name}/${part}` })
+  return part === ''
+    ? exposureMessages.ofListener({ label, name })
+    : exposureMessages.ofRoute({ label, name: `${name}/${part}` })
 }
 
 export const placeOf = ({ host, listener }: View): { host: string; listener: string } => ({

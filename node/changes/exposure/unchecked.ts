@@ -28,6 +28,8 @@ export function uncheckedIn({ listener, routes, sites, model }: View): Message[]
     ...routes
       .filter((route) => hidesRequests(route) || model.servers.hidesHosts(route))
       .map(({ name }) => exposureMessages.uncheckedPattern({ name: `${listener.name}/${name}` })),
-    ...sites.filter((site) => model.derived.ambiguous.includes(site)).map(({ name }) => exposureMessages.uncheckedServers({ name })),
+    ...sites
+      .filter((site) => model.derived.ambiguous.includes(site))
+      .map(({ name }) => exposureMessages.uncheckedServers({ name })),
   ]
 }

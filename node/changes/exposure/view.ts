@@ -58,7 +58,8 @@ export interface Trace {
 export const isServed = ({ action, guards }: Trace): boolean =>
   (action === 'forward' || action === 'respond') && guards.every(({ verdict }) => verdict !== 'refuses')
 
-export const defaultRouteOf = ({ pool }: Listener): Route[] => (pool === undefined ? [] : [{ name: '', hosts: [], paths: [], pool }])
+export const defaultRouteOf = ({ pool }: Listener): Route[] =>
+  pool === undefined ? [] : [{ name: '', hosts: [], paths: [], pool }]
 
 /** The conditions by which a route takes only some clients. */
 export const clientConditionsOf = (route: Route | undefined): string[] =>
@@ -71,17 +72,22 @@ export const selectsClients = ({ match }: Route): boolean =>
   match !== undefined &&
   (match.sources.length > 0 || [...match.headers, ...match.cookies, ...match.query].some(({ secret }) => secret))
 
-const isGuardedRoute = (route: Route): boolean => isGuard(route) || isEnabled(route.maintenance) || selectsClients(route)
+const isGuardedRoute = (route: Route): boolean =>
+  isGuard(route) || isEnabled(route.maintenance) || selectsClients(route)
 const guardedRoutes = entriesWhere(isGuardedRoute)
 
 const isGuardedListener = perPart(
   (listener: Listener): boolean =>
-    isGuard(listener) || isEnabled(listener.maintenance) || (listener.allow ?? listener.deny) !== undefined || listener.tls?.clientAuth?.mode === 'required',
+    isGuard(listener) ||
+    isEnabled(listener.maintenance) ||
+    (listener.allow ?? listener.deny) !== undefined ||
+    listener.tls?.clientAuth?.mode === 'required',
 )
 
 /** False: no request meets a guard. */
 export const hasGuards = ({ sites = [], listeners }: ConfigurationDocument): boolean =>
-  sites.length > 0 || listeners.some((listener) => isGuardedListener(listener) || guardedRoutes(listener.routes).length > 0)
+  sites.length > 0 ||
+  listeners.some((listener) => isGuardedListener(listener) || guardedRoutes(listener.routes).length > 0)
 
 const noServers: ReadonlySet<string> = new Set()
 const firstHead = new Head()
@@ -128,7 +134,8 @@ export class View {
     return (
       sites.length > 0 ||
       (host === unknownHost && model.derived.byListener.has(listener.name)) ||
-isGuardedListener(listener) || routes.some(isGuardedRoute)
+      isGuardedListener(listener) ||
+      routes.some(isGuardedRoute)
     )
   }
 

@@ -21,7 +21,11 @@ interface Samples {
 
 /** The requests that tell all cases of these views apart. Those of the public come first. */
 export function* samplesFor(views: readonly View[], focus?: readonly Route[]): Steps<Samples> {
-  const probes = yield* probesFor(views.flatMap(({ routes }) => routes), views.flatMap(({ sites }) => sites), focus)
+  const probes = yield* probesFor(
+    views.flatMap(({ routes }) => routes),
+    views.flatMap(({ sites }) => sites),
+    focus,
+  )
   const all = yield* clientsFor(views.flatMap(({ prefixes }) => prefixes))
   const clients = all.slice(0, maxRequests / probes.length)
   const requests = clients.flatMap((client) => probes.map((probe) => [probe, client] as const))
@@ -31,13 +35,18 @@ export function* samplesFor(views: readonly View[], focus?: readonly Route[]): S
 /** Whether two names are one site, whose paths have the same content. */
 function isSameSite(view: View, { host }: View): boolean {
   if (view.host === unknownHost || view.host.replace(/^www\./, '') === host.replace(/^www\./, '')) return true
-  return view.routes.some((route) => isUnconditional(route) && route.hosts.length <= 8 && listedNames(route).includes(host))
+  return view.routes.some(
+    (route) => isUnconditional(route) && route.hosts.length <= 8 && listedNames(route).includes(host),
+  )
 }
 
-const isRelevant = (loss: Loss): boolean => !loss.guard.isDerived && loss.guard.kind !== 'scripts' && !isOtherLimit(loss)
+const isRelevant = (loss: Loss): boolean =>
+  !loss.guard.isDerived && loss.guard.kind !== 'scripts' && !isOtherLimit(loss)
 
 const reachesServers = (trace: Trace): boolean =>
-  trace.action === 'forward' && isServed(trace) && !trace.probe.path.toLowerCase().startsWith('/.well-known/acme-challenge')
+  trace.action === 'forward' &&
+  isServed(trace) &&
+  !trace.probe.path.toLowerCase().startsWith('/.well-known/acme-challenge')
 
 export class WaysAround {
   /** The views for which a limit was reached. */
@@ -62,8 +71,11 @@ export class WaysAround {
     const neighbors = yield* this.#neighborsOf(view)
     // A name keeps its guards on a further listener, even with other servers.
     const isNewHome = view.model !== this.#model && view.isListed && former?.isListed !== true
-    const homes = view.host === unknownHost ? [] : this.#model.homesOf(view.host).map((one) => this.#model.view(one, view.host))
-    const others = neighbors.filter((one) => !homes.some(({ listener, host }) => one.listener === listener && one.host === host))
+    const homes =
+      view.host === unknownHost ? [] : this.#model.homesOf(view.host).map((one) => this.#model.view(one, view.host))
+    const others = neighbors.filter(
+      (one) => !homes.some(({ listener, host }) => one.listener === listener && one.host === host),
+    )
     const losses: Loss[] = []
     for (const other of [...homes, ...others]) {
       if (!other.hasGuards || !isSameSite(view, other)) continue
@@ -71,7 +83,8 @@ export class WaysAround {
       for (const loss of yield* this.#around(other, view, former, focus))
         if (!needsServers || sharesServers(loss.guarded, loss.open)) losses.push(loss)
     }
-    if (view.host === unknownHost && neighbors.length === maxNeighbors && neighbors.some((one) => one.hasGuards)) this.incomplete.add(view)
+    if (view.host === unknownHost && neighbors.length === maxNeighbors && neighbors.some((one) => one.hasGuards))
+      this.incomplete.add(view)
     return losses.length > 0 ? losses : yield* this.#toRestrictedServers(view, former, neighbors)
   }
 
@@ -81,11 +94,14 @@ export class WaysAround {
       if (this.#neighbors.size === maxNeighbors) this.#neighbors.clear()
       this.#neighbors.set(key, yield* this.#model.viewsReaching(servers, maxNeighbors))
     }
-    return this.#neighbors.get(key)!.filter((one) => (one.listener.protocol === 'udp') === (listener.protocol === 'udp'))
+    return this.#neighbors
+      .get(key)!
+      .filter((one) => (one.listener.protocol === 'udp') === (listener.protocol === 'udp'))
   }
 
   *#around(other: View, view: View, former: View | undefined, focus?: readonly Route[]): Steps<Loss[]> {
-    const isItself = other.host === view.host && other.listener === (former ?? view).listener && other.model === (former ?? view).model
+    const isItself =
+      other.host === view.host && other.listener === (former ?? view).listener && other.model === (former ?? view).model
     if (isItself && view.routes.every(({ rewrite }) => rewrite === undefined)) return []
     const { requests, isComplete } = yield* samplesFor([other, view, former ?? view], focus)
     if (!isComplete) this.incomplete.add(view)
@@ -115,7 +131,8 @@ export class WaysAround {
       if (probe.spellingOf === undefined) continue
       const [guarded, open] = [view.trace({ method: 'GET', path: probe.spellingOf }, client), view.trace(probe, client)]
       // Haechi's own file server tells letter cases apart.
-      if (open.pools.length > 0 && sharesServers(guarded, open)) losses.push(...lossesOf(guarded, open).filter(isRelevant))
+      if (open.pools.length > 0 && sharesServers(guarded, open))
+        losses.push(...lossesOf(guarded, open).filter(isRelevant))
       yield
     }
     return losses
@@ -127,12 +144,15 @@ export class WaysAround {
     if (!others.some(({ hasGuards }) => hasGuards)) return []
     const isOpen = (trace: Trace): boolean => reachesServers(trace) && !trace.guards.some(restricts)
     const known = former === undefined ? [] : yield* this.#publicTracesOf(former)
-    const seen = new Set(known.filter((one) => former!.isListed === view.isListed || isOpen(one)).flatMap(({ servers }) => [...servers]))
+    const seen = new Set(
+      known.filter((one) => former!.isListed === view.isListed || isOpen(one)).flatMap(({ servers }) => [...servers]),
+    )
     const losses: Loss[] = []
     for (const open of (yield* this.#publicTracesOf(view)).filter(isOpen)) {
       const old = former && former.trace(open.probe, open.client)
       for (const server of open.servers) {
-        const isNewPath = old !== undefined && !old.servers.has(server) && !known.some((one) => isOpen(one) && one.servers.has(server))
+        const isNewPath =
+          old !== undefined && !old.servers.has(server) && !known.some((one) => isOpen(one) && one.servers.has(server))
         if (seen.has(server) && !isNewPath) continue
         seen.add(server)
         const guarded = yield* this.#restrictionOf(server, others)
@@ -144,7 +164,10 @@ export class WaysAround {
 
   /** The shortest request that leads to a server. Undefined: it is open to the public under some name. */
   *#restrictionOf(server: string, views: readonly View[]): Steps<Trace | undefined> {
-    const byHost = Map.groupBy(views.filter(({ servers }) => servers.has(server)), ({ host }) => host)
+    const byHost = Map.groupBy(
+      views.filter(({ servers }) => servers.has(server)),
+      ({ host }) => host,
+    )
     if (byHost.size > 1) byHost.delete(unknownHost)
     let first: Trace | undefined
     for (const group of byHost.values()) {
@@ -163,7 +186,8 @@ export class WaysAround {
     if (this.#publicTraces.has(view)) return this.#publicTraces.get(view)!
     const { requests } = yield* samplesFor([view])
     const traces: Trace[] = []
-    for (const [probe, client] of requests) if (client === requests[0]![1]) yield void traces.push(view.trace(probe, client))
+    for (const [probe, client] of requests)
+      if (client === requests[0]![1]) yield void traces.push(view.trace(probe, client))
     this.#publicTraces.set(view, traces)
     return traces
   }

@@ -38,7 +38,8 @@ test('errors in traffic are not attributed to changes of the directory, monitors
 
 test('a change of a site, or of its access list, watches the routes that get its policy', (t) => {
   const office = { access: { allowLists: ['office'] } }
-  const watched = (before, after) => atOnce(touchedBy(before, after)).map(({ subject }) => subject.names?.[0] ?? subject.kind)
+  const watched = (before, after) =>
+    atOnce(touchedBy(before, after)).map(({ subject }) => subject.names?.[0] ?? subject.kind)
   t.deepEqual(watched(shopDocument(undefined), shopDocument(office)), ['shop'])
   t.deepEqual(watched(shopDocument({ hosts: ['*.test'] }), shopDocument(undefined)), ['shop', 'blog'])
   t.deepEqual(watched(shopDocument(office), shopDocument(office, { accessLists: [{ name: 'office' }] })), ['shop'])

@@ -108,7 +108,9 @@ export function* touchedBy(before: ConfigurationDocument, after: ConfigurationDo
     Object.keys({ ...old, ...next }).filter((key) => !narrowSections.has(key)),
   )
   const edited = yield* routesOfSites(after, editedSites(before, after))
-  const users = yield* mapSteps(after.sites ?? [], (site) => (mentions({ ...site, listeners: [] }, changed) ? [site] : []))
+  const users = yield* mapSteps(after.sites ?? [], (site) =>
+    mentions({ ...site, listeners: [] }, changed) ? [site] : [],
+  )
   const affected = yield* routesOfSites(after, users.flat())
   const listeners = byName(before.listeners)
   const endpoints = new Map(before.listeners.map((listener) => [endpointOf(listener, before), listener]))
@@ -117,7 +119,9 @@ export function* touchedBy(before: ConfigurationDocument, after: ConfigurationDo
     const endpoint = endpointOf(listener, after)
     const former = listeners.get(listener.name) ?? endpoints.get(endpoint)
     const bySites = { edited: edited.get(listener.name) ?? none, affected: affected.get(listener.name) ?? none }
-    ofListeners.push(yield* touchedInListener(former, listener, changed, bySites, affectsAll || !endpoints.has(endpoint)))
+    ofListeners.push(
+      yield* touchedInListener(former, listener, changed, bySites, affectsAll || !endpoints.has(endpoint)),
+    )
     endpoints.delete(endpoint)
   }
   // Nothing listens at these addresses any more, so their clients fail without being counted.

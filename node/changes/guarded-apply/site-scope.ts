@@ -12,7 +12,10 @@ import { same } from '../../config/values/same.ts'
 const maxFollowedHosts = 256
 
 /** Both versions of the sites that differ. */
-export function editedSites({ sites: before = [] }: ConfigurationDocument, { sites: after = [] }: ConfigurationDocument): SitePolicy[] {
+export function editedSites(
+  { sites: before = [] }: ConfigurationDocument,
+  { sites: after = [] }: ConfigurationDocument,
+): SitePolicy[] {
   const missingIn = (others: readonly SitePolicy[], sites: readonly SitePolicy[]): SitePolicy[] => {
     const byName = new Map(others.map((site) => [site.name, site]))
     return sites.filter((site) => !same(site, byName.get(site.name)))
@@ -21,7 +24,10 @@ export function editedSites({ sites: before = [] }: ConfigurationDocument, { sit
 }
 
 /** By listener, the names of the routes on which these sites apply. The default pool has the empty name. */
-export function* routesOfSites(document: ConfigurationDocument, sites: readonly SitePolicy[]): Steps<Map<string, Set<string>>> {
+export function* routesOfSites(
+  document: ConfigurationDocument,
+  sites: readonly SitePolicy[],
+): Steps<Map<string, Set<string>>> {
   const byListener = new Map<string, Set<string>>()
   if (sites.length === 0) return byListener
   const index = new SiteIndex(sites)
@@ -31,10 +37,16 @@ export function* routesOfSites(document: ConfigurationDocument, sites: readonly 
     const hosts = sites.filter((site) => holdsOn(site, listener.name)).flatMap((site) => site.hosts)
     if (hosts.length === 0) continue
     const all = routesWithDefault(listener)
-    const routes = hosts.length > maxFollowedHosts ? all : [
-      ...hosts.flatMap((host) => reachedRoutes(listener, host.toLowerCase())),
-      ...all.filter((route) => index.hasWildcards && namesOf(route).some((host) => index.covering(host, listener.name).length > 0)),
-    ]
+    const routes =
+      hosts.length > maxFollowedHosts
+        ? all
+        : [
+            ...hosts.flatMap((host) => reachedRoutes(listener, host.toLowerCase())),
+            ...all.filter(
+              (route) =>
+                index.hasWildcards && namesOf(route).some((host) => index.covering(host, listener.name).length > 0),
+            ),
+          ]
     const names = new Set(routes.map((route) => (route === all[listener.routes.length] ? '' : route.name)))
     for (const [route, guard] of derived.byListener.get(listener.name) ?? [])
       if (guard.refusesAll || guard.sites.some((name) => index.byName.has(name))) names.add(route)

@@ -32,13 +32,17 @@ export function isAmong(prefixes: readonly string[], client: string): boolean {
 }
 
 /** The names of the lists in an `access` setting. */
-export const listsOf = (access: Listener['access']): string[] => [...(access?.allowLists ?? []), ...(access?.denyLists ?? [])]
+export const listsOf = (access: Listener['access']): string[] => [
+  ...(access?.allowLists ?? []),
+  ...(access?.denyLists ?? []),
+]
 
 /** The lists that any `access` setting names. */
 export function* compiledListsOf(document: ConfigurationDocument): Steps<Map<string, readonly AddressSetData[]>> {
   const used = new Set(usesOf(document, 'access').flatMap(({ settings }) => listsOf(settings)))
   const sets = new Map<string, readonly AddressSetData[]>()
-  for (const { name, prefixes } of document.accessLists ?? []) if (used.has(name)) sets.set(name, yield* setsOf(prefixes))
+  for (const { name, prefixes } of document.accessLists ?? [])
+    if (used.has(name)) sets.set(name, yield* setsOf(prefixes))
   return sets
 }
 

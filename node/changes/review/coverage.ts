@@ -16,7 +16,18 @@ import { siteChangesOf, type SiteChanges } from './site-changes.ts'
 import { replayedFields } from './site-layers.ts'
 
 const assessments = [...beforeRateLimits, ...afterRedirects]
-const routeFields = [...replayedFields, 'name', 'hosts', 'paths', 'match', 'pool', 'pools', 'split', 'redirect', 'respond']
+const routeFields = [
+  ...replayedFields,
+  'name',
+  'hosts',
+  'paths',
+  'match',
+  'pool',
+  'pools',
+  'split',
+  'redirect',
+  'respond',
+]
 const listenerFields = [...replayedFields, 'pool', 'routes', 'redirectToHttps', 'allow', 'deny']
 const monitoringFields = ['alarms', 'accessLog', 'forecast', 'managedBy', 'syslog']
 
@@ -67,7 +78,9 @@ export function* coverageOf(active: ConfigurationDocument, draft: ConfigurationD
     ...sections,
   ])
   const lists = byName(draft.accessLists)
-  const changedLists = new Set(active.accessLists?.filter((list) => !same(list, lists.get(list.name))).map(({ name }) => name))
+  const changedLists = new Set(
+    active.accessLists?.filter((list) => !same(list, lists.get(list.name))).map(({ name }) => name),
+  )
   const sites = yield* siteChangesOf(active, draft, changedLists)
   const coverage: Coverage = { replayed: [], sites, settings, members: [], newListeners: [], restricted: [] }
   const vips = byName(active.vips)
@@ -112,7 +125,8 @@ function* coverListeners(
   changedLists: ReadonlySet<string>,
   coverage: Coverage,
 ): Steps {
-  const hasChangedList = ({ access }: Listener | Route): boolean => listsOf(access).some((list) => changedLists.has(list))
+  const hasChangedList = ({ access }: Listener | Route): boolean =>
+    listsOf(access).some((list) => changedLists.has(list))
   const listeners = byName(draft.listeners)
   for (const listener of active.listeners) {
     yield

@@ -2,7 +2,13 @@
 import { changesMessages } from '../../../messages/en/changes.ts'
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Message } from '../../../messages/message.ts'
-import { predictAction, predictDenial, predictPools, siteMatcherOf, type PredictedAction } from '../../traffic/proxy/control/dry-run.ts'
+import {
+  predictAction,
+  predictDenial,
+  predictPools,
+  siteMatcherOf,
+  type PredictedAction,
+} from '../../traffic/proxy/control/dry-run.ts'
 import type { Listener, Pool, Route } from '../../config/schema/document.ts'
 import type { FilterName } from '../../config/schema/filter-settings.ts'
 import { afterRedirects, beforeRateLimits } from '../../features/assessments.ts'
@@ -58,7 +64,15 @@ export function poolRefusal({ name, maintenance, members, discover = [] }: Pool)
 
 /** The prediction for a request that is refused before it has a route. */
 export function refused(request: SampledRequest, outcome: Reply): Prediction {
-  return { request, route: undefined, layers: [], chances: [{ outcome, share: 1 }], limits: [], limited: [], doubts: [] }
+  return {
+    request,
+    route: undefined,
+    layers: [],
+    chances: [{ outcome, share: 1 }],
+    limits: [],
+    limited: [],
+    doubts: [],
+  }
 }
 
 export class Predictor {
@@ -128,7 +142,8 @@ export class Predictor {
   #route(request: SampledRequest, head: Head, reroutes: number, earlier?: Policy): Prediction {
     const client = assumedClient(this.#listener, request.client, '')
     const index = this.#matcher.match(head, head.buffer, client.address, client)
-    const policy = index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
+    const policy =
+      index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
     if (policy === 'bad-request') return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
     const route = this.#listener.routes[index]
     const layers = (this.#layers = policy?.layers ?? [])
@@ -137,7 +152,8 @@ export class Predictor {
     this.#matcher.scopeOf(head, client, index)
     const plan = route && this.#context.plans.get(route)
     const step =
-      early ?? this.#deny() ??
+      early ??
+      this.#deny() ??
       predictAction<Reply>(
         { listener: this.#listener, plan, matcher: this.#matcher, head, secure: client.secure, reroutes },
         {
@@ -153,7 +169,11 @@ export class Predictor {
     }
     const reply = 'kind' in step ? this.#replyOf(step, route) : step
     const isCounted = (owner: Layer | 'route'): boolean => !this.#isExempt('limitExempt', owner, route, request)
-    const limits = [...layers.filter(isCounted).map(limitOfLayer), route && isCounted('route') ? this.#limitOf(route) : undefined, this.#limitOf(undefined)]
+    const limits = [
+      ...layers.filter(isCounted).map(limitOfLayer),
+      route && isCounted('route') ? this.#limitOf(route) : undefined,
+      this.#limitOf(undefined),
+    ]
     return {
       request,
       route,
@@ -188,7 +208,12 @@ export class Predictor {
   }
 
   /** An `access` setting exempts clients only from the guards beside it. */
-  #isExempt(field: 'authExempt' | 'limitExempt', owner: Layer | string, route: Route | undefined, { client }: SampledRequest): boolean {
+  #isExempt(
+    field: 'authExempt' | 'limitExempt',
+    owner: Layer | string,
+    route: Route | undefined,
+    { client }: SampledRequest,
+  ): boolean {
     const access = typeof owner === 'string' ? (route?.access ?? this.#listener.access) : owner.settings.access
     return access !== undefined && access.enabled !== false && isAmong(access[field], client)
   }
@@ -205,7 +230,14 @@ export class Predictor {
 
   #limitOf(route: Route | undefined): Limit | undefined {
     const settings = (route ?? this.#listener).rateLimit
-    return settings && { settings, cause: reviewMessages.rateLimit({ owner: this.#ownerOf(route) }), stage: limitStages[route ? 'route' : 'listener'], isShared: false }
+    return (
+      settings && {
+        settings,
+        cause: reviewMessages.rateLimit({ owner: this.#ownerOf(route) }),
+        stage: limitStages[route ? 'route' : 'listener'],
+        isShared: false,
+      }
+    )
   }
 
   #replyOf(action: PredictedAction, route: Route | undefined): Reply | undefined {

@@ -77,12 +77,23 @@ export class Replay {
     return results
   }
 
-  *#predict(listener: Listener, requests: readonly SampledRequest[], active: PredictorContext, draft: PredictorContext): Steps<Replayed> {
+  *#predict(
+    listener: Listener,
+    requests: readonly SampledRequest[],
+    active: PredictorContext,
+    draft: PredictorContext,
+  ): Steps<Replayed> {
     const layers = new Set<string>()
     const next = this.#successorOf(listener)
     if (next !== undefined && next.protocol !== listener.protocol) {
       const unknown = [notAssessed(reviewMessages.otherProtocol({ protocol: next.protocol }))]
-      return { listener, differences: new Map(requests.map((request) => [request, unknown])), untestedRoutes: [], layers, pairs: [] }
+      return {
+        listener,
+        differences: new Map(requests.map((request) => [request, unknown])),
+        untestedRoutes: [],
+        layers,
+        pairs: [],
+      }
     }
     const before = yield* Predictor.of(listener, active)
     const after = next && (yield* Predictor.of(next, draft))
@@ -101,9 +112,9 @@ export class Replay {
         after?.predict(request, this.#head) ?? refused(request, closed),
       ])
       for (const prediction of cases?.flat() ?? []) {
- taken.add(prediction.route?.name)
- for (const { id } of prediction.layers) layers.add(id)
-}
+        taken.add(prediction.route?.name)
+        for (const { id } of prediction.layers) layers.add(id)
+      }
       if (cases !== undefined && agree(cases)) pairs.push(cases[0]!)
       else
         differences.set(request, [notAssessed(reviewMessages.unknownValues({ names: [...this.#assumptions.names] }))])

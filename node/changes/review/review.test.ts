@@ -228,20 +228,32 @@ test('a request whose `poolMap` key is too long to be read is predicted to get 4
   ])
 })
 
-const shop = (policy: object, sections = {}) => site({}, { accessLists, sites: [{ name: 'shop', hosts: ['shop.example'], ...policy }], ...sections })
+const shop = (policy: object, sections = {}) =>
+  site({}, { accessLists, sites: [{ name: 'shop', hosts: ['shop.example'], ...policy }], ...sections })
 
 test('a change to `sites` alone is replayed', async (t) => {
   const access = { allowLists: ['office'] }
   const cases = [
     [{ paths: [{ path: '/Admin', deny: true, status: 404 }] }, '38 % would get 404 from path /Admin of site shop.'],
     [{ access }, '62 % would get 403 from the client restrictions (site shop).'],
-    [{ access, paths: [{ path: '/api', except: ['access'] }] }, '50 % would get 403 from the client restrictions (site shop).'],
+    [
+      { access, paths: [{ path: '/api', except: ['access'] }] },
+      '50 % would get 403 from the client restrictions (site shop).',
+    ],
     [{ maxRequestBodyBytes: 1000 }, '12 % would get 413 from the limit on request bodies.'],
-    [{ paths: [{ path: '/api', compression: {} }] }, 'Not assessed for 12 %: the setting compression of path /api of site shop.'],
-    [{ paths: [{ path: '/.git', deny: true }] }, 'Not assessed: changed sites and paths that no sampled request matches (sites/shop/paths//.git).'],
+    [
+      { paths: [{ path: '/api', compression: {} }] },
+      'Not assessed for 12 %: the setting compression of path /api of site shop.',
+    ],
+    [
+      { paths: [{ path: '/.git', deny: true }] },
+      'Not assessed: changed sites and paths that no sampled request matches (sites/shop/paths//.git).',
+    ],
   ]
   for (const [policy, finding] of cases) t.deepEqual(await review(shop(policy)), [finding])
-  t.deepEqual(await review(shop({ access }), site(), recorded(100, 'GET /', { host: '127.0.0.1' })), ['100 % would get 403 from the client restrictions (site shop).'])
+  t.deepEqual(await review(shop({ access }), site(), recorded(100, 'GET /', { host: '127.0.0.1' })), [
+    '100 % would get 403 from the client restrictions (site shop).',
+  ])
   t.regex((await review(site(), shop({ access }))).join(), /^62 % would reach pool a/)
 })
 
@@ -249,14 +261,20 @@ test('a changed access list is replayed where a site or route names it', async (
   const access = { denyLists: ['office'] }
   const before = { accessLists: [{ name: 'office', prefixes: ['10.0.0.0/8'] }] }
   for (const make of [(lists) => shop({ access }, lists), (lists) => route({ pool: 'a', access }, {}, lists)])
-    t.regex((await review(make({ accessLists }), make(before))).join(), /^38 % would get 403 from the client restrictions/)
+    t.regex(
+      (await review(make({ accessLists }), make(before))).join(),
+      /^38 % would get 403 from the client restrictions/,
+    )
 })
 
 test("a site's rate limit is one budget on all listeners, except for its exempt clients", async (t) => {
   const listeners = ['web', 'alt'].map((name, at) => ({ name, address: '127.0.0.1', port: 80 + at, pool: 'a' }))
   const earlier = recorded(100, 'GET /', { listener: 'alt', atMs: Date.now() - 20_000 })
   const findings = async (more = {}) =>
-    review(shop({ rateLimit: { requests: 150, per: '1h' }, ...more }, { listeners }), site({}, { listeners }), [...earlier, ...recorded(100, 'GET /')])
+    review(shop({ rateLimit: { requests: 150, per: '1h' }, ...more }, { listeners }), site({}, { listeners }), [
+      ...earlier,
+      ...recorded(100, 'GET /'),
+    ])
   t.regex((await findings()).join(), /^(49|50) % would get 429 from the rate limit of site shop\.$/)
   t.notRegex((await findings({ access: { limitExempt: ['192.0.2.1'] } })).join(), /429/)
 })

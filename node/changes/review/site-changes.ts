@@ -27,7 +27,11 @@ function settingsById(site: SitePolicy | undefined): Map<string, Pick<SitePolicy
 }
 
 /** @param changedLists names of access lists */
-export function* siteChangesOf(active: ConfigurationDocument, draft: ConfigurationDocument, changedLists: ReadonlySet<string>): Steps<SiteChanges> {
+export function* siteChangesOf(
+  active: ConfigurationDocument,
+  draft: ConfigurationDocument,
+  changedLists: ReadonlySet<string>,
+): Steps<SiteChanges> {
   const [before, after] = [siteIndexOf(active.sites).byName, siteIndexOf(draft.sites).byName]
   const layers = new Set<string>()
   const sites: SitePolicy[] = []
@@ -42,12 +46,18 @@ export function* siteChangesOf(active: ConfigurationDocument, draft: Configurati
     if (ids.length > 0) sites.push(...versions.filter((site) => site !== undefined))
     yield
   }
-  const direct = new Set(listenersUsing(active, sites.map((site) => ({ site, path: undefined }))))
+  const direct = new Set(
+    listenersUsing(
+      active,
+      sites.map((site) => ({ site, path: undefined })),
+    ),
+  )
   // A change to another listener or a pool can put a site's guards before unknown hosts.
   const [was, is] = [(yield* derivedGuardsOf(active)).byListener, (yield* derivedGuardsOf(draft)).byListener]
   const listeners: Listener[] = []
   for (const listener of active.listeners) {
-    if (direct.has(listener) || !isDeepStrictEqual(was.get(listener.name), is.get(listener.name))) listeners.push(listener)
+    if (direct.has(listener) || !isDeepStrictEqual(was.get(listener.name), is.get(listener.name)))
+      listeners.push(listener)
     if (was.has(listener.name)) yield
   }
   return { layers, listeners }

@@ -20,7 +20,12 @@ export const ownerOfLayer = ({ site: { name }, path }: Layer): Message =>
   path === undefined ? reviewMessages.site({ name }) : reviewMessages.sitePath({ name, path: path.path })
 
 /** The settings with which a filter runs, in order: a guard once for each owner, and any other filter once. */
-export function settingsAt(name: FilterName, listener: Listener, route: Route | undefined, layers: readonly Layer[]): Chosen<FilterName>[] {
+export function settingsAt(
+  name: FilterName,
+  listener: Listener,
+  route: Route | undefined,
+  layers: readonly Layer[],
+): Chosen<FilterName>[] {
   if (name === 'waf' || !(siteGuardNames as readonly string[]).includes(name)) {
     const chosen = name === 'waf' ? wafOf(listener, route, layers) : mostSpecific(name, listener, route, layers)
     return chosen === undefined ? [] : [chosen]
@@ -37,12 +42,17 @@ export function settingsAt(name: FilterName, listener: Listener, route: Route | 
 export function limitOfLayer(layer: Layer): Limit | undefined {
   const settings = layer.settings.rateLimit
   const stage = layer.path === undefined ? limitStages.site : -layer.path.path.length
-  return settings && { settings, cause: reviewMessages.rateLimit({ owner: ownerOfLayer(layer) }), stage, isShared: true }
+  return (
+    settings && { settings, cause: reviewMessages.rateLimit({ owner: ownerOfLayer(layer) }), stage, isShared: true }
+  )
 }
 
 /** One for each setting that no replay assesses. */
 export function doubtsOfLayer(layer: Layer): Doubt[] {
   return Object.entries(layer.settings)
     .filter(([field]) => field !== 'deny' && field !== 'status' && !replayedFields.includes(field))
-    .map(([field, settings]) => ({ reason: reviewMessages.siteSetting({ field, owner: ownerOfLayer(layer) }), settings }))
+    .map(([field, settings]) => ({
+      reason: reviewMessages.siteSetting({ field, owner: ownerOfLayer(layer) }),
+      settings,
+    }))
 }

@@ -8,17 +8,17 @@ export const strictOption = (): Option =>
   new Option('--strict', 'fail if there is a hard effect, such as a pool without an available member')
 
 export const acceptOption = (): Option =>
-  new Option('--accept <id>', 'allow the hard effect with this id, and no other; can be repeated')
+  new Option('--accept-effect <id>', 'allow the hard effect with this id, and no other; can be repeated')
     .argParser((ids: string, earlier: readonly string[] = []) => [...earlier, ...ids.split(',')])
     .implies({ strict: true })
 
 export interface StrictOptions {
   readonly strict?: boolean
-  readonly accept?: readonly string[]
+  readonly acceptEffect?: readonly string[]
 }
 
-/** The query parameters for `--strict` and `--accept`, after `separator`. Empty without them. */
-export function strictQuery({ strict, accept }: StrictOptions, separator = '&'): string {
+/** The query parameters for `--strict` and `--accept-effect`, after `separator`. Empty without them. */
+export function strictQuery({ strict, acceptEffect: accept }: StrictOptions, separator = '&'): string {
   if (strict !== true) return ''
   return `${separator}strict=true${accept === undefined ? '' : `&accept=${encodeURIComponent(accept.join(','))}`}`
 }
@@ -28,11 +28,17 @@ export const withEffectOptions = (command: Command): Command =>
   command.addOption(strictOption()).addOption(acceptOption()).option('-y, --yes', 'do not ask about hard effects')
 
 /** For a command that has the effects before it changes anything. */
-export function failIfStrict(command: Command, effects: readonly Pick<Effect, 'id' | 'isHard' | 'isAccepted' | 'text'>[] = []): void {
-  const { strict, accept = [] } = command.opts<StrictOptions>()
+export function failIfStrict(
+  command: Command,
+  effects: readonly Pick<Effect, 'id' | 'isHard' | 'isAccepted' | 'text'>[] = [],
+): void {
+  const { strict, acceptEffect: accept = [] } = command.opts<StrictOptions>()
   const lines = effects
     .filter(({ id = '', isHard, isAccepted }) => isHard && !isAccepted && !accept.includes(id))
-    .map(({ id, text }) => `\n  ${printable(text)}${id === undefined ? '' : `\n    If this is intended: --accept ${printable(id)}`}`)
+    .map(
+      ({ id, text }) =>
+        `\n  ${printable(text)}${id === undefined ? '' : `\n    If this is intended: --accept-effect ${printable(id)}`}`,
+    )
   if (strict === true && lines.length > 0)
     throw new Failure(
       `nothing was changed, because --strict allows no hard effect:${lines.join('')}`,

@@ -181,7 +181,8 @@ export function managedProblems(next: ConfigurationDocument, current: Configurat
       ...(site.listeners ?? []).map((name) => known.listeners.get(name)),
       ...[site, ...(site.paths ?? [])].flatMap(usedByFilters),
     ].find((object) => object !== undefined)
-    if (used !== undefined) add(`/sites/${index}`, changesMessages.managedReference({ name: used.name, owner: used.managedBy! }))
+    if (used !== undefined)
+      add(`/sites/${index}`, changesMessages.managedReference({ name: used.name, owner: used.managedBy! }))
   }
   for (const { text: pool, field, parent } of poolReferencesOf(next)) {
     if ('managedBy' in (parent as object)) continue

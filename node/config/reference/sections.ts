@@ -95,9 +95,9 @@ function allSections(): Section[] {
   // The objects in the first chapter, such as a Kubernetes policy, borrow their types from listeners and pools.
   return chapters.flatMap(({ title, path, where }, at) => [
     sectionOf(path, `## ${title}`, where, 0),
-    ...innerObjects(path).filter((inner) => !isListenerType(inner)).map((inner) =>
-      sectionOf(inner, `### \`${inner.at(-1)}\``, `\`${pathText(inner)}\`.`, at === 0 ? 2 : 1),
-    ),
+    ...innerObjects(path)
+      .filter((inner) => !isListenerType(inner))
+      .map((inner) => sectionOf(inner, `### \`${inner.at(-1)}\``, `\`${pathText(inner)}\`.`, at === 0 ? 2 : 1)),
   ])
 }
 

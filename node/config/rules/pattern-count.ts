@@ -12,9 +12,16 @@ const inListener = perPart(({ routes, headers }: Listener) =>
   routes.reduce((sum, route) => sum + patternsOfRoute(route), patternsOfEdits(headers)),
 )
 const inSite = perPart((site: SitePolicy) =>
-  [site, ...(site.paths ?? [])].reduce((sum, { headers, access }) => sum + patternsOfEdits(headers) + Number(access?.subjectRegex !== undefined), 0),
+  [site, ...(site.paths ?? [])].reduce(
+    (sum, { headers, access }) => sum + patternsOfEdits(headers) + Number(access?.subjectRegex !== undefined),
+    0,
+  ),
 )
 
 export function countPatterns({ pools, listeners, sites = [] }: ConfigurationDocument): number {
-  return pools.reduce((sum, pool) => sum + inPool(pool), 0) + listeners.reduce((sum, one) => sum + inListener(one), 0) + sites.reduce((sum, site) => sum + inSite(site), 0)
+  return (
+    pools.reduce((sum, pool) => sum + inPool(pool), 0) +
+    listeners.reduce((sum, one) => sum + inListener(one), 0) +
+    sites.reduce((sum, site) => sum + inSite(site), 0)
+  )
 }

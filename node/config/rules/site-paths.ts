@@ -13,14 +13,18 @@ type Settings = Partial<SitePath>
 const withSlash = (path: string): string => (path.endsWith('/') ? path : `${path}/`)
 
 export function checkSitePaths(site: SitePolicy, listField: string, out: ProblemList): void {
-  const entries = (site.paths ?? []).map((path) => ({ path, prefix: withSlash(canonicalPath(path.path).toLowerCase()) }))
+  const entries = (site.paths ?? []).map((path) => ({
+    path,
+    prefix: withSlash(canonicalPath(path.path).toLowerCase()),
+  }))
   const shortestFirst = entries.toSorted((a, b) => a.prefix.length - b.prefix.length)
   for (const [index, { path, prefix }] of entries.entries()) {
     const field = `${listField}/${index}`
     const twin = entries.find((one, at) => at < index && one.prefix === prefix && !areTwoExceptions(one.path, path))
     const fault = faultOf(path.path) ?? (twin && siteRuleMessages.pathTwice({ path: twin.path.path }))
     if (fault !== undefined) out.add(`${field}/path`, fault)
-    if (path.status !== undefined && !path.deny) out.add(`${field}/status`, rulesMessages.needsField({ field: 'deny: true' }))
+    if (path.status !== undefined && !path.deny)
+      out.add(`${field}/status`, rulesMessages.needsField({ field: 'deny: true' }))
     const shorter = shortestFirst.filter((one) => one.prefix !== prefix && prefix.startsWith(one.prefix))
     const outer = [site, ...shorter.map((one) => one.path)]
     checkExceptions(path, outer, field, out)
@@ -53,7 +57,9 @@ function triesToRelax(guard: Guard, path: SitePath, outer: readonly Settings[]):
   if (path[guard] === undefined || path.except?.includes(guard)) return false
   // Refused at once, so that it cannot block the start of the site's maintenance later.
   if (guard === 'maintenance') return !isEnabled(path.maintenance)
-  const lifted = outer.findLastIndex((one) => one.except?.includes(guard) && withSlash(path.path).startsWith(withSlash(one.path!)))
+  const lifted = outer.findLastIndex(
+    (one) => one.except?.includes(guard) && withSlash(path.path).startsWith(withSlash(one.path!)),
+  )
   return outer.some((settings, at) => at >= lifted && isEnabled(settings[guard]) && isWeaker(guard, path, settings))
 }
 

@@ -57,7 +57,12 @@ function* checkHosts(sites: readonly SitePolicy[], out: ProblemList): Steps {
 const shareListener = ({ listeners: a }: SitePolicy, { listeners: b }: SitePolicy): boolean =>
   a === undefined || b === undefined || a.some((name) => b.includes(name))
 
-function checkListenerNames(names: readonly string[], known: ReadonlyMap<string, Listener>, field: string, out: ProblemList): void {
+function checkListenerNames(
+  names: readonly string[],
+  known: ReadonlyMap<string, Listener>,
+  field: string,
+  out: ProblemList,
+): void {
   if (names.length === 0) out.add(field, siteRuleMessages.noListeners())
   for (const [at, name] of names.entries()) {
     if (out.full) return
@@ -72,7 +77,9 @@ function checkListenerNames(names: readonly string[], known: ReadonlyMap<string,
 function distinctListeners(listeners: readonly Listener[]): Listener[] {
   const serving = listeners.filter(
     ({ protocol, managedBy, redirectToHttps, clientAddress }) =>
-      protocol.startsWith('http') && managedBy === undefined && (redirectToHttps === undefined || clientAddress !== undefined),
+      protocol.startsWith('http') &&
+      managedBy === undefined &&
+      (redirectToHttps === undefined || clientAddress !== undefined),
   )
   return [...new Map(serving.map((one) => [JSON.stringify([one.requestId, one.trace]), one])).values()]
 }

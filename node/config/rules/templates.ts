@@ -19,7 +19,9 @@ interface TemplateUse {
 const clientChoosesHost = /^[^/?]*\/\/\$(\d|\{(\d|(header|cookie|query)\.[^}]*)\})(?![\w-]*(\.[\w-]+){2})/
 
 const routesWithTemplates = entriesWhere(perPart((route: Route) => ownTemplates(route, '').length > 0))
-const sitesWithTemplates = entriesWhere(perPart((site: SitePolicy) => [site, ...(site.paths ?? [])].some((owner) => ownTemplates(owner, '').length > 0)))
+const sitesWithTemplates = entriesWhere(
+  perPart((site: SitePolicy) => [site, ...(site.paths ?? [])].some((owner) => ownTemplates(owner, '').length > 0)),
+)
 
 /** Every template of the core's fields. */
 export function* templatesOf({ listeners, pools, sites = [] }: ConfigurationDocument): Generator<TemplateUse> {

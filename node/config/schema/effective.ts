@@ -53,7 +53,9 @@ const settingsOf = <Part extends Annotated>(part: Part): Part =>
 
 const effectivePool = memoized<Pool>((pool) => withList(settingsOf(pool), 'members', pool.members.map(settingsOf)))
 
-const effectiveSite = memoized<SitePolicy>((site) => withList(settingsOf(site), 'paths', (site.paths ?? []).map(settingsOf)))
+const effectiveSite = memoized<SitePolicy>((site) =>
+  withList(settingsOf(site), 'paths', (site.paths ?? []).map(settingsOf)),
+)
 
 /** A listener as it works while it is enabled. */
 export const effectiveListener = memoized<Listener>((listener) =>

@@ -10,7 +10,6 @@ export interface MaintenanceScope {
   readonly pools: ReadonlySet<string>
 }
 
-
 export const noMaintenance: MaintenanceScope = { sites: new Set(), pools: new Set() }
 
 /** Whether the `maintenance` filter is on for a route, or without one for the listener's default pool. */
@@ -21,7 +20,11 @@ export const isInMaintenance = (listener: Listener, route?: Route): boolean =>
 export const isServing = (route: Route): boolean => route.redirect === undefined && !isDenyRoute(route)
 
 /** Whether an entry of `sites` has a host in maintenance on a listener. */
-export const isSiteInMaintenance = ({ sites }: Pick<ConfigurationDocument, 'sites'>, host: string, listener: string): boolean =>
+export const isSiteInMaintenance = (
+  { sites }: Pick<ConfigurationDocument, 'sites'>,
+  host: string,
+  listener: string,
+): boolean =>
   siteIndexOf(sites)
     .covering(host, listener)
     .some(({ maintenance }) => isEnabled(maintenance))

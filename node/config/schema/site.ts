@@ -90,7 +90,9 @@ export type SitePolicy = Static<typeof SitePolicy>
 
 /** The guards and filters that a site or path turns on. */
 export const settingNamesOf = (owner: SitePolicy | SitePath): string[] =>
-  Object.entries(owner).flatMap(([key, value]) => ((key === 'deny' || key in policyFields) && isEnabled(value) ? key : []))
+  Object.entries(owner).flatMap(([key, value]) =>
+    (key === 'deny' || key in policyFields) && isEnabled(value) ? key : [],
+  )
 
 export const documentSiteFields = {
   sites: OptionalField(

@@ -62,7 +62,8 @@ const guardsText = perPart((site: SitePolicy): string => {
 })
 
 const restricts = perPart((site: SitePolicy): boolean =>
-  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance')))
+  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance')),
+)
 
 const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => {
   if (listener.redirectToHttps !== undefined && listener.clientAddress === undefined) return []
@@ -171,7 +172,8 @@ class Derivation {
       .map(([, entrances]) => new Set(entrances.flatMap(({ route }) => this.#servers.of(route, unknownHost))))
       .filter((servers) => servers.size > 0)
     if (site.listeners === undefined && others.some((servers) => servers.isDisjointFrom(first!))) return false
-    for (const [listener] of homes) for (const name of site.hosts.map((host) => host.toLowerCase())) this.#claim(name, reachedRoutes(listener, name))
+    for (const [listener] of homes)
+      for (const name of site.hosts.map((host) => host.toLowerCase())) this.#claim(name, reachedRoutes(listener, name))
     return true
   }
 

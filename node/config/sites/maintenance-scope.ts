@@ -1,6 +1,12 @@
 /** The hosts and pools that are in maintenance, by listeners, routes or `sites`. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
-import { isInMaintenance, isServing, isSiteInMaintenance, type MaintenanceScope, noMaintenance } from '../schema/maintenance.ts'
+import {
+  isInMaintenance,
+  isServing,
+  isSiteInMaintenance,
+  type MaintenanceScope,
+  noMaintenance,
+} from '../schema/maintenance.ts'
 import { isEnabled } from '../values/guards.ts'
 import { isHttp, listenersOf, reachedRoutes, routesWithDefault } from './reach.ts'
 import { namesOf, poolsOf } from './route-hosts.ts'
@@ -10,7 +16,8 @@ import { siteIndexOf } from './site-index.ts'
 export function maintenanceScopeOf(document: ConfigurationDocument): MaintenanceScope {
   const { listeners, maps = [], sites = [] } = document
   const entries = sites.filter(({ maintenance }) => isEnabled(maintenance))
-  const hasOwn = (one: Listener): boolean => isInMaintenance(one) || one.routes.some((route) => isInMaintenance(one, route))
+  const hasOwn = (one: Listener): boolean =>
+    isInMaintenance(one) || one.routes.some((route) => isInMaintenance(one, route))
   if (entries.length === 0 && !listeners.some(hasOwn)) return noMaintenance
   const closed = { sites: new Set<string>(), pools: new Set<string>(), maps: new Set<string>() }
   const open = { sites: new Set<string>(), pools: new Set<string>(), maps: new Set<string>() }
@@ -27,7 +34,9 @@ export function maintenanceScopeOf(document: ConfigurationDocument): Maintenance
   }
   for (const host of entries.flatMap(namesOf)) {
     const isClosedOn = (listener: Listener): boolean =>
-      isEnabled(listener) && isSiteInMaintenance(document, host, listener.name) && reachedRoutes(listener, host).some(isServing)
+      isEnabled(listener) &&
+      isSiteInMaintenance(document, host, listener.name) &&
+      reachedRoutes(listener, host).some(isServing)
     if (listenersOf(document, host).some(isClosedOn)) closed.sites.add(host)
   }
   for (const side of [closed, open]) {
@@ -48,7 +57,8 @@ function isClosedBySites(document: ConfigurationDocument, { name }: Listener, ro
       .covering(host, name)
       .some(
         ({ maintenance, paths = [] }) =>
-          isEnabled(maintenance) && !paths.some(({ path, except }) => except?.includes('maintenance') && serves(prefixOf(path))),
+          isEnabled(maintenance) &&
+          !paths.some(({ path, except }) => except?.includes('maintenance') && serves(prefixOf(path))),
       )
   return route.hosts.length > 0 && route.match?.hostRegex === undefined && namesOf(route).every(isClosed)
 }

@@ -79,7 +79,9 @@ export const siteNames = ({ listeners }: Listeners): string[] => [...listenerInd
 
 /** The entry of `sites` that stands for a host: of those for different listeners, the one with the fewest names. */
 export function entryOf({ sites }: Listeners, host: string): SitePolicy | undefined {
-  return siteIndexOf(sites).byHost.get(host)?.toSorted((a, b) => a.hosts.length - b.hosts.length)[0]
+  return siteIndexOf(sites)
+    .byHost.get(host)
+    ?.toSorted((a, b) => a.hosts.length - b.hosts.length)[0]
 }
 
 /** The listeners of a site. A host that only `sites` lists is wherever its requests are served. */
@@ -87,7 +89,9 @@ export function listenersOf(document: Listeners, host: string): HttpListener[] {
   const routed = listenersByRoutes(document, host)
   const entry = routed.length === 0 ? entryOf(document, host) : undefined
   if (entry === undefined) return routed
-  const near = new Set([...routeHostsCovering(host), ...namesOf(entry)].flatMap((name) => listenersByRoutes(document, name)))
+  const near = new Set(
+    [...routeHostsCovering(host), ...namesOf(entry)].flatMap((name) => listenersByRoutes(document, name)),
+  )
   return (near.size > 0 ? [...near] : listenerIndexOf(document.listeners).unmanaged).filter(
     (listener) => holdsOn(entry, listener.name) && reachedRoutes(listener, host).some(isServing),
   )

@@ -67,7 +67,8 @@ function isReplaced(
   const { host, fields } = extensionOf(copy)!
   const servers = new RouteServers(document)
   const routes = listenersOf(document, host).flatMap((one) => reachedRoutes(one, host))
-  const behind = listener.routes.find(({ name }) => name === target) ?? routesWithDefault(listener)[listener.routes.length]
+  const behind =
+    listener.routes.find(({ name }) => name === target) ?? routesWithDefault(listener)[listener.routes.length]
   const guarded = new Set([copy, behind ?? copy].flatMap((route) => servers.of(route, host)))
   const sharesServers = routes.some((route) => servers.of(route, host).some((server) => guarded.has(server)))
   const isSource = (route: Route): boolean =>
@@ -95,6 +96,7 @@ function routesWith(listener: Listener, copies: Copies): Route[] {
     copies.toSorted((a, b) => rankOf(a.route) - rankOf(b.route)),
     ({ target }) => target,
   )
-  const before = (target?: string): Route[] => byTarget.get(target)?.map(({ route }) => withFreeName(route, taken)) ?? []
+  const before = (target?: string): Route[] =>
+    byTarget.get(target)?.map(({ route }) => withFreeName(route, taken)) ?? []
   return [...ordinary.flatMap((route) => [...before(route.name), route]), ...before()]
 }

@@ -27,7 +27,9 @@ export function idleSiteSettings({ sites, listeners }: ConfigurationDocument): P
   if (sites === undefined) return []
   const problems: Problem[] = []
   const warn = (field: string, message: Message): number => problems.push({ field, ...coded('message', message) })
-  const guarded = listeners.filter((one) => one.protocol.startsWith('http') && guards.some((guard) => isEnabled(one[guard])))
+  const guarded = listeners.filter(
+    (one) => one.protocol.startsWith('http') && guards.some((guard) => isEnabled(one[guard])),
+  )
   for (const { site, path, owner, field } of suspectSites(sites).flatMap(([index, one]) => partsOfSite(one, index))) {
     if (path !== undefined && isEmpty(path)) warn(field, siteRuleMessages.emptyPath())
     for (const guard of turnedOff(owner)) {
@@ -41,7 +43,8 @@ export function idleSiteSettings({ sites, listeners }: ConfigurationDocument): P
       // Where the listener has the guard too, the route's setting has an effect.
       for (const guard of turnedOff(route).filter((name) => !isEnabled(listener[name]))) {
         const site = covering.find((one) => isEnabled(one[guard]))?.name
-        if (site !== undefined) warn(`/listeners/${i}/routes/${j}/${guard}`, siteRuleMessages.siteGuardStays({ guard, site }))
+        if (site !== undefined)
+          warn(`/listeners/${i}/routes/${j}/${guard}`, siteRuleMessages.siteGuardStays({ guard, site }))
       }
     }
   }

@@ -43,7 +43,10 @@ function trafficErrors(document: ConfigurationDocument, current?: ConfigurationD
     ...(rules.submissionErrors?.(document, current) ?? []),
     ...(rules.derivedErrors?.(document, problemsOf) ?? []),
   ])
-  return [...pathProblems(document, current), ...unenforcedSiteErrors(document, current), ...ofFeatures].slice(0, ProblemList.limit)
+  return [...pathProblems(document, current), ...unenforcedSiteErrors(document, current), ...ofFeatures].slice(
+    0,
+    ProblemList.limit,
+  )
 }
 
 /** What is wrong or unwise in a document that is stored or accepted. Sealed secrets are not examined. */
@@ -56,7 +59,12 @@ export function warningsOf(document: ConfigurationDocument): Problem[] {
     return isNew ? { field, ...coded('message', fault) } : []
   })
   const ofFeatures = featureRules.flatMap((rules) => rules.warnings?.(document) ?? [])
-  const ofGuards = [...reachableGuards(document), ...redirectedGuards(document), ...unenforcedSiteWarnings(document), ...idleSiteSettings(document)]
+  const ofGuards = [
+    ...reachableGuards(document),
+    ...redirectedGuards(document),
+    ...unenforcedSiteWarnings(document),
+    ...idleSiteSettings(document),
+  ]
   return [...errors, ...variables, ...ofFeatures, ...ofGuards, ...olderTlsWarnings(document)].slice(
     0,
     ProblemList.limit,

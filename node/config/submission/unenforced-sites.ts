@@ -31,7 +31,8 @@ interface OpaqueRoute {
 const results = new WeakMap<ConfigurationDocument, readonly Gap[]>()
 
 const problemOf = ({ field, message }: Gap): Problem => ({ field, ...coded('message', message) })
-const hasSettings = (site: SitePolicy): boolean => [site, ...(site.paths ?? [])].some((owner) => settingNamesOf(owner).length > 0)
+const hasSettings = (site: SitePolicy): boolean =>
+  [site, ...(site.paths ?? [])].some((owner) => settingNamesOf(owner).length > 0)
 /** Maintenance is urgent and temporary, so nothing here refuses it. */
 const restricts = (site: SitePolicy): boolean =>
   partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
@@ -45,7 +46,9 @@ export function unenforcedSiteErrors(document: ConfigurationDocument, current?: 
 }
 
 export const unenforcedSiteWarnings = (document: ConfigurationDocument): Problem[] =>
-  atOnce(siteGapsOf(document)).filter(({ errorKey }) => errorKey === undefined).map(problemOf)
+  atOnce(siteGapsOf(document))
+    .filter(({ errorKey }) => errorKey === undefined)
+    .map(problemOf)
 
 /** Computed once for each document. */
 export function* siteGapsOf(document: ConfigurationDocument): Steps<readonly Gap[]> {
@@ -72,7 +75,9 @@ function* opaqueRoutes({ listeners }: ConfigurationDocument): Generator<OpaqueRo
   for (const [i, listener] of listeners.entries()) {
     if (isDisabled(listener) || listener.protocol === 'udp') continue
     const { routes } = listener
-    for (const [j, route] of isHttp(listener) ? entriesWith(routes, 'passthrough') : routesWithDefault(listener).entries())
+    for (const [j, route] of isHttp(listener)
+      ? entriesWith(routes, 'passthrough')
+      : routesWithDefault(listener).entries())
       if (!isDisabled(route) && route.passthrough !== false)
         yield { listener, route, field: `/listeners/${i}/${j < routes.length ? `routes/${j}` : 'pool'}` }
   }
@@ -92,7 +97,9 @@ function* opaqueGaps(document: ConfigurationDocument, unlisted: readonly SitePol
   if (others.length === 0) return gaps
   const servers = new RouteServers(document)
   const wanted = new Set(others.flatMap(({ route }) => servers.of(route, unknownHost)))
-  const sites = yield* guardedServers(document, unlisted, (route) => servers.of(route, unknownHost).filter((server) => wanted.has(server)))
+  const sites = yield* guardedServers(document, unlisted, (route) =>
+    servers.of(route, unknownHost).filter((server) => wanted.has(server)),
+  )
   for (const { route, field } of others) {
     const [site] = servers.of(route, unknownHost).flatMap((server) => sites.get(server) ?? [])
     if (site !== undefined) gaps.push({ field, message: siteRuleMessages.reachesServers({ site }) })
@@ -104,28 +111,38 @@ function* opaqueGaps(document: ConfigurationDocument, unlisted: readonly SitePol
 function namedGaps({ sites }: ConfigurationDocument, { listener, route, field }: OpaqueRoute): Gap[] {
   const index = siteIndexOf(sites)
   const namesBelow = (wildcard: string): string[] =>
-    [...index.byHost.keys()].filter((name) => routeHostCovers(wildcard, name) && reachedRoutes(listener, name).includes(route))
+    [...index.byHost.keys()].filter(
+      (name) => routeHostCovers(wildcard, name) && reachedRoutes(listener, name).includes(route),
+    )
   const hosts = new Set(namesOf(route).flatMap((host) => (host.startsWith('*') ? [host, ...namesBelow(host)] : host)))
   return [...hosts].flatMap((host) =>
-    index.covering(host, isHttp(listener) ? listener.name : undefined).filter(hasSettings).map((site) => {
-      const isError = isHttp(listener) && index.byHost.get(host)?.includes(site) === true && restricts(site)
-      const message = siteRuleMessages.passesThrough({ host, site: site.name })
-      return { field, message, ...(isError && { errorKey: `${listener.name} ${host}` }) }
-    }),
+    index
+      .covering(host, isHttp(listener) ? listener.name : undefined)
+      .filter(hasSettings)
+      .map((site) => {
+        const isError = isHttp(listener) && index.byHost.get(host)?.includes(site) === true && restricts(site)
+        const message = siteRuleMessages.passesThrough({ host, site: site.name })
+        return { field, message, ...(isError && { errorKey: `${listener.name} ${host}` }) }
+      }),
   )
 }
 
 /** For each server, the name of a site whose guards protect it. @param unlisted the sites that no route lists */
-function* guardedServers(document: ConfigurationDocument, unlisted: readonly SitePolicy[], serversOf: (route: Route) => string[]): Steps<Map<string, string>> {
+function* guardedServers(
+  document: ConfigurationDocument,
+  unlisted: readonly SitePolicy[],
+  serversOf: (route: Route) => string[],
+): Steps<Map<string, string>> {
   const sites = new Map<string, string>()
   for (const listener of effectiveDocument(document).listeners.filter(isHttp)) {
     for (const [at, route] of routesWithDefault(listener).entries()) {
       if (at % 64 === 0) yield
       const servers = serversOf(route)
       if (servers.length === 0) continue
-      const served = route.hosts.length === 0
-        ? unlisted.filter((site) => holdsOn(site, listener.name))
-        : namesOf(route).flatMap((host) => siteIndexOf(document.sites).covering(host, listener.name))
+      const served =
+        route.hosts.length === 0
+          ? unlisted.filter((site) => holdsOn(site, listener.name))
+          : namesOf(route).flatMap((host) => siteIndexOf(document.sites).covering(host, listener.name))
       const site = served.find(restricts)
       if (site !== undefined) for (const server of servers) sites.set(server, site.name)
     }

@@ -15,7 +15,8 @@ export const accessAssessment: Assessment<'access'> = {
     const words = new Uint32Array(4)
     return ({ client }) => {
       const family = parseAddress(client, words)
-      const isIn = (sets: typeof allowed): boolean => family !== 0 && sets.some((set) => inAddressSet(set, family, words))
+      const isIn = (sets: typeof allowed): boolean =>
+        family !== 0 && sets.some((set) => inAddressSet(set, family, words))
       return isIn(denied) || (allowSources.length + allowLists.length > 0 && !isIn(allowed)) ? { reply } : admitted
     }
   },

@@ -33,14 +33,19 @@ export function* checkSiteAccess(document: ConfigurationDocument, out: ProblemLi
 /** A client is exempt only from the guards of the same site or path entry. */
 function checkExemptions({ owner: { access, auth, rateLimit }, field }: SitePart, out: ProblemList): void {
   const { authExempt, limitExempt, limitGroup, maxRequestsPerSource } = access!
-  const refuse = (key: string, guard: string): void => out.add(`${field}/access/${key}`, siteRuleMessages.needsOwnGuard({ guard }))
+  const refuse = (key: string, guard: string): void =>
+    out.add(`${field}/access/${key}`, siteRuleMessages.needsOwnGuard({ guard }))
   if (authExempt.length > 0 && auth === undefined) refuse('authExempt', 'auth')
   if ((rateLimit ?? maxRequestsPerSource) !== undefined) return
   if (limitExempt.length > 0) refuse('limitExempt', 'rateLimit')
   if (limitGroup !== undefined) refuse('limitGroup', 'rateLimit')
 }
 
-function* checkAuthorities(document: ConfigurationDocument, authorities: ReadonlyMap<SitePolicy, Authority>, out: ProblemList): Steps {
+function* checkAuthorities(
+  document: ConfigurationDocument,
+  authorities: ReadonlyMap<SitePolicy, Authority>,
+  out: ProblemList,
+): Steps {
   const verifying = usersHttpsListeners(document).filter(({ tls }) => (tls?.clientAuth.mode ?? 'none') !== 'none')
   const ofRoutes = Map.groupBy(routeAuthorities(document), ({ host }) => host)
   for (const [site, { name, field }] of authorities) {
@@ -55,7 +60,9 @@ function* checkAuthorities(document: ConfigurationDocument, authorities: Readonl
   }
 }
 
-function* routeAuthorities({ listeners }: ConfigurationDocument): Generator<Authority & { host: string; listener: string }> {
+function* routeAuthorities({
+  listeners,
+}: ConfigurationDocument): Generator<Authority & { host: string; listener: string }> {
   for (const [i, { name: listener, routes, managedBy }] of listeners.entries()) {
     if (managedBy !== undefined) continue
     for (const [j, { access, hosts }] of entriesWith(routes, 'access')) {

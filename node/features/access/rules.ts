@@ -26,7 +26,8 @@ export const accessRules: FeatureRules = {
 function checkLists({ settings, field }: FilterUse<'access'>, known: ReadonlySet<string>, out: ProblemList): void {
   for (const key of ['allowLists', 'denyLists'] as const)
     for (const [at, name] of settings[key]?.entries() ?? [])
-      if (!known.has(name) && !out.full) out.add(`${field}/${key}/${at}`, unknownName(rulesMessages.accessList(), name, known))
+      if (!known.has(name) && !out.full)
+        out.add(`${field}/${key}/${at}`, unknownName(rulesMessages.accessList(), name, known))
 }
 
 function checkAccess({ settings, field }: FilterUse<'access'>, out: ProblemList): void {

@@ -11,7 +11,8 @@ const place = {
 const ExposureGuard = Type.Object({
   kind: Type.String({ description: 'Such as `deny`, `access`, `auth`, `certificate`, `waf` or `rateLimit`.' }),
   setting: Type.String({
-    description: 'Where it is set: `listeners/web`, `listeners/web/routes/shop`, `sites/shop` or `sites/shop/paths//admin`.',
+    description:
+      'Where it is set: `listeners/web`, `listeners/web/routes/shop`, `sites/shop` or `sites/shop/paths//admin`.',
   }),
   isDerived: Type.Boolean({ description: 'It belongs to another name’s site, whose servers this host reaches.' }),
   ...texts,

@@ -30,15 +30,20 @@ async function setUp(world: World) {
 test('a strict apply or rollback that removes two guards passes only if it accepts both', async (t) => {
   const { send, cli } = await setUp(t.context)
   const [first, second] = (await send('PUT', '/config?dryRun=true', withRoutes())).body.effects
-  const refusal = problemOf(t, await send('POST', `/config/rollback?strict=true&accept=${first.id}`, { toRevision: 2 }), 409, 'hard-effects')
+  const refusal = problemOf(
+    t,
+    await send('POST', `/config/rollback?strict=true&accept=${first.id}`, { toRevision: 2 }),
+    409,
+    'hard-effects',
+  )
   t.like(refusal.problems, [{ message: second.text }, undefined])
   t.true(refusal.detail.includes(second.id))
   writeFileSync(join(t.context.directory, 'c.json'), JSON.stringify(withRoutes()))
   for (const command of ['config apply -f c.json --yes', 'config rollback 2 --yes']) {
-    const { code, text } = await cli(`${command} --strict --accept ${first.id}`)
+    const { code, text } = await cli(`${command} --strict --accept-effect ${first.id}`)
     t.is(code, 1)
-    t.true(text.includes(`--accept ${second.id}`), text)
-    for (const options of [` --strict --accept ${first.id} --accept ${second.id}`, '']) {
+    t.true(text.includes(`--accept-effect ${second.id}`), text)
+    for (const options of [` --strict --accept-effect ${first.id} --accept-effect ${second.id}`, '']) {
       t.like(await cli(command + options), { code: 0 })
       t.true((await send('PUT', '/config', guarded)).body.changed)
     }

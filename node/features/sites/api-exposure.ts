@@ -61,7 +61,13 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
       const { entries } = context.state().records('exposure')
       const stale = entries.size < maxKeptAcceptances ? [] : [...entries.keys()].filter((key) => !ways.has(key))
       const writes = [{ key: id, value: JSON.stringify(acceptance) }, ...stale.map((key) => ({ key, value: null }))]
-      return commit(reply, context, 'exposure.accept', exposureMessages.withId({ effect: way, id }), writes.slice(0, recordLimits.writes))
+      return commit(
+        reply,
+        context,
+        'exposure.accept',
+        exposureMessages.withId({ effect: way, id }),
+        writes.slice(0, recordLimits.writes),
+      )
     },
   )
 
@@ -75,13 +81,17 @@ export function exposureRoutes(app: FastifyInstance, { context }: RouteOptions):
     },
     async ({ params: { id } }, reply) => {
       await context.readBarrier()
-      if (!context.state().records('exposure').entries.has(id)) return problem(reply, 'not-found', exposureMessages.notAccepted({ id }))
+      if (!context.state().records('exposure').entries.has(id))
+        return problem(reply, 'not-found', exposureMessages.notAccepted({ id }))
       return commit(reply, context, 'exposure.revoke', exposureMessages.revoked({ id }), [{ key: id, value: null }])
     },
   )
 }
 
-const withText = <Item extends { readonly message: Message }>({ message, ...item }: Item) => ({ ...item, ...coded('text', message) })
+const withText = <Item extends { readonly message: Message }>({ message, ...item }: Item) => ({
+  ...item,
+  ...coded('text', message),
+})
 
 async function exposureOf(context: NodeContext, host: string | undefined): Promise<Exposure> {
   const { document, revision, level } = context.state()
@@ -111,10 +121,25 @@ async function exposureOf(context: NodeContext, host: string | undefined): Promi
 }
 
 /** Records are not audited, so an audit entry comes first. */
-async function commit(reply: FastifyReply, context: NodeContext, action: string, detail: Message, writes: readonly RecordWrite[]): Promise<FastifyReply> {
+async function commit(
+  reply: FastifyReply,
+  context: NodeContext,
+  action: string,
+  detail: Message,
+  writes: readonly RecordWrite[],
+): Promise<FastifyReply> {
   const level = exposureRecordsLevel
-  if ((await submitAsCaller(reply, context, { kind: 'audit', level, action, ...coded('detail', detail) })) === undefined) return reply
-  const result = await context.submit({ kind: 'records', level, actor: actorOf(reply.request, context), table: 'exposure', writes })
+  if (
+    (await submitAsCaller(reply, context, { kind: 'audit', level, action, ...coded('detail', detail) })) === undefined
+  )
+    return reply
+  const result = await context.submit({
+    kind: 'records',
+    level,
+    actor: actorOf(reply.request, context),
+    table: 'exposure',
+    writes,
+  })
   if (!result.ok) return refused(reply, result.refusal)
   if (result.outcome.code === 'ok' || result.outcome.code === 'duplicate') return reply.code(204).send()
   return problem(reply, 'invalid-request', messageAt(result.outcome, 'detail'))

@@ -18,7 +18,10 @@ const placeholder = {
   enabled: false,
   respond: { status: 403 },
 }
-const pools = ['shop', 'blog'].map((name, at) => ({ name, members: [{ name: 'a', address: `192.0.2.${at + 1}`, port: 80 }] }))
+const pools = ['shop', 'blog'].map((name, at) => ({
+  name,
+  members: [{ name: 'a', address: `192.0.2.${at + 1}`, port: 80 }],
+}))
 const web = (routes: object[], fields = {}) => ({ name: 'web', address: '127.0.0.1', port: 8080, routes, ...fields })
 const secondAddress = { hosts, servers: ['192.0.2.1'], tls: false, address: '127.0.0.1', httpPort: 8081 }
 
@@ -44,7 +47,11 @@ async function start({ context }: ExecutionContext<any>, sections: object, level
   return { send, raise, stored, before: await stored() }
 }
 
-for (const [first, second] of [[8, 8], [8, 9], [9, 9]]) {
+for (const [first, second] of [
+  [8, 8],
+  [8, 9],
+  [9, 9],
+]) {
   test(`the same requests set guards at level ${first}, and end them without a trace at level ${second}`, async (t) => {
     const { send, raise, stored, before } = await start(t, { listeners: [web([main], { pool: 'shop' })] }, first)
     const rules = [{ path: '/admin', status: 451 }]
@@ -116,7 +123,10 @@ test('bug: a second address keeps the guards of routes and listener, and gets th
   await send('POST', '/sites?strict=true', { ...secondAddress, healthPath: '/up' })
   t.like((await stored()).listeners[1], { deny: ['office'], routes: [deny, { access, rateLimit, pool: 'shop-test' }] })
   await send('PATCH', site, { servers: ['192.0.2.7'] })
-  t.deepEqual((await stored()).pools.map(({ members }) => members[0]!.address), ['192.0.2.7', '192.0.2.2', '192.0.2.7'])
+  t.deepEqual(
+    (await stored()).pools.map(({ members }) => members[0]!.address),
+    ['192.0.2.7', '192.0.2.2', '192.0.2.7'],
+  )
 })
 
 test('a guard that would replace that of the second listener moves into the policy, or is refused', async (t) => {
@@ -130,14 +140,20 @@ test('a guard that would replace that of the second listener moves into the poli
 })
 
 test('bug: stored copies follow every writer, and outlast a site that is renamed', async (t) => {
-  const { send, stored, before } = await start(t, { listeners: [web([{ ...main, access }, placeholder], { pool: 'shop' })] })
+  const { send, stored, before } = await start(t, {
+    listeners: [web([{ ...main, access }, placeholder], { pool: 'shop' })],
+  })
   const copies = async () => (await stored()).listeners[0]!.routes.filter(isExtension)
   const [copy] = await copies()
-  const put = (route: object) => send('PUT', '/config', { ...before, listeners: [web([route, copy!], { pool: 'shop' })] })
+  const put = (route: object) =>
+    send('PUT', '/config', { ...before, listeners: [web([route, copy!], { pool: 'shop' })] })
   await put({ ...main, access: stricter })
   t.like(await copies(), [{ access: stricter }, undefined])
   t.like(await put({ ...main, access: stricter }), { changed: false })
-  for (const route of [{ ...main, hosts: ['new.test'], access }, { ...main, pool: 'blog' }]) {
+  for (const route of [
+    { ...main, hosts: ['new.test'], access },
+    { ...main, pool: 'blog' },
+  ]) {
     await put(route)
     t.deepEqual(await copies(), [copy])
   }
@@ -163,17 +179,37 @@ test('adoption moves guards and copies in one strict revision, and lists what st
   ])
   t.like(await send('POST', `${site}/adopt?strict=true`), { revision: preview.revision + 1 })
   const { sites, listeners } = await stored()
-  t.like(sites, [{ hosts, access, paths: [{ except: ['access'], access: stricter }, { deny: true, status: 404 }] }])
+  t.like(sites, [
+    {
+      hosts,
+      access,
+      paths: [
+        { except: ['access'], access: stricter },
+        { deny: true, status: 404 },
+      ],
+    },
+  ])
   t.false(listeners[0]!.routes.some((route) => route.access !== undefined || isExtension(route)))
   t.like(await send('POST', '/site-adoption'), { changed: false })
   await send('PATCH', site, { removeRules: ['/.git'], bypass: [deny.name] })
 })
 
 test('adoption keeps an open path open, and leaves a guard that replaces that of the listener', async (t) => {
-  const routes = [{ ...main, name: 'hooks', paths: ['/hooks'] }, { ...main, access }]
-  const blog = web([{ name: 'blog', hosts: ['blog.test'], pool: 'blog', access }], { name: 'b', port: 8081, access: stricter })
+  const routes = [
+    { ...main, name: 'hooks', paths: ['/hooks'] },
+    { ...main, access },
+  ]
+  const blog = web([{ name: 'blog', hosts: ['blog.test'], pool: 'blog', access }], {
+    name: 'b',
+    port: 8081,
+    access: stricter,
+  })
   const { send, stored, before } = await start(t, { listeners: [web(routes), blog] })
-  t.like(await send('GET', '/site-adoption'), { warnings: ['Route blog of listener b keeps access: it replaces a setting of the listener, which a site policy cannot do.'] })
+  t.like(await send('GET', '/site-adoption'), {
+    warnings: [
+      'Route blog of listener b keeps access: it replaces a setting of the listener, which a site policy cannot do.',
+    ],
+  })
   await send('POST', '/site-adoption?strict=true')
   t.like((await stored()).sites, [{ access, paths: [{ path: '/hooks', except: ['access'] }] }, undefined])
   t.deepEqual((await stored()).listeners[1], before.listeners[1])

@@ -77,7 +77,10 @@ async function prepare({ certificateHosts, ...body }: PreviewBody, context: Node
   let findings = new Findings()
   let publication = await inSlices(publish(document, store, body, findings, level))
   // Guards in `sites` add up, where copies would replace those of the listener.
-  if (level >= policyLevel && findings.problems.some(({ messageCoded }) => messageCoded?.code === 'site.guardsConflict')) {
+  if (
+    level >= policyLevel &&
+    findings.problems.some(({ messageCoded }) => messageCoded?.code === 'site.guardsConflict')
+  ) {
     findings = new Findings()
     const hosts = readHosts(body.hosts, body.httpsPort ?? body.httpPort ?? 443, new Findings())
     const adopted = await inSlices(adopt(document, hosts, findings))

@@ -183,7 +183,10 @@ export type MaintenanceBody = Shape<typeof MaintenanceBody>
 
 const Clients = (description: string) =>
   Type.Optional(
-    Type.Array(Text('An address, a network (CIDR) or the name of an access list.', 63), { maxItems: 1024, description }),
+    Type.Array(Text('An address, a network (CIDR) or the name of an access list.', 63), {
+      maxItems: 1024,
+      description,
+    }),
   )
 
 export const AccessBody = ClosedObject({

@@ -16,7 +16,8 @@ export function siteRoutes(app: FastifyInstance, { context }: RouteOptions): voi
     {
       access: 'viewer',
       summary: 'All sites',
-      description: 'One entry for each name in the `hosts` of an HTTP route, and each served name in `sites`. Further names of a site have `aliasOf`.',
+      description:
+        'One entry for each name in the `hosts` of an HTTP route, and each served name in `sites`. Further names of a site have `aliasOf`.',
       response: { 200: Type.Array(Site) },
     },
     async (_request, reply) => {

@@ -64,7 +64,13 @@ export const planText = ({ steps, warnings }: Pick<EditPreview, 'steps' | 'warni
   [...steps, ...warnings.map((warning) => `! ${warning}`)].map((line) => `${printable(line)}\n`).join('')
 
 export async function applyChange(
-  { api, command, context, path, settings }: Omit<OpenSite, 'host' | 'settings'> & { readonly settings: { readonly revision: number } },
+  {
+    api,
+    command,
+    context,
+    path,
+    settings,
+  }: Omit<OpenSite, 'host' | 'settings'> & { readonly settings: { readonly revision: number } },
   options: ChangeOptions,
   { method, suffix = '', body, comment, plan, preview }: SiteChange,
 ): Promise<void> {

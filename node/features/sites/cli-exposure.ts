@@ -20,13 +20,21 @@ export function addExposureCommand(site: Command, context: CommandContext): void
       const id = accept ?? revoke
       if (id !== undefined) {
         const isAccepted = accept !== undefined
-        await api.call(isAccepted ? 'PUT' : 'DELETE', `/exposure/accepted/${encodeURIComponent(id)}`, isAccepted ? { body: { comment } } : {})
+        await api.call(
+          isAccepted ? 'PUT' : 'DELETE',
+          `/exposure/accepted/${encodeURIComponent(id)}`,
+          isAccepted ? { body: { comment } } : {},
+        )
         return context.print(command, { id, isAccepted }, () => `${id} is ${isAccepted ? '' : 'no longer '}accepted.\n`)
       }
       const query = host === undefined ? '' : `?host=${encodeURIComponent(hostOf(host))}`
       const exposure = await api.call<Exposure>('GET', `/exposure${query}`)
       const pager = new Pager(context.terminal, command)
-      context.print(command, exposure, () => rowsText(context.terminal, exposure, pager) + notesText(exposure, pager) + pager.footer())
+      context.print(
+        command,
+        exposure,
+        () => rowsText(context.terminal, exposure, pager) + notesText(exposure, pager) + pager.footer(),
+      )
     })
 }
 
@@ -48,9 +56,17 @@ function rowsText(terminal: Terminal, exposure: Exposure, pager: Pager): string 
 
 function notesText({ findings, notChecked, canAccept }: Exposure, pager: Pager): string {
   const ways = pager
-    .select({ noun: 'ways around guards', rows: findings, searchText: ({ text, guardedUrl }) => `${text} ${guardedUrl}`, severity: ({ accepted }) => Number(accepted === null) })
+    .select({
+      noun: 'ways around guards',
+      rows: findings,
+      searchText: ({ text, guardedUrl }) => `${text} ${guardedUrl}`,
+      severity: ({ accepted }) => Number(accepted === null),
+    })
     .map(({ id, text, accepted }) => `  ${id}  ${text}${accepted === null ? '' : ` (accepted by ${accepted.by})`}`)
-  const hint = canAccept && findings.some(({ accepted }) => accepted === null) ? ['If one is intended: haechi site exposure --accept ID'] : []
+  const hint =
+    canAccept && findings.some(({ accepted }) => accepted === null)
+      ? ['If one is intended: haechi site exposure --accept ID']
+      : []
   const gaps = [...new Set(notChecked.map(({ text }) => text))]
   return [
     '',

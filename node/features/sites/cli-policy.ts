@@ -33,24 +33,27 @@ export function addPolicyCommands(parent: Command, context: CommandContext): voi
       })
     })
 
-  changeCommand(parent, 'adopt', 'move the guards of a site, or of all sites, from routes into `sites`', '[host]').action(
-    async (text: string | undefined, options: ChangeOptions, command: Command) => {
-      const api = await context.connect(command)
-      const site = text === undefined ? undefined : `/sites/${encodeURIComponent(hostOf(text))}`
-      const preview = await api.call<AdoptionPreview>('GET', site ? `${site}/adoption` : '/site-adoption')
-      const plan = planText(preview)
-      const asks = !options.yes && !options.dryRun && preview.adoptable > 0
-      if (asks) {
-        if (context.terminal.interactive) context.terminal.err(plan)
-        await confirm(context.terminal, 'Move these guards?')
-      }
-      const path = site ? `${site}/adopt` : '/site-adoption'
-      await applyChange({ api, command, context, path, settings: preview }, options, {
-        method: 'POST',
-        comment: `adopt the guards of ${preview.host ?? 'all sites'}`,
-        plan: asks ? '' : plan,
-        preview,
-      })
-    },
-  )
+  changeCommand(
+    parent,
+    'adopt',
+    'move the guards of a site, or of all sites, from routes into `sites`',
+    '[host]',
+  ).action(async (text: string | undefined, options: ChangeOptions, command: Command) => {
+    const api = await context.connect(command)
+    const site = text === undefined ? undefined : `/sites/${encodeURIComponent(hostOf(text))}`
+    const preview = await api.call<AdoptionPreview>('GET', site ? `${site}/adoption` : '/site-adoption')
+    const plan = planText(preview)
+    const asks = !options.yes && !options.dryRun && preview.adoptable > 0
+    if (asks) {
+      if (context.terminal.interactive) context.terminal.err(plan)
+      await confirm(context.terminal, 'Move these guards?')
+    }
+    const path = site ? `${site}/adopt` : '/site-adoption'
+    await applyChange({ api, command, context, path, settings: preview }, options, {
+      method: 'POST',
+      comment: `adopt the guards of ${preview.host ?? 'all sites'}`,
+      plan: asks ? '' : plan,
+      preview,
+    })
+  })
 }

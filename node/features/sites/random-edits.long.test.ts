@@ -126,8 +126,13 @@ function maintenance(situation: Situation): Edit {
 
 /** A guard in `sites` follows the site to its new servers. It no longer covers one that the site has left. */
 function guardsAfterLeaving({ level, site: { guards } }: Situation, server: string | undefined): Site['guards'] {
-  const left = (guard: Guard): Guard => ({ ...guard, mustClose: guard.mustClose.filter((one) => serverOf(one) !== server) })
-  return level === 8 ? guards : Object.fromEntries(Object.entries(guards).map(([path, one]) => [path, one && left(one)]))
+  const left = (guard: Guard): Guard => ({
+    ...guard,
+    mustClose: guard.mustClose.filter((one) => serverOf(one) !== server),
+  })
+  return level === 8
+    ? guards
+    : Object.fromEntries(Object.entries(guards).map(([path, one]) => [path, one && left(one)]))
 }
 
 function newServers(situation: Situation): Edit {
@@ -196,7 +201,10 @@ function removeRule(situation: Situation): Edit {
 }
 
 function canaryStep(situation: Situation): Edit {
-  const { site: { stable }, root } = situation
+  const {
+    site: { stable },
+    root,
+  } = situation
   const percent = pick(stable === undefined ? [50, 100, 100] : [0, 100])
   const body = { pool: 'canary', percent, ...(stable !== undefined && { finish: true }) }
   return {
@@ -205,7 +213,10 @@ function canaryStep(situation: Situation): Edit {
     isRight: (old, { reply }) =>
       (serverOf(old) === serverOf(root) && reply === movedTo(old, percent === 0 ? stable : canary!.port)) ||
       (reply === old.reply && (old.path !== '/' || percent === 50 || serverOf(old) === undefined)),
-    next: { stable: stable === undefined ? serverOf(root) : undefined, guards: guardsAfterLeaving(situation, percent === 100 ? stable : undefined) },
+    next: {
+      stable: stable === undefined ? serverOf(root) : undefined,
+      guards: guardsAfterLeaving(situation, percent === 100 ? stable : undefined),
+    },
     isHalf: percent === 50,
   }
 }
@@ -290,7 +301,10 @@ test.after.always(() => Promise.all([canary!, ...servers].map((server) => server
 
 // Level 8 stores guards on routes, and level 9 in `sites`.
 for (const level of [8, 9])
-  test.serial(`${editCount} random edits at level ${level} have their effect and change no other site; at most 5% are refused`, (t) => judgeEdits(t, level))
+  test.serial(
+    `${editCount} random edits at level ${level} have their effect and change no other site; at most 5% are refused`,
+    (t) => judgeEdits(t, level),
+  )
 
 async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
   draws = 0

@@ -75,7 +75,8 @@ function describe(
   closed: ReadonlySet<string>,
 ): Site {
   const isListed = (route: Route): boolean => listsAny(route, [host])
-  const first = aliasesOf(document, host).find((name) => name === host || listenersOf(document, name).length > 0) ?? host
+  const first =
+    aliasesOf(document, host).find((name) => name === host || listenersOf(document, name).length > 0) ?? host
   const ranked = [...byListener].sort((a, b) => rank(a) - rank(b))
   const listeners = ranked.map(([listener, routes]) => ({
     name: listener.name,
@@ -86,7 +87,10 @@ function describe(
   }))
   const pools = new Set(ranked.flatMap(([, routes]) => routes.flatMap(poolsOf)))
   const maintenance = ranked.some(([listener, routes]) =>
-    enabledRoutes([listener, routes]).some((route) => isServing(route) && (isInMaintenance(listener, route) || isSiteInMaintenance(document, host, listener.name))),
+    enabledRoutes([listener, routes]).some(
+      (route) =>
+        isServing(route) && (isInMaintenance(listener, route) || isSiteInMaintenance(document, host, listener.name)),
+    ),
   )
   // A redirect to HTTPS that is still enabled does not keep a site in service.
   const listed = ranked.flatMap(([, routes]) => routes.filter(isListed))

@@ -29,10 +29,13 @@ export function* checkHeaders(document: ConfigurationDocument, out: ProblemList)
   const checkOwner = (owner: Owner, field: string, protocol: string, names: readonly string[]): void => {
     checkName(owner.spiffe?.header, protocol, `${field}/spiffe/header`, out)
     for (const use of headerUsesOf(owner, field)) refuseShared(names, use)
-    for (const name of providerHeaders.get(owner.auth?.provider) ?? []) refuseShared(names, [`${field}/auth/provider`, name])
+    for (const name of providerHeaders.get(owner.auth?.provider) ?? [])
+      refuseShared(names, [`${field}/auth/provider`, name])
   }
   const ofSites = sitePartsWith(document, 'spiffe').filter(({ owner }) => owner.spiffe!.header !== undefined)
-  const namesIn = (parts: readonly SitePart[]): string[] => [...new Set(parts.map(({ owner }) => normalName(owner.spiffe!.header!)))]
+  const namesIn = (parts: readonly SitePart[]): string[] => [
+    ...new Set(parts.map(({ owner }) => normalName(owner.spiffe!.header!))),
+  ]
   const byListener = new Map<string, readonly string[]>()
   for (const [i, listener] of document.listeners.entries()) {
     // A site must not keep a controller from changing its listeners.

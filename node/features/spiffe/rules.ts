@@ -42,16 +42,28 @@ function checkUse(use: Use & { readonly site?: undefined }, trustDomains: TrustD
   checkTrustDomain(use, listener, authority, trustDomains, out)
 }
 
-function checkSiteUse(use: Use & { readonly listener?: undefined }, listeners: readonly Listener[], trustDomains: TrustDomains, out: ProblemList): void {
+function checkSiteUse(
+  use: Use & { readonly listener?: undefined },
+  listeners: readonly Listener[],
+  trustDomains: TrustDomains,
+  out: ProblemList,
+): void {
   const { site, path, field } = use
   const [own] = [path?.access, site.access].filter(isEnabled).flatMap((access) => access?.clientAuthority ?? [])
   const serving = listeners.filter((listener) => servesSite(listener, site))
   if (own === undefined && (serving.length === 0 || serving.some(({ tls }) => tls?.clientAuth.authority === undefined)))
     return out.add(field, siteRuleMessages.needsAuthority())
-  for (const listener of serving) checkTrustDomain(use, listener, listener.tls?.clientAuth.authority ?? own!, trustDomains, out)
+  for (const listener of serving)
+    checkTrustDomain(use, listener, listener.tls?.clientAuth.authority ?? own!, trustDomains, out)
 }
 
-function checkTrustDomain({ settings: { allow = [] }, field }: Use, listener: Listener, authority: string, trustDomains: TrustDomains, out: ProblemList): void {
+function checkTrustDomain(
+  { settings: { allow = [] }, field }: Use,
+  listener: Listener,
+  authority: string,
+  trustDomains: TrustDomains,
+  out: ProblemList,
+): void {
   const key = `${listener.name} ${authority}`
   for (const [at, pattern] of allow.entries()) {
     const domain = trustDomains.get(key) ?? trustDomainOf(pattern)

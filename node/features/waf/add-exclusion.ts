@@ -39,7 +39,11 @@ export function withExclusion(
 
 const hasWaf = (site: SitePolicy): boolean => wafsOfSite(site).length > 0
 
-function forSite(document: ConfigurationDocument, name: string, exclusion: WafExclusion): ConfigurationDocument | Problem {
+function forSite(
+  document: ConfigurationDocument,
+  name: string,
+  exclusion: WafExclusion,
+): ConfigurationDocument | Problem {
   const index = siteIndexOf(document.sites)
   const [named, host] = [index.byName.get(name), name.toLowerCase()]
   const sites = named === undefined ? index.covering(host) : [named]
@@ -50,10 +54,16 @@ function forSite(document: ConfigurationDocument, name: string, exclusion: WafEx
   return inSites(document, sites, named === undefined ? { host, ...exclusion } : exclusion)
 }
 
-function inSites(document: ConfigurationDocument, sites: readonly SitePolicy[], wanted: WafExclusion): ConfigurationDocument {
+function inSites(
+  document: ConfigurationDocument,
+  sites: readonly SitePolicy[],
+  wanted: WafExclusion,
+): ConfigurationDocument {
   if (sites.length === 0) return document
   const changed = (site: SitePolicy): SitePolicy =>
-    withSiteWafs(site, (waf, inherits) => inherits ? waf : { ...waf, exclusions: added(waf.exclusions, scopedTo(site, wanted)) })
+    withSiteWafs(site, (waf, inherits) =>
+      inherits ? waf : { ...waf, exclusions: added(waf.exclusions, scopedTo(site, wanted)) },
+    )
   return { ...document, sites: document.sites!.map((site) => (sites.includes(site) ? changed(site) : site)) }
 }
 
@@ -84,19 +94,31 @@ function forListener(listener: Listener, exclusion: WafExclusion): Listener | Pr
   return { ...(isEnabled(listener.waf) ? inOwnWaf(listener, exclusion) : listener), routes }
 }
 
-function forDefaultPool(document: ConfigurationDocument, listener: Listener, exclusion: WafExclusion): Listener | Problem {
+function forDefaultPool(
+  document: ConfigurationDocument,
+  listener: Listener,
+  exclusion: WafExclusion,
+): Listener | Problem {
   if (!isEnabled(listener.waf) && siteWafsAt(document, listener).length === 0) return notEnabled('/listener', listener)
   return { ...listener, defaultPoolWafExclusions: added(listener.defaultPoolWafExclusions, exclusion) }
 }
 
 /** A route without its own `waf` gets no copy of the listener's, which would miss later changes. */
-function forRoute(document: ConfigurationDocument, listener: Listener, name: string, wanted: WafExclusion): Listener | Problem {
+function forRoute(
+  document: ConfigurationDocument,
+  listener: Listener,
+  name: string,
+  wanted: WafExclusion,
+): Listener | Problem {
   const route = listener.routes.find((one) => one.name === name)
   if (route === undefined) return fieldProblem('/route', wafMessages.noRoute({ name }))
   if (!isEnabled(route.waf ?? listener.waf) && siteWafsAt(document, listener, route).length === 0)
     return route.waf === undefined ? notEnabled('/listener', listener) : notEnabled('/route', route)
-  if (!mayServe(route.hosts, wanted)) return fieldProblem('/exclusion/host', wafMessages.hostNotServed({ host: wanted.host! }))
+  if (!mayServe(route.hosts, wanted))
+    return fieldProblem('/exclusion/host', wafMessages.hostNotServed({ host: wanted.host! }))
   const exclusion = scopedTo(route, wanted)
-  const changed = isEnabled(route.waf) ? inOwnWaf(route, exclusion) : { ...route, wafExclusions: added(route.wafExclusions, exclusion) }
+  const changed = isEnabled(route.waf)
+    ? inOwnWaf(route, exclusion)
+    : { ...route, wafExclusions: added(route.wafExclusions, exclusion) }
   return { ...listener, routes: listener.routes.map((one) => (one === route ? changed : one)) }
 }

@@ -15,7 +15,13 @@ export type WafEventsView = Shape<typeof WafEventsView>
 
 export const WafExclusionRequest = ClosedObject({
   listener: Type.Optional(Type.String({ minLength: 1, maxLength: 63 })),
-  site: Type.Optional(Type.String({ minLength: 1, maxLength: 253, description: 'Instead of `listener`: an entry of `sites` by its name, or one of its hosts for that host alone.' })),
+  site: Type.Optional(
+    Type.String({
+      minLength: 1,
+      maxLength: 253,
+      description: 'Instead of `listener`: an entry of `sites` by its name, or one of its hosts for that host alone.',
+    }),
+  ),
   route: Type.Optional(
     Type.String({
       maxLength: 63,
@@ -28,7 +34,9 @@ export const WafExclusionRequest = ClosedObject({
 export type WafExclusionRequest = Shape<typeof WafExclusionRequest>
 
 const site = {
-  host: Type.Optional(Type.String({ minLength: 1, maxLength: 253, description: 'The site: a host name of routes or of `sites`.' })),
+  host: Type.Optional(
+    Type.String({ minLength: 1, maxLength: 253, description: 'The site: a host name of routes or of `sites`.' }),
+  ),
   listener: Type.Optional(
     Type.String({
       minLength: 1,
@@ -49,7 +57,9 @@ export const WafReviewView = Type.Object({
   revision: Type.Integer(),
   hosts: Type.Array(Type.String(), { description: 'All names of the site.' }),
   mode: OneOf(['detect', 'block'], { description: '`detect`: at least one route or path of the site does not block.' }),
-  uninspected: Type.Array(Type.String(), { description: 'Routes of the site without a WAF, and so without evidence. `block` covers them too.' }),
+  uninspected: Type.Array(Type.String(), {
+    description: 'Routes of the site without a WAF, and so without evidence. `block` covers them too.',
+  }),
   ...Review.properties,
   nodes: Type.Array(
     Type.Object({

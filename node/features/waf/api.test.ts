@@ -152,7 +152,8 @@ test('a review stores the WAF on the site, which then takes exclusions and shows
   await putConfig(t.context, { ...document, listeners: [{ ...listener, routes }] }, '"1"')
   node.services.get(WafService).preload = async () => []
   const token = await t.context.token('operator')
-  const post = (path: string, body: object) => call(api, 'POST', path, { token, body, headers: { 'if-match': `"${node.state().revision}"` } })
+  const post = (path: string, body: object) =>
+    call(api, 'POST', path, { token, body, headers: { 'if-match': `"${node.state().revision}"` } })
   const view = async () => (await call(api, 'GET', '/waf/review?host=shop.test', { token })).body
   t.like(await view(), { mode: 'detect', uninspected: [listener.name] })
   const accepted = { host: 'shop.test', exclusions: [{ rule: 1 }], block: true }
@@ -165,9 +166,17 @@ test('a review stores the WAF on the site, which then takes exclusions and shows
     { listener: listener.name, route: '', exclusion: { rule: 5 } },
   ]
   for (const body of additions) t.like((await post('/waf/exclusions', body)).body, { changed: true })
-  t.deepEqual(node.state().document.sites[0].waf.exclusions, [1, 2, 3, 4].map((rule) => ({ rule })))
+  t.deepEqual(
+    node.state().document.sites[0].waf.exclusions,
+    [1, 2, 3, 4].map((rule) => ({ rule })),
+  )
   for (const place of [{}, { site: 'none' }, { site: 'shop-test' }, { site: 'shop-test', route: 'app' }])
-    problemOf(t, await post('/waf/exclusions', { ...place, exclusion: { rule: 1, host: 'db.test' } }), 400, 'invalid-request')
+    problemOf(
+      t,
+      await post('/waf/exclusions', { ...place, exclusion: { rule: 1, host: 'db.test' } }),
+      400,
+      'invalid-request',
+    )
   t.like((await post('/route-test', { listener: listener.name, host: 'shop.test' })).body, {
     sites: [{ site: 'shop-test', applied: ['waf'] }],
     filters: [{ scope: 'site', field: '/sites/0/waf' }],

@@ -80,14 +80,20 @@ export function addWafCommands(program: Command, context: CommandContext): void 
     .option('--target <target>', 'only for arg:NAME, header:NAME or cookie:NAME')
     .action(async (listener: string | undefined, options: ExcludeOptions, command: Command) => {
       const { site, route, host, rule, tag, profile, freeText, files, path, pathPattern, target } = options
-      if ((listener === undefined) === (site === undefined)) throw new Failure('give either a listener or --site', exit.usage)
+      if ((listener === undefined) === (site === undefined))
+        throw new Failure('give either a listener or --site', exit.usage)
       if (wafExclusionKinds.filter((kind) => options[kind] !== undefined).length !== 1)
         throw new Failure('give exactly one of --profile, --free-text, --files, --rule and --tag', exit.usage)
       const api = await context.connect(command)
       const { revision } = await api.call<ConfigView>('GET', '/config')
       const comment = encodeURIComponent(`add a WAF exclusion to ${listener ?? site}${route ? `/${route}` : ''}`)
       const result = await api.change<ApplyResult>('POST', `/waf/exclusions?comment=${comment}`, {
-        body: { listener, site, route, exclusion: { rule, tag, profile, freeText, files, path, pathPattern, target, host } },
+        body: {
+          listener,
+          site,
+          route,
+          exclusion: { rule, tag, profile, freeText, files, path, pathPattern, target, host },
+        },
         headers: basedOn(revision),
       })
       context.print(command, result, () =>

@@ -26,7 +26,10 @@ export function exclusionLists(document: ConfigurationDocument): ExclusionList[]
   for (const [i, listener] of document.listeners.entries()) {
     const add = (field: string, exclusions: readonly WafExclusion[], route?: ExclusionList['route']): void => {
       const waf = route?.waf ?? listener.waf
-      const all = [...(waf === undefined || waf.enabled === false ? [] : [waf]), ...siteWafsAt(document, listener, route)]
+      const all = [
+        ...(waf === undefined || waf.enabled === false ? [] : [waf]),
+        ...siteWafsAt(document, listener, route),
+      ]
       const ruleSets = [...new Set(all.map(({ ruleSet = '' }) => ruleSet))]
       lists.push({ exclusions, field: `/listeners/${i}/${field}`, listener, route, settings: all[0], ruleSets })
     }

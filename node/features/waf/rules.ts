@@ -57,7 +57,9 @@ function checkExclusion(exclusion: WafExclusion, field: string, out: ProblemList
 export function wildcardExclusions(document: ConfigurationDocument): { key: string; field: string; path: string }[] {
   return exclusionLists(document).flatMap(({ listener, site, exclusions, field }) =>
     exclusions.flatMap(({ path }, index) =>
-      path?.includes('*') === true ? [{ key: `${listener?.name ?? `sites/${site!.name}`} ${path}`, field: `${field}/${index}/path`, path }] : [],
+      path?.includes('*') === true
+        ? [{ key: `${listener?.name ?? `sites/${site!.name}`} ${path}`, field: `${field}/${index}/path`, path }]
+        : [],
     ),
   )
 }

@@ -26,7 +26,10 @@ export function siteWafsAt({ sites }: ConfigurationDocument, { name }: Listener,
 }
 
 /** Changes each `waf` of a site that is on. `inherits`: it is a path's, and the site's exclusions hold there too. */
-export function withSiteWafs(site: SitePolicy, change: (waf: WafSettings, inherits: boolean) => WafSettings): SitePolicy {
+export function withSiteWafs(
+  site: SitePolicy,
+  change: (waf: WafSettings, inherits: boolean) => WafSettings,
+): SitePolicy {
   const shared = isEnabled(site.waf) && !hasWafException(site) ? site.waf : undefined
   const changedPath = (path: SitePath): SitePath =>
     isEnabled(path.waf)

@@ -3,7 +3,10 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { MaintenanceScope } from '../../config/schema/maintenance.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
 
-const known = new WeakMap<object, { readonly maps: unknown; readonly sites: unknown; readonly scope: MaintenanceScope }>()
+const known = new WeakMap<
+  object,
+  { readonly maps: unknown; readonly sites: unknown; readonly scope: MaintenanceScope }
+>()
 
 export function maintenanceIn(document: ConfigurationDocument): MaintenanceScope {
   const { listeners, maps, sites } = document

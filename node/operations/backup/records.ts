@@ -59,7 +59,8 @@ export function planRecords(saved: TableWrites, state: ClusterState, sealer: Sea
       return { key, value: Buffer.from(sealer.seal(`${sealedFor} ${key}`, Buffer.from(value))).toString('base64') }
     })
     // Nodes of older releases would ignore the table.
-    if (state.level < level && missing.length > 0) leftOut.push(restoreMessages.needsUpgrade({ what: label({ count: missing.splice(0).length }) }))
+    if (state.level < level && missing.length > 0)
+      leftOut.push(restoreMessages.needsUpgrade({ what: label({ count: missing.splice(0).length }) }))
     const excess = missing.splice(recordLimits.records - entries.size)
     if (excess.length > 0) leftOut.push(restoreMessages.noRoom({ what: label({ count: excess.length }) }))
     if (missing.length === 0) continue

@@ -8,7 +8,13 @@ import { Hint } from './Text.tsx'
 
 /** These come first, and none of them is left out. */
 const opensAccess = new Set<Effect['kind']>(['guard-removed', 'guard-bypassed'])
-const notable = new Set<Effect['kind']>(['not-assessed', 'requests-admitted', 'route-shadowed', 'access-widened', 'unknown-hosts-guarded'])
+const notable = new Set<Effect['kind']>([
+  'not-assessed',
+  'requests-admitted',
+  'route-shadowed',
+  'access-widened',
+  'unknown-hosts-guarded',
+])
 
 export function EffectList({
   effects,

@@ -56,7 +56,10 @@ const usesSessionTable: SidebarRule = ({ pools }) =>
 const usesEdgeFilters: SidebarRule = ({ listeners, sites = [] }) => {
   const fields = edgeTabs().flatMap((tab) => tab.fields)
   const hasFilter = (owner: object): boolean => fields.some((field) => field in owner)
-  return listeners.some((listener) => hasFilter(listener) || listener.routes.some(hasFilter)) || sites.some((site) => hasFilter(site) || site.paths?.some(hasFilter))
+  return (
+    listeners.some((listener) => hasFilter(listener) || listener.routes.some(hasFilter)) ||
+    sites.some((site) => hasFilter(site) || site.paths?.some(hasFilter))
+  )
 }
 
 const corePlaces: readonly Place[] = [

@@ -11,7 +11,8 @@ export const BackupBody = ClosedObject({
 })
 export const RestoreQuery = ClosedObject({
   dryRun: Type.Optional(Type.Boolean({ description: 'Report what would change, without changing anything.' })),
-  strict: Strict, accept: Accept,
+  strict: Strict,
+  accept: Accept,
 })
 export const RestoreBody = ClosedObject({
   backup: Type.String({ minLength: 1, description: 'The file, base64.' }),

@@ -59,7 +59,8 @@ export const Accept = Type.Optional(
   Type.String({
     maxLength: 2048,
     pattern: '^[a-z0-9-]+(,[a-z0-9-]+){0,49}$',
-    description: 'With `strict`: the ids of up to 50 hard effects that are intended, separated by commas. An id that the change does not have is ignored.',
+    description:
+      'With `strict`: the ids of up to 50 hard effects that are intended, separated by commas. An id that the change does not have is ignored.',
   }),
 )
 const changeFields = {
@@ -67,7 +68,8 @@ const changeFields = {
     Type.String({ maxLength: 500, default: '', description: 'The reason for the change, stored with the revision.' }),
   ),
   dryRun: DryRun,
-  strict: Strict, accept: Accept,
+  strict: Strict,
+  accept: Accept,
   acceptRefusals: Type.Optional(
     OneOf(['all', 'rules', 'none'], {
       description:
@@ -114,7 +116,8 @@ export const ScheduleQuery = ClosedObject({
     description: 'When, milliseconds since the epoch; at most a year ahead.',
   }),
   comment: Type.Optional(Type.String({ maxLength: 500, default: '' })),
-  strict: Strict, accept: Accept,
+  strict: Strict,
+  accept: Accept,
 })
 export const ScheduleParameter = ClosedObject({ id: Type.String({ minLength: 1, maxLength: 64 }) })
 /** The document keeps its own type, which is not read-only. */
@@ -194,7 +197,10 @@ export const Plan = Type.Object(
     remove: Type.Integer(),
     unified: Type.String({ description: 'Unified diff of the two documents as YAML without defaults.' }),
   },
-  { description: 'Counted in objects: VIPs, pools, listeners, access lists, maps, sites, and each other section of the document.' },
+  {
+    description:
+      'Counted in objects: VIPs, pools, listeners, access lists, maps, sites, and each other section of the document.',
+  },
 )
 export const ValidateResult = Type.Object({
   valid: Type.Boolean(),

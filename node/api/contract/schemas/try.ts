@@ -38,19 +38,27 @@ const RouteRuleKind = OneOf(routeRuleKinds)
 const ActingFilter = Type.Object({
   name: Type.String({ description: 'Its field in the configuration, such as `rateLimit`.' }),
   scope: OneOf(['listener', 'route', 'pool', 'site', 'path'], { description: 'Where it is set.' }),
-  owner: Type.String({ description: 'Name of that listener, route, pool or site. For a path: the site, a space and the path.' }),
+  owner: Type.String({
+    description: 'Name of that listener, route, pool or site. For a path: the site, a space and the path.',
+  }),
   field: Type.String({ description: 'JSON pointer of its settings.' }),
   settings: Type.Array(Type.Object({ name: Type.String(), value: Type.String() }), {
     description: 'Its main settings and those that are not defaults, shortened. A single value has no name.',
   }),
-  refuses: Type.Optional(Type.Boolean({ description: 'For address lists, maintenance and denied paths: whether they refuse `source`.' })),
+  refuses: Type.Optional(
+    Type.Boolean({ description: 'For address lists, maintenance and denied paths: whether they refuse `source`.' }),
+  ),
 })
 const AppliedLayer = Type.Object({
   site: Type.String(),
   path: Type.String({ description: 'Empty: the site itself.' }),
-  field: Type.String({ description: 'Its JSON pointer. Empty: unknown hosts are refused, because too many sites share these servers.' }),
+  field: Type.String({
+    description: 'Its JSON pointer. Empty: unknown hosts are refused, because too many sites share these servers.',
+  }),
   unknownHost: Type.Boolean({ description: 'The site does not have this host, but the request reaches its servers.' }),
-  exact: Type.Boolean({ description: 'false: the path matches in another spelling or after a rewrite, so its exceptions do not hold.' }),
+  exact: Type.Boolean({
+    description: 'false: the path matches in another spelling or after a rewrite, so its exceptions do not hold.',
+  }),
   applied: Type.Array(Type.String(), { description: 'Its fields that hold for the request.' }),
   excepted: Type.Array(Type.String(), { description: 'Its guards that the `except` of a path lifts.' }),
 })
@@ -75,7 +83,9 @@ export const RouteTestView = Type.Object({
   routes: Type.Array(Type.Object({ name: Type.String(), matches: Type.Boolean(), fails: List(RouteRuleKind) }), {
     description: 'Every route of the listener in order, with the kinds of its conditions that do not match.',
   }),
-  sites: Type.Optional(Type.Array(AppliedLayer, { description: 'The sites that apply, each with its matching paths. Left out: none.' })),
+  sites: Type.Optional(
+    Type.Array(AppliedLayer, { description: 'The sites that apply, each with its matching paths. Left out: none.' }),
+  ),
   filters: Type.Array(ActingFilter, { description: 'The access lists, limits and filters that would act, in order.' }),
 })
 export const TryMemberBody = ClosedObject({

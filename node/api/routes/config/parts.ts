@@ -38,7 +38,13 @@ const kinds: readonly Kind[] = [
     grant: ['maintenance', 'canary'],
   },
   { kind: 'accessLists', path: '/access-lists', noun: apiMessages.kindAccessList(), several: 'access lists' },
-  { kind: 'sites', path: '/site-policies', noun: apiMessages.kindSitePolicy(), several: 'site policies', grant: ['maintenance'] },
+  {
+    kind: 'sites',
+    path: '/site-policies',
+    noun: apiMessages.kindSitePolicy(),
+    several: 'site policies',
+    grant: ['maintenance'],
+  },
 ]
 
 export function partRoutes(app: FastifyInstance, options: RouteOptions): void {

@@ -12,7 +12,11 @@ test('a site policy is added, read without its credentials, reordered and remove
   t.is((await putConfig(t.context, shopInput(undefined), '"1"')).status, 200)
   const site = { hosts: 'shop.test', access: { allowLists: ['office'] } }
   for (const suffix of ['old', 'new']) {
-    const paths = [keyed('/a', { value: `clear-a-${suffix}` }), keyed(`/${suffix}`, { secret: 'clear-b' }), keyed(`/c-${suffix}`, { value: 'clear-c' })]
+    const paths = [
+      keyed('/a', { value: `clear-a-${suffix}` }),
+      keyed(`/${suffix}`, { secret: 'clear-b' }),
+      keyed(`/c-${suffix}`, { value: 'clear-c' }),
+    ]
     t.is((await change('PUT', '/site-policies/shop', { ...site, paths })).status, 200)
   }
   t.notRegex(JSON.stringify(node.state().document), /clear-b/)

@@ -10,7 +10,10 @@ import { basedOn } from '../../core/base-revision.ts'
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 
 /** The users of each access list: `LISTENER`, `LISTENER/ROUTE`, `site NAME` or `site NAME PATH`. */
-function usersByList({ listeners, sites = [] }: ConfigurationDocument, use: 'allow' | 'deny'): Map<string, Set<string>> {
+function usersByList(
+  { listeners, sites = [] }: ConfigurationDocument,
+  use: 'allow' | 'deny',
+): Map<string, Set<string>> {
   const users = new Map<string, Set<string>>()
   const add = (user: string, lists: readonly string[] = []): void => {
     for (const list of lists) users.set(list, (users.get(list) ?? new Set<string>()).add(user))
@@ -30,7 +33,9 @@ function usersByList({ listeners, sites = [] }: ConfigurationDocument, use: 'all
 
 export function addAccessListCommands(program: Command, context: CommandContext): void {
   const { terminal } = context
-  const list = program.command('access-list').description('lists of client addresses that listeners and sites allow or deny')
+  const list = program
+    .command('access-list')
+    .description('lists of client addresses that listeners and sites allow or deny')
 
   list
     .command('list')

@@ -69,7 +69,7 @@ interface PlanOptions {
   readonly exitCode?: boolean
   readonly yes?: boolean
   readonly strict?: boolean
-  readonly accept?: readonly string[]
+  readonly acceptEffect?: readonly string[]
 }
 
 interface ChangeOptions extends PlanOptions, WatchOptions, ManagerOptions {
@@ -160,7 +160,8 @@ function addFileCommands(config: Command, context: CommandContext): void {
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption()).addOption(acceptOption())
+    .addOption(strictOption())
+    .addOption(acceptOption())
     .action((options: ApplyOptions, command: Command) => apply(options, command, context))
   addWatchOptions(applyCommand.addOption(managerOption()))
 
@@ -237,18 +238,18 @@ function addRevertCommands(config: Command, context: CommandContext): void {
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption()).addOption(acceptOption())
+    .addOption(strictOption())
+    .addOption(acceptOption())
     .action(async (revision: number, options: PlanOptions & { readonly comment: string }, command: Command) => {
       const api = await context.connect(command)
       const current = await api.call<ConfigView>('GET', '/config')
       const target = await api.call<ConfigView>('GET', `/config/revisions/${revision}`)
       const next = await compare(api, current, withoutManaged(target.document), basedOn(current.revision))
       if (!(await confirmChange(current, next, `Roll back to revision ${revision}?`, options, command, context))) return
-      const result = await api.change<ApplyResult>(
-        'POST',
-        `/config/rollback${strictQuery(options, '?')}`,
-        { body: { toRevision: revision, comment: options.comment }, headers: basedOn(current.revision) },
-      )
+      const result = await api.change<ApplyResult>('POST', `/config/rollback${strictQuery(options, '?')}`, {
+        body: { toRevision: revision, comment: options.comment },
+        headers: basedOn(current.revision),
+      })
       context.print(command, result, () => resultText(result))
     })
 
@@ -261,7 +262,8 @@ function addRevertCommands(config: Command, context: CommandContext): void {
     .option('--dry-run', 'show what would change, and change nothing')
     .option('--exit-code', `with --dry-run: exit with ${exit.different} if something would change`)
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption()).addOption(acceptOption())
+    .addOption(strictOption())
+    .addOption(acceptOption())
     .action((revision: number | undefined, options: ChangeOptions, command: Command) =>
       undo(revision, options, command, context),
     )

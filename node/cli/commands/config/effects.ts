@@ -2,7 +2,12 @@
 import type { Effect, ValidateResult } from '../../../api/contract/types.ts'
 import { paint, printable, type Terminal } from '../../core/terminal.ts'
 
-const notable: ReadonlySet<Effect['kind']> = new Set(['not-assessed', 'route-shadowed', 'access-widened', 'unknown-hosts-guarded'])
+const notable: ReadonlySet<Effect['kind']> = new Set([
+  'not-assessed',
+  'route-shadowed',
+  'access-widened',
+  'unknown-hosts-guarded',
+])
 
 export function effectLines(
   terminal: Terminal,

@@ -133,7 +133,12 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
       context.print(
         command,
         { listener, ...view, ...more?.fields },
-        () => heading + text(terminal, view) + sitesText(terminal, view) + filtersText(terminal, view, view.client ?? source) + (more?.text ?? ''),
+        () =>
+          heading +
+          text(terminal, view) +
+          sitesText(terminal, view) +
+          filtersText(terminal, view, view.client ?? source) +
+          (more?.text ?? ''),
       )
     })
 }
@@ -195,7 +200,11 @@ function sitesText(terminal: Terminal, { sites = [] }: RouteTestView): string {
   return rows.length === 0 ? '' : `\n${table(terminal, ['SITE', 'PATH', 'APPLIES', 'EXCEPTED'], rows)}`
 }
 
-function refusalText({ name, scope, owner }: RouteTestView['filters'][number], source: string, isForwarded: boolean): string {
+function refusalText(
+  { name, scope, owner }: RouteTestView['filters'][number],
+  source: string,
+  isForwarded: boolean,
+): string {
   // The outcome has reported a denied path, which no other client passes either.
   if (name === 'deny' && scope === 'path') return ''
   const cause =

@@ -55,7 +55,8 @@ export function addScheduleCommands(program: Command, context: CommandContext): 
     )
     .option('-m, --comment <text>', 'comment stored with the revision', '')
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption()).addOption(acceptOption())
+    .addOption(strictOption())
+    .addOption(acceptOption())
     .action(
       async (
         { file, at, comment, yes }: { file: string; at: number; comment: string; yes?: boolean },

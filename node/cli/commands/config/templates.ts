@@ -59,7 +59,8 @@ export function addTemplateCommands(program: Command, context: CommandContext): 
     .option('-m, --comment <text>', 'comment stored with the revision')
     .option('--dry-run', 'show what would change, and change nothing')
     .option('-y, --yes', 'do not ask for confirmation')
-    .addOption(strictOption()).addOption(acceptOption())
+    .addOption(strictOption())
+    .addOption(acceptOption())
     .action(async (id: TemplateId, options: Options, command: Command) => {
       const api = await context.connect(command)
       const current = await api.call<ConfigView>('GET', '/config')

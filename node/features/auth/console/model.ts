@@ -59,8 +59,10 @@ export function renameProvider(
 /** The listeners (`web`), routes (`web/api`) and sites that authenticate with the provider. */
 export function usersOfProvider(document: ConfigurationDocument, name: string): string[] {
   const uses = ({ auth }: Filters): boolean => isOn(auth) && auth?.provider === name
-  return document.listeners.flatMap((listener) => [
-    ...(uses(listener) ? [listener.name] : []),
-    ...listener.routes.filter(uses).map((route) => `${listener.name}/${route.name}`),
-  ]).concat(siteUsers(document, uses))
+  return document.listeners
+    .flatMap((listener) => [
+      ...(uses(listener) ? [listener.name] : []),
+      ...listener.routes.filter(uses).map((route) => `${listener.name}/${route.name}`),
+    ])
+    .concat(siteUsers(document, uses))
 }

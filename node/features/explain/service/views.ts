@@ -15,7 +15,8 @@ import type { RefusalRecord } from '../../../traffic/proxy/telemetry/refusal-rec
 
 const rule = {
   setting: Type.String({
-    description: 'By names, such as `listeners/web/routes/api/waf` or `sites/shop/paths//admin/access`. Empty: none is responsible.',
+    description:
+      'By names, such as `listeners/web/routes/api/waf` or `sites/shop/paths//admin/access`. Empty: none is responsible.',
   }),
   values: Type.String({ description: 'Its main values at that time.' }),
 }
@@ -25,7 +26,9 @@ const facts = {
   time: EpochMs,
   node: Type.String({ description: 'The node that served the request. Empty if it is no longer known.' }),
   status: Type.Integer({ description: 'For a gRPC call, the status that a plain request would have got.' }),
-  cause: Type.String({ description: 'The error code, or `fixed-response` for a route with `respond` or a path with `deny`.' }),
+  cause: Type.String({
+    description: 'The error code, or `fixed-response` for a route with `respond` or a path with `deny`.',
+  }),
 }
 
 const Refusal = Type.Object({

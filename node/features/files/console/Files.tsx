@@ -112,7 +112,14 @@ function Users({ fields }: { readonly fields: readonly string[] }) {
     const [, section, key, part, index] = field.split('/')
     const site = section === 'sites' ? sites[Number(key)] : undefined
     if (site !== undefined)
-      return (<div key={field}><PageLink href={policyHref(site)} inherit>sites/{site.name}{part === 'paths' && site.paths?.[Number(index)]?.path}</PageLink></div>)
+      return (
+        <div key={field}>
+          <PageLink href={policyHref(site)} inherit>
+            sites/{site.name}
+            {part === 'paths' && site.paths?.[Number(index)]?.path}
+          </PageLink>
+        </div>
+      )
     const listener = section === 'listeners' ? listeners[Number(key)] : undefined
     if (listener === undefined)
       return <div key={field}>{key === 'country' || key === 'asn' ? t(`lookups.${key}`) : field}</div>

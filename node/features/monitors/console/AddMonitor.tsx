@@ -14,7 +14,10 @@ export type Monitor = NonNullable<ConfigurationDocument['monitors']>[number]
 
 /** A name that only `sites` has is served by a wildcard route, or else by a default pool or a route without hosts. */
 function listenersOf({ listeners, sites = [] }: ConfigurationDocument, host: string): Listener[] {
-  const having = (test: (name: string) => boolean) => ({ hosts }: { readonly hosts: readonly string[] }) => hosts.some((name) => test(name.toLowerCase()))
+  const having =
+    (test: (name: string) => boolean) =>
+    ({ hosts }: { readonly hosts: readonly string[] }) =>
+      hosts.some((name) => test(name.toLowerCase()))
   const lists = having((name) => name === host)
   const covers = having((name) => routeHostCovers(name, host))
   const own = sites.filter(lists)

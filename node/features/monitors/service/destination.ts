@@ -48,7 +48,9 @@ export async function destinationOf(
   checkHost(address, collectorRule)
   const isOwnHost = host === hostOf(new URL(monitor.url))
   const servesHost = ({ name, protocol, routes }: Listener): boolean =>
-    isOwnHost || (protocol.startsWith('http') && siteIndexOf(sites).covering(host, name).length > 0) || routes.some(({ hosts }) => hosts.some((pattern) => routeHostCovers(pattern.toLowerCase(), host)))
+    isOwnHost ||
+    (protocol.startsWith('http') && siteIndexOf(sites).covering(host, name).length > 0) ||
+    routes.some(({ hosts }) => hosts.some((pattern) => routeHostCovers(pattern.toLowerCase(), host)))
   if (!onPort.some((listener) => addressOf(listener) === address && servesHost(listener)))
     throw new MessageError(monitorMessages.notServed({ origin: url.origin.slice(0, 200) }))
   return { hostname: address, allowed: 'any' }

@@ -183,7 +183,12 @@ skipIf(test, whyNoPrograms('openssl'))(
 test('a redirect may lead to a name that only a site of the listener has', async (t) => {
   const document = documentWith({})
   const destination = (listeners: string[]) =>
-    destinationOf(new URL('http://login.test:8080/'), document.monitors[0], { ...document, sites: [{ name: 'login', hosts: ['login.test'], listeners }] }, [])
+    destinationOf(
+      new URL('http://login.test:8080/'),
+      document.monitors[0],
+      { ...document, sites: [{ name: 'login', hosts: ['login.test'], listeners }] },
+      [],
+    )
   t.like(await destination(['front']), { hostname: '127.0.0.1' })
   await t.throwsAsync(destination(['other']), { message: /not served/ })
 })

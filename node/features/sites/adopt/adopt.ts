@@ -43,7 +43,8 @@ export function* adopt(before: ConfigurationDocument, names: readonly string[], 
   const pending = candidates.length === 0 ? [] : [candidates]
   for (let count = 0; pending.length > 0; count++) {
     const moves = pending.pop()!
-    const result = count < maxTrials ? yield* tryMoves(before, [...best.moves, ...moves]) : siteMessages.causeUnchecked()
+    const result =
+      count < maxTrials ? yield* tryMoves(before, [...best.moves, ...moves]) : siteMessages.causeUnchecked()
     if ('document' in result) best = result
     else if (moves.length > 1) pending.push(moves.slice(moves.length >> 1), moves.slice(0, moves.length >> 1))
     else kept.push(...moves[0]!.routes.map((one) => stays(one, moves[0]!.guards, result)))

@@ -42,13 +42,16 @@ const fields = siteGuardNames.filter((name) => name !== 'deny')
 const settingsOf = (owner: Pick<Route, Field> | undefined, group: readonly Field[]): Partial<SitePath> =>
   Object.fromEntries(group.filter((field) => isEnabled(owner?.[field])).map((field) => [field, owner![field]]))
 
-const hasAny = (owner: Pick<Route, Field>, group: readonly Field[]): boolean => group.some((field) => isEnabled(owner[field]))
+const hasAny = (owner: Pick<Route, Field>, group: readonly Field[]): boolean =>
+  group.some((field) => isEnabled(owner[field]))
 
 /** Undefined: the route has another kind of condition. */
 function prefixesOf(route: Route): string[] | undefined {
   if (isUnconditional(route)) return ['']
   const { pathRegex, pathsExact = [] } = route.match ?? {}
-  return hasConditions(route) || pathRegex !== undefined || pathsExact.length > 0 ? undefined : route.paths.map(prefixOf)
+  return hasConditions(route) || pathRegex !== undefined || pathsExact.length > 0
+    ? undefined
+    : route.paths.map(prefixOf)
 }
 
 const mayMatchBelow = (route: Route, path: string): boolean =>
@@ -79,7 +82,8 @@ export class SiteMoves {
     )
     for (const group of this.#groups()) this.#addFilters(group)
     const refusals = this.#placed((route) => isDenyRoute(route) && !isUnconditional(route))
-    for (const routes of Map.groupBy(refusals, ({ route }) => prefixesOf(route)?.join()).values()) this.#addRefusal(routes)
+    for (const routes of Map.groupBy(refusals, ({ route }) => prefixesOf(route)?.join()).values())
+      this.#addRefusal(routes)
   }
 
   #placed(test: (route: Route) => boolean): Placed[] {
@@ -147,7 +151,12 @@ export class SiteMoves {
       if (own.length > 0 && hasAny(listener, group) && !same(group, ['rateLimit'])) return siteMessages.causeListener()
       if (own.some(({ access }) => group.includes('scripts') || (group.includes('access') && access?.limitGroup)))
         return siteMessages.causeRouteOnly()
-      return filterParts(routes.filter((route) => isServing(route) || (!isDenyRoute(route) && own.includes(route))), group) ?? siteMessages.causeConditions()
+      return (
+        filterParts(
+          routes.filter((route) => isServing(route) || (!isDenyRoute(route) && own.includes(route))),
+          group,
+        ) ?? siteMessages.causeConditions()
+      )
     })
   }
 

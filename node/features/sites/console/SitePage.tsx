@@ -48,7 +48,9 @@ export function SitePage() {
   const hasSplit = site !== undefined && site.settings.shares.length > 1
   const others = (settings?.hosts ?? commonHosts(routes)).filter((name) => name !== host)
   const aliases = others.slice(0, maxAliases).join(', ') + (others.length > maxAliases ? ', …' : '')
-  const hasPolicy = [document, current?.document].some((one) => one?.sites?.some((entry) => entry.name === wanted || covers(entry, host)))
+  const hasPolicy = [document, current?.document].some((one) =>
+    one?.sites?.some((entry) => entry.name === wanted || covers(entry, host)),
+  )
   const status = current !== undefined && (
     <>
       {(isApplied || hasPolicy) && !host.startsWith('[') && <SiteExposure host={host} revision={current.revision} />}
@@ -97,9 +99,17 @@ export function SitePage() {
         </>
       )}
       {site && <AdoptSite {...site} />}
-<PolicyEditor key={wanted} isShown={(routes.length > 0 || hasPolicy) && (settings !== undefined || !isApplied)} document={document} hosts={[host, ...others]} routes={all} settings={settings} wanted={wanted}>
-{status}
-</PolicyEditor>
+      <PolicyEditor
+        key={wanted}
+        isShown={(routes.length > 0 || hasPolicy) && (settings !== undefined || !isApplied)}
+        document={document}
+        hosts={[host, ...others]}
+        routes={all}
+        settings={settings}
+        wanted={wanted}
+      >
+        {status}
+      </PolicyEditor>
     </div>
   )
 }

@@ -11,10 +11,16 @@ export const sites: ConsoleFeature = {
   objects: async () => (await import('./palette.ts')).siteLinks(),
   references: {
     listeners: ({ sites = [] }) =>
-      sites.flatMap(({ listeners = [] }, s) => listeners.map((name, at) => ({ pointer: `/sites/${s}/listeners/${at}`, name }))),
+      sites.flatMap(({ listeners = [] }, s) =>
+        listeners.map((name, at) => ({ pointer: `/sites/${s}/listeners/${at}`, name })),
+      ),
   },
   topics: [
-    { label: ['Restrict access', '접근 제한'], href: '/sites/:site#site-access', terms: 'allow block path 허용 차단 경로' },
+    {
+      label: ['Restrict access', '접근 제한'],
+      href: '/sites/:site#site-access',
+      terms: 'allow block path 허용 차단 경로',
+    },
     { label: ['Exposure', '노출 현황'], href: '/sites/:site#site-exposure', terms: 'bypass guard 우회' },
     { label: ['Site policy', '사이트 정책'], href: '/sites/:site#site-filters', terms: 'filters guard 필터' },
     { label: ['Publish a site', '사이트 게시'], href: '/sites?publish', terms: 'new add https 새 추가' },

@@ -6,7 +6,17 @@ import { isEnabled } from '../../../config/values/guards.ts'
 import type { AccessBody, SiteSettings } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type SiteDraft, without } from './draft.ts'
-import { changeEntry, coveringEntries, isDivided, namesBelow, ownEntries, pathIn, wholeEntry, withoutSpareExceptions, withPath } from './entries.ts'
+import {
+  changeEntry,
+  coveringEntries,
+  isDivided,
+  namesBelow,
+  ownEntries,
+  pathIn,
+  wholeEntry,
+  withoutSpareExceptions,
+  withPath,
+} from './entries.ts'
 import { readPath } from './path-rules.ts'
 
 type Access = SitePolicy['access']

@@ -30,7 +30,9 @@ export function wholeEntry(site: Names): SitePolicy | undefined {
   const holdsFor = (entry: SitePolicy, host: string): boolean =>
     listsAny(entry, [host]) &&
     (entry.listeners === undefined ||
-      listenersOf(site.document, host).every((one) => holdsOn(entry, one.name) || !reachedRoutes(one, host).some(isServing)))
+      listenersOf(site.document, host).every(
+        (one) => holdsOn(entry, one.name) || !reachedRoutes(one, host).some(isServing),
+      ))
   return ownEntries(site).find((entry) => site.hosts.every((host) => holdsFor(entry, host)))
 }
 
@@ -51,7 +53,8 @@ export function namesBelow({ document, hosts }: Names): string[] {
 }
 
 /** Whether an entry can hold a guard for this site alone. */
-export const usesEntry = (draft: SiteDraft): boolean => draft.canUsePolicy && !isDivided(draft) && namesBelow(draft).length === 0
+export const usesEntry = (draft: SiteDraft): boolean =>
+  draft.canUsePolicy && !isDivided(draft) && namesBelow(draft).length === 0
 
 export const pathKey = (path: string): string => prefixOf(path).toLowerCase()
 
@@ -130,12 +133,17 @@ export function addToEntries(draft: SiteDraft, added: readonly string[]): void {
   if (below.length > 0 && entries.some(restricts))
     return draft.out.refuse('/hosts', siteMessages.wildcardCoversSites({ hosts: below.slice(0, 10) }))
   const own = entries.filter((entry) => listsAny(entry, [host]))
-  changeEntries(draft, own, (entry) => ({ ...entry, hosts: [...entry.hosts, ...added.filter((name) => !listsAny(entry, [name]))] }))
+  changeEntries(draft, own, (entry) => ({
+    ...entry,
+    hosts: [...entry.hosts, ...added.filter((name) => !listsAny(entry, [name]))],
+  }))
   // The policy of a wildcard belongs to other sites too, so the site gets a copy for a name outside it.
-  const coversAll = (entry: SitePolicy): boolean => added.every((name) => namesOf(entry).some((one) => routeHostCovers(one, name)))
+  const coversAll = (entry: SitePolicy): boolean =>
+    added.every((name) => namesOf(entry).some((one) => routeHostCovers(one, name)))
   const [lost, ...others] = entries.filter((entry) => !own.includes(entry) && restricts(entry) && !coversAll(entry))
   if (lost === undefined) return
-  if (own.length + others.length > 0) return draft.out.refuse('/hosts', siteMessages.outsideWildcard({ name: lost.name }))
+  if (own.length + others.length > 0)
+    return draft.out.refuse('/hosts', siteMessages.outsideWildcard({ name: lost.name }))
   setEntries(draft, [...document.sites!, { ...lost, ...newEntry({ document, hosts }) }])
   draft.out.steps.push(siteMessages.copiesPolicy({ name: lost.name, hosts }))
 }

@@ -23,7 +23,12 @@ export const maintainedRoutes = ({ routes, hosts }: SiteDraft): PlacedRoute[] =>
 export function maintenanceOf(draft: SiteDraft): Route['maintenance'] {
   const { route, listener } = draft.main
   const ofRoute = route.maintenance ?? listener.maintenance
-  const all = [...coveringEntries(draft).map(({ maintenance }) => maintenance).reverse(), ofRoute]
+  const all = [
+    ...coveringEntries(draft)
+      .map(({ maintenance }) => maintenance)
+      .reverse(),
+    ofRoute,
+  ]
   return all.find(isEnabled) ?? wholeEntry(draft)?.maintenance ?? ofRoute
 }
 
@@ -60,7 +65,8 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGr
     field: '/enabled',
     text: enabled ? siteMessages.resultClosed({ hosts }) : siteMessages.resultOpen({ hosts }),
     covers: ({ before }) => canClose(before.route),
-    holds: ({ listener, after }) => canClose(after.route) && isInMaintenance(listener, after.route) === (enabled && !inEntry),
+    holds: ({ listener, after }) =>
+      canClose(after.route) && isInMaintenance(listener, after.route) === (enabled && !inEntry),
   })
 }
 

@@ -6,7 +6,14 @@ import type { Message } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import type { Listener, Pool, Route } from '../../../config/schema/document.ts'
 import { type HttpListener, reachedRoutes, routesWithDefault } from '../../../config/sites/reach.ts'
-import { hasConditions, listsAny, listsOnly, matchesAllPaths, poolsOf, withoutNames } from '../../../config/sites/route-hosts.ts'
+import {
+  hasConditions,
+  listsAny,
+  listsOnly,
+  matchesAllPaths,
+  poolsOf,
+  withoutNames,
+} from '../../../config/sites/route-hosts.ts'
 import { hasPattern, ignoresCase, isBelow, overlaps, prefixOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { RouteServers } from '../../../config/sites/route-servers.ts'
 import { poolAtLevel } from '../../../config/templates/pools.ts'
@@ -67,7 +74,8 @@ export function* putRule(draft: SiteDraft, given: PathRule, field: string, bypas
   if (given.status !== undefined && usesEntry(draft) && putRefusal(draft, path, given.status))
     return void draft.results.push(resultOf(rule))
   // A redirect opens no server. A route that was behind a refusal does not pass its rewrite on.
-  const wasRefused = given.status === undefined && openPath(draft, path, field, action.pool === undefined ? () => {} : bypass)
+  const wasRefused =
+    given.status === undefined && openPath(draft, path, field, action.pool === undefined ? () => {} : bypass)
   const placed = wasRefused ? { ...rule, replacePrefix: replacePrefix ?? path } : rule
   for (const listener of listeners) {
     for (const [parent, own] of Map.groupBy(hosts, (host) =>
@@ -137,7 +145,11 @@ function insertRule(draft: SiteDraft, listener: HttpListener, hosts: string[], r
  * Whether the parent sends every spelling of the path to the rule's servers. The rule can then ignore letter case without
  * moving a request, and a guard that it gets later cannot be evaded by `/Admin`.
  */
-function keepsServers({ document }: SiteDraft, parent: Route, { path, action, replacePrefix = path }: NewRule): boolean {
+function keepsServers(
+  { document }: SiteDraft,
+  parent: Route,
+  { path, action, replacePrefix = path }: NewRule,
+): boolean {
   if (parent.rewrite !== undefined || replacePrefix !== path || !(matchesAllPaths(parent) || ignoresCase(parent)))
     return false
   const servers = new RouteServers(document)

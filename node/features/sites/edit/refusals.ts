@@ -8,7 +8,17 @@ import { isBelow, prefixOf, startsOf, takesAll } from '../../../config/sites/rou
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { siteMessages } from '../messages/en.ts'
 import { type SiteDraft, without } from './draft.ts'
-import { changeEntries, changeEntry, coveringEntries, ownEntries, pathIn, pathKey, withException, withoutSpareExceptions, withPath } from './entries.ts'
+import {
+  changeEntries,
+  changeEntry,
+  coveringEntries,
+  ownEntries,
+  pathIn,
+  pathKey,
+  withException,
+  withoutSpareExceptions,
+  withPath,
+} from './entries.ts'
 import type { Bypass } from './names.ts'
 import { addsSlash, ruleOf } from './rule-routes.ts'
 
@@ -58,7 +68,8 @@ export function putRefusal(draft: SiteDraft, path: string, status: number): bool
       excepted.reduce(
         (next, one) => withPath(next, one, (old) => withException(old, 'deny', true)),
         withPath(entry, path, (old) => ({ ...without(old, 'status'), ...refusalOf(status) })),
-      ), 'deny'
+      ),
+      'deny',
     )
   })
   draft.guardedPaths.push(path)
@@ -75,7 +86,9 @@ function confirm({ hosts, listeners, original, bypassed, main }: SiteDraft, { pa
   const refusals = ownEntries(original).flatMap(({ paths = [] }) => paths.filter(({ deny }) => deny))
   const standsForIt = (given: string): boolean =>
     refusals.every((other) => nameOf(other.path) !== given) &&
-    listeners.flatMap(({ routes }) => routes).every((route) => route.name !== given || (listsOnly(route, hosts) && ruleOf(route)?.path === path))
+    listeners
+      .flatMap(({ routes }) => routes)
+      .every((route) => route.name !== given || (listsOnly(route, hosts) && ruleOf(route)?.path === path))
   const given = bypassed.filter((one) => one === name || standsForIt(one))
   for (const one of given.length > 0 ? given : [name]) bypass({ name: one }, main.listener)
 }
@@ -88,7 +101,10 @@ export function removeRefusal(draft: SiteDraft, path: string, bypass: Bypass): b
       confirm(draft, pathIn(entry, path)!, bypass)
       draft.out.steps.push(siteMessages.removesRefusal({ path, name: entry.name }))
     }
-    return withoutSpareExceptions(withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', false)), 'deny')
+    return withoutSpareExceptions(
+      withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', false)),
+      'deny',
+    )
   })
   return entries.some((entry) => pathIn(entry, path)!.deny === true)
 }
@@ -101,10 +117,16 @@ export function openPath(draft: SiteDraft, path: string, field: string, bypass: 
   const isRedirect = draft.routes.some(({ route }) => route.redirect !== undefined && ruleOf(route)?.path === path)
   changeEntries(draft, own, (entry) => {
     // The exception of a redirect has not opened any server yet.
-    const refusal = refusalAt(isRedirect ? withPath(entry, path, (old) => withException(old, 'deny', false)) : entry, path)
+    const refusal = refusalAt(
+      isRedirect ? withPath(entry, path, (old) => withException(old, 'deny', false)) : entry,
+      path,
+    )
     if (refusal === undefined) return entry
     confirm(draft, refusal, bypass)
-    return withoutSpareExceptions(withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', true)), 'deny')
+    return withoutSpareExceptions(
+      withPath(entry, path, (old) => withException(without(old, 'deny', 'status'), 'deny', true)),
+      'deny',
+    )
   })
   return own.some((entry) => pathIn(entry, path)?.deny === true)
 }

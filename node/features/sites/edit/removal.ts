@@ -57,7 +57,8 @@ class Removal {
       (host) => host !== draft.host && !this.#offer(`name/${host}`, siteMessages.removesAlias({ host }), true),
     )
     draft.hosts = draft.hosts.filter((host) => !kept.includes(host))
-    if (routesListing(draft.document, draft.hosts).length + ownEntries(draft).length === 0) draft.out.refuse('', siteMessages.onlySharedRoutes())
+    if (routesListing(draft.document, draft.hosts).length + ownEntries(draft).length === 0)
+      draft.out.refuse('', siteMessages.onlySharedRoutes())
     const pools = new Set(draft.routes.flatMap(({ route }) => poolsOfRoute(route)))
     const vips = new Set(draft.listeners.flatMap(({ vip }) => vip ?? []))
     const orders = draft.document.acme?.certificates.length

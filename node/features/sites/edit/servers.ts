@@ -44,7 +44,8 @@ export function setServers(draft: SiteDraft, texts: readonly string[]): void {
   const present = pool.members.map((member) => serverText(pool, member))
   const pools = new Set([pool])
   for (const { listener, route, hosts: reaching } of routes) {
-    if (reaching.length === 0 || !isCatchAll(route) || !listsAny(route, hosts) || route.pool === main.route.pool) continue
+    if (reaching.length === 0 || !isCatchAll(route) || !listsAny(route, hosts) || route.pool === main.route.pool)
+      continue
     const other = document.pools.find(({ name }) => name === route.pool)
     if (other === undefined) continue
     if (other.members.some((member) => present.includes(serverText(other, member)))) pools.add(other)

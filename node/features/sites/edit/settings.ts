@@ -51,7 +51,9 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
 /** The first rule for each path. */
 function rulesIn(paths: readonly SitePath[], routes: readonly Route[]): SiteSettings['rules'] {
   const rules = [
-    ...paths.flatMap(({ path, deny, status = 403 }) => (deny && prefixOf(path) !== '' ? { path: prefixOf(path), status } : [])),
+    ...paths.flatMap(({ path, deny, status = 403 }) =>
+      deny && prefixOf(path) !== '' ? { path: prefixOf(path), status } : [],
+    ),
     ...routes.flatMap((route) => ruleOf(route) ?? []),
   ]
   return [...Map.groupBy(rules, ({ path }) => path).values()].map(([first]) => first!)

@@ -29,7 +29,9 @@ export function* withdrawNames(
   for (const listener of draft.listeners) keepNestedSites(draft, listener, hosts)
   const placed = routesListing(draft.document, hosts)
   const all = placed.map(({ route }) => route).filter(isEnabled)
-  const hasPolicy = coveringEntries({ document: draft.document, hosts }).some((entry) => listsAny(entry, hosts) && restricts(entry))
+  const hasPolicy = coveringEntries({ document: draft.document, hosts }).some(
+    (entry) => listsAny(entry, hosts) && restricts(entry),
+  )
   removeFromEntries(draft, hosts)
   // A policy has also covered the routes for all hosts. A wildcard must stay behind the sites below it.
   const goesFirst = hasPolicy && namesBelow({ document: draft.document, hosts }).length === 0
@@ -44,7 +46,9 @@ export function* withdrawNames(
       const pools = successor === undefined ? [listener.pool] : poolsOf(successor)
       // The guards on HTTPS count for HTTP too, if its requests would reach the same servers.
       const hasSameServers = all.some((route) => poolsOf(route).some((pool) => pools.includes(pool)))
-      return hasPolicy || redirectsOthers(own) || (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
+      return (
+        hasPolicy || redirectsOthers(own) || (hasSameServers ? all : own).some((route) => losesGuard(route, successor))
+      )
     })
     if (isOpened && !mayFallThrough(name)) {
       routes.splice(first, 0, {

@@ -149,10 +149,13 @@ export const siteMessages = defineMessages('site', {
   resultExcepted: 'The site policy exempts these paths: {{paths}}.',
   otherServersStay: 'On listener {{listener}}, the site has other servers. Their pool {{name}} is not changed.',
   usesPool: 'Use pool {{name}}, which already serves the site.',
-  copiesSiteGuards: 'The new routes get copies of the guards that the site has on {{listeners}}. To store them once, run: haechi site adopt {{host}}',
+  copiesSiteGuards:
+    'The new routes get copies of the guards that the site has on {{listeners}}. To store them once, run: haechi site adopt {{host}}',
   copiesListenerGuards: 'Listener {{listener}} gets these settings of listener {{name}}: {{fields}}.',
-  listenerGuardsLost: 'listener {{route}} guards the site with {{fields}}, but listener {{listener}} does not; set them there, or confirm the bypass of {{route}}',
-  guardsConflict: 'the guards of the site cannot be combined with the guards and routes of listener {{listener}}; move them into a site policy first',
+  listenerGuardsLost:
+    'listener {{route}} guards the site with {{fields}}, but listener {{listener}} does not; set them there, or confirm the bypass of {{route}}',
+  guardsConflict:
+    'the guards of the site cannot be combined with the guards and routes of listener {{listener}}; move them into a site policy first',
   movesGuard: 'Move {{guards}} from {{routes}} into the policy of {{host}}.',
   closesWayAround: 'On listener {{listener}}, requests such as {{url}} must now pass the guards too.',
   guardStays: 'Route {{route}} of listener {{listener}} keeps {{guards}}: {{cause}}.',
@@ -164,7 +167,8 @@ export const siteMessages = defineMessages('site', {
   causeVerdict: 'moving it would change who may request {{url}}',
   causeUnchecked: 'the result is too large to check; adopt one site at a time',
   dividedPolicy: 'the policy of this site holds only on some of its listeners; edit its entries in sites',
-  outsideWildcard: 'policy {{name}} guards the site, but its wildcard does not cover the new names; edit the policies and routes instead',
+  outsideWildcard:
+    'policy {{name}} guards the site, but its wildcard does not cover the new names; edit the policies and routes instead',
   copiesPolicy: 'Copy site policy {{name}} for {{hosts}}, because it applies to the site.',
   notOnListener: 'Listener {{listener}} has no route for {{host}}.',
   certificatePending: 'Certificate {{name}} has not been issued yet.',

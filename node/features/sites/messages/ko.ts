@@ -148,12 +148,16 @@ export const site: Translation<typeof siteMessages> = {
   resultDenied: '다음 클라이언트는 {{place}}에서 상태 코드 403을 받습니다: {{clients}}.',
   resultNoClients: '사이트 정책에 {{place}}의 클라이언트 목록이 없습니다.',
   resultExcepted: '사이트 정책에서 다음 경로는 제외합니다: {{paths}}.',
-  otherServersStay: '리스너 {{listener}}에서는 사이트가 다른 서버를 사용합니다. 해당 풀 {{name}}은(는) 변경하지 않습니다.',
+  otherServersStay:
+    '리스너 {{listener}}에서는 사이트가 다른 서버를 사용합니다. 해당 풀 {{name}}은(는) 변경하지 않습니다.',
   usesPool: '이미 사이트를 서비스하는 풀 {{name}}을(를) 사용합니다.',
-  copiesSiteGuards: '{{listeners}}에 있는 사이트의 보호 설정을 새 라우트에 복사합니다. 한 곳에 저장하려면 실행하세요: haechi site adopt {{host}}',
+  copiesSiteGuards:
+    '{{listeners}}에 있는 사이트의 보호 설정을 새 라우트에 복사합니다. 한 곳에 저장하려면 실행하세요: haechi site adopt {{host}}',
   copiesListenerGuards: '리스너 {{name}}의 다음 설정을 리스너 {{listener}}에 복사합니다: {{fields}}.',
-  listenerGuardsLost: '리스너 {{route}}은(는) {{fields}} 설정으로 사이트를 보호하지만 리스너 {{listener}}은(는) 그렇지 않습니다. 같은 설정을 추가하거나 {{route}} 우회를 확인하세요',
-  guardsConflict: '사이트의 보호 설정을 리스너 {{listener}}의 보호 설정 및 라우트와 합칠 수 없습니다. 먼저 사이트 정책으로 옮기세요',
+  listenerGuardsLost:
+    '리스너 {{route}}은(는) {{fields}} 설정으로 사이트를 보호하지만 리스너 {{listener}}은(는) 그렇지 않습니다. 같은 설정을 추가하거나 {{route}} 우회를 확인하세요',
+  guardsConflict:
+    '사이트의 보호 설정을 리스너 {{listener}}의 보호 설정 및 라우트와 합칠 수 없습니다. 먼저 사이트 정책으로 옮기세요',
   movesGuard: '{{routes}}의 {{guards}} 설정을 {{host}}의 정책으로 옮깁니다.',
   closesWayAround: '리스너 {{listener}}에서 {{url}} 같은 요청에도 이제 보호 설정이 적용됩니다.',
   guardStays: '리스너 {{listener}}의 라우트 {{route}}에 {{guards}} 설정이 남습니다: {{cause}}.',
@@ -165,7 +169,8 @@ export const site: Translation<typeof siteMessages> = {
   causeVerdict: '옮기면 {{url}}에 요청할 수 있는 대상이 바뀝니다',
   causeUnchecked: '결과가 너무 커서 확인할 수 없습니다. 사이트를 하나씩 옮기세요',
   dividedPolicy: '이 사이트의 정책은 일부 리스너에만 적용됩니다. sites의 항목을 직접 수정하세요',
-  outsideWildcard: '정책 {{name}}이(가) 사이트를 보호하지만 와일드카드가 새 이름을 포함하지 않습니다. 정책과 라우트를 직접 수정하세요',
+  outsideWildcard:
+    '정책 {{name}}이(가) 사이트를 보호하지만 와일드카드가 새 이름을 포함하지 않습니다. 정책과 라우트를 직접 수정하세요',
   copiesPolicy: '사이트에 적용되는 정책 {{name}}을(를) {{hosts}}용으로 복사합니다.',
   notOnListener: '리스너 {{listener}}에 {{host}} 라우트가 없습니다.',
   certificatePending: '{{name}} 인증서가 아직 발급되지 않았습니다.',

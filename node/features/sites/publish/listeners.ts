@@ -78,7 +78,9 @@ export function* withSiteRoute(
   out.steps.push(siteMessages.addsRoute({ hosts, listener: listener.name }))
   if (copies.length === 0) return inserted(listener, placement, [{ ...guards, hosts, ...action }], out)
   checkCopies(listener, { ...guardsOf(listener), ...guards }, placement, copies, out)
-  const routes = copies.map((copy) => (isServing(copy) ? { ...guards, ...(copy.pool === action.pool && action), ...copy } : copy))
+  const routes = copies.map((copy) =>
+    isServing(copy) ? { ...guards, ...(copy.pool === action.pool && action), ...copy } : copy,
+  )
   return inserted(listener, placement, routes, out)
 }
 
@@ -92,7 +94,8 @@ function checkCopies(
 ): void {
   const pools = new Set(copies.flatMap(poolsOf))
   const isReplaced = (field: keyof Route): boolean =>
-    present[field] !== undefined && copies.some((copy) => copy[field] !== undefined && !same(copy[field], present[field]))
+    present[field] !== undefined &&
+    copies.some((copy) => copy[field] !== undefined && !same(copy[field], present[field]))
   const isPassed = copies.some(isGuard) && earlier.some((route) => poolsOf(route).some((pool) => pools.has(pool)))
   if (isPassed || (['access', 'auth', 'geo', 'spiffe'] as const).some(isReplaced))
     out.refuse('/hosts', siteMessages.guardsConflict({ listener }))
@@ -148,7 +151,5 @@ function inserted(
     const next = { paths: [], ...route, name: freeName(route.name ?? route.hosts[0]!, [...routes, ...named]) }
     named.push(next)
   }
-  return [...routes.slice(0, index), ...named,
-    ...routes.slice(index),
-  ]
+  return [...routes.slice(0, index), ...named, ...routes.slice(index)]
 }

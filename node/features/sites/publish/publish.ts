@@ -62,9 +62,13 @@ export function* publish(
   if (out.problems.length > 0) return undefined
 
   const route = { hosts, pool, ...((level === undefined || level >= 8) && { rewriteRedirects: true }) }
-  const copies = models.flatMap((model) => copiedRoutes(model, pool, model.main.pool === present && present !== undefined))
+  const copies = models.flatMap((model) =>
+    copiedRoutes(model, pool, model.main.pool === present && present !== undefined),
+  )
   const sources = models.map(({ listener }) => listener.name)
-  const bypassedRoutes = bypass.filter((name) => !sources.includes(name) || main.routes.some((one) => one.name === name))
+  const bypassedRoutes = bypass.filter(
+    (name) => !sources.includes(name) || main.routes.some((one) => one.name === name),
+  )
   const routes = yield* withSiteRoute(main, route, copies, bypassedRoutes, out)
   if (copies.some(isGuard)) out.warnings.push(siteMessages.copiesSiteGuards({ listeners: sources, host: hosts[0]! }))
   const others = plain === undefined ? [] : [{ ...plain, routes: yield* withRedirect(plain, hosts, port, out) }]

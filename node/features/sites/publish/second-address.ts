@@ -62,7 +62,9 @@ export function presentPool(
 ): string | undefined {
   const pool = pools.find(({ name }) => name === model?.main.pool)
   if (pool === undefined || pool.managedBy !== undefined) return undefined
-  const [present, wanted] = [pool.members, servers].map((list) => list.map((one) => `${one.address} ${one.port}`).sort())
+  const [present, wanted] = [pool.members, servers].map((list) =>
+    list.map((one) => `${one.address} ${one.port}`).sort(),
+  )
   return same(present, wanted) && (pool.tls === undefined) === (servers[0]!.scheme === 'http') ? pool.name : undefined
 }
 
@@ -76,14 +78,18 @@ export function copiedRoutes({ listener, hosts, routes, main }: Model, pool: str
     const { name, paths, match, redirect } = route
     if (route.passthrough === true || (redirect?.scheme === 'https' && (redirect.host ?? redirect.path) === undefined))
       return []
-    const conditions = { name: route === main ? hosts[0]! : name, hosts, paths, ...(match && { match: without(match, 'hostRegex') }) }
+    const conditions = {
+      name: route === main ? hosts[0]! : name,
+      hosts,
+      paths,
+      ...(match && { match: without(match, 'hostRegex') }),
+    }
     // A guard that is turned off would lift the one of the other listener.
     const turnedOff = guardNames.filter((field) => !isEnabled(route[field as keyof Route]))
     const copy = { ...without(route, ...turnedOff), ...conditions }
     if (!isServing(route)) return [copy]
     const isMain = route === main || (poolsOf(route).length > 0 && same(poolsOf(route), poolsOf(main)))
-    if (isMain)
-      return [{ ...(isSameSite ? without(copy, ...actionFields) : conditions), ...restrictions(route), pool }]
+    if (isMain) return [{ ...(isSameSite ? without(copy, ...actionFields) : conditions), ...restrictions(route), pool }]
     if (route.respond !== undefined || (isSameSite && listsAny(route, hosts)))
       return [{ ...copy, ...restrictions(route) }]
     return isGuard(route) ? [{ ...conditions, ...restrictions(main), ...restrictionsOf(route), pool }] : []
@@ -110,7 +116,8 @@ export function withListenerGuards(
     const { name, allow = [], deny = [], tls } = listener
     const clientAuth = tls?.clientAuth.mode === 'none' ? undefined : tls?.clientAuth
     const needed = { ...(allow.length > 0 && { allow }), ...(deny.length > 0 && { deny }) }
-    if (isNew) next = { ...needed, ...(clientAuth && next.protocol === 'https' && { tls: { clientAuth } }), ...next } as Target
+    if (isNew)
+      next = { ...needed, ...(clientAuth && next.protocol === 'https' && { tls: { clientAuth } }), ...next } as Target
     const fields = [
       ...(['allow', 'deny'] as const).filter((field) => field in needed && !same(listener[field], next[field])),
       ...(clientAuth && !same(clientAuth, next.tls?.clientAuth) ? ['tls.clientAuth'] : []),
@@ -137,7 +144,9 @@ export function entriesWithListener(
   for (const host of hosts) {
     const home = models.find((model) => model.hosts.includes(host))?.listener.name
     for (const entry of home === undefined ? (index.byHost.get(host)?.slice(0, 1) ?? []) : index.covering(host, home)) {
-      const isHeld = namesOf(entry).some((one) => routeHostCovers(one, host) && index.byHost.get(one)!.some((other) => holdsOn(other, name)))
+      const isHeld = namesOf(entry).some(
+        (one) => routeHostCovers(one, host) && index.byHost.get(one)!.some((other) => holdsOn(other, name)),
+      )
       if (!isHeld) changed.set(entry, { ...entry, listeners: [...entry.listeners!, name] })
     }
   }

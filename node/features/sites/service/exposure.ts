@@ -25,7 +25,9 @@ export class ExposureService implements Service {
   everySecond(): void {
     const { document } = this.#context.cluster.state()
     if (this.#running !== undefined || this.#attempted === document) return
-    this.survey(document).catch((error: unknown) => this.#context.log('warn', `the search for ways around guards failed: ${String(error)}`))
+    this.survey(document).catch((error: unknown) =>
+      this.#context.log('warn', `the search for ways around guards failed: ${String(error)}`),
+    )
   }
 
   async survey(document: ConfigurationDocument): Promise<Survey> {
@@ -44,12 +46,14 @@ export class ExposureService implements Service {
     const inputs = [this.#latest?.ways, accepted, accepted.changes]
     if (this.#reported?.inputs.every((one, at) => one === inputs[at])) return this.#reported.findings
     const open = [...(this.#latest?.ways.values() ?? [])].flat().filter(({ id }) => !accepted.entries.has(id))
-    const findings = [...Map.groupBy(open, ({ listener }) => listener)].slice(0, maxListeners).map(([listener, ways]) => {
-      const { message } = ways[0]!
-      const detail = ways.length === 1 ? message : exposureMessages.oneOf({ way: message, total: ways.length })
-      const sites = [...new Set(ways.flatMap(({ guardedHosts }) => guardedHosts))].filter(Boolean)
-      return finding('info', 'guard-bypassable', listener, { ...related, detail, sites })
-    })
+    const findings = [...Map.groupBy(open, ({ listener }) => listener)]
+      .slice(0, maxListeners)
+      .map(([listener, ways]) => {
+        const { message } = ways[0]!
+        const detail = ways.length === 1 ? message : exposureMessages.oneOf({ way: message, total: ways.length })
+        const sites = [...new Set(ways.flatMap(({ guardedHosts }) => guardedHosts))].filter(Boolean)
+        return finding('info', 'guard-bypassable', listener, { ...related, detail, sites })
+      })
     this.#reported = { inputs, findings }
     return findings
   }

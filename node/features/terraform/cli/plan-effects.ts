@@ -93,7 +93,11 @@ export class PlanEffects {
     const isUncertain = kind === 'host-without-certificate' && this.changesCertificates
     const isRefused = !isUncertain && this.#cluster.accepted?.includes(id) === false
     const message = `Hard effect of this plan${isUncertain ? ', unless one of its certificates covers the host' : ''}: ${text}`
-    return [id, isRefused ? `${message} If this is intended, add "${id}" to the provider's \`accept\`.` : message, isRefused]
+    return [
+      id,
+      isRefused ? `${message} If this is intended, add "${id}" to the provider's \`accept\`.` : message,
+      isRefused,
+    ]
   }
 }
 

@@ -21,9 +21,15 @@ const fieldsByList = {
     'maps.entries.value',
   ],
   listeners: ['pools.xds.listener', 'monitors.listener', 'gslb.zones.names.targets.listener', 'sites.listeners'],
-  accessLists: [...['listeners', policy].flatMap((owner) =>
-    ['allow', 'deny', 'clientAddress.trustedLists'].map((field) => `${owner}.${field}`),
-  ), ...['listeners', 'listeners.routes', 'sites', 'sites.paths'].flatMap((owner) => [`${owner}.access.allowLists`, `${owner}.access.denyLists`])],
+  accessLists: [
+    ...['listeners', policy].flatMap((owner) =>
+      ['allow', 'deny', 'clientAddress.trustedLists'].map((field) => `${owner}.${field}`),
+    ),
+    ...['listeners', 'listeners.routes', 'sites', 'sites.paths'].flatMap((owner) => [
+      `${owner}.access.allowLists`,
+      `${owner}.access.denyLists`,
+    ]),
+  ],
   maps: ['listeners.routes.poolMap'],
 }
 

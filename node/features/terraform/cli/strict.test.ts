@@ -12,7 +12,8 @@ test('a strict provider refuses to plan or apply the removal of a guard, until i
   const kind = resourceKinds.find(({ list }) => list === 'listeners')
   const edit = { kind, prior: { values: guarded, fingerprint: '' }, wanted: listener }
   const settings = { endpoints: [api.url], token: await t.context.token('operator'), strict: true }
-  const cluster = (...accept: string[]) => new Cluster({ ...settings, accept }, { HOME: directory }, new AbortController().signal)
+  const cluster = (...accept: string[]) =>
+    new Cluster({ ...settings, accept }, { HOME: directory }, new AbortController().signal)
   const [refusal] = await new PlanEffects(cluster()).add(edit)
   t.false(refusal.isWarning)
   await t.throwsAsync(new Writer(cluster()).apply(edit))

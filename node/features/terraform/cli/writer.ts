@@ -38,7 +38,13 @@ function isUnchanged(base: Draft, edit: Edit): boolean {
   if (values === undefined || base.displaced.has(pathOf(kind, values))) return true
   if (wanted === undefined && locate(base.document, kind, values).object === undefined) return true
   // The cluster updates a stored copy of a guard together with its source, which an earlier batch may have changed.
-  if (kind.list === 'routes' && isExtension(values as Route) && wanted && matches(base.document, kind, { ...prior!, values: wanted })) return true
+  if (
+    kind.list === 'routes' &&
+    isExtension(values as Route) &&
+    wanted &&
+    matches(base.document, kind, { ...prior!, values: wanted })
+  )
+    return true
   return matches(base.document, kind, { ...prior!, values })
 }
 

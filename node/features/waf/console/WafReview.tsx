@@ -87,7 +87,9 @@ function ReviewForm({ host, close, view, trust }: DialogProps & ViewProps) {
       <Text>{t('summary', { hosts: view.hosts.join(', '), passed: view.passed })}</Text>
       {view.passed === 0 && <Status kind="warn">{t('noTraffic')}</Status>}
       {view.unrecorded > 0 && <Status kind="warn">{t('unrecorded', { requests: view.unrecorded })}</Status>}
-      {view.uninspected.length > 0 && <Status kind="warn">{t('uninspected', { routes: view.uninspected.join(', ') })}</Status>}
+      {view.uninspected.length > 0 && (
+        <Status kind="warn">{t('uninspected', { routes: view.uninspected.join(', ') })}</Status>
+      )}
       <EvidenceNodes nodes={view.nodes} />
       <MissingNodes nodes={view.missing} />
       <Checkbox.Group

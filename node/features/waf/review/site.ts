@@ -4,7 +4,14 @@ import type { ConfigurationDocument, Listener, Problem, Route } from '../../../c
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { layersOf, wafOf } from '../../../config/sites/policy.ts'
-import { aliasesOf, coveringRoutes, entryOf, listenersOf, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
+import {
+  aliasesOf,
+  coveringRoutes,
+  entryOf,
+  listenersOf,
+  reachedRoutes,
+  siteNames,
+} from '../../../config/sites/reach.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostsCovering } from '../../../config/values/host-patterns.ts'
@@ -44,7 +51,8 @@ export interface Site {
 
 export const problemAt = (field: string, message: Message): Problem => ({ field, ...coded('message', message) })
 export const hostsOf = (route: Route | undefined): string[] => route?.hosts.map((host) => host.toLowerCase()) ?? []
-export const placeOf = ({ listener, route }: Part): string => route === undefined ? listener.name : routeKey(listener.name, route.name)
+export const placeOf = ({ listener, route }: Part): string =>
+  route === undefined ? listener.name : routeKey(listener.name, route.name)
 
 /** The hosts of each route and default pool, by `routeKey`. */
 export function hostsByRoute(listeners: Iterable<Listener>): Map<string, readonly string[]> {

@@ -27,42 +27,78 @@ function blocked(listener: object, { sites, level = 9, host = 'shop.test' } = {}
 function modes(input: object, ...urls: string[]): Promise<string[]> {
   const document = valid(input)
   const [listener] = document.listeners
-  return Promise.all(urls.map(async (url) => {
-    const { host, pathname: target } = new URL(`http://${url}`)
-    const routing = explainRoute(document, listener, { method: 'GET', target, host, headers: [], source: '192.0.2.1' })
-    const [filter] = await explainFilters(document, listener, '192.0.2.1', routing)
-    return filter?.settings.map(({ value }) => value).join(' ') ?? 'off'
-  }))
+  return Promise.all(
+    urls.map(async (url) => {
+      const { host, pathname: target } = new URL(`http://${url}`)
+      const routing = explainRoute(document, listener, {
+        method: 'GET',
+        target,
+        host,
+        headers: [],
+        source: '192.0.2.1',
+      })
+      const [filter] = await explainFilters(document, listener, '192.0.2.1', routing)
+      return filter?.settings.map(({ value }) => value).join(' ') ?? 'off'
+    }),
+  )
 }
 
 test('bug: a site blocks on its shared routes too, and below level 9 the review refuses', async (t) => {
   const routes = [route('api', { hosts: [], paths: ['/api'] }), route('shop', { paths: ['/app'] }), route('blog')]
   const listener = { routes, waf: { ...waf, exclusions: [{ rule: 7 }] } }
-  t.deepEqual(await modes(blocked(listener), 'shop.test/', 'shop.test/app', 'shop.test/api', 'blog.test/', 'blog.test/api'), ['block 7, 1', 'block 7, 1', 'block 7, 1', 'detect 7', 'detect 7'])
+  t.deepEqual(
+    await modes(blocked(listener), 'shop.test/', 'shop.test/app', 'shop.test/api', 'blog.test/', 'blog.test/api'),
+    ['block 7, 1', 'block 7, 1', 'block 7, 1', 'detect 7', 'detect 7'],
+  )
   t.regex(blocked(listener, { level: 8 }).message, /^front\/api serves other hosts/)
 })
 
 test('a listener that names the site without a WAF is covered at both levels', async (t) => {
-  const listeners = [{}, { waf }].map((more, at) => ({ name: `l${at}`, address: '127.0.0.1', port: 80 + at, routes: [route('shop')], ...more }))
+  const listeners = [{}, { waf }].map((more, at) => ({
+    name: `l${at}`,
+    address: '127.0.0.1',
+    port: 80 + at,
+    routes: [route('shop')],
+    ...more,
+  }))
   const document = valid({ pools: [{ name: 'web' }], listeners })
   for (const level of [8, 9])
-    t.deepEqual(await modes(tuned(document, findSite(document, { host: 'shop.test' }), { exclusions: [], block: true }, level), 'shop.test/'), ['block'])
+    t.deepEqual(
+      await modes(
+        tuned(document, findSite(document, { host: 'shop.test' }), { exclusions: [], block: true }, level),
+        'shop.test/',
+      ),
+      ['block'],
+    )
 })
 
 test('a WAF on a site or path is switched in place, and keeps its exceptions', async (t) => {
-  const paths = [{ path: '/admin', waf }, { path: '/hook', except: ['waf'] }]
+  const paths = [
+    { path: '/admin', waf },
+    { path: '/hook', except: ['waf'] },
+  ]
   const urls = ['shop.test/', 'shop.test/hook']
   const whole = blocked({}, { sites: [shop({ waf, paths })] })
   t.deepEqual(await modes(whole, ...urls), ['block 1', 'off'])
-  t.deepEqual(await modes(blocked({}, { sites: [shop({ paths })] }), ...urls, 'shop.test/admin'), ['off', 'off', 'block 1'])
+  t.deepEqual(await modes(blocked({}, { sites: [shop({ paths })] }), ...urls, 'shop.test/admin'), [
+    'off',
+    'off',
+    'block 1',
+  ])
   const siteOf = (path: string) => withSite({ listener: 'front', route: '', host: 'Shop.test:80', path }, whole).site
   t.deepEqual(['/', '/hook', '/Hook'].map(siteOf), ['shop', undefined, 'shop'])
 })
 
 test('all names of an entry switch, but sites below a wildcard keep their mode', async (t) => {
   const routes = [route('shop'), route('blog'), route('rest', { hosts: ['*.test'] })]
-  for (const [mode, ...hosts] of [['block 1', 'shop.test', 'blog.test'], ['detect', '*.test']])
-    t.deepEqual(await modes(blocked({ routes }, { sites: [shop({ hosts, waf })] }), 'shop.test/', 'blog.test/'), ['block 1', mode])
+  for (const [mode, ...hosts] of [
+    ['block 1', 'shop.test', 'blog.test'],
+    ['detect', '*.test'],
+  ])
+    t.deepEqual(await modes(blocked({ routes }, { sites: [shop({ hosts, waf })] }), 'shop.test/', 'blog.test/'), [
+      'block 1',
+      mode,
+    ])
   t.deepEqual(await modes(blocked({ routes, waf }, { host: '*.test' }), 'a.test/', 'blog.test/'), ['block', 'detect'])
 })
 

@@ -10,7 +10,18 @@ import { wafMessages } from '../messages/en.ts'
 import type { WafExclusion } from '../schema.ts'
 import { hasWafException, withSiteWafs, type WafSettings } from '../site-settings.ts'
 import { covers } from './merge.ts'
-import { coversOtherSites, exclusionsOf, exclusionsOfPart, findSite, hostsOf, isBlocking, placeOf, problemAt, type Part, type Site } from './site.ts'
+import {
+  coversOtherSites,
+  exclusionsOf,
+  exclusionsOfPart,
+  findSite,
+  hostsOf,
+  isBlocking,
+  placeOf,
+  problemAt,
+  type Part,
+  type Site,
+} from './site.ts'
 
 /** The command level of `sites`. */
 const policyLevel = 9
@@ -24,7 +35,12 @@ const missingFrom = (stored: readonly WafExclusion[], wanted: readonly WafExclus
   wanted.filter((one) => !stored.some((other) => covers(other, one)))
 
 /** The site's entry in `sites` takes what it can, and its routes the rest. @param level the cluster's command level */
-export function tuned(document: ConfigurationDocument, site: Site, tuning: Tuning, level: number): ConfigurationDocument | Problem {
+export function tuned(
+  document: ConfigurationDocument,
+  site: Site,
+  tuning: Tuning,
+  level: number,
+): ConfigurationDocument | Problem {
   const { host } = site
   const policy = host === undefined || level < policyLevel ? undefined : tunedPolicy(document, site, tuning)
   if (policy === undefined) return tunedRoutes(document, site, tuning)
@@ -33,7 +49,11 @@ export function tuned(document: ConfigurationDocument, site: Site, tuning: Tunin
   return tunedRoutes(next, findSite(next, { host: host! }) as Site, tuning)
 }
 
-function tunedPolicy(document: ConfigurationDocument, site: Site, { exclusions, block }: Tuning): SitePolicy | undefined {
+function tunedPolicy(
+  document: ConfigurationDocument,
+  site: Site,
+  { exclusions, block }: Tuning,
+): SitePolicy | undefined {
   const switches = block && !isBlocking(site)
   const waf = switches && !isEnabled(site.policy?.waf) ? commonSettings(document, site) : undefined
   const policy = waf === undefined ? site.policy : { ...(site.policy ?? newPolicy(document, site)), waf }
@@ -81,7 +101,9 @@ function tunedRoutes(document: ConfigurationDocument, site: Site, tuning: Tuning
     if ('field' in change) return change
     changes.set(part.listener, (changes.get(part.listener) ?? new Map()).set(part.route, change))
   }
-  const listeners = document.listeners.map((one) => (changes.has(one) ? tunedListener(document, one, changes.get(one)!) : one))
+  const listeners = document.listeners.map((one) =>
+    changes.has(one) ? tunedListener(document, one, changes.get(one)!) : one,
+  )
   return { ...document, listeners }
 }
 
@@ -96,14 +118,20 @@ function changeOf(part: Part, site: Site, { exclusions, block }: Tuning): RouteC
   const listed = hostsOf(part.route)
   if (site.host === undefined || listed.some((one) => site.hosts.includes(one))) {
     const host = listed.find((one) => !site.hosts.includes(one))
-    return host === undefined ? { waf, added } : problemAt('/host', wafMessages.sharedRoute({ route: part.route!.name, host }))
+    return host === undefined
+      ? { waf, added }
+      : problemAt('/host', wafMessages.sharedRoute({ route: part.route!.name, host }))
   }
   if (switches || site.hosts.some((host) => host.startsWith('*')))
     return problemAt('/host', wafMessages.commonRoute({ place: placeOf(part), host: site.host }))
   return { waf, added: added.flatMap((one) => site.hosts.map((host) => ({ ...one, host }))) }
 }
 
-function tunedListener({ sites }: ConfigurationDocument, listener: Listener, changes: ReadonlyMap<Route | undefined, RouteChange>): Listener {
+function tunedListener(
+  { sites }: ConfigurationDocument,
+  listener: Listener,
+  changes: ReadonlyMap<Route | undefined, RouteChange>,
+): Listener {
   const defaultPool = changes.get(undefined)
   const blocksBySite = (host: string): boolean =>
     siteIndexOf(sites)
@@ -120,5 +148,10 @@ function tunedListener({ sites }: ConfigurationDocument, listener: Listener, cha
     return { ...route, ...(!followsSwitch && waf && { waf }), ...(wafExclusions.length > 0 && { wafExclusions }) }
   })
   const own = [...(listener.defaultPoolWafExclusions ?? []), ...(defaultPool?.added ?? [])]
-  return { ...listener, ...(defaultPool?.waf && { waf: defaultPool.waf }), routes, ...(own.length > 0 && { defaultPoolWafExclusions: own }) }
+  return {
+    ...listener,
+    ...(defaultPool?.waf && { waf: defaultPool.waf }),
+    routes,
+    ...(own.length > 0 && { defaultPoolWafExclusions: own }),
+  }
 }

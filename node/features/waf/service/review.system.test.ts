@@ -88,7 +88,9 @@ wafTest('bug: a review of an imported site blocks attacks on all its paths, and 
     'nginx',
   ).document
   const { name, address, port } = proxy.test.document([]).listeners[0]
-  const routes = listeners[0].routes.map((one) => one.waf ? { ...one, waf: { ...one.waf, inspectionTimeout: '60s' } } : one)
+  const routes = listeners[0].routes.map((one) =>
+    one.waf ? { ...one, waf: { ...one.waf, inspectionTimeout: '60s' } } : one,
+  )
   const { document } = validateDocument({ pools, listeners: [{ ...listeners[0], name, address, port, routes }] })
   const statuses = (host: string, field = 'q'): Promise<number[]> =>
     Promise.all(
@@ -103,7 +105,11 @@ wafTest('bug: a review of an imported site blocks attacks on all its paths, and 
     const blocking = tuned(document, site, { exclusions: [{ freeText: 'arg:text' }], block: true }, level)
     t.is(blocking.sites?.length, level === 9 ? 1 : undefined)
     await proxy.test.apply(withExclusion(blocking, { listener: name, route, exclusion: { freeText: 'arg:code' } }))
-    await until('the engine is ready', async () => (await proxy.services.get(WafService).status()).items[0]?.state === 'ready', 60_000)
+    await until(
+      'the engine is ready',
+      async () => (await proxy.services.get(WafService).status()).items[0]?.state === 'ready',
+      60_000,
+    )
     t.deepEqual(await statuses('shop.test'), [403, 403, 403, 403])
     t.deepEqual(await statuses('shop.test', 'text'), [200, 200, 200, 200])
     t.deepEqual(await statuses('shop.test', 'code'), [403, 200, 403, 403])

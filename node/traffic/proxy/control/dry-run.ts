@@ -14,7 +14,11 @@ import { predictReroute } from '../route/rerouting.ts'
 import { SiteMatcher } from '../route/site-matcher.ts'
 
 /** Undefined: the document has no sites. @param routes the plans of the listener's enabled routes */
-export function* siteMatcherOf(document: ConfigurationDocument, { name, normalizePath = 'match' }: Listener, routes: readonly RoutePlan[]): Steps<SiteMatcher | undefined> {
+export function* siteMatcherOf(
+  document: ConfigurationDocument,
+  { name, normalizePath = 'match' }: Listener,
+  routes: readonly RoutePlan[],
+): Steps<SiteMatcher | undefined> {
   if (document.sites === undefined) return undefined
   const derivedGuards = (yield* derivedGuardsOf(effectiveDocument(document))).byListener.get(name)
   return new SiteMatcher({ name, routes, normalizePath, derivedGuards }, siteIndexOf(document.sites))

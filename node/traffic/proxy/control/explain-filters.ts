@@ -47,7 +47,8 @@ const exceptions: Readonly<Record<string, ((owners: Owners) => ActingFilter[]) |
   waf: (owners) => chosen(owners, 'waf', wafOf),
   redirect: (owners) => [...setOn(owners.listener, 'redirectToHttps'), ...nearest(owners, 'redirect')].slice(0, 1),
   stickyCookie: ({ poolsWithCookie }) => poolsWithCookie.flatMap((pool) => setOn(pool, 'persistence')),
-  scripts: (owners) => takesDenyRoute(owners) ? [] : setOnAll([owners.listener, ...owners.layers, owners.nearestFirst.at(-2)], 'scripts'),
+  scripts: (owners) =>
+    takesDenyRoute(owners) ? [] : setOnAll([owners.listener, ...owners.layers, owners.nearestFirst.at(-2)], 'scripts'),
   setHeaders: (owners) => setOnAll(nested(owners), 'headers').filter(({ settings }) => settings.length > 0),
 } satisfies { readonly [Name in keyof typeof filtersByName]?: (owners: Owners) => ActingFilter[] }
 
@@ -87,7 +88,9 @@ export async function explainFilters(
   const atAccept = [...accessLists, ...setOn(owners.listener, 'maxConnectionsPerSource')]
   if (routing.outcome === 'malformed' || routing.outcome === 'refused') return atAccept
   const chain: ActingFilter[] = []
-  for (const filter of Object.keys(filtersByName).flatMap((name) => exceptions[name]?.(owners) ?? usual(owners, name))) {
+  for (const filter of Object.keys(filtersByName).flatMap(
+    (name) => exceptions[name]?.(owners) ?? usual(owners, name),
+  )) {
     const layer = owners.layers.find(({ pointer }) => filter.field === `${pointer}/${filter.name}`)?.layer
     chain.push(...(await withVerdict(document, filter, layer?.settings ?? { ...listener, ...route }, source)))
   }
@@ -97,7 +100,12 @@ export async function explainFilters(
 }
 
 /** Adds the verdict of address lists, and leaves out a filter from which the `access` beside it exempts the client. */
-async function withVerdict(document: ConfigurationDocument, filter: ActingFilter, { access, maintenance }: Pick<Route, 'access' | 'maintenance'>, source: string): Promise<ActingFilter[]> {
+async function withVerdict(
+  document: ConfigurationDocument,
+  filter: ActingFilter,
+  { access, maintenance }: Pick<Route, 'access' | 'maintenance'>,
+  source: string,
+): Promise<ActingFilter[]> {
   const { name, scope } = filter
   if (name === 'maintenance') return [{ ...filter, refuses: !contains(maintenance!.allow, source) }]
   if (access === undefined || !isOn(access)) return [filter]
@@ -146,28 +154,37 @@ const valueOf = ({ object }: Owner, name: string): unknown => (object as Record<
 const isOn = (value: unknown): boolean =>
   Array.isArray(value) ? value.length > 0 : Boolean(value) && (value as { enabled?: boolean }).enabled !== false
 
-const takesDenyRoute = ({ nearestFirst }: Owners): boolean => isDenyRoute(nearestFirst.at(-2)?.object as Route | undefined)
+const takesDenyRoute = ({ nearestFirst }: Owners): boolean =>
+  isDenyRoute(nearestFirst.at(-2)?.object as Route | undefined)
 
 /** The listener, sites, the route, paths. */
 const nested = ({ nearestFirst, layers }: Owners): Owner[] =>
-  ['listener', 'site', 'route', 'path'].flatMap((one) => [...nearestFirst, ...layers].filter(({ scope }) => scope === one))
+  ['listener', 'site', 'route', 'path'].flatMap((one) =>
+    [...nearestFirst, ...layers].filter(({ scope }) => scope === one),
+  )
 
 /** A route's field replaces the listener's. Sites add their guards, and of other filters the most specific one runs. */
 function usual(owners: Owners, name: string): ActingFilter[] {
-  if ((siteGuardNames as readonly string[]).includes(name)) return [...setOnAll(owners.layers, name), ...nearest(owners, name)]
+  if ((siteGuardNames as readonly string[]).includes(name))
+    return [...setOnAll(owners.layers, name), ...nearest(owners, name)]
   return chosen(owners, name, (...all) => mostSpecific(name as keyof PolicySettings, ...all))
 }
 
 type Choice = (listener: object, route: object | undefined, layers: Layer[]) => Chosen<keyof PolicySettings> | undefined
 
 function chosen({ listener, nearestFirst, layers }: Owners, name: string, choose: Choice): ActingFilter[] {
-  const choice = choose(listener.object, nearestFirst.at(-2)?.object, layers.map(({ layer }) => layer!))
+  const choice = choose(
+    listener.object,
+    nearestFirst.at(-2)?.object,
+    layers.map(({ layer }) => layer!),
+  )
   if (choice === undefined) return []
   const owner = [...nearestFirst, ...layers].find(({ layer, scope }) => (layer ?? scope) === choice.owner)!
   return setOn({ ...owner, object: { name: owner.object.name, [name]: choice.settings } }, name)
 }
 
-const setOnAll = (owners: readonly (Owner | undefined)[], name: string): ActingFilter[] => owners.flatMap((owner) => setOn(owner, name))
+const setOnAll = (owners: readonly (Owner | undefined)[], name: string): ActingFilter[] =>
+  owners.flatMap((owner) => setOn(owner, name))
 
 function nearest({ nearestFirst }: Owners, name: string): ActingFilter[] {
   const owner = nearestFirst.find((one) => valueOf(one, name) !== undefined)

@@ -8,7 +8,15 @@ const headers = { setRequest: [{ name: 'X-Tag', value: 'private' }] }
 const rateLimit = { requests: 5 }
 const routes = [
   { name: 'old', paths: ['/old'], pool: 'web', rewrite: { prefix: '/.git' } },
-  { name: 'api', paths: ['/api'], pool: 'web', headers, rateLimit, access: { limitExempt: ['10.0.0.1'] }, waf: { mode: 'detect' } },
+  {
+    name: 'api',
+    paths: ['/api'],
+    pool: 'web',
+    headers,
+    rateLimit,
+    access: { limitExempt: ['10.0.0.1'] },
+    waf: { mode: 'detect' },
+  },
 ]
 const paths = [
   { path: '/admin', access: { allowLists: ['office'], denyLists: ['guests'] } },
@@ -17,7 +25,10 @@ const paths = [
   { path: '/api', headers },
 ]
 const { document } = validateDocument({
-  accessLists: [{ name: 'office', prefixes: ['10.0.0.0/8'] }, { name: 'guests', prefixes: ['10.9.0.0/16'] }],
+  accessLists: [
+    { name: 'office', prefixes: ['10.0.0.0/8'] },
+    { name: 'guests', prefixes: ['10.9.0.0/16'] },
+  ],
   pools: [{ name: 'web' }],
   listeners: [{ name: 'front', address: '127.0.0.1', port: 80, pool: 'web', routes }],
   sites: [{ name: 'shop', hosts: ['shop.test'], waf: {}, headers, rateLimit, paths }],
@@ -29,7 +40,11 @@ async function ask(target: string, source = '10.0.0.1', host = 'shop.test') {
 }
 
 test("a path's access lists give their verdict in every spelling, and for the IP address", async (t) => {
-  for (const [source, refuses] of [['10.0.0.1', false], ['10.9.0.1', true], ['192.0.2.1', true]])
+  for (const [source, refuses] of [
+    ['10.0.0.1', false],
+    ['10.9.0.1', true],
+    ['192.0.2.1', true],
+  ])
     t.like(await ask('/Admin', source, '127.0.0.1'), {
       sites: [{ unknownHost: true }, { path: '/admin', exact: false }],
       filters: [{ scope: 'path', field: '/sites/0/paths/0/access', refuses }],
@@ -54,7 +69,10 @@ test('an exception is shown, and holds only in its exact spelling', async (t) =>
 
 test("a route lifts neither a site's limit nor its WAF mode, and header edits nest without their values", async (t) => {
   const view = await ask('/api')
-  t.deepEqual(view.filters.map(({ owner, name }) => `${owner}.${name}`), ['api.access', 'shop.rateLimit', 'api.waf', 'shop.headers', 'api.headers', 'shop /api.headers'])
+  t.deepEqual(
+    view.filters.map(({ owner, name }) => `${owner}.${name}`),
+    ['api.access', 'shop.rateLimit', 'api.waf', 'shop.headers', 'api.headers', 'shop /api.headers'],
+  )
   t.like(view.filters[2].settings, [{ name: 'mode', value: 'block' }])
   t.notRegex(JSON.stringify(view), /private/)
 })

@@ -3,7 +3,10 @@ import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { layerIdOf, siteGuardsOf, type Layer } from '../../../config/sites/policy.ts'
 import type { AppliedLayer } from './explanation.ts'
 
-export function describeLayer({ sites }: ConfigurationDocument, { site, path, isDerived, isExact, settings }: Layer): AppliedLayer {
+export function describeLayer(
+  { sites }: ConfigurationDocument,
+  { site, path, isDerived, isExact, settings }: Layer,
+): AppliedLayer {
   const index = sites!.indexOf(site)
   return {
     site: site.name,
@@ -17,7 +20,10 @@ export function describeLayer({ sites }: ConfigurationDocument, { site, path, is
 }
 
 /** Undefined: the layer is the built-in refusal of unknown hosts. */
-export function layerOf({ sites }: ConfigurationDocument, { field, unknownHost, exact, applied }: AppliedLayer): Layer | undefined {
+export function layerOf(
+  { sites }: ConfigurationDocument,
+  { field, unknownHost, exact, applied }: AppliedLayer,
+): Layer | undefined {
   if (field === '') return undefined
   const [siteAt, pathAt] = field.match(/\d+/g)!.map(Number)
   const site = sites![siteAt!]!

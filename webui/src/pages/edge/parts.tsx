@@ -27,7 +27,8 @@ export function useListenersWith(filter: keyof Listener & keyof Route): string[]
   const { listeners = [], sites = [] } = useConfig().data?.document ?? {}
   const uses = (owner: object): boolean => isOn(settingsOf(owner, filter))
   const using = sites.filter((site) => partsOf(site).some(uses))
-  const hasSite = ({ name, protocol }: Listener): boolean => protocol.startsWith('http') && using.some((site) => holdsOn(site, name))
+  const hasSite = ({ name, protocol }: Listener): boolean =>
+    protocol.startsWith('http') && using.some((site) => holdsOn(site, name))
   return listeners
     .filter((listener) => [listener, ...listener.routes].some(uses) || hasSite(listener))
     .map(({ name }) => name)

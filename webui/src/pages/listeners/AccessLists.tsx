@@ -20,7 +20,8 @@ import { renameAccessList, usersOfAccessList } from '../../draft/model/access-li
 const maxShown = 2000
 const maxUsersShown = 8
 
-const abridged = (users: string[]): string[] => users.length > maxUsersShown ? [...users.slice(0, maxUsersShown), `+${users.length - maxUsersShown}`] : users
+const abridged = (users: string[]): string[] =>
+  users.length > maxUsersShown ? [...users.slice(0, maxUsersShown), `+${users.length - maxUsersShown}`] : users
 
 export function AccessLists({ document }: { readonly document: ConfigurationDocument }) {
   const { t } = useTranslation()

@@ -194,7 +194,11 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
     <div role="status" data-testid="route-test-answer" data-outcome={view.outcome}>
       {(denied || view.filters.some(({ refuses }) => refuses === true)) && (
         <Text mt="sm">
-          <Status kind="bad">{denied ? t('requests:tester.pathDenied', { site: denied.site, path: denied.path }) : t('requests:tester.denied')}</Status>
+          <Status kind="bad">
+            {denied
+              ? t('requests:tester.pathDenied', { site: denied.site, path: denied.path })
+              : t('requests:tester.denied')}
+          </Status>
         </Text>
       )}
       <dl className="h-facts" style={{ margin: '14px 0' }}>

@@ -17,8 +17,14 @@ export function RouteTestSites({ sites }: Required<Pick<RouteTestView, 'sites'>>
         rowKey={({ field, path }) => field + path}
         pageSize={sites.length}
         columns={[
-          { title: t('site'), cell: ({ site, unknownHost }) => (unknownHost ? t('tester.unknownHost', { site }) : site) },
-          { title: t('path'), cell: ({ path, exact }) => (exact ? path || t('tester.allPaths') : t('tester.otherSpelling', { path })) },
+          {
+            title: t('site'),
+            cell: ({ site, unknownHost }) => (unknownHost ? t('tester.unknownHost', { site }) : site),
+          },
+          {
+            title: t('path'),
+            cell: ({ path, exact }) => (exact ? path || t('tester.allPaths') : t('tester.otherSpelling', { path })),
+          },
           { title: t('tester.applied'), cell: ({ applied }) => titles(applied) },
           { title: t('tester.excepted'), cell: ({ excepted }) => titles(excepted) },
         ]}

@@ -28,12 +28,17 @@ export const exposure: Translation<typeof exposureMessages> = {
   bypassed: '리스너 {{listener}}: {{urls}} 요청이 {{guarded}}을(를) 보호하는 {{guard}}을(를) 우회하게 됩니다.',
   widened: '리스너 {{listener}}: {{guard}}이(가) {{urls}}에 더 많은 클라이언트를 허용합니다.',
   wayAround: '리스너 {{listener}}의 {{urls}} 요청이 {{guard}} 없이 처리됩니다.',
-  unknownGuarded: '리스너 {{listener}}: IP 주소와 알 수 없는 호스트도 사이트 {{sites}}의 서버에 도달하므로 같은 보호 설정이 적용됩니다. 예: {{url}}',
-  unknownRefused: '리스너 {{listener}}: 보호 설정이 서로 다른 사이트가 너무 많이 같은 서버를 사용하므로 IP 주소와 알 수 없는 호스트는 403을 받습니다. 서비스할 이름을 라우트에 지정하십시오.',
+  unknownGuarded:
+    '리스너 {{listener}}: IP 주소와 알 수 없는 호스트도 사이트 {{sites}}의 서버에 도달하므로 같은 보호 설정이 적용됩니다. 예: {{url}}',
+  unknownRefused:
+    '리스너 {{listener}}: 보호 설정이 서로 다른 사이트가 너무 많이 같은 서버를 사용하므로 IP 주소와 알 수 없는 호스트는 403을 받습니다. 서비스할 이름을 라우트에 지정하십시오.',
   uncheckedScript: '검사하지 않음: 스크립트 {{name}}이(가) 거부하거나 다른 곳으로 보내는 요청.',
-  uncheckedPattern: '검사하지 않음: 라우트 {{name}}의 패턴이나 조건에 해당하는 모든 요청의 보호 설정. 예시만 확인했습니다.',
-  uncheckedServers: '검사하지 않음: 사이트 {{name}}의 서버를 알 수 없어 알 수 없는 호스트에는 보호 설정이 적용되지 않습니다. `listeners`를 지정하거나 라우트에 호스트를 지정하십시오.',
-  uncheckedSize: '검사하지 않음: 리스너 {{listener}}의 일부 요청에 대한 보호 설정. 같은 서버에 대한 경로, 주소 목록 또는 이름이 너무 많습니다.',
+  uncheckedPattern:
+    '검사하지 않음: 라우트 {{name}}의 패턴이나 조건에 해당하는 모든 요청의 보호 설정. 예시만 확인했습니다.',
+  uncheckedServers:
+    '검사하지 않음: 사이트 {{name}}의 서버를 알 수 없어 알 수 없는 호스트에는 보호 설정이 적용되지 않습니다. `listeners`를 지정하거나 라우트에 호스트를 지정하십시오.',
+  uncheckedSize:
+    '검사하지 않음: 리스너 {{listener}}의 일부 요청에 대한 보호 설정. 같은 서버에 대한 경로, 주소 목록 또는 이름이 너무 많습니다.',
   uncheckedRest: '검사하지 않음: 표가 가득 차서 나머지 이름을 생략했습니다. 호스트 하나를 지정하십시오.',
   andMore: '{{guard}} 외 {{more}}개',
   oneOf: '{{way}} ({{total}}개 중 1개)',

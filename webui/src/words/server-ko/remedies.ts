@@ -57,7 +57,8 @@ export const remedies: Translation<typeof remediesMessages> = {
   releaseGivenUp: '서비스는 정상입니다. 로그에서 원인을 확인한 뒤 다시 업데이트하십시오.',
   changeFailed: '롤백되지 않았다면 직접 수정하십시오. 그런 다음 배너에서 경보를 해제하십시오.',
   scheduleRefused: '리비전 페이지에서 변경을 초안으로 가져와 비교한 뒤 적용하고, 이 예약은 목록에서 삭제하십시오.',
-  guardBypassable: '`haechi site exposure`를 실행하십시오. `haechi site adopt`로 보호 설정을 사이트로 옮기거나, 의도한 경로이면 수락하십시오.',
+  guardBypassable:
+    '`haechi site exposure`를 실행하십시오. `haechi site adopt`로 보호 설정을 사이트로 옮기거나, 의도한 경로이면 수락하십시오.',
   secretUnreadable:
     '비밀 값을 다시 입력하십시오. 다른 클러스터에서 암호화했거나 손상되어, 이 값을 쓰는 기능이 동작하지 않습니다.',
   kubernetesFailing: '마지막 구성을 계속 사용합니다. API 서버, 자격 증명과 권한을 확인하십시오.',

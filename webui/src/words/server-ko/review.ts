@@ -73,5 +73,6 @@ export const review: Translation<typeof reviewMessages> = {
     'VIP {{name}}을(를) 서비스할 수 없습니다. {{address}}은(는) {{nodes}}의 어느 서브넷에도 속하지 않습니다. 주소를 고치거나 인터페이스를 지정하십시오.',
   noInterface: 'VIP {{name}}을(를) 서비스할 수 없습니다. {{nodes}}에 인터페이스 {{device}}이(가) 없습니다.',
   vipWithdrawn: 'VIP {{name}}의 클라이언트가 서비스를 받지 못할 수 있습니다: {{reason}}',
-  strict: '`strict`는 심각한 영향을 허용하지 않으므로 아무것도 변경하지 않았습니다. 의도한 영향이면 `accept`에 ID를 지정하십시오: {{ids}}',
+  strict:
+    '`strict`는 심각한 영향을 허용하지 않으므로 아무것도 변경하지 않았습니다. 의도한 영향이면 `accept`에 ID를 지정하십시오: {{ids}}',
 }

@@ -84,7 +84,9 @@ export function ChangeDialog(props: {
     ...localizeAll(preview?.warnings ?? [], preview?.warningsCoded),
     ...(result?.effects ?? []).map(({ text, textCoded }) => localize(text, textCoded)),
   ])
-  const hard = new Set(result?.effects?.flatMap(({ isHard, text, textCoded }) => (isHard ? localize(text, textCoded) : [])))
+  const hard = new Set(
+    result?.effects?.flatMap(({ isHard, text, textCoded }) => (isHard ? localize(text, textCoded) : [])),
+  )
   return (
     <Dialog opened onClose={props.close} title={props.title} size="lg" closeOnClickOutside={false}>
       <DialogForm submit={submit}>

@@ -92,7 +92,13 @@ function ExposureTable({ rows }: Pick<Exposure, 'rows'>) {
   )
 }
 
-function WayAround({ finding, canAccept }: { readonly finding: Exposure['findings'][number]; readonly canAccept: boolean }) {
+function WayAround({
+  finding,
+  canAccept,
+}: {
+  readonly finding: Exposure['findings'][number]
+  readonly canAccept: boolean
+}) {
   const { t } = useTranslation('sites', { keyPrefix: 'exposure' })
   const [isOpen, setOpen] = useState(false)
   const [comment, setComment] = useState('')

@@ -19,8 +19,8 @@ import { plotData } from './plot-data.ts'
 import type { SitePolicy } from '../../../../../webui/src/draft/model/sites.ts'
 
 interface Applied {
-readonly routes: readonly SiteRoute[]
-readonly policies: readonly SitePolicy[]
+  readonly routes: readonly SiteRoute[]
+  readonly policies: readonly SitePolicy[]
 }
 
 const ranges = ['5m', '1h', '24h'] as const satisfies View['range'][]

@@ -35,7 +35,9 @@ export function routesOf({ listeners }: ConfigurationDocument, host: string): Si
 
 /** The names that all of the routes list, in lower case. */
 export const commonHosts = (routes: readonly SiteRoute[]): string[] =>
-  (routes[0]?.route.hosts ?? []).filter((name) => routes.every(({ route }) => route.hosts.includes(name))).map((name) => name.toLowerCase())
+  (routes[0]?.route.hosts ?? [])
+    .filter((name) => routes.every(({ route }) => route.hosts.includes(name)))
+    .map((name) => name.toLowerCase())
 
 /** The settings that apply to the route; undefined: the filter is off. */
 function effectiveSettings({ listener, route }: SiteRoute, name: string): Settings | undefined {
@@ -49,7 +51,9 @@ export function featuresInUse(
   policies: readonly SitePolicy[],
   totals: SiteTraffic['totals'],
 ): Record<'waf' | 'rateLimit' | 'cache' | 'compression', boolean> {
-  const has = (name: string): boolean => routes.some((one) => effectiveSettings(one, name) !== undefined) || policies.flatMap(partsOf).some((part) => isOn(settingsOf(part, name)))
+  const has = (name: string): boolean =>
+    routes.some((one) => effectiveSettings(one, name) !== undefined) ||
+    policies.flatMap(partsOf).some((part) => isOn(settingsOf(part, name)))
   return {
     waf: has('waf') || totals.wafBlocks > 0,
     rateLimit: has('rateLimit') || totals.rateLimited > 0,

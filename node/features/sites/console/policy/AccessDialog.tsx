@@ -100,7 +100,7 @@ export function AccessDialog({ site, path: fixedPath, scope, onChange, close }: 
   return (
     <Dialog opened onClose={close} title={t('restrict')} size="lg" closeOnClickOutside={false}>
       <DialogForm submit={submit}>
-{scope}
+        {scope}
         <LiteralInput
           label={t('path')}
           description={t('dialogPath')}

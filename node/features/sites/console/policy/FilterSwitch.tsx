@@ -55,7 +55,11 @@ export function FilterSwitch({ form, around, pointer, value: own, onChange }: Pr
             <RowButton onClick={() => onChange('', undefined)}>{t('inherit')}</RowButton>
           )}
           {isActive && (
-            <RowButton aria-label={`${title}: ${t('settings')}`} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+            <RowButton
+              aria-label={`${title}: ${t('settings')}`}
+              aria-expanded={isOpen}
+              onClick={() => setOpen(!isOpen)}
+            >
               {t('settings')}
             </RowButton>
           )}

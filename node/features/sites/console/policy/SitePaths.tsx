@@ -4,7 +4,6 @@ import { useTranslation } from 'react-i18next'
 import { Checkbox, Group } from '@mantine/core'
 import { AddButton, RoleButton, RowAction, RowButton } from '../../../../../webui/src/display/Allowed.tsx'
 import { FieldGrid, Panel } from '../../../../../webui/src/display/Panel.tsx'
-import { Hint } from '../../../../../webui/src/display/Text.tsx'
 import { bindEdited, itemOf, listAt } from '../../../../../webui/src/draft/bind.ts'
 import { invalidIndexes, useEditing } from '../../../../../webui/src/draft/document.tsx'
 import { RemoveButton, SwitchField, TextField } from '../../../../../webui/src/draft/Fields.tsx'
@@ -88,7 +87,8 @@ export function SitePaths(props: Edited<SitePolicy> & { readonly around: Surroun
       ))}
       {dialog !== undefined && (
         <AccessDialog
-          {...dialog} scope={props.scope}
+          {...dialog}
+          scope={props.scope}
           site={site}
           onChange={(next) => props.onChange('', next)}
           close={() => setDialog(undefined)}
@@ -141,7 +141,10 @@ function PathSettings({
     (part) => !('path' in part) || (part !== path && path.path.startsWith(part.path.replace(/\/?$/, '/'))),
   )
   const liftable = guardNames.filter(
-    (name) => name === 'maintenance' || except.values.includes(name) || above.some((part) => isOn(settingsOf(part, name) || undefined)),
+    (name) =>
+      name === 'maintenance' ||
+      except.values.includes(name) ||
+      above.some((part) => isOn(settingsOf(part, name) || undefined)),
   )
   const parent = ['paths', ...except.values].reduce(
     (rest, field) => withOptional(rest, field as keyof SitePolicy, undefined),
@@ -150,7 +153,13 @@ function PathSettings({
   return (
     <div className="h-site-filter-form">
       <FieldGrid columns={3}>
-        <TextField mono {...bind.trimmed('path')} textKey="sites:policy.path" placeholder="/admin" testId="path-prefix" />
+        <TextField
+          mono
+          {...bind.trimmed('path')}
+          textKey="sites:policy.path"
+          placeholder="/admin"
+          testId="path-prefix"
+        />
         <SwitchField
           pointer={`${pointer}/deny`}
           textKey="sites:policy.refuse"

@@ -27,7 +27,10 @@ export function prefixOf(text: string): string | undefined {
 export function partAt(site: SitePolicy, path: string): SitePart | undefined {
   if (path === '') return site
   const { paths = [] } = site
-  return paths.find((one) => one.path === path) ?? paths.find((one) => prefixOf(one.path)?.toLowerCase() === path.toLowerCase())
+  return (
+    paths.find((one) => one.path === path) ??
+    paths.find((one) => prefixOf(one.path)?.toLowerCase() === path.toLowerCase())
+  )
 }
 
 export function clientsOf(part: SitePart | undefined): Clients {

@@ -28,9 +28,11 @@ export const policy = {
   refuseHint: 'No client can open this path.',
   status: 'Status code',
   except: 'Exceptions',
-  exceptHint: 'The selected guards of this policy do not apply here. Those of listeners, routes and other policies still do.',
+  exceptHint:
+    'The selected guards of this policy do not apply here. Those of listeners, routes and other policies still do.',
   pathFilters: 'Filters of this path',
-  filtersNote: 'Changes go into the draft, and apply whichever route serves the site. Guards add to those of listeners and routes.',
+  filtersNote:
+    'Changes go into the draft, and apply whichever route serves the site. Guards add to those of listeners and routes.',
   enforcedBy: 'Applies separately:',
   setBy: 'Set elsewhere:',
   off: 'off',
@@ -55,14 +57,15 @@ export const policy = {
   doesNotCover: 'The policy on this page does not cover:',
   onlyOn: 'The policy on this page applies only on these listeners:',
   otherPolicy: 'Another policy also applies:',
-  needsUpgrade: 'Site policies are available after “haechi upgrade finish”. Until then, edit the filters of the site’s routes on their listener’s page.',
+  needsUpgrade:
+    'Site policies are available after “haechi upgrade finish”. Until then, edit the filters of the site’s routes on their listener’s page.',
   unrouted: 'Other site policies',
   unroutedNote: 'For wildcards and names that no route lists.',
   adopt: 'Adopt',
   adoptable: 'Guards that are still on routes: {{guards}}. A new route or address would not have them.',
   adoptTitle: 'Adopt the guards of {{host}}',
   adoptNote: 'Moves guards from the site’s routes into its policy. No client gains access.',
-source: { listener: 'listener {{name}}', route: 'route {{name}}', site: 'policy {{name}}' },
+  source: { listener: 'listener {{name}}', route: 'route {{name}}', site: 'policy {{name}}' },
 }
 
 export const exposure = {

@@ -18,10 +18,12 @@ export const policiesOf = (
   host: string,
   routes: readonly SiteRoute[],
 ): SitePolicy[] =>
-  sites.filter(
-    (site) =>
-      covers(site, host) && (routes.length === 0 || routes.some(({ listener }) => holdsOn(site, listener.name))),
-  ).sort((a, b) => specificity(a, host) - specificity(b, host))
+  sites
+    .filter(
+      (site) =>
+        covers(site, host) && (routes.length === 0 || routes.some(({ listener }) => holdsOn(site, listener.name))),
+    )
+    .sort((a, b) => specificity(a, host) - specificity(b, host))
 
 /**
  * The entry that lists the page's host, or a new one for the names that no entry lists.
@@ -34,9 +36,15 @@ export function entryOf(
   preferred: readonly (string | null | undefined)[] = [],
 ): SitePolicy {
   const listing = (host: string) => sites.find((site) => site.hosts.some((one) => one.toLowerCase() === host))
-  const words = hosts[0]!.replace('*', 'any').slice(0, 56).match(/[a-z0-9]+/g) ?? ['site']
+  const words = hosts[0]!
+    .replace('*', 'any')
+    .slice(0, 56)
+    .match(/[a-z0-9]+/g) ?? ['site']
   const [chosen] = preferred.flatMap((name) => sites.find((site) => site.name === name) ?? [])
-  return chosen ?? listing(hosts[0]!) ?? { name: freeName(words.join('-'), sites), hosts: hosts.filter((host) => !listing(host)) }
+  return (
+    chosen ??
+    listing(hosts[0]!) ?? { name: freeName(words.join('-'), sites), hosts: hosts.filter((host) => !listing(host)) }
+  )
 }
 
 export function withoutEntry(document: ConfigurationDocument, name: string): ConfigurationDocument {

@@ -35,7 +35,8 @@ export function sourcesOf({ routes, sites }: Surroundings, field: string): Sourc
     const [own, inherited] = [settingsOf(route, field), settingsOf(listener, field)]
     // A route replaces its listener's filters, but not its rate limit or access lists.
     if (own === undefined || field === 'rateLimit') add('listener', listener.name, href, inherited)
-    if (field === 'access' && (listener.allow?.length || listener.deny?.length)) add('listener', listener.name, href, {})
+    if (field === 'access' && (listener.allow?.length || listener.deny?.length))
+      add('listener', listener.name, href, {})
     add('route', id, `${href}?route=${route.name}`, own, !isGuard || isOn(inherited))
   }
   for (const site of sites)

@@ -30,9 +30,11 @@ export const policy: typeof enPolicy = {
   refuseHint: '어떤 클라이언트도 이 경로를 열 수 없습니다.',
   status: '상태 코드',
   except: '예외',
-  exceptHint: '이 정책의 보호 규칙 중 선택한 것은 여기에 적용되지 않습니다. 리스너, 라우트, 다른 정책의 규칙은 계속 적용됩니다.',
+  exceptHint:
+    '이 정책의 보호 규칙 중 선택한 것은 여기에 적용되지 않습니다. 리스너, 라우트, 다른 정책의 규칙은 계속 적용됩니다.',
   pathFilters: '이 경로의 필터',
-  filtersNote: '변경 사항은 초안에 반영되며 어느 라우트가 처리하든 적용됩니다. 보호 규칙은 리스너와 라우트의 규칙에 더해집니다.',
+  filtersNote:
+    '변경 사항은 초안에 반영되며 어느 라우트가 처리하든 적용됩니다. 보호 규칙은 리스너와 라우트의 규칙에 더해집니다.',
   enforcedBy: '별도로 적용:',
   setBy: '다른 곳의 설정:',
   off: '꺼짐',
@@ -57,14 +59,15 @@ export const policy: typeof enPolicy = {
   doesNotCover: '이 페이지의 정책은 다음 호스트에 적용되지 않습니다:',
   onlyOn: '이 페이지의 정책은 다음 리스너에서만 적용됩니다:',
   otherPolicy: '함께 적용되는 다른 정책:',
-  needsUpgrade: '사이트 정책은 “haechi upgrade finish” 이후에 사용할 수 있습니다. 그전에는 리스너 페이지에서 라우트의 필터를 편집하세요.',
+  needsUpgrade:
+    '사이트 정책은 “haechi upgrade finish” 이후에 사용할 수 있습니다. 그전에는 리스너 페이지에서 라우트의 필터를 편집하세요.',
   unrouted: '기타 사이트 정책',
   unroutedNote: '라우트에 없는 와일드카드와 호스트 이름의 정책입니다.',
   adopt: '정책으로 이전',
   adoptable: '보호 규칙 {{guards}}개가 아직 라우트에 있습니다. 새 라우트나 주소에는 적용되지 않습니다.',
   adoptTitle: '{{host}}의 보호 규칙 이전',
   adoptNote: '라우트의 보호 규칙을 사이트 정책으로 옮깁니다. 새로 접근할 수 있게 되는 클라이언트는 없습니다.',
-source: { listener: '{{name}} 리스너', route: '{{name}} 라우트', site: '{{name}} 정책' },
+  source: { listener: '{{name}} 리스너', route: '{{name}} 라우트', site: '{{name}} 정책' },
 }
 
 export const exposure: typeof enExposure = {

@@ -46,7 +46,10 @@ test('a typed path becomes a prefix, or is refused', (t) => {
 test('a page edits a wildcard’s entry only if it is named, and never lists a host in a second entry', (t) => {
   t.is(entryOf(document, api.hosts), api)
   t.is(entryOf(document, api.hosts, [null, 'company']), company)
-  t.deepEqual(entryOf(document, ['www.example.com', ...api.hosts]), { name: 'www-example-com', hosts: ['www.example.com'] })
+  t.deepEqual(entryOf(document, ['www.example.com', ...api.hosts]), {
+    name: 'www-example-com',
+    hosts: ['www.example.com'],
+  })
   t.deepEqual(policiesOf({ ...document, sites: [api, company] }, 'api.example.com', []), [company, api])
   t.deepEqual(unroutedPolicies(document), [company])
 })
