@@ -114,12 +114,7 @@ const isOnlyMaintenance = (site: SitePolicy): boolean =>
 /** Unlike a route, a wildcard site also applies to the names below it that have routes or sites of their own. */
 const hostsUnder = (host: string, document: ConfigurationDocument): string[] =>
   host.startsWith('*')
-    ? [
-        host,
-        ...usageOf(document)
-          .sites.keys()
-          .filter((name) => routeHostCovers(host, name)),
-      ]
+    ? [host, ...[...usageOf(document).sites.keys()].filter((name) => routeHostCovers(host, name))]
     : [host]
 
 function poolNeeds(path: string, key: string, before: Pool, after: Pool): Need[] {

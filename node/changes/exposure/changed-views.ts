@@ -55,7 +55,7 @@ function* changedItems<Item extends { readonly name: string }>(
       old.delete(item.name)
     } else changed.push(item)
   }
-  return [...changed, ...old.values().map(({ item }) => item)]
+  return [...changed, ...Array.from(old.values(), ({ item }) => item)]
 }
 
 const routingOf = (one: Listener): unknown => [one.protocol, one.normalizePath, one.redirectToHttps, one.clientAddress]

@@ -152,10 +152,7 @@ class Assessment {
   *#noteDerived(former: View | undefined, view: View): Steps {
     const listener = view.listener.name
     const refusesAll = (one: View): boolean =>
-      one.model.derived.byListener
-        .get(one.listener.name)
-        ?.values()
-        .some((guard) => guard.refusesAll) === true
+      [...(one.model.derived.byListener.get(one.listener.name)?.values() ?? [])].some((guard) => guard.refusesAll)
     if (refusesAll(view) && !(former && refusesAll(former)))
       return this.#note('unknown-hosts-guarded', view, exposureMessages.unknownRefused({ listener }), true)
     if (former === undefined || view.sites.length === 0) return

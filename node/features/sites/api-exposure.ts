@@ -1,4 +1,5 @@
 /** The table of who can reach what, and the acceptance of ways around guards. */
+import { commonMessages } from '../../../messages/en/common.ts'
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { exposureMessages } from '../../../messages/en/exposure.ts'
 import { coded, messageAt, type Message } from '../../../messages/message.ts'
@@ -142,5 +143,5 @@ async function commit(
   })
   if (!result.ok) return refused(reply, result.refusal)
   if (result.outcome.code === 'ok' || result.outcome.code === 'duplicate') return reply.code(204).send()
-  return problem(reply, 'invalid-request', messageAt(result.outcome, 'detail'))
+  return problem(reply, 'invalid-request', commonMessages.verbatim({ text: messageAt(result.outcome, 'detail') }))
 }

@@ -1,4 +1,5 @@
 /** Moves guards from routes into `sites`, as far as that changes no verdict except for ways around them. Pure. */
+import { commonMessages } from '../../../../messages/en/common.ts'
 import { type Message, messageAt } from '../../../../messages/message.ts'
 import type { Steps } from '../../../base/slices/steps.ts'
 import { compareGuards } from '../../../changes/exposure/compare.ts'
@@ -68,7 +69,7 @@ interface Trial {
 /** @returns a message: why the moves cannot be made */
 function* tryMoves(before: ConfigurationDocument, moves: readonly Move[]): Steps<Trial | Message> {
   const checked = yield* checkSteps(yield* withMoves(before, moves), before)
-  if (!checked.ok) return messageAt(checked.problems[0]!, 'message')
+  if (!checked.ok) return commonMessages.verbatim({ text: messageAt(checked.problems[0]!, 'message') })
   const document = withRefreshedCopies(before, checked.document)
   const { opened, closed, isComplete } = yield* compareGuards(before, document)
   const changed = opened[0] ?? closed.find(({ isWayAround }) => !isWayAround)

@@ -97,7 +97,7 @@ function withClients(old: Access, { allow, deny }: Clients): Access {
     allowLists: allow.filter((client) => !isAddress(client)),
     denyLists: deny.filter((client) => !isAddress(client)),
   }).filter(([, value]) => (Array.isArray(value) ? value.length > 0 : value !== false))
-  return fields.length === 0 ? undefined : (Object.fromEntries(fields) as Access)
+  return fields.length === 0 ? undefined : (Object.fromEntries(fields) as Partial<Access> as Access)
 }
 
 /** Guards add up, so a client that is allowed here can still be refused elsewhere. */
