@@ -3,11 +3,16 @@ import type { ConfigurationDocument, Listener, Route } from '../../../api/contra
 import { sameValue } from '../../../config/values/compare.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import type { SiteSettings } from '../api-schemas.ts'
-import type { SiteRoute as PageRoute } from '../console/page/model.ts'
-import { inheritedRoutes } from '../console/page/shared-routes.ts'
 
-/** `split` is set if the route is the site's copy of a shared one. */
-type SiteRoute = PageRoute & { readonly split?: Split }
+interface SiteRoute {
+  readonly listener: Listener
+  readonly route: Route
+  /** `LISTENER/ROUTE` */
+  readonly id: string
+  readonly otherHosts: readonly string[]
+  /** Set if the route is the site's copy of a shared one. */
+  readonly split?: Split
+}
 
 /** Copies of a shared route. They are in the draft only while the site's copy differs from the shared route. */
 interface Split {
@@ -27,9 +32,10 @@ export function switchedRoutes(
   host: string,
 ): SiteRoute[] {
   const copied = inherited.flatMap((one): SiteRoute[] => {
-    const [shared] = inheritedRoutes(document, [one], '')
-    if (shared === undefined || one.copies === undefined) return []
-    const original = { ...forNoHost(shared.route), ...(one.paths && { paths: [...one.paths] }) }
+    const listener = document.listeners.find(({ name }) => name === one.listener)
+    const shared = listener && sharedRoute(listener, one.route)
+    if (listener === undefined || shared === undefined || one.copies === undefined) return []
+    const original = { ...forNoHost(shared), ...(one.paths && { paths: [...one.paths] }) }
     const split = {
       before: one.route,
       copies: one.copies.map(({ name, hosts }) => ({ ...original, name, hosts: [...hosts] })),
@@ -37,9 +43,15 @@ export function switchedRoutes(
     const route = split.copies.at(-1)!
     const id = `${one.listener}/${route.name}`
     const otherHosts = route.hosts.filter((name) => name !== host)
-    return [{ ...(own.find((drafted) => drafted.id === id) ?? { ...shared, route, id, otherHosts }), split }]
+    return [{ ...(own.find((drafted) => drafted.id === id) ?? { listener, route, id, otherHosts }), split }]
   })
   return [...own.filter(({ id }) => !copied.some((one) => one.id === id)), ...copied]
+}
+
+/** @param name null: the default pool */
+function sharedRoute({ pool, routes }: Listener, name: string | null): Route | undefined {
+  if (name !== null) return routes.find((route) => route.name === name)
+  return pool === undefined ? undefined : { name: '', hosts: [], paths: [], pool }
 }
 
 function forNoHost(route: Route): Route {
