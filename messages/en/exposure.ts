@@ -37,7 +37,8 @@ export const exposureMessages = defineMessages('exposure', {
   uncheckedServers:
     'Not checked: which servers belong to site {{name}}, so unknown hosts do not get its guards. Set its `listeners`, or list its hosts in a route.',
   uncheckedSize:
-    'Not checked: the guards of some requests on listener {{listener}}, which has too many paths, address lists or names for the same servers.',
+    'Not checked: the guards of some requests on listener {{listener}}, which has too many paths, listed addresses or names for the same servers.',
+  uncheckedError: 'Not checked: some guards, because of an internal error. The log of the node has the cause.',
   uncheckedRest: 'Not checked: the remaining names, because the table is full. Ask for one host.',
   andMore: '{{guard}} and {{more}} more',
   oneOf: '{{way}} (1 of {{total}})',

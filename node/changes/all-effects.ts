@@ -97,7 +97,7 @@ async function allEffects(
     ...(await context.services.get(VipPlacement).hazards(active.vips, draft.vips)),
     ...withdrawnVips(active, effectiveDocument(after), overview),
     ...known,
-    ...(await inSlices(exposureHazards(active, draft, known))),
+    ...(await inSlices(exposureHazards(active, draft, known, (text) => context.log?.('warn', text)))),
   ].map(({ message, identity = message.text, ...hazard }: Hazard) =>
     withId({ ...hazard, connections: 0, withinMs: null, ...coded('text', message) }, identity),
   )

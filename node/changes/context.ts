@@ -19,5 +19,6 @@ export interface ClusterContext {
 export interface ChangeContext extends ClusterContext {
   readonly services: Pick<Services, 'get' | 'call'>
   heart(): HeartStatus | undefined
+  log?(level: 'warn', message: string): void
   overviewInSlices(history: boolean): Promise<ClusterOverview>
 }

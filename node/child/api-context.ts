@@ -32,7 +32,7 @@ const accessTailBytes = 256 * 1024
 
 interface Options extends Pick<
   Parts,
-  'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'access' | 'reports'
+  'identity' | 'directory' | 'heart' | 'replica' | 'proposals' | 'access' | 'reports' | 'log'
 > {
   readonly plane: Pick<
     ClusterPlane,
@@ -71,6 +71,7 @@ export function createContext(options: Options): NodeContext {
     selfId: options.identity.id,
     directory,
     version,
+    log: options.log,
     state: () => replica.state,
     accessState: () => access.state,
     confirmAccess,

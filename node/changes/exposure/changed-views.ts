@@ -21,9 +21,12 @@ export interface ViewChange {
   readonly isRerouted: boolean
   /** The changed routes of a name with many, if nothing else has changed. */
   readonly focus: readonly Route[] | undefined
+  /** The changed access lists that it uses, if nothing else has changed. */
+  readonly onlyLists?: readonly string[]
 }
 
 const manyRoutes = 100
+const poolsPerStep = 256
 
 /** Whether a change leaves alone all that decides about guards and servers, as a new weight or a drain does. */
 export function keepsExposure(before: ConfigurationDocument, after: ConfigurationDocument): boolean {
@@ -71,7 +74,11 @@ function derivedOn({ derived, sites }: View['model'], { name }: Listener): unkno
   return guards.map(([route, guard]) => [route, guard.sites.map((site) => sites.byName.get(site))])
 }
 
-function* changeOf(former: View | undefined, view: View): Steps<ViewChange | undefined> {
+function* changeOf(
+  former: View | undefined,
+  view: View,
+  changedLists: ReadonlySet<string>,
+): Steps<ViewChange | undefined> {
   if (former === undefined) return { view, former, isRerouted: true, focus: undefined }
   const keeps = (partOf: (one: View) => unknown): boolean => same(partOf(former), partOf(view))
   const serversOf = ({ model, host }: View, routes: readonly Route[]): unknown =>
@@ -91,23 +98,51 @@ function* changeOf(former: View | undefined, view: View): Steps<ViewChange | und
       sites,
       host === unknownHost && derivedOn(model, listener),
     ]) &&
-    (former.model.document.accessLists === view.model.document.accessLists || keeps(({ prefixes }) => prefixes)) &&
     (view.routes.every(({ match, rewrite }) => (match?.values ?? rewrite) === undefined) ||
       keeps(({ model }) => model.document.maps))
-  if (keepsServers && keepsGuards && routes.length === 0) return undefined
+  const owners = [view.listener, ...view.routes, ...view.sites.flatMap(partsOf)]
+  const lists = [...changedLists.intersection(new Set(owners.flatMap(listsOf)))]
+  if (keepsServers && keepsGuards && routes.length === 0)
+    return lists.length === 0 ? undefined : { view, former, isRerouted: false, focus: undefined, onlyLists: lists }
   const isRerouted = !keepsServers || routes.length > 0 || !keeps(({ listener }) => routingOf(listener))
-  const isLocal = keepsServers && keepsGuards && view.routes.every(({ rewrite }) => rewrite?.last !== true)
+  const isLocal =
+    keepsServers && keepsGuards && lists.length === 0 && view.routes.every(({ rewrite }) => rewrite?.last !== true)
   return { view, former, isRerouted, focus: isLocal && view.routes.length > manyRoutes ? routes : undefined }
 }
 
-const usesAny = (
-  { access, allow, deny }: Pick<Listener, 'access' | 'allow'> & { readonly deny?: unknown },
-  lists: ReadonlySet<string>,
-): boolean =>
-  lists.size > 0 &&
-  [access?.allowLists, access?.denyLists, allow, deny].some(
-    (names) => Array.isArray(names) && names.some((name: string) => lists.has(name)),
-  )
+type ListUser = Pick<Listener, 'access' | 'allow'> & { readonly deny?: Listener['deny'] | boolean }
+
+const listsOf = ({ access, allow, deny }: ListUser): string[] =>
+  [access?.allowLists, access?.denyLists, allow, deny].flatMap((names) => (typeof names === 'object' ? names : []))
+
+const usesAny = (user: ListUser, lists: ReadonlySet<string>): boolean =>
+  lists.size > 0 && listsOf(user).some((name) => lists.has(name))
+
+/** The pools that come or go, or that gain or lose a server of another pool. Other servers lead to no other content. */
+function* changedPools(before: ConfigurationDocument, after: ConfigurationDocument): Steps<Set<string>> {
+  const names = new Set<string>()
+  const poolByServer = new Map<string, string>()
+  const changed = yield* changedItems(before.pools, after.pools)
+  for (const [name, versions] of Map.groupBy(changed, (pool) => pool.name)) {
+    const [one, other] = versions.map((pool) => new Set(serversOfPool(pool)))
+    if (other === undefined) names.add(name)
+    else
+      for (const server of one!.symmetricDifference(other)) {
+        if (poolByServer.has(server)) names.add(name)
+        else poolByServer.set(server, name)
+      }
+    yield
+  }
+  if (poolByServer.size === 0) return names
+  for (const [at, pool] of [...after.pools, ...changed].entries()) {
+    if (at % poolsPerStep === 0) yield
+    for (const server of serversOfPool(pool)) {
+      const name = poolByServer.get(server)
+      if (name !== undefined && name !== pool.name) names.add(name)
+    }
+  }
+  return names
+}
 
 /** The hosts of the changed sites, by the listeners on which they are served. */
 function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<string>): Steps<Map<Listener, string[]>> {
@@ -136,7 +171,7 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
     (yield* changedItems(before.document.accessLists, after.document.accessLists)).map(({ name }) => name),
   )
   const siteHosts = yield* changedSiteHosts(before, after, lists)
-  const pools = new Set((yield* changedItems(before.document.pools, after.document.pools)).map(({ name }) => name))
+  const pools = yield* changedPools(before.document, after.document)
   const hasChangedPool = (route: Route): boolean =>
     pools.has(route.pool!) || route.poolMap !== undefined || route.pools?.some(({ pool }) => pools.has(pool)) === true
   const keepsMaps = same(before.document.maps, after.document.maps)
@@ -167,7 +202,7 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
     }
     if (affectsDefault || !same(derivedOn(before, former), derivedOn(after, listener))) hosts.push(unknownHost)
     for (const host of new Set(hosts)) {
-      const change = yield* changeOf(former && before.view(former, host), after.view(listener, host))
+      const change = yield* changeOf(former && before.view(former, host), after.view(listener, host), lists)
       if (change !== undefined) yield* visit(change)
       yield
     }

@@ -2,8 +2,7 @@
 import type { Steps } from '../../base/slices/steps.ts'
 import { maskAt, readNetwork } from '../../config/values/cidr.ts'
 import { commonEnds } from '../../config/values/list-edit.ts'
-import { buildAddressSet, inAddressSet, type AddressSetData } from '../../traffic/proxy/shared/address-set.ts'
-import { parseAddress } from '../../traffic/proxy/shared/address.ts'
+import { isListed, setsOf } from '../effects/address-lists.ts'
 
 export type Prefixes = readonly string[]
 
@@ -13,31 +12,28 @@ export interface Client {
   readonly isPublic: boolean
 }
 
+interface Clients {
+  /** The first is a public one. */
+  readonly clients: readonly Client[]
+  /** False: only parts of a long list were tried. */
+  readonly isComplete: boolean
+}
+
+/** A tree with one level for each list. */
+interface Sampled {
+  readonly next: WeakMap<Prefixes, Sampled>
+  result?: Clients
+}
+
 const publicAddresses = [
   ['203.0.113.77', '198.51.100.77', '198.19.77.77', '44.77.77.77'],
   ['2001:db8:77::77', '3fff:77::77'],
 ]
-const prefixesPerStep = 4000
 /** A longer list is sampled at its start, and where it differs from another long one. */
 const maxSampledPrefixes = 1024
 const samplesOfLongList = 64
-const compiled = new WeakMap<Prefixes, readonly AddressSetData[]>()
-const words = new Uint32Array(4)
-
-function* compile(prefixes: Prefixes): Steps {
-  if (compiled.has(prefixes)) return
-  const sets: AddressSetData[] = []
-  for (let at = 0; at < prefixes.length; at += prefixesPerStep)
-    yield void sets.push(buildAddressSet(prefixes.slice(at, at + prefixesPerStep)))
-  compiled.set(prefixes, sets)
-}
-
-/** @param prefixes one of the lists that `clientsFor` got */
-export function isListed(prefixes: Prefixes | undefined, address: string): boolean {
-  if (prefixes === undefined || prefixes.length === 0) return false
-  const family = parseAddress(address, words)
-  return family !== 0 && compiled.get(prefixes)!.some((set) => inAddressSet(set, family, words))
-}
+/** The lists of a listener are the same for thousands of names, so they are sampled once. */
+const sampled: Sampled = { next: new WeakMap() }
 
 const textOf = (bytes: readonly number[]): string =>
   bytes.length === 4 ? bytes.join('.') : Buffer.from(bytes).toString('hex').match(/..../g)!.join(':')
@@ -58,10 +54,25 @@ function samplesOf(list: Prefixes, all: readonly Prefixes[]): Prefixes {
   return [...new Set(starts)].flatMap((start) => list.slice(start, start + samplesOfLongList))
 }
 
-/** The first client is a public one. */
-export function* clientsFor(given: readonly Prefixes[]): Steps<Client[]> {
+/**
+ * @param given the lists that guards and routes read
+ * @param refused lists whose clients cannot connect at all, and so need no sample
+ */
+export function* clientsFor(given: readonly Prefixes[], refused: readonly Prefixes[]): Steps<Clients> {
   const lists = [...new Set(given)].filter((list) => list.length > 0)
-  for (const list of lists) yield* compile(list)
+  for (const list of lists) yield* setsOf(list)
+  const others = yield* sampleOnce(lists.filter((list) => !refused.includes(list)))
+  const canConnect = ({ address }: Client): boolean => !refused.some((list) => isListed(list, address))
+  return others.clients.every(canConnect) ? others : yield* sampleOnce(lists)
+}
+
+function* sampleOnce(lists: readonly Prefixes[]): Steps<Clients> {
+  let node = sampled
+  for (const list of lists) node = node.next.get(list) ?? node.next.set(list, { next: new WeakMap() }).get(list)!
+  return (node.result ??= yield* sample(lists))
+}
+
+function* sample(lists: readonly Prefixes[]): Steps<Clients> {
   const listsOf = (address: string): number[] => lists.flatMap((list, at) => (isListed(list, address) ? at : []))
   const clients = new Map<string, Client>()
   const add = (address: string, isPublic: boolean): void => {
@@ -73,5 +84,7 @@ export function* clientsFor(given: readonly Prefixes[]): Steps<Client[]> {
     for (const address of edgesOf(prefix)) add(address, false)
     yield
   }
-  return [...clients.values()]
+  const hasAllCombinations = clients.size === 2 ** lists.length
+  const isComplete = hasAllCombinations || lists.every(({ length }) => length <= maxSampledPrefixes)
+  return { clients: [...clients.values()], isComplete }
 }

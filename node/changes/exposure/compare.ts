@@ -4,8 +4,8 @@ import type { Message } from '../../../messages/message.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { unknownHost } from '../../config/sites/derived-guards.ts'
+import { setsOf } from '../effects/address-lists.ts'
 import { visitChangedViews } from './changed-views.ts'
-import { clientsFor } from './clients.ts'
 import { lossesOf, type Loss } from './losses.ts'
 import { Model } from './model.ts'
 import { describeGuard, exampleOf, placeOf, urlOf } from './texts.ts'
@@ -64,7 +64,7 @@ function* relativesOf({ host, sites }: View, before: Model): Steps<View[]> {
   const views: View[] = []
   for (const name of new Set([host, ...sites.flatMap(({ hosts }) => hosts)]))
     if (name !== unknownHost) views.push(...(yield* before.viewsOf(name.toLowerCase())))
-  yield* clientsFor(views.flatMap(({ prefixes }) => prefixes))
+  for (const list of views.flatMap(({ prefixes }) => prefixes)) yield* setsOf(list)
   return views
 }
 

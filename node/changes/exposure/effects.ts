@@ -19,14 +19,50 @@ import { samplesFor, WaysAround } from './ways-around.ts'
 
 type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 
-/** @param reported the hazards of the other checks, which are not repeated */
+/** An edit of an access list is often urgent, and must not wait for thousands of names that repeat one result. */
+const maxNamesPerList = 100
+
+/** Runs steps, and continues after their failure. */
+type Attempt = (steps: Steps) => Steps
+
+/**
+ * Never throws: a fault here must not block the change that ends an outage. The other names are still checked.
+ * @param reported the hazards of the other checks, which are not repeated
+ */
 export function* exposureHazards(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   reported: readonly Hazard[],
+  warn?: (text: string) => void,
+): Steps<Hazard[]> {
+  const gaps: Hazard[] = []
+  function* attempt<Result>(steps: Steps<Result>): Steps<Result | undefined> {
+    try {
+      return yield* steps
+    } catch (error) {
+      if (gaps.length === 0) warn?.(`the check of a change's guards failed: ${String(error)}`)
+      gaps[0] = {
+        kind: 'not-assessed',
+        object: '',
+        field: '',
+        isHard: false,
+        message: exposureMessages.uncheckedError(),
+      }
+      return undefined
+    }
+  }
+  const hazards = yield* attempt(assessAllListeners(active, draft, reported, attempt))
+  return [...(hazards ?? []), ...gaps]
+}
+
+function* assessAllListeners(
+  active: ConfigurationDocument,
+  draft: ConfigurationDocument,
+  reported: readonly Hazard[],
+  attempt: Attempt,
 ): Steps<Hazard[]> {
   if (keepsExposure(active, draft) || !(hasGuards(active) || draft.sites !== undefined)) return []
-  const hazards = yield* assess(active, draft, reported)
+  const hazards = yield* assess(active, draft, reported, attempt)
   // The change that enables a listener cannot show what it lost while it was disabled.
   const disabled = new Set([...active.listeners, ...draft.listeners].filter(isDisabled).map(({ name }) => name))
   const disabledOf = ({ listeners }: ConfigurationDocument): unknown =>
@@ -40,7 +76,7 @@ export function* exposureHazards(
       routes: one.routes.map((route) => ({ ...route, enabled: true })),
     })),
   })
-  const dormant = yield* assess(inverted(active), inverted(draft), reported)
+  const dormant = yield* assess(inverted(active), inverted(draft), reported, attempt)
   return [...hazards, ...dormant.filter(({ kind }) => kind === 'guard-removed')]
 }
 
@@ -48,10 +84,11 @@ function* assess(
   active: ConfigurationDocument,
   draft: ConfigurationDocument,
   reported: readonly Hazard[],
+  attempt: Attempt,
 ): Steps<Hazard[]> {
   const [before, after] = [yield* Model.of(active), yield* Model.of(draft)]
   const assessment = new Assessment(before, after, reported)
-  yield* visitChangedViews(before, after, (change) => assessment.visit(change))
+  yield* visitChangedViews(before, after, (change) => attempt(assessment.visit(change)))
   return assessment.hazards()
 }
 
@@ -84,6 +121,7 @@ class Assessment {
   }
   /** The kinds of guards that names lose. Unknown hosts then lose them too, which is no further effect. */
   readonly #lostKinds = new Set<string>()
+  readonly #namesByLists = new Map<string, number>()
   readonly #notes = new Map<string, Hazard>()
 
   constructor(before: Model, after: Model, reported: readonly Hazard[]) {
@@ -95,7 +133,13 @@ class Assessment {
     )
   }
 
-  *visit({ view, former, isRerouted, focus }: ViewChange): Steps {
+  *visit({ view, former, isRerouted, focus, onlyLists }: ViewChange): Steps {
+    if (onlyLists !== undefined) {
+      const key = [view.listener.name, ...onlyLists].join()
+      const count = this.#namesByLists.get(key) ?? 0
+      if (count === maxNamesPerList) return this.#noteLimit(view)
+      this.#namesByLists.set(key, count + 1)
+    }
     if (former?.hasGuards) yield* this.#compare(former, view, focus)
     if (isRerouted)
       for (const loss of yield* this.#ways.added(view, former, focus)) yield this.#add('guard-bypassed', loss)
@@ -198,9 +242,10 @@ class Assessment {
         )
         .map((opening) => this.#hazardOf(kind, opening)),
     )
-    return [...hazards, ...this.#notes.values()]
-      .sort((a, b) => Number(b.isHard) - Number(a.isHard))
-      .slice(0, maxHazards)
+    // Each has its own limit, so that many effects cannot hide what was not checked.
+    return [hazards, [...this.#notes.values()]].flatMap((list) =>
+      list.sort((a, b) => Number(b.isHard) - Number(a.isHard)).slice(0, maxHazards),
+    )
   }
 
   #hazardOf(kind: Kind, { first: { guard, guarded, open }, params, requests }: Opening): Hazard {

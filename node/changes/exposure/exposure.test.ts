@@ -1,4 +1,5 @@
 /** The effects of changes on guards, the ways around guards, and the table. */
+import { mock } from 'node:test'
 import test from 'ava'
 import { atOnce } from '../../base/slices/steps.ts'
 import { maxDerivedSites } from '../../config/sites/derived-guards.ts'
@@ -8,6 +9,7 @@ import { compareGuards } from './compare.ts'
 import { exposureHazards } from './effects.ts'
 import { surveyOf, type Survey } from './findings.ts'
 import { tableOf } from './table.ts'
+import { View } from './view.ts'
 
 const allow = (...allowSources: string[]) => ({ access: { allowSources } })
 const office = allow('10.0.0.0/8')
@@ -175,7 +177,7 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
   'a long access list grows': [
     listed(route({}, { allow: ['list'] }), long),
     listed(route({}, { allow: ['list'] }), [...long, '192.0.2.7']),
-    widened(),
+    `${widened()}; not-assessed`,
   ],
   'a route before a deny route gets a source': [
     web([{ ...admin, ...from('10.0.0.1') }, deny, shop]),
@@ -234,6 +236,53 @@ test('a route in front for one method, header or path is hard, and header values
     return effects(route(auth), draft)
   })
   t.deepEqual(texts, [removed('/ [POST]'), removed('/ [headers.X-Api-Key]'), removed('/a')])
+})
+
+test('a long list is not checked only where it can combine with another list', (t) => {
+  const gapsOf = (input: object) => atOnce(tableOf(atOnce(surveyOf(documentOf(listed(input, long)))))).notChecked
+  t.like(gapsOf(route(office, { allow: ['list'] })), [{ message: { code: 'exposure.uncheckedSize' } }])
+  t.deepEqual(gapsOf(route({}, { allow: ['list'] })), [])
+  t.deepEqual(gapsOf(route(office, { deny: ['list'] })), [])
+})
+
+test('an exception for one name is logged and not hard, and the other names are checked', (t) => {
+  const [active, draft] = [documentOf(web([blog, shop], auth)), documentOf(web([blog, shop]))]
+  const trace = mock.method(View.prototype, 'trace').mock
+  trace.mockImplementationOnce(() => {
+    throw new Error('broken')
+  })
+  const log: string[] = []
+  const hazards = atOnce(exposureHazards(active, draft, [], (text) => log.push(text)))
+  trace.restore()
+  t.like(hazards, [{ kind: 'guard-removed' }, { kind: 'not-assessed', isHard: false }, undefined])
+  t.regex(log.join(), /broken/)
+})
+
+const crowd = Array.from({ length: 110 }, (_, at) => ({ name: `c${at}`, hosts: [`c${at}.test`], pool: 'blog' }))
+
+test('an edited list is tried on the first names, and hides no other change of a later one', (t) => {
+  const blocking = (last: object, ...prefixes: string[]) => listed(web([...crowd, last], { deny: ['list'] }), prefixes)
+  t.is(
+    effects(blocking({ ...shop, ...auth }, '10.0.0.1'), blocking(shop, '10.0.0.1', '10.0.0.2')),
+    `${removed()}; not-assessed`,
+  )
+})
+
+test('many names on a common service hide no way to a restricted site, and no unguarded alias', (t) => {
+  const routes = [{ name: 'common', paths: ['/common'], pool: 'next' }, ...crowd, { ...shop, ...auth }]
+  t.is(effects(web(routes), web([...routes, { ...blog, pool: 'copy' }])), 'guard-bypassed! http://blog.test/')
+  const [shared, www] = [[...crowd, { ...blog, ...auth }], { ...blog, name: 'www', hosts: ['www.blog.test'] }]
+  const [before, after] = [web(shared), web([...shared, www])]
+  t.is(effects(before, after), 'guard-bypassed! http://www.blog.test/')
+  const unguarded = atOnce(surveyOf(documentOf(web([...crowd, blog, www]))))
+  t.like(waysOf(atOnce(surveyOf(documentOf(after), unguarded))), [{ url: 'http://www.blog.test/' }])
+})
+
+test('a new member is hard only if it is a server of a restricted site', (t) => {
+  const pool = (name: string, port: number) => ({ name, members: [{ name: 'a', address: '192.0.2.1', port }] })
+  const blogAt = (port: number) => policy(auth, web([shop, blog], {}, { pools: [pool('shop', 1), pool('blog', port)] }))
+  t.is(effects(blogAt(2), blogAt(1)), 'guard-bypassed! http://blog.test/')
+  t.is(effects(blogAt(2), blogAt(3)), '')
 })
 
 test('refusing all unknown hosts is hard once', (t) => {

@@ -10,8 +10,8 @@ import { keepsExposure, visitChangedViews } from './changed-views.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, placeOf, urlOf } from './texts.ts'
-import { hasGuards, type View } from './view.ts'
-import { WaysAround } from './ways-around.ts'
+import { hasGuards, viewKey, type View } from './view.ts'
+import { maxNeighbors, namesOfSite, WaysAround } from './ways-around.ts'
 
 export interface WayAround {
   /** It changes with the requests and with the kinds of guards that they avoid, but not with the names of routes. */
@@ -31,8 +31,6 @@ export interface Survey {
   /** The keys of the views for which a limit was reached. */
   readonly incomplete: ReadonlySet<string>
 }
-
-export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): string => `${listener.name} ${host}`
 
 function* waysThrough(view: View, search: WaysAround): Steps<WayAround[]> {
   const openings = new Map<string, Opening>()
@@ -71,16 +69,30 @@ function keepsListeners(before: ConfigurationDocument, after: ConfigurationDocum
   )
 }
 
-/** The changed views, and all that share servers with them. */
+/** The changed views, and all that are compared with them. */
 function* affectedHosts(before: Model, after: Model): Steps<Map<Listener, Set<string>>> {
   const hosts = new Map<Listener, Set<string>>()
-  const add = ({ listener, host }: View): void => void hosts.set(listener, (hosts.get(listener) ?? new Set()).add(host))
-  const servers = new Set<string>()
+  const add = ({ listener, host }: Pick<View, 'listener' | 'host'>): void =>
+    void hosts.set(listener, (hosts.get(listener) ?? new Set()).add(host))
+  const changed = new Set<string>()
+  const routes = new Map<string, readonly string[]>()
   yield* visitChangedViews(before, after, function* ({ view, former }): Steps {
-    for (const server of [...view.servers, ...(former?.servers ?? [])]) servers.add(server)
+    changed.add(viewKey(view))
+    for (const one of [view, former ?? view]) {
+      for (const servers of one.serversByRoute) routes.set(servers.join(), servers)
+      for (const host of namesOfSite(one)) for (const listener of after.homesOf(host)) add({ listener, host })
+    }
     yield add(view)
   })
-  if (servers.size > 0) for (const view of yield* after.viewsReaching(servers, Infinity)) add(view)
+  const isChanged = (view: View): boolean => changed.has(viewKey(view))
+  for (const servers of routes.values().map((list) => new Set(list))) {
+    const first = yield* after.viewsReaching(servers, maxNeighbors)
+    // Of the many names of a common service, only the first are compared with the others.
+    const affectsAll =
+      first.length >= maxNeighbors &&
+      (first.some(isChanged) || (yield* before.viewsReaching(servers, maxNeighbors)).some(isChanged))
+    for (const view of affectsAll ? yield* after.viewsReaching(servers, Infinity) : first) add(view)
+  }
   return hosts
 }
 

@@ -4,7 +4,8 @@ import type { Layer, PolicySettings } from '../../config/sites/policy.ts'
 import { isExtension } from '../../config/stored-copies/extensions.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
-import { isListed, type Prefixes } from './clients.ts'
+import { isListed } from '../effects/address-lists.ts'
+import type { Prefixes } from './clients.ts'
 
 type Field = (typeof siteGuardNames)[number]
 type GuardKind = Field | 'blocked' | 'blockedGeo' | 'certificate' | 'subject' | 'claim' | 'concurrency' | 'condition'

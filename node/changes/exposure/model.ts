@@ -12,7 +12,7 @@ import { perPart } from '../../config/values/per-part.ts'
 import { compileMap } from '../../traffic/proxy/maps/compile.ts'
 import type { Prefixes } from './clients.ts'
 import { examplesOf } from './probes.ts'
-import { defaultRouteOf, View } from './view.ts'
+import { defaultRouteOf, View, viewKey } from './view.ts'
 
 /** The names that a route lists, and examples of its pattern. */
 export const listedNames = perPart((route: Route): readonly string[] => {
@@ -60,6 +60,8 @@ export class Model {
   readonly lists: ReadonlyMap<string, Prefixes>
   readonly providers: ReadonlySet<string>
   readonly #indexes = new Map<Listener, RouteIndex>()
+  /** The first views of the servers that have many. */
+  readonly #crowded = new Map<string, ReadonlyMap<string, View>>()
   #byServer: Map<string, Use[]> | undefined
   #searches = 0;
 
@@ -134,28 +136,44 @@ export class Model {
     return views
   }
 
-  /** The names, and unknown hosts, whose routes lead to one of these servers. */
+  /** The names, and unknown hosts, whose routes lead to one of these servers. @param limit for each server */
   *viewsReaching(servers: ReadonlySet<string>, limit: number): Steps<View[]> {
     const isIndexed = ++this.#searches > searchesBeforeIndex
     const byServer = isIndexed ? (this.#byServer ??= yield* this.#usesOf()) : yield* this.#usesOf(servers)
     const views = new Map<string, View>()
-    for (const server of servers)
-      for (const [listener, route] of byServer.get(server) ?? [])
-        for (const host of this.#hostsOf(listener, route)) {
-          const key = `${listener.name} ${host}`
-          if (views.has(key)) continue
-          const view = this.view(listener, host)
-          if (!view.servers.isDisjointFrom(servers)) views.set(key, view)
-          if (views.size === limit) return [...views.values()]
-          yield
-        }
+    let previous: readonly Use[] = []
+    for (const server of servers) {
+      const uses = byServer.get(server) ?? []
+      // The members of a pool usually have the same routes.
+      if (uses.length === previous.length && uses.every((use, at) => use === previous[at] && !use[1].poolMap)) continue
+      previous = uses
+      const known = this.#crowded.get(server)
+      const found = known?.size === limit ? known : yield* this.#viewsOfServer(server, uses, limit)
+      if (found.size === limit) this.#crowded.set(server, found)
+      for (const [key, view] of found) views.set(key, view)
+    }
     return [...views.values()]
   }
 
-  #hostsOf(listener: Listener, route: Route): readonly string[] {
-    if (route.hosts.length > 0) return listedNames(route)
-    const owners = this.derived.byListener.get(listener.name)?.get(route.name)?.owners ?? []
-    return [unknownHost, ...owners, ...this.namesReaching(listener, route)]
+  *#viewsOfServer(server: string, uses: readonly Use[], limit: number): Steps<Map<string, View>> {
+    const views = new Map<string, View>()
+    for (const [listener, route] of uses)
+      for (const host of this.#hostsOf(listener, route)) {
+        const key = viewKey({ listener, host })
+        if (views.has(key)) continue
+        const view = this.view(listener, host)
+        if (view.servers.has(server)) views.set(key, view)
+        if (views.size === limit) return views
+        yield
+      }
+    return views
+  }
+
+  *#hostsOf(listener: Listener, route: Route): Generator<string> {
+    if (route.hosts.length > 0) return yield* listedNames(route)
+    yield unknownHost
+    yield* this.derived.byListener.get(listener.name)?.get(route.name)?.owners ?? []
+    yield* this.namesReaching(listener, route)
   }
 
   *#usesOf(wanted?: ReadonlySet<string>): Steps<Map<string, Use[]>> {
@@ -164,8 +182,9 @@ export class Model {
     for (const listener of this.listeners)
       for (const route of listener.routes.concat(defaultRouteOf(listener))) {
         if (count++ % routesPerStep === 0) yield
+        const use: Use = [listener, route]
         for (const server of this.servers.ofAllHosts(route))
-          if (wanted?.has(server) !== false) append(uses, server, [listener, route])
+          if (wanted?.has(server) !== false) append(uses, server, use)
       }
     return uses
   }

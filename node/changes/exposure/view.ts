@@ -89,6 +89,8 @@ export const hasGuards = ({ sites = [], listeners }: ConfigurationDocument): boo
   sites.length > 0 ||
   listeners.some((listener) => isGuardedListener(listener) || guardedRoutes(listener.routes).length > 0)
 
+export const viewKey = ({ listener, host }: Pick<View, 'listener' | 'host'>): string => `${listener.name} ${host}`
+
 const noServers: ReadonlySet<string> = new Set()
 const firstHead = new Head()
 
@@ -147,6 +149,15 @@ export class View {
       ...routes.flatMap(({ match }) => (match === undefined ? [] : [match.sources])),
       ...[...(listener.allow ?? []), ...(listener.deny ?? [])].map((name) => model.lists.get(name) ?? []),
     ]
+  }
+
+  get serversByRoute(): (readonly string[])[] {
+    return this.#reached.map((route) => this.#serversOf(route))
+  }
+
+  /** The lists whose clients cannot connect. */
+  get refused(): Prefixes[] {
+    return (this.listener.deny ?? []).map((name) => this.model.lists.get(name) ?? [])
   }
 
   /** @param client from `clientsFor`, which got this view's `prefixes` */

@@ -10,8 +10,8 @@ import { maxProbes, probesFor, type Probe } from './probes.ts'
 import { isServed, type Trace, type View } from './view.ts'
 import type { Route } from '../../config/schema/document.ts'
 
-/** How many other names of the same servers a name is compared with. */
-const maxNeighbors = 64
+/** How many other names of each server a name is compared with. */
+export const maxNeighbors = 64
 const maxRequests = 30_000
 
 interface Samples {
@@ -26,18 +26,21 @@ export function* samplesFor(views: readonly View[], focus?: readonly Route[]): S
     views.flatMap(({ sites }) => sites),
     focus,
   )
-  const all = yield* clientsFor(views.flatMap(({ prefixes }) => prefixes))
+  const refused = views[0]!.refused.filter((list) => views.every((view) => view.refused.includes(list)))
+  const { clients: all, isComplete } = yield* clientsFor(
+    views.flatMap(({ prefixes }) => prefixes),
+    refused,
+  )
   const clients = all.slice(0, maxRequests / probes.length)
   const requests = clients.flatMap((client) => probes.map((probe) => [probe, client] as const))
-  return { requests, isComplete: probes.length < maxProbes && clients.length === all.length }
+  return { requests, isComplete: isComplete && probes.length < maxProbes && clients.length === all.length }
 }
 
-/** Whether two names are one site, whose paths have the same content. */
-function isSameSite(view: View, { host }: View): boolean {
-  if (view.host === unknownHost || view.host.replace(/^www\./, '') === host.replace(/^www\./, '')) return true
-  return view.routes.some(
-    (route) => isUnconditional(route) && route.hosts.length <= 8 && listedNames(route).includes(host),
-  )
+/** A name, and the others whose paths have the same content. */
+export function namesOfSite({ host, routes }: View): string[] {
+  if (host === unknownHost) return []
+  const aliases = routes.filter((route) => isUnconditional(route) && route.hosts.length <= 8).flatMap(listedNames)
+  return [...new Set([host, host.startsWith('www.') ? host.slice(4) : `www.${host}`, ...aliases])]
 }
 
 const isRelevant = (loss: Loss): boolean =>
@@ -71,19 +74,21 @@ export class WaysAround {
     const neighbors = yield* this.#neighborsOf(view)
     // A name keeps its guards on a further listener, even with other servers.
     const isNewHome = view.model !== this.#model && view.isListed && former?.isListed !== true
-    const homes =
-      view.host === unknownHost ? [] : this.#model.homesOf(view.host).map((one) => this.#model.view(one, view.host))
+    const names = namesOfSite(view)
+    const homes = names
+      .flatMap((host) => this.#model.homesOf(host).map((one) => this.#model.view(one, host)))
+      .filter((one) => one.host === view.host || (one.isListed && !one.servers.isDisjointFrom(view.servers)))
     const others = neighbors.filter(
       (one) => !homes.some(({ listener, host }) => one.listener === listener && one.host === host),
     )
     const losses: Loss[] = []
     for (const other of [...homes, ...others]) {
-      if (!other.hasGuards || !isSameSite(view, other)) continue
+      if (!other.hasGuards || !(view.host === unknownHost || names.includes(other.host))) continue
       const needsServers = !(isNewHome && other.isListed && other.host === view.host)
       for (const loss of yield* this.#around(other, view, former, focus))
         if (!needsServers || sharesServers(loss.guarded, loss.open)) losses.push(loss)
     }
-    if (view.host === unknownHost && neighbors.length === maxNeighbors && neighbors.some((one) => one.hasGuards))
+    if (view.host === unknownHost && neighbors.length >= maxNeighbors && neighbors.some((one) => one.hasGuards))
       this.incomplete.add(view)
     return losses.length > 0 ? losses : yield* this.#toRestrictedServers(view, former, neighbors)
   }

@@ -26,7 +26,8 @@ import type { Layer } from '../../config/sites/policy.ts'
 import type { Policy } from '../../traffic/proxy/route/policy.ts'
 import type { SiteMatcher } from '../../traffic/proxy/route/site-matcher.ts'
 import { doubtsOfLayer, limitOfLayer, ownerOfLayer, settingsAt } from './site-layers.ts'
-import { accessOf, isAmong } from './access-lists.ts'
+import { isListed } from '../effects/address-lists.ts'
+import { accessOf } from './access-lists.ts'
 import type { AnyAssessment, Assessment, AssessmentContext, Doubt, Reply, Verdict } from './model/assessment.ts'
 import { limitStages, type Chance, type Limit, type Outcome, type Prediction } from './model/prediction.ts'
 import type { SampledRequest } from './model/request.ts'
@@ -215,7 +216,7 @@ export class Predictor {
     { client }: SampledRequest,
   ): boolean {
     const access = typeof owner === 'string' ? (route?.access ?? this.#listener.access) : owner.settings.access
-    return access !== undefined && access.enabled !== false && isAmong(access[field], client)
+    return access !== undefined && access.enabled !== false && isListed(access[field], client)
   }
 
   #deny(): Reply | undefined {

@@ -35,5 +35,5 @@ export async function logHardEffects(
   log(await inSlices(uncoveredHosts(before, after, changes, validNames)))
   const shifts = await inSlices(trafficShifts(before, after, changes))
   log(await inSlices(downPools(before, after, shifts, pools)))
-  log((await inSlices(exposureHazards(before, after, []))).filter(({ isHard }) => isHard))
+  log((await inSlices(exposureHazards(before, after, [], warn))).filter(({ isHard }) => isHard))
 }
