@@ -76,6 +76,18 @@ const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => 
   return routes.slice(0, routes.findIndex(isCatchAll) + 1 || routes.length).filter(isServing)
 })
 
+type ServerTest = (servers: readonly string[]) => boolean
+
+let latestTest: { readonly wanted: ReadonlySet<string>; readonly test: ServerTest } | undefined
+
+/** The servers of entrances rarely change, so the result for each pool is kept across revisions. */
+function testForAnyOf(wanted: ReadonlySet<string>): ServerTest {
+  if (latestTest?.wanted.symmetricDifference(wanted).size === 0) return latestTest.test
+  const test: ServerTest = perPart((servers: readonly string[]) => servers.some((server) => wanted.has(server)))
+  latestTest = { wanted, test }
+  return test
+}
+
 /** @param document an effective document, which must not be modified later */
 export function* derivedGuardsOf(document: ConfigurationDocument): Steps<DerivedGuards> {
   if (document.sites === undefined || document.sites.length === 0) return nothing
@@ -89,6 +101,8 @@ class Derivation {
   readonly #servers: RouteServers
   readonly #entrances = new Map<Listener, Entrance[]>()
   readonly #byServer = new Map<string, Entrance[]>()
+  readonly #byServers = new Map<readonly string[], readonly Entrance[]>()
+  #hasEntrance: ServerTest = () => false
   /** The listeners whose pool maps list a host. */
   readonly #mapped = new Map<string, Listener[]>()
 
@@ -102,6 +116,7 @@ class Derivation {
     const listeners = this.#document.listeners.filter(isHttp)
     for (const listener of listeners) yield this.#addEntrances(listener)
     if (this.#entrances.size === 0) return nothing
+    this.#hasEntrance = testForAnyOf(new Set(this.#byServer.keys()))
     const unlisted = yield* this.#claimListed(listeners)
     const ambiguous: SitePolicy[] = []
     for (const site of unlisted) {
@@ -135,6 +150,7 @@ class Derivation {
   *#claimListed(listeners: readonly Listener[]): Steps<Set<SitePolicy>> {
     const document = this.#document
     const listed = new Set(siteNames(document))
+    yield
     const withPatterns = listeners.filter(({ routes }) => routes.some(({ match }) => match?.hostRegex !== undefined))
     const routesOf = (name: string): Route[] | null => {
       const homes = routeHostsCovering(name).flatMap((pattern) => [
@@ -181,11 +197,18 @@ class Derivation {
     for (const route of routes) {
       if (!isServing(route) || (route.hosts.length === 0 && this.#servers.hidesHosts(route))) continue
       const isCommon = route.hosts.length === 0 && route.match?.hostRegex === undefined && !isUnconditional(route)
-      for (const server of this.#servers.of(route, name)) {
-        const entrances = this.#byServer.get(server)
-        if (entrances !== undefined) for (const entrance of entrances) entrance[isCommon ? 'users' : 'owners'].add(name)
-      }
+      for (const entrance of this.#entrancesTo(this.#servers.of(route, name)))
+        (isCommon ? entrance.users : entrance.owners).add(name)
     }
+  }
+
+  #entrancesTo(servers: readonly string[]): readonly Entrance[] {
+    const known = this.#byServers.get(servers)
+    if (known !== undefined) return known
+    if (!this.#hasEntrance(servers)) return []
+    const entrances = [...new Set(servers.flatMap((server) => this.#byServer.get(server) ?? []))]
+    this.#byServers.set(servers, entrances)
+    return entrances
   }
 
   #guardOf(entrance: Entrance, siblings: readonly Entrance[]): DerivedGuard | undefined {

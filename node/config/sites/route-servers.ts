@@ -9,10 +9,9 @@ type PoolMap = NonNullable<ConfigurationDocument['maps']>[number]
 const hostVariable = /\$\{?(host\b|tls_server_name|header\.host\b)/i
 const onlyHost = /^\$\{?(host|tls_server_name|header\.host)\}?$/i
 
-export const serversOfPool = perPart(({ name, members }: Pool) => [
-  `pool ${name}`,
-  ...members.map(({ address, port }) => `${address}:${port}`),
-])
+export const serversOfPool = perPart(({ name, members }: Pool) =>
+  Object.freeze([`pool ${name}`, ...members.map(({ address, port }) => `${address}:${port}`)]),
+)
 
 /** The pools of a map by host or wildcard. False: it does not simply list hosts. */
 const poolsByHost = perPart(({ key = '', entries }: PoolMap): ReadonlyMap<string, string> | false => {

@@ -1,11 +1,19 @@
 /** `/site-policies`. */
+import { generateKeyPairSync } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { shopInput } from '../../../config/fixture/sites.ts'
+import { commandLevel } from '../../../state/level.ts'
 import { call, putConfig, test } from '../../testing/api.ts'
 
 const keyed = (path: string, value: object) => ({ path, headers: { setRequest: [{ name: 'X-Api-Key', ...value }] } })
 
 test('a site policy is added, read without its credentials, reordered and removed', async (t) => {
   const { api, node } = t.context
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
+  writeFileSync(join(node.directory, 'ca.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }))
+  const support = ['n1', 'n2', 'w'].map((id) => ({ id, commandLevel, version: '' }))
+  await node.submit({ kind: 'raise-level', actor: { name: 'system', from: '', node: 'n1' }, to: commandLevel, support })
   const [token, viewer] = [await t.context.token('operator'), await t.context.token('viewer')]
   const change = (method: string, path: string, body?: object) =>
     call(api, method, path, { token, body, headers: { 'if-match': `"${node.state().revision}"` } })
@@ -17,7 +25,8 @@ test('a site policy is added, read without its credentials, reordered and remove
       keyed(`/${suffix}`, { secret: 'clear-b' }),
       keyed(`/c-${suffix}`, { value: 'clear-c' }),
     ]
-    t.is((await change('PUT', '/site-policies/shop', { ...site, paths })).status, 200)
+    const { status, body } = await change('PUT', '/site-policies/shop', { ...site, paths })
+    t.is(status, 200, JSON.stringify(body))
   }
   t.notRegex(JSON.stringify(node.state().document), /clear-b/)
   for (const path of ['/site-policies', '/config/revisions', '/config/revisions/3/diff', '/config/revisions/4/diff']) {
