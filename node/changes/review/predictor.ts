@@ -5,6 +5,7 @@ import type { Message } from '../../../messages/message.ts'
 import {
   predictAction,
   predictDenial,
+  predictLayers,
   predictPools,
   siteMatcherOf,
   type PredictedAction,
@@ -147,7 +148,8 @@ export class Predictor {
       index === refusedPath ? 'bad-request' : this.#sites?.match(head, this.#matcher, index, client, earlier)
     if (policy === 'bad-request') return refused(request, { status: 400, cause: reviewMessages.ambiguousPath() })
     const route = this.#listener.routes[index]
-    const layers = (this.#layers = policy?.layers ?? [])
+    const matched = { listener: this.#listener, head, secure: client.secure }
+    const layers = (this.#layers = predictLayers(this.#context.document, matched, policy))
     this.#doubts.push(...layers.flatMap(doubtsOfLayer))
     const early = this.#judge(beforeRateLimits, route, request)
     this.#matcher.scopeOf(head, client, index)
@@ -156,7 +158,7 @@ export class Predictor {
       early ??
       this.#deny() ??
       predictAction<Reply>(
-        { listener: this.#listener, plan, matcher: this.#matcher, head, secure: client.secure, reroutes },
+        { ...matched, plan, matcher: this.#matcher, reroutes },
         {
           afterRedirect: () => this.#judge(afterRedirects, route, request),
           beforeRewrite: () => this.#serveFiles(route) ?? this.#limitBody(route, request),

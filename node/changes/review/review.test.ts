@@ -269,12 +269,22 @@ test('a changed access list is replayed where a site or route names it', async (
 
 test("a site's rate limit is one budget on all listeners, except for its exempt clients", async (t) => {
   const listeners = ['web', 'alt'].map((name, at) => ({ name, address: '127.0.0.1', port: 80 + at, pool: 'a' }))
-  const earlier = recorded(100, 'GET /', { listener: 'alt', atMs: Date.now() - 20_000 })
+  const later = recorded(100, 'GET /')
+  const earlier = later.map((one) => ({ ...one, listener: 'alt', atMs: one.atMs - 10_000 }))
   const findings = async (more = {}) =>
     review(shop({ rateLimit: { requests: 150, per: '1h' }, ...more }, { listeners }), site({}, { listeners }), [
       ...earlier,
-      ...recorded(100, 'GET /'),
+      ...later,
     ])
   t.regex((await findings()).join(), /^(49|50) % would get 429 from the rate limit of site shop\.$/)
   t.notRegex((await findings({ access: { limitExempt: ['192.0.2.1'] } })).join(), /429/)
+})
+
+test('a login callback below a denied path is not predicted to be refused', async (t) => {
+  const authProviders = { oidc: [{ name: 'sso', issuer: 'https://id.test', clientId: 'app' }] }
+  const [draft, active] = [[{ path: '/', deny: true }], []].map((paths) =>
+    shop({ auth: { provider: 'sso' }, paths }, { authProviders }),
+  )
+  const requests = [...recorded(75, 'GET /.haechi/callback'), ...recorded(25, 'GET /')]
+  t.regex((await review(draft, active, requests)).join(), /^25 % would get 403/)
 })

@@ -3,12 +3,16 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import { effectiveDocument } from '../../../config/schema/effective.ts'
 import { derivedGuardsOf } from '../../../config/sites/derived-guards.ts'
-import type { Layer } from '../../../config/sites/policy.ts'
+import { partsOf, type Layer } from '../../../config/sites/policy.ts'
+import { coveringRoutes } from '../../../config/sites/reach.ts'
+import { isEnabled } from '../../../config/values/guards.ts'
 import { siteIndexOf } from '../../../config/sites/site-index.ts'
 import { redirectionOf } from '../filters/redirect.ts'
 import type { Head } from '../http/message/head.ts'
 import { mappedPool } from '../maps/source.ts'
-import type { Matcher } from '../route/matcher.ts'
+import { hostNameIn, type Matcher } from '../route/matcher.ts'
+import { pathEndOf } from '../route/path.ts'
+import type { Policy } from '../route/policy.ts'
 import type { RespondPlan, RoutePlan } from '../route/plan.ts'
 import { predictReroute } from '../route/rerouting.ts'
 import { SiteMatcher } from '../route/site-matcher.ts'
@@ -22,6 +26,30 @@ export function* siteMatcherOf(
   if (document.sites === undefined) return undefined
   const derivedGuards = (yield* derivedGuardsOf(effectiveDocument(document))).byListener.get(name)
   return new SiteMatcher({ name, routes, normalizePath, derivedGuards }, siteIndexOf(document.sites))
+}
+
+/** The layers of a policy. The callback and logout paths of an OIDC login come before `deny` and `maintenance`. */
+export function predictLayers(
+  { authProviders }: ConfigurationDocument,
+  { listener, head, secure }: Pick<MatchedRequest, 'listener' | 'head' | 'secure'>,
+  policy: Policy | undefined,
+): readonly Layer[] {
+  const layers = policy?.layers ?? []
+  if (layers.length === 0 || (listener.redirectToHttps !== undefined && !secure)) return layers
+  const { buffer, targetStart, targetEnd } = head
+  const path = buffer.toString('latin1', targetStart, pathEndOf(buffer, targetStart, targetEnd))
+  const guardsHost = (provider: string): boolean =>
+    [listener, ...coveringRoutes(listener, hostNameIn(head)), ...layers.flatMap(({ site }) => partsOf(site))].some(
+      ({ auth }) => isEnabled(auth) && auth?.provider === provider,
+    )
+  const isLogin = authProviders?.oidc?.some(
+    ({ name, callbackPath, logoutPath }) => (path === callbackPath || path === logoutPath) && guardsHost(name),
+  )
+  if (isLogin !== true) return layers
+  return layers.map(({ settings: { deny: _deny, maintenance: _maintenance, ...settings }, ...layer }) => ({
+    ...layer,
+    settings,
+  }))
 }
 
 /** The path of a site that refuses the request. */

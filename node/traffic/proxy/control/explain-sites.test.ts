@@ -76,3 +76,19 @@ test("a route lifts neither a site's limit nor its WAF mode, and header edits ne
   t.like(view.filters[2].settings, [{ name: 'mode', value: 'block' }])
   t.notRegex(JSON.stringify(view), /private/)
 })
+
+test("a denied path does not cover the callback and logout paths of the site's own login", (t) => {
+  const statuses = (site: object): number[] => {
+    const { document: own } = validateDocument({
+      ...document,
+      authProviders: { oidc: [{ name: 'sso', issuer: 'https://id.test', clientId: 'app' }] },
+      sites: [{ name: 'shop', hosts: ['shop.test'], paths: [{ path: '/', deny: true }], ...site }],
+    })
+    const request = { method: 'GET', host: 'shop.test', headers: [], source: '10.0.0.1' }
+    return ['callback?code=1', 'logout', 'Callback'].map(
+      (name) => explainRoute(own, own.listeners[0], { ...request, target: `/.haechi/${name}` }).status,
+    )
+  }
+  t.deepEqual(statuses({ auth: { provider: 'sso' } }), [0, 0, 403])
+  t.deepEqual(statuses({}), [403, 403, 403])
+})

@@ -3,7 +3,7 @@ import { setImmediate } from 'node:timers/promises'
 import { atOnce } from '../../../base/slices/steps.ts'
 import { readAddress } from '../../../config/values/address.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
-import { predictAction, predictDenial, predictPools, siteMatcherOf } from './dry-run.ts'
+import { predictAction, predictDenial, predictLayers, predictPools, siteMatcherOf } from './dry-run.ts'
 import { describeLayer } from './explain-sites.ts'
 import type { Policy } from '../route/policy.ts'
 import { type RouteExplanation, type RouteQuestion, type RouteRuleKind, routeRuleKinds } from './explanation.ts'
@@ -119,15 +119,16 @@ function* explainHead(
   const policy = index === refusedPath ? 'bad-request' : sites?.match(head, matcher, index, client, earlier)
   if (policy === 'bad-request') return { ...nothing, outcome: 'refused', routes }
   const scope = matcher.scopeOf(head, client, index)
+  const layers = predictLayers(document, { listener, head, secure }, policy)
   const common = {
     ...nothing,
     outcome: index === noRoute ? ('default' as const) : ('route' as const),
     route: index === noRoute ? '' : plans[index]!.name,
     status: 0,
     routes,
-    ...(policy && { sites: policy.layers.map((layer) => describeLayer(document, layer)) }),
+    ...(policy && { sites: layers.map((layer) => describeLayer(document, layer)) }),
   }
-  const denial = policy && predictDenial(policy.layers)
+  const denial = predictDenial(layers)
   if (denial !== undefined) return { ...common, action: 'respond', status: denial.status }
   const plan = plans[index]
   const step = predictAction({ listener, plan, matcher, head, secure, reroutes })
