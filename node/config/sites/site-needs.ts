@@ -13,6 +13,8 @@ export interface SiteNeeds {
   /** The filters that some site uses, among those that affect other routes. */
   readonly filters: readonly (typeof listenerWideFilters)[number][]
   readonly providers: readonly string[]
+  /** Those whose identity headers the listener's members may trust. Left out: all. */
+  readonly trustedProviders?: readonly string[]
   readonly spiffeHeaders: readonly string[]
   /** A pattern of SPIFFE ids, with the CA that its site names. */
   readonly spiffeIds: readonly { readonly pattern: string; readonly authority: string | undefined }[]
@@ -28,7 +30,7 @@ const sitesPerStep = 256
 export const authoritiesOf = (site: SitePolicy): string[] =>
   partsOf(site).flatMap(({ access }) => (isEnabled(access) ? (access?.clientAuthority ?? []) : []))
 
-function needsOf(site: SitePolicy): SiteNeeds {
+export function needsOf(site: SitePolicy): SiteNeeds {
   const parts = partsOf(site)
   const [authority] = authoritiesOf(site)
   return {

@@ -38,7 +38,9 @@ export function authPlanOf(
   if (document.authProviders === undefined) return undefined
   const named = new Set([listener, ...listener.routes].map(({ auth }) => auth?.provider))
   const providers = providersOf(document).filter(({ name }) => named.has(name) || sites?.providers.includes(name))
-  const headers = providers.filter((one) => !isManaged(one)).flatMap(headersOf)
+  const isTrusted = ({ name }: ProviderEntry): boolean =>
+    named.has(name) || (sites?.trustedProviders?.includes(name) ?? true)
+  const headers = providers.filter((one) => isTrusted(one) && !isManaged(one)).flatMap(headersOf)
   const tokenHeaders = providers.flatMap(({ provider }) =>
     'tokenHeader' in provider && provider.tokenHeader !== undefined ? [provider.tokenHeader.toLowerCase()] : [],
   )

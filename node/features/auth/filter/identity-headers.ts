@@ -7,6 +7,7 @@ import { ascii, headerNameMatches } from '../../../traffic/proxy/http/message/by
 import { fieldStride } from '../../../traffic/proxy/http/message/head.ts'
 import { settingsOf } from '../../../traffic/proxy/filters/core/settings.ts'
 import { removeTrailers } from '../../../traffic/proxy/filters/core/trailers.ts'
+import { needsOf } from '../../../config/sites/site-needs.ts'
 import { requirementsOf } from './core/requirements.ts'
 
 export const identityHeaders: FilterFactory = (context) => {
@@ -14,7 +15,9 @@ export const identityHeaders: FilterFactory = (context) => {
   if (auth === undefined) return undefined
   const required = requirementsOf(context)
   const own = auth.providers.flatMap(({ name, headers }) => (required.has(name) ? headers : []))
-  const names = [...new Set([...auth.identityHeaders, ...own])].map(ascii)
+  const named = context.policy?.layers.flatMap(({ site }) => needsOf(site).providers) ?? []
+  const ofSites = auth.providers.flatMap(({ name, headers }) => (named.includes(name) ? headers : []))
+  const names = [...new Set([...auth.identityHeaders, ...own, ...ofSites])].map(ascii)
   const restated = settingsOf(context, 'auth') === undefined ? own.map(ascii) : names
   if (names.length === 0) return undefined
   const isIdentity = (bytes: Buffer, start: number, end: number): boolean => {

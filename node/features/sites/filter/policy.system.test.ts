@@ -73,6 +73,21 @@ test.serial('the handshake asks for the certificate of a site, and no other conn
   t.is(await overHttp2('two.test', 'two.test'), 403)
   t.is(await overHttp2('both.test', 'two.test'), 421)
   t.is(await overHttp2('both.test', 'both.test'), 403)
+
+  // The listener's CA counts only where the site limits it to its trust domain.
+  const tls = { certificates: ['two'], clientAuth: { mode: 'required', authority: 'one' } }
+  for (const [home, status] of Object.entries({ web: 200, other: 403 })) {
+    const listeners = [
+      { name: 'first', address, port, routes: [{ name: 'shop', hosts: ['two.test'], pool: home }] },
+      { name: 'tls', address, port: tlsPort, pool: 'web', protocol: 'https', tls },
+    ]
+    await apply(
+      { spiffe: { allow: ['spiffe://td/a'] } },
+      { listeners, pools: [pool('web', backend.port), pool('other', secondPort)] },
+    )
+    t.is(await overHttp2('two.test', 'two.test', 'spiffe://td/a'), status)
+  }
+  t.is(await overHttp2('both.test', 'both.test', 'spiffe://other/a'), 200)
 })
 
 test.serial('the script of a site runs, and the path that it sets meets its guards', async (t) => {

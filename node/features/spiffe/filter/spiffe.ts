@@ -8,10 +8,11 @@ import { ascii, headerNameMatches } from '../../../traffic/proxy/http/message/by
 import { fieldStride } from '../../../traffic/proxy/http/message/head.ts'
 import type { ConnectionFilter } from '../../../traffic/proxy/runtime/connection-filter.ts'
 import { clientSvidOf, type ClientSvid } from '../../../traffic/proxy/transport/client-svid.ts'
-import { matchesSpiffeId } from '../../../base/x509/spiffe-id.ts'
+import { matchesSpiffeId, trustDomainOf } from '../../../base/x509/spiffe-id.ts'
+import { normalName } from '../plan.ts'
 import { spiffeMessages } from '../messages/en.ts'
 import { redirectTest } from '../../../traffic/proxy/filters/core/layers.ts'
-import { authoritiesOf } from '../../../config/sites/site-needs.ts'
+import { authoritiesOf, needsOf } from '../../../config/sites/site-needs.ts'
 import { hostAuthorities } from '../../../traffic/proxy/tls/client-certificate.ts'
 
 /** It must follow `access`, which refuses a connection that the CA of another host has verified. */
@@ -25,12 +26,16 @@ export const spiffe: FilterFactory = (context) => {
   const isRedirect = layer && redirectTest(context)
   // An exception can lift a site's `access` and keep its `spiffe`. Undefined stands for the listener's CA.
   const authority = layer && authoritiesOf(layer.site)[0]
+  // An unrelated listener also trusts the roots of other trust domains, which must not vouch for the site's ids.
+  const { trustDomains = [], authority: ofListener } = context.listener.plan.tls ?? {}
+  const domain = trustDomains.find(([one]) => one === (authority ?? ofListener))?.[1]
+  const isOwnDomain = allow.every((pattern) => trustDomainOf(pattern) === domain)
   return {
     rules: [rule],
     onRequestHead(exchange, head) {
       const { tls } = exchange.client.connection
       if (tls === undefined && isRedirect?.(exchange) === true) return Verdict.continue
-      const hasOtherAuthority = layer !== undefined && (tls && hostAuthorities.get(tls)) !== authority
+      const hasOtherAuthority = layer !== undefined && (!isOwnDomain || (tls && hostAuthorities.get(tls)) !== authority)
       const svid = hasOtherAuthority ? undefined : clientSvidOf(tls)
       if (svid?.id === undefined || !matchesSpiffeId(allow, svid.id)) {
         exchange.trail.explain(rule, () => refusalOf(svid))
@@ -56,8 +61,9 @@ function refusalOf(svid: ClientSvid | undefined): Message {
  * Removes a client's copies of the id headers on every route of the listener. The verified id is in the overlay of the
  * head, which neither this filter nor a `Connection` header affects.
  */
-export const spiffeHeaders: FilterFactory = ({ listener }) => {
-  const names = listener.plan.spiffeHeaders.map(ascii)
+export const spiffeHeaders: FilterFactory = ({ listener, policy }) => {
+  const ofSites = policy?.layers.flatMap(({ site }) => needsOf(site).spiffeHeaders.map(normalName)) ?? []
+  const names = [...new Set([...listener.plan.spiffeHeaders, ...ofSites])].map(ascii)
   if (names.length === 0) return undefined
   return {
     onRequestHead(_exchange, head) {

@@ -19,6 +19,7 @@ import {
 import { reservedPortsOf } from '../../../config/rules/shared-ports.ts'
 import { listenerAddresses } from '../../../config/values/listener-address.ts'
 import { needsByListener, type SiteNeeds } from '../../../config/sites/site-needs.ts'
+import { identityNarrowing } from '../../../config/sites/identity-needs.ts'
 import { sitePlanOf, type SitePlan } from './site-plan.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { derivedGuardsOf, type ListenerGuards } from '../../../config/sites/derived-guards.ts'
@@ -88,6 +89,7 @@ export class TableCompiler {
 
     yield* this.#compileSites(document)
     const { byListener: guardsByListener } = yield* derivedGuardsOf(document)
+    const narrow = yield* identityNarrowing(document)
     let changesListeners = false
 
     // A listener's plan may depend on any other section: access lists, VIPs, authentication providers and so on.
@@ -98,7 +100,8 @@ export class TableCompiler {
       yield
       const before = this.#listeners.get(listener.name)
       const routes = yield* this.#compileRoutes(listener, before, poolSlots)
-      const siteNeeds = isHttp(listener) ? this.#siteNeedsOf(listener.name) : undefined
+      const needs = isHttp(listener) ? this.#siteNeedsOf(listener.name) : undefined
+      const siteNeeds = needs && narrow(listener, needs)
       const derivedGuards = guardsByListener.get(listener.name)
       if (
         hasSameSections &&
