@@ -80,7 +80,7 @@ test('a WAF on a site or path is switched in place, and keeps its exceptions', a
   const urls = ['shop.test/', 'shop.test/hook']
   const whole = blocked({}, { sites: [shop({ waf, paths })] })
   t.deepEqual(await modes(whole, ...urls), ['block 1', 'off'])
-  t.deepEqual(await modes(blocked({}, { sites: [shop({ paths })] }), ...urls, 'shop.test/admin'), [
+  t.deepEqual(await modes(blocked({}, { sites: [shop({ paths: paths.slice(0, 1) })] }), ...urls, 'shop.test/admin'), [
     'off',
     'off',
     'block 1',
