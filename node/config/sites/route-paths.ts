@@ -1,6 +1,7 @@
 /** Which paths a route matches. Importers write a prefix as a pattern, such as `^/api/`. Pure. */
 import type { Route } from '../schema/document.ts'
 import { canonicalPath } from '../values/path.ts'
+import { perPart } from '../values/per-part.ts'
 import { hasConditions, matchesAllPaths } from './route-hosts.ts'
 
 export const prefixOf = (path: string): string => canonicalPath(path).replace(/\/$/, '')
@@ -18,10 +19,10 @@ export function literalStarts(pattern = ''): string[] {
 export const ignoresCase = ({ match }: Route): boolean =>
   match?.ignoreCase === true || match?.pathRegex?.startsWith('(?i)') === true
 
-export const startsOf = ({ paths, match }: Route): string[] => [
+export const startsOf = perPart(({ paths, match }: Route): readonly string[] => [
   ...paths.map((path) => `${prefixOf(path)}/`),
   ...literalStarts(match?.pathRegex),
-]
+])
 
 function hasPrefixOf(route: Route, path: string): boolean {
   const fold = (text: string): string => (ignoresCase(route) ? text.toLowerCase() : text)
@@ -31,8 +32,9 @@ function hasPrefixOf(route: Route, path: string): boolean {
 /** Whether a route takes every request below the path. */
 export const takesAll = (route: Route, path: string): boolean => !hasConditions(route) && hasPrefixOf(route, path)
 
-export const hasPattern = ({ match }: Route): boolean =>
-  match?.pathRegex !== undefined && literalStarts(match.pathRegex).length === 0
+export const hasPattern = perPart(
+  ({ match }: Route): boolean => match?.pathRegex !== undefined && literalStarts(match.pathRegex).length === 0,
+)
 
 /** Whether a route may match some requests for the path, other than by a longer prefix. */
 export const overlaps = (route: Route, path: string): boolean =>
