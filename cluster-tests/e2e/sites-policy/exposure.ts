@@ -10,13 +10,16 @@ type Row = Exposure['rows'][number]
 
 const guardsByStatus: Readonly<Record<number, readonly string[]>> = {
   401: ['auth'],
-  403: ['access', 'deny', 'auth'],
+  403: ['access', 'blocked', 'deny', 'auth'],
   429: ['rateLimit'],
   503: ['maintenance', 'rateLimit'],
 }
 
 const isStranger = ({ client }: Visit): boolean => !client.hasPassword && client !== partner
 const covers = (path: string, prefix: string): boolean => `${path}/`.startsWith(`${prefix}/`)
+
+/** A refusal can ignore letter case, and its row has the configured spelling. */
+const inLowerCase = (row: Row): Row => ({ ...row, path: row.path.toLowerCase() })
 
 /** The row with the longest path that covers the request's. A star stands for what no other row names. */
 function rowFor(rows: readonly Row[], path: string, isCovered = covers): Row | undefined {
@@ -35,6 +38,8 @@ function agrees(row: Row | undefined, visit: Visit, { pools }: ConfigurationDocu
   if (row.audience === 'restricted' && isStranger(visit)) return false
   if (row.action === 'redirect') return status >= 300 && status < 400
   if (row.action === 'respond') return reached === undefined && status > 0 && status < 400
+  // It serves files, and the test has none.
+  if (row.pools.length === 0) return status === 404 || status === 410
   return pools.some(({ name, members }) => row.pools.includes(name) && members[0]?.port === reached?.server)
 }
 
@@ -53,14 +58,19 @@ export async function checkExposure(stage: Stage): Promise<{ requests: number; d
     for (const visit of await stage.visitors.visit([to], hosts, paths, [office, partner, stranger])) {
       const own = byHost.get(visit.host) ?? byHost.get('') ?? []
       const { path, reached } = visit
-      const isSpelling = /[A-Z%;]|\/\/|\.\./.test(path) && !own.some((row) => concrete(row.path) === path)
-      const row = isSpelling ? rowFor(own, path, isBelow) : rowFor(own, path)
+      const isSpelling = /[A-Z%;]|\/\/|\/\.\.?(\/|$)/.test(path) && !own.some((row) => concrete(row.path) === path)
+      // A row for the client's address comes before the one for all other clients.
+      const personal = rows.filter(
+        (one) => one.listener === name && one.host === own[0]?.host && one.condition === visit.client.address,
+      )
+      const row = rowFor([...personal, ...own], path, isSpelling ? isBelow : covers)
       // The table cannot list every spelling. One that avoids a guard needs a finding.
       const isRight = isSpelling
         ? !(reached && isStranger(visit)) ||
           row?.audience === 'everyone' ||
           findings.some((one) => one.listener === name)
-        : agrees(row, visit, document)
+        : agrees(row, visit, document) ||
+          (visit.status === 403 && rowFor(own.map(inLowerCase), path)?.audience === 'nobody')
       result.requests++
       if (isRight) continue
       const guards = row?.guards.map(({ kind }) => kind).join()

@@ -41,6 +41,7 @@ test('the exposure table of each imported file agrees with real requests', async
     const document = await documentOf(file, stage)
     if (document.listeners.length === 0) continue
     stage.visitors.close()
+    await stage.change('PUT', '/config', { haechi: 1 })
     await stage.change('PUT', '/config', document)
     const { requests, differences } = await checkExposure(stage)
     t.log([`${file}: ${differences.length} of ${requests} requests differ`, ...differences.slice(0, 12)].join('\n'))

@@ -1,7 +1,16 @@
 /** Runs seeded sequences of changes on a node, and compares real requests with the model after each change. */
 import { createHash } from 'node:crypto'
 import type { Effect } from '../../../node/api/contract/types.ts'
-import { concrete, describeVisit, isSameGuard, plainPaths, siteOf, spellings, violationsOf } from './model.ts'
+import {
+  concrete,
+  describeVisit,
+  isSameGuard,
+  isSamePort,
+  plainPaths,
+  siteOf,
+  spellings,
+  violationsOf,
+} from './model.ts'
 import type { Guard, Intent, Site, Violation, Visit } from './model.ts'
 import { Rejection, type Stage } from './stage.ts'
 import { begin, starts, type Pick } from './starts.ts'
@@ -31,6 +40,10 @@ function isLifted(next: Intent, site: Site, guard: Guard): boolean {
 const isAnnounced = ({ kind }: Violation, effects: readonly Effect[]): boolean =>
   effects.some((effect) => effect.kind === 'route-shadowed' || effect.kind.startsWith('guard-') === (kind === 'open'))
 
+/** A new route lacks the body limit and the refusal of TRACE that an import took from nginx. The model has neither. */
+const isAboutNginxDefault = ({ text }: Effect): boolean =>
+  /the body size limit|refusal of route \S+\/trace\b/.test(text)
+
 /** Names a way around a guard, whichever client takes it. */
 const gapOf = (intent: Intent, { site, guard, visit }: Violation): string =>
   [site.name, guard?.kind, guard?.path, siteOf(intent, visit.host)?.name === site.name, visit.path].join()
@@ -40,7 +53,7 @@ export class Judge {
   readonly faults: string[] = []
   readonly falseAlarms: string[] = []
   readonly rejections: string[] = []
-  readonly counts = { sequences: 0, changes: 0, harmless: 0, announced: 0, requests: 0 }
+  readonly counts = { sequences: 0, changes: 0, harmless: 0, announced: 0, nginxDefaults: 0, requests: 0 }
   readonly #stage: Stage
   readonly #seed: string
   readonly #isRelease: boolean
@@ -52,11 +65,11 @@ export class Judge {
   }
 
   get score(): string {
-    const { sequences, changes, harmless, announced, requests } = this.counts
+    const { sequences, changes, harmless, announced, nginxDefaults, requests } = this.counts
     return (
       `HAECHI_SEED=${this.#seed}: ${this.faults.length} of ${sequences} sequences failed; ${requests} requests; ` +
       `${changes} changes, ${this.rejections.length} rejected, ${announced} harmful and announced; ` +
-      `${this.falseAlarms.length} of ${harmless} harmless ones raised a hard effect`
+      `${this.falseAlarms.length} of ${harmless} harmless ones raised a hard effect; ${nginxDefaults} lost only a default of nginx`
     )
   }
 
@@ -92,6 +105,8 @@ export class Judge {
         await stage.rollBack(before.revision)
         continue
       }
+      const effects = stage.effects.filter((effect) => !isAboutNginxDefault(effect))
+      if (effects.length === 0 && stage.effects.length > 0) counts.nginxDefaults++
       const visits = await visitAll(stage, intent)
       counts.requests += visits.length
       const unwanted = violations(intent, visits)
@@ -100,19 +115,23 @@ export class Judge {
         (one) => one.guard !== undefined && isLifted(intent, one.site, one.guard),
       )
       const harm = [...unwanted, ...opened]
-      const silent = harm.find((one) => !isAnnounced(one, stage.effects))
+      const silent = harm.find((one) => !isAnnounced(one, effects))
       if (silent !== undefined) {
         const guard = silent.guard ? ` (${silent.site.name}: ${silent.guard.kind} ${silent.guard.path})` : ''
         const kind = unwanted.includes(silent) ? silent.kind : 'removed silently'
         report(this.faults, `${kind}${guard}: ${describeVisit(silent.visit)}`)
         return intent
       }
+      const isNewPort = ({ to }: Visit): boolean => !before.intent.endpoints.some((one) => isSamePort(one, to))
+      const repeatsGap = visits.some((visit) => isNewPort(visit) && violationsOf(intent, visit).length > 0)
       if (harm.length > 0) counts.announced++
-      else if (!lifts && !step.isRisky) {
+      else if (!lifts && !step.isRisky && !repeatsGap) {
         counts.harmless++
-        if (stage.effects.length > 0) report(this.falseAlarms, `false alarm: ${stage.effects[0]!.text}`)
+        if (effects.length > 0) report(this.falseAlarms, `false alarm: ${effects[0]!.text}`)
       }
-      if (unwanted.length > 0 || step.isTrial) await stage.rollBack(before.revision)
+      // Maintenance can hide announced harm until a later step, so the operator heeds the warning now.
+      const isHeeded = step.isRisky && !lifts && effects.length > 0
+      if (unwanted.length > 0 || step.isTrial || isHeeded) await stage.rollBack(before.revision)
       else history.push({ revision: stage.revision, intent })
     }
     return history.at(-1)!.intent

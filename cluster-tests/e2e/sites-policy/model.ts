@@ -29,6 +29,7 @@ export interface Site {
   guards: Guard[]
   /** `/hooks` needs no password. */
   hasException?: boolean
+  isAdopted?: boolean
 }
 
 export interface Port {
@@ -81,7 +82,7 @@ export const spellings: readonly string[] = [
   '/API/x',
 ]
 
-export const concrete = (host: string): string => host.replace('*', 'any')
+export const concrete = (host: string): string => host.replaceAll('*', 'any')
 export const isSamePort = (a: Port, b: Port): boolean => a.address === b.address && a.port === b.port
 export const isSameGuard = (a: Guard, b: Guard): boolean => a.kind === b.kind && a.path === b.path
 

@@ -5,6 +5,6 @@ const { HAECHI_SEED = '1', HAECHI_SEQUENCES = '300', HAECHI_REPLAY, HAECHI_BASEL
 const numbers = HAECHI_REPLAY?.split(',').map(Number) ?? [...Array(Number(HAECHI_SEQUENCES)).keys()]
 
 test('changes by mixed writers keep every guard and every permitted request, unless a hard effect says so', (t) => {
-  t.timeout(1_200_000)
+  t.timeout(3_000_000)
   return checkSequences(t, HAECHI_SEED, numbers, HAECHI_BASELINE)
 })

@@ -41,7 +41,10 @@ export class Stage {
     const scratch = mkdtempSync(join(tmpdir(), 'haechi-policy-'))
     const stage = new Stage(scratch, release)
     const servers = await Promise.all(Array.from({ length: 16 }, startServer))
+    // The servers record every request, and there are millions.
+    const cleanup = setInterval(() => servers.forEach(({ received }) => received.fill('')), 1000)
     t.teardown(async () => {
+      clearInterval(cleanup)
       stage.visitors.close()
       await stage.#node.kill()
       await Promise.all(servers.map((server) => server.close()))

@@ -171,7 +171,9 @@ const addRoute: Draw = (situation) => {
 const goBack: Draw = ({ stage, intent, history, pick }) => {
   if (history.length < 2) return undefined
   const [back, isFile] = [pick(history.slice(0, -1)), pick([true, false])]
-  const isRisky = back.intent.endpoints.length < intent.endpoints.length
+  // The ways around guards that an adoption closed are open again.
+  const undoesAdoption = intent.sites.some(({ isAdopted }, at) => isAdopted && !back.intent.sites[at]!.isAdopted)
+  const isRisky = undoesAdoption || back.intent.endpoints.length < intent.endpoints.length
   Object.assign(intent, structuredClone(back.intent))
   const file = async () => (await stage.get<ConfigView>(`/config/revisions/${back.revision}`)).document
   return {
@@ -184,6 +186,7 @@ const goBack: Draw = ({ stage, intent, history, pick }) => {
 const adopt: Draw = (situation) => {
   const { stage, site, isRelease } = situation
   if (isRelease || !hasRouteGuards(situation, site)) return undefined
+  site.isAdopted = true
   return { title: 'adopt', run: () => stage.change('POST', `${urlOf(site)}/adopt`) }
 }
 
