@@ -168,6 +168,16 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
     policy(auth, web([shop, { ...blog, pool: 'copy' }], { pool: 'shop' })),
     'guard-bypassed! http://blog.test/',
   ],
+  'a route for all hosts leads another site’s name to a guarded path': [
+    policy({ paths }, web([shop, blog])),
+    policy({ paths }, web([{ ...admin, hosts: [] }, shop, blog])),
+    'guard-bypassed! http://blog.test/admin',
+  ],
+  'a new name leads to the pool of a site in maintenance': [
+    policy({ maintenance: {} }),
+    policy({ maintenance: {} }, web([shop, { ...blog, pool: 'shop' }])),
+    'guard-bypassed! http://blog.test/',
+  ],
   'a rewrite leads to a refused path': [
     web([deny, shop]),
     web([deny, { ...admin, paths: ['/a'], rewrite: { prefix: '/admin' } }, shop]),
@@ -349,4 +359,14 @@ test('the table has a row wherever the guards differ, and lists patterns as not 
     ],
   )
   t.like(notChecked, [{ message: { code: 'exposure.uncheckedPattern' } }, undefined])
+})
+
+test('each refused path of the table has a row for the addresses that may open it', (t) => {
+  const both = { paths: ['/a', '/b'] }
+  const input = web([{ ...admin, ...both, ...from('10.0.0.1') }, { ...deny, ...both }, shop])
+  const { rows } = atOnce(tableOf(atOnce(surveyOf(documentOf(input)))))
+  t.like(
+    rows.filter(({ condition }) => condition === '10.0.0.1'),
+    [{ path: '/a' }, { path: '/b' }],
+  )
 })

@@ -99,16 +99,23 @@ function* addRows(view: View, survey: Survey, { rows, notChecked }: Table): Step
   const { requests, isComplete } = yield* samplesFor([view])
   const plain = new Map<string, string>()
   const conditional = new Set<string>()
+  const shown = new Set<string>()
   for (const [probe, client] of requests) {
     yield
     const trace = view.trace(probe, client)
     const [{ path, spellingOf }, result] = [probe, resultOf(trace)]
     if (probe.match === undefined && client === requests[0]![1]) {
       const expected = plain.get(spellingOf ?? path) ?? inherited(plain, path)
-      if (result !== expected && (spellingOf === undefined || skipsGuards(trace, spellingOf))) rows.push(rowOf(trace))
+      if (result !== expected && (spellingOf === undefined || skipsGuards(trace, spellingOf))) {
+        rows.push(rowOf(trace))
+        shown.add(path)
+      }
       plain.set(path, result)
-    } else if (result !== plain.get(path) && !conditional.has(result)) {
-      conditional.add(result)
+    } else if (result !== plain.get(path)) {
+      // Each row for the public needs its own exceptions for listed addresses.
+      const key = probe.match === undefined && shown.has(path) ? `${result} ${path}` : result
+      if (conditional.has(key)) continue
+      conditional.add(key).add(result)
       rows.push(rowOf(trace))
     }
   }

@@ -46,6 +46,9 @@ export function namesOfSite({ host, routes }: View): string[] {
 const isRelevant = (loss: Loss): boolean =>
   !loss.guard.isDerived && loss.guard.kind !== 'scripts' && !isOtherLimit(loss)
 
+const keepsClientsOut = ({ guard }: Loss): boolean =>
+  restricts(guard) || guard.kind === 'blocked' || guard.kind === 'maintenance'
+
 const reachesServers = (trace: Trace): boolean =>
   trace.action === 'forward' &&
   isServed(trace) &&
@@ -90,7 +93,35 @@ export class WaysAround {
     }
     if (view.host === unknownHost && neighbors.length >= maxNeighbors && neighbors.some((one) => one.hasGuards))
       this.incomplete.add(view)
-    return losses.length > 0 ? losses : yield* this.#toRestrictedServers(view, former, neighbors)
+    if (losses.length > 0) return losses
+    const restricted = yield* this.#toRestrictedServers(view, former, neighbors)
+    return restricted.length > 0 ? restricted : yield* this.#toGuardedPools(view, former, neighbors)
+  }
+
+  /** A change that leads a further name to a pool, without guards that each earlier name of that pool has. */
+  *#toGuardedPools(view: View, former: View | undefined, neighbors: readonly View[]): Steps<Loss[]> {
+    if (view.model === this.#model || view.host === unknownHost) return []
+    const wasOpen = ({ guard, guarded, open }: Loss): boolean => {
+      const old = former?.trace(open.probe, open.client)
+      return old !== undefined && sharesServers(old, open) && lossesOf(guarded, old).some((one) => one.guard === guard)
+    }
+    const losses: Loss[] = []
+    for (const pool of [...view.servers].filter((server) => server.startsWith('pool '))) {
+      const users = neighbors.filter(({ host, servers }) => host !== unknownHost && servers.has(pool))
+      if (users.length >= maxNeighbors || users.some(({ host }) => host === view.host)) continue
+      const isNewWay = (loss: Loss): boolean =>
+        keepsClientsOut(loss) && loss.open.servers.has(pool) && loss.guarded.servers.has(pool) && !wasOpen(loss)
+      let found: Loss[] = []
+      for (const views of Map.groupBy(users, ({ host }) => host).values()) {
+        found = []
+        for (const other of views)
+          if (other.hasGuards && found.length === 0)
+            found = (yield* this.#around(other, view, undefined)).filter(isNewWay)
+        if (found.length === 0) break
+      }
+      losses.push(...found)
+    }
+    return losses
   }
 
   *#neighborsOf({ servers, listener }: View): Steps<View[]> {
