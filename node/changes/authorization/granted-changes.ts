@@ -14,6 +14,10 @@ import { anyHost, hostsOfRoute, type Scope, scopeOf, usageOf } from './grant-sco
 import { pairedRoutes, routeGainingHost, routesWithout, splitHosts } from './split-routes.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
+import { namesOf } from '../../config/sites/route-hosts.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
+import { isEnabled } from '../../config/values/guards.ts'
+import { coversUnknownHosts, guardedEntrances } from './unknown-hosts.ts'
 
 /** What one difference needs: a right on a pool or on all hosts of a route. Without `right`, no grant allows it. */
 type Need = { readonly path: string } & (
@@ -47,7 +51,27 @@ export function ungrantedChange(
     if (site === anyHost) return grantMessages.notASite({ path })
     if (site !== undefined) return grantMessages.notOnSite({ right, site })
   }
-  return undefined
+  const path = unknownHostsChange(before, after)
+  return path === undefined ? undefined : grantMessages.notASite({ path })
+}
+
+/** The first setting by which unknown hosts would gain or lose the guards of a site. */
+function unknownHostsChange(before: ConfigurationDocument, after: ConfigurationDocument): string | undefined {
+  const closing = after.sites?.find(
+    (site) => startsMaintenance(site, before) && coversUnknownHosts(after, hostsUnderSite(site, before)),
+  )
+  if (closing !== undefined) return `sites/${closing.name}/maintenance`
+  if (same(before.listeners, after.listeners)) return undefined
+  return [...guardedEntrances(before).symmetricDifference(guardedEntrances(after))][0]
+}
+
+function startsMaintenance(site: SitePolicy, before: ConfigurationDocument): boolean {
+  const closedPaths = (one: SitePolicy): string[] =>
+    [{ ...one, path: '' }, ...(one.paths ?? [])].flatMap(({ path, maintenance }) =>
+      isEnabled(maintenance) ? path : [],
+    )
+  const old = siteIndexOf(before.sites).byName.get(site.name)
+  return old !== site && !new Set(closedPaths(site)).isSubsetOf(new Set(old && closedPaths(old)))
 }
 
 /** Leaves out the extensions for unknown hosts, if they are exactly those that an edit of the granted sites derives. */
@@ -84,17 +108,23 @@ function documentNeeds(before: ConfigurationDocument, after: ConfigurationDocume
 
 /** An entry with nothing but `maintenance` may also be added and removed. */
 function siteNeeds(before: ConfigurationDocument, after: ConfigurationDocument): Need[] {
-  const needOf = ({ name, hosts }: SitePolicy): Need => ({
-    path: `sites/${name}/maintenance`,
+  const needOf = (site: SitePolicy): Need => ({
+    path: `sites/${site.name}/maintenance`,
     right: 'maintenance',
-    hosts: hosts.flatMap((host) => hostsUnder(host.toLowerCase(), before)),
+    hosts: hostsUnderSite(site, before),
   })
   const split = (sites: readonly SitePolicy[] = [], others: readonly SitePolicy[] = []) => {
     const names = new Set(others.map(({ name }) => name))
     return Object.groupBy(sites, (site) => (!names.has(site.name) && isOnlyMaintenance(site) ? 'single' : 'paired'))
   }
   const [old, next] = [split(before.sites, after.sites), split(after.sites, before.sites)]
+  // The names of an entry share their grants, so a new one must not join sites.
+  const joinsSites = (site: SitePolicy): boolean => {
+    const [first = '', ...others] = namesOf(site)
+    return !new Set(others).isSubsetOf(new Set(aliasesOf(before, first)))
+  }
   return [
+    ...(next.single ?? []).filter(joinsSites).map(({ name }) => ({ path: `sites/${name}/hosts` })),
     ...[...(old.single ?? []), ...(next.single ?? [])].map(needOf),
     ...listNeeds('sites', old.paired ?? [], next.paired ?? [], (path, key, site, changed) => [
       key === 'maintenance' || (key === 'paths' && same(otherPathSettings(site), otherPathSettings(changed)))
@@ -112,10 +142,12 @@ const isOnlyMaintenance = (site: SitePolicy): boolean =>
   same(Object.keys(site).sort(), ['hosts', 'maintenance', 'name'])
 
 /** Unlike a route, a wildcard site also applies to the names below it that have routes or sites of their own. */
-const hostsUnder = (host: string, document: ConfigurationDocument): string[] =>
-  host.startsWith('*')
-    ? [host, ...[...usageOf(document).sites.keys()].filter((name) => routeHostCovers(host, name))]
-    : [host]
+const hostsUnderSite = (site: SitePolicy, document: ConfigurationDocument): string[] =>
+  namesOf(site).flatMap((host) =>
+    host.startsWith('*')
+      ? [host, ...[...usageOf(document).sites.keys()].filter((name) => routeHostCovers(host, name))]
+      : [host],
+  )
 
 function poolNeeds(path: string, key: string, before: Pool, after: Pool): Need[] {
   const pool = before.name

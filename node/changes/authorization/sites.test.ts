@@ -86,3 +86,18 @@ test('a grant on a wildcard does not close the sites below it', (t) => {
   const closes = (host) => may(holder(host), { hosts: [host] }, { hosts: [host], maintenance })
   t.deepEqual([closes('*.test'), closes('*.shop.test')], [false, true])
 })
+
+test('bug: the maintenance right on two sites cannot join them, which would share their other grants', (t) => {
+  const hosts = ['shop.test', 'blog.test']
+  const both = { role: 'viewer', grants: () => [{ rights: ['maintenance'], sites: hosts, pools: [] }] }
+  t.false(may(both, undefined, { hosts, maintenance }))
+  t.true(may(both, undefined, { hosts, maintenance }, routed({ hosts })))
+})
+
+test("bug: a grant cannot remove the route by which unknown hosts get its site's guards", (t) => {
+  const other = { ...webListener, name: 'other', port: 81, pool: 'blog', routes: [] }
+  const withRoutes = (...routes: object[]) => ({ listeners: [{ ...webListener, pool: 'shop', routes }, other] })
+  const removes = (site: object): boolean =>
+    may(holder(), site, site, withRoutes({ ...shopRoute, name: 'shop-test-default' }), withRoutes())
+  t.deepEqual([{}, { access: { allowLists: ['office'] } }].map(removes), [true, false])
+})

@@ -9,6 +9,7 @@ import { isEnabled } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from '../effects/hazard.ts'
 import { keepsExposure, visitChangedViews, type ViewChange } from './changed-views.ts'
+import { isLeftBehind } from './left-servers.ts'
 import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './losses.ts'
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
@@ -157,6 +158,7 @@ class Assessment {
         if (!keepsContent(loss) || isOtherLimit(loss) || (kind === 'maintenance' && !skipsMaintenance(loss))) continue
         if (kind === 'scripts') this.#note('not-assessed', view, exposureMessages.uncheckedScript({ name: key }))
         else if (!isDerived && !isWidened(loss)) this.#add('guard-removed', loss)
+        else if (isLeftBehind(loss)) this.#add('guard-bypassed', loss)
         // Another header value is no news, and saying so would let a viewer test guesses of a masked one.
         else if (
           probe.match === undefined ||
@@ -263,7 +265,7 @@ class Assessment {
       field: site < 0 ? `/listeners/${listeners.indexOf(listener)}${route}` : `/sites/${site}`,
       isHard: kind !== 'access-widened',
       message:
-        kind === 'guard-bypassed'
+        kind === 'guard-bypassed' && exampleOf(guarded) !== exampleOf(open)
           ? exposureMessages.bypassed({ ...all, guarded: exampleOf(guarded) })
           : isWider
             ? exposureMessages.widened(all)

@@ -61,7 +61,8 @@ const guardsText = perPart((site: SitePolicy): string => {
   return JSON.stringify([guards, site.paths?.map(({ path, except }) => [path, except])])
 })
 
-const restricts = perPart((site: SitePolicy): boolean =>
+/** Whether a site has a guard other than maintenance. */
+export const restricts = perPart((site: SitePolicy): boolean =>
   partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance')),
 )
 

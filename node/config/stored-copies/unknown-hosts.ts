@@ -116,7 +116,7 @@ function extendedGuards(
 }
 
 /** Whether the site's last route is the one for `hostRegex: ".*"`, or a copy of it. */
-function isDefaultServer(listener: HttpListener, host: string): boolean {
+export function isDefaultServer(listener: HttpListener, host: string): boolean {
   const [own, last] = [host, unknownHost].map((name) => reachedRoutes(listener, name).at(-1))
   return (
     own !== undefined &&

@@ -1,6 +1,8 @@
 /** The site calls over the API, with guards in `sites`, on routes, and moving from one to the other. */
 import type { ExecutionContext } from 'ava'
 import { call, test } from '../../api/testing/api.ts'
+import { atOnce } from '../../base/slices/steps.ts'
+import { compareGuards } from '../../changes/exposure/compare.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
 import { isExtension } from '../../config/stored-copies/extensions.ts'
@@ -68,6 +70,43 @@ for (const [first, second] of [
     t.deepEqual(await stored(), before)
   })
 }
+
+for (const level of [8, 9])
+  test(`at level ${level}, a path is refused and opened beside the stored copies of a release`, async (t) => {
+    const listeners = [web([{ ...main, access }, placeholder], { pool: 'shop' })]
+    const { send, raise, stored } = await start(t, { listeners }, 8)
+    await send('PATCH', site, { rules: [{ path: '/old', status: 403 }] })
+    const before = await stored()
+    if (level > 8) await raise(level)
+    await send('PATCH', site, { rules: [{ path: '/extra', status: 403 }] })
+    const { opened, closed } = atOnce(compareGuards(before, await stored()))
+    t.deepEqual(opened, [])
+    for (const host of ['shop.test', '127.0.0.1'])
+      t.true(
+        closed.some(({ url }) => url.startsWith(`http://${host}:8080/extra`)),
+        host,
+      )
+    await send('PATCH', `${site}?strict=true`, { removeRules: ['/extra'], bypass: ['shop-test-extra'] })
+    t.deepEqual(await stored(), before)
+  })
+
+test('bug: new servers are a hard effect if the old ones would serve a refused path by IP address', async (t) => {
+  const sites = [
+    {
+      name: 'shop',
+      hosts,
+      paths: [
+        { path: '/admin', deny: true },
+        { path: '/new', deny: true },
+      ],
+    },
+  ]
+  const { send } = await start(t, { sites, listeners: [web([main], { pool: 'shop' })] })
+  const message = /hard-effects.*127\.0\.0\.1:8080\/admin would be served without/
+  for (const rest of [{}, { removeRules: ['/new'], bypass: ['shop-test-new'] }])
+    await t.throwsAsync(send('PATCH', `${site}?strict=true`, { servers: ['192.0.2.7:80'], ...rest }), { message })
+  await send('PATCH', `${site}?strict=true`, { servers: ['192.0.2.1:80', '192.0.2.7:80'] })
+})
 
 test('a rule below a refused path needs a confirmation, and its exception goes with it', async (t) => {
   const sites = [{ name: 'shop', hosts, paths: [{ path: '/api', deny: true }] }]

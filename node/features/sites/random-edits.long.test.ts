@@ -6,6 +6,7 @@ import test, { type ExecutionContext } from 'ava'
 import { createHash } from 'node:crypto'
 import { freePort } from '../../../testing/ports.ts'
 import { atOnce } from '../../base/slices/steps.ts'
+import { exposureHazards } from '../../changes/exposure/effects.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { nameLike } from '../../config/sites/route-hosts.ts'
 import { submissionErrors } from '../../config/submission/submission.ts'
@@ -78,7 +79,9 @@ interface Edit {
   /** Judges one of the site's own replies. */
   isRight(old: Visit, now: Visit, after: readonly Visit[]): boolean
   readonly certificate?: string
-  readonly next?: Partial<Site>
+  next?: Partial<Site>
+  /** The server that the site stops using. */
+  readonly leaves?: string | undefined
   /** Half of the requests go to the canary. The next edit starts without it, so that replies stay repeatable. */
   readonly isHalf?: boolean
 }
@@ -124,7 +127,7 @@ function maintenance(situation: Situation): Edit {
   }
 }
 
-/** A guard in `sites` follows the site to its new servers. It no longer covers one that the site has left. */
+/** A guard in `sites` follows the site to its new servers. It may stop covering the old one only with a hard effect. */
 function guardsAfterLeaving({ level, site: { guards } }: Situation, server: string | undefined): Site['guards'] {
   const left = (guard: Guard): Guard => ({
     ...guard,
@@ -141,7 +144,7 @@ function newServers(situation: Situation): Edit {
   return {
     ...patch({ servers: [`127.0.0.1:${port}`] }),
     isRight: (old, { reply }) => reply === (serverOf(old) === serverOf(root) ? movedTo(old, port) : old.reply),
-    next: { guards: guardsAfterLeaving(situation, serverOf(root)) },
+    leaves: serverOf(root),
   }
 }
 
@@ -213,10 +216,8 @@ function canaryStep(situation: Situation): Edit {
     isRight: (old, { reply }) =>
       (serverOf(old) === serverOf(root) && reply === movedTo(old, percent === 0 ? stable : canary!.port)) ||
       (reply === old.reply && (old.path !== '/' || percent === 50 || serverOf(old) === undefined)),
-    next: {
-      stable: stable === undefined ? serverOf(root) : undefined,
-      guards: guardsAfterLeaving(situation, percent === 100 ? stable : undefined),
-    },
+    next: { stable: stable === undefined ? serverOf(root) : undefined },
+    leaves: percent === 100 ? stable : undefined,
     isHalf: percent === 50,
   }
 }
@@ -337,6 +338,8 @@ async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
         refused.push(`${title}: ${next}`)
         continue
       }
+      if (edit.leaves !== undefined && atOnce(exposureHazards(document, next, [])).some(({ isHard }) => isHard))
+        edit.next = { ...edit.next, guards: guardsAfterLeaving(situation, edit.leaves) }
       await proxy.apply(next)
       const named = sites.flatMap(({ hosts }) => hosts)
       const after = await visitAll([...named, ...(edit.next?.hosts ?? [])])

@@ -53,8 +53,9 @@ function changed(
   document: ConfigurationDocument,
   change: (draft: SiteDraft) => unknown,
   host = shop,
+  atLevel: number = level,
 ): ConfigurationDocument {
-  const draft = SiteDraft.of(document, host, store, level)!
+  const draft = SiteDraft.of(document, host, store, atLevel)!
   change(draft)
   if (draft.out.problems.length === 0) atOnce(checkResult(draft, valid(draft.document)))
   const problems = draft.out.problems.map(({ field, messageCoded }) => `${field} ${messageCoded?.code}`)
@@ -411,6 +412,30 @@ test('a grant closes unknown hosts only on its default server, and cannot alter 
   const guarded = edited(before, refusal)
   t.true(isGranted(shop, guarded, switched(guarded, true)))
   t.false(isGranted(shop, guarded, withoutExtensions(guarded)))
+})
+
+test('bug: with site policies too, a grant closes unknown hosts only on its default server', (t) => {
+  const set = (document: ConfigurationDocument, enabled: boolean, isByGrant: boolean = true) =>
+    changed(document, (draft) => setMaintenance(draft, { enabled }, isByGrant), shop, 9)
+  const pooled = withRoutes([main], { pool: 'shop' })
+  const sites = [{ name: 'shop', hosts: [shop], access, maintenance: { enabled: false, allow: ['10.0.0.1'] } }]
+  const unrouted = withRoutes([], { pool: 'shop' })
+  for (const before of [pooled, valid({ ...pooled, sites }), valid({ ...unrouted, sites })]) {
+    const [byGrant, byOperator] = [set(before, true), set(before, true, false)]
+    t.deepEqual([isGranted(shop, before, byGrant), isGranted(shop, before, byOperator)], [true, false])
+    t.deepEqual([byGrant.sites, extensionsIn(byGrant)], [before.sites, []])
+    t.deepEqual(settingsIn(byGrant).maintenance, settingsIn(byOperator).maintenance)
+    for (const closed of [byGrant, byOperator]) {
+      t.true(isGranted(shop, closed, set(closed, false)))
+      t.deepEqual(settingsIn(set(closed, false)).maintenance, settingsIn(before).maintenance)
+    }
+  }
+  const paths = [{ path: '/', maintenance: {} }]
+  t.false(isGranted(shop, valid({ ...pooled, sites }), valid({ ...pooled, sites: [{ ...sites[0], paths }] })))
+  for (const before of [withRoutes([main]), withRoutes([{ ...main, match: { hostRegex: '.*' } }])]) {
+    t.is(set(before, true).sites?.length, 1)
+    t.true(isGranted(shop, before, set(before, true)))
+  }
 })
 
 /** The console's draft after a filter switch of a site. `draft` defaults to the applied document. */

@@ -2,7 +2,7 @@
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
 import type { SitePath, SitePolicy } from '../../../config/schema/site.ts'
-import { partsOf, siteGuardsOf } from '../../../config/sites/policy.ts'
+import { restricts } from '../../../config/sites/derived-guards.ts'
 import { aliasesOf, listenersOf, reachedRoutes, siteNames } from '../../../config/sites/reach.ts'
 import { listsAny, namesOf } from '../../../config/sites/route-hosts.ts'
 import { isBelow, prefixOf } from '../../../config/sites/route-paths.ts'
@@ -39,9 +39,6 @@ export function wholeEntry(site: Names): SitePolicy | undefined {
 /** Whether the site's policy differs by listener. No further entry can then list its names. */
 export const isDivided = (site: Names): boolean =>
   wholeEntry(site) === undefined && coveringEntries(site).some((entry) => listsAny(entry, site.hosts))
-
-export const restricts = (entry: SitePolicy): boolean =>
-  partsOf(entry).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
 
 /** The other sites below a wildcard of this one. Its entry applies to them too. */
 export function namesBelow({ document, hosts }: Names): string[] {

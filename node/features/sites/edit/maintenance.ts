@@ -1,4 +1,5 @@
 /** Starts and ends the maintenance of a site. Pure. */
+import { coversUnknownHosts } from '../../../changes/authorization/unknown-hosts.ts'
 import { ProblemList } from '../../../config/schema/complete.ts'
 import type { Route } from '../../../config/schema/document.ts'
 import { isInMaintenance, isServing } from '../../../config/schema/maintenance.ts'
@@ -42,9 +43,11 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGr
   const { enabled, allow = [], body = '' } = { ...maintenanceOf(draft), ...wanted }
   const stored = wholeEntry(draft)?.maintenance
   const isOnRoutes = maintainedRoutes(draft).some(({ route, listener }) => route.maintenance ?? listener.maintenance)
-  const inEntry = isEnabled(stored) || (usesEntry(draft) && (enabled || stored !== undefined || !isOnRoutes))
+  const prefersEntry = (): boolean =>
+    enabled ? !(isByGrant && exceedsGrant(draft)) : stored !== undefined || !isOnRoutes
+  const inEntry = isEnabled(stored) || (usesEntry(draft) && prefersEntry())
   // Guards add up, so a setting that stayed on a route would stop the clients that may now pass.
-  if (!inEntry) setOnRoutes(draft, wanted)
+  if (!inEntry) setOnRoutes(draft, stored === undefined ? wanted : { enabled, allow: [...allow], body })
   else if (isOnRoutes) setOnRoutes(draft, { enabled: false, allow: [], body: '' })
   if (!enabled) endInEntries(draft)
   if (inEntry) {
@@ -68,6 +71,14 @@ export function setMaintenance(draft: SiteDraft, wanted: MaintenanceBody, isByGr
     holds: ({ listener, after }) =>
       canClose(after.route) && isInMaintenance(listener, after.route) === (enabled && !inEntry),
   })
+}
+
+/** Whether maintenance in the site's entry would close more than a grant covers. On routes, it closes only the site. */
+function exceedsGrant({ original: { document }, hosts }: SiteDraft): boolean {
+  const trial = { name: '', hosts: [...hosts], maintenance: { allow: [] } }
+  const entry = wholeEntry({ document, hosts })
+  const others = (document.sites ?? []).filter((one) => one !== entry)
+  return coversUnknownHosts({ ...document, sites: [...others, { ...entry, ...trial }] }, hosts)
 }
 
 function endInEntries(draft: SiteDraft): void {

@@ -10,7 +10,8 @@ import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
 import { routesListing, type SiteDraft } from './draft.ts'
-import { coveringEntries, namesBelow, removeFromEntries, restricts } from './entries.ts'
+import { restricts } from '../../../config/sites/derived-guards.ts'
+import { coveringEntries, namesBelow, removeFromEntries } from './entries.ts'
 import { nestedAt, notFound, routedAround } from './split.ts'
 
 /** Whether `successor` admits requests that `route` refuses. Undefined stands for the listener's default pool. */

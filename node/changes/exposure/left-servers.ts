@@ -1,0 +1,26 @@
+/** Finds the restrictions that servers lose because their site has moved to other servers. Pure. */
+import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
+import { namesOf } from '../../config/sites/route-hosts.ts'
+import { RouteServers } from '../../config/sites/route-servers.ts'
+import { siteIndexOf } from '../../config/sites/site-index.ts'
+import { restricts } from './guards.ts'
+import type { Loss } from './losses.ts'
+import { ownerOf } from './texts.ts'
+
+/** The old servers may still run the application, and unknown hosts still reach them. */
+export function isLeftBehind({ guard, guarded, open }: Loss): boolean {
+  const { isSite, name } = ownerOf(guard)
+  if (!isSite || !guard.isDerived || !restricts(guard)) return false
+  const site = siteIndexOf(guarded.view.model.document.sites).byName.get(name)
+  const { document } = open.view.model
+  const hosts = (site ? namesOf(site) : []).filter((host) => siteIndexOf(document.sites).byHost.has(host))
+  const isUsedIn = (one: typeof document): boolean => {
+    const servers = new RouteServers(one)
+    return hosts.some((host) =>
+      listenersOf(one, host)
+        .flatMap((listener) => reachedRoutes(listener, host))
+        .some((route) => servers.of(route, host).some((server) => open.servers.has(server))),
+    )
+  }
+  return isUsedIn(guarded.view.model.document) && !isUsedIn(document)
+}
