@@ -53,7 +53,7 @@ test("an operator cannot open a site's refused path to a Unix socket", (t) => {
 })
 
 test("an operator cannot change the site that a monitor's secrets pass through", (t) => {
-  const monitors = [{ name: 'm', url: 'http://shop.test/', listener: 'web', secrets: [{ name: 'key', value: 'abc' }] }]
+  const monitors = [{ name: 'm', url: 'http://shop.test/', listener: 'web', secrets: [{ name: 'key', secret: 'abc' }] }]
   t.false(may(operator, undefined, { cache: {} }, { monitors }))
   t.true(may(operator, undefined, { hosts: ['blog.test'], cache: {} }, { monitors }))
 })

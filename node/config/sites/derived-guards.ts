@@ -221,7 +221,11 @@ class Derivation {
     // A user of a common service is no owner of the default pool, even if that has the same servers.
     const users = isUnconditional(route) ? [] : [...entrance.users]
     // Closing a common service protects nothing while another name offers it without a guard.
-    const guarding = owners.length === 0 && users.every((name) => sitesOf(name).some(restricts)) ? users : owners
+    // Maintenance closes it only if no other site uses it.
+    const isOfOneSite = (): boolean =>
+      sitesOf(users[0]!).some((site) => users.every((name) => sitesOf(name).includes(site)) && guardsText(site) !== '')
+    const guarding =
+      owners.length === 0 && (users.every((name) => sitesOf(name).some(restricts)) || isOfOneSite()) ? users : owners
     const distinct = Map.groupBy(new Set(guarding.flatMap(sitesOf)), guardsText)
     distinct.delete('')
     if (distinct.size === 0) return undefined

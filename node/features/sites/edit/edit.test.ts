@@ -394,6 +394,16 @@ test('bug: maintenance closes a default server for unknown hosts, and states tha
   t.is(lastResult(main), 'site.resultClosed')
 })
 
+test('bug: maintenance in a policy closes a hostless route for unknown hosts, unless another site uses it', (t) => {
+  const lastResult = (...routes: object[]) => {
+    const draft = SiteDraft.of(withRoutes(routes), shop, store)!
+    setMaintenance(draft, { enabled: true })
+    return atOnce(checkResult(draft, valid(draft.document))).at(-1)!.code
+  }
+  t.is(lastResult(api, main), 'site.resultUnknownHosts')
+  t.is(lastResult(api, main, { ...neighbor, pool: 'shop' }), 'site.resultOtherHosts')
+})
+
 test('a grant closes unknown hosts only on its default server, and cannot alter an extension', (t) => {
   const pooled = withRoutes([main], { pool: 'shop' })
   t.false(isGranted(shop, pooled, switched(pooled, true)))
