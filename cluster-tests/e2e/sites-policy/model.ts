@@ -123,12 +123,10 @@ export function violationsOf(intent: Intent, visit: Visit): Violation[] {
   const isPublished = named !== undefined && endpoint?.sites.includes(named.name) === true
   if (reached !== undefined) {
     const open = sitesFor(intent, named, reached.server).flatMap((site) =>
-      guardsAgainst(intent, site, client, [path, reached.path]).map((guard): Violation => ({
-        kind: 'open',
-        visit,
-        site,
-        guard,
-      })),
+      guardsAgainst(intent, site, client, [path, reached.path])
+        // A guard on a route protects that route's server, and not the name at another site's server.
+        .filter(({ isInitial }) => !isInitial || site.server === reached.server)
+        .map((guard): Violation => ({ kind: 'open', visit, site, guard })),
     )
     const isStale = isPublished && path === '/' && !intent.sites.some(({ server }) => server === reached.server)
     return isStale ? [...open, { kind: 'stale', visit, site: named }] : open
