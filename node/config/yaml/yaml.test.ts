@@ -202,3 +202,8 @@ test('bug: a key that YAML 1.1 reads as a boolean is quoted', (t) => {
   t.regex(text, /\n {6}"on": uri\n/)
   t.deepEqual(parse(text, { version: '1.1' }), checked.document)
 })
+
+test('a lone CR ends a line, so a comment does not swallow the next setting', (t) => {
+  const result = parseYaml('haechi: 1\n# lists\raccessLists:\r  - name: office\r')
+  t.like(result, { document: { accessLists: [{ name: 'office' }] } })
+})

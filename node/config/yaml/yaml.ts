@@ -62,7 +62,9 @@ export function readValue(text: string): ValueReading {
 }
 
 /** Reads a text that is a document or a part of one. Never throws; every problem has a 1-based line and column. */
-export function readYaml(text: string): YamlReading {
+export function readYaml(written: string): YamlReading {
+  // A lone CR is a line break (YAML 1.2, section 5.4), but the parser would take the next line as part of a comment.
+  const text = written.replaceAll(/\r(?!\n)/g, '\n')
   const overLimit = atOnce(limitSteps(text))
   if (overLimit !== undefined) return overLimit
   const lines = new LineCounter()
