@@ -38,6 +38,8 @@ export const exposureMessages = defineMessages('exposure', {
     'Not checked: which servers belong to site {{name}}, so unknown hosts do not get its guards. Set its `listeners`, or list its hosts in a route.',
   uncheckedSize:
     'Not checked: the guards of some requests on listener {{listener}}, which has too many paths, listed addresses or names for the same servers.',
+  uncheckedChange:
+    'Not checked: the remaining guards, because the change affects too many requests. To check them, split the change.',
   uncheckedError: 'Not checked: some guards, because of an internal error. The log of the node has the cause.',
   uncheckedRest: 'Not checked: the remaining names, because the table is full. Ask for one host.',
   andMore: '{{guard}} and {{more}} more',

@@ -113,9 +113,10 @@ async function allEffects(
     ...live.map((one) => withId(one)),
   ]
   // However many effects there are, what was not assessed stays in the list.
-  const gaps = all.filter(({ kind }) => kind === 'not-assessed').slice(0, maxEffects / 4)
+  const isGap = ({ kind, isHard }: Effect): boolean => kind === 'not-assessed' && !isHard
+  const gaps = all.filter(isGap).slice(0, maxEffects / 4)
   return all
-    .filter(({ kind }) => kind !== 'not-assessed')
+    .filter((effect) => !isGap(effect))
     .map((effect) => withAcceptance(effect, { accept, bypass }))
     .toSorted((a, b) => Number(b.isHard) - Number(a.isHard) || Number(!b.isAccepted) - Number(!a.isAccepted))
     .slice(0, maxEffects - gaps.length)

@@ -23,6 +23,11 @@ type Kind = 'guard-removed' | 'guard-bypassed' | 'access-widened'
 /** An edit of an access list is often urgent, and must not wait for thousands of names that repeat one result. */
 const maxNamesPerList = 100
 
+/** Requests through the draft. This covers a change of every site at the large site. */
+const maxTraces = 300_000
+/** The limit once a hard effect is known. */
+const maxTracesOfHardChange = 10_000
+
 /** Runs steps, and continues after their failure. */
 type Attempt = (steps: Steps) => Steps
 
@@ -78,7 +83,10 @@ function* assessAllListeners(
     })),
   })
   const dormant = yield* assess(inverted(active), inverted(draft), reported, attempt)
-  return [...hazards, ...dormant.filter(({ kind }) => kind === 'guard-removed')]
+  return [
+    ...hazards,
+    ...dormant.filter(({ kind, isHard }) => kind === 'guard-removed' || (kind === 'not-assessed' && isHard)),
+  ]
 }
 
 function* assess(
@@ -124,6 +132,7 @@ class Assessment {
   readonly #lostKinds = new Set<string>()
   readonly #namesByLists = new Map<string, number>()
   readonly #notes = new Map<string, Hazard>()
+  #isStopped = false
 
   constructor(before: Model, after: Model, reported: readonly Hazard[]) {
     this.#after = after
@@ -134,7 +143,20 @@ class Assessment {
     )
   }
 
-  *visit({ view, former, isRerouted, focus, onlyLists }: ViewChange): Steps {
+  *visit(change: ViewChange): Steps {
+    if (this.#isStopped) return
+    const { 'guard-removed': removed, 'guard-bypassed': bypassed } = this.#openings
+    const steps = this.#check(change)
+    while (steps.next().done !== true) {
+      const limit = removed.size + bypassed.size > 0 ? maxTracesOfHardChange : maxTraces
+      this.#isStopped = change.view.model.traces > limit
+      // It is hard, so that accepting the effects found so far does not accept the unknown rest.
+      if (this.#isStopped) return this.#note('not-assessed', change.view, exposureMessages.uncheckedChange(), true)
+      yield
+    }
+  }
+
+  *#check({ view, former, isRerouted, focus, onlyLists }: ViewChange): Steps {
     if (onlyLists !== undefined) {
       const key = [view.listener.name, ...onlyLists].join()
       const count = this.#namesByLists.get(key) ?? 0

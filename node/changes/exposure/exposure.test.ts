@@ -295,6 +295,11 @@ test('a new member is hard only if it is a server of a restricted site', (t) => 
   t.is(effects(blogAt(2), blogAt(3)), '')
 })
 
+test('the check of a very large harmful change stops early, and that is hard too', (t) => {
+  const routes = manyPaths.slice(0, 40).map(({ name, paths: own }) => ({ name, paths: own, pool: 'blog' }))
+  t.regex(effects(web([...routes, ...crowd], auth), web([...routes, ...crowd])), /^guard-removed! .*; not-assessed!$/)
+})
+
 test('refusing all unknown hosts is hard once', (t) => {
   const shared = (length: number) => {
     const sites = Array.from({ length }, (_, at) => ({ name: `s${at}`, hosts: [`s${at}.test`], ...limit(at + 1) }))

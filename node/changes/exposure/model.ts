@@ -59,6 +59,7 @@ export class Model {
   readonly servers: RouteServers
   readonly lists: ReadonlyMap<string, Prefixes>
   readonly providers: ReadonlySet<string>
+  traces: number = 0
   readonly #indexes = new Map<Listener, RouteIndex>()
   /** The first views of the servers that have many. */
   readonly #crowded = new Map<string, ReadonlyMap<string, View>>()

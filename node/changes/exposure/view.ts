@@ -36,6 +36,8 @@ interface Indexes {
   readonly lists: ReadonlyMap<string, Prefixes>
   /** The names of the authentication providers. */
   readonly providers: ReadonlySet<string>
+  /** How many requests its views have followed. */
+  traces: number
 }
 
 /** What happens to one request of one client. */
@@ -163,6 +165,7 @@ export class View {
   /** @param client from `clientsFor`, which got this view's `prefixes` */
   trace(probe: Probe, client: Client): Trace {
     const { listener, model } = this
+    model.traces++
     const { plans, matcher, sites } = (this.#matchers ??= this.#compile())
     const context = { address: client.address, lists: model.lists }
     const isPassthrough = this.routes[0]?.passthrough === true

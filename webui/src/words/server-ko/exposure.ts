@@ -39,6 +39,8 @@ export const exposure: Translation<typeof exposureMessages> = {
     '검사하지 않음: 사이트 {{name}}의 서버를 알 수 없어 알 수 없는 호스트에는 보호 설정이 적용되지 않습니다. `listeners`를 지정하거나 라우트에 호스트를 지정하십시오.',
   uncheckedSize:
     '검사하지 않음: 리스너 {{listener}}의 일부 요청에 대한 보호 설정. 같은 서버에 대한 경로, 목록의 주소 또는 이름이 너무 많습니다.',
+  uncheckedChange:
+    '검사하지 않음: 변경이 너무 많은 요청에 영향을 주어 나머지 보호 설정을 확인하지 못했습니다. 확인하려면 변경을 나누십시오.',
   uncheckedError: '검사하지 않음: 내부 오류로 일부 보호 설정을 확인하지 못했습니다. 원인은 노드의 로그에 있습니다.',
   uncheckedRest: '검사하지 않음: 표가 가득 차서 나머지 이름을 생략했습니다. 호스트 하나를 지정하십시오.',
   andMore: '{{guard}} 외 {{more}}개',
