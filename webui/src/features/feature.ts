@@ -3,7 +3,8 @@ import type { ComponentType, ReactNode } from 'react'
 import type { Icon } from '@tabler/icons-react'
 import type { ConfigurationDocument, Listener, Pool, RouteTestView } from '../../../node/api/contract/types.ts'
 import type { Labels, Language } from '../words/words.ts'
-import type { SitePart } from '../draft/model/sites.ts'
+
+type Site = NonNullable<ConfigurationDocument['sites']>[number]
 
 export interface ConsoleFeature {
   /** Its catalogs, in the namespace that is named after the feature. They load with its first page or slot. */
@@ -147,7 +148,7 @@ export interface ListenerPart {
 }
 
 export interface FilterOwner {
-  readonly owner: Listener | Listener['routes'][number] | SitePart
+  readonly owner: Listener | Listener['routes'][number] | Site | NonNullable<Site['paths']>[number]
   readonly pointer: string
   /** Undefined removes the field. */
   readonly onChange: (field: string, value: unknown) => void

@@ -34,6 +34,9 @@ export function SiteExposure({ host, revision }: { readonly host: string; readon
           {data.findings.map((finding) => (
             <WayAround key={finding.id} finding={finding} canAccept={data.canAccept} />
           ))}
+          {data.canAccept && data.findings.some(({ accepted }) => accepted === null) && (
+            <div className="h-site-filter h-dim">{t('howToClose')}</div>
+          )}
           {[...new Set(data.notChecked.map(({ text, textCoded }) => localize(text, textCoded)))].map((text) => (
             <div key={text} className="h-site-filter" data-testid="not-checked">
               <Status kind="warn">{t('notChecked')}</Status>
@@ -68,7 +71,7 @@ function ExposureTable({ rows }: Pick<Exposure, 'rows'>) {
           {guards.length === 0 && t('none')}
           {guards.map(({ setting, text, textCoded }, at) => (
             <div key={at}>
-              {localize(text, textCoded)} <span className="h-dim">{setting.replace('/paths//', ' /')}</span>
+              {localize(text, textCoded)} <GuardSource setting={setting} />
             </div>
           ))}
         </div>
@@ -90,6 +93,15 @@ function ExposureTable({ rows }: Pick<Exposure, 'rows'>) {
       searchText={({ url, listener, route }) => `${url} ${listener}/${route}`}
     />
   )
+}
+
+/** Names the policy, route or listener of a setting such as `sites/shop/paths//admin`. */
+function GuardSource({ setting }: { readonly setting: string }) {
+  const { t } = useTranslation('sites', { keyPrefix: 'policy' })
+  const [section, owner = '', , ...rest] = setting.split('/')
+  const kind = section === 'sites' ? 'site' : rest.length > 0 ? 'route' : 'listener'
+  const name = rest.length === 0 ? owner : owner + (kind === 'site' ? ' ' : '/') + rest.join('/')
+  return <span className="h-dim">· {t(`source.${kind}`, { name })}</span>
 }
 
 function WayAround({
