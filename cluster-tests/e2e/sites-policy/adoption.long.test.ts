@@ -3,7 +3,7 @@ import test from 'ava'
 import { unavailableReason } from '../../release/checkout.ts'
 import { checkExposure } from './exposure.ts'
 import { Judge, visitAll } from './judge.ts'
-import { describeVisit, violationsOf, type Intent, type Visit } from './model.ts'
+import { describeVisit, spellings, violationsOf, type Intent, type Visit } from './model.ts'
 import { Stage } from './stage.ts'
 import { urlOf } from './writers.ts'
 
@@ -13,9 +13,14 @@ const release = 'a74f7e2a'
 const unavailable = unavailableReason(release)
 const releaseTest = unavailable === undefined ? test : test.skip
 
-/** `closed`: the request avoided a guard, and is now refused. */
-function compare(intent: Intent, old: Visit, now: Visit): 'same' | 'closed' | 'changed' {
+/**
+ * `closed`: the request avoided a guard, and is now refused.
+ * `ambiguous`: a permitted client's odd spelling gains or loses the 400 that comes with rules for paths.
+ */
+function compare(intent: Intent, old: Visit, now: Visit): 'same' | 'closed' | 'ambiguous' | 'changed' {
   if (old.reached?.server === now.reached?.server && old.reached?.path === now.reached?.path) return 'same'
+  const isPermitted = [old, now].every((visit) => violationsOf(intent, visit).length === 0)
+  if (isPermitted && spellings.includes(old.path) && [old.status, now.status].includes(400)) return 'ambiguous'
   if (now.reached !== undefined) return 'changed'
   return violationsOf(intent, old).some(({ kind }) => kind === 'open') ? 'closed' : 'changed'
 }
@@ -33,7 +38,7 @@ releaseTest(
     }
     await stage.upgrade()
     const faults: string[] = []
-    const counts = { adopted: 0, same: 0, closed: 0, changed: 0, stillOpen: 0 }
+    const counts = { adopted: 0, same: 0, closed: 0, ambiguous: 0, changed: 0, stillOpen: 0 }
     for (const { number, intent, document, visits } of stored) {
       const check = async (when: string, before: Visit[]): Promise<Visit[]> => {
         const after = await visitAll(stage, intent)

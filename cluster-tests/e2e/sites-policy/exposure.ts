@@ -38,8 +38,8 @@ function agrees(row: Row | undefined, visit: Visit, { pools }: ConfigurationDocu
   if (row.audience === 'restricted' && isStranger(visit)) return false
   if (row.action === 'redirect') return status >= 300 && status < 400
   if (row.action === 'respond') return reached === undefined && status > 0 && status < 400
-  // It serves files, and the test has none.
-  if (row.pools.length === 0) return status === 404 || status === 410
+  // It serves files, and the test has none. A missing one can fall back to a guarded path.
+  if (row.pools.length === 0) return [403, 404, 410].includes(status)
   return pools.some(({ name, members }) => row.pools.includes(name) && members[0]?.port === reached?.server)
 }
 

@@ -4,13 +4,14 @@ import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ConfigurationDocument } from '../../../node/api/contract/types.ts'
 import { convert } from '../../../node/changes/import/import.ts'
+import { Backend } from '../../../node/traffic/proxy/testing/proxy.ts'
 import { freePort } from '../../../testing/ports.ts'
 import { checkExposure } from './exposure.ts'
 import { Stage } from './stage.ts'
 
 const folder = join(import.meta.dirname, '../../import')
 
-async function documentOf(file: string, { servers }: Stage) {
+async function documentOf(file: string, { servers }: Stage, loginPort: number) {
   const text = readFileSync(join(folder, file), 'utf8')
     .replaceAll('FILES', '/srv/no-such-folder')
     .replaceAll('USERS', join(folder, 'nginx-compared.htpasswd'))
@@ -25,20 +26,24 @@ async function documentOf(file: string, { servers }: Stage) {
     name,
     members: [{ name: 'a', address: '127.0.0.1', port: servers[at % servers.length] }],
   }))
+  pools.push({ name: 'refusing-login', members: [{ name: 'a', address: '127.0.0.1', port: loginPort }] })
+  const forward = document.authProviders?.forward?.map((one) => ({ ...one, pool: 'refusing-login' }))
   const listeners = []
   for (const one of document.listeners.filter(({ protocol = 'http' }) => protocol.startsWith('http'))) {
     const tls = one.tls && { certificates: ['all'] }
     listeners.push({ ...one, address: '127.0.0.1', port: await freePort(), tls, proxyProtocol: undefined })
   }
-  return { ...document, pools, listeners }
+  return { ...document, pools, listeners, authProviders: { ...document.authProviders, forward } }
 }
 
 test('the exposure table of each imported file agrees with real requests', async (t) => {
   t.timeout(300_000)
   const stage = await Stage.start(t)
+  const login = await Backend.start((socket) => socket.write('HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\n\r\n'))
+  t.teardown(() => login.close())
   const wrong: string[] = []
   for (const file of globSync('*.{cfg,conf}', { cwd: folder }).sort()) {
-    const document = await documentOf(file, stage)
+    const document = await documentOf(file, stage, login.port)
     if (document.listeners.length === 0) continue
     stage.visitors.close()
     await stage.change('PUT', '/config', { haechi: 1 })

@@ -48,6 +48,15 @@ const isAboutNginxDefault = ({ text }: Effect): boolean =>
 const gapOf = (intent: Intent, { site, guard, visit }: Violation): string =>
   [site.name, guard?.kind, guard?.path, siteOf(intent, visit.host)?.name === site.name, visit.path].join()
 
+/** It breaks no wish, but repeats a gap of the first file on a new port, or opens a server that its site has left. */
+function deservesWarning(before: Intent, next: Intent, visit: Visit): boolean {
+  if (!before.endpoints.some((one) => isSamePort(one, visit.to))) return violationsOf(next, visit).length > 0
+  const left = before.sites.filter(
+    ({ server }, at) => server === visit.reached?.server && server !== next.sites[at]!.server,
+  )
+  return left.length > 0 && violationsOf(before, visit).some(({ site }) => left.includes(site))
+}
+
 export class Judge {
   /** One for each sequence that broke a promise. The sequence ends there. */
   readonly faults: string[] = []
@@ -120,12 +129,12 @@ export class Judge {
         const guard = silent.guard ? ` (${silent.site.name}: ${silent.guard.kind} ${silent.guard.path})` : ''
         const kind = unwanted.includes(silent) ? silent.kind : 'removed silently'
         report(this.faults, `${kind}${guard}: ${describeVisit(silent.visit)}`)
-        return intent
+        if (!step.isTrial) return intent
+        await stage.rollBack(before.revision)
+        break
       }
-      const isNewPort = ({ to }: Visit): boolean => !before.intent.endpoints.some((one) => isSamePort(one, to))
-      const repeatsGap = visits.some((visit) => isNewPort(visit) && violationsOf(intent, visit).length > 0)
       if (harm.length > 0) counts.announced++
-      else if (!lifts && !step.isRisky && !repeatsGap) {
+      else if (!lifts && !step.isRisky && !visits.some((visit) => deservesWarning(before.intent, intent, visit))) {
         counts.harmless++
         if (effects.length > 0) report(this.falseAlarms, `false alarm: ${effects[0]!.text}`)
       }
