@@ -10,7 +10,7 @@ import { isServing } from '../schema/maintenance.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
-import { perPart } from '../values/per-part.ts'
+import { incremental, perPart } from '../values/per-part.ts'
 import { keptRoutes } from './kept-routes.ts'
 import { partsOf, siteGuardsOf } from './policy.ts'
 import { isHttp, listenersOf, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
@@ -79,15 +79,12 @@ const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => 
 
 type ServerTest = (servers: readonly string[]) => boolean
 
-let latestTest: { readonly wanted: ReadonlySet<string>; readonly test: ServerTest } | undefined
-
 /** The servers of entrances rarely change, so the result for each pool is kept across revisions. */
-function testForAnyOf(wanted: ReadonlySet<string>): ServerTest {
-  if (latestTest?.wanted.symmetricDifference(wanted).size === 0) return latestTest.test
-  const test: ServerTest = perPart((servers: readonly string[]) => servers.some((server) => wanted.has(server)))
-  latestTest = { wanted, test }
-  return test
-}
+const testForAnyOf = incremental<ReadonlySet<string>, ServerTest>((wanted, previous) =>
+  previous?.input.symmetricDifference(wanted).size === 0
+    ? previous.result
+    : perPart((servers: readonly string[]) => servers.some((server) => wanted.has(server))),
+)
 
 /** @param document an effective document, which must not be modified later */
 export function* derivedGuardsOf(document: ConfigurationDocument): Steps<DerivedGuards> {

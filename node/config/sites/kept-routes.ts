@@ -1,15 +1,14 @@
 /** Remembers the routes that each name reaches, across revisions that change only the routes of other names. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
 import { commonEnds } from '../values/list-edit.ts'
+import { incremental } from '../values/per-part.ts'
 import { same } from '../values/same.ts'
 import { namesOf } from './route-hosts.ts'
 
-type Routing = Pick<ConfigurationDocument, 'listeners'> & { readonly maps: ConfigurationDocument['maps'] }
+type Routing = Pick<ConfigurationDocument, 'listeners' | 'maps'>
 
 /** Null: no listener lists the name. */
 type RoutesByName = Map<string, readonly Route[] | null>
-
-let latest: (Routing & { readonly routes: RoutesByName }) | undefined
 
 const hasOnlyExactHosts = ({ hosts, match }: Route): boolean =>
   hosts.length > 0 && match?.hostRegex === undefined && !hosts.some((host) => host.startsWith('*.'))
@@ -32,10 +31,9 @@ function changedNames(before: Routing, after: Routing): string[] | undefined {
 }
 
 /** The entries of the latest call that hold for this document too. The caller adds the missing ones. */
-export function keptRoutes({ listeners, maps }: ConfigurationDocument): RoutesByName {
-  const changed = latest && changedNames(latest, { listeners, maps })
-  const routes: RoutesByName = new Map(changed && latest!.routes)
+export const keptRoutes = incremental<Routing, RoutesByName>((document, previous) => {
+  const changed = previous && changedNames(previous.input, document)
+  const routes: RoutesByName = new Map(changed && previous!.result)
   for (const name of changed ?? []) routes.delete(name)
-  latest = { listeners, maps, routes }
   return routes
-}
+})

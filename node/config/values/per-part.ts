@@ -15,6 +15,14 @@ export function perPart<Part extends object, Result extends NonNullable<unknown>
   }
 }
 
+/** Lets `compute` reuse its work for the previous input. The meaning of a result must depend on its input alone. */
+export function incremental<Input, Result>(
+  compute: (input: Input, previous?: { readonly input: Input; readonly result: Result }) => Result,
+): (input: Input) => Result {
+  let previous: Parameters<typeof compute>[1]
+  return (input) => (previous = { input, result: compute(input, previous) }).result
+}
+
 type Entries<Item> = readonly (readonly [index: number, item: Item])[]
 
 /** A shorter list is quick to visit, and must not displace a long one as the base of the next comparison. */
