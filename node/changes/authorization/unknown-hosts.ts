@@ -5,7 +5,7 @@ import { effectiveDocument } from '../../config/schema/effective.ts'
 import { derivedGuardsOf, restricts } from '../../config/sites/derived-guards.ts'
 import { isHttp } from '../../config/sites/reach.ts'
 import { siteIndexOf } from '../../config/sites/site-index.ts'
-import { isExtension } from '../../config/stored-copies/extensions.ts'
+import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { isDefaultServer } from '../../config/stored-copies/unknown-hosts.ts'
 
 /** Whether unknown hosts get the policy of one of these names, on a listener where it is not the default server. */

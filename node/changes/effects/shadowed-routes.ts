@@ -2,7 +2,7 @@
 import { reviewMessages } from '../../../messages/en/review.ts'
 import type { Steps } from '../../base/slices/steps.ts'
 import type { Listener, Route } from '../../config/schema/document.ts'
-import { isExtension } from '../../config/stored-copies/extensions.ts'
+import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { guardsOf, isDenyRoute, isGuard } from '../../config/values/guards.ts'
 import { same } from '../../config/values/same.ts'
 import { maxHazards, type Hazard } from './hazard.ts'

@@ -1,7 +1,7 @@
 /** The guards of listeners, routes and sites in one form, so that they can be compared wherever they are set. Pure. */
 import type { Listener, Route } from '../../config/schema/document.ts'
 import type { Layer, PolicySettings } from '../../config/sites/policy.ts'
-import { isExtension } from '../../config/stored-copies/extensions.ts'
+import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
 import { isListed } from '../effects/address-lists.ts'

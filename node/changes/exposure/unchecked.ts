@@ -5,7 +5,7 @@ import type { Route } from '../../config/schema/document.ts'
 import { partsOf } from '../../config/sites/policy.ts'
 import { matchesAllPaths } from '../../config/sites/route-hosts.ts'
 import { hasPattern } from '../../config/sites/route-paths.ts'
-import { isExtension } from '../../config/stored-copies/extensions.ts'
+import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import type { View } from './view.ts'
 
 /** Whether the route selects or rewrites requests in a way of which only examples are tried. */

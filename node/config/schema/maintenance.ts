@@ -1,7 +1,6 @@
 /** What a document puts into maintenance. Pure. */
-import type { ConfigurationDocument, Listener, Route } from './document.ts'
+import type { Listener, Route } from './document.ts'
 import { isDenyRoute, isEnabled } from '../values/guards.ts'
-import { siteIndexOf } from '../sites/site-index.ts'
 
 export interface MaintenanceScope {
   /** The hosts whose serving routes are all in maintenance, in lower case. */
@@ -18,13 +17,3 @@ export const isInMaintenance = (listener: Listener, route?: Route): boolean =>
 
 /** Whether a route delivers content, as opposed to redirecting or refusing. */
 export const isServing = (route: Route): boolean => route.redirect === undefined && !isDenyRoute(route)
-
-/** Whether an entry of `sites` has a host in maintenance on a listener. */
-export const isSiteInMaintenance = (
-  { sites }: Pick<ConfigurationDocument, 'sites'>,
-  host: string,
-  listener: string,
-): boolean =>
-  siteIndexOf(sites)
-    .covering(host, listener)
-    .some(({ maintenance }) => isEnabled(maintenance))

@@ -1,17 +1,21 @@
 /** The hosts and pools that are in maintenance, by listeners, routes or `sites`. Pure. */
 import type { ConfigurationDocument, Listener, Route } from '../schema/document.ts'
-import {
-  isInMaintenance,
-  isServing,
-  isSiteInMaintenance,
-  type MaintenanceScope,
-  noMaintenance,
-} from '../schema/maintenance.ts'
+import { isInMaintenance, isServing, type MaintenanceScope, noMaintenance } from '../schema/maintenance.ts'
 import { isEnabled } from '../values/guards.ts'
 import { isHttp, listenersOf, reachedRoutes, routesWithDefault } from './reach.ts'
 import { namesOf, poolsOf } from './route-hosts.ts'
 import { overlaps, isBelow, prefixOf } from './route-paths.ts'
 import { siteIndexOf } from './site-index.ts'
+
+/** Whether an entry of `sites` has a host in maintenance on a listener. */
+export const isSiteInMaintenance = (
+  { sites }: Pick<ConfigurationDocument, 'sites'>,
+  host: string,
+  listener: string,
+): boolean =>
+  siteIndexOf(sites)
+    .covering(host, listener)
+    .some(({ maintenance }) => isEnabled(maintenance))
 
 export function maintenanceScopeOf(document: ConfigurationDocument): MaintenanceScope {
   const { listeners, maps = [], sites = [] } = document

@@ -5,7 +5,7 @@ import type { SitePolicy } from '../schema/site.ts'
 import { isWildcard } from '../values/address.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
-import { isExtension } from '../stored-copies/extensions.ts'
+import { isExtension } from '../stored-copies/format/extensions.ts'
 import { contentOf, coveredHosts, isCatchAll, isUnconditional, nameLike, namesOf, poolsOf } from './route-hosts.ts'
 import { holdsOn, siteIndexOf } from './site-index.ts'
 

@@ -9,7 +9,7 @@ import { sameValue } from '../values/compare.ts'
 import { isDenyRoute, isEnabled } from '../values/guards.ts'
 import { perPart } from '../values/per-part.ts'
 import { same } from '../values/same.ts'
-import { extensionOf, isExtension } from './extensions.ts'
+import { extensionOf, isExtension } from './format/extensions.ts'
 import { rankOf, withExtensions, withFreeName } from './unknown-hosts.ts'
 
 const copiesOn = perPart(({ routes }: Listener) => routes.filter(isExtension))

@@ -8,7 +8,7 @@ import { isInMaintenance, isServing } from '../schema/maintenance.ts'
 import { isDenyRoute, isEnabled } from '../values/guards.ts'
 import { same } from '../values/same.ts'
 import { unknownHost } from '../sites/derived-guards.ts'
-import { describeExtension, extensionOf, hostExclusions, isExtension, withoutExtensions } from './extensions.ts'
+import { describeExtension, extensionOf, hostExclusions, isExtension, withoutExtensions } from './format/extensions.ts'
 import {
   aliasesOf,
   conditionsOf,

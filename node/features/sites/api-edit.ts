@@ -13,6 +13,7 @@ import { inSlices } from '../../base/slices/slices.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { ClosedObject } from '../../observe/schema-kit.ts'
+import { SiteMoves } from './adopt/moves.ts'
 import {
   AccessBody,
   CanaryBody,
@@ -69,7 +70,9 @@ export function siteEditRoutes(app: FastifyInstance, options: RouteOptions): voi
     },
     ({ params: { host } }, reply) => {
       const draft = draftOf(reply, context, host)
-      return draft === undefined ? reply : { revision: context.state().revision, ...settingsOf(draft) }
+      if (draft === undefined) return reply
+      const adoptable = draft.canUsePolicy ? new SiteMoves(draft.document, draft.hosts).moves.length : 0
+      return { revision: context.state().revision, ...settingsOf(draft), adoptable }
     },
   )
 

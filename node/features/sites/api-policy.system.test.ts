@@ -5,7 +5,7 @@ import { atOnce } from '../../base/slices/steps.ts'
 import { compareGuards } from '../../changes/exposure/compare.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
-import { isExtension } from '../../config/stored-copies/extensions.ts'
+import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { commandLevel } from '../../state/level.ts'
 
 const hosts = ['shop.test']

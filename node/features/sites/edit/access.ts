@@ -3,9 +3,10 @@ import { ProblemList } from '../../../config/schema/complete.ts'
 import type { SitePolicy } from '../../../config/schema/site.ts'
 import { checkNetwork } from '../../../config/values/cidr.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
+import { without } from '../../../config/values/fields.ts'
 import type { AccessBody, SiteSettings } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
-import { type SiteDraft, without } from './draft.ts'
+import type { SiteDraft } from './draft.ts'
 import {
   changeEntry,
   coveringEntries,

@@ -6,12 +6,13 @@ import { listenersOf, namesOn, siteNames } from '../../../config/sites/reach.ts'
 import { listsOnly, namesOf } from '../../../config/sites/route-hosts.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
 import { certificateCovers } from '../../../config/values/host-patterns.ts'
+import { without } from '../../../config/values/fields.ts'
 import type { EditBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import { checkCertificate, withOrder } from '../publish/certificate.ts'
 import { mayMatch } from '../publish/placement.ts'
 import { selectionOf } from '../served-certificate.ts'
-import { type SiteDraft, without } from './draft.ts'
+import type { SiteDraft } from './draft.ts'
 
 type Tls = NonNullable<Listener['tls']>
 type Acme = NonNullable<ConfigurationDocument['acme']>

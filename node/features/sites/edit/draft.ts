@@ -2,7 +2,7 @@
 import type { Message } from '../../../../messages/message.ts'
 import type { ConfigurationDocument, Listener, Route } from '../../../config/schema/document.ts'
 import { isServing } from '../../../config/schema/maintenance.ts'
-import { withoutExtensions } from '../../../config/stored-copies/extensions.ts'
+import { withoutExtensions } from '../../../config/stored-copies/format/extensions.ts'
 import {
   aliasesOf,
   coveringRoutes,
@@ -36,10 +36,6 @@ export interface Claim {
   readonly text: Message
   covers(seen: Observation): boolean
   holds(seen: Observation): boolean
-}
-
-export function without<Value extends object>(value: Value, ...fields: readonly string[]): Value {
-  return Object.fromEntries(Object.entries(value).filter(([field]) => !fields.includes(field))) as Value
 }
 
 export const routesListing = (

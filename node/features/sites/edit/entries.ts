@@ -10,9 +10,10 @@ import { holdsOn, siteIndexOf } from '../../../config/sites/site-index.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
+import { without } from '../../../config/values/fields.ts'
 import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
-import { type SiteDraft, without } from './draft.ts'
+import type { SiteDraft } from './draft.ts'
 
 type Names = Pick<SiteDraft, 'document' | 'hosts'>
 

@@ -10,10 +10,11 @@ import {
   poolsOf,
 } from '../../../config/sites/route-hosts.ts'
 import { isEnabled, isGuard } from '../../../config/values/guards.ts'
+import { without } from '../../../config/values/fields.ts'
 import { siteMessages } from '../messages/en.ts'
 import { freeName } from '../publish/findings.ts'
 import { placementOf } from '../publish/placement.ts'
-import { type Claim, type SiteDraft, without } from './draft.ts'
+import type { Claim, SiteDraft } from './draft.ts'
 import { addToEntries } from './entries.ts'
 import { isSameOutcome } from './probes.ts'
 import { ownCatchAlls } from './split.ts'

@@ -6,8 +6,9 @@ import { reachedRoutes } from '../../../config/sites/reach.ts'
 import { hasConditions, listsOnly, matchesAllPaths, nameLike } from '../../../config/sites/route-hosts.ts'
 import { isBelow, prefixOf, startsOf, takesAll } from '../../../config/sites/route-paths.ts'
 import { isDenyRoute } from '../../../config/values/guards.ts'
+import { without } from '../../../config/values/fields.ts'
 import { siteMessages } from '../messages/en.ts'
-import { type SiteDraft, without } from './draft.ts'
+import type { SiteDraft } from './draft.ts'
 import {
   changeEntries,
   changeEntry,

@@ -4,6 +4,7 @@ import type { Steps } from '../../../base/slices/steps.ts'
 import { poolsOfRoute } from '../../../config/rules/route.ts'
 import type { ConfigurationDocument, Listener } from '../../../config/schema/document.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
+import { without } from '../../../config/values/fields.ts'
 import { challengeOf, challengeProtocols } from '../../acme/exports.ts'
 import type { RemovalPart, RemovalQuery } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
@@ -16,7 +17,7 @@ import {
   servesOthers,
   setOrderedHosts,
 } from './certificates.ts'
-import { routesListing, type SiteDraft, without } from './draft.ts'
+import { routesListing, type SiteDraft } from './draft.ts'
 import { ownEntries } from './entries.ts'
 import { updateChecks } from './health-checks.ts'
 import type { Origin } from './origin.ts'

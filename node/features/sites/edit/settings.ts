@@ -1,11 +1,11 @@
 /** The settings of a site, in the terms of the requests that change them. Pure. */
 import type { Route } from '../../../config/schema/document.ts'
-import { isInMaintenance, isSiteInMaintenance } from '../../../config/schema/maintenance.ts'
+import { isInMaintenance } from '../../../config/schema/maintenance.ts'
+import { isSiteInMaintenance } from '../../../config/sites/maintenance-scope.ts'
 import type { SitePath } from '../../../config/schema/site.ts'
 import { entryOf, reachedRoutes } from '../../../config/sites/reach.ts'
 import { prefixOf } from '../../../config/sites/route-paths.ts'
 import { isEnabled } from '../../../config/values/guards.ts'
-import { SiteMoves } from '../adopt/moves.ts'
 import type { SiteSettings } from '../api-schemas.ts'
 import { accessOf } from './access.ts'
 import { percentOf } from './canary.ts'
@@ -17,7 +17,7 @@ import { maintainedRoutes, maintenanceOf } from './maintenance.ts'
 import { ruleOf } from './rule-routes.ts'
 import { mainPoolOf, serverText } from './servers.ts'
 
-export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
+export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision' | 'adoptable'> {
   const { document, host, hosts, main, routes } = draft
   const pool = mainPoolOf(draft)
   const maintained = maintainedRoutes(draft)
@@ -35,7 +35,6 @@ export function settingsOf(draft: SiteDraft): Omit<SiteSettings, 'revision'> {
     hosts,
     policy: entryOf(document, host)?.name ?? null,
     canUsePolicy: draft.canUsePolicy,
-    adoptable: draft.canUsePolicy ? new SiteMoves(document, hosts).moves.length : 0,
     access: accessOf(draft),
     sharedWith: [],
     inherited: inheritedOf(draft),

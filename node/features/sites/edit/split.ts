@@ -4,8 +4,9 @@ import { aliasesOf, type HttpListener, namesOn, routesWithDefault } from '../../
 import { copyName, isCatchAll, listsOnly, withoutNames } from '../../../config/sites/route-hosts.ts'
 import { routeHostCovers } from '../../../config/values/host-patterns.ts'
 import { same } from '../../../config/values/same.ts'
+import { without } from '../../../config/values/fields.ts'
 import { siteMessages } from '../messages/en.ts'
-import { type PlacedRoute, routesFor, type SiteDraft, without } from './draft.ts'
+import { type PlacedRoute, routesFor, type SiteDraft } from './draft.ts'
 
 const maxRouteHosts = 256
 

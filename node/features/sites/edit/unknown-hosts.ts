@@ -1,5 +1,5 @@
 /** The last step of every edit: it updates the routes that extend guards to unknown hosts. Pure. */
-import { isExtension } from '../../../config/stored-copies/extensions.ts'
+import { isExtension } from '../../../config/stored-copies/format/extensions.ts'
 import { type EditedSite, withExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'

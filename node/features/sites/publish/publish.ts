@@ -1,6 +1,6 @@
 /** Turns a request to publish a site into the next document. The caller validates and applies it. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
-import { withoutExtensions } from '../../../config/stored-copies/extensions.ts'
+import { withoutExtensions } from '../../../config/stored-copies/format/extensions.ts'
 import { withExtensions } from '../../../config/stored-copies/unknown-hosts.ts'
 import { poolAtLevel, webCheckTiming } from '../../../config/templates/pools.ts'
 import { readAddress } from '../../../config/values/address.ts'

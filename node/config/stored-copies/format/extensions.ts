@@ -1,6 +1,6 @@
-/** How a document stores the routes that extend a site's guard to unknown hosts (`unknown-hosts.ts`). Pure. */
-import type { ConfigurationDocument, Route } from '../schema/document.ts'
-import type { ValueRule } from '../schema/route.ts'
+/** How a document stores the routes that extend a site's guard to unknown hosts (`../unknown-hosts.ts`). Pure. */
+import type { ConfigurationDocument, Route } from '../../schema/document.ts'
+import type { ValueRule } from '../../schema/route.ts'
 
 /** The length of the names in one pattern. The rest of the pattern must fit into the schema's limit too. */
 const maxNamesLength = 400
