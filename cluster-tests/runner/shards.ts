@@ -56,6 +56,7 @@ export const gate: readonly Shard[] = [
       'node/features/cache/service/workers.system.test.ts',
       'node/traffic/proxy/pool/new-clients.system.test.ts',
       'cluster-tests/pairs/pairs.system.test.ts',
+      'cluster-tests/e2e/sites-policy/sequences.test.ts',
     ],
   },
   { name: 'gate-console', files: ['webui/browser/pages.system.test.ts', 'cluster-tests/e2e/setup.test.ts'] },
