@@ -103,9 +103,10 @@ withBrowser('a WAF review applies only the accepted proposal, with the switch to
     await screenshot(page, 'waf-review')
     await page.getByTestId('waf-review-apply').click()
     await page.getByTestId('waf-review').waitFor({ state: 'detached' })
-    const route = fixture.current.document.listeners[0]!.routes[0]!
-    t.is(route.waf?.mode, 'block')
-    t.deepEqual(route.wafExclusions, [{ freeText: 'arg:content', pathPattern: '/posts/*' }])
+    const { sites, listeners } = fixture.current.document
+    t.like(sites, [{ hosts: ['api.example.com'], waf: { mode: 'block', ruleSet: 'api-rules' } }])
+    t.is(listeners[0]!.routes[0]!.wafExclusions, undefined)
+    t.deepEqual(sites![0]!.waf!.exclusions, [{ freeText: 'arg:content', pathPattern: '/posts/*' }])
     t.deepEqual(errors, [])
   })
 })
