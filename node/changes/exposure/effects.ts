@@ -51,7 +51,8 @@ export function* exposureHazards(
         kind: 'not-assessed',
         object: '',
         field: '',
-        isHard: false,
+        // A strict change must not pass unchecked. It can accept this effect.
+        isHard: true,
         message: exposureMessages.uncheckedError(),
       }
       return undefined
@@ -132,6 +133,8 @@ class Assessment {
   readonly #lostKinds = new Set<string>()
   readonly #namesByLists = new Map<string, number>()
   readonly #notes = new Map<string, Hazard>()
+  /** The behavior keys of names that have no hard loss, so that their aliases need no comparison. */
+  readonly #harmless = new Set<string>()
   #isStopped = false
 
   constructor(before: Model, after: Model, reported: readonly Hazard[]) {
@@ -171,13 +174,17 @@ class Assessment {
   }
 
   *#compare(former: View, view: View, focus: ViewChange['focus']): Steps {
+    const behavior = former.behaviorKey + view.behaviorKey
+    if (this.#harmless.has(behavior)) return
     const { requests, isComplete } = yield* samplesFor([former, view], focus)
+    let isHarmless = true
     if (!isComplete) this.#noteLimit(view)
     let losesDerived = false
     for (const [probe, client] of requests) {
       for (const loss of lossesOf(former.trace(probe, client), view.trace(probe, client))) {
         const { kind, key = '', isDerived } = loss.guard
         if (!keepsContent(loss) || isOtherLimit(loss) || (kind === 'maintenance' && !skipsMaintenance(loss))) continue
+        if (isDerived || !isWidened(loss)) isHarmless = false
         if (kind === 'scripts') this.#note('not-assessed', view, exposureMessages.uncheckedScript({ name: key }))
         else if (!isDerived && !isWidened(loss)) this.#add('guard-removed', loss)
         else if (isLeftBehind(loss)) this.#add('guard-bypassed', loss)
@@ -191,6 +198,7 @@ class Assessment {
       }
       yield
     }
+    if (isHarmless) this.#harmless.add(behavior)
     if (losesDerived) yield* this.#checkOwners(former, view)
     for (const [one, other] of [
       [former, view],

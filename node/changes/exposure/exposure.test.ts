@@ -255,7 +255,7 @@ test('a long list is not checked only where it can combine with another list', (
   t.deepEqual(gapsOf(route(office, { deny: ['list'] })), [])
 })
 
-test('an exception for one name is logged and not hard, and the other names are checked', (t) => {
+test('an exception for one name is logged and hard, and the other names are checked', (t) => {
   const [active, draft] = [documentOf(web([blog, shop], auth)), documentOf(web([blog, shop]))]
   const trace = mock.method(View.prototype, 'trace').mock
   trace.mockImplementationOnce(() => {
@@ -264,8 +264,22 @@ test('an exception for one name is logged and not hard, and the other names are 
   const log: string[] = []
   const hazards = atOnce(exposureHazards(active, draft, [], (text) => log.push(text)))
   trace.restore()
-  t.like(hazards, [{ kind: 'guard-removed' }, { kind: 'not-assessed', isHard: false }, undefined])
+  t.like(hazards, [{ kind: 'guard-removed' }, { kind: 'not-assessed', isHard: true }, undefined])
   t.regex(log.join(), /broken/)
+})
+
+test('aliases add no work to a harmless change, and one that leaves its site is still reported', (t) => {
+  const hosts = Array.from({ length: 256 }, (_, at) => `h${at}.test`)
+  const tracesOfRename = (names: string[]): number => {
+    const trace = mock.method(View.prototype, 'trace').mock
+    const [settings, base] = [{ hosts: names, ...office }, route({ hosts: names })]
+    t.is(effects(policy(settings, base), policy({ ...settings, name: 'store' }, base)), '')
+    trace.restore()
+    return trace.callCount()
+  }
+  t.is(tracesOfRename(hosts), tracesOfRename(hosts.slice(0, 1)))
+  const guarding = (names: string[]) => policy({ hosts: names, ...office }, route({ hosts }))
+  t.is(effects(guarding(hosts), guarding(hosts.slice(0, -1))), 'guard-removed! http://h255.test/')
 })
 
 const crowd = Array.from({ length: 110 }, (_, at) => ({ name: `c${at}`, hosts: [`c${at}.test`], pool: 'blog' }))

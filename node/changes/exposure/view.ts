@@ -143,6 +143,20 @@ export class View {
     )
   }
 
+  /** Equal for the names of one document whose requests all get the same results, such as aliases. */
+  get behaviorKey(): string {
+    const { listener, routes, host, model } = this
+    const mayReadHost = routes.some(
+      ({ match, rewrite, poolMap }) => (match?.values ?? rewrite ?? poolMap ?? match?.headers[0]) !== undefined,
+    )
+    if (mayReadHost || host === unknownHost) return viewKey(this)
+    const isOwner = [...(model.derived.byListener.get(listener.name)?.values() ?? [])].map(({ owners }) =>
+      routeHostsCovering(host).some((name) => owners.has(name)),
+    )
+    const names = [routes, model.sites.covering(host, listener.name)].map((list) => list.map(({ name }) => name))
+    return JSON.stringify([listener.name, this.isListed, isOwner, names])
+  }
+
   /** The address lists that can decide about a request. */
   get prefixes(): Prefixes[] {
     const { listener, routes, sites, model } = this
