@@ -95,7 +95,7 @@ withBrowser('Ctrl+K opens a filter, a tool, the manual, a site and a pasted refe
 })
 
 withBrowser('the section of every Ctrl+K topic exists', async (t) => {
-  const owners = { pool: 'shop', listener: 'web', http: 'web', https: 'web', tcp: 'orders-db' }
+  const owners = { pool: 'shop', listener: 'web', http: 'web', https: 'web', tcp: 'orders-db', site: 'api.example.com' }
   const targets = topics().map(({ href }) => href.replace(/:(\w+)/, (_, kind) => owners[kind]).split('#'))
   await opened({}, async ({ page, errors }) => {
     for (const [path, own] of Map.groupBy(targets, ([first]) => first!)) {
