@@ -85,7 +85,7 @@ function* affectedHosts(before: Model, after: Model): Steps<Map<Listener, Set<st
     yield add(view)
   })
   const isChanged = (view: View): boolean => changed.has(viewKey(view))
-  for (const servers of routes.values().map((list) => new Set(list))) {
+  for (const servers of [...routes.values()].map((list) => new Set(list))) {
     const first = yield* after.viewsReaching(servers, maxNeighbors)
     // Of the many names of a common service, only the first are compared with the others.
     const affectsAll =

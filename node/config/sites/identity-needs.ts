@@ -92,7 +92,7 @@ function* relatedListeners(
     if (count++ % itemsPerStep === 0) yield
   }
   for (const listener of listeners) {
-    if (related.values().every((homes) => homes.has(listener))) continue
+    if ([...related.values()].every((homes) => homes.has(listener))) continue
     for (const route of routesWithDefault(listener)) {
       for (const server of servers.ofAllHosts(route))
         for (const homes of byServer.get(server) ?? []) homes.add(listener)
