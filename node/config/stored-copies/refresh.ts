@@ -9,7 +9,7 @@ import { sameValue } from '../values/compare.ts'
 import { isDenyRoute, isEnabled } from '../values/guards.ts'
 import { perPart } from '../values/per-part.ts'
 import { same } from '../values/same.ts'
-import { extensionOf, isExtension } from './format/extensions.ts'
+import { excludedHosts, extensionOf, hostExclusions, isExtension } from './format/extensions.ts'
 import { rankOf, withExtensions, withFreeName } from './unknown-hosts.ts'
 
 const copiesOn = perPart(({ routes }: Listener) => routes.filter(isExtension))
@@ -43,7 +43,10 @@ export function withRefreshedCopies(active: ConfigurationDocument, next: Configu
     const copies = [...written!].flatMap(([host, own]) => {
       const fresh = derived!.get(host) ?? []
       if (sameValue(own, stored!.get(host)) && sameValue(fresh, derivedBefore!.get(host) ?? [])) return own
-      return [...fresh, ...own.filter((copy) => !isReplaced(next, listener, copy, fresh))]
+      return [
+        ...fresh.map((copy) => withoutNewExemptions(copy, own)),
+        ...own.filter((copy) => !isReplaced(next, listener, copy, fresh)),
+      ]
     })
     const isAllOf = (bySite: Map<string, Copies>): boolean =>
       new Set([...bySite.values()].flat()).symmetricDifference(new Set(copies)).size === 0
@@ -52,6 +55,17 @@ export function withRefreshedCopies(active: ConfigurationDocument, next: Configu
   })
   const checked = checkDocument({ ...next, listeners }, next)
   return checked.ok ? checked.document : next
+}
+
+/** A name that the written copies guard stays guarded, even if a route lists it by now. */
+function withoutNewExemptions(fresh: Copies[number], written: Copies): Copies[number] {
+  const exemptedBy = ({ route }: Copies[number]): string[] => route.match?.headers.flatMap(excludedHosts) ?? []
+  const former = written.filter(({ target }) => target === fresh.target).map(exemptedBy)
+  const kept = exemptedBy(fresh).filter((host) => former.every((hosts) => hosts.includes(host)))
+  if (kept.length === exemptedBy(fresh).length) return fresh
+  const match = fresh.route.match!
+  const headers = [...match.headers.filter((rule) => excludedHosts(rule).length === 0), ...hostExclusions(kept)]
+  return { ...fresh, route: { ...fresh.route, match: { ...match, headers } } }
 }
 
 /**

@@ -37,3 +37,9 @@ export function hostExclusions(hosts: readonly string[]): ValueRule[] {
   }
   return groups.map((names) => ({ name: 'Host', regex: `(?i)^(?:${names})\\.?(?::\\d*)?$`, not: true }))
 }
+
+/** The hosts of a condition that `hostExclusions` has made. Empty: it is another condition. */
+export function excludedHosts({ name, regex = '', not }: ValueRule): string[] {
+  const names = name === 'Host' && not ? /^\(\?i\)\^\(\?:(.*)\)\\\.\?\(\?::\\d\*\)\?\$$/.exec(regex)?.[1] : undefined
+  return names?.split('|').map((pattern) => pattern.replace(/^\.\+/, '*').replaceAll('\\', '')) ?? []
+}
