@@ -56,6 +56,16 @@ test('a guarded path matches in every letter case and spelling, whatever the lis
   }
 })
 
+test('a guarded path matches whatever its first character is', (t) => {
+  const requests = { '/': '/a', '/.git': '/.GIT', '/Zone': '/zone', '/%61': '/A', '/~a': '/~a', '/_a': '/_A' }
+  for (const [path, request] of Object.entries(requests))
+    t.is(
+      policies([{ ...shop, paths: [{ path, access }] }], [{ routes: [shopRoute] }])('shop.test', request),
+      'access',
+      path,
+    )
+})
+
 test('an exception holds only for its exact spelling, and only in its own site', (t) => {
   const own = { ...shop, access, paths: [{ path: '/hooks', except: ['access'] }] }
   const listener = { routes: [shopRoute], normalizePath: 'forward' }

@@ -56,8 +56,19 @@ class PreparedPath {
 interface PreparedSite extends SiteMatch {
   /** The shortest first. */
   readonly paths: readonly PreparedPath[]
+  /** The `initialBit` of each path. With thousands of sites, reading their paths costs more than comparing them. */
+  readonly initials: number
   /** The policy where it is the first site, kept here to save a lookup. */
   first: Policy | undefined
+}
+
+/** A bit for the byte after the first slash. It is the same in both letter cases. */
+const initialBit = (byte: number): number => 1 << (byte & 31)
+const everyInitial = -1
+
+function initialsOf({ source, start, end, isPlain }: RequestPath): number {
+  const byte = start + 1 < end ? source[start + 1]! : 0
+  return isPlain && byte < 0x80 ? initialBit(byte) : everyInitial
 }
 
 const preparedPaths = new WeakMap<SitePolicy, readonly PreparedPath[]>()
@@ -70,7 +81,10 @@ function prepare(site: SitePolicy, isDerived: boolean): PreparedSite {
       sorted.map((path) => new PreparedPath(path)),
     )
   }
-  return { site, isDerived, paths: preparedPaths.get(site)!, first: undefined }
+  let initials = 0
+  for (const { path } of site.paths ?? [])
+    initials |= /^\/[\w.]/.test(path) ? initialBit(path.charCodeAt(1)) : everyInitial
+  return { site, isDerived, initials, paths: preparedPaths.get(site)!, first: undefined }
 }
 
 /** The host itself, or the most specific wildcard that covers it, if `names` has one. */
@@ -147,9 +161,10 @@ export class SiteMatcher {
       const site = i < derived.length ? derived[i]! : own[i - derived.length]!
       if (site.isDerived && includesSite(own, site)) continue
       policy = i === 0 ? (site.first ??= policy.with(site)) : policy.with(site)
-      if (site.paths.length === 0) continue
+      if (site.initials === 0) continue
       if (this.#readingCount === 0 && !this.#read(target, start, (end = pathEndOf(target, start, end))))
         return 'bad-request'
+      if ((site.initials & initialsOf(this.#readings[0]!)) === 0) continue
       for (const path of site.paths) {
         if (!this.#matches(path.rules)) continue
         const normal = this.#readings[0]!
