@@ -2,17 +2,13 @@
 import { errorPagesOf } from '../http/error-pages.ts'
 import { Verdict, type FilterFactory } from '../http/filter.ts'
 import { localReply } from '../http/message/errors.ts'
-import { reasonPhrase } from '../http/message/reason-phrases.ts'
 import { fieldRule } from './core/rule.ts'
 
 export const deny: FilterFactory = (context) => {
   const { layer } = context
   if (layer === undefined) return undefined
   const { status = 403 } = layer.settings
-  const { contentType, body } = errorPagesOf(context).customPage(status) ?? {
-    contentType: 'text/plain',
-    body: `${status} ${reasonPhrase(status)}\n`,
-  }
+  const { contentType, body } = errorPagesOf(context).customPage(status) ?? { contentType: '', body: '' }
   const reply = localReply(status, contentType, body, 'Cache-Control: no-store\r\n')
   const rule = fieldRule(context, layer, 'deny', `status: ${status}`)
   return {
