@@ -179,10 +179,12 @@ export class Model {
 
   *#usesOf(wanted?: ReadonlySet<string>): Steps<Map<string, Use[]>> {
     const uses = new Map<string, Use[]>()
+    const isCandidate = wanted && this.servers.mayLeadTo(wanted)
     let count = 0
     for (const listener of this.listeners)
       for (const route of listener.routes.concat(defaultRouteOf(listener))) {
         if (count++ % routesPerStep === 0) yield
+        if (isCandidate?.(route) === false) continue
         const use: Use = [listener, route]
         for (const server of this.servers.ofAllHosts(route))
           if (wanted?.has(server) !== false) append(uses, server, use)

@@ -26,18 +26,30 @@ const poolsByName = perPart((pools: readonly Pool[]) => {
   return byName
 })
 
+const poolsByServer = perPart((pools: readonly Pool[]) => {
+  const byServer = new Map<string, string[]>()
+  for (const pool of pools)
+    for (const server of serversOfPool(pool))
+      if (byServer.get(server)?.push(pool.name) === undefined) byServer.set(server, [pool.name])
+  return byServer
+})
+
+const hasOnePool = (route: Route): boolean => route.pool !== undefined && (route.poolMap ?? route.static) === undefined
+
 export class RouteServers {
+  readonly #poolList: readonly Pool[]
   readonly #pools: ReadonlyMap<string, Pool>
   readonly #maps: ReadonlyMap<string | undefined, PoolMap>
 
   constructor({ pools, maps = [] }: Pick<ConfigurationDocument, 'pools' | 'maps'>) {
+    this.#poolList = pools
     this.#pools = poolsByName(pools)
     this.#maps = new Map(maps.map((map) => [map.name, map]))
   }
 
   /** Keys for what a route serves to a host. Routes that share a key lead to the same content. */
   of(route: Route, host: string): readonly string[] {
-    if (route.pool !== undefined && (route.poolMap ?? route.static) === undefined) return this.#ofPool(route.pool)
+    if (hasOnePool(route)) return this.#ofPool(route.pool!)
     const files = route.static?.directory ?? route.static?.archive
     const servers = this.#poolsOf(route, host).flatMap((name) => this.#ofPool(name))
     return files === undefined ? servers : [...servers, `files ${files}`]
@@ -47,6 +59,13 @@ export class RouteServers {
   ofAllHosts(route: Route): readonly string[] {
     if (route.poolMap === undefined) return this.of(route, '')
     return [...new Set(['', ...this.mappedHosts(route)].flatMap((host) => this.of(route, host)))]
+  }
+
+  /** A quick test that passes every route to one of these servers, and few others. */
+  mayLeadTo(servers: ReadonlySet<string>): (route: Route) => boolean {
+    const byServer = poolsByServer(this.#poolList)
+    const pools = new Set([...servers].flatMap((server) => byServer.get(server) ?? []))
+    return (route) => !hasOnePool(route) || pools.has(route.pool!)
   }
 
   #ofPool(name: string): readonly string[] {
