@@ -1,4 +1,4 @@
-/** A site's guards hold on both listeners, by name and by IP address. */
+/** A site's guards hold on all listeners, by name and by IP address. */
 import test from 'ava'
 import { startExample, type ExampleRequest } from './example.ts'
 
@@ -15,7 +15,12 @@ test('sites: access lists, a refused path, an exception and a header, on every w
     [{ path: '/', ...upload }, 413],
     [{ path: '/upload', ...upload }, 200],
   ]
-  for (const way of [{ listener: 'front', headers }, { listener: 'second', headers }, { listener: 'second' }])
+  for (const way of [
+    { listener: 'front', headers },
+    { listener: 'second', headers },
+    { listener: 'second' },
+    { listener: 'old' },
+  ])
     for (const [options, status] of cases)
       t.is((await request({ ...way, ...options })).status, status, `${JSON.stringify(way)} ${options.path}`)
   t.is((await request({ headers })).headers['x-frame-options'], 'DENY')

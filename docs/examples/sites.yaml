@@ -12,6 +12,10 @@ pools:
     healthCheck: { type: none }
     members:
       - { name: web, address: 127.12.98.11, port: 9001 }
+  - name: old-shop
+    healthCheck: { type: none }
+    members:
+      - { name: web, address: 127.12.98.12, port: 9001 }
 # Listeners and routes say where a request goes.
 listeners:
   - name: front
@@ -20,10 +24,13 @@ listeners:
     routes:
       - { name: shop, hosts: [shop.example.com, www.shop.example.com], pool: shop }
   - { name: second, address: 127.12.98.1, port: 8081, pool: shop }
+  - { name: old, address: 127.12.98.1, port: 8082, pool: old-shop }
 # A site says who may use its names. The site and all matching paths apply.
 sites:
   - name: shop
     hosts: [shop.example.com, www.shop.example.com]
+    # The servers that the site has left keep its guards.
+    formerPools: [old-shop]
     access: { denyLists: [blocked] }
     maxRequestBodyBytes: 1024
     headers:

@@ -17,6 +17,7 @@ export const siteRuleMessages = defineMessages('siteRule', {
   needsExcept:
     'does not relax `{{guard}}` of the site or a shorter path; add `except: [{{guard}}]` to this path, or remove this setting',
   needsOwnGuard: 'has no effect without `{{guard}}` in the same site or path entry',
+  noFormerPool: 'has no effect, because there is no pool {{name}}; correct or remove the name',
   emptyPath: 'has no effect; add `deny: true`, `except` or a filter',
   listenerGuardStays: 'does not turn off `{{guard}}` of listener {{listener}}; only a route can do that',
   siteGuardStays: 'does not turn off `{{guard}}` of site {{site}}; add a path with `except: [{{guard}}]` to that site',

@@ -1669,6 +1669,8 @@ export const fieldMetadata: Readonly<Record<string, FieldMetadata>> = {
   '/sites/[]/hosts/[]': {"type":"text"},
   '/sites/[]/listeners': {"type":"list","optional":true},
   '/sites/[]/listeners/[]': {"type":"name"},
+  '/sites/[]/formerPools': {"type":"list","optional":true},
+  '/sites/[]/formerPools/[]': {"type":"name"},
   '/sites/[]/rateLimit': {"type":"object","optional":true},
   '/sites/[]/rateLimit/requests': {"type":"integer","min":1,"max":1000000},
   '/sites/[]/rateLimit/per': {"type":"duration","min":"100ms","max":"24h","default":"1s"},

@@ -71,7 +71,7 @@ const settingsOf = (one: Listener): unknown => [
 
 function derivedOn({ derived, sites }: View['model'], { name }: Listener): unknown {
   const guards = [...(derived.byListener.get(name) ?? [])]
-  return guards.map(([route, guard]) => [route, guard.sites.map((site) => sites.byName.get(site))])
+  return guards.map(([route, guard]) => [route, guard.formerSites, guard.sites.map((site) => sites.byName.get(site))])
 }
 
 function* changeOf(

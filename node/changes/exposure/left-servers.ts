@@ -1,4 +1,5 @@
 /** Finds the restrictions that servers lose because their site has moved to other servers. Pure. */
+import type { SitePolicy } from '../../config/schema/site.ts'
 import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
 import { RouteServers } from '../../config/sites/route-servers.ts'
@@ -6,6 +7,7 @@ import { siteIndexOf } from '../../config/sites/site-index.ts'
 import { restricts } from './guards.ts'
 import type { Loss } from './losses.ts'
 import { ownerOf } from './texts.ts'
+import type { View } from './view.ts'
 
 /** The old servers may still run the application, and unknown hosts still reach them. */
 export function isLeftBehind({ guard, guarded, open }: Loss): boolean {
@@ -22,5 +24,12 @@ export function isLeftBehind({ guard, guarded, open }: Loss): boolean {
         .some((route) => servers.of(route, host).some((server) => open.servers.has(server))),
     )
   }
-  return isUsedIn(guarded.view.model.document) && !isUsedIn(document)
+  const isListedBy = (one: SitePolicy | undefined, { model }: View): boolean =>
+    one?.formerPools?.some((pool) => model.servers.ofPool(pool).some((server) => open.servers.has(server))) === true
+  const successors = hosts.flatMap((host) => siteIndexOf(document.sites).byHost.get(host)!)
+  return (
+    hosts.length > 0 &&
+    (isUsedIn(guarded.view.model.document) || isListedBy(site, guarded.view)) &&
+    !(isUsedIn(document) || successors.some((one) => isListedBy(one, open.view)))
+  )
 }

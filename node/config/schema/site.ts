@@ -71,6 +71,13 @@ export const SitePolicy = Type.Object(
         description: 'The listeners on which the policy holds. Left out: all http and https listeners.',
       }),
     ),
+    formerPools: Type.Optional(
+      Type.Array(NameOf('Name of a pool.'), {
+        maxItems: 256,
+        description:
+          'Pools that the site has left. Unknown hosts that reach their servers must still pass its guards, except for maintenance. The site commands add a pool when they move the site. Left out: none.',
+      }),
+    ),
     ...policyFields,
     errorPages: Type.Optional(
       Type.Array(ErrorPage, {

@@ -10,7 +10,7 @@ import { isServing } from '../schema/maintenance.ts'
 import type { SitePolicy } from '../schema/site.ts'
 import { isEnabled } from '../values/guards.ts'
 import { routeHostsCovering } from '../values/host-patterns.ts'
-import { incremental, perPart } from '../values/per-part.ts'
+import { entriesWith, incremental, perPart } from '../values/per-part.ts'
 import { keptRoutes } from './kept-routes.ts'
 import { partsOf, siteGuardsOf } from './policy.ts'
 import { isHttp, listenersOf, reachedRoutes, routesWithDefault, siteNames } from './reach.ts'
@@ -27,6 +27,8 @@ export const maxDerivedSites = 32
 export interface DerivedGuard {
   /** Names of sites. Of several with equal guards, only the first is listed. */
   readonly sites: readonly string[]
+  /** Those of `sites` that apply only by their `formerPools`. */
+  readonly formerSites?: readonly string[]
   /** The hosts and wildcards that are not unknown here. */
   readonly owners: ReadonlySet<string>
   /** There are more than `maxDerivedSites`, and `sites` is empty. */
@@ -48,6 +50,8 @@ interface Entrance {
   readonly owners: Set<string>
   /** The names that use it as a common service, such as `/api` for all hosts. */
   readonly users: Set<string>
+  /** The sites that have left its servers. */
+  readonly formerSites: SitePolicy[]
 }
 
 const nothing: DerivedGuards = { byListener: new Map(), ambiguous: [] }
@@ -65,6 +69,10 @@ const guardsText = perPart((site: SitePolicy): string => {
 export const restricts = perPart((site: SitePolicy): boolean =>
   partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance')),
 )
+
+/** Whether a route takes some requests of every host, such as those for `/api`. */
+export const isCommonService = (route: Route): boolean =>
+  route.hosts.length === 0 && route.match?.hostRegex === undefined && !isUnconditional(route)
 
 const routesForUnknownHosts = perPart((listener: Listener): readonly Route[] => {
   if (listener.redirectToHttps !== undefined && listener.clientAddress === undefined) return []
@@ -121,6 +129,7 @@ class Derivation {
       if (!this.#claimUnlisted(site) && guardsText(site) !== '') ambiguous.push(site)
       yield
     }
+    for (const [, site] of entriesWith(this.#document.sites!, 'formerPools')) yield this.#claimFormer(site)
     const byListener = new Map<string, ListenerGuards>()
     for (const [listener, entrances] of this.#entrances) {
       const guards = new Map<string, DerivedGuard>()
@@ -137,7 +146,7 @@ class Derivation {
   #addEntrances(listener: Listener): void {
     for (const route of routesForUnknownHosts(listener)) {
       if (this.#servers.hidesHosts(route)) continue
-      const entrance = { listener, route, owners: new Set<string>(), users: new Set<string>() }
+      const entrance = { listener, route, owners: new Set<string>(), users: new Set<string>(), formerSites: [] }
       append(this.#entrances, listener, entrance)
       for (const server of this.#servers.of(route, unknownHost)) append(this.#byServer, server, entrance)
       for (const host of this.#servers.mappedHosts(route)) append(this.#mapped, host, listener)
@@ -191,10 +200,17 @@ class Derivation {
     return true
   }
 
+  #claimFormer(site: SitePolicy): void {
+    if (!restricts(site)) return
+    for (const pool of site.formerPools!)
+      for (const { listener, formerSites } of this.#entrancesTo(this.#servers.ofPool(pool)))
+        if (holdsOn(site, listener.name)) formerSites.push(site)
+  }
+
   #claim(name: string, routes: readonly Route[]): void {
     for (const route of routes) {
       if (!isServing(route) || (route.hosts.length === 0 && this.#servers.hidesHosts(route))) continue
-      const isCommon = route.hosts.length === 0 && route.match?.hostRegex === undefined && !isUnconditional(route)
+      const isCommon = isCommonService(route)
       for (const entrance of this.#entrancesTo(this.#servers.of(route, name)))
         (isCommon ? entrance.users : entrance.owners).add(name)
     }
@@ -223,12 +239,16 @@ class Derivation {
       sitesOf(users[0]!).some((site) => users.every((name) => sitesOf(name).includes(site)) && guardsText(site) !== '')
     const guarding =
       owners.length === 0 && (users.every((name) => sitesOf(name).some(restricts)) || isOfOneSite()) ? users : owners
-    const distinct = Map.groupBy(new Set(guarding.flatMap(sitesOf)), guardsText)
+    const present = new Set(guarding.flatMap(sitesOf))
+    const distinct = Map.groupBy([...present, ...sources.flatMap((one) => one.formerSites)], guardsText)
     distinct.delete('')
     if (distinct.size === 0) return undefined
     const refusesAll = distinct.size > maxDerivedSites
+    const sites = refusesAll ? [] : [...distinct.values()].map(([site]) => site!)
+    const formerSites = sites.filter((site) => !present.has(site)).map(({ name }) => name)
     return {
-      sites: refusesAll ? [] : [...distinct.values()].map(([site]) => site!.name),
+      sites: sites.map(({ name }) => name),
+      ...(formerSites.length > 0 && { formerSites }),
       owners: new Set([...owners, ...users, ...this.#servers.mappedHosts(route)]),
       refusesAll,
     }

@@ -91,6 +91,9 @@ function* relatedListeners(
       byServer.set(server, (byServer.get(server) ?? new Set()).add(homes))
     if (count++ % itemsPerStep === 0) yield
   }
+  for (const [key, sites] of groups)
+    for (const server of sites.flatMap(({ formerPools = [] }) => formerPools).flatMap((pool) => servers.ofPool(pool)))
+      byServer.set(server, (byServer.get(server) ?? new Set()).add(related.get(key)!))
   for (const listener of listeners) {
     if ([...related.values()].every((homes) => homes.has(listener))) continue
     for (const route of routesWithDefault(listener)) {

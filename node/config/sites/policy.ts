@@ -31,6 +31,7 @@ const structuralKeys: ReadonlySet<string> = new Set([
   'description',
   'hosts',
   'listeners',
+  'formerPools',
   'paths',
   'path',
   'except',
@@ -50,10 +51,20 @@ function pick(part: object, keeps: (key: string, value: unknown) => boolean): Po
   return Object.fromEntries(Object.entries(part).filter(([key, value]) => keeps(key, value)))
 }
 
-/** The layers of one site. @param paths those that match, the shortest first */
-export function layersOf(site: SitePolicy, paths: readonly PathMatch[], isDerived: boolean): Layer[] {
+/**
+ * The layers of one site.
+ * @param paths those that match, the shortest first
+ * @param isFormer the site has left the request's servers, so its maintenance does not concern them
+ */
+export function layersOf(
+  site: SitePolicy,
+  paths: readonly PathMatch[],
+  isDerived: boolean,
+  isFormer: boolean = false,
+): Layer[] {
   return [{ path: undefined, isExact: true }, ...paths].map(({ path, isExact }, at) => {
     const lifted = new Set<string>(paths.slice(at).flatMap((one) => (one.isExact ? (one.path.except ?? []) : [])))
+    if (isFormer) lifted.add('maintenance')
     const settings = pick(path ?? site, (key, value) => {
       if (structuralKeys.has(key) || lifted.has(key)) return false
       if (guardKeys.has(key)) return isEnabled(value)

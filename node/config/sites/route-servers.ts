@@ -49,9 +49,9 @@ export class RouteServers {
 
   /** Keys for what a route serves to a host. Routes that share a key lead to the same content. */
   of(route: Route, host: string): readonly string[] {
-    if (hasOnePool(route)) return this.#ofPool(route.pool!)
+    if (hasOnePool(route)) return this.ofPool(route.pool!)
     const files = route.static?.directory ?? route.static?.archive
-    const servers = this.#poolsOf(route, host).flatMap((name) => this.#ofPool(name))
+    const servers = this.poolsOf(route, host).flatMap((name) => this.ofPool(name))
     return files === undefined ? servers : [...servers, `files ${files}`]
   }
 
@@ -68,7 +68,7 @@ export class RouteServers {
     return (route) => !hasOnePool(route) || pools.has(route.pool!)
   }
 
-  #ofPool(name: string): readonly string[] {
+  ofPool(name: string): readonly string[] {
     const pool = this.#pools.get(name)
     return pool === undefined ? [] : serversOfPool(pool)
   }
@@ -89,7 +89,7 @@ export class RouteServers {
     )
   }
 
-  #poolsOf(route: Route, host: string): string[] {
+  poolsOf(route: Route, host: string): string[] {
     const map = this.#maps.get(route.poolMap)
     if (map === undefined) return poolsOf(route)
     const byHost = poolsByHost(map)

@@ -1,4 +1,4 @@
-/** Warns of empty paths, and of `enabled: false` where the guard of another layer stays on. Pure. */
+/** Warns of empty paths, of unknown former pools, and of `enabled: false` where the guard of another layer stays on. Pure. */
 import { siteRuleMessages } from '../../../messages/en/site-rules.ts'
 import { coded, type Message } from '../../../messages/message.ts'
 import type { ConfigurationDocument, Problem, Route } from '../schema/document.ts'
@@ -8,7 +8,7 @@ import { partsOf } from '../sites/policy.ts'
 import { namesOf } from '../sites/route-hosts.ts'
 import { holdsOn, siteIndexOf } from '../sites/site-index.ts'
 import { guardNames, isEnabled } from '../values/guards.ts'
-import { entriesWhere } from '../values/per-part.ts'
+import { entriesWhere, entriesWith } from '../values/per-part.ts'
 
 const guards = guardNames.filter((name) => name !== 'clientAddress')
 type Guard = (typeof guards)[number]
@@ -23,10 +23,15 @@ const suspectSites = entriesWhere(
   (site: SitePolicy) => site.paths?.some(isEmpty) === true || partsOf(site).some((part) => turnedOff(part).length > 0),
 )
 
-export function idleSiteSettings({ sites, listeners }: ConfigurationDocument): Problem[] {
+export function idleSiteSettings({ sites, listeners, pools }: ConfigurationDocument): Problem[] {
   if (sites === undefined) return []
   const problems: Problem[] = []
   const warn = (field: string, message: Message): number => problems.push({ field, ...coded('message', message) })
+  // This is no error, so that a program that knows nothing of `sites` can remove a pool.
+  for (const [index, { formerPools }] of entriesWith(sites, 'formerPools'))
+    for (const [at, name] of formerPools!.entries())
+      if (!pools.some((pool) => pool.name === name))
+        warn(`/sites/${index}/formerPools/${at}`, siteRuleMessages.noFormerPool({ name }))
   const guarded = listeners.filter(
     (one) => one.protocol.startsWith('http') && guards.some((guard) => isEnabled(one[guard])),
   )

@@ -90,22 +90,39 @@ for (const level of [8, 9])
     t.deepEqual(await stored(), before)
   })
 
-test('bug: new servers are a hard effect if the old ones would serve a refused path by IP address', async (t) => {
-  const sites = [
-    {
-      name: 'shop',
-      hosts,
-      paths: [
-        { path: '/admin', deny: true },
-        { path: '/new', deny: true },
-      ],
-    },
-  ]
-  const { send } = await start(t, { sites, listeners: [web([main], { pool: 'shop' })] })
+const withRefusals = {
+  sites: [{ name: 'shop', hosts, paths: ['/admin', '/new'].map((path) => ({ path, deny: true })) }],
+  listeners: [web([main], { pool: 'shop' })],
+}
+
+test('bug: after new servers, the old ones behind the default pool keep the refused paths, but get no maintenance', async (t) => {
+  const { send, stored, before } = await start(t, withRefusals)
+  const moveTo = (server: string) => send('PATCH', `${site}?strict=true`, { servers: [server] })
+  t.regex((await moveTo('192.0.2.7:80')).results.join(), /old servers in pool shop/)
+  await moveTo('192.0.2.8:80')
+  t.notRegex((await send('PUT', `${site}/maintenance`, { enabled: true })).results.join(), /IP address/)
+  const { opened, closed } = atOnce(compareGuards(before, await stored()))
+  t.deepEqual([opened, closed.map(({ host }) => host)], [[], hosts])
+  await send('PUT', `${site}/maintenance`, { enabled: false })
+  t.regex((await send('PATCH', site, { rules: [{ path: '/x', status: 403 }] })).results.join(), /IP address/)
+  await send('PATCH', `${site}?strict=true`, { removeRules: ['/x'], bypass: ['shop-test-x'] })
+  await moveTo('192.0.2.1:80')
+  t.deepEqual((await stored()).sites, before.sites)
+})
+
+test('bug: a file is a hard effect if the old servers would serve a refused path by IP address', async (t) => {
+  const { send } = await start(t, withRefusals)
+  const move = (fields: object, query = '?strict=true') =>
+    send('PUT', `/config${query}`, {
+      pools,
+      sites: [{ ...withRefusals.sites[0], ...fields }],
+      listeners: [web([{ ...main, pool: 'blog' }], { pool: 'shop' })],
+    })
   const message = /hard-effects.*127\.0\.0\.1:8080\/admin would be served without/
-  for (const rest of [{}, { removeRules: ['/new'], bypass: ['shop-test-new'] }])
-    await t.throwsAsync(send('PATCH', `${site}?strict=true`, { servers: ['192.0.2.7:80'], ...rest }), { message })
-  await send('PATCH', `${site}?strict=true`, { servers: ['192.0.2.1:80', '192.0.2.7:80'] })
+  await t.throwsAsync(move({}), { message })
+  await move({ formerPools: ['shop'] })
+  await t.throwsAsync(move({}), { message })
+  t.regex(JSON.stringify(await move({ formerPools: ['typo'] }, '')), /there is no pool typo/)
 })
 
 test('a rule below a refused path needs a confirmation, and its exception goes with it', async (t) => {

@@ -6,7 +6,6 @@ import test, { type ExecutionContext } from 'ava'
 import { createHash } from 'node:crypto'
 import { freePort } from '../../../testing/ports.ts'
 import { atOnce } from '../../base/slices/steps.ts'
-import { exposureHazards } from '../../changes/exposure/effects.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { nameLike } from '../../config/sites/route-hosts.ts'
 import { submissionErrors } from '../../config/submission/submission.ts'
@@ -80,8 +79,6 @@ interface Edit {
   isRight(old: Visit, now: Visit, after: readonly Visit[]): boolean
   readonly certificate?: string
   next?: Partial<Site>
-  /** The server that the site stops using. */
-  readonly leaves?: string | undefined
   /** Half of the requests go to the canary. The next edit starts without it, so that replies stay repeatable. */
   readonly isHalf?: boolean
 }
@@ -127,24 +124,12 @@ function maintenance(situation: Situation): Edit {
   }
 }
 
-/** A guard in `sites` follows the site to its new servers. It may stop covering the old one only with a hard effect. */
-function guardsAfterLeaving({ level, site: { guards } }: Situation, server: string | undefined): Site['guards'] {
-  const left = (guard: Guard): Guard => ({
-    ...guard,
-    mustClose: guard.mustClose.filter((one) => serverOf(one) !== server),
-  })
-  return level === 8
-    ? guards
-    : Object.fromEntries(Object.entries(guards).map(([path, one]) => [path, one && left(one)]))
-}
-
 function newServers(situation: Situation): Edit {
   const { root } = situation
   const port = newServer()
   return {
     ...patch({ servers: [`127.0.0.1:${port}`] }),
     isRight: (old, { reply }) => reply === (serverOf(old) === serverOf(root) ? movedTo(old, port) : old.reply),
-    leaves: serverOf(root),
   }
 }
 
@@ -217,7 +202,6 @@ function canaryStep(situation: Situation): Edit {
       (serverOf(old) === serverOf(root) && reply === movedTo(old, percent === 0 ? stable : canary!.port)) ||
       (reply === old.reply && (old.path !== '/' || percent === 50 || serverOf(old) === undefined)),
     next: { stable: stable === undefined ? serverOf(root) : undefined },
-    leaves: percent === 100 ? stable : undefined,
     isHalf: percent === 50,
   }
 }
@@ -338,8 +322,6 @@ async function judgeEdits(t: ExecutionContext, level: number): Promise<void> {
         refused.push(`${title}: ${next}`)
         continue
       }
-      if (edit.leaves !== undefined && atOnce(exposureHazards(document, next, [])).some(({ isHard }) => isHard))
-        edit.next = { ...edit.next, guards: guardsAfterLeaving(situation, edit.leaves) }
       await proxy.apply(next)
       const named = sites.flatMap(({ hosts }) => hosts)
       const after = await visitAll([...named, ...(edit.next?.hosts ?? [])])

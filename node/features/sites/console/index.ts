@@ -10,6 +10,10 @@ export const sites: ConsoleFeature = {
   publishHref: '/sites?publish',
   objects: async () => (await import('./palette.ts')).siteLinks(),
   references: {
+    pools: ({ sites = [] }) =>
+      sites.flatMap(({ formerPools = [] }, s) =>
+        formerPools.map((name, at) => ({ pointer: `/sites/${s}/formerPools/${at}`, name })),
+      ),
     listeners: ({ sites = [] }) =>
       sites.flatMap(({ listeners = [] }, s) =>
         listeners.map((name, at) => ({ pointer: `/sites/${s}/listeners/${at}`, name })),

@@ -6,6 +6,7 @@ import { without } from '../../../config/values/fields.ts'
 import type { CanaryBody } from '../api-schemas.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { PlacedRoute, SiteDraft } from './draft.ts'
+import { updateFormerPools } from './former-pools.ts'
 import { updateChecks } from './health-checks.ts'
 import { changeRoutes } from './split.ts'
 import { extendGuards } from './unknown-hosts.ts'
@@ -46,6 +47,7 @@ export function setCanary(draft: SiteDraft, { pool, percent, finish = false }: C
       : { ...without(route, 'pools', 'split'), pool: pools[0]!.pool }
   })
   if (finish) updateChecks(draft, hosts)
+  updateFormerPools(draft)
   extendGuards(draft)
   draft.claims.push({
     field: '/pool',

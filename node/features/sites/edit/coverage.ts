@@ -7,6 +7,8 @@ import { derivedGuardsOf, unknownHost } from '../../../config/sites/derived-guar
 import { isHttp, reachedRoutes } from '../../../config/sites/reach.ts'
 import { poolsOf } from '../../../config/sites/route-hosts.ts'
 import { overlaps } from '../../../config/sites/route-paths.ts'
+import { without } from '../../../config/values/fields.ts'
+import { same } from '../../../config/values/same.ts'
 import { siteMessages } from '../messages/en.ts'
 import type { SiteDraft } from './draft.ts'
 import { coveringEntries } from './entries.ts'
@@ -19,6 +21,11 @@ export function* stateCoverage(draft: SiteDraft, next: ConfigurationDocument, st
   const before = (yield* derivedGuardsOf(effectiveDocument(original.document))).byListener
   const after = (yield* derivedGuardsOf(document)).byListener
   const pools = new Set(draft.routes.flatMap(({ route }) => poolsOf(route)))
+  // Maintenance does not concern former pools.
+  const restrictionsOf = (site: typeof original): unknown =>
+    coveringEntries(site).map((entry) => without(entry, 'maintenance'))
+  const restricting = same(restrictionsOf(original), restrictionsOf(draft)) ? [] : coveringEntries(draft)
+  const formerPools = new Set(restricting.flatMap((entry) => entry.formerPools ?? []))
   for (const one of document.listeners.filter(isHttp)) {
     const { name: listener } = one
     for (const route of reachedRoutes(one, unknownHost)) {
@@ -27,7 +34,7 @@ export function* stateCoverage(draft: SiteDraft, next: ConfigurationDocument, st
       if (guard === undefined && before.get(listener)?.has(key) === true)
         statements.set(`-${listener}`, siteMessages.resultUnknownHostsOpen({ listener }))
       if (!guardedPaths.some((path) => path === '' || overlaps(route, path))) continue
-      if (hosts.some((host) => guard?.owners.has(host))) {
+      if (hosts.some((host) => guard?.owners.has(host)) || poolsOf(route).some((pool) => formerPools.has(pool))) {
         statements.delete(`-${listener}`)
         statements.set(`+${listener}`, siteMessages.resultUnknownHosts({ listener }))
       } else

@@ -5,6 +5,7 @@ import { siteMessages } from '../messages/en.ts'
 import { readHosts } from '../publish/addresses.ts'
 import { updateCertificates } from './certificates.ts'
 import type { SiteDraft } from './draft.ts'
+import { updateFormerPools } from './former-pools.ts'
 import { updateChecks } from './health-checks.ts'
 import { addNames, type Bypass, namesClaim, retarget } from './names.ts'
 import { putRule, removeRule } from './path-rules.ts'
@@ -46,6 +47,7 @@ export function* editSite(draft: SiteDraft, body: EditBody): Steps {
   if (out.problems.length === 0) {
     keepNames(draft)
     updateChecks(draft, hosts)
+    updateFormerPools(draft)
     extendGuards(draft)
   }
   for (const [at, route] of confirmed.entries())

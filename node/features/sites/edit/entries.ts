@@ -97,7 +97,7 @@ export function changeEntries(
 ): void {
   const { sites = [] } = draft.document
   const isSpare = (entry: SitePolicy): boolean =>
-    Object.keys(entry).length === 2 &&
+    Object.keys(without(entry, 'formerPools')).length === 2 &&
     namesOf(entry).some((host) => entry.name.startsWith(freeName(host, []))) &&
     same(aliasesOf({ listeners: draft.document.listeners }, draft.host).toSorted(), namesOf(entry).sort())
   setEntries(

@@ -116,6 +116,8 @@ export const siteMessages = defineMessages('site', {
     'Requests with another Host header, such as the IP address, still reach pool {{name}} through listener {{listener}}. To stop them too, change its default pool or its routes for all hosts.',
   resultUnknownHosts:
     'On listener {{listener}}, this also applies to the IP address and to host names of no site, because they reach the same servers. To exempt a name, give it a route of its own.',
+  resultFormerPool:
+    'The IP address and host names of no site still reach the old servers in pool {{name}}, and keep the guards of site {{site}}. To end that, remove the pool from the site’s `formerPools`.',
   resultUnknownHostsOpen:
     'On listener {{listener}}, the guard also ends for the IP address and for host names of no site.',
   tooManyNeighbors:

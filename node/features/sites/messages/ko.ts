@@ -117,6 +117,8 @@ export const site: Translation<typeof siteMessages> = {
     'IP 주소 등 다른 Host 헤더를 사용한 요청은 리스너 {{listener}}을(를) 통해 풀 {{name}}에 계속 전달됩니다. 이 요청도 막으려면 기본 풀이나 모든 호스트용 라우트를 변경하십시오.',
   resultUnknownHosts:
     '리스너 {{listener}}에서는 IP 주소와 어느 사이트에도 속하지 않는 호스트 이름도 같은 서버에 전달되므로 함께 적용됩니다. 특정 이름을 제외하려면 전용 라우트를 추가하십시오.',
+  resultFormerPool:
+    'IP 주소와 어느 사이트에도 속하지 않는 호스트 이름은 계속 풀 {{name}}의 이전 서버에 전달되며 사이트 {{site}}의 제한도 유지됩니다. 해제하려면 사이트의 `formerPools`에서 이 풀을 제거하십시오.',
   resultUnknownHostsOpen:
     '리스너 {{listener}}에서 IP 주소와 어느 사이트에도 속하지 않는 호스트 이름에 대한 제한도 해제됩니다.',
   tooManyNeighbors:

@@ -17,6 +17,7 @@ const fieldsByList = {
     'listeners.routes.match.poolHealth.pool',
     'pools.trackPool',
     'authProviders.forward.pool',
+    'sites.formerPools',
     'maps.default',
     'maps.entries.value',
   ],

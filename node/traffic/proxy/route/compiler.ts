@@ -219,9 +219,9 @@ export function compileTable(
 
 function sameGuards(before: ListenerGuards | undefined, after: ListenerGuards | undefined): boolean {
   if (before === undefined || after === undefined || before.size !== after.size) return before === after
-  return [...after].every(([route, { sites, refusesAll, owners }]) => {
+  return [...after].every(([route, { sites, formerSites, refusesAll, owners }]) => {
     const old = before.get(route)
-    if (old?.refusesAll !== refusesAll || !same(old.sites, sites)) return false
+    if (old?.refusesAll !== refusesAll || !same(old.sites, sites) || !same(old.formerSites, formerSites)) return false
     return old.owners === owners || (old.owners.size === owners.size && owners.isSubsetOf(old.owners))
   })
 }

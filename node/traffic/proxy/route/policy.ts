@@ -5,6 +5,8 @@ import { layersAfterRewrite, layersOf, type Layer, type PathMatch } from '../../
 export interface SiteMatch {
   readonly site: SitePolicy
   readonly isDerived: boolean
+  /** It applies only by its `formerPools`. */
+  readonly isFormer?: boolean
 }
 
 /** A site, a path of the latest site, or the policy of the rewritten request. Steps are compared by identity. */
@@ -36,7 +38,10 @@ export class Policy {
       'site' in step
         ? { ...step, before: this.layers, paths: [] }
         : { ...this.#latest!, paths: [...this.#latest!.paths, step] }
-    return new Policy([...latest.before, ...layersOf(latest.site, latest.paths, latest.isDerived)], latest)
+    return new Policy(
+      [...latest.before, ...layersOf(latest.site, latest.paths, latest.isDerived, latest.isFormer)],
+      latest,
+    )
   }
 }
 

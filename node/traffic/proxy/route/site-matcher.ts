@@ -73,7 +73,7 @@ function initialsOf({ source, start, end, isPlain }: RequestPath): number {
 
 const preparedPaths = new WeakMap<SitePolicy, readonly PreparedPath[]>()
 
-function prepare(site: SitePolicy, isDerived: boolean): PreparedSite {
+function prepare(site: SitePolicy, isDerived: boolean, isFormer: boolean = false): PreparedSite {
   if (!preparedPaths.has(site)) {
     const sorted = (site.paths ?? []).toSorted((a, b) => canonicalPath(a.path).length - canonicalPath(b.path).length)
     preparedPaths.set(
@@ -84,7 +84,7 @@ function prepare(site: SitePolicy, isDerived: boolean): PreparedSite {
   let initials = 0
   for (const { path } of site.paths ?? [])
     initials |= /^\/[\w.]/.test(path) ? initialBit(path.charCodeAt(1)) : everyInitial
-  return { site, isDerived, initials, paths: preparedPaths.get(site)!, first: undefined }
+  return { site, isDerived, isFormer, initials, paths: preparedPaths.get(site)!, first: undefined }
 }
 
 /** The host itself, or the most specific wildcard that covers it, if `names` has one. */
@@ -196,7 +196,9 @@ export class SiteMatcher {
       const sites = guard.sites.map((name) => this.index.byName.get(name) ?? refusingSite)
       this.#derived.set(
         guard,
-        (guard.refusesAll ? [refusingSite] : sites).map((site) => prepare(site, true)),
+        (guard.refusesAll ? [refusingSite] : sites).map((site) =>
+          prepare(site, true, guard.formerSites?.includes(site.name)),
+        ),
       )
     }
     return this.#derived.get(guard)!

@@ -19,6 +19,7 @@ export const siteRule: Translation<typeof siteRuleMessages> = {
   needsExcept:
     '사이트나 상위 경로의 `{{guard}}` 설정을 완화하지 않습니다. 이 경로에 `except: [{{guard}}]` 설정을 추가하거나 이 설정을 제거하세요',
   needsOwnGuard: '같은 사이트 또는 경로 항목에 `{{guard}}` 설정이 없으면 효과가 없습니다',
+  noFormerPool: '풀 {{name}}이(가) 없으므로 효과가 없습니다. 이름을 고치거나 제거하세요',
   emptyPath: '효과가 없습니다. `deny: true`, `except` 또는 필터를 추가하세요',
   listenerGuardStays: '{{listener}} 리스너의 `{{guard}}` 설정을 끄지 않습니다. 라우트에서만 끌 수 있습니다',
   siteGuardStays:

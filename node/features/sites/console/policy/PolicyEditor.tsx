@@ -97,7 +97,7 @@ export function PolicyEditor({ isShown, document, hosts, routes, settings, wante
             <FoldingPart
               folded
               title={t('policy.scope')}
-              pointers={[`${edited.pointer}/hosts`, `${edited.pointer}/listeners`]}
+              pointers={['hosts', 'listeners', 'formerPools'].map((field) => `${edited.pointer}/${field}`)}
               holds={[entry.name, entry.listeners?.join(', ') ?? t('policy.allListeners')]}
             >
               <FieldGrid columns={2}>
@@ -106,6 +106,11 @@ export function PolicyEditor({ isShown, document, hosts, routes, settings, wante
                   {...bind.list('listeners')}
                   textKey="sites:policy.listeners"
                   suggestions={namesOf(document.listeners.filter(({ protocol }) => protocol.startsWith('http')))}
+                />
+                <ListField
+                  {...bind.list('formerPools')}
+                  textKey="sites:policy.formerPools"
+                  suggestions={namesOf(document.pools)}
                 />
               </FieldGrid>
               <PanelAction mt="sm" onClick={() => edit('', (old) => withoutEntry(old, entry.name))}>

@@ -51,6 +51,8 @@ export const policy = {
   hostsHint: 'Exact names, or wildcards such as *.example.com.',
   listeners: 'Listeners',
   listenersHint: 'Empty: all HTTP and HTTPS listeners, including future ones.',
+  formerPools: 'Former pools',
+  formerPoolsHint: 'Requests by IP address or for unknown hosts to these pools must still pass the guards.',
   allListeners: 'All listeners',
   remove: 'Remove policy',
   alsoCovers: 'The policy on this page also covers:',

@@ -53,6 +53,8 @@ export const policy: typeof enPolicy = {
   hostsHint: '정확한 이름 또는 *.example.com 같은 와일드카드입니다.',
   listeners: '리스너',
   listenersHint: '비우면 나중에 추가되는 것을 포함해 모든 HTTP 및 HTTPS 리스너에 적용됩니다.',
+  formerPools: '이전 풀',
+  formerPoolsHint: 'IP 주소나 알 수 없는 호스트로 이 풀에 보내는 요청에도 제한이 계속 적용됩니다.',
   allListeners: '모든 리스너',
   remove: '정책 제거',
   alsoCovers: '이 페이지의 정책은 다음 호스트에도 적용됩니다:',
