@@ -19,6 +19,8 @@ export const exposureMessages = defineMessages('exposure', {
   bodyLimit: 'body size limit',
   script: 'script ({{key}})',
   waf: 'blocking WAF',
+  wafBody: 'WAF body inspection',
+  wafHead: 'blocking WAF (without bodies)',
   ofSite: 'the {{label}} of site {{name}}',
   ofListener: 'the {{label}} of listener {{name}}',
   ofRoute: 'the {{label}} of route {{name}}',
@@ -31,6 +33,8 @@ export const exposureMessages = defineMessages('exposure', {
     'Listener {{listener}}: the IP address and unknown hosts reach the servers of site {{sites}}, and get its guards too, for example at {{url}}.',
   unknownRefused:
     'Listener {{listener}}: the IP address and unknown hosts would get 403, because they reach the servers of too many sites with different guards. List the names that should be served in a route.',
+  anyClientAddress:
+    'Listener {{listener}} trusts every source as a proxy, so a client can state any address and pass the guards that go by address. List only your proxies in `clientAddress`.',
   uncheckedScript: 'Not checked: which requests script {{name}} refuses or sends elsewhere.',
   uncheckedPattern:
     'Not checked: the guards of all requests that the patterns or conditions of route {{name}} cover. Only examples were tried.',

@@ -9,6 +9,7 @@ import { guardNames } from '../../config/values/guards.ts'
 import { routeHostCovers } from '../../config/values/host-patterns.ts'
 import { commonEnds } from '../../config/values/list-edit.ts'
 import { same } from '../../config/values/same.ts'
+import { endsInspection } from '../../features/assessments.ts'
 import { listenerChanges } from '../effects/predecessors.ts'
 import { listedNames, takesOtherNames, type Model } from './model.ts'
 import { defaultRouteOf, type View } from './view.ts'
@@ -65,7 +66,7 @@ const routingOf = (one: Listener): unknown => [one.protocol, one.normalizePath, 
 
 const settingsOf = (one: Listener): unknown => [
   routingOf(one),
-  [one.allow, one.deny, one.tls?.clientAuth, one.maintenance],
+  [one.allow, one.deny, one.tls?.clientAuth, one.maintenance, one.defaultPoolWafExclusions],
   guardNames.map((name) => one[name]),
 ]
 
@@ -110,10 +111,12 @@ function* changeOf(
   return { view, former, isRerouted, focus: isLocal && view.routes.length > manyRoutes ? routes : undefined }
 }
 
-type ListUser = Pick<Listener, 'access' | 'allow'> & { readonly deny?: Listener['deny'] | boolean }
+type ListUser = Pick<Listener, 'access' | 'allow' | 'clientAddress'> & { readonly deny?: Listener['deny'] | boolean }
 
-const listsOf = ({ access, allow, deny }: ListUser): string[] =>
-  [access?.allowLists, access?.denyLists, allow, deny].flatMap((names) => (typeof names === 'object' ? names : []))
+const listsOf = ({ access, allow, deny, clientAddress }: ListUser): string[] =>
+  [access?.allowLists, access?.denyLists, allow, deny, clientAddress?.trustedLists].flatMap((names) =>
+    typeof names === 'object' ? names : [],
+  )
 
 const usesAny = (user: ListUser, lists: ReadonlySet<string>): boolean =>
   lists.size > 0 && listsOf(user).some((name) => lists.has(name))
@@ -144,12 +147,16 @@ function* changedPools(before: ConfigurationDocument, after: ConfigurationDocume
   return names
 }
 
+const uninspectedHosts = (exclusions: Route['wafExclusions'] = []): string[] =>
+  exclusions.filter(endsInspection).flatMap(({ host }) => host?.toLowerCase() ?? [])
+
 /** The hosts of the changed sites, by the listeners on which they are served. */
 function* changedSiteHosts(before: Model, after: Model, lists: ReadonlySet<string>): Steps<Map<Listener, string[]>> {
   const sites = yield* changedItems(before.document.sites, after.document.sites)
   if (lists.size > 0)
     sites.push(...(after.document.sites ?? []).filter((site) => partsOf(site).some((part) => usesAny(part, lists))))
   const hosts = new Set(sites.flatMap((site) => site.hosts.map((host) => host.toLowerCase())))
+  for (const { waf } of sites.flatMap(partsOf)) for (const host of uninspectedHosts(waf?.exclusions)) hosts.add(host)
   const wildcards = [...hosts].filter((host) => host.startsWith('*.'))
   const names =
     wildcards.length === 0
@@ -200,6 +207,11 @@ export function* visitChangedViews(before: Model, after: Model, visit: (change: 
       ]
       hosts = hosts.concat(affectsAll ? after.namesOn(listener) : after.namesReaching(listener), unlisted)
     }
+    // An exclusion can name a host that only a wildcard route or the default pool serves.
+    if (affectsAll)
+      hosts.push(...uninspectedHosts(listener.waf?.exclusions), ...uninspectedHosts(listener.defaultPoolWafExclusions))
+    for (const { waf, wafExclusions } of routes)
+      hosts.push(...uninspectedHosts(waf?.exclusions), ...uninspectedHosts(wafExclusions))
     if (affectsDefault || !same(derivedOn(before, former), derivedOn(after, listener))) hosts.push(unknownHost)
     for (const host of new Set(hosts)) {
       const change = yield* changeOf(former && before.view(former, host), after.view(listener, host), lists)

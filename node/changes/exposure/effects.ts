@@ -14,7 +14,7 @@ import { isOtherLimit, isWidened, lossesOf, sharesServers, type Loss } from './l
 import { Model } from './model.ts'
 import { addLoss, guardKeyOf, type Opening } from './openings.ts'
 import { describeGuard, exampleOf, ownerOf, shortList } from './texts.ts'
-import { hidesRequests } from './unchecked.ts'
+import { hidesRequests, trustsEveryClient } from './unchecked.ts'
 import { clientConditionsOf, hasGuards, type Trace, type View } from './view.ts'
 import { samplesFor, WaysAround } from './ways-around.ts'
 
@@ -165,6 +165,12 @@ class Assessment {
       const count = this.#namesByLists.get(key) ?? 0
       if (count === maxNamesPerList) return this.#noteLimit(view)
       this.#namesByLists.set(key, count + 1)
+    }
+    if (trustsEveryClient(view) && !(former && trustsEveryClient(former))) {
+      // A new guard opens nothing, even if it is weak.
+      const isHard = former === undefined ? view.sites.length > 0 : former.prefixes.some((list) => list.length > 0)
+      const message = exposureMessages.anyClientAddress({ listener: view.listener.name })
+      this.#note('guard-bypassed', view, message, isHard || this.#notes.get(message.text)?.isHard)
     }
     if (former?.hasGuards) yield* this.#compare(former, view, focus)
     if (isRerouted)

@@ -82,6 +82,12 @@ const script = { scripts: [{ name: 'check', source: 'export function onRequest()
 const long = Array.from({ length: 3000 }, (_, at) => `10.${at >> 8}.${at & 255}.1`)
 const manyPaths = Array.from({ length: 1200 }, (_, at) => ({ ...admin, ...auth, name: `p${at}`, paths: [`/p${at}`] }))
 
+const excluding = (...exclusions: object[]) => ({ waf: { exclusions } })
+const allRules = { tag: 'OWASP_CRS', path: '/api' }
+const uploads = { files: true, pathPattern: '/*/files' }
+const trusting = (prefix: string) => route({}, { clientAddress: { trusted: [prefix] } })
+const aliased = { hosts: ['shop.test', 'www.shop.test'] }
+
 const cases: Record<string, [before: object, after: object, expected: string]> = {
   'a deny route is removed': [web([deny, shop]), web([shop]), removed('/admin')],
   'the only route of a name is a deny route, and is removed': [
@@ -96,6 +102,34 @@ const cases: Record<string, [before: object, after: object, expected: string]> =
   ],
   'a guard goes together with the servers': [route(auth), route({ pool: 'next' }), removed()],
   'another provider replaces the login': [route(auth), route({ auth: { provider: 'guests' } }), removed()],
+  'bug: a WAF exclusion turns all rules off': [policy(excluding()), policy(excluding(allRules)), removed('/api')],
+  'bug: a route excludes the blocking rule from the WAF of its site': [
+    policy(excluding()),
+    policy(excluding(), route({ wafExclusions: [{ rule: 949110 }] })),
+    removed(),
+  ],
+  'bug: a WAF exclusion skips bodies': [route(excluding()), route(excluding(uploads)), removed('/x/files')],
+  'bug: a WAF exclusion is for one alias': [
+    route(aliased, excluding()),
+    route(aliased, excluding({ ...allRules, host: 'www.shop.test' })),
+    'guard-removed! http://www.shop.test/api',
+  ],
+  'bug: a WAF exclusion is for one host of the default pool': [
+    web([], { pool: 'shop', ...excluding() }),
+    web([], { pool: 'shop', ...excluding(), defaultPoolWafExclusions: [{ ...allRules, host: 'shop.test' }] }),
+    removed('/api'),
+  ],
+  'WAF exclusions become narrow': [
+    policy(excluding(allRules, uploads)),
+    policy(excluding({ rule: 942100 }, { tag: 'OWASP_CRS', target: 'arg:text' })),
+    '',
+  ],
+  'bug: every source becomes a trusted proxy': [
+    policy(office),
+    policy(office, trusting('0.0.0.0/0')),
+    'guard-bypassed!',
+  ],
+  'one proxy becomes trusted': [policy(office), policy(office, trusting('192.0.2.9')), ''],
   'the WAF only detects': [route({ waf: {} }), route({ waf: { mode: 'detect' } }), removed()],
   'everybody is allowed': [route(office), route(allow('0.0.0.0/0')), removed()],
   'everybody is exempt': [route(auth), route({ ...auth, access: { authExempt: ['::/0'] } }), removed()],

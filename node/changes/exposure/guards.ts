@@ -1,14 +1,24 @@
 /** The guards of listeners, routes and sites in one form, so that they can be compared wherever they are set. Pure. */
 import type { Listener, Route } from '../../config/schema/document.ts'
-import type { Layer, PolicySettings } from '../../config/sites/policy.ts'
+import { wafOf, type Layer, type PolicySettings } from '../../config/sites/policy.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
 import { durationMs } from '../../config/values/duration.ts'
 import { isEnabled, type siteGuardNames } from '../../config/values/guards.ts'
+import { inspectedPart } from '../../features/assessments.ts'
 import { isListed } from '../effects/address-lists.ts'
 import type { Prefixes } from './clients.ts'
 
 type Field = (typeof siteGuardNames)[number]
-type GuardKind = Field | 'blocked' | 'blockedGeo' | 'certificate' | 'subject' | 'claim' | 'concurrency' | 'condition'
+type GuardKind =
+  | Field
+  | 'blocked'
+  | 'blockedGeo'
+  | 'certificate'
+  | 'subject'
+  | 'claim'
+  | 'concurrency'
+  | 'condition'
+  | 'wafBody'
 
 interface Rule {
   readonly kind: GuardKind
@@ -18,6 +28,8 @@ interface Rule {
   readonly values?: readonly string[]
   /** Lower is stricter. */
   readonly limit?: number
+  /** A WAF that does not inspect the body. */
+  readonly skipsBody?: boolean
   /** Set where the client's address decides: it is refused, or the guard lets it through unchecked. */
   readonly verdict?: 'refuses' | 'admits' | undefined
 }
@@ -33,6 +45,8 @@ export type Guard = Rule & Origin
 
 export interface GuardContext {
   readonly address: string
+  readonly host: string
+  readonly path: string
   readonly lists: ReadonlyMap<string, Prefixes>
 }
 
@@ -141,7 +155,12 @@ export function requestGuards(
     if (field === 'rateLimit' || field === 'scripts') add(field, listener[field], undefined, ofListener)
     else if (route?.[field] === undefined) add(field, listener[field], access, ofListener)
   }
-  return guards
+  if (!guards.some(({ kind }) => kind === 'waf')) return guards
+  const own = (route === undefined ? listener.defaultPoolWafExclusions : route.wafExclusions) ?? []
+  const { exclusions } = wafOf(listener, route, layers)!.settings
+  const inspected = inspectedPart([...exclusions, ...own], context.host, context.path)
+  if (inspected === 'all') return guards
+  return guards.flatMap((one) => (one.kind !== 'waf' ? one : inspected === 'head' ? { ...one, skipsBody: true } : []))
 }
 
 /** The address lists that the guards of a listener, route, site or path read. */

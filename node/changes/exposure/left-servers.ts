@@ -1,4 +1,5 @@
-/** Finds the restrictions that servers lose because their site has moved to other servers. Pure. */
+/** Finds the restrictions that servers lose because their site has moved or is removed. Pure. */
+import type { Listener } from '../../config/schema/document.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
 import { listenersOf, reachedRoutes } from '../../config/sites/reach.ts'
 import { namesOf } from '../../config/sites/route-hosts.ts'
@@ -15,20 +16,24 @@ export function isLeftBehind({ guard, guarded, open }: Loss): boolean {
   if (!isSite || !guard.isDerived || !restricts(guard)) return false
   const site = siteIndexOf(guarded.view.model.document.sites).byName.get(name)
   const { document } = open.view.model
-  const hosts = (site ? namesOf(site) : []).filter((host) => siteIndexOf(document.sites).byHost.has(host))
+  const hosts = site ? namesOf(site) : []
+  // A name that nothing lists any more may reach them as an unknown host. Its own loss is then the effect.
+  const listenersFor = (one: typeof document, host: string): Listener[] => {
+    const own = listenersOf(one, host)
+    return own.length > 0 ? own : [open.view.listener]
+  }
   const isUsedIn = (one: typeof document): boolean => {
     const servers = new RouteServers(one)
     return hosts.some((host) =>
-      listenersOf(one, host)
+      listenersFor(one, host)
         .flatMap((listener) => reachedRoutes(listener, host))
         .some((route) => servers.of(route, host).some((server) => open.servers.has(server))),
     )
   }
   const isListedBy = (one: SitePolicy | undefined, { model }: View): boolean =>
     one?.formerPools?.some((pool) => model.servers.ofPool(pool).some((server) => open.servers.has(server))) === true
-  const successors = hosts.flatMap((host) => siteIndexOf(document.sites).byHost.get(host)!)
+  const successors = hosts.flatMap((host) => siteIndexOf(document.sites).byHost.get(host) ?? [])
   return (
-    hosts.length > 0 &&
     (isUsedIn(guarded.view.model.document) || isListedBy(site, guarded.view)) &&
     !(isUsedIn(document) || successors.some((one) => isListedBy(one, open.view)))
   )

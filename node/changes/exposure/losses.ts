@@ -11,6 +11,8 @@ export interface Loss {
 
 export const sharesServers = (a: Trace, b: Trace): boolean => !a.servers.isDisjointFrom(b.servers)
 
+const inspectsBody = ({ kind, skipsBody }: Guard): boolean => kind === 'waf' && skipsBody !== true
+
 export function lossesOf(guarded: Trace, open: Trace): Loss[] {
   if (!isServed(open) || guarded.action === 'none' || guarded.action === 'redirect') return []
   const isKept = (guard: Guard): boolean => {
@@ -21,7 +23,10 @@ export function lossesOf(guarded: Trace, open: Trace): Loss[] {
       !guarded.view.model.providers.has(other.key!)
     return open.guards.some((other) => isAsStrict(other, guard) && (other.key === guard.key || isRenamed(other)))
   }
-  return guarded.guards.filter((guard) => !isKept(guard)).map((guard) => ({ guard, guarded, open }))
+  const lost = guarded.guards.filter((guard) => !isKept(guard))
+  const waf = guarded.guards.find(inspectsBody)
+  if (waf !== undefined && isKept(waf) && !open.guards.some(inspectsBody)) lost.push({ ...waf, kind: 'wafBody' })
+  return lost.map((guard) => ({ guard, guarded, open }))
 }
 
 /** Whether a limit has only another value, such as on a route for uploads. */

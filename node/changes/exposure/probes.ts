@@ -104,15 +104,18 @@ function variantsOf({ match }: Route): Omit<Probe, 'path'>[] {
 
 /**
  * Plain requests come first, and each path before those below it. A result of `maxProbes` is incomplete.
+ * @param patterns further paths, in which `*` is one segment
  * @param focus only the paths that these routes may take
  */
 export function* probesFor(
   routes: readonly Route[],
   sites: readonly SitePolicy[],
+  patterns: readonly string[],
   focus?: readonly Route[],
 ): Steps<Probe[]> {
   const distinct = new Set(routes)
   const named = new Set(['/', ...sites.flatMap(({ paths = [] }) => paths.map(({ path }) => join(path, '')))])
+  for (const pattern of patterns) named.add(join(pattern.replaceAll('*', 'x'), ''))
   for (const route of distinct) yield pathsOf(route).forEach((path) => named.add(path))
   const all = new Set(named)
   const unanchored = [...named].filter((path) => path.startsWith(`/${unnamed}`) && !path.endsWith(unnamed))

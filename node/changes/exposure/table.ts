@@ -83,7 +83,7 @@ function rowOf(trace: Trace): Row {
 }
 
 const resultOf = ({ route, action, pools, guards }: Trace): string =>
-  [route?.name, action, ...pools, ...guards.map(({ kind, setting }) => kind + setting)].join()
+  [route?.name, action, ...pools, ...guards.map(({ kind, setting, skipsBody }) => [kind, setting, skipsBody])].join()
 
 /** The result at the nearest path above. */
 function inherited(results: ReadonlyMap<string, string>, path: string): string | undefined {

@@ -32,10 +32,11 @@ const labels: Record<Guard['kind'], (params: { key: string; values: string }) =>
   maxRequestBodyBytes: () => exposureMessages.bodyLimit(),
   scripts: ({ key }) => exposureMessages.script({ key }),
   waf: () => exposureMessages.waf(),
+  wafBody: () => exposureMessages.wafBody(),
 }
 
-export const labelOf = ({ kind, key = '', values = [] }: Guard): Message =>
-  labels[kind]({ key, values: shortList(values) })
+export const labelOf = ({ kind, key = '', values = [], skipsBody }: Guard): Message =>
+  skipsBody ? exposureMessages.wafHead() : labels[kind]({ key, values: shortList(values) })
 
 /** The listener or site that sets a guard, and its route or path. */
 export function ownerOf({ setting }: Guard): { isSite: boolean; name: string; part: string } {

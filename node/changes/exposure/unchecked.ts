@@ -6,6 +6,7 @@ import { partsOf } from '../../config/sites/policy.ts'
 import { matchesAllPaths } from '../../config/sites/route-hosts.ts'
 import { hasPattern } from '../../config/sites/route-paths.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
+import { prefixesOf } from './guards.ts'
 import type { View } from './view.ts'
 
 /** Whether the route selects or rewrites requests in a way of which only examples are tried. */
@@ -21,9 +22,20 @@ export function hidesRequests(route: Route): boolean {
   )
 }
 
-export function uncheckedIn({ listener, routes, sites, model }: View): Message[] {
+/** Whether guards go by the client's address, while every peer may state that address in a header. */
+export function trustsEveryClient({ listener, routes, sites, model: { lists } }: View): boolean {
+  const { trusted = [], trustedLists = [] } = listener.clientAddress ?? {}
+  return (
+    [trusted, ...trustedLists.map((name) => lists.get(name))].some((list) => list?.some((one) => one.endsWith('/0'))) &&
+    [listener, ...routes, ...sites.flatMap(partsOf)].some((owner) => prefixesOf(owner, lists).length > 0)
+  )
+}
+
+export function uncheckedIn(view: View): Message[] {
+  const { listener, routes, sites, model } = view
   const scripts = new Set([listener, ...routes, ...sites.flatMap(partsOf)].flatMap((owner) => owner.scripts ?? []))
   return [
+    ...(trustsEveryClient(view) ? [exposureMessages.anyClientAddress({ listener: listener.name })] : []),
     ...[...scripts].map((name) => exposureMessages.uncheckedScript({ name })),
     ...routes
       .filter((route) => hidesRequests(route) || model.servers.hidesHosts(route))

@@ -12,6 +12,7 @@ import type { SiteIndex } from '../../config/sites/site-index.ts'
 import { isDenyRoute, isEnabled, isGuard } from '../../config/values/guards.ts'
 import { routeHostsCovering } from '../../config/values/host-patterns.ts'
 import { entriesWhere, perPart } from '../../config/values/per-part.ts'
+import { endsInspection } from '../../features/assessments.ts'
 import { predictAction, predictPools } from '../../traffic/proxy/control/dry-run.ts'
 import { ascii } from '../../traffic/proxy/http/message/bytes.ts'
 import { Head } from '../../traffic/proxy/http/message/head.ts'
@@ -149,7 +150,7 @@ export class View {
     const mayReadHost = routes.some(
       ({ match, rewrite, poolMap }) => (match?.values ?? rewrite ?? poolMap ?? match?.headers[0]) !== undefined,
     )
-    if (mayReadHost || host === unknownHost) return viewKey(this)
+    if (mayReadHost || host === unknownHost || this.wafGaps.some((one) => one.host !== undefined)) return viewKey(this)
     const isOwner = [...(model.derived.byListener.get(listener.name)?.values() ?? [])].map(({ owners }) =>
       routeHostsCovering(host).some((name) => owners.has(name)),
     )
@@ -167,6 +168,16 @@ export class View {
     ]
   }
 
+  /** The WAF exclusions that can turn inspection off for a request. */
+  get wafGaps(): NonNullable<Route['wafExclusions']> {
+    const { listener, routes, sites } = this
+    return [
+      ...[listener, ...routes, ...sites.flatMap(partsOf)].flatMap(({ waf }) => waf?.exclusions ?? []),
+      ...routes.flatMap(({ wafExclusions }) => wafExclusions ?? []),
+      ...(listener.defaultPoolWafExclusions ?? []),
+    ].filter(endsInspection)
+  }
+
   get serversByRoute(): (readonly string[])[] {
     return this.#reached.map((route) => this.#serversOf(route))
   }
@@ -181,12 +192,12 @@ export class View {
     const { listener, model } = this
     model.traces++
     const { plans, matcher, sites } = (this.#matchers ??= this.#compile())
-    const context = { address: client.address, lists: model.lists }
+    const host = this.host.replace('*', unnamed)
+    const context = { address: client.address, host, path: probe.path, lists: model.lists }
     const isPassthrough = this.routes[0]?.passthrough === true
     const guards = connectionGuards(listener, isPassthrough, context)
     const base = { view: this, probe, client, guards, pools: [], servers: noServers, target: probe.path }
     const nothing: Trace = { ...base, action: 'none', route: undefined }
-    const host = this.host.replace('*', unnamed)
     const buffer = Buffer.from(requestText(host, probe))
     let head = firstHead
     if (head.parseRequest(buffer, 0, buffer.length, 1000) !== 0) return nothing

@@ -24,6 +24,7 @@ export function* samplesFor(views: readonly View[], focus?: readonly Route[]): S
   const probes = yield* probesFor(
     views.flatMap(({ routes }) => routes),
     views.flatMap(({ sites }) => sites),
+    views.flatMap(({ wafGaps }) => wafGaps).flatMap(({ path, pathPattern }) => path ?? pathPattern ?? []),
     focus,
   )
   const refused = views[0]!.refused.filter((list) => views.every((view) => view.refused.includes(list)))
@@ -44,7 +45,7 @@ export function namesOfSite({ host, routes }: View): string[] {
 }
 
 const isRelevant = (loss: Loss): boolean =>
-  !loss.guard.isDerived && loss.guard.kind !== 'scripts' && !isOtherLimit(loss)
+  !loss.guard.isDerived && loss.guard.kind !== 'scripts' && loss.guard.kind !== 'wafBody' && !isOtherLimit(loss)
 
 const keepsClientsOut = ({ guard }: Loss): boolean =>
   restricts(guard) || guard.kind === 'blocked' || guard.kind === 'maintenance'

@@ -247,7 +247,7 @@ test('a change to `sites` alone is replayed', async (t) => {
     ],
     [
       { paths: [{ path: '/.git', deny: true }] },
-      'Not assessed: changed sites and paths that no sampled request matches (sites/shop/paths//.git).',
+      'Not assessed: changed sites and paths that no sampled request matches (shop /.git).',
     ],
   ]
   for (const [policy, finding] of cases) t.deepEqual(await review(shop(policy)), [finding])

@@ -80,7 +80,10 @@ function* replayAll(replay: Replay, listeners: readonly Listener[], sites: SiteC
     ...gapFor(idle, reviewMessages.noSamples),
     ...gapFor(quiet, reviewMessages.fewSamples),
     ...gapFor(routes, reviewMessages.untestedRoutes),
-    ...gapFor([...untestedLayers], reviewMessages.untestedSites),
+    ...gapFor(
+      [...untestedLayers].map((id) => id.replace(/^sites\/([^/]+)(?:\/paths\/)?/, '$1 ').trim()),
+      reviewMessages.untestedSites,
+    ),
   )
   const all = [...samples.values()].flat()
   if (all.length === 0) return { findings }

@@ -5,8 +5,7 @@ import { atOnce, type Steps } from '../../base/slices/steps.ts'
 import type { ConfigurationDocument, Listener, Problem, Route } from '../schema/document.ts'
 import { effectiveDocument, isDisabled } from '../schema/effective.ts'
 import { settingNamesOf, type SitePolicy } from '../schema/site.ts'
-import { derivedGuardsOf, unknownHost } from '../sites/derived-guards.ts'
-import { partsOf, siteGuardsOf } from '../sites/policy.ts'
+import { derivedGuardsOf, restricts, unknownHost } from '../sites/derived-guards.ts'
 import { isHttp, reachedRoutes, routesWithDefault, siteNames } from '../sites/reach.ts'
 import { namesOf } from '../sites/route-hosts.ts'
 import { RouteServers } from '../sites/route-servers.ts'
@@ -33,9 +32,6 @@ const results = new WeakMap<ConfigurationDocument, readonly Gap[]>()
 const problemOf = ({ field, message }: Gap): Problem => ({ field, ...coded('message', message) })
 const hasSettings = (site: SitePolicy): boolean =>
   [site, ...(site.paths ?? [])].some((owner) => settingNamesOf(owner).length > 0)
-/** Maintenance is urgent and temporary, so nothing here refuses it. */
-const restricts = (site: SitePolicy): boolean =>
-  partsOf(site).some((part) => Object.keys(siteGuardsOf(part)).some((guard) => guard !== 'maintenance'))
 
 /** @param current the applied document; what it has already does not block other changes */
 export function unenforcedSiteErrors(document: ConfigurationDocument, current?: ConfigurationDocument): Problem[] {

@@ -6,6 +6,7 @@ import { compareGuards } from '../../changes/exposure/compare.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { maintenanceScopeOf } from '../../config/sites/maintenance-scope.ts'
 import { isExtension } from '../../config/stored-copies/format/extensions.ts'
+import { idleSiteSettings } from '../../config/submission/idle-site-settings.ts'
 import { commandLevel } from '../../state/level.ts'
 
 const hosts = ['shop.test']
@@ -111,9 +112,9 @@ test('bug: after new servers, the old ones behind the default pool keep the refu
 })
 
 test('bug: a file is a hard effect if the old servers would serve a refused path by IP address', async (t) => {
-  const { send } = await start(t, withRefusals)
-  const move = (fields: object, query = '?strict=true') =>
-    send('PUT', `/config${query}`, {
+  const { send, stored } = await start(t, withRefusals)
+  const move = (fields: object) =>
+    send('PUT', '/config?strict=true', {
       pools,
       sites: [{ ...withRefusals.sites[0], ...fields }],
       listeners: [web([{ ...main, pool: 'blog' }], { pool: 'shop' })],
@@ -122,7 +123,13 @@ test('bug: a file is a hard effect if the old servers would serve a refused path
   await t.throwsAsync(move({}), { message })
   await move({ formerPools: ['shop'] })
   await t.throwsAsync(move({}), { message })
-  t.regex(JSON.stringify(await move({ formerPools: ['typo'] }, '')), /there is no pool typo/)
+  await move({ formerPools: ['shop', 'typo'] })
+  t.like(idleSiteSettings(await stored()), [{ field: '/sites/0/formerPools/1' }])
+})
+
+test('bug: removing a site is a hard effect if its servers would serve a refused path by IP address', async (t) => {
+  const { send } = await start(t, withRefusals)
+  await t.throwsAsync(send('DELETE', `${site}?strict=true`), { message: /hard-effects.*127\.0\.0\.1:8080\/admin/ })
 })
 
 test('a rule below a refused path needs a confirmation, and its exception goes with it', async (t) => {

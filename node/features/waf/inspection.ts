@@ -1,0 +1,34 @@
+/** Which exclusions turn inspection off, as opposed to tuning some rules. Pure. */
+import { isForHost } from './exclusion-host.ts'
+import { pathMatcher } from './patterns.ts'
+import type { WafExclusion } from './schema.ts'
+
+/** The rule of the Core Rule Set that blocks. The others only add to the score. */
+const blockingRule = 949_110
+
+/** The tags of that rule in version 3 or 4, and those of nearly all rules. */
+const generalTags: ReadonlySet<string | undefined> = new Set([
+  'OWASP_CRS',
+  'anomaly-evaluation',
+  'application-multi',
+  'attack-generic',
+  'language-multi',
+  'paranoia-level/1',
+  'platform-multi',
+])
+
+export const endsInspection = ({ rule, tag, target, files }: WafExclusion): boolean =>
+  files === true || (target === undefined && (rule === blockingRule || generalTags.has(tag)))
+
+/** What these exclusions leave inspected of a request. */
+export function inspectedPart(
+  exclusions: readonly WafExclusion[],
+  host: string,
+  path: string,
+): 'all' | 'head' | 'nothing' {
+  const applied = exclusions.filter(
+    (one) => endsInspection(one) && isForHost(one.host?.toLowerCase(), host) && pathMatcher(one)(path),
+  )
+  if (applied.length === 0) return 'all'
+  return applied.every(({ files }) => files) ? 'head' : 'nothing'
+}
