@@ -30,6 +30,8 @@ export interface Draft {
   readonly base?: Base | undefined
 }
 
+type History = Pick<ClusterState, 'document' | 'revision' | 'findRevision'>
+
 interface Rebased {
   /** The successor of the active document. */
   readonly result: ValidationResult
@@ -40,7 +42,7 @@ interface Rebased {
 }
 
 /** Undefined if the revision is not kept. */
-export function documentAt(state: ClusterState, revision: number): ConfigurationDocument | undefined {
+export function documentAt(state: History, revision: number): ConfigurationDocument | undefined {
   return revision === state.revision ? state.document : state.findRevision(revision)?.document
 }
 
@@ -63,7 +65,7 @@ export function madeFrom(
 }
 
 /** Combines a draft with the later changes of other users, and with the objects of controllers. */
-export function rebase(draft: Draft, state: ClusterState): Rebased {
+export function rebase(draft: Draft, state: History): Rebased {
   const { source, base } = draft
   const active = state.document
   const unmasked =
@@ -83,12 +85,12 @@ export function rebase(draft: Draft, state: ClusterState): Rebased {
 }
 
 /** The document that a draft was made from. */
-function originOf({ revision, base }: Pick<Draft, 'revision' | 'base'>, state: ClusterState): ConfigurationDocument {
+function originOf({ revision, base }: Pick<Draft, 'revision' | 'base'>, state: History): ConfigurationDocument {
   if (base === undefined) return state.document
   return (revision === base.revision ? undefined : documentAt(state, revision)) ?? base.document
 }
 
-function mergeUserObjects({ document: draft, source, revision, base }: Draft, state: ClusterState): Rebased {
+function mergeUserObjects({ document: draft, source, revision, base }: Draft, state: History): Rebased {
   const unmerged: Rebased = { result: { ok: true, document: draft }, locate: (items) => items }
   if (base === undefined || revision === state.revision) return unmerged
   const origin = originOf({ revision, base }, state)

@@ -4,22 +4,26 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { atOnce } from '../../base/slices/steps.ts'
 import { diffDocuments } from '../../config/change/diff.ts'
+import { maskedDocument } from '../../config/schema/credentials.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { checkSecrets } from '../../observe/findings/secrets.ts'
 import { withoutSecrets } from '../../operations/support/cleaned.ts'
+import { ClusterState } from '../../state/machine/state.ts'
 import { listenerSecretOpener } from '../../traffic/certificates/listener-secrets.ts'
 import { openPassword } from '../../traffic/certificates/passwords.ts'
 import { sealerOf } from '../../traffic/certificates/seal.ts'
 import { unreadableSecretFinder } from '../../traffic/certificates/unreadable-secrets.ts'
 import { Planner } from '../../traffic/health/probe/plan.ts'
 import { routePlanOf } from '../../traffic/proxy/route/plan.ts'
-import { problemOf, test } from '../testing/api.ts'
+import { call, problemOf, test } from '../testing/api.ts'
 import { poolIn, prepareTeam, raiseWeight, routeIn } from '../testing/team.ts'
 
-test.beforeEach(({ context }) => {
+function writeKey(directory: string): void {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  writeFileSync(join(context.directory, 'ca.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }))
-})
+  writeFileSync(join(directory, 'ca.key'), privateKey.export({ type: 'pkcs8', format: 'pem' }))
+}
+
+test.beforeEach(({ context }) => writeKey(context.directory))
 
 const plant = (version: number) => (next) => {
   const value = `planted-${version}`
@@ -44,7 +48,7 @@ test('a viewer with grants reads no credential in any response', async (t) => {
   const { admin, team, edited, state } = await prepareTeam(t.context)
   for (const version of [1, 2, 3]) t.is((await admin.change(plant(version))).status, 200)
   const { revision } = state
-  t.is(await team.weigh('shop'), 200)
+  t.is((await team.send('PUT', '/config', maskedDocument(edited(raiseWeight('shop'))))).status, 200)
   const at = Date.now() + 3600_000
   const schedule = await admin.send('POST', `/config/schedules?dueEpochMs=${at}`, edited(plant(4)))
   t.true(schedule.status < 300, schedule.text)
@@ -148,7 +152,7 @@ test('a header secret is stored sealed, and reaches workers, checks and the rout
   t.deepEqual(planner.planOf(pool, pool.members[0]).target.headers, [{ name: 'X-A', value: 'planted-check' }])
   const routeFor = async (value: string) =>
     (
-      await team.send('POST', '/route-test', {
+      await admin.send('POST', '/route-test', {
         listener: 'front',
         host: 'shop.test',
         headers: [{ name: 'X-B', value }],
@@ -158,6 +162,83 @@ test('a header secret is stored sealed, and reaches workers, checks and the rout
   t.is(await routeFor(routeIn(state.document, 'shop').match.headers[0].secret), '')
   for (const other of [{ value: 'a' }, { variables: true }])
     t.is((await admin.change((next) => Object.assign(routeIn(next, 'shop').headers.setRequest[0], other))).status, 422)
+})
+
+test("bug: a viewer's revision hash depends on the cluster's key, and still identifies the document", async (t) => {
+  const { admin, team, state } = await prepareTeam(t.context)
+  for (const version of [1, 2, 1]) await admin.change(plant(version))
+  const hashes = (await team.send('GET', '/config/revisions')).body.map(({ hash }) => hash)
+  t.regex(hashes[0], /^[0-9a-f]{64}$/)
+  t.not(hashes[0], hashes[1])
+  t.is(hashes[0], hashes[2])
+  for (const path of ['/config', `/config/revisions/${state.revision}`, '/config/revisions']) {
+    t.true((await admin.send('GET', path)).text.includes(state.current.hash))
+    const { text } = await team.send('GET', path)
+    t.true(text.includes(hashes[0]))
+    t.false(text.includes(state.current.hash))
+  }
+  writeKey(t.context.directory)
+  t.not((await team.send('GET', '/config')).body.hash, hashes[0])
+})
+
+test('the state hash cannot be computed without the salted password hashes', async (t) => {
+  const { state } = await prepareTeam(t.context)
+  const input = ClusterState.restore(state.snapshot()).hash((bytes) => Buffer.from(bytes).toString())
+  t.regex(input, /argon2id\$/)
+})
+
+test('bug: writes, dry runs and plans give a viewer the same response for a right and a wrong guess', async (t) => {
+  const { admin, team, edited, state } = await prepareTeam(t.context)
+  await admin.change(plant(1))
+  const base = { 'haechi-base-revision': String(state.revision) }
+  const drafts = [edited(plant(1)), edited(plant(2))]
+  await admin.change(plant(3))
+  const validate = (body: unknown) =>
+    call(t.context.api, 'POST', '/config/validate?plan=true', { body, token: team.bearer, headers: base })
+  const [right, wrong] = await Promise.all(drafts.map(validate))
+  t.true(right.body.valid)
+  t.deepEqual(right.body, wrong.body)
+
+  await admin.change(plant(1))
+  const writesOf = (draft) => [
+    ['PUT', '/config', draft],
+    ['PATCH', '/config', { pools: [poolIn(draft, 'shop')] }],
+    ['PUT', '/pools/shop', poolIn(draft, 'shop')],
+    ['PUT', '/listeners/front', draft.listeners[0]],
+  ]
+  for (const query of ['', '?dryRun=true'])
+    for (const [method, path, body] of drafts.flatMap(writesOf))
+      t.regex(problemOf(t, await team.send(method, path + query, body), 403, 'forbidden').detail, /the credential at/)
+  for (const [method, path, body] of writesOf((await team.send('GET', '/config')).body.document))
+    t.like((await team.send(method, path, body)).body, { changed: false })
+})
+
+test('bug: the route testers confirm no guess of a hidden or sealed condition, and say so', async (t) => {
+  const { admin, team, callerOf } = await prepareTeam(t.context)
+  const operator = callerOf(await t.context.token('operator'))
+  for (const [field, reader, others] of [
+    ['equals', operator, [team]],
+    ['secret', admin, [team, operator]],
+  ]) {
+    await admin.change((next) => (routeIn(next, 'shop').match = { headers: [{ name: 'X-Key', [field]: 'right' }] }))
+    const ask = async (caller, value: string, document?: unknown, path = '/route-test') =>
+      (
+        await caller.send('POST', path, {
+          listener: 'front',
+          host: 'shop.test',
+          headers: [{ name: 'X-Key', value }],
+          document,
+        })
+      ).body
+    t.like(await ask(reader, 'right'), { route: 'shop', maskedRoutes: undefined })
+    for (const caller of others) {
+      for (const draft of [undefined, (await caller.send('GET', '/config')).body.document]) {
+        t.deepEqual(await ask(caller, 'right', draft), await ask(caller, 'wrong', draft))
+        t.like(await ask(caller, '<hidden>', draft), { route: 'shop', maskedRoutes: ['shop'] })
+      }
+    }
+    t.is((await ask(others.at(-1), 'right', undefined, '/route-test/scripts')).forwarded.pool, 'web')
+  }
 })
 
 test('header secrets need level 9', async (t) => {

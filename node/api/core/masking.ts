@@ -5,12 +5,31 @@ import { hasRole } from '../../changes/authorization/principal.ts'
 import { maskedDocument, maskedValue } from '../../config/schema/credentials.ts'
 import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { Fields } from '../../config/values/fields.ts'
+import { withOpenedConditions } from '../../traffic/certificates/listener-secrets.ts'
+import { sealerOf } from '../../traffic/certificates/seal.ts'
 
 export const isViewer = ({ identity }: FastifyRequest): boolean => identity !== null && !hasRole(identity, 'operator')
 
 /** The document as the caller may read it. A route needs this before it turns a document into text. */
 export const visibleTo = (request: FastifyRequest, document: ConfigurationDocument): ConfigurationDocument =>
   isViewer(request) ? maskedDocument(document) : document
+
+/** Maps a revision's hash to the one that the caller gets. A plain hash would let a viewer test guesses offline. */
+export function hashesFor(request: FastifyRequest, directory: string): (hash: string) => string {
+  if (!isViewer(request)) return (hash) => hash
+  const sealer = sealerOf(directory)
+  return (hash) => sealer?.digest(hash) ?? ''
+}
+
+/** Opens sealed conditions only for administrators, because a test's result would confirm a guess. */
+export function testableBy(
+  { identity }: FastifyRequest,
+  document: ConfigurationDocument,
+  directory: string,
+): ConfigurationDocument {
+  const mayOpen = identity !== null && hasRole(identity, 'administrator')
+  return withOpenedConditions(document, mayOpen ? sealerOf(directory) : undefined)
+}
 
 export function addMasking(app: FastifyInstance): void {
   app.addHook('preSerialization', (request, _reply, payload, done) =>

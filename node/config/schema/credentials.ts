@@ -4,9 +4,9 @@
  */
 import { type Fields, isFields } from '../values/fields.ts'
 import { perPart } from '../values/per-part.ts'
-import { textMapper } from './annotated-texts.ts'
+import { textFinder, textMapper } from './annotated-texts.ts'
 import { annotationsOf } from './base/parts.ts'
-import type { ConfigurationDocument } from './document.ts'
+import type { ConfigurationDocument, Route } from './document.ts'
 import { schemaFields } from './fields.ts'
 
 /** It is valid as a header value and as a regular expression, so a masked document is valid too. */
@@ -47,6 +47,18 @@ export function withCredentials(
 }
 
 export const maskedDocument = perPart((document: ConfigurationDocument) => withCredentials(document, () => mask))
+
+const findTexts = textFinder(({ credential }) => credential === true)
+
+/** The JSON pointer of the first credential that is not masked. */
+export const firstClearCredential = (document: ConfigurationDocument): string | undefined =>
+  findTexts(document).find(({ text, parent }) => text !== '' && text !== mask && holdsCredential(parent as Fields))
+    ?.field
+
+export function hasMaskedCondition({ match }: Route): boolean {
+  const { headers = [], cookies = [], query = [], values = [] } = match ?? {}
+  return [...headers, ...cookies, ...query, ...values].some((rule) => Object.values(rule).includes(mask))
+}
 
 /**
  * Masks a value that may contain parts of a document at any depth. Unchanged objects keep their identity.

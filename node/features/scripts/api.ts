@@ -13,9 +13,7 @@ import { runSamples, sampleProblem, syntaxProblems, withDrafts } from './api-tri
 import { scriptDeclarations } from './declarations.ts'
 import { scriptTrialMessages } from './messages/trial-en.ts'
 import { hasRole } from '../../changes/authorization/principal.ts'
-import { visibleTo } from '../../api/core/masking.ts'
-import { withOpenedConditions } from '../../traffic/certificates/listener-secrets.ts'
-import { sealerOf } from '../../traffic/certificates/seal.ts'
+import { testableBy, visibleTo } from '../../api/core/masking.ts'
 
 /** Tests share a queue with large configuration changes, and must not fill it. */
 const maxPendingTests = 3
@@ -40,7 +38,8 @@ export function scriptRoutes(app: FastifyInstance, { context }: RouteOptions): v
       changes: false,
       bodyLimit: maxDocumentBytes,
       summary: "Run a sample request through a listener's routes and scripts; nothing is sent",
-      description: 'Only administrators can run a source that is not applied.',
+      description:
+        'Only administrators can run a source that is not applied. Conditions are masked as in `maskedRoutes` of /route-test.',
       body: ScriptTestBody,
       response: { 200: ScriptTestView },
     },
@@ -65,7 +64,7 @@ export function scriptRoutes(app: FastifyInstance, { context }: RouteOptions): v
         })
       if (pendingTests >= maxPendingTests)
         throw Object.assign(new MessageError(scriptTrialMessages.busy()), { statusCode: 429, retryAfterMs: 2000 })
-      const document = withOpenedConditions(visibleTo(request, read.document), sealerOf(context.directory))
+      const document = testableBy(request, visibleTo(request, read.document), context.directory)
       pendingTests++
       const [result] = await runSamples(document, listener, [sample]).finally(() => pendingTests--)
       return result

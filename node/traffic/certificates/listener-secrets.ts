@@ -40,13 +40,16 @@ export function listenerSecretOpener(sealer: Sealer | undefined, log: Log, mapSe
   }
 }
 
-/** The document for a test that sends nothing: conditions work as in traffic, and sealed header values show as masks. */
+/**
+ * The document for a test that sends nothing: conditions work as in traffic, and sealed header values show as masks.
+ * A condition that `sealer` does not open is masked too.
+ */
 export function withOpenedConditions(
   document: ConfigurationDocument,
   sealer: Sealer | undefined,
 ): ConfigurationDocument {
   return withSecrets(document, (secret, purpose) => {
     if (purpose === headerPurposes.sent) return mask
-    return purpose === headerPurposes.matched ? (openPassword(secret, sealer, purpose) ?? secret) : secret
+    return purpose === headerPurposes.matched ? (openPassword(secret, sealer, purpose) ?? mask) : secret
   })
 }

@@ -30,6 +30,11 @@ export class Sealer {
     this.#key = new Uint8Array(hkdfSync('sha256', secret, new Uint8Array(), keyInfo, 32))
   }
 
+  /** A hex digest that is the same on all nodes, and that nobody can compute without the key. */
+  digest(text: string): string {
+    return Buffer.from(hkdfSync('sha256', this.#key, text, 'haechi keyed digest, version 1', 32)).toString('hex')
+  }
+
   /** Version, nonce, ciphertext and tag. */
   seal(what: SealedFor, plain: Uint8Array): Uint8Array {
     const nonce = randomBytes(nonceBytes)

@@ -128,9 +128,13 @@ const Warnings = Type.Optional(
       'Settings that are accepted but weak or without effect, at most 100; absent when there are none. Only administrators get warnings about stored secrets.',
   }),
 )
+const RevisionHash = Type.String({
+  description:
+    'Equal for equal documents, on all nodes. Viewers get a different hash, keyed with a secret of the cluster.',
+})
 export const ConfigView = Type.Object({
   revision: Type.Integer(),
-  hash: Type.String(),
+  hash: RevisionHash,
   document: ConfigurationDocument,
   author: Type.String(),
   atEpochMs: EpochMs,
@@ -141,7 +145,7 @@ export type ConfigView = WithDocument<Shape<typeof ConfigView>>
 
 export const RevisionSummary = Type.Object({
   revision: Type.Integer(),
-  hash: Type.String(),
+  hash: RevisionHash,
   author: Type.String(),
   from: Type.String(),
   atEpochMs: EpochMs,

@@ -83,6 +83,12 @@ export const RouteTestView = Type.Object({
   routes: Type.Array(Type.Object({ name: Type.String(), matches: Type.Boolean(), fails: List(RouteRuleKind) }), {
     description: 'Every route of the listener in order, with the kinds of its conditions that do not match.',
   }),
+  maskedRoutes: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        'Routes with a condition whose value is hidden from you. It was tested as if the value were `<hidden>`, so real traffic may take another route. Left out: none.',
+    }),
+  ),
   sites: Type.Optional(
     Type.Array(AppliedLayer, { description: 'The sites that apply, each with its matching paths. Left out: none.' }),
   ),

@@ -69,7 +69,8 @@ import { reviewMessages } from '../../../../messages/en/review.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
 import { planChange, type ChangePlan, type Harmful, type Refusal } from '../../../changes/plan.ts'
-import { isViewer, visibleTo } from '../../core/masking.ts'
+import { hashesFor, isViewer, visibleTo } from '../../core/masking.ts'
+import { firstClearCredential } from '../../../config/schema/credentials.ts'
 
 /** The size limit of a document in a request. */
 export const maxDocumentBytes = documentLimits.bytes
@@ -129,7 +130,7 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
     async (request, reply, expected) => {
       const read = await readDocument(request.body, state().document)
       if (!read.ok) return invalid(reply, read.problems)
-      return applyDocument(request, reply, options, expected, read.document, true)
+      return refuseGuess(reply, read.document) ?? applyDocument(request, reply, options, expected, read.document, true)
     },
   )
 
@@ -147,9 +148,9 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
     },
     async (request, reply, expected) => {
       const prune = (request.query.prune ?? '').split(',').filter((pattern) => pattern !== '')
-      const read = await readPart(request.body, state().document, prune)
+      const read = await readPart(request.body, visibleTo(request, state().document), prune)
       if (!read.ok) return invalid(reply, read.problems)
-      return applyDocument(request, reply, options, expected, read.document)
+      return refuseGuess(reply, read.document) ?? applyDocument(request, reply, options, expected, read.document)
     },
   )
 
@@ -196,7 +197,8 @@ function addRevisionRoutes(app: FastifyInstance, options: RouteOptions): void {
         request,
         reply,
       )
-      return Promise.all(page.map((revision) => summaries.of(revision, state())))
+      const shown = hashesFor(request, context.directory)
+      return Promise.all(page.map(async (one) => ({ ...(await summaries.of(one, state())), hash: shown(one.hash) })))
     },
   )
 
@@ -297,6 +299,15 @@ export function changeRoutesOf(app: FastifyInstance, context: NodeContext): Rout
       return handler(request, reply, baseOf(request) === undefined ? expected : context.state().revision)
     }),
   )
+}
+
+/**
+ * Refuses a viewer's credential, right or wrong: no grant can change one, so accepting it would confirm a guess.
+ * @param written made only of the request's body and of what `visibleTo` returns
+ */
+export function refuseGuess(reply: FastifyReply, written: ConfigurationDocument): FastifyReply | undefined {
+  const field = isViewer(reply.request) ? firstClearCredential(written) : undefined
+  return field === undefined ? undefined : problem(reply, 'forbidden', grantMessages.clearCredential({ field }))
 }
 
 /**
@@ -436,7 +447,8 @@ async function sendRevision(
     const yaml = await renderYaml(visibleTo(request, revision.document))
     return reply.type('application/yaml; charset=utf-8').serializer(String).send(yaml)
   }
-  const { hash, document, author, atEpochMs, comment } = revision
+  const { document, author, atEpochMs, comment } = revision
+  const hash = hashesFor(request, context.directory)(revision.hash)
   const view: Omit<ConfigViewType, 'document'> = { revision: revision.revision, hash, author, atEpochMs, comment }
   await prepareChecks(document)
   const warnings = storedWarnings(document, identityOfRequest(request), context)

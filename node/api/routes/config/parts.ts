@@ -8,7 +8,8 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { readDocument } from '../../core/document.ts'
-import { applyDocument, invalid, maxDocumentBytes, changeRoutesOf } from './config.ts'
+import { applyDocument, invalid, maxDocumentBytes, changeRoutesOf, refuseGuess } from './config.ts'
+import { visibleTo } from '../../core/masking.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
 import { partInput, partReference } from '../../contract/schemas/config.ts'
@@ -90,7 +91,8 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
     async (request, reply, expected) => {
       const { name } = request.params
       const value = request.body
-      const parts: readonly unknown[] = partsNow()
+      const visible = visibleTo(request, state().document)
+      const parts: readonly unknown[] = visible[kind] ?? []
       const at = partsNow().findIndex((part) => part.name === name)
       const index = at < 0 ? parts.length : at
       if (typeof value !== 'object' || value === null || Array.isArray(value)) {
@@ -100,10 +102,10 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
       if (given !== name) {
         return invalid(reply, [fieldProblem(`/${kind}/${index}/name`, apiMessages.nameMismatch({ name }))])
       }
-      const typed = { ...state().document, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
+      const typed = { ...visible, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
       const changed = await readDocument(typed, state().document)
       if (!changed.ok) return invalid(reply, changed.problems)
-      return applyDocument(request, reply, options, expected, changed.document)
+      return refuseGuess(reply, changed.document) ?? applyDocument(request, reply, options, expected, changed.document)
     },
   )
 

@@ -14,8 +14,8 @@ import type { RouteTestView as View } from '../../contract/types.ts'
 import { explainClient } from '../../../traffic/proxy/control/explain-client.ts'
 import { testPoolHealth, type PoolHealthTest } from '../../../traffic/proxy/route/pool-health.ts'
 import { withoutMasks } from '../../../changes/masks.ts'
-import { withOpenedConditions } from '../../../traffic/certificates/listener-secrets.ts'
-import { sealerOf } from '../../../traffic/certificates/seal.ts'
+import { hasMaskedCondition } from '../../../config/schema/credentials.ts'
+import { testableBy, visibleTo } from '../../core/masking.ts'
 
 export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions): void {
   const routes = routesOf(app, 'configuration')
@@ -35,10 +35,11 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
         request.body.document === undefined
           ? undefined
           : await readDocument(request.body.document, context.state().document)
-      const given = read?.ok === true ? withoutMasks(read.document, () => [context.state().document]) : read
+      const active = visibleTo(request, context.state().document)
+      const given = read?.ok === true ? withoutMasks(read.document, () => [active]) : read
       if (given?.ok === false)
         return problem(reply, 'invalid-document', apiMessages.invalidDocument(), { problems: given.problems })
-      const document = withOpenedConditions((given ?? context.state()).document, sealerOf(context.directory))
+      const document = testableBy(request, given?.document ?? active, context.directory)
       const { listener: name, method = 'GET', target = '/', host, headers = [], source = '192.0.2.1' } = request.body
       const listener = document.listeners.find((one) => one.name === name)
       if (listener === undefined)
@@ -75,8 +76,12 @@ export function routeTestRoutes(app: FastifyInstance, { context }: RouteOptions)
       const question = { ...sent, source: client, secure, country, asn, alpn, notTls, poolHealth }
       const routing = await explainRouteInSlices(document, listener, question)
       const { explainFilters } = await import('../../../traffic/proxy/control/explain-filters.ts')
+      const maskedRoutes = listener.routes
+        .filter((one) => !isDisabled(one) && hasMaskedCondition(one))
+        .map((one) => one.name)
       return {
         ...routing,
+        ...(maskedRoutes.length > 0 && { maskedRoutes }),
         filters: await explainFilters(document, listener, client, routing, isRefused),
         ...(client !== sent.source && { client }),
       }

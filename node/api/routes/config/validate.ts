@@ -32,10 +32,14 @@ export async function validateDraft(
   const written = await readDocument(request.body, context.state().document)
   if (!written.ok) return { valid: false, problems: written.problems, changes: [] }
   await prepareChecks(written.document)
-  const { document, revision } = context.state()
-  const [principal, base] = [identityOfRequest(request), baseOf(request)]
+  const { revision } = context.state()
+  const [principal, stored] = [identityOfRequest(request), baseOf(request)]
+  // Any comparison with the real credentials would confirm a viewer's guess: a conflict, a warning or a change.
+  const before = visibleTo(request, context.state().document)
+  const base = stored && { ...stored, document: visibleTo(request, stored.document) }
+  const history = { revision, document: before, findRevision: () => undefined }
   const draft = { source: 'written', document: written.document, revision: base?.revision ?? revision, base } as const
-  const { result: read, conflicts = [], locate } = rebase(draft, context.state())
+  const { result: read, conflicts = [], locate } = rebase(draft, history)
   const common = { changes: [], ...(conflicts.length > 0 && { conflicts: conflicts.slice(0, maxConflicts) }) }
   if (!read.ok) return { valid: false, problems: locate(read.problems), ...common }
   const unfit = locate([
@@ -44,8 +48,7 @@ export async function validateDraft(
   ])
   if (unfit.length > 0) return { valid: false, problems: withLines(request.body, unfit), ...common }
   const sealed = sealSecrets(read.document, { ...draft, principal, dryRun: true }, context)
-  // A comparison with the real credentials would confirm a viewer's guess.
-  const [before, after] = [visibleTo(request, document), visibleTo(request, sealed)]
+  const after = visibleTo(request, sealed)
   const plan = query.plan === true ? { plan: await renderPlan(before, after, `revision ${revision}`, 'new') } : {}
   const caller = { principal, manager: managerOf(request), wantsReplay: query.replay !== false }
   const review = await reviewOf(before, after, caller, context)

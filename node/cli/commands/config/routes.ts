@@ -135,12 +135,19 @@ export function addRouteCommands(program: Command, context: CommandContext): voi
         { listener, ...view, ...more?.fields },
         () =>
           heading +
+          maskedText(view) +
           text(terminal, view) +
           sitesText(terminal, view) +
           filtersText(terminal, view, view.client ?? source) +
           (more?.text ?? ''),
       )
     })
+}
+
+function maskedText({ maskedRoutes }: RouteTestView): string {
+  if (maskedRoutes === undefined) return ''
+  const names = printable(maskedRoutes.join(', '))
+  return `Not checked: the hidden values in the conditions of ${names}. Send <hidden> as the value to simulate a match.\n`
 }
 
 async function addressesOf(host: string): Promise<string[]> {

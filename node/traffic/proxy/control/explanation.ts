@@ -94,5 +94,7 @@ export interface ActingFilter {
 export interface RouteTestResult extends RouteExplanation {
   /** Set if a trusted proxy names another client than `source`. */
   readonly client?: string
+  /** The routes whose conditions were tested against a mask instead of their value. */
+  readonly maskedRoutes?: readonly string[]
   readonly filters: readonly ActingFilter[]
 }

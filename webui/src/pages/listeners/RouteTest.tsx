@@ -201,6 +201,9 @@ function Answer({ view, listener }: { readonly view: RouteTestView; readonly lis
           </Status>
         </Text>
       )}
+      {view.maskedRoutes !== undefined && (
+        <Text mt="sm">{t('requests:tester.masked', { routes: view.maskedRoutes.join(', ') })}</Text>
+      )}
       <dl className="h-facts" style={{ margin: '14px 0' }}>
         {view.client !== undefined && (
           <Fact label={t('clientAddress.title')}>{view.client || t('clientAddress.malformed')}</Fact>

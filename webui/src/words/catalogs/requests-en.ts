@@ -96,6 +96,8 @@ export const requestsEn = {
     refuses: 'Refuses this client',
     admits: 'Admits this client',
     denied: 'An access list refuses this client. The result below is for clients that it admits.',
+    masked:
+      'Not checked: the hidden values in the conditions of {{routes}}. Send <hidden> as the value to simulate a match.',
     pathDenied: 'Site {{site}} denies {{path}} to every client.',
     unknownHost: '{{site}} (unknown host, same servers)',
     otherSpelling: '{{path}} (other spelling, or rewritten)',

@@ -100,6 +100,7 @@ export const requestsKo: Widen<typeof requestsEn> = {
     refuses: '이 클라이언트 거부',
     admits: '이 클라이언트 허용',
     denied: '접근 목록이 이 클라이언트를 거부합니다. 아래 결과는 허용된 클라이언트에 해당합니다.',
+    masked: '{{routes}} 조건의 숨겨진 값은 확인하지 않았습니다. 일치하는 경우를 보려면 값으로 <hidden>을 보내세요.',
     pathDenied: '{{site}} 사이트는 모든 클라이언트의 {{path}} 요청을 거부합니다.',
     unknownHost: '{{site}} (알 수 없는 호스트, 같은 서버)',
     otherSpelling: '{{path}} (다른 표기 또는 재작성)',
