@@ -57,3 +57,22 @@ testOnTransports(
     await haechi.until('Haechi has ended', () => haechi.process.exitCode === 0)
   },
 )
+
+testOnTransports(['gtlsclient', ...http3Needs], 'the guards of a site hold over HTTP/3', async (t, transport) => {
+  const paths = [
+    { path: '/admin', access: { allowSources: ['10.0.0.0/8'] } },
+    { path: '/admin/status', except: ['access'] },
+    { path: '/.git', deny: true, status: 404 },
+  ]
+  const sites = [{ name: 'shop', hosts: ['local.test'], paths }]
+  const { port } = await startSite(t, transport, report, { document: { sites } })
+  const expected = { '/page': 200, '/Admin': 403, '/%61dmin/a': 403, '/admin/status': 200, '/.git/b': 404 }
+  for (const serverName of ['local.test', address]) {
+    const { responses } = await gtlsclient(address, port, Object.keys(expected), { serverName })
+    t.deepEqual(
+      responses.map(({ status }) => status),
+      Object.values(expected),
+      serverName,
+    )
+  }
+})
