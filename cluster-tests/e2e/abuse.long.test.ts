@@ -75,11 +75,15 @@ test.before(async () => {
     members: [{ name: 'm', address: '127.0.0.1', port: backend.port }],
   }))
   const listeners = [{ name: 'web', address: host, port, pool: 'web', via: true, clientKeepAlive: '10m', routes }]
+  const paths = [{ path: '/site', rateLimit: { ...rateLimit, scope: 'cluster' } }]
+  const sites = [{ name: 'shop', hosts: ['shop.test'], paths }]
   await until('the configuration is accepted', async () => {
     const { revision, document } = (await cluster.api('node1', 'GET', '/config')).body as ConfigView
     const options = { headers: { 'if-match': `"${revision}"` } }
     const socket = `${cluster.directory}/node1/api.sock`
-    return (await apiRequest(socket, 'PUT', '/config', { ...document, pools, listeners }, options)).status === 200
+    return (
+      (await apiRequest(socket, 'PUT', '/config', { ...document, pools, listeners, sites }, options)).status === 200
+    )
   })
 })
 test.after.always(() => Promise.all([cluster.destroy(), member.close(), protectedMember.close()]))
@@ -91,6 +95,20 @@ test.serial('a limit with scope cluster counts the requests of both nodes, and t
     String((await cluster.api('node2', 'GET', '/metrics')).body).includes('sync_tokens_total{result="received"} 7'),
   )
   t.deepEqual([await admitted(two, '/local', 7), await admitted(two, '/shared', 7)], [7, 3])
+})
+
+test.serial("a site's limit with scope cluster is one budget for both nodes, by name and by IP address", async (t) => {
+  const [one, two] = [await connectionTo('node1', '127.43.4.98'), await connectionTo('node2', '127.43.4.98')]
+  const received = async (): Promise<number> =>
+    Number(
+      /sync_tokens_total\{result="received"\} (\d+)/.exec(
+        String((await cluster.api('node2', 'GET', '/metrics')).body),
+      )?.[1] ?? 0,
+    )
+  const before = await received()
+  t.is(await admitted((path) => one(path, { host: 'shop.test' }), '/site', 7), 7)
+  await until('node2 has the usage', async () => (await received()) === before + 7)
+  t.is(await admitted(two, '/Site', 7), 3)
 })
 
 test.serial('a puzzle of one node clears the client on the other', async (t) => {
