@@ -1,9 +1,10 @@
 /** A real node of a74f7e2a stores the sites. After its upgrade, each document is applied again and adopted. */
 import test from 'ava'
+import type { Exposure } from '../../../node/features/sites/api-exposure-schemas.ts'
 import { unavailableReason } from '../../release/checkout.ts'
 import { checkExposure } from './exposure.ts'
 import { Judge, visitAll } from './judge.ts'
-import { describeVisit, spellings, violationsOf, type Intent, type Visit } from './model.ts'
+import { concrete, describeVisit, isBelow, siteOf, spellings, violationsOf, type Intent, type Visit } from './model.ts'
 import { Stage } from './stage.ts'
 import { urlOf } from './writers.ts'
 
@@ -23,6 +24,14 @@ function compare(intent: Intent, old: Visit, now: Visit): 'same' | 'closed' | 'a
   if (isPermitted && spellings.includes(old.path) && [old.status, now.status].includes(400)) return 'ambiguous'
   if (now.reached !== undefined) return 'changed'
   return violationsOf(intent, old).some(({ kind }) => kind === 'open') ? 'closed' : 'changed'
+}
+
+/** Whether a finding has an example that covers a request. One for a site also stands for its copies for unknown hosts. */
+function reports({ host, text }: Exposure['findings'][number], visit: Visit, intent: Intent): boolean {
+  const [reported, named] = [siteOf(intent, concrete(host)), siteOf(intent, visit.host)]
+  const folders = text.toLowerCase().matchAll(new RegExp(`:${visit.to.port}(/[\\w.]+)?`, 'g'))
+  const isSameSite = reported === named || (named === undefined && reported!.server === visit.reached!.server)
+  return isSameSite && folders.some(([, folder = '']) => isBelow(visit.path, folder))
 }
 
 releaseTest(
@@ -64,7 +73,14 @@ releaseTest(
       }
       faults.push(...stage.effects.map(({ text }) => `sequence ${number}, hard effect: ${text}`))
       const adopted = await check('adopted', upgraded)
-      counts.stillOpen += adopted.filter((one) => violationsOf(intent, one).some(({ kind }) => kind === 'open')).length
+      // A stored route without maintenance is no way around a guard: it may be meant to stay in service.
+      const open = adopted.filter((one) =>
+        violationsOf(intent, one).some(({ kind, guard }) => kind === 'open' && guard!.kind !== 'maintenance'),
+      )
+      counts.stillOpen += open.length
+      const { findings } = await stage.get<Exposure>('/exposure')
+      const unreported = open.find((one) => !findings.some((finding) => reports(finding, one, intent)))
+      if (unreported !== undefined) faults.push(`sequence ${number}, no finding: ${describeVisit(unreported)}`)
     }
     t.log([`${release} with ${judge.score}`, JSON.stringify(counts), ...faults].join('\n'))
     t.is(faults.length, 0)

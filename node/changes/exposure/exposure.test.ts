@@ -370,6 +370,12 @@ test('capitals, the IP address and another port are ways around a route’s guar
   t.deepEqual(urlsOf(adopted), [])
 })
 
+test('bug: a redirect to the trailing slash hides that capitals avoid the guard below it', (t) => {
+  const slash = { ...site, name: 'slash', match: { pathsExact: ['/admin'] }, redirect: { path: '/admin/' } }
+  const survey = atOnce(surveyOf(documentOf(web([slash, { ...admin, ...from('10.0.0.0/8') }, deny, shop]))))
+  t.like(waysOf(survey), [{ url: 'http://shop.test/ADMIN/haechi-probe' }, undefined])
+})
+
 test('findings that follow each change equal those of a full search', (t) => {
   let survey: Survey | undefined
   for (const [title, [before, after]] of Object.entries(cases).filter(([name]) => !name.includes('many')))

@@ -135,9 +135,14 @@ export function* probesFor(
     plain.push({ path, method: 'GET' }, { path: join(path, `/${unnamed}`), method: 'GET' })
   }
   const probes = [...plain]
+  // A route for the path alone, such as nginx's redirect to the trailing slash, hides the guards below it.
+  const prefixes = new Set([...distinct].flatMap(({ paths }) => paths.map((path) => join(path, ''))))
+  const hiding = prefixes.intersection(new Set([...distinct].flatMap((route) => pathsOf({ ...route, paths: [] }))))
   for (const { path } of plain.filter((_, at) => at % 2 === 0)) {
     const other = path === path.toUpperCase() ? path.toLowerCase() : path.toUpperCase()
-    if (!all.has(other)) probes.push({ path: other, method: 'GET', spellingOf: path })
+    if (all.has(other)) continue
+    for (const rest of hiding.has(path) ? ['', `/${unnamed}`] : [''])
+      probes.push({ path: other + rest, method: 'GET', spellingOf: path + rest })
   }
   for (const route of [...distinct].filter(hasConditions)) {
     if (probes.length >= maxProbes) break
