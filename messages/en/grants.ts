@@ -8,7 +8,7 @@ export const grantMessages = defineMessages('grant', {
   notASite: '{{path}} is not limited to named sites, so changing it needs the operator role',
   purgeScope: 'A purge by tag or of everything affects all sites, and needs the operator role. Purge by URL or prefix.',
   clearCredential:
-    'Writing the credential at {{field}} needs the operator role. Write `<hidden>` to keep the stored value.',
+    'After too many wrong values, the credential at {{field}} is not accepted for up to an hour. Write `<hidden>` to keep the stored value.',
   noManager: 'Naming a manager needs the operator role. Omit Haechi-Manager or --manager.',
   foreignWatch: 'Revision {{revision}} was made by {{author}}. Only its author or an operator can do this.',
   tooManyWatches: '{{total}} watched changes are open, and further ones are reserved for operators',

@@ -2,7 +2,7 @@
 import { rulesMessages } from '../../messages/en/rules.ts'
 import { fieldProblem } from '../config/problem-text.ts'
 import { type AnnotatedText, namedPath, textFinder, textMapper } from '../config/schema/annotated-texts.ts'
-import { entryName, mask } from '../config/schema/credentials.ts'
+import { clearCredentials, entryName, mask } from '../config/schema/credentials.ts'
 import type { ConfigurationDocument, Problem } from '../config/schema/document.ts'
 import type { ValidationResult } from '../config/validate.ts'
 import type { Fields } from '../config/values/fields.ts'
@@ -28,6 +28,12 @@ export function withoutMasks(
     return value ?? mask
   })
   return problems.length > 0 ? { ok: false, problems: problems.slice(0, 100) } : { ok: true, document: restored }
+}
+
+/** Whether a document has a clear credential that `stored` does not have in the same place. */
+export function hasUnknownCredential(document: ConfigurationDocument, stored: ConfigurationDocument): boolean {
+  const values = new Map(clearCredentials(stored).map((one) => [placeOf(stored, one), one.text]))
+  return clearCredentials(document).some((one) => values.get(placeOf(document, one)) !== one.text)
 }
 
 /** Entries with the same name are told apart by their order, as long as their number stays the same. */

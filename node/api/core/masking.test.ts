@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { atOnce } from '../../base/slices/steps.ts'
 import { diffDocuments } from '../../config/change/diff.ts'
-import { maskedDocument } from '../../config/schema/credentials.ts'
 import { validateDocument } from '../../config/validate.ts'
 import { checkSecrets } from '../../observe/findings/secrets.ts'
 import { withoutSecrets } from '../../operations/support/cleaned.ts'
@@ -48,7 +47,7 @@ test('a viewer with grants reads no credential in any response', async (t) => {
   const { admin, team, edited, state } = await prepareTeam(t.context)
   for (const version of [1, 2, 3]) t.is((await admin.change(plant(version))).status, 200)
   const { revision } = state
-  t.is((await team.send('PUT', '/config', maskedDocument(edited(raiseWeight('shop'))))).status, 200)
+  t.is(await team.weigh('shop'), 200)
   const at = Date.now() + 3600_000
   const schedule = await admin.send('POST', `/config/schedules?dueEpochMs=${at}`, edited(plant(4)))
   t.true(schedule.status < 300, schedule.text)
@@ -187,7 +186,7 @@ test('the state hash cannot be computed without the salted password hashes', asy
   t.regex(input, /argon2id\$/)
 })
 
-test('bug: writes, dry runs and plans give a viewer the same response for a right and a wrong guess', async (t) => {
+test('bug: plans confirm no guess of a viewer, and writes and dry runs none after ten wrong ones', async (t) => {
   const { admin, team, edited, state } = await prepareTeam(t.context)
   await admin.change(plant(1))
   const base = { 'haechi-base-revision': String(state.revision) }
@@ -206,6 +205,11 @@ test('bug: writes, dry runs and plans give a viewer the same response for a righ
     ['PUT', '/pools/shop', poolIn(draft, 'shop')],
     ['PUT', '/listeners/front', draft.listeners[0]],
   ]
+  for (let count = 0; count < 10; count++) {
+    const [kept, guessed] = drafts.map((draft) => writesOf(draft)[count % 4])
+    t.like((await team.send(...kept)).body, { changed: false })
+    t.is((await team.send(...guessed)).status, 403)
+  }
   for (const query of ['', '?dryRun=true'])
     for (const [method, path, body] of drafts.flatMap(writesOf))
       t.regex(problemOf(t, await team.send(method, path + query, body), 403, 'forbidden').detail, /the credential at/)

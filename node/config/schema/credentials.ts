@@ -4,7 +4,7 @@
  */
 import { type Fields, isFields } from '../values/fields.ts'
 import { perPart } from '../values/per-part.ts'
-import { textFinder, textMapper } from './annotated-texts.ts'
+import { type AnnotatedText, textFinder, textMapper } from './annotated-texts.ts'
 import { annotationsOf } from './base/parts.ts'
 import type { ConfigurationDocument, Route } from './document.ts'
 import { schemaFields } from './fields.ts'
@@ -50,10 +50,9 @@ export const maskedDocument = perPart((document: ConfigurationDocument) => withC
 
 const findTexts = textFinder(({ credential }) => credential === true)
 
-/** The JSON pointer of the first credential that is not masked. */
-export const firstClearCredential = (document: ConfigurationDocument): string | undefined =>
-  findTexts(document).find(({ text, parent }) => text !== '' && text !== mask && holdsCredential(parent as Fields))
-    ?.field
+/** The credentials that are not masked. */
+export const clearCredentials = (document: ConfigurationDocument): AnnotatedText[] =>
+  findTexts(document).filter(({ text, parent }) => text !== '' && text !== mask && holdsCredential(parent as Fields))
 
 export function hasMaskedCondition({ match }: Route): boolean {
   const { headers = [], cookies = [], query = [], values = [] } = match ?? {}

@@ -27,6 +27,7 @@ import {
 import type { NodeContext, ReadBarrier } from '../../core/context.ts'
 import { prepareChecks, readDocument, readPart, withLines, YamlText, yamlTypes } from '../../core/document.ts'
 import { renderPlan, renderYaml } from '../../core/rendering.ts'
+import { refuseGuess } from './guesses.ts'
 import { validateDraft } from './validate.ts'
 import { identityOfRequest } from '../../auth/guard.ts'
 import { type AnswerAgain, idempotencyKeyHeader } from '../../core/idempotency.ts'
@@ -63,14 +64,12 @@ import { hasRole } from '../../../changes/authorization/principal.ts'
 import { managerOf, writerHeaders } from '../../core/writer.ts'
 import { managersLevel } from '../../../state/managers.ts'
 import { changeRights } from '../../../changes/authorization/grant-scope.ts'
-import { grantMessages } from '../../../../messages/en/grants.ts'
 import { inTurn } from '../../../base/slices/slices.ts'
 import { reviewMessages } from '../../../../messages/en/review.ts'
 import { writersMessages } from '../../../../messages/en/writers.ts'
 import { pathList } from '../../../changes/effects/managed-objects.ts'
 import { planChange, type ChangePlan, type Harmful, type Refusal } from '../../../changes/plan.ts'
 import { hashesFor, isViewer, visibleTo } from '../../core/masking.ts'
-import { firstClearCredential } from '../../../config/schema/credentials.ts'
 
 /** The size limit of a document in a request. */
 export const maxDocumentBytes = documentLimits.bytes
@@ -130,7 +129,10 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
     async (request, reply, expected) => {
       const read = await readDocument(request.body, state().document)
       if (!read.ok) return invalid(reply, read.problems)
-      return refuseGuess(reply, read.document) ?? applyDocument(request, reply, options, expected, read.document, true)
+      return (
+        refuseGuess(reply, options.context, read.document) ??
+        applyDocument(request, reply, options, expected, read.document, true)
+      )
     },
   )
 
@@ -150,7 +152,10 @@ function addDocumentRoutes(app: FastifyInstance, options: RouteOptions): void {
       const prune = (request.query.prune ?? '').split(',').filter((pattern) => pattern !== '')
       const read = await readPart(request.body, visibleTo(request, state().document), prune)
       if (!read.ok) return invalid(reply, read.problems)
-      return refuseGuess(reply, read.document) ?? applyDocument(request, reply, options, expected, read.document)
+      return (
+        refuseGuess(reply, options.context, read.document) ??
+        applyDocument(request, reply, options, expected, read.document)
+      )
     },
   )
 
@@ -299,15 +304,6 @@ export function changeRoutesOf(app: FastifyInstance, context: NodeContext): Rout
       return handler(request, reply, baseOf(request) === undefined ? expected : context.state().revision)
     }),
   )
-}
-
-/**
- * Refuses a viewer's credential, right or wrong: no grant can change one, so accepting it would confirm a guess.
- * @param written made only of the request's body and of what `visibleTo` returns
- */
-export function refuseGuess(reply: FastifyReply, written: ConfigurationDocument): FastifyReply | undefined {
-  const field = isViewer(reply.request) ? firstClearCredential(written) : undefined
-  return field === undefined ? undefined : problem(reply, 'forbidden', grantMessages.clearCredential({ field }))
 }
 
 /**

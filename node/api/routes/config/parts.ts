@@ -8,7 +8,8 @@ import { apiMessages } from '../../../../messages/en/api.ts'
 import type { Message } from '../../../../messages/message.ts'
 import { fieldProblem } from '../../contract/coded.ts'
 import { readDocument } from '../../core/document.ts'
-import { applyDocument, invalid, maxDocumentBytes, changeRoutesOf, refuseGuess } from './config.ts'
+import { applyDocument, invalid, maxDocumentBytes, changeRoutesOf } from './config.ts'
+import { refuseGuess } from './guesses.ts'
 import { visibleTo } from '../../core/masking.ts'
 import { problem } from '../../contract/problems.ts'
 import { type RouteOptions, routesOf } from '../../core/route-kit.ts'
@@ -105,7 +106,10 @@ function addPart(app: FastifyInstance, options: RouteOptions, { kind, path, noun
       const typed = { ...visible, [kind]: parts.toSpliced(index, 1, { ...value, name }) }
       const changed = await readDocument(typed, state().document)
       if (!changed.ok) return invalid(reply, changed.problems)
-      return refuseGuess(reply, changed.document) ?? applyDocument(request, reply, options, expected, changed.document)
+      return (
+        refuseGuess(reply, options.context, changed.document) ??
+        applyDocument(request, reply, options, expected, changed.document)
+      )
     },
   )
 

@@ -10,7 +10,7 @@ export const grant: Translation<typeof grantMessages> = {
   purgeScope:
     '태그 또는 전체 퍼지는 모든 사이트에 영향을 주므로 운영자 역할이 필요합니다. URL이나 접두사를 지정하십시오.',
   clearCredential:
-    '{{field}}의 자격 증명을 쓰려면 운영자 역할이 필요합니다. 저장된 값을 유지하려면 `<hidden>`을 쓰십시오.',
+    '잘못된 값이 너무 많아 최대 1시간 동안 {{field}}의 자격 증명을 받지 않습니다. 저장된 값을 유지하려면 `<hidden>`을 쓰십시오.',
   noManager: '관리 도구를 지정하려면 운영자 역할이 필요합니다. Haechi-Manager 또는 --manager를 생략하십시오.',
   foreignWatch: '리비전 {{revision}}의 작성자는 {{author}}입니다. 작성자나 운영자만 이 작업을 할 수 있습니다.',
   tooManyWatches: '감시 중인 변경이 {{total}}개이며, 그 이상은 운영자만 추가할 수 있습니다',
