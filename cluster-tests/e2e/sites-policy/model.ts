@@ -26,6 +26,8 @@ export interface Site {
   readonly hosts: string[]
   /** The port of its server. */
   server: number
+  /** They may still run its application, so its guards may stay before them. */
+  formerServers?: readonly number[]
   guards: Guard[]
   /** `/hooks` needs no password. */
   hasException?: boolean
@@ -138,7 +140,13 @@ export function violationsOf(intent: Intent, visit: Visit): Violation[] {
   const isForbidden = sitesFor(intent, named, site.server).some(
     (one) => guardsAgainst(intent, one, client, paths).length > 0,
   )
-  return isForbidden ? [] : [{ kind: 'refused', visit, site }]
+  const isLeftGuarded = intent.sites.some(
+    (one) =>
+      !isPublished &&
+      one.formerServers?.includes(site.server) &&
+      guardsAgainst(intent, one, client, paths).some(({ kind }) => kind !== 'maintenance'),
+  )
+  return isForbidden || isLeftGuarded ? [] : [{ kind: 'refused', visit, site }]
 }
 
 export function describeVisit({ to, client, host, path, status, reached }: Visit): string {

@@ -109,7 +109,10 @@ const editSite: Draw = (situation) => {
   const kind = pick(['hosts', 'servers', 'rules'] as const)
   const rules = [{ path: pick(['/api', '/admin/x']), pool: poolOf(situation) }]
   if (kind === 'hosts') site.hosts.push(`alias-${history.length}.corp.test`)
-  if (kind === 'servers') site.server = stage.servers[2 + history.length]!
+  if (kind === 'servers') {
+    site.formerServers = [...(site.formerServers ?? []), site.server]
+    site.server = stage.servers[2 + history.length]!
+  }
   const body = { [kind]: { hosts: site.hosts, servers: [`127.0.0.1:${site.server}`], rules }[kind] }
   return { title: `edit ${JSON.stringify(body)}`, run: () => stage.change('PATCH', urlOf(site), body) }
 }
