@@ -21,10 +21,12 @@ const covers = (path: string, prefix: string): boolean => `${path}/`.startsWith(
 /** A refusal can ignore letter case, and its row has the configured spelling. */
 const inLowerCase = (row: Row): Row => ({ ...row, path: row.path.toLowerCase() })
 
-/** The row with the longest path that covers the request's. A star stands for what no other row names. */
+/** The row with the longest path that covers the request's. A star stands for the rest of a segment that no other row names. */
 function rowFor(rows: readonly Row[], path: string, isCovered = covers): Row | undefined {
   const fits = (row: Row): boolean =>
-    row.path.endsWith('*') ? path.startsWith(row.path.slice(0, -1)) : isCovered(path, row.path.replace(/\/$/, ''))
+    row.path.endsWith('*')
+      ? path.startsWith(row.path.slice(0, -1)) && path[row.path.length - 1] !== '/'
+      : isCovered(path, row.path.replace(/\/$/, ''))
   const above = rows.filter((row) => row.path !== `${path}/` && fits(row))
   return rows.find((row) => concrete(row.path) === path) ?? above.sort((a, b) => b.path.length - a.path.length)[0]
 }

@@ -45,6 +45,8 @@ export interface Endpoint extends Port {
   readonly sites: string[]
   /** The site whose server gets all other hosts. */
   readonly fallback?: string | undefined
+  /** A route sends `/admin` of all hosts to this server. */
+  adminServer?: number
 }
 
 export interface Intent {
@@ -137,13 +139,14 @@ export function violationsOf(intent: Intent, visit: Visit): Violation[] {
   if (site === undefined || !plainPaths.includes(path)) return []
   // Some routes rewrite /old to /admin.
   const paths = [path, path.replace('/old', '/admin')]
-  const isForbidden = sitesFor(intent, named, site.server).some(
+  const server = (path === '/admin' ? endpoint?.adminServer : undefined) ?? site.server
+  const isForbidden = sitesFor(intent, named, server).some(
     (one) => guardsAgainst(intent, one, client, paths).length > 0,
   )
   const isLeftGuarded = intent.sites.some(
     (one) =>
       !isPublished &&
-      one.formerServers?.includes(site.server) &&
+      one.formerServers?.includes(server) &&
       guardsAgainst(intent, one, client, paths).some(({ kind }) => kind !== 'maintenance'),
   )
   return isForbidden || isLeftGuarded ? [] : [{ kind: 'refused', visit, site }]

@@ -156,7 +156,9 @@ const addRoute: Draw = (situation) => {
     { hosts, paths: ['/old'], rewrite: { regex: '^/old', replacement: '/admin' } },
     pick([{ hosts: [strayHost] }, { hosts: [], paths: ['/admin'] }]),
   ])
-  const listener = listenerAt(situation, pick(intent.endpoints.filter(({ sites }) => sites.includes(site.name))))
+  const endpoint = pick(intent.endpoints.filter(({ sites }) => sites.includes(site.name)))
+  const listener = listenerAt(situation, endpoint)
+  if (match.hosts.length === 0) endpoint.adminServer = site.server
   listener.routes.unshift({ name: `front-${history.length}`, pool: poolOf(situation), ...match } as never)
   const [isTrial, isYaml] = [match.hosts !== hosts, pick([true, false, false])]
   const isShadowing = listener.routes

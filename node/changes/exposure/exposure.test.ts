@@ -376,6 +376,14 @@ test('bug: a redirect to the trailing slash hides that capitals avoid the guard 
   t.like(waysOf(survey), [{ url: 'http://shop.test/ADMIN/haechi-probe' }, undefined])
 })
 
+test('bug: a route for all hosts silently takes other names to the shared server of a guarded site', (t) => {
+  const routes = [shop, { name: 'copy', hosts: ['copy.test'], pool: 'copy' }, blog]
+  const common = { name: 'common', paths: ['/admin'], pool: 'copy' }
+  const guard = { access: { denySources: ['192.0.2.7'] } }
+  t.regex(effects(policy(guard, web(routes)), policy(guard, web([common, ...routes]))), /bypassed! \S+blog.test\/admin/)
+  t.notRegex(effects(policy(guard, web(routes)), policy(guard, web([{ ...common, pool: 'next' }, ...routes]))), /!/)
+})
+
 test('findings that follow each change equal those of a full search', (t) => {
   let survey: Survey | undefined
   for (const [title, [before, after]] of Object.entries(cases).filter(([name]) => !name.includes('many')))

@@ -96,7 +96,27 @@ export class WaysAround {
       this.incomplete.add(view)
     if (losses.length > 0) return losses
     const restricted = yield* this.#toRestrictedServers(view, former, neighbors)
-    return restricted.length > 0 ? restricted : yield* this.#toGuardedPools(view, former, neighbors)
+    if (restricted.length > 0) return restricted
+    const toPools = yield* this.#toGuardedPools(view, former, neighbors)
+    return toPools.length > 0 || former === undefined ? toPools : yield* this.#byCommonRoute(view, former, others)
+  }
+
+  /** A route for all hosts leads a name to further servers. They do not know it, and may serve any of their sites. */
+  *#byCommonRoute(view: View, former: View, others: readonly View[]): Steps<Loss[]> {
+    const isCommon = (route: Route | undefined): boolean => route?.hosts.length === 0
+    const common = view.routes.filter(isCommon).flatMap((route) => view.model.servers.of(route, view.host))
+    const gained = new Set(common).difference(former.servers)
+    const isNewWay = (loss: Loss): boolean =>
+      keepsClientsOut(loss) &&
+      isCommon(loss.open.route) &&
+      !isCommon(loss.guarded.route) &&
+      sharesServers(loss.guarded, loss.open)
+    for (const other of others) {
+      if (!other.hasGuards || other.servers.isDisjointFrom(gained)) continue
+      const losses = (yield* this.#around(other, view, former)).filter(isNewWay)
+      if (losses.length > 0) return losses
+    }
+    return []
   }
 
   /** A change that leads a further name to a pool, without guards that each earlier name of that pool has. */
