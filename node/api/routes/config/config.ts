@@ -5,6 +5,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { type Static, Type } from 'typebox'
 import { apiMessages } from '../../../../messages/en/api.ts'
+import { grantMessages } from '../../../../messages/en/grants.ts'
 import { messageAt } from '../../../../messages/message.ts'
 import { problemText, fieldProblem } from '../../contract/coded.ts'
 import { diffDocuments } from '../../../config/change/diff.ts'
