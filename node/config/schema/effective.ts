@@ -17,8 +17,8 @@ type EffectiveDocument = ConfigurationDocument & { readonly [disabledListeners]?
 export const isDisabled = ({ enabled }: { readonly enabled?: boolean }): boolean => enabled === false
 
 /** The listeners that an effective document has left out. */
-export const disabledListenersOf = (document: EffectiveDocument): readonly Listener[] =>
-  document[disabledListeners] ?? []
+export const disabledListenersOf = (document: object): readonly Listener[] =>
+  (document as EffectiveDocument)[disabledListeners] ?? []
 
 /** A DNS name means the same server with and without its final dot. */
 export const serverKey = (address: string): string =>
