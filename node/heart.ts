@@ -143,6 +143,7 @@ export async function runHeart(options: HeartOptions): Promise<void> {
       setImmediate(compareNodes)
     })
     comparer.gateways = new (await import('../vip/gateways/monitor.ts')).GatewayMonitor(log)
+    comparer.gateways.onChange = (gateways) => node.vips?.setGateways(gateways)
     comparer.prober = new (await import('./cluster/probes/prober.ts')).PathProber({
       gateways: comparer.gateways,
       hasPeers: () => peers.otherNodes().length > 0,

@@ -47,6 +47,7 @@ const fenceRetryMs = 20
 /** What kernel mode needs from the manager. */
 interface Owner {
   readonly macs: ClusterMacs
+  readonly gatewaysOf: (spec: VipSpec) => readonly string[]
   readonly desired: () => Desired
   readonly handle: (events: readonly VipEvent[]) => void
   readonly announced: (name: string) => void
@@ -128,6 +129,7 @@ export class KernelMode {
       linkOf,
       renewMs: () => (fence.protection === 'owner' ? addressRenewMs : shortAddressRenewMs),
       report: (outcomes) => this.#report(outcomes),
+      gatewaysOf: owner.gatewaysOf,
       announced: owner.announced,
     })
     this.#guard = new Guard({
@@ -220,6 +222,10 @@ export class KernelMode {
   held(only?: readonly string[]): VipSpec[] {
     const addresses = only && new Set(only)
     return this.#held.specs.filter(({ address }) => addresses?.has(address) ?? true)
+  }
+
+  announceAgain(specs: readonly VipSpec[]): void {
+    this.#owner.handle(specs.map(({ name }) => ({ type: 'announce', name })))
   }
 
   blockNewConnections(ms: number, only?: readonly string[]): boolean {
@@ -342,7 +348,7 @@ export class KernelMode {
     fence.close()
     for (const [address, prefixLength] of unused) {
       addresses.put(address, prefixLength, device, 1)
-      announcer.announce(address, device, link, () => false)
+      announcer.send(link.index, [announcer.unsolicited(address, device, link.mac)], () => false)
     }
   }
 
@@ -356,7 +362,9 @@ export class KernelMode {
 
   #checkLinks(which: 'all' | 'some'): void {
     this.#owner.handle(this.#links.check(which).map((change) => ({ type: 'link', ...change })))
+    const reconnected = this.#links.takeReconnected()
     if (which === 'all') this.#owner.macs.setOwn(this.#links.hostMacs(), this.#links.virtualMacs())
+    if (reconnected.length > 0) this.announceAgain(this.#wanted.filter((spec) => reconnected.includes(spec.interface)))
   }
 
   #openDrains(): void {

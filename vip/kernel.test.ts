@@ -216,18 +216,22 @@ onLinux('5.16')('a stale holder cannot announce: the egress hook drops what a pa
   // Otherwise a's scheduled announcements would overwrite b's, whether or not those get out.
   a.freeze()
   // The same announcement from a host that guards without a lease, and from one that guards nothing.
-  const announce = `
+  const announce = (frames: string): string => `
+    import { neighbourRequest } from ${file('kernel/frames.ts')}
     import { Announcer } from ${file('kernel/packets.ts')}
     import { Addresses } from ${file('kernel/addresses.ts')}
     const link = new Addresses().link('eth0')
-    for (const address of ['${v4}', '${v6}']) new Announcer().announce(address, 'eth0', link, () => true)`
+    const announcer = new Announcer()
+    for (const [address, client] of [['${v4}', '10.77.0.3'], ['${v6}', 'fd77::3']])
+      for (const frame of [${frames}]) announcer.send(link.index, [frame], () => true)`
+  const unsolicited = `announcer.unsolicited(address, 'eth0', link.mac)`
   const [macA, macB] = [await hosts.mac('a'), await hosts.mac('b')]
   const b = await hosts.holder('b', { vips: [vip(v4), vip(v6)] })
-  await hosts.script('b', announce)
+  await hosts.script('b', announce(`${unsolicited}, neighbourRequest(address, link.mac, client)`))
   t.is(await hosts.neighbour(v4), macA)
   t.is(await hosts.neighbour(v6), macA)
   await b.stop()
-  await hosts.script('b', announce)
+  await hosts.script('b', announce(unsolicited))
   await until('the unguarded announcement arrives', async () => {
     return (await hosts.neighbour(v4)) === macB && (await hosts.neighbour(v6)) === macB
   })
@@ -617,7 +621,7 @@ onHosts('bug: an IPv6 VIP is announced only once it can receive packets', async 
     import { Addresses } from ${file('kernel/addresses.ts')}
     import { Announcer } from ${file('kernel/packets.ts')}
     const { reachable } = Addresses.prototype
-    const { announce } = Announcer.prototype
+    const { unsolicited } = Announcer.prototype
     const manager = createVipManager({ log: () => {} })
     const seen = []
     await manager.configure(${JSON.stringify([{ ...vip(v6), detectDuplicates: false }])})
@@ -627,7 +631,7 @@ onHosts('bug: an IPv6 VIP is announced only once it can receive packets', async 
     let looks = 0
     Addresses.prototype.reachable = function (address) { return ++looks > 3 && reachable.call(this, address) }
     const announced = new Promise((resolve) => {
-      Announcer.prototype.announce = function (address, ...rest) { resolve(); seen.push(looks > 3 && reachable.call(addresses, address)); return announce.call(this, address, ...rest) }
+      Announcer.prototype.unsolicited = function (address, ...rest) { resolve(); seen.push(looks > 3 && reachable.call(addresses, address)); return unsolicited.call(this, address, ...rest) }
     })
     manager.setReady(true)
     manager.lease({ term: 1, untilMs: performance.now() + 60_000 })

@@ -1,7 +1,7 @@
 /** The lease machine: named cases of the safety rules, then random histories against a simple oracle. */
 import test from 'ava'
 import * as fc from 'fast-check'
-import { announceAtMs, announceEveryMs, VipMachine, type VipEvent } from './machine.ts'
+import { VipMachine, type VipEvent } from './machine.ts'
 import type { VipSpec, Desired } from './kernel/types.ts'
 
 function spec(name: string, device = 'eth0', announcer: VipSpec['announcer'] = 'kernel'): VipSpec {
@@ -82,6 +82,7 @@ test('rule 6: after a pause the stale lease opens, renews and announces nothing'
   for (const event of [
     { type: 'tick' },
     { type: 'acquired', name: 'a' },
+    { type: 'announce', name: 'a' },
     lease(1, 240),
     { type: 'guarded', name: 'a' },
   ] as const) {
@@ -109,7 +110,7 @@ test('a lease of an earlier term is not taken for a new one, and does not end th
   t.is(untilMs, 200)
 })
 
-test('a VIP is announced at 0, 100, 500 ms, 2 s and then every minute, skipping missed announcements', (t) => {
+test('a VIP is announced at growing intervals of up to a minute, skipping missed announcements', (t) => {
   const machine = ready(a)
   machine.step(lease(1, 1e9), 1000)
   const said: number[] = []
@@ -119,11 +120,44 @@ test('a VIP is announced at 0, 100, 500 ms, 2 s and then every minute, skipping 
     return wakeMs
   }
   let wakeMs = at(1000, { type: 'acquired', name: 'a' })
-  while (said.length < 6) wakeMs = at(wakeMs)
-  t.deepEqual(said, [...announceAtMs, 2000 + announceEveryMs, 2000 + 2 * announceEveryMs])
-  at(1000 + 2000 + 7.5 * announceEveryMs)
-  at(1000 + 2000 + 7.6 * announceEveryMs)
-  t.is(said.length, 7)
+  while (said.length < 11) wakeMs = at(wakeMs)
+  t.deepEqual(said, [0, 100, 500, 2000, 4000, 8000, 16_000, 32_000, 64_000, 124_000, 184_000])
+  at(450_000)
+  at(456_000)
+  t.is(said.length, 12)
+})
+
+/** The times of the announcements in the 20 s after `a` has been held for 200 s. */
+function announcementsWith(eventsAt: (ms: number) => readonly VipEvent[]): number[] {
+  const machine = ready(a)
+  machine.stepAll([lease(1, 1e9), { type: 'acquired', name: 'a' }], 0)
+  machine.step({ type: 'tick' }, 199_000)
+  const times = Array.from({ length: 400 }, (_, index) => 50 * index)
+  return times.filter((ms) => machine.stepAll(eventsAt(ms), 200_000 + ms).announce.length > 0)
+}
+
+test('restarted announcements begin with the shortest interval', (t) => {
+  t.deepEqual(
+    announcementsWith((ms) => (ms === 0 ? [{ type: 'announce', name: 'a' }] : [])),
+    [0, 100, 500, 2000, 4000, 8000, 16_000],
+  )
+})
+
+test('a flapping gateway or link causes one announcement in 2 s, and one follows its last return', (t) => {
+  const expected = [0, 100, 500, 2000, 4000, 6000, 8000, 10_000, 12_000, 16_000]
+  t.deepEqual(
+    announcementsWith((ms) => (ms <= 8500 ? [{ type: 'announce', name: 'a' }] : [])),
+    expected,
+  )
+  const up: VipEvent[] = [
+    { type: 'link', interface: 'eth0', error: '' },
+    { type: 'acquired', name: 'a' },
+  ]
+  const down: VipEvent[] = [{ type: 'link', interface: 'eth0', error: 'down' }]
+  t.deepEqual(
+    announcementsWith((ms) => (ms > 8550 ? [] : ms % 100 === 0 ? down : up)),
+    expected.map((ms) => ms + 50),
+  )
 })
 
 test('a released and regained VIP is announced again', (t) => {

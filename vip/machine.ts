@@ -11,11 +11,8 @@
  * deadline. During this drain it is neither open nor announced.
  */
 import type { Reason } from '../messages/reason.ts'
+import { AnnouncementSchedule } from './announce/schedule.ts'
 import type { VipLease, VipSpec, VipState, Desired } from './kernel/types.ts'
-
-/** Announcement times, counted from the acquisition. After these, a VIP is announced every `announceEveryMs`. */
-export const announceAtMs: readonly number[] = [0, 100, 500, 2000]
-export const announceEveryMs = 60_000
 
 /** A planned hand-over that has not released the VIP within this time has failed, and no drain follows. */
 export const handOverWithinMs = 2000
@@ -44,6 +41,8 @@ export type VipEvent =
   | { readonly type: 'drain'; readonly name: string; readonly timeoutMs: number }
   /** The VIP's drain has ended: no connection is left, or draining was abandoned. */
   | { readonly type: 'drained'; readonly name: string }
+  /** Neighbours may have missed the VIP's announcements, so these start again. Ignored unless it is held. */
+  | { readonly type: 'announce'; readonly name: string }
   /** A timer event, which makes the state machine check its deadlines. */
   | { readonly type: 'tick' }
 
@@ -55,7 +54,8 @@ interface Entry {
   conflict: Reason
   /** The time since which this node has held the VIP without interruption. Undefined if it does not hold it. */
   heldSinceMs: number | undefined
-  announced: number
+  /** It lasts as long as the lease, so that a flapping link does not count as a series of takeovers. */
+  schedule: AnnouncementSchedule | undefined
   retryAtMs: number
   failure: Reason
   blocked: Reason
@@ -160,7 +160,11 @@ export class VipMachine {
         entry.failure = ''
         if (entry.heldSinceMs !== undefined) return
         entry.heldSinceMs = nowMs
-        entry.announced = 0
+        entry.schedule?.restart(nowMs)
+        entry.schedule ??= new AnnouncementSchedule(nowMs)
+        return
+      case 'announce':
+        if (entry.heldSinceMs !== undefined) entry.schedule?.restart(nowMs)
         return
       case 'failed':
         entry.failure = event.error
@@ -243,16 +247,12 @@ export class VipMachine {
         if (!this.#isEntitled(entry, nowMs)) {
           entry.failure = ''
           entry.retryAtMs = -Infinity
+          entry.schedule = undefined
         } else if (nowMs < entry.retryAtMs) wakeMs = Math.min(wakeMs, entry.retryAtMs)
       }
-      if (entry.heldSinceMs !== undefined) {
-        if (nextAnnouncementMs(entry.heldSinceMs, entry.announced) <= nowMs) {
-          announce.push(entry.spec)
-          // Skip missed announcements.
-          do entry.announced++
-          while (nextAnnouncementMs(entry.heldSinceMs, entry.announced) <= nowMs)
-        }
-        wakeMs = Math.min(wakeMs, nextAnnouncementMs(entry.heldSinceMs, entry.announced))
+      if (entry.heldSinceMs !== undefined && entry.schedule !== undefined) {
+        if (entry.schedule.takeDue(nowMs)) announce.push(entry.spec)
+        wakeMs = Math.min(wakeMs, entry.schedule.dueMs)
       }
       entry.drain = this.#nextDrain(entry, nowMs)
       if (entry.drain !== undefined) {
@@ -290,16 +290,10 @@ function newEntry(spec: VipSpec): Entry {
     mayClaim: true,
     conflict: '',
     heldSinceMs: undefined,
-    announced: 0,
+    schedule: undefined,
     retryAtMs: -Infinity,
     failure: '',
     blocked: '',
     drain: undefined,
   }
-}
-
-function nextAnnouncementMs(heldSinceMs: number, announced: number): number {
-  const listed = announceAtMs[announced]
-  if (listed !== undefined) return heldSinceMs + listed
-  return heldSinceMs + announceAtMs.at(-1)! + (announced - announceAtMs.length + 1) * announceEveryMs
 }

@@ -8,11 +8,21 @@ import { coded, textOf } from '../messages/message.ts'
 import type { Reason } from '../messages/reason.ts'
 import { BindAnnouncer, defaultBindLockPort } from './announce/bind.ts'
 import { ClusterMacs } from './conflict/cluster-macs.ts'
+import { Gateways } from './holding/gateways.ts'
 import { hasLeftoverFence, KernelMode, type KernelModeOptions } from './kernel-mode.ts'
 import { parsedAddress } from './kernel/parsed-addresses.ts'
 import { forEachInSlices } from './kernel/slices.ts'
 import { SyscallError } from './kernel/syscalls.ts'
-import type { DrainPlan, VipLease, VipManager, VipSpec, VipStatus, VipSummary, Desired } from './kernel/types.ts'
+import type {
+  DrainPlan,
+  GatewayState,
+  VipLease,
+  VipManager,
+  VipSpec,
+  VipStatus,
+  VipSummary,
+  Desired,
+} from './kernel/types.ts'
 import { VipMachine, type VipEvent } from './machine.ts'
 import { ReportedStates } from './reported-states.ts'
 
@@ -38,6 +48,7 @@ class Manager implements VipManager {
   /** Created for the first kernel-mode VIP, because it needs network privileges. */
   #kernel: KernelMode | undefined
   readonly #macs = new ClusterMacs()
+  readonly #gateways = new Gateways()
   readonly #reported: ReportedStates
   readonly #listeners: ((status: readonly VipStatus[]) => void)[] = []
   #specs: readonly VipSpec[] = []
@@ -96,6 +107,15 @@ class Manager implements VipManager {
   setReady(ready: boolean): void {
     this.#clearOpenFailure()
     this.#handle([{ type: 'ready', ready }])
+  }
+
+  announceAgain(only?: readonly string[]): void {
+    this.#kernel?.announceAgain(this.#kernel.held(only?.map((address) => parsedAddress(address).canonical)))
+  }
+
+  setGateways(gateways: readonly GatewayState[]): void {
+    const missed = this.#gateways.update(gateways, this.#desired.open)
+    this.#kernel?.announceAgain(missed)
   }
 
   blockNewConnections(ms: number, only?: readonly string[]): boolean {
@@ -261,6 +281,7 @@ class Manager implements VipManager {
     try {
       this.#kernel ??= new KernelMode(this.#options, {
         macs: this.#macs,
+        gatewaysOf: (spec) => this.#gateways.of(spec),
         desired: () => this.#desired,
         handle: (events) => this.#handle(events),
         announced: (name) => this.#reported.announced(name),

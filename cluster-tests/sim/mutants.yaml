@@ -298,6 +298,16 @@
   find: "beforeMs) - rebuildMarginMs"
   replace: "beforeMs)"
   tests: [vip/fence/fence.test.ts]
+- name: gateways are asked from a VIP after the lease
+  file: vip/holding/announcements.ts
+  find: "() => clock() < untilMs()"
+  replace: "() => part === 'gateway-requests' || clock() < untilMs()"
+  tests: [vip/holding/announcements.test.ts]
+- name: the queued announcements of a released VIP are sent
+  file: vip/holding/announcements.ts
+  find: "[this.#first, this.#unrouted, this.#limited]"
+  replace: "[this.#first, this.#unrouted]"
+  tests: [vip/holding/announcements.test.ts]
 
 # Authorization
 - name: a grant on one site covers a pool that other sites share

@@ -14,7 +14,7 @@ const pure = [
   'node/features/*/{schema*,nginx,rules,rules/*,values,messages/*}.ts',
   'consensus/core/*.ts',
   'consensus/scenarios/harness*.ts',
-  'vip/machine.ts',
+  'vip/{machine,announce/schedule,holding/gateways}.ts',
   'node/cluster/probes/results.ts',
   'node/base/{dns/message,ipc/services}.ts',
   'node/child/placement/*.ts',

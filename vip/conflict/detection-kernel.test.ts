@@ -94,8 +94,10 @@ onHosts('a conflicting claim of a held VIP causes an announcement, and is report
   holder.lease(1, 60_000)
   const { vips: before } = await holder.reaches('held')
   t.true(before.every(({ error }) => error === ''))
-  await until('it has announced all that it does at first', async () =>
-    (await holder.report()).vips.every(({ announcements }) => announcements === 4),
+  await until(
+    'the pause of 8 s between two announcements',
+    async () => (await holder.report()).vips.every(({ announcements }) => announcements === 6),
+    30_000,
   )
   // The other machine announces the address, and neighbours follow the latest announcement.
   const [mac, stranger] = [await hosts.mac('a'), await hosts.mac('client')]
@@ -107,7 +109,8 @@ onHosts('a conflicting claim of a held VIP causes an announcement, and is report
     import { Announcer } from ${file('../kernel/packets.ts')}
     import { Addresses } from ${file('../kernel/addresses.ts')}
     const link = new Addresses().link('eth0')
-    for (const address of ['${v4}', '${v6}']) for (let i = 0; i < 20; i++) new Announcer().announce(address, 'eth0', link, () => true)`,
+    const announcer = new Announcer()
+    for (const address of ['${v4}', '${v6}']) for (let i = 0; i < 20; i++) announcer.send(link.index, [announcer.unsolicited(address, 'eth0', link.mac)], () => true)`,
     )
   await hosts.in('b', 'ping', '-c', '1', v4)
   await hosts.in('b', 'ping', '-c', '1', v6)
@@ -119,7 +122,7 @@ onHosts('a conflicting claim of a held VIP causes an announcement, and is report
   for (const { state, error, announcements } of vips) {
     t.is(state, 'held')
     t.is(error, `${stranger} claims this address, too, and is no node of the cluster`)
-    t.is(announcements, 5, 'once for all of them')
+    t.is(announcements, 7, 'once for all of them')
   }
   for (const address of [v4, v6]) {
     const known = (): Promise<string> =>

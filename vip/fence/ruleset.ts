@@ -23,7 +23,8 @@
  *     chain output { hook output: arp saddr ip @guarded4 arp saddr ip != @lease4 drop }
  *   }
  *   table netdev haechi { guarded4, lease4, guarded6, lease6
- *     chain egress_N { hook egress device N: claims in ARP and in nd-neighbor-advert, as above }   (Linux ≥ 5.16)
+ *     chain egress_N { hook egress device N: claims in ARP and in nd-neighbor-advert, as above,
+ *       and the saddr of nd-neighbor-solicit }   (Linux ≥ 5.16)
  *   }
  *
  * Every table has the set `lease`, and each rule that tests `!= @lease4` or `!= @lease6` has a twin that drops the same
@@ -131,12 +132,12 @@ function dropUnleased(
     newRule(in_, table, chain, [...match, ...ifTimer(leaseSet, false), ...isGuarded, ...countAndDrop()]),
   ]
 }
-const ndTarget = (type: number): Buffer[] => [
+const ifIcmpv6 = (type: number): Buffer[] => [
   ...ifMeta('transportProtocol', Buffer.from([ICMPV6])),
   load('transport', 0, 1),
   ifEqual(Buffer.from([type])),
-  jump('nd_target'),
 ]
+const ndTarget = (type: number): Buffer[] => [...ifIcmpv6(type), jump('nd_target')]
 /** The target address of a neighbour solicitation or advertisement. */
 export const ndTargetField = rawField('transport', 8, 16)
 const ndTargetChain = (in_: Family, name: string, id: number): NftMessage[] => [
@@ -214,7 +215,7 @@ export function tables(
   return messages
 }
 
-/** Creates a device's egress chain, which drops ARP packets and neighbour advertisements of VIPs without a lease. */
+/** Creates a device's egress chain, which drops the ARP and neighbour discovery packets of VIPs without a lease. */
 export function egressChain(name: string, device: string, index: number): NftMessage[] {
   const chain = `egress_${index}`
   const etherType = (value: number): Buffer[] => ifMeta('etherType', Buffer.from([value >> 8, value & 0xff]))
@@ -222,6 +223,10 @@ export function egressChain(name: string, device: string, index: number): NftMes
     newChain('netdev', name, chain, { number: NF_NETDEV_EGRESS, priority, device }),
     ...dropUnleased('netdev', name, chain, 4, arpSender, etherType(0x0806)),
     newRule('netdev', name, chain, [...etherType(0x86dd), ...ndTarget(neighborAdvertisement)]),
+    ...dropUnleased('netdev', name, chain, 6, load('network', 8, 16), [
+      ...etherType(0x86dd),
+      ...ifIcmpv6(neighborSolicitation),
+    ]),
   ]
 }
 

@@ -35,6 +35,8 @@ function interfaceName(index: number): string {
 export class GatewayMonitor {
   /** The routes as they were last read; undefined before that. */
   routes: readonly Route[] | undefined
+  /** Called when the probed addresses may have changed, and when the state of one has. */
+  onChange: ((measurements: readonly GatewayMeasurement[]) => void) | undefined
   readonly #log: (level: 'warn', text: string) => void
   readonly #watched = new Map<string, Watched>()
   #networks: readonly { readonly name: string; readonly isV6: boolean }[] = []
@@ -129,6 +131,7 @@ export class GatewayMonitor {
       watched.probe.chooseSender(this.#vips)
       if (watched.timer === undefined) this.#probe(watched)
     }
+    this.onChange?.(this.measurements())
   }
 
   /** Replies wait in the kernel until the next probe is due, so a stall of this process is not counted as loss. */
@@ -138,8 +141,10 @@ export class GatewayMonitor {
     probe.send(reachability)
     const waitMs = reachability.intervalMs * (1 + jitter * (2 * Math.random() - 1))
     watched.timer = setTimeout(() => {
+      const { state } = reachability.reach
       reachability.record(probe.receive(), sentMs, performance.now())
       this.#probe(watched)
+      if (reachability.reach.state !== state) this.onChange?.(this.measurements())
     }, waitMs).unref()
   }
 }

@@ -23,8 +23,8 @@ const icmpv6 = { echo: 128, echoReply: 129, solicitation: 135, advertisement: 13
 const ipv4HeaderBytes = 20
 const broadcast: Buffer = Buffer.alloc(6, 0xff)
 const solicitedNodePrefix: Buffer = Buffer.from('ff0200000000000000000001ff', 'hex')
-/** Packets read per socket and probe. */
-const maxPackets: number = 64
+/** Packets read per socket and probe. Replies to the VIPs' requests arrive too, and must not count for later probes. */
+const maxPackets: number = 1024
 const received: Buffer = Buffer.alloc(64)
 
 type Condition = readonly [load: number, offset: number, value: number]

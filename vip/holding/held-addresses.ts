@@ -4,20 +4,11 @@
  */
 import { textOf } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
-import { virtualMac } from '../fence/virtual-mac.ts'
-import {
-  addressLifetimeS,
-  renewMsPerAddress,
-  type Addresses,
-  type Link,
-  type PresentAddress,
-} from '../kernel/addresses.ts'
-import type { Announcer } from '../kernel/packets.ts'
+import { addressLifetimeS, renewMsPerAddress, type Addresses, type PresentAddress } from '../kernel/addresses.ts'
 import { Slices, takeFirst } from '../kernel/slices.ts'
-import type { VipLog, VipSpec } from '../kernel/types.ts'
+import type { VipSpec } from '../kernel/types.ts'
+import { Announcements, type AnnouncementOptions } from './announcements.ts'
 
-/** How often a new IPv6 address is checked for its local route, 1 ms apart, before it is announced anyway. */
-const maxRouteChecks = 50
 /** Extra lifetime for the time that a renewal may wait behind the work for the other addresses. */
 const backlogMsPerAddress = 3
 
@@ -30,15 +21,11 @@ export interface Outcome {
   readonly error: Reason
 }
 
-interface Options {
+interface Options extends AnnouncementOptions {
   readonly addresses: Addresses
-  readonly announcer: Announcer
-  readonly log: VipLog
-  readonly linkOf: (device: string) => Link | undefined
   /** The shortest interval between renewals of an address. */
   readonly renewMs: () => number
   readonly report: (outcomes: readonly Outcome[]) => void
-  readonly announced: (name: string) => void
 }
 
 export class HeldAddresses {
@@ -51,17 +38,23 @@ export class HeldAddresses {
   #nextDueMs = Infinity
   readonly #toRemove = new Map<string, Placed>()
   #toPut = new Set<VipSpec>()
-  readonly #toAnnounce = new Set<VipSpec>()
-  /** First announcements that had to wait for a route. They go before the repeats for other VIPs. */
-  readonly #deferred = new Set<VipSpec>()
-  /** How many more route checks each new IPv6 address gets. */
-  readonly #routeChecks = new Map<VipSpec, number>()
+  readonly #announcements: Announcements
+  #wake: NodeJS.Timeout | undefined
   #outcomes: Outcome[] = []
   readonly #afterRemovals: (() => void)[] = []
-  #announceError = ''
 
   constructor(options: Options) {
     this.#options = options
+    this.#announcements = new Announcements({
+      ...options,
+      clock: () => performance.now(),
+      untilMs: () => this.#untilMs,
+      receivesPackets: (address) => options.addresses.reachable(address),
+      wakeAfter: (ms) => {
+        clearTimeout(this.#wake)
+        this.#wake = setTimeout(() => this.#slices.run(), ms)
+      },
+    })
   }
 
   /** The VIPs whose addresses are on their interfaces and are meant to stay. */
@@ -79,7 +72,7 @@ export class HeldAddresses {
 
   announce(specs: readonly VipSpec[]): void {
     if (specs.length === 0) return
-    for (const spec of specs) this.#toAnnounce.add(spec)
+    this.#announcements.add(specs)
     this.#slices.run()
   }
 
@@ -101,7 +94,7 @@ export class HeldAddresses {
     this.#present.forEach((placed, spec) => {
       if (kept.has(spec)) return
       this.#present.delete(spec)
-      this.#routeChecks.delete(spec)
+      this.#announcements.released(spec)
       this.#toRemove.set(keyOf(placed), placed)
     })
     this.#outcomes = this.#outcomes.filter(({ spec }) => kept.has(spec))
@@ -112,6 +105,7 @@ export class HeldAddresses {
       const placed = this.#placeOf(spec)
       if (!this.#toRemove.delete(keyOf(placed))) continue
       this.#present.set(spec, { ...placed, dueMs: 0 })
+      this.#announcements.acquired(spec)
       this.#outcomes.push({ spec, error: '' })
     }
   }
@@ -135,9 +129,7 @@ export class HeldAddresses {
     else if (performance.now() >= this.#untilMs) return false
     else if (this.#toPut.size > 0) this.#put(takeFirst(this.#toPut)!)
     else if (this.#outcomes.length > 0) this.#options.report(this.#outcomes.splice(0))
-    else if (this.#deferred.size > 0) this.#announce(takeFirst(this.#deferred)!)
-    else if (this.#toAnnounce.size > 0) this.#announce(takeFirst(this.#toAnnounce)!)
-    else return false
+    else return this.#announcements.step()
     return true
   }
 
@@ -162,33 +154,8 @@ export class HeldAddresses {
     const isNew = !this.#present.has(spec)
     if (isNew || error !== '') this.#outcomes.push({ spec, error })
     if (error !== '') return
-    if (isNew && address.includes(':')) this.#routeChecks.set(spec, maxRouteChecks)
+    if (isNew) this.#announcements.acquired(spec)
     this.#present.set(spec, { address, prefixLength, index, dueMs: now + renewMs })
     this.#nextDueMs = Math.min(this.#nextDueMs, now + renewMs)
-  }
-
-  #announce(spec: VipSpec): void {
-    const { announcer, linkOf, announced, log } = this.#options
-    const link = linkOf(spec.interface)
-    if (!this.#present.has(spec) || link?.announces !== true || this.#waitsForRoute(spec)) return
-    const from = spec.virtualMac === undefined ? link : { ...link, mac: virtualMac(spec.address, spec.virtualMac) }
-    const code = announcer.announce(spec.address, spec.interface, from, () => performance.now() < this.#untilMs)
-    if (code === false) return
-    if (code === '') announced(spec.name)
-    else if (code !== this.#announceError) log('warn', `VIP ${spec.name} could not be announced: ${code}`)
-    this.#announceError = code
-  }
-
-  /** Defers an announcement until the address receives packets. An earlier SYN would cost its client a second. */
-  #waitsForRoute(spec: VipSpec): boolean {
-    const checksLeft = this.#routeChecks.get(spec) ?? 0
-    this.#routeChecks.delete(spec)
-    if (checksLeft === 0 || this.#options.addresses.reachable(spec.address)) return false
-    this.#routeChecks.set(spec, checksLeft - 1)
-    setTimeout(() => {
-      this.#deferred.add(spec)
-      this.#slices.run()
-    }, 1)
-    return true
   }
 }

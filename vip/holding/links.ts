@@ -18,6 +18,7 @@ export class Links {
   #nextPolled = 0
   readonly #links = new Map<string, Link | undefined>()
   readonly #errors = new Map<string, string>()
+  readonly #reconnected: string[] = []
   #withVirtualMac: readonly VipSpec[] = []
   /** A key for the virtual MAC addresses last sent to the kernel, to detect changes. */
   #virtualMacsKey = ''
@@ -70,6 +71,11 @@ export class Links {
     return changes
   }
 
+  /** The interfaces that seemed to stay up, but have a new MAC address or lost their carrier between two checks. */
+  takeReconnected(): string[] {
+    return this.#reconnected.splice(0)
+  }
+
   /** Restores the interfaces' chains after the fence's tables were installed. */
   reattach(): void {
     for (const [device, link] of this.#links) if (link !== undefined) this.#fence.attach(device, link.index)
@@ -83,7 +89,11 @@ export class Links {
 
   #query(device: string): Reason {
     const link = this.#addresses.link(device)
+    const before = this.#links.get(device)
     this.#links.set(device, link)
+    const seemsSteady = before?.running === true && link?.running === true
+    if (seemsSteady && (before.carrierChanges !== link.carrierChanges || !before.mac.equals(link.mac)))
+      this.#reconnected.push(device)
     if (link === undefined) return nodeMessages.noInterface({ device })
     this.#fence.attach(device, link.index)
     return link.running ? '' : nodeMessages.interfaceDown({ device })

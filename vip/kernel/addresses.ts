@@ -111,6 +111,8 @@ export interface Link {
   readonly mac: Buffer
   /** Administratively up and with a carrier. */
   readonly running: boolean
+  /** How often the carrier has come or gone. */
+  readonly carrierChanges: number
   /** Whether the link uses ARP or neighbour discovery. On loopback and NOARP links there is nothing to announce. */
   readonly announces: boolean
 }
@@ -372,12 +374,14 @@ function originOf(body: Buffer): PresentAddress['origin'] {
 
 function parseLink(body: Buffer): Link {
   const flags = body.readUInt32LE(8)
-  const mac = new Map(attributesOf(body, 16)).get(IFLA.ADDRESS)
+  const fields = new Map(attributesOf(body, 16))
+  const mac = fields.get(IFLA.ADDRESS)
   return {
     index: body.readInt32LE(4),
     mac: mac?.length === 6 ? Buffer.from(mac) : Buffer.alloc(0),
     // A lost carrier clears IFF_LOWER_UP at once, and IFF_RUNNING up to a second later.
     running: [IFF_UP, IFF_RUNNING, IFF_LOWER_UP].every((flag) => (flags & flag) !== 0),
+    carrierChanges: fields.get(IFLA.CARRIER_CHANGES)?.readUInt32LE(0) ?? 0,
     announces: mac?.length === 6 && (flags & (IFF_LOOPBACK | IFF_NOARP)) === 0,
   }
 }

@@ -57,12 +57,32 @@ export function unsolicitedAdvertisement(address: string, mac: Buffer, router: b
 /** An IPv6 probe: the solicitation of duplicate address detection (RFC 4862 §5.4.2), from the unspecified address. */
 export function neighbourProbe(address: string, mac: Buffer): Buffer {
   const target = bytesOf(address)
-  const solicitedNode = Buffer.from(bytesOf('ff02::1:ff00:0'))
-  target.copy(solicitedNode, 13, 13)
   const message = zeros(24)
   message[0] = 135
   target.copy(message, 8)
-  return icmpv6(mac, zeros(16), solicitedNode, message)
+  return icmpv6(mac, zeros(16), solicitedNode(target), message)
+}
+
+/**
+ * An ordinary ARP request or neighbour solicitation from `address` for `neighbour`. Its target records the sender's MAC
+ * address (RFC 826, RFC 4861 §7.2.3), even if it ignores unsolicited announcements.
+ */
+export function neighbourRequest(address: string, mac: Buffer, neighbour: string): Buffer {
+  const target = bytesOf(neighbour)
+  if (target.length === 4) return arp(mac, 1, bytesOf(address), target)
+  const message = zeros(32)
+  message[0] = 135
+  target.copy(message, 8)
+  message[24] = 1
+  message[25] = 1
+  mac.copy(message, 26)
+  return icmpv6(mac, bytesOf(address), solicitedNode(target), message)
+}
+
+function solicitedNode(target: Buffer): Buffer {
+  const group = Buffer.from(bytesOf('ff02::1:ff00:0'))
+  target.copy(group, 13, 13)
+  return group
 }
 
 /** A frame to a multicast address, with the checksum of the message filled in. */

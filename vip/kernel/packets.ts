@@ -1,31 +1,36 @@
 /** Sends a VIP's announcements out of its interface, from a packet socket. */
 import { readFileSync } from 'node:fs'
-import type { Link } from './addresses.ts'
 import { PacketSocket } from './syscalls.ts'
 import { gratuitousArp, unsolicitedAdvertisement } from './frames.ts'
 
+type Socket = Pick<PacketSocket, 'send' | 'close'>
+
 export class Announcer {
-  readonly #socket: PacketSocket
+  readonly #socket: Socket
   /** Whether each interface forwards IPv6. It is read once for the announcements that are sent together. */
   readonly #forwards = new Map<string, boolean>()
 
   /** @throws SyscallError (EPERM without CAP_NET_RAW) */
-  constructor() {
-    this.#socket = new PacketSocket()
+  constructor(socket: Socket = new PacketSocket()) {
+    this.#socket = socket
+  }
+
+  /** Builds a gratuitous ARP request or an unsolicited neighbour advertisement. */
+  unsolicited(address: string, device: string, mac: Buffer): Buffer {
+    return address.includes(':')
+      ? unsolicitedAdvertisement(address, mac, this.#isRouter(device))
+      : gratuitousArp(address, mac, 'request')
   }
 
   /**
-   * Announces an address once, with both forms of gratuitous ARP or with an unsolicited neighbour advertisement.
+   * Sends frames out of the interface with this index.
    * `mayAnswer` is checked right before each packet, because the process may have been paused since the last check.
    * Returns an error code, or empty; false if the lease has expired.
    */
-  announce(address: string, device: string, link: Link, mayAnswer: () => boolean): string | false {
-    const frames = address.includes(':')
-      ? [unsolicitedAdvertisement(address, link.mac, this.#isRouter(device))]
-      : [gratuitousArp(address, link.mac, 'request'), gratuitousArp(address, link.mac, 'reply')]
+  send(index: number, frames: readonly Buffer[], mayAnswer: () => boolean): string | false {
     for (const frame of frames) {
       if (!mayAnswer()) return false
-      const code = this.#socket.send(link.index, frame)
+      const code = this.#socket.send(index, frame)
       if (code !== '') return code
     }
     return ''

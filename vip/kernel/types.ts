@@ -89,6 +89,14 @@ export type VipLease = {
   readonly only?: ReadonlySet<string> | undefined
 } | null
 
+/** A gateway on a VIP's network, or an address that the operator tracks, and whether it replies to probes. */
+export interface GatewayState {
+  readonly interface: string
+  readonly address: string
+  readonly isTracked: boolean
+  readonly state: 'unknown' | 'up' | 'down'
+}
+
 export interface VipManager {
   /**
    * Sets the VIPs. Idempotent. A removed VIP is closed first, and then its address is removed. Once it resolves, the
@@ -99,6 +107,10 @@ export interface VipManager {
   lease(lease: VipLease): void
   /** Sets whether this node's data plane is up and listening. False blocks and releases all VIPs. */
   setReady(ready: boolean): void
+  /** Restarts the announcements of the held VIPs, or of those in `only`. Repeated calls cause at most one in 2 s. */
+  announceAgain(only?: readonly string[]): void
+  /** Sets the gateways that each announcement asks. One that is new or replies again restarts the announcements. */
+  setGateways(gateways: readonly GatewayState[]): void
   /**
    * Prepares a hand-over: for `ms`, or until the fence closes, new TCP connections are held back for the next holder.
    * Other traffic continues. `only` limits this to some addresses. Returns false if no kernel-mode VIP is held, or if
