@@ -3,6 +3,7 @@
  * periodic work calls these versions, which return the last result instead.
  */
 import os from 'node:os'
+import { routeAnchor } from './rtnetlink.ts'
 
 function orLastResult<Result>(query: () => Result, initial: Result): () => Result {
   let last = initial
@@ -19,4 +20,10 @@ function orLastResult<Result>(query: () => Result, initial: Result): () => Resul
 /** The resident memory of this process, in bytes. */
 export const residentBytes: () => number = orLastResult(() => process.memoryUsage.rss(), 0)
 
-export const networkInterfaces: typeof os.networkInterfaces = orLastResult(() => os.networkInterfaces(), {})
+/** It leaves out `routeAnchor`, by which no host can be reached. */
+export const networkInterfaces: typeof os.networkInterfaces = orLastResult(() => {
+  const interfaces = os.networkInterfaces()
+  for (const [name, list] of Object.entries(interfaces))
+    interfaces[name] = list?.filter(({ address }) => address !== routeAnchor)
+  return interfaces
+}, {})

@@ -19,3 +19,9 @@ export const RTM = {
 export const IFLA = { ADDRESS: 1, MTU: 4, CARRIER_CHANGES: 35 } as const
 export const RTA = { DST: 1, OIF: 4, GATEWAY: 5, PREFSRC: 7, METRICS: 8, MULTIPATH: 9, TABLE: 15, VIA: 18 } as const
 export const NDA = { DST: 1, LLADDR: 2 } as const
+
+/**
+ * Linux deletes all IPv4 routes through an interface together with its last IPv4 address. An interface that has only
+ * VIPs therefore gets this loopback address, which is not used on the network.
+ */
+export const routeAnchor: string = '127.255.255.254'

@@ -1,7 +1,7 @@
 /** The network cards, bonds and VLANs of this machine and their addresses, as the kernel has them. */
 import { readdirSync, readlinkSync } from 'node:fs'
-import { networkInterfaces } from 'node:os'
 import { basename, join } from 'node:path'
+import { networkInterfaces } from '../../libc/last-known.ts'
 import { isManagedLink } from '../settings/links.ts'
 import { readText } from '../settings/cards.ts'
 

@@ -4,6 +4,7 @@
  * would drop such requests, and the node could not reach a client or gateway that is not in its neighbor table.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
+import { routeAnchor } from '../../libc/rtnetlink.ts'
 import { textOf } from '../../messages/message.ts'
 import { addressLifetimeS, renewMsPerAddress, type Addresses } from '../kernel/addresses.ts'
 import { sharePrefix } from '../kernel/parsed-addresses.ts'
@@ -30,6 +31,7 @@ export class LocalAddresses {
     const isHost = prefixLength === hostPrefix(address)
     return this.#addresses
       .foreign()
+      .filter((own) => own.address !== routeAnchor)
       .some((own) => own.index === index && sharePrefix(own.address, address, isHost ? 0 : own.prefixLength))
   }
 

@@ -42,6 +42,7 @@ export class HeldAddresses {
   #wake: NodeJS.Timeout | undefined
   #outcomes: Outcome[] = []
   readonly #afterRemovals: (() => void)[] = []
+  #anchorError: string = ''
 
   constructor(options: Options) {
     this.#options = options
@@ -139,9 +140,17 @@ export class HeldAddresses {
 
   #remove(key: string, { address, prefixLength, index }: Placed): void {
     this.#toRemove.delete(key)
+    this.#anchorRoutes(address, index)
     const error = this.#options.addresses.remove(address, prefixLength, index)
     // A failed removal is safe: nftables still blocks the address, and the kernel removes it when its lifetime ends.
     if (error !== '') this.#options.log('warn', `a VIP address could not be removed: ${textOf(error)}`)
+  }
+
+  #anchorRoutes(address: string, index: number): void {
+    const error = address.includes(':') ? '' : textOf(this.#options.addresses.anchorRoutes(index))
+    if (error === '' || error === this.#anchorError) return
+    this.#anchorError = error
+    this.#options.log('warn', `the routes of an interface will be lost with its last VIP: ${error}`)
   }
 
   #put(spec: VipSpec): void {
@@ -154,6 +163,7 @@ export class HeldAddresses {
     const isNew = !this.#present.has(spec)
     if (isNew || error !== '') this.#outcomes.push({ spec, error })
     if (error !== '') return
+    this.#anchorRoutes(address, index)
     if (isNew) this.#announcements.acquired(spec)
     this.#present.set(spec, { address, prefixLength, index, dueMs: now + renewMs })
     this.#nextDueMs = Math.min(this.#nextDueMs, now + renewMs)

@@ -6,7 +6,7 @@ import { about } from '../../messages/en/common.ts'
 import { nodeMessages } from '../../messages/en/node.ts'
 import type { Message } from '../../messages/message.ts'
 import type { Reason } from '../../messages/reason.ts'
-import { IFLA, NDA, RTA, RTM } from '../../libc/rtnetlink.ts'
+import { IFLA, NDA, routeAnchor, RTA, RTM } from '../../libc/rtnetlink.ts'
 import { bytesOf, sharePrefix } from './parsed-addresses.ts'
 import {
   attribute,
@@ -170,6 +170,16 @@ export class Addresses {
     return this.#request(RTM.NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, Buffer.concat(body), () =>
       nodeMessages.addressOnDevice({ address, device }),
     )
+  }
+
+  /**
+   * Adds `routeAnchor` to an interface without another IPv4 address of the host. It is permanent, because the routes
+   * must also survive a VIP that expires after a crash. Returns an error, or empty.
+   */
+  anchorRoutes(index: number): Reason {
+    if (this.foreign().some((one) => one.index === index && !one.address.includes(':'))) return ''
+    const what = (): Message => nodeMessages.addressOnDevice({ address: routeAnchor, device: index })
+    return this.#request(RTM.NEWADDR, NLM_F_CREATE, addressBody(routeAnchor, 32, index), what, ['EEXIST', 'ENODEV'])
   }
 
   /** Removes the address if it is present, unless DHCP or SLAAC has taken it over. Returns an error, or empty. */

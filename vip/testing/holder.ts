@@ -7,7 +7,7 @@ import { createVipManager } from '../manager.ts'
 import type { DrainPlan, VipSpec } from '../kernel/types.ts'
 import type { HolderOptions } from './hosts.ts'
 
-const { vips, members = [], ...fence } = JSON.parse(process.argv[2]!) as HolderOptions
+const { vips, members = [], gateways = [], ...fence } = JSON.parse(process.argv[2]!) as HolderOptions
 const log: string[] = []
 const renewalsUs: number[] = []
 const manager = createVipManager({
@@ -69,6 +69,7 @@ async function obey(command: string, argument: string): Promise<unknown> {
 }
 
 manager.introduce('others', Buffer.from(members.join('').replaceAll(':', ''), 'hex'))
+manager.setGateways(gateways.map((address) => ({ address, interface: 'eth0', isTracked: false, state: 'up' })))
 await manager.configure(vips)
 manager.setReady(true)
 process.stdout.write('{}\n')

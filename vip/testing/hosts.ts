@@ -215,6 +215,7 @@ export interface HolderOptions {
   readonly vips: readonly VipSpec[]
   /** Link-layer addresses of the cluster's nodes. Default: those of `a` and `b`. */
   readonly members?: readonly string[]
+  readonly gateways?: readonly string[]
   readonly asOnOldKernels?: boolean
   readonly asWithoutOwners?: boolean
   readonly asWithoutNftables?: boolean

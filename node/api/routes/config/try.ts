@@ -5,7 +5,7 @@
  * An operator could learn the same from a health check. To be no faster as a network scanner, this needs the operator
  * role, takes one target at a time and few per minute, reveals no more than a health check, and is logged.
  */
-import { networkInterfaces } from 'node:os'
+import { networkInterfaces } from '../../../../libc/last-known.ts'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { apiMessages } from '../../../../messages/en/api.ts'
 import { coded, type Message, messageAt } from '../../../../messages/message.ts'
