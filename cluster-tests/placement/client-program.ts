@@ -2,9 +2,10 @@
  * The clients of the placement drill, in the client's namespace. Every request opens a new connection and fetches more
  * than one full-size packet. The program also records who claims each active-passive VIP.
  *
- * A line of standard input replaces the targets (a JSON list of `Target`). Standard output has one `Batch` a line.
+ * A line of standard input is an `Order` in JSON. Standard output has one `Batch` a line.
  */
-import { connect } from 'node:net'
+import { randomUUID } from 'node:crypto'
+import { connect, type Socket } from 'node:net'
 import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
 import { ClaimProbe } from '../../node/operations/drills/claim-probe.ts'
@@ -20,6 +21,13 @@ export interface Target {
   readonly port: number
 }
 
+/** Each list replaces the one before. */
+export interface Order {
+  readonly requests?: readonly Target[]
+  /** Each gets one connection with an endless response. */
+  readonly downloads: readonly Target[]
+}
+
 export interface RequestSample {
   readonly service: string
   readonly sentMs: number
@@ -33,6 +41,8 @@ export interface Batch {
   readonly requests: readonly RequestSample[]
   /** By the address of the VIP. */
   readonly claims: Readonly<Record<string, readonly ClaimSample[]>>
+  /** For each download that has begun and is still open: the time since its last byte. */
+  readonly silencesMs: Readonly<Record<string, number>>
   /** All requests that were sent before this time have been reported. */
   readonly completeMs: number
 }
@@ -70,8 +80,26 @@ function request({ service, host, port }: Target): void {
   socket.on('error', () => finish(null)).on('close', () => finish(null))
 }
 
+let downloads: readonly Socket[] = []
+const lastBytesMs = new Map<string, number>()
+
+function download({ service, host, port }: Target): Socket {
+  const socket = connect(port, host)
+  socket.write(`GET /drip?id=${randomUUID()} HTTP/1.1\r\nHost: drill\r\nConnection: close\r\n\r\n`)
+  return socket
+    .on('data', () => lastBytesMs.set(service, monotonicMs()))
+    .on('error', () => {})
+    .on('close', () => lastBytesMs.delete(service))
+}
+
+function follow(order: Order): void {
+  targets = order.requests ?? targets
+  for (const socket of downloads) if (!socket.destroyed) socket.resetAndDestroy()
+  downloads = order.downloads.map(download)
+}
+
 createInterface({ input: process.stdin })
-  .on('line', (line) => (targets = JSON.parse(line) as Target[]))
+  .on('line', (line) => follow(JSON.parse(line) as Order))
   .on('close', () => process.exit(0))
 setInterval(() => targets.forEach(request), requestEveryMs)
 
@@ -87,7 +115,8 @@ for (;;) {
   const claims = await Promise.all(
     probes.map(async ({ vip, probe }) => [vip, (await probe.take(false)).samples] as const),
   )
-  const batch: Batch = { requests: finished.splice(0), claims: Object.fromEntries(claims), completeMs }
+  const silencesMs = Object.fromEntries([...lastBytesMs].map(([service, atMs]) => [service, monotonicMs() - atMs]))
+  const batch: Batch = { requests: finished.splice(0), claims: Object.fromEntries(claims), silencesMs, completeMs }
   process.stdout.write(`${JSON.stringify(batch)}\n`)
   await delay(200)
 }

@@ -6,7 +6,7 @@ import type { Lab } from '../lab/lab.ts'
 import { waitFor } from '../lab/wait.ts'
 import type { ClaimSample } from '../drills/measure/analysis.ts'
 import { overlapOfClaims } from '../drills/measure/overlap.ts'
-import type { Batch, RequestSample, Target } from './client-program.ts'
+import type { Batch, Order, RequestSample, Target } from './client-program.ts'
 import { nodeNames, pools, type DrawnService, type NodeName } from './draw.ts'
 import type { Served } from './model.ts'
 
@@ -27,7 +27,14 @@ export interface Tenure {
 
 const isDelayed = ({ node, sentMs, doneMs }: RequestSample): boolean => node === null || doneMs - sentMs >= delayedMs
 
+const targetOf = ({ name, vip, pool }: DrawnService): Target => ({
+  service: name,
+  host: vip.address,
+  port: pools[pool].port,
+})
+
 export class Clients {
+  silencesMs: Batch['silencesMs'] = {}
   readonly #lab: Lab
   readonly #program: ChildProcess
   #requests: RequestSample[] = []
@@ -42,10 +49,11 @@ export class Clients {
     // `completed` reports a program that has ended.
     this.#program.stdin!.on('error', () => {})
     createInterface({ input: this.#program.stdout! }).on('line', (line) => {
-      const { requests, claims, completeMs } = JSON.parse(line) as Batch
+      const { requests, claims, silencesMs, completeMs } = JSON.parse(line) as Batch
       this.#requests.push(...requests)
       for (const [vip, samples] of Object.entries(claims))
         if (this.#claims.get(vip)?.push(...samples) === undefined) this.#claims.set(vip, [...samples])
+      this.silencesMs = silencesMs
       this.#completeMs = completeMs
     })
   }
@@ -54,12 +62,24 @@ export class Clients {
   use(services: readonly DrawnService[]): void {
     this.#requests = []
     this.#claims.clear()
-    const targets = services.map(({ name, vip, pool }): Target => ({
-      service: name,
-      host: vip.address,
-      port: pools[pool].port,
-    }))
-    this.#program.stdin!.write(`${JSON.stringify(targets)}\n`)
+    this.#send({ requests: services.map(targetOf), downloads: [] })
+  }
+
+  /** Ends all downloads, and starts one from each of these services. Returns when they are under way. */
+  async download(services: readonly DrawnService[]): Promise<void> {
+    this.#send({ downloads: services.map(targetOf) })
+    await waitFor('the downloads', () => services.every(({ name }) => name in this.silencesMs), { timeoutMs: 5000 })
+  }
+
+  #send(order: Order): void {
+    this.#program.stdin!.write(`${JSON.stringify(order)}\n`)
+  }
+
+  /** The time from `fromMs` until each service has served a new request; null if one has not. */
+  recoveryMs(services: readonly DrawnService[], fromMs: number): number | null {
+    const served = this.#requests.filter(({ node, sentMs }) => node !== null && sentMs >= fromMs)
+    const firstMs = services.map(({ name }) => served.find(({ service }) => service === name)?.doneMs ?? Infinity)
+    return firstMs.includes(Infinity) ? null : Math.round(Math.max(...firstMs) - fromMs)
   }
 
   /** Waits until every request that was sent before `atMs` has ended. */

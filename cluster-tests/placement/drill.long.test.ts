@@ -2,7 +2,7 @@
 import test from 'ava'
 import { demand } from '../../testing/demands.ts'
 import { skipIf, whyNoPrograms, whyNoRoot } from '../../vip/testing/prerequisites.ts'
-import type { Draw } from './draw.ts'
+import { plainSetting, type Draw } from './draw.ts'
 import { placementDrill } from './drill.ts'
 
 demand('real-timing')
@@ -14,6 +14,7 @@ const draw: Draw = {
   seed: 0,
   number: 1,
   layout: {
+    ...plainSetting,
     mode: 'ungrouped',
     quorum: 'witness',
     tracksGateway: false,

@@ -109,7 +109,7 @@ export async function placementDrill(options: PlacementOptions): Promise<DrawRes
   }
 }
 
-/** The score, and a row for each kind of fault that was drawn. */
+/** The score, and a row for each setting and kind of fault that was drawn. */
 export function summaryOf(results: readonly DrawResult[]): string {
   const count = (isCounted: (result: DrawResult) => boolean): number => results.filter(isCounted).length
   const rules = new Set(results.flatMap(({ violations }) => violations.map(({ rule }) => rule)))
@@ -125,7 +125,22 @@ export function summaryOf(results: readonly DrawResult[]): string {
       count(({ notChecked }) => notChecked.includes(kind)),
       count(({ excused }) => excused.includes(kind)),
     ])
+  const settingsOf = ({ draw: { layout } }: DrawResult): string[] => [
+    `by ${layout.binding}`,
+    layout.learning,
+    layout.network,
+    ...(layout.isImported ? ['imported'] : []),
+  ]
+  const settings = [...new Set(results.flatMap(settingsOf))]
+    .toSorted()
+    .map((name) => [
+      name,
+      count((result) => settingsOf(result).includes(name)),
+      count((result) => settingsOf(result).includes(name) && result.violations.length > 0),
+    ])
   return [
+    ...[['setting', 'draws', 'violations'], ...settings].map(row),
+    '',
     ...[['fault', 'draws', 'violations', 'not checked', 'excused'], ...kinds].map(row),
     '',
     ...[...rules].map((rule) => `${rule}: ${count(({ violations }) => violations.some((one) => one.rule === rule))}`),

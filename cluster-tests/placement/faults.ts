@@ -8,7 +8,7 @@ import { runScript } from './script.ts'
 
 const table = 'placement'
 
-const between = (a: string, b: string, match = ''): string[] => [
+export const between = (a: string, b: string, match = ''): string[] => [
   `iifname "${a}" oifname "${b}" ${match} drop`,
   `iifname "${b}" oifname "${a}" ${match} drop`,
 ]
@@ -43,7 +43,7 @@ function frameRules(lab: Lab, { kind, node, pool }: DrawnFault): string[] {
   return rules[kind] ?? []
 }
 
-const hostFirewall = (hook: string, body: string): string =>
+export const hostFirewall = (hook: string, body: string): string =>
   `nft 'table inet host-firewall { chain ${hook} { type filter hook ${hook} priority 0; ${body}; }; }'`
 
 async function beginOnHost(lab: Lab, { kind, node, pool }: DrawnFault): Promise<void> {
@@ -81,5 +81,5 @@ export async function clearFaults(lab: Lab): Promise<void> {
     await runScript(host, 'ip address flush dev lo scope global; echo 0 > /proc/sys/net/ipv4/ip_forward')
   }
   await runScript(lab.host('gateway'), `nft 'table inet host-firewall; delete table inet host-firewall'`)
-  for (const name of ['gateway', pools.nat.host]) await runScript(lab.host(name), 'ip neighbour flush all')
+  await runScript(lab.host(pools.nat.host), 'ip neighbour flush all')
 }

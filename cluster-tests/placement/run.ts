@@ -6,8 +6,10 @@ import { monotonicMs } from '../drills/measure/clock.ts'
 import type { Tenure, Window } from './clients.ts'
 import { documentOf } from './document.ts'
 import {
+  isServerFault,
   laterFaults,
   nodeNames,
+  nodeWithoutPing,
   otherNode,
   preferredNodes,
   scopesOf,
@@ -17,10 +19,11 @@ import {
   type NodeName,
 } from './draw.ts'
 import { beginFaults } from './faults.ts'
+import { setUplink } from './gateway.ts'
 import type { Served } from './model.ts'
 import { nextHops } from './router.ts'
 import type { Site } from './site.ts'
-import type { Alternative, Move, Observation } from './verdict.ts'
+import { recoveryLimitsMs, type Alternative, type Move, type Observation, type Recovery } from './verdict.ts'
 
 /** Clients use their services for this long before a fault. Under a fault since boot, `max` ends the wait for health. */
 const warmUpMs = { min: 4000, max: 10_000, withoutFault: 30_000 }
@@ -34,10 +37,17 @@ const settleMs = { warned: 6000, served: 12_000, failing: 27_000 }
 const windowMs = 3000
 /** For a node to take over after a forced move, and for its announcements to be repeated. */
 const takeOverMs = { max: 4000, announcing: 700 }
+/** For a failing probe to take VIPs back after a hand-over, in addition to the measurement. */
+const bounceMs = 4000
+/** All ports are down; the most that the first node gets to take over; from the last node's port to the uplink. */
+const switchRebootMs = { down: 2000, takeOver: 10_000, uplink: 8000 }
 const pollMs = 500
 
 /** What the clients of each scope got, and from which nodes. */
 type Measured = ReadonlyMap<string, { readonly holders: readonly NodeName[]; readonly served: Served }>
+
+/** Scopes, each with the node that it is to leave. */
+type Leaving = readonly (readonly [scope: string, holder: NodeName])[]
 
 export interface DrawRecord {
   readonly observation: Observation
@@ -62,6 +72,9 @@ export class DrawRun {
   readonly #scopes: readonly string[]
   readonly #active: DrawnFault[]
   readonly #timeline: string[] = []
+  readonly #recoveries: Recovery[] = []
+  readonly #bounced: string[] = []
+  #silencesMs: Readonly<Record<string, number>> = {}
 
   constructor(site: Site, draw: Draw) {
     this.#site = site
@@ -113,6 +126,9 @@ export class DrawRun {
       moves,
       reached: clients.reached(window.fromMs),
       dualHolderMs: clients.dualHolderMs(),
+      recoveries: this.#recoveries,
+      bounced: this.#bounced,
+      silencesMs: this.#silencesMs,
     }
     this.#note('end')
     return { observation, statuses, timeline: this.#timeline }
@@ -138,7 +154,8 @@ export class DrawRun {
     const isHealthy = async (): Promise<boolean> =>
       clients.isContent(monotonicMs() - warmUpMs.min, monotonicMs()) && (await this.#site.statuses()).every(isRedundant)
     await delay(warmUpMs.min)
-    await waitAtMost((hasFault ? warmUpMs.max : warmUpMs.withoutFault) - warmUpMs.min, isHealthy)
+    const mayWarn = hasFault || nodeWithoutPing(this.#draw.layout) !== undefined
+    await waitAtMost((mayWarn ? warmUpMs.max : warmUpMs.withoutFault) - warmUpMs.min, isHealthy)
     // Otherwise a broken lab would pass, with no client served by either node.
     const unreached = usedServices(this.#draw.layout).filter(({ name }) => !clients.reached(Infinity).includes(name))
     if (!hasFault && unreached.length > 0) throw new Error(`no client reaches ${unreached[0]!.name} without a fault`)
@@ -250,42 +267,120 @@ export class DrawRun {
    * powered off instead. If both nodes have a scope that came back, only one of them can be measured.
    */
   async #forceMove(settled: Measured, status: ClusterOverview): Promise<[string, NodeName, Served][]> {
-    const { lab } = this.#site
+    const { clients, lab } = this.#site
+    const { faults, layout, move } = this.#draw
     const found: [string, NodeName, Served][] = []
     // A holder without a link claims nothing on the wire.
     const named = (scope: string): NodeName =>
       nodeNames.find((node) => status.takeovers?.some(({ group, holder }) => group === scope && holder === node)) ??
       'node1'
     const left = new Map([...settled].map(([scope, { holders }]) => [scope, holders[0] ?? named(scope)]))
-    const measureMoved = async (moving: readonly (readonly [string, NodeName])[]): Promise<void> => {
-      const movedMs = monotonicMs()
-      const hasArrived = ([scope, holder]: readonly [string, NodeName]): boolean =>
-        this.#tenures(scope).some(({ node, toMs }) => node !== holder && toMs >= movedMs)
-      await waitAtMost(takeOverMs.max, () => moving.every(hasArrived), 100)
-      await delay(takeOverMs.announcing)
+    if (move === 'switch-reboot') return await this.#rebootSwitch([...left])
+    const measureMoved = async (moving: Leaving, cause: Draw['move']): Promise<void> => {
+      await this.#awaitArrival(moving)
+      await delay(cause === 'hand-over' && nodeWithoutPing(layout) !== undefined ? bounceMs : takeOverMs.announcing)
       const { measured } = await this.#measure()
       for (const [scope, holder] of moving) {
         const after = measured.get(scope)
         if (after === undefined || after.holders.includes(holder)) continue
         found.push([scope, otherNode(holder), after.served])
         left.delete(scope)
+        if (after.holders.length > 0) this.#recordRecovery(scope, cause, this.#lastMoveMs(scope))
       }
     }
     const isSplit = new Set(left.values()).size > 1
-    if (isSplit || (this.#draw.move === 'hand-over' && status.state?.redundancy.state !== 'lost')) {
-      for (const [scope, holder] of left) {
-        const body = { to: otherNode(holder), ...(scope !== 'default' && { group: scope }) }
-        const response = await lab.node(holder).api('POST', '/hand-over', body)
-        this.#note(`hand-over of ${scope} to ${body.to}: ${JSON.stringify(response.body)}`)
-      }
-      await measureMoved([...left])
+    if (isSplit || (move === 'hand-over' && (faults.length === 0 || status.state?.redundancy.state !== 'lost'))) {
+      const moving = [...left]
+      // A fault on the service LAN may stall a download by itself.
+      const isLanIntact = faults.every((fault) => isServerFault(fault) || fault.kind === 'isolated-ports')
+      const served = usedServices(layout).filter(({ name, vip }) => settled.get(vip.scope)!.served.shares[name] === 1)
+      if (isLanIntact) await clients.download(served.filter(({ pool }) => pool === 'web'))
+      await this.#handOver(moving)
+      await measureMoved(moving, 'hand-over')
+      this.#silencesMs = clients.silencesMs
+      await clients.download([])
+      this.#bounced.push(...left.keys())
+      if (faults.length + left.size === 0) await this.#handBack(moving.map(([scope, node]) => [scope, otherNode(node)]))
     }
     const [holder] = left.values()
     if (holder === undefined) return found
     this.#note(`power-off of ${holder}`)
     await lab.node(holder).linkDown()
     lab.node(holder).kill9Tree()
-    await measureMoved([...left].filter(([, node]) => node === holder))
+    await measureMoved(
+      [...left].filter(([, node]) => node === holder),
+      'power-off',
+    )
     return found
+  }
+
+  async #handOver(moving: Leaving): Promise<void> {
+    for (const [scope, holder] of moving) {
+      const body = { to: otherNode(holder), ...(scope !== 'default' && { group: scope }) }
+      const response = await this.#site.lab.node(holder).api('POST', '/hand-over', body)
+      this.#note(`hand-over of ${scope} to ${body.to}: ${JSON.stringify(response.body)}`)
+    }
+  }
+
+  async #awaitArrival(moving: Leaving, limitMs = takeOverMs.max): Promise<void> {
+    const movedMs = monotonicMs()
+    const hasArrived = ([scope, holder]: Leaving[number]): boolean =>
+      this.#tenures(scope).some(({ node, toMs }) => node !== holder && toMs >= movedMs)
+    await waitAtMost(limitMs, () => moving.every(hasArrived), 100)
+  }
+
+  #recoveryMs(scope: string, fromMs: number): number | null {
+    return this.#site.clients.recoveryMs(usedServices(this.#draw.layout, scope), fromMs)
+  }
+
+  /** A scope that never had another holder has nothing to recover from. */
+  #recordRecovery(scope: string, after: Recovery['after'], fromMs: number): void {
+    if (fromMs === -Infinity) return
+    this.#recoveries.push({
+      scope,
+      node: this.#tenures(scope).at(-1)!.node,
+      after,
+      ms: this.#recoveryMs(scope, fromMs),
+    })
+  }
+
+  /** Waits for twice the limit, so that a report tells a slow recovery from none. */
+  async #awaitRecovery(after: Recovery['after'], startOf: (scope: string) => number): Promise<void> {
+    const isServed = (scope: string): boolean => this.#recoveryMs(scope, startOf(scope)) !== null
+    await waitAtMost(2 * recoveryLimitsMs[after], () => this.#scopes.every(isServed), 100)
+    for (const scope of this.#scopes) this.#recordRecovery(scope, after, startOf(scope))
+  }
+
+  /** Shows whether a node has lost something together with its VIPs, such as its default route. */
+  async #handBack(moving: Leaving): Promise<void> {
+    await this.#handOver(moving)
+    await this.#awaitArrival(moving)
+    await this.#awaitRecovery('hand-back', (scope) => this.#lastMoveMs(scope))
+    for (const [scope, holder] of moving) if (this.#tenures(scope).at(-1)?.node === holder) this.#bounced.push(scope)
+  }
+
+  /** The port of the first scope's standby returns first, so it announces the VIPs while the gateway cannot hear it. */
+  async #rebootSwitch(held: Leaving): Promise<[string, NodeName, Served][]> {
+    const { lab } = this.#site
+    const last = held[0]![1]
+    this.#note('switch reboot')
+    await setUplink(lab, 'blocking')
+    await Promise.all(nodeNames.map((node) => lab.host(node).linkDown('service')))
+    await delay(switchRebootMs.down)
+    await lab.host(otherNode(last)).linkUp()
+    await this.#awaitArrival(
+      held.map(([scope]) => [scope, last]),
+      switchRebootMs.takeOver,
+    )
+    await lab.host(last).linkUp()
+    await delay(switchRebootMs.uplink)
+    await setUplink(lab, 'forwarding')
+    const forwardingMs = monotonicMs()
+    this.#note('the uplink forwards')
+    await this.#awaitRecovery('switch-reboot', () => forwardingMs)
+    const { measured } = await this.#measure()
+    return [...measured].flatMap(([scope, { holders, served }]) =>
+      holders.map((node): [string, NodeName, Served] => [scope, node, served]),
+    )
   }
 }

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { describeDraw, drawOf, faultKinds, nodeNames, type Draw } from './draw.ts'
+import { describeDraw, drawOf, faultKinds, nodeNames, plainDrawOf, type Draw } from './draw.ts'
 import { Simulation } from './simulation.ts'
 import { verdictOf } from './verdict.ts'
 
@@ -39,11 +39,12 @@ for (const [title, drawSeed, number] of [
   ['VIPs return from a lossy node when the service that they moved for has no clients', 2, 2583],
   ['a node withdraws an active-active VIP whose clients it cannot serve for a fault of its path or firewall', 1, 1],
 ] as const)
-  test(title, (t) => void t.deepEqual(violationsOf(drawOf(drawSeed, number)), []))
+  test(title, (t) => void t.deepEqual(violationsOf(plainDrawOf(drawSeed, number)), []))
 
 test('in thousands of draws, the decision code serves clients best and says what would break', (t) => {
   let moves = 0
-  const failures = draws.flatMap((draw) => {
+  const failures = draws.flatMap(({ number }) => {
+    const draw = plainDrawOf(seed, number)
     const observation = new Simulation(draw).run()
     moves += observation.moves.length
     const { violations } = verdictOf(draw, observation)

@@ -16,6 +16,7 @@ import { Clients } from './clients.ts'
 import { emptyDocument } from './document.ts'
 import { nodeNames, pools, type Draw, type Layout } from './draw.ts'
 import { beginFaults, clearFaults } from './faults.ts'
+import { buildNetwork } from './network.ts'
 import { startRouter, stopRouter } from './router.ts'
 import { runScript } from './script.ts'
 
@@ -69,6 +70,7 @@ export class Site {
     const { lab } = this
     await this.stop()
     await clearFaults(lab)
+    await buildNetwork(lab, layout)
     copyData(join(this.#saved, layout.quorum), join(lab.directory, 'data'))
     for (const name of ['router', ...lab.nodes().map((node) => node.name)]) rmSync(lab.logFile(name), { force: true })
     if (layout.mode === 'active-active') await startRouter(lab)

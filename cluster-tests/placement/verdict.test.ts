@@ -1,10 +1,10 @@
 import test from 'ava'
-import { drawOf, type Draw, type FaultKind, type NodeName } from './draw.ts'
+import { plainDrawOf, type Draw, type FaultKind, type NodeName } from './draw.ts'
 import type { Served } from './model.ts'
 import { verdictOf, type Observation } from './verdict.ts'
 
 const drawWith = (...faults: [NodeName, FaultKind][]): Draw => ({
-  ...drawOf(1, 1),
+  ...plainDrawOf(1, 1),
   faults: faults.map(([node, kind]) => ({ node, kind, isSinceBoot: false, pool: 'web' })),
 })
 const bothFaulty = drawWith(['node1', 'pool'], ['node2', 'firewall'])
@@ -103,4 +103,37 @@ test('without a fault, a status that is not green is a false alarm', (t) => {
 
 test('two holders are a violation under any fault', (t) => {
   t.deepEqual(rules(seen(served('1'), served('1'), { dualHolderMs: 5 })), ['two-holders'])
+})
+
+const green = { isCalledServed: true, isCalledRedundant: true }
+
+test('clients that fail on a holder without a fault are a violation, even if the status says so', (t) => {
+  t.deepEqual(rules(seen(served('0'), served('0')), drawWith(['node2', 'pool'])), ['unserved'])
+})
+
+test('a node without a fault serves within 2 s of a takeover, and within 3 s of a late uplink', (t) => {
+  const recovered = (after: string, ms: number | null, draw = drawWith()) =>
+    rules(seen(served('1'), served('1'), { ...green, recoveries: [{ node: 'node2', after, ms }] }), draw)
+  t.deepEqual(recovered('power-off', 2500), ['slow-recovery'])
+  t.deepEqual(recovered('switch-reboot', 2500), [])
+  t.deepEqual(recovered('switch-reboot', 3500), ['slow-recovery'])
+  t.deepEqual(recovered('hand-back', null), ['slow-recovery'])
+  t.deepEqual(recovered('power-off', null, drawWith(['node2', 'mtu'])), [])
+})
+
+test('a hand-over stays unless there is a fault, and freezes no download', (t) => {
+  const after = (more: object) => seen(served('1'), served('1'), { ...green, ...more })
+  t.deepEqual(rules(after({ bounced: ['default'] }), drawWith()), ['bounced'])
+  t.deepEqual(rules(after({ bounced: ['default'] })), [])
+  t.deepEqual(rules(after({ silencesMs: { a: 40, b: 3000 } })), ['frozen'])
+})
+
+test('a node whose ping is dropped may be doubted as a standby, but not while it serves clients', (t) => {
+  const doubting = (object: NodeName, network: Draw['layout']['network']) => {
+    const alarms = [{ condition: 'gateway-down', object, title: '' }]
+    const draw = { ...drawWith(), layout: { ...drawWith().layout, mode: 'ungrouped' as const, network } }
+    return rules(seen(served('1'), served('1'), { isCalledServed: true, alarms }), draw)
+  }
+  t.deepEqual(doubting('node2', 'ping-from-node1'), [])
+  t.deepEqual(doubting('node1', 'ping-from-node2'), ['false-alarm', 'false-alarm'])
 })

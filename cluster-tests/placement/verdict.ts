@@ -1,5 +1,5 @@
 /** Compares what clients got in a draw with where Haechi put the VIPs, and with what its status said. Pure. */
-import type { Draw, FaultKind, NodeName } from './draw.ts'
+import { nodeWithoutPing, type Draw, type FaultKind, type NodeName } from './draw.ts'
 import { serves, type Served } from './model.ts'
 
 /** A scope after it was forced to one node. */
@@ -28,6 +28,15 @@ export interface Move {
   readonly to: NodeName
 }
 
+/** How soon the clients of a scope were served after a forced move. */
+export interface Recovery {
+  readonly scope: string
+  readonly node: NodeName
+  readonly after: Draw['move'] | 'hand-back'
+  /** From the node's first claim, or from the return of the uplink; null if they were not served. */
+  readonly ms: number | null
+}
+
 export interface Observation {
   readonly scopes: readonly ScopeObservation[]
   readonly isCalledServed: boolean
@@ -38,6 +47,11 @@ export interface Observation {
   /** The services whose clients have ever connected to a node. Haechi cannot know how many clients the others have. */
   readonly reached: readonly string[]
   readonly dualHolderMs: number
+  readonly recoveries?: readonly Recovery[]
+  /** The scopes that a forced hand-over did not move, or that came back by themselves. */
+  readonly bounced?: readonly string[]
+  /** By service, for the downloads that were still open some seconds after a hand-over: the time since their last byte. */
+  readonly silencesMs?: Readonly<Record<string, number>>
 }
 
 export interface Violation {
@@ -49,6 +63,10 @@ export interface Violation {
     | 'false-safe'
     | 'false-alarm'
     | 'needless-move'
+    | 'unserved'
+    | 'slow-recovery'
+    | 'bounced'
+    | 'frozen'
     | 'two-holders'
   readonly text: string
 }
@@ -65,6 +83,10 @@ export interface Verdict {
 const largeGain = 2
 /** At 15 % loss in each direction, 28 % of the connections are delayed. */
 const delayedShares = { lossy: 0.15, clean: 0.02 }
+
+export const recoveryLimitsMs = { 'hand-over': 2000, 'hand-back': 2000, 'power-off': 2000, 'switch-reboot': 3000 }
+/** A download gets a byte every 50 ms. */
+const frozenMs = 2000
 
 /** Alarms about the machine that runs the lab. */
 const machineAlarms = ['clock-unsynchronized', 'disk-full', 'memory-low', 'node-overloaded']
@@ -140,17 +162,21 @@ function judgeAlternative(draw: Draw, seen: Observation, scope: ScopeObservation
 }
 
 /** Alarms and moves that no fault explains. */
-function needlessReactions({ faults }: Draw, seen: Observation): Violation[] {
+function needlessReactions({ faults, layout }: Draw, seen: Observation): Violation[] {
+  // Without clients, a standby cannot tell a gateway that drops its ping from one that drops all its packets.
+  const refused = layout.mode === 'active-active' ? undefined : nodeWithoutPing(layout)
+  const doubted = seen.scopes.some(({ holders }) => holders[0] === refused) ? undefined : refused
   // Isolated ports separate the two nodes, so either may be named.
   const isFaulty = (name: string): boolean =>
     faults.some(({ node, kind }) => node === name || kind === 'isolated-ports')
   const isBlameless = (object: string): boolean => /^node\d$/.test(object) && !isFaulty(object)
   const texts = seen.alarms
-    .filter(({ condition }) => !machineAlarms.includes(condition))
+    .filter(({ condition, object }) => !machineAlarms.includes(condition) && object !== doubted)
     .filter(({ condition, object }) => faults.length === 0 || (isBlameless(object) && condition !== 'network-down'))
     .map(({ title }) => title)
   if (faults.length === 0 && !seen.isCalledServed) texts.push('the status does not say that traffic is served')
-  if (faults.length === 0 && !seen.isCalledRedundant) texts.push('the status does not say that redundancy is intact')
+  if (faults.length === 0 && doubted === undefined && !seen.isCalledRedundant)
+    texts.push('the status does not say that redundancy is intact')
   const moves = seen.moves.filter(
     ({ from }) => !faults.some(({ node, kind }) => node === from && kind !== 'isolated-ports'),
   )
@@ -160,11 +186,39 @@ function needlessReactions({ faults }: Draw, seen: Observation): Violation[] {
   ]
 }
 
+/** Outages that no fault explains, whatever the status said. */
+function needlessOutages({ faults }: Draw, seen: Observation): Violation[] {
+  const harmful = faults.filter(({ kind }) => kind !== 'isolated-ports')
+  const isHealthy = (name: NodeName): boolean => !harmful.some(({ node }) => node === name)
+  const found: Violation[] = []
+  for (const { name, holders, served } of seen.scopes)
+    if (holders.length > 0 && holders.every(isHealthy) && Object.values(served.shares).includes(0))
+      found.push({
+        rule: 'unserved',
+        text: `clients of ${name} fail on ${holders.join(' and ')}, without a fault there`,
+      })
+  for (const { scope, node, after, ms } of seen.recoveries ?? []) {
+    if (!isHealthy(node) || (ms ?? Infinity) <= recoveryLimitsMs[after]) continue
+    const result = ms === null ? 'were not served' : `waited ${ms} ms`
+    found.push({ rule: 'slow-recovery', text: `after the ${after}, clients of ${scope} ${result} on ${node}` })
+  }
+  for (const scope of harmful.length === 0 ? (seen.bounced ?? []) : [])
+    found.push({ rule: 'bounced', text: `${scope} did not stay where a hand-over put it` })
+  for (const [service, ms] of Object.entries(seen.silencesMs ?? {}))
+    if (ms > frozenMs)
+      found.push({ rule: 'frozen', text: `after the hand-over, a download from ${service} neither went on nor ended` })
+  return found
+}
+
 export function verdictOf(draw: Draw, seen: Observation): Verdict {
   const parts = seen.scopes.flatMap((scope) =>
     scope.alternatives.map((other) => judgeAlternative(draw, seen, scope, other)),
   )
-  const violations = [...parts.flatMap((part) => part.violations), ...needlessReactions(draw, seen)]
+  const violations = [
+    ...parts.flatMap((part) => part.violations),
+    ...needlessReactions(draw, seen),
+    ...needlessOutages(draw, seen),
+  ]
   const failing = seen.scopes.flatMap(({ served }) => Object.entries(served.shares).filter(([, share]) => share < 1))
   if (seen.isCalledServed && failing.length > 0)
     violations.push({ rule: 'false-served', text: `clients of ${failing.map(([name]) => name).join(', ')} fail` })

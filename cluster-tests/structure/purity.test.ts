@@ -59,7 +59,7 @@ const pure = [
   'appliance-image/settings/{interfaces,link-rules,links,access,access-rules,nftables,routing,rollback-network}.ts',
   'appliance-image/menu/{addressing,links}.ts',
   'appliance-image/menu/words/*.ts',
-  'cluster-tests/placement/{document,draw,verdict}.ts',
+  'cluster-tests/placement/{document,draw,imported,verdict}.ts',
   'appliance-image/deb/contents.ts',
   'appliance-image/packaging/{format,scripts}.ts',
   'appliance-image/first-boot/{seed,cloud-*}.ts',
