@@ -12,6 +12,7 @@ import { KeepalivedPair, keepalivedVersion } from '../drills/keepalived.ts'
 import { startSweeper, type Sweep } from '../drills/vip-sweep.ts'
 import { datacenterDocument } from '../lab/datacenter.ts'
 import { createLab } from '../lab/lab.ts'
+import { captureAnnouncements } from './announcement-rate.ts'
 
 const { values } = parseArgs({
   options: {
@@ -21,8 +22,10 @@ const { values } = parseArgs({
     json: { type: 'string' },
   },
 })
-/** Outlasts the repeated announcements after a takeover. */
+/** Outlasts the densest announcements after a takeover. */
 const settleMs = 4000
+/** Outlasts the announcements of new VIPs up to the pause that follows the one at 32 s. */
+const announcingMs = 36_000
 const document = datacenterDocument(Number(values.vips))
 const lab = await createLab({ name: values.name, kind: 'datacenter' })
 const sweep = startSweeper(lab, document.vips)
@@ -41,7 +44,6 @@ async function measureIdle(
   seconds: number,
 ): Promise<{ holder: number; standby: number; elections: number }> {
   const health = await lab.waitHealthy()
-  await delay(settleMs)
   const names = [health.holder, otherNode(health.holder)]
   const before = names.map(cpuMs)
   await delay(1000 * seconds)
@@ -53,7 +55,12 @@ async function measureIdle(
   return { holder, standby, elections }
 }
 
-async function measurePowerOff(label: string, holder: DrillNode): Promise<Sweep> {
+interface Takeover extends Sweep {
+  readonly peakFramesPerSecond: number
+}
+
+async function measurePowerOff(label: string, holder: DrillNode): Promise<Takeover> {
+  const endCapture = await captureAnnouncements(lab)
   // Unplugging takes a moment. The freeze makes the instant of the failure exact.
   holder.freezeTree()
   const [result] = await Promise.all([sweep(), holder.host.linkDown().then(() => holder.kill9Tree())])
@@ -61,10 +68,13 @@ async function measurePowerOff(label: string, holder: DrillNode): Promise<Sweep>
   console.log(
     `power-off, ${label}: the last VIP serves after ${result.lastMs} ms; all checked after ${result.allMs} ms (a check alone takes ${allMs} ms)`,
   )
-  return result
+  await delay(settleMs)
+  const peakFramesPerSecond = await endCapture()
+  console.log(`announcements, ${label}: at most ${peakFramesPerSecond} frames in a second`)
+  return { ...result, peakFramesPerSecond }
 }
 
-async function measureKeepalived(advertSeconds: number): Promise<Sweep & { advertSeconds: number }> {
+async function measureKeepalived(advertSeconds: number): Promise<Takeover & { advertSeconds: number }> {
   const pair = new KeepalivedPair(lab, 'haproxy')
   for (const { host } of pair.nodes()) await host.linkUp()
   await pair.start(
@@ -72,6 +82,8 @@ async function measureKeepalived(advertSeconds: number): Promise<Sweep & { adver
     document.vips.slice(1).map(({ address, prefixLength }) => `${address}/${prefixLength}`),
   )
   await sweep()
+  // keepalived repeats its announcements after 5 s. Those of the first holder must not be counted.
+  await delay(6000)
   const result = await measurePowerOff(
     `keepalived, advert_int ${advertSeconds}`,
     pair.node((await pair.waitHealthy()).holder),
@@ -82,15 +94,16 @@ async function measureKeepalived(advertSeconds: number): Promise<Sweep & { adver
 
 try {
   await lab.startCluster({ document })
+  await delay(announcingMs)
   const many = await measureIdle(`${values.vips} VIPs`, Number(values.seconds))
   await lab.cluster.apply(datacenterDocument(1), lab.node('node1'))
+  await delay(settleMs)
   const one = await measureIdle('1 VIP', Number(values.seconds) / 4)
   await lab.cluster.apply(document, lab.node('node1'))
   await sweep()
-  await delay(settleMs)
+  await delay(announcingMs)
   const { holder, term } = await lab.waitHealthy()
   const takeover = await measurePowerOff('Haechi', lab.node(holder))
-  await delay(settleMs)
   const elections = (await lab.node(otherNode(holder)).get<ClusterOverview>('/status')).term - term
   const idleRatio = Math.max(many.holder / one.holder, many.standby / one.standby)
   console.log(`elections after the power-off: ${elections}; idle CPU: ${idleRatio.toFixed(2)} times that with one VIP`)

@@ -66,6 +66,7 @@ ${scenarioNames.map((name) => `  ${name.padEnd(17)} the same as run ${scenarioFi
   apply-under-kill  the holder is killed while changes are applied through both nodes and 200 clients poll
   grey              half-working nodes in the reference datacenter: recovery time, moves, alarms and redundancy
   placement         drawn layouts and faults: do VIPs move when clients gain, and is the status true? (placement --help)
+  routers           a late uplink, and a crash behind a router that ignores gratuitous ARP, beside keepalived (routers --help)
   vip-groups        two groups of VIPs, one on each node: a node loses power, a group is handed over
   keep-clients      100,000 sessions and TLS clients over a killed holder: who stays on his member, who resumes
   pair              two nodes without a witness, availability-first: one dies, the links between them are cut, all its links are
@@ -475,9 +476,11 @@ async function main(): Promise<number> {
   }
 }
 
-/** That drill checks out releases, whose tests use this folder, so it is a program of its own. */
-function startPlacement(): never {
-  const program = fileURLToPath(new URL('../placement/main.ts', import.meta.url))
+/** These drills are programs of their own, because their folders import this one. */
+const ownProgram = ['placement', 'routers'].find((name) => name === process.argv[2])
+
+function startProgram(name: string): never {
+  const program = fileURLToPath(new URL(`../${name}/main.ts`, import.meta.url))
   return process.execve!(
     process.execPath,
     [process.execPath, ...process.execArgv, program, ...process.argv.slice(3)],
@@ -486,7 +489,7 @@ function startPlacement(): never {
 }
 
 try {
-  process.exitCode = await (process.argv[2] === 'placement' ? startPlacement() : main())
+  process.exitCode = await (ownProgram === undefined ? main() : startProgram(ownProgram))
 } catch (error) {
   log(error instanceof Error ? error.message : String(error))
   process.exitCode = 1

@@ -5,7 +5,6 @@ import type { Lab } from '../lab/lab.ts'
 import { ports } from '../lab/plan.ts'
 
 const program = fileURLToPath(new URL('measure/vip-sweep-client.ts', import.meta.url))
-const limitMs = 60_000
 
 export interface Sweep {
   /** Until the last two VIPs of the list have responded. A node takes VIPs over in the order of the list. */
@@ -14,12 +13,15 @@ export interface Sweep {
   readonly allMs: number
 }
 
-/** Starts the client, which ends with the lab. The returned function runs one sweep, and rejects after a minute. */
-export function startSweeper(lab: Lab, vips: readonly { readonly address: string }[]): () => Promise<Sweep> {
+/** Starts the client, which ends with the lab. The returned function runs one sweep, and rejects after `limitMs`. */
+export function startSweeper(
+  lab: Lab,
+  vips: readonly { readonly address: string }[],
+): (limitMs?: number) => Promise<Sweep> {
   const addresses = vips.map(({ address }) => address)
   const client = lab.host('client').spawn([process.execPath, program, String(ports.listener), ...addresses])
   const lines = createInterface(client.stdout!)[Symbol.asyncIterator]()
-  return async () => {
+  return async (limitMs = 60_000) => {
     const beganMs = performance.now()
     const timer = setTimeout(() => client.kill(), limitMs)
     const timeOf = async (which: string): Promise<number> => {
