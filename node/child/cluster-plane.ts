@@ -31,6 +31,7 @@ import type { Parts } from './parts.ts'
 import { VipPlacement } from '../changes/effects/vip-placement.ts'
 import { tcpPortAt } from '../changes/cluster-endpoints.ts'
 import type { PortUse } from '../config/values/port-use.ts'
+import { WildcardClients } from './placement/wildcard-clients.ts'
 
 interface Options extends Pick<
   Parts,
@@ -87,6 +88,7 @@ export function createClusterPlane(options: Options) {
       RequestSamples,
       VipPlacement,
       WatchService,
+      WildcardClients,
       ...Object.values(features),
     ],
     cluster: {

@@ -136,7 +136,8 @@ export function buildSummary(sources: ReportSources): ReportSummary {
     [workers, catchingUp, storageError, ...alarmedVips, ...serviceTroubles.map(({ detail }) => detail)].map(textOf),
   )
   const unalarmed = problems.filter((problem) => !alarmed.has(textOf(problem)))
-  const secondary = new Set<Reason>([...vipProblems, ...listenerProblems, ...unreachable])
+  const failedPools = services.call('failedPools').flatMap((failed) => failed.map(({ reason }) => reason))
+  const secondary = new Set<Reason>([...vipProblems, ...listenerProblems, ...unreachable, ...failedPools])
   const shared = monitoring.alarms.shared
   return {
     id: identity.id,

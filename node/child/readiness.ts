@@ -13,7 +13,7 @@ import { UnsteadyPools } from '../traffic/health/unsteady.ts'
 import type { ClusterPlane } from './cluster-plane.ts'
 import type { Parts } from './parts.ts'
 import { AcceptingListeners } from './placement/accepting.ts'
-import { defaultRouteFaults, listenerFaults, poolFaults } from './placement/faults.ts'
+import { defaultRouteFaults, failedPoolFaults, listenerFaults, poolFaults } from './placement/faults.ts'
 import { HandOvers } from './placement/hand-overs.ts'
 import { MoveCheck } from './placement/moves.ts'
 import { servicesOf, type Services } from './placement/services.ts'
@@ -104,6 +104,10 @@ export class Readiness {
     const faults = [
       ...listenerFaults(document, services, this.#failedListeners()),
       ...poolFaults(document, services, this.#reach.lost),
+      ...plane.services
+        .call('failedPools')
+        .flat()
+        .flatMap((failed) => failedPoolFaults(document, services, failed)),
       ...this.#moves.faults(services),
       ...defaultRouteFaults(document, services, plane.activeActive.defaultRoutes, routedElsewhere),
     ]

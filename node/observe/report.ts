@@ -128,6 +128,20 @@ export const NodeReport = Type.Object({
       failingPools: List(Type.String()),
     }),
   ),
+  /** The recent clients of wildcard listeners, by destination. Absent where they are not counted. */
+  wildcardClients: Type.Optional(
+    List(
+      Type.Object({
+        listener: Type.String(),
+        vip: Type.String({
+          description: 'Empty: the node’s own addresses. On a large site, one VIP stands for similar ones.',
+        }),
+        requestsTotal: Type.Number(),
+        connectionsTotal: Type.Number(),
+        connections: Type.Number(),
+      }),
+    ),
+  ),
   /** Present on the node that sends notifications. */
   alarms: Type.Optional(
     Type.Object({

@@ -180,6 +180,8 @@ export interface Service {
   ownListeners?(): readonly ListenerCounters[]
   /** By name: listeners whose requests the service cannot handle on this node. Their VIPs move to a node that can. */
   failedListeners?(): ReadonlyMap<string, Message>
+  /** Pools that this node cannot use. Their VIPs move to a node that can. */
+  failedPools?(): readonly FailedPools[]
   /** Shown as reasons why the node is degraded. They do not move its VIPs. */
   problems?(): readonly Message[]
   /** Conditions that raise an alarm of their own. A critical one fails `/health` of `haechi run`. */
@@ -190,4 +192,11 @@ export interface Service {
   report?(): Partial<NodeReport>
   metrics?(page: Page): void
   stop?(): void | Promise<void>
+}
+
+export interface FailedPools {
+  readonly pools: readonly string[]
+  readonly reason: Message
+  /** Since the list last changed. */
+  readonly forMs: number
 }

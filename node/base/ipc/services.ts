@@ -14,6 +14,8 @@ export interface Port {
 export interface ListenerServices {
   readonly name: string
   readonly vip: string
+  /** Only of a wildcard listener: its position in `ServiceList.zones`. `vip` is the zone's first VIP. */
+  readonly zone?: number
   /** See `scopeOf`. */
   readonly scope: string
   /** The number of its first service. */
@@ -28,7 +30,15 @@ export interface ServiceList {
   readonly digest: string
   readonly count: number
   readonly listeners: readonly ListenerServices[]
+  /**
+   * The VIPs that share the services of their wildcard listeners: one each, or on a large site those of one scope and
+   * network. Each of several also has an unnamed service, which stands for its part of the zone's clients.
+   */
+  readonly zones?: readonly (readonly string[])[]
 }
+
+/** Where even zones would give too many services, these two stand for a wildcard listener's pools. */
+export const foldedPools = { some: '*some', all: '*all' } as const
 
 export const noServices: ServiceList = { digest: '', count: 0, listeners: [] }
 
@@ -47,6 +57,12 @@ export function hasService(set: ServiceSet, number: number): boolean {
 
 export function numbersOf(listeners: readonly ListenerServices[]): number[] {
   return listeners.flatMap(({ first, count }) => Array.from({ length: count }, (_, at) => first + at))
+}
+
+/** All services on these VIPs. Those that a zone shares count if most of its VIPs are among them. */
+export function servicesOn(list: ServiceList, vips: ReadonlySet<string>): ServiceSet {
+  const zones = list.zones?.map((names) => 2 * names.filter((name) => vips.has(name)).length > names.length)
+  return servicesWhere(list, ({ vip, zone }) => (zone === undefined ? vips.has(vip) : zones![zone]!))
 }
 
 /** All services of the listeners that `isAffected` selects. */

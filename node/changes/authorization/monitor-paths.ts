@@ -8,6 +8,7 @@ import { addressOf, mapsReadBy, mayMatchHosts, type Reference, type Route } from
 import { partsOf } from '../../config/sites/policy.ts'
 import { holdsOn, siteIndexOf } from '../../config/sites/site-index.ts'
 import type { SitePolicy } from '../../config/schema/site.ts'
+import { monitoredVip } from '../../config/schema/monitored-vip.ts'
 
 interface MonitorPath {
   readonly field: string
@@ -96,7 +97,7 @@ function pathOf(url: URL, own: Listener | undefined, field: string, document: Co
   }
   const urlPort = Number(url.port || (url.protocol === 'https:' ? 443 : 80))
   const address = own && addressOf(own, document)
-  if (own !== undefined) path.settings.set(own.name, address)
+  if (own !== undefined) path.settings.set(own.name, [address, monitoredVip(document, own, url)?.address])
   else
     path.settings.set(
       '/gslb/zones',

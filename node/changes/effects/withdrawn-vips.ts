@@ -5,6 +5,7 @@ import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
 import { withdrawalWarning } from '../../observe/takeover/announcers.ts'
 import { maxHazards, type Hazard } from './hazard.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 type Bgp = ConfigurationDocument['bgp']
 
@@ -24,8 +25,8 @@ export function withdrawnVips(
   { nodes, vips }: Pick<ClusterOverview, 'nodes' | 'vips'>,
 ): Hazard[] {
   if (before.bgp === undefined) return []
-  const used = new Set(after.listeners.map(({ vip }) => vip))
-  const kept = new Set(after.vips.flatMap(({ name, mode }) => (mode === 'active-active' && used.has(name) ? name : [])))
+  const isUsed = (vip: string): boolean => vipListeners(after).of(vip).length > 0
+  const kept = new Set(after.vips.flatMap(({ name, mode }) => (mode === 'active-active' && isUsed(name) ? name : [])))
   return ([4, 6] as const)
     .flatMap((family) => {
       const announces = (bgp: Bgp, id: string): boolean => !isDrained(bgp, id) && routersOf(bgp, id, family).length > 0

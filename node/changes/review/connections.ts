@@ -16,6 +16,8 @@ import { poolUsers } from '../effects/traffic-shifts.ts'
 import { same } from '../../config/values/same.ts'
 import type { Effect } from '../effects/schemas.ts'
 import type { ClusterOverview } from '../../observe/schemas.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
+import { wildcardZones } from '../../observe/usage/wildcard-zones.ts'
 
 /** A longer list would hide the important effects. The most severe come first. */
 export const maxEffects = 100
@@ -23,7 +25,7 @@ export const maxEffects = 100
 export function effectsOf(
   before: ConfigurationDocument,
   after: ConfigurationDocument,
-  live: Pick<ClusterOverview, 'listeners' | 'pools'>,
+  live: Pick<ClusterOverview, 'listeners' | 'pools'> & Partial<Pick<ClusterOverview, 'nodes'>>,
 ): Effect[] {
   const found = [
     ...vipEffects(before, after, live),
@@ -47,12 +49,21 @@ const atMost = (duration: string | undefined): Message =>
 /** The connections to an address end when it is no longer a VIP. */
 function vipEffects(before: ConfigurationDocument, after: ConfigurationDocument, live: Live): Effect[] {
   const kept = new Set(after.vips.map(({ address }) => address))
-  const listeners = Map.groupBy(before.listeners, ({ vip }) => vip)
+  if (before.vips.every(({ address }) => kept.has(address))) return []
+  const { zones } = wildcardZones(before)
+  const wildcards = Map.groupBy(
+    live.nodes?.flatMap(({ report }) => report?.wildcardClients ?? []) ?? [],
+    ({ vip }) => vip,
+  )
   const counters = byName(live.listeners)
   return before.vips.flatMap(({ name, address }): Effect[] => {
     if (kept.has(address)) return []
-    const own = listeners.get(name) ?? []
-    const connections = sum(own.map((listener) => counters.get(listener.name)?.connections ?? 0))
+    const bound = vipListeners(before)
+      .boundTo(name)
+      .map((listener) => counters.get(listener.name))
+    // A zone's connections may all be on this VIP.
+    const counted = zones.find((zone) => zone.some((vip) => vip.name === name))?.[0]!.name ?? name
+    const connections = sum([...bound, ...(wildcards.get(counted) ?? [])].map((one) => one?.connections ?? 0))
     const impact = connections === 0 ? apiMessages.noConnections() : apiMessages.connectionsLost({ count: connections })
     return [
       {

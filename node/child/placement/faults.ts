@@ -2,32 +2,64 @@
 import { faultsMessages } from '../../../messages/en/faults.ts'
 import { nodeMessages } from '../../../messages/en/node.ts'
 import type { Reason } from '../../../messages/reason.ts'
-import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 import { scopeOf, type Fault } from '../../base/ipc/measurements.ts'
-import { serviceSetOf, servicesWhere } from '../../base/ipc/services.ts'
-import type { Services } from './services.ts'
+import { foldedPools, numbersOf, serviceSetOf, servicesWhere } from '../../base/ipc/services.ts'
+import type { Service, Services } from './services.ts'
+import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
+import type { FailedPools } from '../../services/context.ts'
 
-/** Counts the distinct names of each scope. */
-function countByScope(vips: readonly Vip[], namesOf: (vip: string) => readonly string[]): Record<string, number> {
-  const affected = vips.filter(({ name }) => namesOf(name).length > 0)
-  const count = (list: readonly Vip[]): number => new Set(list.flatMap(({ name }) => namesOf(name))).size
-  return Object.fromEntries([...Map.groupBy(affected, scopeOf)].map(([scope, list]) => [scope, count(list)]))
+/** What a node cannot serve without these pools. Undefined if no VIP has one of them. */
+function withoutPools(
+  document: ConfigurationDocument,
+  { all, list }: Services,
+  pools: ReadonlySet<string>,
+): Pick<Fault, 'scopes' | 'services'> | undefined {
+  const folded = new Set(
+    document.listeners.flatMap((listener) => {
+      const own = allPoolsOfListener(listener, document.maps)
+      if (!own.some((pool) => pools.has(pool))) return []
+      const lost = own.every((pool) => pools.has(pool)) ? Object.values(foldedPools) : [foldedPools.some]
+      return lost.map((pool) => listener.name + pool)
+    }),
+  )
+  const isLost = ({ listener, pool }: Service): boolean => pools.has(pool) || folded.has(listener + pool)
+  const lost = [...Map.groupBy(list.listeners, ({ scope }) => scope)]
+    .map(([scope, listeners]) => ({ scope, numbers: numbersOf(listeners).filter((number) => isLost(all[number]!)) }))
+    .filter(({ numbers }) => numbers.length > 0)
+  if (lost.length === 0) return undefined
+  const counts = lost.map(
+    ({ scope, numbers }) => [scope, new Set(numbers.map((number) => all[number]!.pool)).size] as const,
+  )
+  return { scopes: Object.fromEntries(counts), services: serviceSetOf(lost.flatMap(({ numbers }) => numbers)) }
 }
 
 /** `lost`: by VIP, the pools that only other nodes reach. */
 export function poolFaults(
   document: ConfigurationDocument,
-  { all }: Services,
+  services: Services,
   lost: ReadonlyMap<string, readonly string[]>,
 ): Fault[] {
   const pools = new Set([...lost.values()].flat())
   const [name, ...others] = pools
-  if (name === undefined) return []
+  const affected = name === undefined ? undefined : withoutPools(document, services, pools)
+  if (name === undefined || affected === undefined) return []
   const more = others.length
   const reason = more === 0 ? faultsMessages.pool({ name }) : faultsMessages.pools({ name, more })
-  const scopes = countByScope(document.vips, (vip) => lost.get(vip) ?? [])
-  const services = serviceSetOf(all.flatMap(({ pool }, number) => (pools.has(pool) ? number : [])))
-  return [{ kind: 'pool', reason, scopes, services, advisory: document.failover?.membersOutOfReach === 'stay' }]
+  return [{ kind: 'pool', reason, ...affected, advisory: document.failover?.membersOutOfReach === 'stay' }]
+}
+
+/** A new failure moves no VIP for this long, because the other nodes may be about to report the same. */
+const settleMs = 3000
+
+/** The pools that a feature cannot use on this node, whatever their health checks say. */
+export function failedPoolFaults(
+  document: ConfigurationDocument,
+  services: Services,
+  { pools, reason, forMs }: FailedPools,
+): Fault[] {
+  const affected = withoutPools(document, services, new Set(pools))
+  return affected === undefined ? [] : [{ kind: 'pool', reason, ...affected, advisory: forMs < settleMs }]
 }
 
 /** `errors`: by name, the listeners that do not work on this node. */
@@ -37,11 +69,12 @@ export function listenerFaults(
   errors: ReadonlyMap<string, Reason>,
 ): Fault[] {
   if (errors.size === 0) return []
-  const failed = document.listeners.filter(({ name, vip }) => errors.has(name) && vip !== undefined)
-  const byVip = Map.groupBy(failed, ({ vip }) => vip)
-  const scopes = countByScope(document.vips, (vip) => byVip.get(vip)?.map(({ name }) => name) ?? [])
-  if (Object.keys(scopes).length === 0) return []
-  const { name } = failed[0]!
+  const failed = list.listeners.filter(({ name }) => errors.has(name))
+  if (failed.length === 0) return []
+  const byScope = [...Map.groupBy(failed, ({ scope }) => scope)]
+  const scopes = Object.fromEntries(byScope.map(([scope, all]) => [scope, new Set(all.map(({ name }) => name)).size]))
+  const names = new Set(failed.map(({ name }) => name))
+  const { name } = document.listeners.find((listener) => names.has(listener.name))!
   const reason = nodeMessages.listenerProblem({ name, reason: errors.get(name)! })
   return [{ kind: 'listener', reason, scopes, services: servicesWhere(list, (listener) => errors.has(listener.name)) }]
 }

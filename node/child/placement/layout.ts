@@ -2,7 +2,7 @@
 import { activeActiveScope } from '../../base/ipc/measurements.ts'
 import { numbersOf, type ListenerServices } from '../../base/ipc/services.ts'
 import { serviceKey, type ServiceKind } from '../../observe/rates/services.ts'
-import type { Services } from './services.ts'
+import { trafficKeyOf, type Services } from './services.ts'
 import { baselineOf, type Baseline } from './symptoms.ts'
 import type { NodeTraffic } from './traffic.ts'
 
@@ -10,7 +10,7 @@ import type { NodeTraffic } from './traffic.ts'
 export interface Subject {
   readonly kind: ServiceKind
   readonly name: string
-  /** See `serviceKey`. */
+  /** See `serviceKey` and `trafficKeyOf`. */
   readonly key: string
   readonly baseline: Baseline
 }
@@ -34,10 +34,10 @@ export class Layout {
   numbersOf(scope: string, key: string): readonly number[] {
     if (!this.#numbers.has(scope)) {
       const { all } = this.services
-      const numbers = numbersOf(this.#listeners.get(scope) ?? [])
-      const by = (kind: ServiceKind): Map<string, number[]> =>
-        Map.groupBy(numbers, (number) => serviceKey(kind, all[number]![kind]))
-      this.#numbers.set(scope, new Map([...by('listener'), ...by('pool')]))
+      const listeners = this.#listeners.get(scope) ?? []
+      const byKey = Map.groupBy(numbersOf(listeners), (number) => serviceKey('pool', all[number]!.pool))
+      for (const listener of listeners) byKey.set(trafficKeyOf(listener), numbersOf([listener]))
+      this.#numbers.set(scope, byKey)
     }
     return this.#numbers.get(scope)!.get(key) ?? []
   }
@@ -48,14 +48,14 @@ export class Layout {
 
   /** The listeners that had steady traffic until a node gave up the scope, and those of their pools that had. */
   subjectsOf(scope: string, traffic: NodeTraffic, releasedEpochMs: number): Subject[] {
-    const steady = (kind: ServiceKind, names: Iterable<string>): Subject[] =>
-      [...names].flatMap((name) => {
-        const key = serviceKey(kind, name)
-        const baseline = baselineOf(traffic, key, releasedEpochMs)
-        return baseline === undefined ? [] : [{ kind, name, key, baseline }]
-      })
-    const names = (this.#listeners.get(scope) ?? []).map(({ name }) => name)
-    const listeners = steady('listener', names)
-    return [...listeners, ...steady('pool', new Set(listeners.flatMap(({ key }) => this.poolsOf(scope, key))))]
+    const steady = (kind: ServiceKind, name: string, key: string): Subject[] => {
+      const baseline = baselineOf(traffic, key, releasedEpochMs)
+      return baseline === undefined ? [] : [{ kind, name, key, baseline }]
+    }
+    const listeners = (this.#listeners.get(scope) ?? []).flatMap((one) =>
+      steady('listener', one.name, trafficKeyOf(one)),
+    )
+    const pools = new Set(listeners.flatMap(({ key }) => this.poolsOf(scope, key)))
+    return [...listeners, ...[...pools].flatMap((name) => steady('pool', name, serviceKey('pool', name)))]
   }
 }

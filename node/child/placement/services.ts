@@ -1,9 +1,12 @@
-/** Numbers the services of a configuration (`../../base/ipc/services.ts`). Pure. */
+/** Numbers the services of a configuration (`../../base/ipc/services.ts`). Pure, but memoized. */
 import { scopeOf } from '../../base/ipc/measurements.ts'
-import type { ListenerServices, ServiceList } from '../../base/ipc/services.ts'
-import type { ConfigurationDocument, Listener } from '../../config/schema/document.ts'
+import { foldedPools, type ListenerServices, type ServiceList } from '../../base/ipc/services.ts'
+import type { ConfigurationDocument, Listener, Vip } from '../../config/schema/document.ts'
 import { sha256Hex } from '../../config/values/sha256.ts'
 import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
+import { serviceKey } from '../../observe/rates/services.ts'
+import { wildcardZones } from '../../observe/usage/wildcard-zones.ts'
 
 export interface Service {
   readonly vip: string
@@ -20,34 +23,62 @@ export interface Services {
   readonly list: ServiceList
 }
 
-export function servicesOf({ vips, listeners, maps }: ConfigurationDocument): Services {
-  const byVip = Map.groupBy(listeners, ({ vip }) => vip)
+const known = new WeakMap<ConfigurationDocument, Services>()
+
+export function servicesOf(document: ConfigurationDocument): Services {
+  if (!known.has(document)) known.set(document, numberServices(document))
+  return known.get(document)!
+}
+
+function numberServices(document: ConfigurationDocument): Services {
+  const index = vipListeners(document)
+  const poolsOf = (listener: Listener): readonly string[] => allPoolsOfListener(listener, document.maps)
   const all: Service[] = []
   const numbered: ListenerServices[] = []
-  for (const vip of vips) {
-    for (const listener of byVip.get(vip.name) ?? [undefined]) {
-      const name = listener?.name ?? ''
-      const pools = ['', ...(listener === undefined ? [] : allPoolsOfListener(listener, maps))]
-      numbered.push({
-        name,
-        vip: vip.name,
-        scope: scopeOf(vip),
-        first: all.length,
-        count: pools.length,
-        ...portOf(listener),
-      })
-      for (const pool of pools) all.push({ vip: vip.name, listener: name, pool })
+  const add = (vip: Vip, listener?: Listener, pools: readonly string[] = [], zone?: { zone: number }): void => {
+    const name = listener?.name ?? ''
+    const port = listener && portOf(listener, index.portOn(vip.name, listener)!)
+    numbered.push({
+      name,
+      vip: vip.name,
+      scope: scopeOf(vip),
+      first: all.length,
+      count: pools.length + 1,
+      ...port,
+      ...zone,
+    })
+    for (const pool of ['', ...pools]) all.push({ vip: vip.name, listener: name, pool })
+  }
+  const { zones, isFolded } = wildcardZones(document)
+  const alone = new Set(zones.filter(({ length }) => length === 1).flat())
+  for (const vip of document.vips) {
+    for (const listener of index.boundTo(vip.name)) add(vip, listener, poolsOf(listener))
+    if (index.wildcardsOf(vip.name).length > 0 ? !alone.has(vip) : index.boundTo(vip.name).length === 0) add(vip)
+  }
+  const folded = Object.values(foldedPools)
+  for (const [zone, [vip]] of zones.entries()) {
+    for (const listener of index.wildcardsOf(vip!.name)) {
+      const pools = poolsOf(listener)
+      add(vip!, listener, isFolded && pools.length > folded.length ? folded : pools, { zone })
     }
   }
   const digest = sha256Hex(all.map(keyOf).join()).slice(0, 16)
-  return { all, list: { digest, count: all.length, listeners: numbered } }
+  const names = zones.length > 0 && { zones: zones.map((vips) => vips.map(({ name }) => name)) }
+  return { all, list: { digest, count: all.length, listeners: numbered, ...names } }
 }
 
-/** Of a range, the first port. */
-function portOf(listener: Listener | undefined): Pick<ListenerServices, 'port'> {
-  if (listener === undefined || listener.forward === 'direct') return {}
+/** Names the traffic of a wildcard listener on one VIP or zone. */
+export const clientsKey = (listener: string, vip: string): string => serviceKey('listener', `${listener}@${vip}`)
+
+/** Names the traffic that shows how these services are used. */
+export const trafficKeyOf = ({ name, vip, zone }: ListenerServices): string =>
+  zone === undefined ? serviceKey('listener', name) : clientsKey(name, vip)
+
+/** `number`: of a range, the first port. */
+function portOf(listener: Listener, number: number): Pick<ListenerServices, 'port'> {
+  if (listener.forward === 'direct') return {}
   const protocol = listener.protocol === 'udp' || listener.protocol === 'dns' ? 'udp' : 'tcp'
-  return { port: { protocol, number: listener.port, isForwarded: listener.forward === 'nat' } }
+  return { port: { protocol, number, isForwarded: listener.forward === 'nat' } }
 }
 
 /** Identifies a service across revisions. */

@@ -6,10 +6,11 @@ import type { ListenerCounters, ServiceCounters } from '../../observe/counters.t
 import type { NodeReport } from '../../observe/report.ts'
 import { diffRows } from '../../observe/rows/diff.ts'
 import { serviceKey } from '../../observe/rates/services.ts'
+import { clientsKey } from './services.ts'
 
 export type TrafficReport = Pick<
   NodeReport,
-  'id' | 'atEpochMs' | 'startedEpochMs' | 'listeners' | 'services' | 'incomplete'
+  'id' | 'atEpochMs' | 'startedEpochMs' | 'listeners' | 'services' | 'incomplete' | 'wildcardClients'
 >
 
 /** The traffic of a listener or pool between two reports. */
@@ -72,6 +73,8 @@ export class NodeTraffic {
   #intervals: Interval[] = []
   /** By `serviceKey`. */
   readonly #series = new Map<string, Series>()
+  /** When rows of wildcard listeners left the reports. Their bursts are remembered for longer. */
+  readonly #idle = new Map<string, number>()
   #releasedEpochMs = -Infinity
 
   /** Returns false if the report is not new. */
@@ -103,6 +106,7 @@ export class NodeTraffic {
       (row, old) => this.#addService(row, old ?? (before.incomplete === true ? row : undefined)),
       ({ kind, name }) => kind === 'pool' && this.#series.delete(serviceKey(kind, name)),
     )
+    this.#addWildcards(before, report)
     return true
   }
 
@@ -117,7 +121,8 @@ export class NodeTraffic {
 
   /** The kept samples after the one with the number `after`, oldest first. */
   samples(key: string, after = 0): (Sample & Interval)[] {
-    const series = this.#series.get(key)
+    // Without counts by VIP, any client of a wildcard listener may have come to this one.
+    const series = this.#series.get(this.#report?.wildcardClients === undefined ? key.split('@')[0]! : key)
     if (series !== undefined) this.#catchUp(series)
     const first = this.number + 1 - this.#intervals.length
     return this.#intervals.flatMap((interval, at) => {
@@ -144,6 +149,33 @@ export class NodeTraffic {
     if (row.routing === undefined) this.#count(key, Field.forwardedBytes, row.bytesOutTotal - old.bytesOutTotal)
     const series = this.#series.get(key)
     if (series !== undefined) this.#catchUp(series).ring[offsetOf(this.number) + Field.open] = row.connections
+  }
+
+  #addWildcards(before: TrafficReport, { wildcardClients = [] }: TrafficReport): void {
+    if (before.wildcardClients === undefined) return
+    const previous = new Map(before.wildcardClients.map((row) => [clientsKey(row.listener, row.vip), row]))
+    const offset = offsetOf(this.number)
+    for (const row of wildcardClients) {
+      const key = clientsKey(row.listener, row.vip)
+      const old = previous.get(key)
+      previous.delete(key)
+      const requests = row.requestsTotal - (old?.requestsTotal ?? 0)
+      this.#count(key, Field.requests, requests)
+      this.#count(key, Field.connections, row.connectionsTotal - (old?.connectionsTotal ?? 0))
+      const [series, whole] = [this.#series.get(key), this.#series.get(serviceKey('listener', row.listener))]
+      if (series === undefined || whole === undefined) continue
+      this.#catchUp(series).ring[offset + Field.open] = row.connections
+      // Only the failures that the clients of other addresses cannot account for.
+      const { ring } = this.#catchUp(whole)
+      const others = Math.max(0, ring[offset + Field.requests]! - requests)
+      this.#count(key, Field.failures, ring[offset + Field.failures]! - others)
+    }
+    for (const key of previous.keys()) this.#idle.set(key, before.atEpochMs)
+    for (const [key, sinceEpochMs] of this.#idle) {
+      if (before.atEpochMs - sinceEpochMs < burstMemoryMs) continue
+      if ((this.#series.get(key)?.lastEpochMs ?? 0) <= sinceEpochMs) this.#series.delete(key)
+      this.#idle.delete(key)
+    }
   }
 
   #addService(row: ServiceCounters, old: ServiceCounters | undefined): void {

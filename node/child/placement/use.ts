@@ -1,8 +1,9 @@
 /** Remembers how many clients each service has had lately, on any node. Pure: the caller updates it once a second. */
 import { weightOf, type Comparison } from '../../base/ipc/measurements.ts'
-import { hasService } from '../../base/ipc/services.ts'
+import { foldedPools, hasService } from '../../base/ipc/services.ts'
 import type { ClusterOverview, PoolView, ServiceView } from '../../observe/schemas.ts'
-import { keyOf, type Services } from './services.ts'
+import { clientsKey, keyOf, type Services } from './services.ts'
+import { WildcardRates } from './wildcard-rates.ts'
 
 /** Requests per second are averaged over about this time. */
 const averageSeconds = 60
@@ -31,6 +32,7 @@ const rateOf = (view: { requestsPerSecond: number; service?: ServiceView } | und
 
 export class ServiceUse {
   #services: Services | undefined
+  readonly #wildcards = new WildcardRates()
   #uses: readonly Use[] = []
 
   /**
@@ -39,7 +41,7 @@ export class ServiceUse {
    */
   update(
     services: Services,
-    overview: Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'>,
+    overview: Pick<ClusterOverview, 'listeners' | 'pools' | 'vips'> & Partial<Pick<ClusterOverview, 'nodes'>>,
     comparison: Comparison | undefined,
     deadPools: ReadonlySet<string> = new Set(),
   ): number[] {
@@ -48,10 +50,22 @@ export class ServiceUse {
     const pools = new Map<string, PoolView>()
     for (const view of overview.pools) if (view.active + rateOf(view) > 0) pools.set(view.name, view)
     const holders = new Map(overview.vips.map((vip) => [vip.name, vip.holders ?? [vip.holder]]))
-    for (const { name, vip, scope, first, count } of services.list.listeners) {
-      const view = listeners.get(name)
+    this.#wildcards.update(overview.nodes?.flatMap(({ report }) => report ?? []) ?? [])
+    const { zones = [] } = services.list
+    const zoneHolders = zones.map((names) => [...new Set(names.flatMap((name) => holders.get(name) ?? []))])
+    const shares = zones.map(() => ({ requestsPerSecond: 0, connections: 0 }))
+    const shareOf = new Map(zones.flatMap((names, zone) => names.map((name) => [name, shares[zone]!] as const)))
+    // Backwards, because the unnamed services need the sums of their zones, which come last.
+    for (const { name, vip, zone, scope, first, count } of services.list.listeners.toReversed()) {
+      const ids = zone === undefined ? holders.get(vip) : zoneHolders[zone]
+      let view = name === '' ? shareOf.get(vip) : listeners.get(name)
+      if (zone !== undefined) {
+        view = this.#wildcards.of(clientsKey(name, vip), ids!) ?? view
+        shares[zone]!.requestsPerSecond += rateOf(view) / zones[zone]!.length
+        shares[zone]!.connections += view?.connections ?? 0
+      }
       const idleRate = (view?.connections ?? 0) > 0 ? weights.rare : 0
-      const serving = comparison?.nodes.filter(({ id }) => holders.get(vip)?.includes(id)) ?? []
+      const serving = comparison?.nodes.filter(({ id }) => ids?.includes(id)) ?? []
       const isHidden = serving.every(({ faults }) =>
         faults.some(
           (fault) =>
@@ -62,7 +76,8 @@ export class ServiceUse {
       const total = rateOf(view)
       let forwarded = 0
       for (let number = first + 1; number < first + count; number++) {
-        const pool = pools.get(services.all[number]!.pool)
+        const { pool: poolName } = services.all[number]!
+        const pool = poolName === foldedPools.some || poolName === foldedPools.all ? view : pools.get(poolName)
         // A pool's counters do not tell its listeners apart, so each of them is assumed to send what it could.
         const rate = pool === undefined ? 0 : Math.min(total, rateOf(pool)) + idleRate
         forwarded += rate

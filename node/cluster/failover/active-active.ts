@@ -29,6 +29,7 @@ import type { ConfigurationDocument, Vip } from '../../config/schema/document.ts
 import { activeActiveScope, type Comparison, type Withdrawal } from '../../base/ipc/measurements.ts'
 import type { ListenerCounters } from '../../observe/counters.ts'
 import type { Log } from '../../observe/node-log/log.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** Time between setting the GRACEFUL_SHUTDOWN community and withdrawing the routes, for routers to move traffic. */
 const leavingMs = 1000
@@ -322,12 +323,16 @@ function ownAddresses(address: string, document: ConfigurationDocument | undefin
 
 /** A reason to withdraw the VIP if one of its listeners has failed here, but another node serves all of them. */
 export function closedHere(
-  { listeners: configured }: ConfigurationDocument,
+  document: ConfigurationDocument,
   vip: string,
   { listeners, others }: Pick<Fitness, 'listeners' | 'others'>,
 ): Reason {
   if (listeners.length === 0) return ''
-  const names = new Set(configured.filter((listener) => listener.vip === vip).map(({ name }) => name))
+  const names = new Set(
+    vipListeners(document)
+      .of(vip)
+      .map(({ name }) => name),
+  )
   const closed = (all: readonly ListenerCounters[]): ListenerCounters | undefined =>
     all.find(({ name, error }) => names.has(name) && error !== '')
   const own = closed(listeners)

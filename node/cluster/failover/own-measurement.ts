@@ -14,7 +14,7 @@ import {
   type ProbedVip,
   type ProbeState,
 } from '../../base/ipc/measurements.ts'
-import { noServices, servicesWhere, type Port, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
+import { noServices, servicesOn, type Port, type ServiceList, type ServiceSet } from '../../base/ipc/services.ts'
 import { PathFindings, type Probed } from './path-faults.ts'
 import { defaultGroup } from './placement.ts'
 import { PortFaults } from './port-faults.ts'
@@ -281,7 +281,7 @@ export class OwnMeasurement {
     const groups = Map.groupBy(vips, (name) => this.#groupOf.get(name) ?? defaultGroup)
     return {
       scopes: Object.fromEntries([...groups].map(([group, list]) => [group, list.length])),
-      services: servicesWhere(this.#services, ({ vip }) => names.has(vip)),
+      services: servicesOn(this.#services, names),
     }
   }
 }

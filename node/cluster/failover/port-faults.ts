@@ -147,7 +147,7 @@ function faultOf(listeners: readonly ProbedListener[]): Fault {
   const { name, port } = listeners[0]!
   const message = port.isForwarded ? faultsMessages.forwardingBlocked : faultsMessages.portBlocked
   const first = message({ name, port: textOfPort(port) })
-  const more = listeners.length - 1
+  const more = new Set(listeners.map((listener) => listener.name)).size - 1
   const scopes = [...Map.groupBy(listeners, ({ scope }) => scope)].map(([scope, list]) => [scope, list.length] as const)
   return {
     kind: 'listener',

@@ -4,12 +4,13 @@ import { faultsMessages } from '../../../messages/en/faults.ts'
 import { coded } from '../../../messages/message.ts'
 import type { Reason } from '../../../messages/reason.ts'
 import { type ComparedFault, type Fault, scopeOf, weightOf } from '../../base/ipc/measurements.ts'
-import { hasService } from '../../base/ipc/services.ts'
+import { foldedPools, hasService } from '../../base/ipc/services.ts'
 import type { Condition } from '../conditions.ts'
 import { poolsInMaintenance } from '../usage/maintenance.ts'
 import { allPoolsOfListener } from '../usage/serving-pools.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 import { listenersOn, vipsHeldBy } from './listeners.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 const holderFault = (object: string, detail: Reason) =>
   ({ code: 'holder-fault', object, ...coded('detail', detail) }) as const
@@ -43,7 +44,8 @@ function codeOf({ kind, shared }: ComparedFault): Condition {
 /** The causes and consequences of a node's faults, and what they affect. */
 function linksOf(id: string, faults: ComparedFault[], isNoticed: boolean, evidence: Evidence): Partial<Finding> {
   const ofKind = (wanted: Fault['kind']): Fault[] => faults.filter(({ kind }) => kind === wanted)
-  const pools = brokenServices(id, ofKind('pool'), evidence).map(({ pool }) => pool)
+  const lost = new Set(brokenServices(id, ofKind('pool'), evidence).map(({ pool }) => pool))
+  const pools = [...lost.difference(new Set(Object.values(foldedPools)))]
   // The same address that fails on several nodes is one cause.
   const topics = new Set(faults.map(({ kind, probe }) => `${kind}-fault/${probe ?? id}`))
   const explains = [`node/${id}`, ...topics, ...pools.map((pool) => `unreachable/${pool}`)]
@@ -61,8 +63,7 @@ function noticedFaults(id: string, faults: readonly Fault[], evidence: Evidence)
   const reported = overview.nodes.find((node) => node.id === id)?.report?.vips ?? []
   const active = reported.filter(({ state, drain }) => state === 'held' || (drain?.connections ?? 0) > 0)
   const names = new Set([...vipsHeldBy(id, overview.vips), ...active].map(({ name }) => name))
-  const used = new Set(document.listeners.map(({ vip }) => vip))
-  const vips = overview.vips.filter(({ name }) => names.has(name) && used.has(name))
+  const vips = overview.vips.filter(({ name }) => names.has(name) && vipListeners(document).of(name).length > 0)
   const failed = new Set(reported.filter(({ error }) => error !== '').map(({ name }) => name))
   const served = new Set(listenersOn(id, evidence).map(({ name }) => name))
   const hasClosedPort = overview.listeners.some((one) => served.has(one.name) && one.problemNodes?.includes(id))

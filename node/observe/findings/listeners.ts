@@ -5,6 +5,7 @@ import type { Listener } from '../../config/schema/document.ts'
 import type { ListenerView, VipView } from '../schemas.ts'
 import { type Evidence, type Finding, finding } from './finding.ts'
 import { errorRateOf, isFailing, type ListenerPools } from './pools.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 const maxProblems = 3
 
@@ -12,22 +13,28 @@ export function vipsHeldBy(node: string, vips: readonly VipView[]): VipView[] {
   return vips.filter(({ holder, holders }) => holders?.includes(node) ?? holder === node)
 }
 
-/** The listeners whose clients arrive at this node. */
+/** The listeners whose clients arrive at this node: on a VIP that it holds, or on its own addresses. */
 export function listenersOn(node: string, { overview, document }: Evidence): Listener[] {
-  const held = new Set(vipsHeldBy(node, overview.vips).map(({ name }) => name))
-  return document.listeners.filter(({ vip }) => vip === undefined || held.has(vip))
+  const index = vipListeners(document)
+  const held = index.ofAny(vipsHeldBy(node, overview.vips).map(({ name }) => name))
+  const onVips = index.ofAny(document.vips.map(({ name }) => name))
+  const clients = overview.nodes.find(({ id }) => id === node)?.report?.wildcardClients ?? []
+  const direct = new Set(clients.flatMap(({ listener, vip }) => (vip === '' ? listener : [])))
+  return document.listeners.filter((one) => held.has(one) || !onVips.has(one) || direct.has(one.name))
 }
 
 export function* checkVips({ overview, document }: Evidence): Generator<Finding> {
   const faulty = overview.vips.filter(({ holder, error }) => holder === '' || error !== '')
-  const byVip = Map.groupBy(faulty.length === 0 ? [] : document.listeners, ({ vip }) => vip)
+  if (faulty.length === 0) return
+  const index = vipListeners(document)
+  const served = index.ofAny(overview.vips.flatMap(({ name, holder }) => (holder === '' ? [] : name)))
   // While there is a quorum, a lost witness takes no VIP away.
   const losses = overview.quorum ? overview.nodes.map(({ id }) => `node-gone/${id}`) : ['voters']
   for (const vip of faulty) {
     const { name, holder, errorNodes = [] } = vip
-    const listeners = byVip.get(name)?.map((listener) => listener.name) ?? []
-    const stopped = holder === '' ? listeners : []
-    const traffic = stopped.length > 0 ? ([{ code: 'vip-unheld', object: name }] as const) : []
+    const listeners = index.of(name).map((listener) => listener.name)
+    const stopped = index.of(name).flatMap((listener) => (served.has(listener) ? [] : listener.name))
+    const traffic = holder === '' && listeners.length > 0 ? ([{ code: 'vip-unheld', object: name }] as const) : []
     const explains = errorNodes.flatMap((id) => [`node/${id}`, `vip-fault/${id}`])
     explains.push(...stopped.map((listener) => `outage/${listener}`))
     const dueTo = vip.error === '' ? losses : errorNodes.map((id) => `vips/${id}`)

@@ -8,6 +8,8 @@ import type { Evidence, Finding } from './finding.ts'
 import { listenersOn, vipsHeldBy } from './listeners.ts'
 import type { ListenerPools } from './pools.ts'
 import { withUnchecked } from './unchecked.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
+import { foldedPools } from '../../base/ipc/services.ts'
 
 type Pools = ReadonlyMap<string, ListenerPools>
 
@@ -44,20 +46,29 @@ function servesAnything(id: string, evidence: Evidence, pools: Pools): boolean {
   const faults = measured?.comparison?.nodes.find((node) => node.id === id)?.faults ?? []
   // Whether a VIP is held is known directly.
   const total = faults.filter(({ kind }) => services?.failedShare[kind] === 1 && kind !== 'vip')
-  const broken = new Set(brokenServices(id, total, evidence).map(({ listener, pool }) => `${listener}/${pool}`))
+  const held = vipsHeldBy(id, overview.vips)
+  const failed = new Set(brokenServices(id, total, evidence))
+  const broken = new Set([...failed].map(({ listener, pool }) => `${listener}/${pool}`))
+  // A wildcard listener may fail on one VIP and work on another.
+  const names = new Set(held.map(({ name }) => name))
+  for (const one of failed.size === 0 ? [] : services!.all())
+    if (names.has(one.vip) && !failed.has(one)) broken.delete(`${one.listener}/${one.pool}`)
   const gateways = faults.filter(({ kind }) => kind === 'gateway')
-  const cutOff = [...Map.groupBy(vipsHeldBy(id, overview.vips), scopeOf)]
+  const cutOff = [...Map.groupBy(held, scopeOf)]
     .filter(([scope, vips]) => gateways.reduce((sum, fault) => sum + weightOf(fault, scope), 0) >= vips.length)
     .flatMap(([, vips]) => vips.map(({ name }) => name))
+  const index = vipListeners(document)
+  const unreached = index.ofAny(cutOff).difference(index.ofAny([...names.difference(new Set(cutOff))]))
   const views = new Map(overview.listeners.map((view) => [view.name, view]))
   return listenersOn(id, evidence).some((listener) => {
-    const { name, vip = '' } = listener
+    const { name } = listener
     const { problemNodes, service } = views.get(name) ?? {}
     const { pools: count, downPools = 0 } = pools.get(name) ?? {}
     if (problemNodes?.includes(id) || (downPools > 0 && downPools === count && !hasLocalRoute(listener))) return false
     // Requests outweigh probes. For example, clients on the VIP's own network need no gateway.
     if (service?.requestsPerSecond && service.errorRatio < 1) return true
-    if (broken.has(`${name}/`) || (!service?.requestsPerSecond && cutOff.includes(vip))) return false
+    if (broken.has(`${name}/`) || (!service?.requestsPerSecond && unreached.has(listener))) return false
+    if (broken.has(`${name}/${foldedPools.all}`)) return hasLocalRoute(listener)
     const used = allPoolsOfListener(listener, document.maps)
     return used.length === 0 || used.some((pool) => !broken.has(`${name}/${pool}`)) || hasLocalRoute(listener)
   })

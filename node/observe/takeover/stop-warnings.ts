@@ -5,11 +5,13 @@ import type { Takeover } from '../comparison-schemas.ts'
 import type { ClusterOverview } from '../schemas.ts'
 import { withdrawalWarning } from './announcers.ts'
 import { handOverWarnings } from './hand-over-warnings.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** Many VIPs usually have one cause. */
 const maxWarnings = 5
 
-export function stopWarnings(id: string, { takeovers = [], vips, listeners }: ClusterOverview): Message[] {
+export function stopWarnings(id: string, overview: ClusterOverview): Message[] {
+  const { takeovers = [], vips } = overview
   // Each group goes to its own best standby.
   const ofGroup = (takeover: Takeover): Message[] =>
     takeover.standbys.length === 0
@@ -17,7 +19,7 @@ export function stopWarnings(id: string, { takeovers = [], vips, listeners }: Cl
       : handOverWarnings([takeover], '', takeover.group)
   const withdrawals = vips.flatMap((vip) => {
     const warning = withdrawalWarning(vip, id, (node) => node !== id)
-    return warning !== undefined && listeners.some(({ address }) => address === vip.address) ? warning : []
+    return warning !== undefined && vipListeners(overview).of(vip.name).length > 0 ? warning : []
   })
   const warnings = [...takeovers.filter(({ holder }) => holder === id).flatMap(ofGroup), ...withdrawals]
   return [...new Map(warnings.map((warning) => [warning.text, warning])).values()].slice(0, maxWarnings)

@@ -10,6 +10,7 @@ import type { ClusterOverview, ListenerView, NodeView } from '../schemas.ts'
 import { scopeOf } from '../../base/ipc/measurements.ts'
 import { withAnnouncerProblems } from './announcers.ts'
 import { isActivePair, survivorObstacle } from './pair.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** The part of the control process's status that tells what the nodes could serve. */
 export type Measured = Pick<HeartStatus, 'comparison' | 'gateways' | 'cutOff'>
@@ -43,8 +44,8 @@ function takeoversOf(overview: ClusterOverview, document: ConfigurationDocument,
   const failing = overview.listeners.filter(({ problems }) => problems.length > 0)
   const failingIn = (group: string): ListenerView[] => {
     if (failing.length === 0) return []
-    const addresses = new Set(overview.vips.filter((vip) => scopeOf(vip) === group).map(({ address }) => address))
-    return failing.filter(({ address }) => addresses.has(address))
+    const own = vipListeners(overview).ofAny(overview.vips.flatMap((vip) => (scopeOf(vip) === group ? vip.name : [])))
+    return failing.filter((listener) => own.has(listener))
   }
   return groups
     .filter(({ name }) => scopes.has(name))

@@ -3,6 +3,8 @@ import { drillsMessages } from '../../../messages/en/drills.ts'
 import { type Message, messageAt, textOf } from '../../../messages/message.ts'
 import type { ClusterOverview, NodeView } from '../../observe/schemas.ts'
 import type { DrillKind } from './schemas.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
+import type { ConfigurationDocument } from '../../config/schema/document.ts'
 
 /** What each drill does and how it affects clients. Shown for confirmation before it starts. */
 export const drills: Readonly<Record<DrillKind, { readonly what: string; readonly traffic: string }>> = {
@@ -49,7 +51,12 @@ export type Planned =
   | { readonly ok: false; readonly obstacles: readonly string[]; readonly obstaclesCoded: readonly Message[] }
 
 /** Assigns the roles of a drill, or lists all obstacles. `running`: another drill is in progress. */
-export function planDrill(overview: ClusterOverview, kind: DrillKind, running: boolean): Planned {
+export function planDrill(
+  overview: ClusterOverview,
+  kind: DrillKind,
+  running: boolean,
+  document?: ConfigurationDocument,
+): Planned {
   const obstacles: Message[] = []
   if (running) obstacles.push(drillsMessages.running())
   if (!overview.quorum) obstacles.push(drillsMessages.noQuorum())
@@ -61,7 +68,7 @@ export function planDrill(overview: ClusterOverview, kind: DrillKind, running: b
   }
   const versions = new Set(overview.nodes.flatMap(({ report }) => report?.version ?? []))
   if (versions.size > 1) obstacles.push(drillsMessages.mixedVersions())
-  const found = probedVip(overview)
+  const found = probedVip(overview, document)
   const holder = overview.nodes.find(({ id }) => id === found?.holder)
   const observer = overview.nodes.findLast(({ id, role }) => role === 'node' && id !== found?.holder)
   if (found === undefined) obstacles.push(drillsMessages.nothingToProbe())
@@ -80,16 +87,27 @@ function notFit({ id, report }: NodeView, revision: number): Message[] {
   return report.revisionInForce === revision ? [] : [drillsMessages.revisionPending({ name: id, revision })]
 }
 
-/** The first held VIP that has a listener. HTTP is preferred, because it proves the most. */
-function probedVip({ vips, listeners }: ClusterOverview): Omit<DrillPlan, 'observer'> | undefined {
-  const found = vips.flatMap(({ name: vip, address, holder, mode }) =>
-    holder === '' || mode !== 'active-passive'
-      ? []
-      : listeners.flatMap((listener): Omit<DrillPlan, 'observer'>[] => {
-          const { name, port, protocol, problems } = listener
-          if (listener.address !== address || protocol === 'udp' || problems.length > 0) return []
-          return [{ vip, holder, listener: { name, address, port, http: protocol === 'http' } }]
-        }),
-  )
-  return found.find(({ listener }) => listener.http) ?? found[0]
+/**
+ * The first held VIP that has a listener. HTTP is preferred, because it proves the most, and then a VIP that is known to be
+ * meant for clients. Only `document` shows the ports that disabled listeners reserve.
+ */
+function probedVip(
+  overview: ClusterOverview,
+  document?: ConfigurationDocument,
+): Omit<DrillPlan, 'observer'> | undefined {
+  const index = vipListeners(overview)
+  const ports = document === undefined ? index : vipListeners(document)
+  const used = new Set(overview.nodes.flatMap(({ report }) => report?.wildcardClients?.map(({ vip }) => vip) ?? []))
+  let best: { readonly rank: number; readonly plan: Omit<DrillPlan, 'observer'> } | undefined
+  for (const { name: vip, address, holder, mode } of overview.vips) {
+    for (const listener of holder === '' || mode !== 'active-passive' ? [] : index.of(vip)) {
+      const { name, protocol, problems } = listener
+      const http = protocol === 'http'
+      const rank = 2 * Number(http) + Number(listener.address === address || used.has(vip))
+      if (protocol === 'udp' || problems.length > 0 || rank <= (best?.rank ?? -1)) continue
+      const port = ports.portOn(vip, listener)
+      if (port !== undefined) best = { rank, plan: { vip, holder, listener: { name, address, port, http } } }
+    }
+  }
+  return best?.plan
 }

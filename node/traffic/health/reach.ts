@@ -5,11 +5,12 @@
 import { healthMessages } from '../../../messages/en/health.ts'
 import type { Message } from '../../../messages/message.ts'
 import { durationMs } from '../../config/values/duration.ts'
-import type { ConfigurationDocument, HealthCheck, Pool } from '../../config/schema/document.ts'
+import type { ConfigurationDocument, HealthCheck, Listener, Pool } from '../../config/schema/document.ts'
 import type { MemberHealth } from '../../observe/counters.ts'
 import { diffRows } from '../../observe/rows/diff.ts'
 import { MemberMap } from '../../observe/rows/member-map.ts'
 import { allPoolsOfListener } from '../../observe/usage/serving-pools.ts'
+import { vipListeners } from '../../config/schema/vip-listeners.ts'
 
 /** One node's verdict on a member. */
 export interface Verdict {
@@ -29,7 +30,10 @@ const tellingMs = 1500
 const unsteadyWaitMs = 90_000
 
 export class Reach {
-  /** By VIP: its pools whose members are all down here, while another node has kept reaching some. */
+  /**
+   * By VIP: its pools whose members are all down here, while another node has kept reaching some. Those of a wildcard
+   * listener are listed only for its first VIP.
+   */
   lost: ReadonlyMap<string, readonly string[]> = new Map()
   /** The pools that are down here, with the time from which each counts as lost; Infinity while no node reaches it. */
   #dueMs: ReadonlyMap<string, number> = new Map()
@@ -67,12 +71,20 @@ export class Reach {
     if (![...this.#dueMs.keys()].some(isLost)) return reasons
     const isServed = (pool: string): boolean => !this.#dueMs.has(pool) || (this.#slow.has(pool) && !isLost(pool))
     const used = new Set(document.pools.filter((pool) => enabled(pool).length > 0).map(({ name }) => name))
-    for (const [vip, listeners] of Map.groupBy(document.listeners, (listener) => listener.vip)) {
-      const pools = [...new Set(listeners.flatMap((listener) => allPoolsOfListener(listener, document.maps)))]
-      const names = pools.filter(isLost)
-      if (vip === undefined || names.length === 0) continue
-      lost.set(vip, names)
-      if (pools.every((pool) => !isServed(pool) || !used.has(pool)))
+    const index = vipListeners(document)
+    const known = new Map<Listener, { readonly hasLost: boolean; readonly serves: boolean }>()
+    for (const { name: vip } of document.vips) {
+      const names = new Set<string>()
+      const states = index.of(vip).map((listener) => {
+        if (known.has(listener)) return known.get(listener)!
+        const pools = allPoolsOfListener(listener, document.maps)
+        for (const pool of pools) if (isLost(pool)) names.add(pool)
+        const state = { hasLost: pools.some(isLost), serves: pools.some((pool) => isServed(pool) && used.has(pool)) }
+        known.set(listener, state)
+        return state
+      })
+      if (names.size > 0) lost.set(vip, [...names])
+      if (states.some(({ hasLost }) => hasLost) && !states.some(({ serves }) => serves))
         reasons.set(vip, healthMessages.unreachableFromNode({ vip }))
     }
     return reasons

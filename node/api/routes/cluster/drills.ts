@@ -38,7 +38,7 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
       const [now, overview] = [running(), context.overview(false)]
       return {
         drills: drillKinds.map((drill) => {
-          const planned = planDrill(overview, drill, now !== undefined)
+          const planned = planDrill(overview, drill, now !== undefined, context.state().document)
           return {
             drill,
             ...drills[drill],
@@ -74,7 +74,7 @@ export function drillRoutes(app: FastifyInstance, { context, log }: RouteOptions
     },
     async (request, reply) => {
       const { drill } = request.body
-      const planned = planDrill(context.overview(false), drill, running() !== undefined)
+      const planned = planDrill(context.overview(false), drill, running() !== undefined, context.state().document)
       if (!planned.ok) return problem(reply, 'drill-refused', sentences(messagesAt(planned, 'obstacles')))
       const { plan } = planned
       const actor = actorOf(request, context)

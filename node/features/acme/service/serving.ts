@@ -1,7 +1,7 @@
 /** Whether the CA would reach a node that has the challenges. Pure. */
 import type { ConfigurationDocument } from '../../../config/schema/document.ts'
 import type { NodeReport } from '../../../observe/report.ts'
-import { isDisabled } from '../../../config/schema/effective.ts'
+import { vipListeners } from '../../../config/schema/vip-listeners.ts'
 
 export type ServingReport = Pick<NodeReport, 'id' | 'revisionInForce' | 'challengesIndex'> & {
   readonly vips: readonly Pick<NodeReport['vips'][number], 'name' | 'state'>[]
@@ -22,17 +22,16 @@ export function nodesBehind(reports: readonly ServingReport[], { index, revision
 
 export const holdsVip = ({ vips }: ServingReport): boolean => vips.some(({ state }) => state === 'held')
 
-/** Whether every VIP with a listener of this protocol has a holder. During a failover it has none. */
+/** Whether every listener of this protocol that serves VIPs has a held one. During a failover it has none. */
 export function areVipsHeld(
   reports: readonly ServingReport[],
-  { listeners }: ConfigurationDocument,
+  document: ConfigurationDocument,
   protocol: 'http' | 'https' | 'dns',
 ): boolean {
   const held = new Set(
     reports.flatMap(({ vips }) => vips.filter(({ state }) => state === 'held').map(({ name }) => name)),
   )
-  return listeners.every(
-    (listener) =>
-      listener.protocol !== protocol || isDisabled(listener) || listener.vip === undefined || held.has(listener.vip),
-  )
+  const index = vipListeners(document)
+  const unserved = index.ofAny(document.vips.map(({ name }) => name)).difference(index.ofAny([...held]))
+  return ![...unserved].some((listener) => listener.protocol === protocol)
 }

@@ -5,6 +5,8 @@ import type { ListenerCounters, MemberCounters } from '../../../observe/counters
 import { disabledListenersOf, isDisabled } from '../../../config/schema/effective.ts'
 import type { ListenerReport } from './sites/types.ts'
 import { maxCheckingMs } from './first-checks.ts'
+import { vipListeners } from '../../../config/schema/vip-listeners.ts'
+import { isWildcard } from '../../../config/values/address.ts'
 
 /** The part of a node's status report that matters here. */
 export interface NodeTraffic {
@@ -13,6 +15,7 @@ export interface NodeTraffic {
   readonly members: readonly Pick<MemberCounters, 'pool' | 'health'>[]
   /** Absent in `haechi run`, which does not manage VIPs. */
   readonly vips?: readonly { readonly name: string; readonly state: string }[]
+  readonly wildcardClients?: readonly { readonly listener: string; readonly vip: string }[]
 }
 
 /** A failover inside the site leaves a VIP without a holder for less than this, and must not move clients away. */
@@ -40,6 +43,7 @@ export class LocalListeners {
       nodes.flatMap((node) => node.listeners.map((listener) => ({ node, listener }))),
       ({ listener }) => listener.name,
     )
+    const serves = servingTest(document, nodes)
     const before = this.#lastOpenMs
     this.#lastOpenMs = new Map()
     const checkingBefore = this.#checkingUntilMs
@@ -78,6 +82,34 @@ export class LocalListeners {
   }
 }
 
-function serves({ vips }: NodeTraffic, { vip }: Listener): boolean {
-  return vip === undefined || (vips?.some(({ name, state }) => name === vip && state === 'held') ?? true)
+/**
+ * Returns whether clients can reach a listener on a node. A wildcard listener needs a VIP that its targets name. If they
+ * name none, as behind NAT, any of its VIPs will do, and so will clients on the node's own addresses.
+ */
+function servingTest(
+  document: ConfigurationDocument,
+  nodes: readonly NodeTraffic[],
+): (node: NodeTraffic, listener: Listener) => boolean {
+  const held = new Map(
+    nodes.map(({ id, vips }) => [
+      id,
+      vips && new Set(vips.flatMap(({ name, state }) => (state === 'held' ? name : []))),
+    ]),
+  )
+  const vipAt = new Map(document.vips.map(({ name, address }) => [address, name]))
+  const hasWildcard = document.listeners.some(({ address }) => isWildcard(address))
+  const { zones = [], site } = (hasWildcard && document.gslb) || {}
+  const all = zones.flatMap(({ names }) => names.flatMap((name) => name.targets))
+  const targets = Map.groupBy(
+    all.filter((target) => target.site === site),
+    ({ listener }) => listener,
+  )
+  return ({ id, wildcardClients }, listener) => {
+    const vips = vipListeners(document).vipsOf(listener)
+    const isHeld = (vip: string): boolean => held.get(id)?.has(vip) ?? true
+    const named = targets.get(listener.name)?.map(({ address }) => vipAt.get(address) ?? '') ?? []
+    if (named.some((vip) => vips.includes(vip))) return named.some((vip) => isHeld(vip) && vips.includes(vip))
+    const hasOwnClients = wildcardClients?.some((row) => row.listener === listener.name && row.vip === '') === true
+    return vips.length === 0 || hasOwnClients || vips.some(isHeld)
+  }
 }

@@ -12,6 +12,8 @@ import {
 import { monitorMessages } from '../messages/en.ts'
 import type { Monitor } from '../schema.ts'
 import { hostOf, portOf } from '../values.ts'
+import { monitoredVip } from '../../../config/schema/monitored-vip.ts'
+import { vipListeners } from '../../../config/schema/vip-listeners.ts'
 
 export interface Destination {
   /** The name or address to connect to. */
@@ -25,21 +27,25 @@ const loopbackOf: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '
 export async function destinationOf(
   url: URL,
   monitor: Monitor,
-  { listeners, vips, sites }: ConfigurationDocument,
+  document: ConfigurationDocument,
   clusterHosts: readonly string[],
 ): Promise<Destination> {
+  const { listeners, vips, sites } = document
   const addressOf = ({ vip, address = '' }: Listener): string =>
     vips.find(({ name }) => name === vip)?.address ?? loopbackOf[address] ?? address
   const [host, wanted] = [hostOf(url), portOf(url)]
   const onPort = listeners.filter(
     ({ protocol, port, portEnd = port }) => protocol !== 'udp' && wanted >= port && wanted <= portEnd,
   )
+  const serves = (listener: Listener, vip: string): boolean =>
+    vipListeners(document).portOn(vip, { ...listener, port: wanted, portEnd: wanted }) !== undefined
   if (monitor.listener === undefined) {
     const isExternal = await responderRule([...clusterHosts, ...vips.map(({ address }) => address)])
-    const published = onPort.filter(({ vip }) => vip !== undefined).map(addressOf)
+    const isPublished = (address: string): boolean =>
+      vips.some((vip) => vip.address === address && onPort.some((listener) => serves(listener, vip.name)))
     return {
       hostname: host,
-      allowed: (address) => isExternal(address) || (published.includes(address) && collectorRule(address)),
+      allowed: (address) => isExternal(address) || (isPublished(address) && collectorRule(address)),
     }
   }
   const own = listeners.find(({ name }) => name === monitor.listener)
@@ -51,7 +57,10 @@ export async function destinationOf(
     isOwnHost ||
     (protocol.startsWith('http') && siteIndexOf(sites).covering(host, name).length > 0) ||
     routes.some(({ hosts }) => hosts.some((pattern) => routeHostCovers(pattern.toLowerCase(), host)))
-  if (!onPort.some((listener) => addressOf(listener) === address && servesHost(listener)))
-    throw new MessageError(monitorMessages.notServed({ origin: url.origin.slice(0, 200) }))
-  return { hostname: address, allowed: 'any' }
+  const serving = onPort.filter((listener) => addressOf(listener) === address && servesHost(listener))
+  if (serving.length === 0) throw new MessageError(monitorMessages.notServed({ origin: url.origin.slice(0, 200) }))
+  // Through loopback, a wildcard listener would pass while no client can reach it.
+  const vip = monitoredVip(document, own, new URL(monitor.url))
+  const isOnVip = vip !== undefined && collectorRule(vip.address) && serving.some((one) => serves(one, vip.name))
+  return { hostname: isOnVip ? vip.address : address, allowed: 'any' }
 }

@@ -21,6 +21,7 @@ import { privateAnchors } from './private-trust.ts'
 import { runMonitor } from './run.ts'
 import { holds, runnerOf } from './runner.ts'
 import { targetsMaintenance } from './maintenance.ts'
+import { monitoredVip } from '../../../config/schema/monitored-vip.ts'
 
 const maxConcurrentRuns = 32
 const maxStartsPerSecond = 20
@@ -189,8 +190,11 @@ export class MonitorService implements Service {
     return [...this.#current().values()].find((entry) => entry.digest === digest)
   }
 
-  #vipOf({ listener }: Monitor): string | undefined {
-    return this.#context.cluster.state().document.listeners.find(({ name }) => name === listener)?.vip
+  #vipOf({ listener, url }: Monitor): string | undefined {
+    const { document } = this.#context.cluster.state()
+    const own = document.listeners.find(({ name }) => name === listener)
+    const parsed = URL.parse(url)
+    return own && parsed ? monitoredVip(document, own, parsed)?.name : undefined
   }
 
   #runnerOf(monitor: Monitor): string {

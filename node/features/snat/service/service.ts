@@ -6,7 +6,7 @@ import type { Page, Sample } from '../../../observe/metrics/metrics.ts'
 import { isHostAddress } from '../../../traffic/proxy/pool/host-addresses.ts'
 import { SourceState, type SourceAddress } from '../../../traffic/proxy/route/source-plan.ts'
 import type { PoolPlan, RouteTable } from '../../../traffic/proxy/route/table.ts'
-import type { Service, ServiceContext } from '../../../services/context.ts'
+import type { FailedPools, Service, ServiceContext } from '../../../services/context.ts'
 import { snatMessages } from '../messages/en.ts'
 
 export class SnatService implements Service {
@@ -17,6 +17,7 @@ export class SnatService implements Service {
   readonly #plans = new WeakMap<PoolPlan, PoolPlan>()
   #vips: ReadonlySet<string> = new Set()
   #statuses: readonly VipStatus[] = []
+  #failed = { pools: [] as readonly string[], sinceMs: 0 }
   #problem: Message | undefined
 
   constructor(context: Pick<ServiceContext, 'log' | 'cluster'>) {
@@ -77,6 +78,12 @@ export class SnatService implements Service {
     const problem = names.length === 0 ? undefined : snatMessages.missing({ name: names[0]!, total: names.length })
     if (problem !== undefined && this.#problem === undefined) this.#context.log('warn', textOf(problem))
     this.#problem = problem
+    if (names.join() !== this.#failed.pools.join()) this.#failed = { pools: names, sinceMs: performance.now() }
+  }
+
+  failedPools(): readonly FailedPools[] {
+    const { pools, sinceMs } = this.#failed
+    return this.#problem === undefined ? [] : [{ pools, reason: this.#problem, forMs: performance.now() - sinceMs }]
   }
 
   problems(): readonly Message[] {

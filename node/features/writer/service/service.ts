@@ -16,6 +16,7 @@ import { Lease } from './lease.ts'
 import { leaseMs } from './selection.ts'
 import { SelectionStore, writeOf } from './store.ts'
 import { Switcher } from './switcher.ts'
+import { vipListeners } from '../../../config/schema/vip-listeners.ts'
 
 const renewEveryMs = 500
 /** How often a switch asks whether the connections are closed. */
@@ -134,11 +135,11 @@ export class SingleActiveService implements Service {
     const { cluster, nodeId } = this.#context
     if (cluster === undefined) return true
     const { document } = this.#applied!
-    const vip = document.listeners.find(
-      (listener) =>
-        listener.vip !== undefined &&
-        (listener.pool === pool || poolsOfRoutes(listener.routes, document).includes(pool)),
-    )?.vip
+    const index = vipListeners(document)
+    const users = document.listeners.filter(
+      (one) => one.pool === pool || poolsOfRoutes(one.routes, document).includes(pool),
+    )
+    const vip = users.find((one) => one.vip !== undefined)?.vip ?? users.flatMap((one) => index.vipsOf(one)[0] ?? [])[0]
     const holders = this.#context
       .reports()
       .filter(({ vips }) => vips?.some(({ name, state }) => name === vip && state === 'held'))

@@ -9,6 +9,7 @@ import { serverNames, type EntryType } from '../../../state/sessions/keys.ts'
 import { memberNumbers, poolNumbers } from '../../../state/sessions/layout.ts'
 import type { PoolPlan, RouteTable } from '../route/table.ts'
 import { maxPools } from '../shared/memory.ts'
+import { vipListeners } from '../../../config/schema/vip-listeners.ts'
 
 interface Group {
   readonly pools: readonly PoolPlan[]
@@ -119,7 +120,7 @@ function hasKeyAtFirstRequest({ type }: NonNullable<PoolPlan['persistence']>): b
 }
 
 function activeActivePools(document: ConfigurationDocument): Set<string> {
-  const vips = new Set(document.vips.filter(({ mode }) => mode === 'active-active').map(({ name }) => name))
-  const listeners = document.listeners.filter(({ vip }) => vip !== undefined && vips.has(vip))
+  const vips = document.vips.filter(({ mode }) => mode === 'active-active').map(({ name }) => name)
+  const listeners = vips.length === 0 ? [] : [...vipListeners(document).ofAny(vips)]
   return new Set(listeners.flatMap(({ pool, routes }) => [pool ?? '', ...poolsOfRoutes(routes, document)]))
 }

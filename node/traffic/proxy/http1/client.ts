@@ -20,6 +20,7 @@ import type { Connection, ConnectionOwner } from '../transport/transport.ts'
 import { Body, Framing, responseFraming } from './body.ts'
 import { PendingBytes } from './pending.ts'
 import { ResponseWriter } from './response-writer.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 /** The state of the request. `discard`: its exchange is over, and the rest of its body precedes the next request. */
 const Request = { idle: 0, head: 1, body: 2, complete: 3, discard: 4 } as const
@@ -44,6 +45,8 @@ const prefaceHead = ascii('PRI * HTTP/2.0\r\n\r\n')
 export type PrefaceHandler = (buffer: Buffer, start: number, end: number) => void
 
 export class HttpClient implements ConnectionOwner, Downstream, Timed {
+  /** Set on a wildcard listener. */
+  destination: Destination | undefined
   #timed = noEntry
   readonly connection: Connection
   address: Uint8Array
@@ -282,6 +285,7 @@ export class HttpClient implements ConnectionOwner, Downstream, Timed {
     const fault = head.parseRequest(buffer, from, from + length, plan.maxHeaders)
     if (fault !== 0 && this.#handOver(buffer, from, length, end)) return -1
     this.#runtime.shared.addListener(plan.slot, ListenerField.requests, 1)
+    this.destination?.countRequest()
     if (fault !== 0) return this.#refuse(codeOfFault(fault), fault)
     this.#begin(head, from + length === end)
     if (this.#lingering || this.#finished) return -1

@@ -21,6 +21,7 @@ import { Code } from '../../../base/http2/frames.ts'
 import { StreamConnection } from './stream-connection.ts'
 import type { Http2Stream, ResetSource, StreamHandler } from './stream.ts'
 import { blockFor, roomFor, writeResponseBlock, writeStatus } from './write-head.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 /** What the streams of a connection share. */
 export interface ClientConnection extends Omit<Peer, 'replaceForwarded'> {
@@ -28,6 +29,7 @@ export interface ClientConnection extends Omit<Peer, 'replaceForwarded'> {
   readonly coalescing: Coalescing | undefined
   /** A request on it has had credentials that authenticate a connection. */
   triedSignIn: boolean
+  readonly destination: Destination | undefined
   recycle(stream: ClientStream): void
 }
 
@@ -114,6 +116,7 @@ export class ClientStream implements Downstream, StreamHandler {
     this.#endedByHead = last
     this.requestComplete = last || this.#connects
     shared.addListener(plan.slot, ListenerField.requests, 1)
+    this.#client.destination?.countRequest()
     shared.addListener(plan.slot, ListenerField.http2Requests, 1)
     shared.addListener(plan.slot, ListenerField.bytesIn, fields.size)
     const fault =

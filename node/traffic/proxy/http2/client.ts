@@ -12,6 +12,7 @@ import { ClientStream, type ClientConnection } from './client-stream.ts'
 import { Code, maxStreamId } from '../../../base/http2/frames.ts'
 import { Session, type SessionOwner } from './session.ts'
 import { noHandler, type Http2Stream, type StreamHandler } from './stream.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 /** `announced`: the first GOAWAY is sent, and requests that were on their way are still accepted. */
 const State = { open: 0, announced: 1, draining: 2, lingering: 3, closed: 4 } as const
@@ -33,6 +34,8 @@ export class Http2Client implements ConnectionOwner, SessionOwner, ClientConnect
   readonly certificateFields: Uint8Array | undefined
   readonly coalescing: Coalescing | undefined
   triedSignIn = false
+  /** Set on a wildcard listener. */
+  destination: Destination | undefined
   readonly #router: Router
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime

@@ -24,6 +24,7 @@ import {
 import type { ConnectionFacts } from '../transport/transport.ts'
 import type { QuicPeer } from './peer.ts'
 import { linesFor, writeReplyLines, writeResponseLines } from './write-head.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 /** What the streams of a connection share. */
 export interface ClientConnection {
@@ -31,6 +32,7 @@ export interface ClientConnection {
   readonly coalescing: Coalescing | undefined
   /** A request on it has had credentials that authenticate a connection. */
   triedSignIn: boolean
+  readonly destination: Destination | undefined
   /** Charges a useless request to the connection's budget. */
   countReset(): void
   /** Takes back the charge for a request that the client has cancelled after a long wait. */
@@ -130,6 +132,7 @@ export class ClientStream implements Downstream, QuicStreamHandler {
     headBlock.begin(plan.maxHeadBytes, false)
     fields.feed(headBlock)
     shared.addListener(plan.slot, ListenerField.requests, 1)
+    this.#client.destination?.countRequest()
     shared.addListener(plan.slot, ListenerField.http3Requests, 1)
     shared.addListener(plan.slot, ListenerField.bytesIn, headBlock.size)
     if (fields.truncated) return this.#refuse(Fault.tooManyFields)

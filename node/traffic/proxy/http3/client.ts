@@ -17,6 +17,7 @@ import { tlsFactsOf } from '../transport/quic/tls-facts.ts'
 import type { Endpoints } from '../transport/transport.ts'
 import { ClientStream, type ClientConnection } from './client-stream.ts'
 import { peerOf, type QuicPeer } from './peer.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 /** The listener's side of a connection. */
 export interface Http3ClientOwner {
@@ -34,6 +35,8 @@ const longRequestMs = 1000
 export class Http3Client implements QuicConnectionHandler, ClientConnection, Timed {
   readonly coalescing: Coalescing | undefined
   triedSignIn = false
+  /** Set on a wildcard listener. */
+  destination: Destination | undefined
   readonly #router: Router
   readonly #runtime: Runtime
   readonly #listener: ListenerRuntime
@@ -63,6 +66,7 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     runtime.shared.addListener(listener.plan.slot, ListenerField.http3Connections, 1)
     this.#timed = runtime.timed.add(this)
     this.#tracked = runtime.openConnections.add(this)
+    this.destination = runtime.destinations.open(listener.plan, this)
   }
 
   // — streams —
@@ -126,6 +130,7 @@ export class Http3Client implements QuicConnectionHandler, ClientConnection, Tim
     this.#closeSpares(0)
     this.#timed.remove()
     this.#tracked?.close()
+    this.destination?.close()
     this.#owner.gone()
   }
 

@@ -32,6 +32,7 @@ import { explainBindFailure } from './bind-failure.ts'
 import { trustSettingsOf, watchClient, type TrustSettings } from './client-trust.ts'
 import type { MemberPool } from './upstreams.ts'
 import { collide, type PortUse } from '../../../config/values/port-use.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 const backlog = 4096
 /** Other work runs after this many ports of a range have been bound. */
@@ -41,7 +42,29 @@ const renameGraceMs = 1000
 /** The result of `admit` for a client that is refused. */
 export const refused = -3
 
+/** What has to be told when an accepted connection ends. */
+interface Tracked {
+  readonly destination?: Destination
+  close(): void
+}
+
+class TrackedOnWildcard implements Tracked {
+  readonly destination: Destination
+  readonly #reported: OpenConnection | undefined
+
+  constructor(destination: Destination, reported: OpenConnection | undefined) {
+    this.destination = destination
+    this.#reported = reported
+  }
+
+  close(): void {
+    this.destination.close()
+    this.#reported?.close()
+  }
+}
+
 interface Client {
+  destination?: Destination | undefined
   drain?(): void
   /** Ends after the work in progress. @returns whether that work will end soon */
   finish?(sinceMs: number): boolean
@@ -230,7 +253,9 @@ export class Listening {
     }
     shared.addListener(plan.slot, ListenerField.connectionsTotal, 1)
     // A PROXY header replaces the endpoints, and a TLS handshake may replace the connection, so they are read first.
-    const tracked = this.#worker.openConnections.add(connection, announced || plan.tls !== undefined)
+    const reported = this.#worker.openConnections.add(connection, announced || plan.tls !== undefined)
+    const destination = this.#worker.destinations.open(plan, connection)
+    const tracked = destination === undefined ? reported : new TrackedOnWildcard(destination, reported)
     if (announced) this.#readHeader(port, connection, tracked)
     else this.#serve(port, connection, sourceSlot, undefined, tracked)
   }
@@ -249,7 +274,7 @@ export class Listening {
   }
 
   /** Reads the PROXY header, which names the real client. */
-  #readHeader(port: number, connection: Connection, tracked: OpenConnection | undefined): void {
+  #readHeader(port: number, connection: Connection, tracked: Tracked | undefined): void {
     const { slot } = this.runtime.plan
     const proxyAddress = connection.remoteAddress
     let entry = noEntry
@@ -306,7 +331,7 @@ export class Listening {
   }
 
   /** @param rest what has been received already */
-  #serve(port: number, connection: Connection, sourceSlot: number, rest?: Buffer, tracked?: OpenConnection): void {
+  #serve(port: number, connection: Connection, sourceSlot: number, rest?: Buffer, tracked?: Tracked): void {
     if (this.runtime.plan.tls === undefined) return this.#begin(port, connection, sourceSlot, rest, tracked)
     // A refused handshake ends inside its constructor, before `entry` is set.
     let entry = noEntry
@@ -327,7 +352,12 @@ export class Listening {
         this.#worker.shared.closeConnection(this.runtime.plan.slot)
       },
     )
-    if (!handshake.over) entry = this.#clients.add(handshake)
+    if (!handshake.over) entry = this.#add(handshake, tracked)
+  }
+
+  #add(client: Client, tracked: Tracked | undefined): Entry {
+    if (tracked?.destination !== undefined) client.destination = tracked.destination
+    return this.#clients.add(client)
   }
 
   #begin(
@@ -335,7 +365,7 @@ export class Listening {
     connection: Connection,
     sourceSlot: number,
     rest?: Buffer,
-    tracked?: OpenConnection,
+    tracked?: Tracked,
     isPassedThrough = false,
     trust?: TrustSettings,
   ): void {
@@ -354,12 +384,13 @@ export class Listening {
       // A session without an available member ends inside its constructor.
       if (over) return
       entry.remove()
-      entry = this.#clients.add(client)
+      entry = this.#add(client, tracked)
       watch.remove()
       if (trust !== undefined) watch = watchClient(this.#worker, runtime, client, connection.tls, trust)
       if (runtime.closing) client.drain?.()
     }
     const { protocol, http2 } = runtime.plan
+    if (isPassedThrough || protocol !== 'http') tracked?.destination?.countRequest()
     if (isPassedThrough || protocol === 'tls-passthrough')
       enlist(new Passthrough(this.#worker, runtime, connection, port, gone))
     else if (protocol !== 'http') {
@@ -410,11 +441,22 @@ export class Listening {
     for (const client of this.#clients) client.drain?.()
   }
 
-  /** Ends clients after their current work. The first call was `sinceMs` ago. @returns whether some will end soon */
-  finish(sinceMs: number): boolean {
+  /** Call when the VIPs have changed, so that idle clients stay counted. */
+  followDestinations(): void {
+    if (isWildcard(this.runtime.plan.address)) for (const client of this.#clients) client.destination?.follow()
+  }
+
+  /**
+   * Ends clients after their current work. The first call was `sinceMs` ago.
+   * @param isLeaving selects the clients of a wildcard listener by their VIP's address
+   * @returns whether some will end soon
+   */
+  finish(sinceMs: number, isLeaving?: (address: string) => boolean): boolean {
     let busy = false
-    for (const client of this.#clients)
+    for (const client of this.#clients) {
+      if (isLeaving !== undefined && !(client.destination?.isVip && isLeaving(client.destination.address))) continue
       if (client instanceof TlsHandshake || client.finish?.(sinceMs) === true) busy = true
+    }
     return busy
   }
 

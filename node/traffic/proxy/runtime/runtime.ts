@@ -42,6 +42,7 @@ import type { ClientTls, Connection, ServerTls, Transport } from '../transport/t
 import { livePoolHealth } from './pool-health.ts'
 import { SiteMatcher } from '../route/site-matcher.ts'
 import type { SiteIndex } from '../../../config/sites/site-index.ts'
+import { Destinations } from './destinations.ts'
 
 /** Largest piece that is copied and written at once: a read of the transport and a head. */
 export const scratchBytes = 64 * 1024 + 70 * 1024
@@ -200,6 +201,7 @@ export class Runtime {
   readonly channels = new WorkerChannels()
   readonly maps = mapSourceOf(mapsOf(this.channels))
   readonly clusterRates = new ClusterRates(this.channels)
+  readonly destinations = new Destinations(this.channels)
   readonly openConnections = new OpenConnections(this.channels)
   readonly locator = new Locator(this.channels.get<GeoChannel>('geo'))
   /** Undefined while no ACME challenge of that type is pending. */

@@ -143,6 +143,7 @@ export class UdpPort implements DatagramOwner, Timed {
   /** A session has ended. */
   forget(session: UdpSession): void {
     this.#sessions.delete(session.key)
+    session.destination?.close()
     const { shared } = this.runtime
     shared.sources.close(session.place)
     shared.closeConnection(this.listener.plan.slot)

@@ -7,6 +7,7 @@ import type { MemberPlan } from '../route/table.ts'
 import type { ErrorCode } from '../shared/error-codes.ts'
 import { isDropped, type DatagramOwner, type DatagramPeer, type DatagramSocket } from '../transport/datagrams.ts'
 import type { UdpPort } from './port.ts'
+import type { Destination } from '../runtime/destinations.ts'
 
 /** A member counts as healthy after this long without an ICMP error, because logs and metrics get no responses. */
 const provenMs = 1000
@@ -26,6 +27,8 @@ export class UdpSession implements DatagramOwner {
   readonly place: number
   /** Coarse time of the last datagram in either direction. */
   activeMs: number
+  /** Set on a wildcard listener. */
+  destination: Destination | undefined
   readonly #owner: UdpPort
   readonly #client: DatagramPeer
   /** The client's address as ASCII text; IPv4 if it has one. */
@@ -48,6 +51,8 @@ export class UdpSession implements DatagramOwner {
     this.key = key
     this.place = place
     this.#client = client
+    if (client.local !== undefined)
+      this.destination = runtime.destinations.open(listener.plan, { endpoints: { destination: client.local } })
     this.#address = ascii(plain)
     this.activeMs = runtime.nowMs
     const route = listener.connectionRoute()
@@ -77,6 +82,7 @@ export class UdpSession implements DatagramOwner {
     const { runtime, listener } = this.#owner
     this.activeMs = runtime.nowMs
     this.#datagrams++
+    this.destination?.countRequest()
     this.#facts.bytesIn += data.length
     if (this.#socket === undefined && !this.#connect()) return
     if (!this.#proven) this.#judgeSilence()

@@ -32,6 +32,7 @@ import { chooseTransport } from '../transport/choose.ts'
 import type { TransportName } from '../transport/names.ts'
 import { lowerThisThread, raiseThisThread } from './thread-priority.ts'
 import type { PortUse } from '../../../config/values/port-use.ts'
+import { isWildcard } from '../../../config/values/address.ts'
 
 export interface WorkerData {
   readonly buffers: SharedBuffers
@@ -155,6 +156,9 @@ class ProxyWorker {
       new PoolSet((plan, before) => this.#persistence.equip(new PoolRuntime(plan, shared, before))),
     )
     if (data.sessions !== undefined) this.#persistence.useTable(data.sessions)
+    this.#runtime.destinations.onChange = () => {
+      for (const listening of this.#listeners.values()) listening.followDestinations()
+    }
     this.#timer = setInterval(() => this.#sweep(performance.now()), sweepEveryMs)
   }
 
@@ -353,13 +357,17 @@ class ProxyWorker {
 
   /** See `Proxy.finish`. */
   async finish(id: number, limitMs: number, addresses: readonly string[] | undefined): Promise<void> {
-    const isLeaving = ({ vip, address }: ListenerPlan): boolean => vip && (addresses?.includes(address) ?? true)
+    const leaving = addresses && new Set(addresses)
+    const isLeaving = (address: string): boolean => leaving?.has(address) ?? true
     const beganMs = performance.now()
     // A client may be accepted only after the first check.
     for (let quiet = 0, sinceMs = 0; quiet < 2 && sinceMs < limitMs; sinceMs = performance.now() - beganMs) {
       let busy = false
-      for (const listening of this.#listeners.values())
-        if (isLeaving(listening.runtime.plan) && listening.finish(sinceMs)) busy = true
+      for (const listening of this.#listeners.values()) {
+        const { vip, address } = listening.runtime.plan
+        if (isWildcard(address)) busy = listening.finish(sinceMs, isLeaving) || busy
+        else if (vip && isLeaving(address)) busy = listening.finish(sinceMs) || busy
+      }
       quiet = busy ? 0 : quiet + 1
       await new Promise((resolve) => setTimeout(resolve, 1))
     }
