@@ -6,6 +6,7 @@ export const alarmsMessages = defineMessages('alarms', {
   servingByOverride: 'it serves the VIPs alone by an override, and the configuration is frozen: start the other nodes',
   servingAlone: 'it serves the VIPs alone',
   servingAsAnchor: 'it keeps serving as the anchor node, and the configuration is frozen',
+  isolated: 'it reaches no other node, so check its own network links',
   anchorMissing:
     'no leader is elected without the anchor node {{anchor}}: start it, or power it off and run haechi quorum override',
   entriesBehind: '{{count}} log entries behind',

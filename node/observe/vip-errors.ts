@@ -28,7 +28,8 @@ const kinds = [
   },
 ] as const
 
-function hasCode(error: Parameter, code: string): boolean {
+/** Whether a message or one of its parts has this code. */
+export function hasCode(error: Parameter, code: string): boolean {
   if (typeof error !== 'object') return false
   if (!('code' in error)) return error.some((part) => hasCode(part, code))
   return error.code === code || hasCode(Object.values(error.params).flat(), code)

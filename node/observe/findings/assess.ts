@@ -13,6 +13,7 @@ import { checkRedundancy } from './redundancy.ts'
 import { stateOf } from './state.ts'
 import { findingsView, withSeverities } from './views.ts'
 import { checkSecrets } from './secrets.ts'
+import { withIsolation } from './isolation.ts'
 
 const maxInOverview = 50
 
@@ -45,7 +46,7 @@ export function* assessSteps(input: Evidence): Steps<Assessment> {
   ]
   if (findings.every(({ traffic = [] }) => traffic.length === 0)) findings.push(...checkEarlySigns(evidence))
   yield
-  const incidents = incidentsOf(findings)
+  const incidents = withIsolation(incidentsOf(findings), evidence)
   yield
   const state = stateOf(findings, evidence, pools.byListener, redundancy.survivesFailure)
   const listeners = overview.listeners.map((view) => ({

@@ -44,7 +44,7 @@ export interface Evidence {
   /** The terms in which placement compares the nodes. */
   readonly services?: {
     /** Returns the services by number. It is called only while a node has a fault. */
-    readonly all: () => readonly { readonly listener: string; readonly pool: string }[]
+    readonly all: () => readonly { readonly vip: string; readonly listener: string; readonly pool: string }[]
     /** The share of a service's clients that a fault fails. */
     readonly failedShare: Readonly<Record<FaultKind, number>>
   }

@@ -18,6 +18,7 @@ import { assess } from './assess.ts'
 import { stopWarnings } from '../takeover/stop-warnings.ts'
 import type { Measured } from '../takeover/takeovers.ts'
 import { comparisonOf, lostGateway } from '../takeover/testing/comparison.ts'
+import { nodeMessages } from '../../../messages/en/node.ts'
 
 const members = ['a', 'b'].map((name, at) => ({ name, address: `192.0.2.1${at}`, port: 80 }))
 const validated = validateDocument({
@@ -28,6 +29,7 @@ const validated = validateDocument({
 })
 if (!validated.ok) throw new Error(JSON.stringify(validated.problems))
 const { document } = validated
+const onWildcard = { ...document, listeners: [{ ...document.listeners[0], vip: undefined, address: '0.0.0.0' }] }
 const report = { ...new TestNode(tmpdir()).report(), vips: [] }
 const input = { self: 'n1', clusterId: 'c', atEpochMs: 0, revision: 1, heart: undefined, history: false }
 const blank = buildOverview({ ...input, document, reports: new Map(), rates: new Rates() })
@@ -42,6 +44,7 @@ interface Scene {
   readonly listener?: ServiceView
   readonly measured?: Measured
   readonly isPair?: boolean
+  readonly isWildcard?: boolean
   readonly more?: Partial<ClusterOverview>
 }
 
@@ -91,7 +94,7 @@ function assessmentOf(scene: Scene) {
   const services = { all: () => servicesOf(document).all, failedShare }
   return assess({
     overview,
-    document: scene.isPair ? { ...document, failover } : document,
+    document: scene.isPair ? { ...document, failover } : scene.isWildcard ? onWildcard : document,
     measured: scene.measured,
     services,
   })
@@ -433,4 +436,33 @@ test('a dead gateway, a port in use, or a holder without its server LAN is one f
     causesOf({ ...faulty([lan], []), health: ['down', 'down'] }).join(),
     /^node-fault\/n1 [^,]*pool-empty\/web[^,]*$/,
   )
+})
+
+test('a wildcard listener has the states of one that names the VIP', (t) => {
+  t.regex(stateOf({ holder: '', isWildcard: true }), /^down vip-unheld:main/)
+  for (const problems of [['n1: port in use'], ['n2: port in use']])
+    t.is(stateOf({ problems, isWildcard: true }), stateOf({ problems }))
+})
+
+test('clients on a node’s own address are still served while the VIP has no holder', (t) => {
+  const direct = { ...nodeOf('n2'), report: { ...report, wildcardClients: [{ listener: 'front', vip: '' }] } }
+  const nodes = [nodeOf('n1'), direct, nodeOf('w')]
+  t.regex(stateOf({ holder: '', isWildcard: true, more: { nodes } }), /^impaired vip-unheld:main/)
+})
+
+test('a cut of all links is one finding, but failed peers keep their own', (t) => {
+  const causesWith = (faults) =>
+    assessmentOf({
+      nodes: 'n1 n2! w!',
+      holder: '',
+      health: ['down', 'down'],
+      measured: {
+        comparison: { nodes: [{ id: 'n1', ready: true, measured: true, faults, unchecked: [] }], groups: [] },
+      },
+      more: { quorum: false, leader: '', revision: report.revisionInForce },
+    }).incidents.map(({ cause }) => cause.code)
+  t.deepEqual(causesWith([{ kind: 'vip', shared: true, reason: nodeMessages.interfaceDown({ device: 'eth0' }) }]), [
+    'no-quorum',
+  ])
+  t.true(causesWith([]).includes('node-gone'))
 })

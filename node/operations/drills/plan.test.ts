@@ -88,3 +88,8 @@ test('each obstacle has a code', (t) => {
     obstaclesCoded: [{ code: 'drills.nodeUnreachable', params: { name: 'w' }, text }],
   })
 })
+
+test('a wildcard listener is probed on the VIP', (t) => {
+  const { plan } = planDrill(overview({ listeners: [{ ...listener, address: '0.0.0.0' }] }), 'hand-over', false)
+  t.deepEqual(plan.listener, { name: 'web', address: '192.0.2.100', port: 80, http: true })
+})

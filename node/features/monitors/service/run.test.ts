@@ -192,3 +192,13 @@ test('a redirect may lead to a name that only a site of the listener has', async
   t.like(await destination(['front']), { hostname: '127.0.0.1' })
   await t.throwsAsync(destination(['other']), { message: /not served/ })
 })
+
+test('a monitor reaches a wildcard listener through the VIP in its URL, or the first that is no source address', async (t) => {
+  const document = {
+    vips: [1, 2, 3].map((at) => ({ name: `v${at}`, address: `10.0.0.${at}` })),
+    pools: [{ sourceAddresses: ['10.0.0.1'] }],
+    listeners: [{ name: 'any', address: '0.0.0.0', port: 80, protocol: 'http', routes: [] }],
+  }
+  const hostFor = async (url) => (await destinationOf(new URL(url), { url, listener: 'any' }, document, [])).hostname
+  t.deepEqual([await hostFor('http://shop.test/'), await hostFor('http://10.0.0.3/')], ['10.0.0.2', '10.0.0.3'])
+})

@@ -6,6 +6,7 @@ export const alarms: Translation<typeof alarmsMessages> = {
   servingByOverride: '관리자의 지시로 VIP를 단독 서비스 중이며 구성은 변경할 수 없습니다. 다른 노드를 시작하십시오.',
   servingAlone: '단독으로 VIP에 응답하고 있습니다.',
   servingAsAnchor: '앵커 노드로서 서비스를 계속하며, 구성은 변경할 수 없습니다.',
+  isolated: '다른 어떤 노드에도 연결되지 않으므로 이 노드의 네트워크 링크를 확인하십시오',
   anchorMissing:
     '앵커 노드 {{anchor}} 없이는 리더를 선출하지 않습니다. 이 노드를 시작하거나, 전원을 끈 뒤 haechi quorum override를 실행하십시오.',
   memberReturns: '멤버 {{member}}: {{requests}}에 {{status}} 응답을 반환합니다.',
